@@ -10,3 +10,42 @@ pub mod rooms {
         network, proxy, scheduler, terminal,
     };
 }
+
+// Aliases for the names of earlier releases. A module below shadows the re-exported one.
+
+#[deprecated(note = "renamed to `DrillAction`")]
+#[doc(hidden)]
+pub use orrery_cluster::DrillAction as DrillDeed;
+
+#[deprecated(note = "renamed to `IssuedCommand`")]
+pub type Given = IssuedCommand;
+
+#[deprecated(note = "renamed to `StepSize`")]
+#[doc(hidden)]
+pub use orrery_cluster::StepSize as Grain;
+
+#[deprecated(note = "renamed to `ExternalEvent`")]
+pub type Heard = ExternalEvent;
+
+#[deprecated(note = "renamed to `MemberAction`")]
+#[doc(hidden)]
+pub use orrery_cluster::MemberAction as MemberDeed;
+
+#[deprecated(note = "renamed to `MessageAction`")]
+#[doc(hidden)]
+pub use orrery_cluster::MessageAction as MessageDeed;
+
+#[deprecated(note = "renamed to `Topology`")]
+pub type Places = Topology;
+
+#[deprecated(note = "renamed to `PayloadSummary`")]
+#[doc(hidden)]
+pub use orrery_cluster::PayloadSummary as Said;
+
+#[deprecated(note = "renamed to `CallError`")]
+#[doc(hidden)]
+pub use orrery_cluster::CallError as Trouble;
+
+#[deprecated(note = "renamed to `ExternalPayload`")]
+#[doc(hidden)]
+pub use orrery_cluster::ExternalPayload as Word;

@@ -49,17 +49,25 @@
 //! Each component is a separate crate, `orrery-NAME`, which this crate re-exports.
 
 pub mod api;
+pub mod apiserver;
 pub mod cluster;
+pub mod controllers;
+pub mod dns;
+pub mod etcd;
+pub mod kubelet;
+pub mod manifest;
 pub mod scenario;
+pub mod scheduler;
 #[cfg(feature = "serve")]
 pub mod serve;
+#[doc(hidden)]
+pub mod terminal;
+pub mod timeline;
 #[doc(hidden)]
 pub mod view;
 
 #[doc(hidden)]
 pub use orrery_addons as addons;
-#[doc(inline)]
-pub use orrery_apiserver as apiserver;
 #[doc(hidden)]
 pub use orrery_bench as bench;
 #[doc(hidden)]
@@ -68,18 +76,8 @@ pub use orrery_client as client;
 pub use orrery_cloud as cloud;
 #[doc(inline)]
 pub use orrery_cni as cni;
-#[doc(inline)]
-pub use orrery_controllers as controllers;
-#[doc(inline)]
-pub use orrery_dns as dns;
-#[doc(inline)]
-pub use orrery_etcd as etcd;
-#[doc(inline)]
-pub use orrery_kubelet as kubelet;
 #[doc(hidden)]
 pub use orrery_machines as machines;
-#[doc(inline)]
-pub use orrery_manifest as manifest;
 #[doc(hidden)]
 pub use orrery_network as network;
 #[doc(hidden)]
@@ -87,10 +85,4 @@ pub use orrery_programs as programs;
 #[doc(inline)]
 pub use orrery_proxy as proxy;
 #[doc(inline)]
-pub use orrery_scheduler as scheduler;
-#[doc(inline)]
 pub use orrery_sim as sim;
-#[doc(hidden)]
-pub use orrery_terminal as terminal;
-#[doc(inline)]
-pub use orrery_timeline as timeline;

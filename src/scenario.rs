@@ -21,3 +21,47 @@ pub mod network {
         orrery_scenario::network::lookups(&files)
     }
 }
+
+// Aliases for the names of earlier releases. A module below shadows the re-exported one.
+
+#[deprecated(note = "renamed to `LessonStep`")]
+pub type Beat = LessonStep;
+
+#[deprecated(note = "renamed to `Workspace`")]
+pub type Desk = Workspace;
+
+#[deprecated(note = "renamed to `OpenPosition`")]
+#[doc(hidden)]
+pub use orrery_scenario::OpenPosition as Place;
+
+#[deprecated(note = "renamed to `ScriptError`")]
+pub type Problem = ScriptError;
+
+#[deprecated(note = "renamed to `ScriptRunner`")]
+pub type Runner = ScriptRunner;
+
+#[deprecated(note = "renamed to `LessonText`")]
+pub type Words = LessonText;
+
+#[deprecated(note = "renamed to `unescape`")]
+#[doc(hidden)]
+pub use orrery_scenario::unescape as plain;
+
+#[deprecated(note = "renamed to `lesson_draft`")]
+#[doc(hidden)]
+pub use orrery_scenario::lesson_draft as told;
+
+#[deprecated(note = "renamed to `with_translations`")]
+#[doc(hidden)]
+pub use orrery_scenario::with_translations as with_words;
+
+#[deprecated(note = "renamed to `escape_token`")]
+#[doc(hidden)]
+pub use orrery_scenario::escape_token as word;
+
+pub mod link {
+    pub use orrery_scenario::link::*;
+
+    #[deprecated(note = "renamed to `DecodedLink`")]
+    pub type Read = DecodedLink;
+}

@@ -21,27 +21,27 @@ macro_rules! forward_host {
             fn changes(&mut self) -> Vec<host::Change> {
                 self.0.changes()
             }
-            fn suggest(
-                &self,
-                text: &str,
-                at: manuscript::Caret,
-            ) -> Option<manuscript::Suggestions> {
+            fn suggest(&self, text: &str, at: editor::Caret) -> Option<editor::Suggestions> {
                 self.0.suggest(text, at)
             }
             fn logs(&self, subject: &subject::Subject) -> String {
                 self.0.logs(subject)
             }
-            fn sheet(&mut self, topic: &sheet::Topic, lang: words::Lang) -> sheet::Sheet {
-                self.0.sheet(topic, lang)
+            fn panel(&mut self, topic: &panel::Topic, lang: i18n::Lang) -> panel::Panel {
+                self.0.panel(topic, lang)
             }
             fn export(&self) -> String {
                 self.0.export()
             }
-            fn keep(&self, desk: &document::Desk, stand: document::Stand) -> document::Kept {
-                self.0.keep(desk, stand)
+            fn save(
+                &self,
+                workspace: &document::Workspace,
+                open_at: document::OpenAt,
+            ) -> document::SavedSession {
+                self.0.save(workspace, open_at)
             }
-            fn told(&self) -> String {
-                self.0.told()
+            fn lesson_draft(&self) -> String {
+                self.0.lesson_draft()
             }
             fn report(&self) -> String {
                 self.0.report()
@@ -55,7 +55,7 @@ forward_host!(relay::Relay);
 
 /// The example manifests and lessons.
 pub mod library {
-    use orrery_view::manuscript::{ExampleGroup, FileView};
+    use orrery_view::editor::{ExampleGroup, FileView};
 
     pub use orrery_view::library::*;
 
@@ -119,4 +119,148 @@ pub mod relay {
         #[deprecated(note = "`connect` is enough")]
         pub fn complete(&mut self) {}
     }
+}
+
+// Aliases for the names of earlier releases. A module below shadows the re-exported one.
+
+pub mod clock {
+    pub use orrery_view::clock::*;
+
+    #[deprecated(note = "renamed to `StepSize`")]
+    #[doc(hidden)]
+    pub use orrery_view::clock::StepSize as Grain;
+}
+
+pub mod float {
+    pub use orrery_view::float::*;
+
+    #[deprecated(note = "renamed to `position`")]
+    #[doc(hidden)]
+    pub use orrery_view::float::position as place;
+}
+
+#[deprecated(note = "renamed to `actions`")]
+#[doc(hidden)]
+pub mod hands {
+    pub use orrery_view::actions::*;
+
+    #[deprecated(note = "renamed to `MenuAction`")]
+    #[doc(hidden)]
+    pub use orrery_view::actions::MenuAction as Act;
+
+    #[deprecated(note = "renamed to `MenuItem`")]
+    pub type Hand = MenuItem;
+
+    #[deprecated(note = "renamed to `MenuGroup`")]
+    pub type HandGroup = MenuGroup;
+
+    #[deprecated(note = "renamed to `actions_for`")]
+    #[doc(hidden)]
+    pub use orrery_view::actions::actions_for as hands_for;
+}
+
+#[deprecated(note = "renamed to `editor`")]
+#[doc(hidden)]
+pub mod manuscript {
+    pub use orrery_view::editor::*;
+}
+
+pub mod pod {
+    pub use orrery_view::pod::*;
+
+    #[deprecated(note = "renamed to `PodDisplayState`")]
+    #[doc(hidden)]
+    pub use orrery_view::pod::PodDisplayState as PodLook;
+
+    #[deprecated(note = "renamed to `count_states`")]
+    #[doc(hidden)]
+    pub use orrery_view::pod::count_states as count_looks;
+
+    #[deprecated(note = "renamed to `top_states`")]
+    #[doc(hidden)]
+    pub use orrery_view::pod::top_states as telling_looks;
+}
+
+pub mod raft {
+    pub use orrery_view::raft::*;
+
+    #[deprecated(note = "renamed to `FollowerProgress`")]
+    pub type Known = FollowerProgress;
+
+    #[deprecated(note = "renamed to `SafetyInvariant`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::SafetyInvariant as Lamp;
+
+    #[deprecated(note = "renamed to `MemberAction`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::MemberAction as MemberDeed;
+
+    #[deprecated(note = "renamed to `MessageAction`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::MessageAction as MessageDeed;
+
+    #[deprecated(note = "renamed to `RaftAction`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::RaftAction as RaftDeed;
+
+    #[deprecated(note = "renamed to `RaftLogLine`")]
+    pub type Saying = RaftLogLine;
+
+    #[deprecated(note = "renamed to `EntryState`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::EntryState as Standing;
+
+    #[deprecated(note = "renamed to `SandboxMembers`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::SandboxMembers as Troupe;
+
+    #[deprecated(note = "renamed to `StabilityWarning`")]
+    #[doc(hidden)]
+    pub use orrery_view::raft::StabilityWarning as Unrest;
+}
+
+pub mod stage {
+    pub use orrery_view::stage::*;
+
+    pub mod route {
+        pub use orrery_view::stage::route::*;
+
+        #[deprecated(note = "renamed to `RouteEnd`")]
+        #[doc(hidden)]
+        pub use orrery_view::stage::route::RouteEnd as Spot;
+    }
+}
+
+pub mod story {
+    pub use orrery_view::story::*;
+
+    #[deprecated(note = "renamed to `Explanation`")]
+    #[doc(hidden)]
+    pub use orrery_view::story::Explanation as Answer;
+
+    #[deprecated(note = "renamed to `TextSpan`")]
+    #[doc(hidden)]
+    pub use orrery_view::story::TextSpan as Bit;
+
+    #[deprecated(note = "renamed to `ActivityEvent`")]
+    #[doc(hidden)]
+    pub use orrery_view::story::ActivityEvent as Deed;
+
+    #[deprecated(note = "renamed to `WakeReason`")]
+    #[doc(hidden)]
+    pub use orrery_view::story::WakeReason as Errand;
+}
+
+pub mod subject {
+    pub use orrery_view::subject::*;
+
+    #[deprecated(note = "renamed to `Location`")]
+    #[doc(hidden)]
+    pub use orrery_view::subject::Location as Place;
+}
+
+#[deprecated(note = "renamed to `i18n`")]
+#[doc(hidden)]
+pub mod words {
+    pub use orrery_view::i18n::*;
 }

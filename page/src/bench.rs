@@ -12,7 +12,7 @@ use leptos::prelude::*;
 use web_sys::Element;
 
 use orrery_view::intent::Intent;
-use orrery_view::raft::Troupe;
+use orrery_view::raft::SandboxMembers;
 use orrery_view::remote::Remote;
 
 use super::page::{Centre, Page};
@@ -28,19 +28,19 @@ const FRAME_NAMES: [(&str, Option<u8>); 4] = [
 /// The one `orrery-bench` benchmark that the page measures itself, because it needs the editor.
 const KEYSTROKE: &str = "keystroke-5000-lines";
 /// Number of unmeasured frames, during which the page starts and the workload is submitted.
-const FRAMES_BEFORE: usize = 120;
+const WARMUP_FRAMES: usize = 120;
 /// Number of frames until standalone etcd members are up.
-const FRAMES_START: usize = 90;
+const STARTUP_FRAMES: usize = 90;
 /// Number of measured frames (ten seconds).
 const FRAMES: usize = 600;
 /// The workload for a full cluster.
-const WORK: &str = "kubectl create deployment web --image=nginx:1.28 --replicas=30";
+const WORKLOAD: &str = "kubectl create deployment web --image=nginx:1.28 --replicas=30";
 /// The workload for standalone members, run every `PUT_FRAMES` frames.
 const PUT: &str = "etcdctl put bench frames --endpoints=https://192.168.1.11:2379";
 const PUT_FRAMES: usize = 20;
 
 /// The benchmarks that remain to be run.
-struct Run {
+struct BenchRun {
     page: Page,
     frames: std::vec::IntoIter<(&'static str, Option<u8>)>,
     names: std::vec::IntoIter<String>,
@@ -49,25 +49,25 @@ struct Run {
 }
 
 /// A frame-time benchmark in progress: main-thread milliseconds per frame, and the run to resume.
-struct Frames {
+struct FrameSamples {
     page: Page,
     name: &'static str,
     members: Option<u8>,
     spent_ms: Vec<f64>,
-    then: Option<Run>,
+    pending: Option<BenchRun>,
 }
 
 /// Returns the `bench` query parameter.
-fn asked() -> Option<String> {
+fn requested() -> Option<String> {
     let search = window().location().search().unwrap_or_default();
     web_sys::UrlSearchParams::new_with_str(&search).ok()?.get("bench")
 }
 
 /// Runs the benchmarks named in the URL. Must be called before the page requests its first frame.
 pub fn start(page: Page, engine: Remote) {
-    let Some(asked) = asked() else { return };
+    let Some(requested) = requested() else { return };
     let mut names: Vec<String> =
-        asked.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
+        requested.split(',').filter(|name| !name.is_empty()).map(Into::into).collect();
     if names.is_empty() {
         names = FRAME_NAMES.iter().map(|(name, _)| (*name).to_owned()).collect();
         names.extend(engine.benchmarks().names);
@@ -79,36 +79,38 @@ pub fn start(page: Page, engine: Remote) {
         let _ = body.append_child(&output);
     }
     // Frame-time benchmarks run first, before other benchmarks create more clusters.
-    let is_asked = |(name, _): &(&str, _)| names.iter().any(|asked| asked == name);
-    let frames: Vec<_> = FRAME_NAMES.into_iter().filter(is_asked).collect();
+    let is_requested = |(name, _): &(&str, _)| names.iter().any(|requested| requested == name);
+    let frames: Vec<_> = FRAME_NAMES.into_iter().filter(is_requested).collect();
     names.retain(|name| FRAME_NAMES.iter().all(|(frames, _)| frames != name));
-    let run = Run { page, frames: frames.into_iter(), names: names.into_iter(), engine, output };
-    run.go_on();
+    let run =
+        BenchRun { page, frames: frames.into_iter(), names: names.into_iter(), engine, output };
+    run.run_next();
 }
 
-impl Run {
+impl BenchRun {
     fn write(&self, line: &str) {
         let before = self.output.text_content().unwrap_or_default();
         self.output.set_text_content(Some(&format!("{before}{line}\n")));
     }
 
     /// Yields to the browser, then runs the next benchmark.
-    fn later(self) {
-        set_timeout(move || self.go_on(), Duration::from_millis(50));
+    fn schedule_next(self) {
+        set_timeout(move || self.run_next(), Duration::from_millis(50));
     }
 
-    fn go_on(mut self) {
+    fn run_next(mut self) {
         if let Some((name, members)) = self.frames.next() {
             let page = self.page;
             if let Some(members) = members {
                 page.centre.set(Centre::Raft);
                 // The sandbox opens only once its view has rendered.
                 set_timeout(
-                    move || page.send(Intent::Troupe(Troupe::Alone(members))),
+                    move || page.send(Intent::Troupe(SandboxMembers::Alone(members))),
                     Duration::from_millis(200),
                 );
             }
-            let frames = Frames { page, name, members, spent_ms: Vec::new(), then: Some(self) };
+            let frames =
+                FrameSamples { page, name, members, spent_ms: Vec::new(), pending: Some(self) };
             return watch_frames(StoredValue::new_local(frames));
         }
         let Some(name) = self.names.next() else { return self.write("done") };
@@ -120,22 +122,22 @@ impl Run {
                     _ => self.engine.percentile(samples, 95),
                 };
                 self.write(&format!("{KEYSTROKE} {p95:.3} ms"));
-                self.later();
+                self.schedule_next();
             });
         }
         match self.engine.measure(&name) {
-            Some(figure) => self.write(&figure),
+            Some(result) => self.write(&result),
             None => self.write(&format!("error there is no figure {name}")),
         }
-        self.later();
+        self.schedule_next();
     }
 }
 
 /// Times every frame. This callback is registered first, so all other work in the frame follows the
 /// start timestamp; the timeout it sets fires after layout and paint.
-fn watch_frames(frames: StoredValue<Frames, LocalStorage>) {
+fn watch_frames(frames: StoredValue<FrameSamples, LocalStorage>) {
     request_animation_frame(move || {
-        if frames.with_value(|frames| frames.then.is_none()) {
+        if frames.with_value(|frames| frames.pending.is_none()) {
             return;
         }
         watch_frames(frames);
@@ -144,7 +146,7 @@ fn watch_frames(frames: StoredValue<Frames, LocalStorage>) {
     });
 }
 
-fn on_frame(frames: StoredValue<Frames, LocalStorage>, spent_ms: f64) {
+fn on_frame(frames: StoredValue<FrameSamples, LocalStorage>, spent_ms: f64) {
     let counted = frames.try_update_value(|frames| {
         frames.spent_ms.push(spent_ms);
         (frames.page, frames.members, frames.spent_ms.len())
@@ -152,21 +154,21 @@ fn on_frame(frames: StoredValue<Frames, LocalStorage>, spent_ms: f64) {
     let Some((page, members, count)) = counted else { return };
     let run = |line: &str| page.send(Intent::Run(line.to_owned()));
     match (members, count) {
-        (None, 1) | (Some(_), FRAMES_START) => page.send(Intent::Play),
-        (None, FRAMES_BEFORE) => run(WORK),
-        (_, count) if count == FRAMES_BEFORE + FRAMES => {
+        (None, 1) | (Some(_), STARTUP_FRAMES) => page.send(Intent::Play),
+        (None, WARMUP_FRAMES) => run(WORKLOAD),
+        (_, count) if count == WARMUP_FRAMES + FRAMES => {
             page.send(Intent::Pause);
             frames.update_value(finish);
         }
-        (Some(_), count) if count > FRAMES_BEFORE && count.is_multiple_of(PUT_FRAMES) => run(PUT),
+        (Some(_), count) if count > WARMUP_FRAMES && count.is_multiple_of(PUT_FRAMES) => run(PUT),
         _ => {}
     }
 }
 
-fn finish(frames: &mut Frames) {
-    if let Some(run) = frames.then.take() {
-        let p95 = run.engine.percentile(&frames.spent_ms[FRAMES_BEFORE..], 95);
+fn finish(frames: &mut FrameSamples) {
+    if let Some(run) = frames.pending.take() {
+        let p95 = run.engine.percentile(&frames.spent_ms[WARMUP_FRAMES..], 95);
         run.write(&format!("{} {p95:.3} ms", frames.name));
-        run.later();
+        run.schedule_next();
     }
 }

@@ -6,22 +6,22 @@ use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
 use crate::centre::branch_name;
+use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
-use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind, IconButton};
 use orrery_view::clock::BranchId;
-use orrery_view::compare::{Comparison, Row, Sign};
-use orrery_view::drawing::{Ink, badge, pair};
+use orrery_view::compare::{Comparison, DiffMark, Difference};
+use orrery_view::drawing::{DrawStyle, badge, pair};
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
-use orrery_view::words::Lang;
 
 /// Minimum width of each map for a side-by-side layout.
-const MAP_LEAST_PX: f64 = 360.0;
+const MAP_MIN_WIDTH_PX: f64 = 360.0;
 /// Minimum height of a map.
-const MAP_PX: f64 = 440.0;
+const MAP_MIN_HEIGHT_PX: f64 = 440.0;
 /// Gap between the maps; must match the stylesheet.
 const GAP_PX: f64 = 16.0;
 /// Maximum number of table rows; beyond that the maps are more useful.
@@ -66,7 +66,7 @@ pub fn Compare() -> impl IntoView {
 
 /// Calls `read` on the current comparison, if there is one.
 fn read<T>(page: Page, read: impl FnOnce(&Comparison) -> T) -> Option<T> {
-    page.board.comparison.with(|compared| compared.as_ref().map(|compared| read(compared)))
+    page.store.comparison.with(|compared| compared.as_ref().map(|compared| read(compared)))
 }
 
 /// The number of differences, the time the branches diverged, and the legend.
@@ -77,11 +77,11 @@ fn Summary() -> impl IntoView {
         let lang = page.lang.get();
         read(page, |compared| match compared.pictures {
             Some(_) => lang.compared(compared.rows.len(), &instant(compared.at)),
-            None => lang.compare_waits().to_string(),
+            None => lang.compare_pending().to_string(),
         })
     };
-    let parted = memo(move || read(page, |compared| compared.parted).unwrap_or_default());
-    let sign = move |sign: Sign| {
+    let diverged_at = memo(move || read(page, |compared| compared.diverged_at).unwrap_or_default());
+    let sign = move |sign: DiffMark| {
         view! {
             <li class="compare__sign">
                 <svg viewBox="0 0 16 16" aria-hidden="true" inner_html=badge(sign)></svg>
@@ -94,18 +94,18 @@ fn Summary() -> impl IntoView {
         <Button
             kind=ButtonKind::Quiet
             icon="branch"
-            on_click=move |_| page.send(Intent::Seek(SeekTo::Time(parted.get_untracked())))
+            on_click=move |_| page.send(Intent::Seek(SeekTo::Time(diverged_at.get_untracked())))
         >
-            {move || page.lang.get().parted_at(&instant(parted.get()))}
+            {move || page.lang.get().diverged_at(&instant(diverged_at.get()))}
         </Button>
-        <ul class="compare__signs">{Sign::ALL.map(sign).into_iter().collect_view()}</ul>
+        <ul class="compare__signs">{DiffMark::ALL.map(sign).into_iter().collect_view()}</ul>
     }
 }
 
 /// Returns the name of the branch on `side` (0 or 1).
 fn name(page: Page, side: usize) -> Option<String> {
     let id: BranchId = read(page, |compared| compared.branches[side])?;
-    page.board.branches.with(|all| {
+    page.store.branches.with(|all| {
         let branch = all.iter().find(|branch| branch.id == id)?;
         Some(branch_name(branch, page.lang.get()))
     })
@@ -123,10 +123,10 @@ fn Maps() -> impl IntoView {
         }
     });
     let drawn = memo(move || {
-        let (whole, lang) = (width.get(), page.lang.get());
-        let half = (whole - GAP_PX) / 2.0;
-        let each = if half < MAP_LEAST_PX { whole } else { half };
-        (whole > 0.0).then(|| read(page, |compared| draw(compared, each, lang))).flatten().flatten()
+        let (total, lang) = (width.get(), page.lang.get());
+        let half = (total - GAP_PX) / 2.0;
+        let each = if half < MAP_MIN_WIDTH_PX { total } else { half };
+        (total > 0.0).then(|| read(page, |compared| draw(compared, each, lang))).flatten().flatten()
     });
     let map = move |side: usize| {
         let svg = move || drawn.with(|drawn| drawn.as_ref().map(|both| both[side].clone()));
@@ -146,7 +146,7 @@ fn draw(compared: &Comparison, width: f64, lang: Lang) -> Option<[String; 2]> {
     let symbol = |name: &str| {
         document().get_element_by_id(name).map_or_else(String::new, |symbol| symbol.inner_html())
     };
-    pair(compared, (width, MAP_PX), &Ink { colour: &colour, symbol: &symbol, lang })
+    pair(compared, (width, MAP_MIN_HEIGHT_PX), &DrawStyle { color: &colour, symbol: &symbol, lang })
 }
 
 /// The table of differences.
@@ -155,33 +155,33 @@ fn Table() -> impl IntoView {
     let page = page();
     let rows = memo(move || {
         let rows = |compared: &Comparison| compared.rows.iter().take(ROWS_MAX).cloned().collect();
-        read(page, rows).unwrap_or_else(Vec::<Row>::new)
+        read(page, rows).unwrap_or_else(Vec::<Difference>::new)
     });
     let rest = memo(move || {
         read(page, |it| (it.rows.len().saturating_sub(ROWS_MAX), it.same)).unwrap_or_default()
     });
-    let row = move |row: Row| {
+    let row = move |row: Difference| {
         let lang = page.lang.get();
         let state = |state: &Option<_>| match state {
             Some(state) => view! { <td>{lang.state(state).to_string()}</td> }.into_any(),
-            None => view! { <td class="compare__none">{lang.not_there()}</td> }.into_any(),
+            None => view! { <td class="compare__none">{lang.absent()}</td> }.into_any(),
         };
         view! {
             <tr>
-                <th scope="row">{row.what.label()}</th>
+                <th scope="row">{row.subject.label()}</th>
                 {row.states.each_ref().map(state).into_iter().collect_view()}
             </tr>
         }
     };
-    let heads = move |side| view! { <th scope="col">{move || name(page, side)}</th> };
+    let header = move |side| view! { <th scope="col">{move || name(page, side)}</th> };
     view! {
         <Show when=move || rows.with(|rows| !rows.is_empty())>
             <table class="compare__table">
                 <thead>
                     <tr>
-                        <th scope="col">{t(Lang::compare_what)}</th>
-                        {heads(0)}
-                        {heads(1)}
+                        <th scope="col">{t(Lang::compare_differences)}</th>
+                        {header(0)}
+                        {header(1)}
                     </tr>
                 </thead>
                 <tbody>{move || rows.get().into_iter().map(row).collect_view()}</tbody>

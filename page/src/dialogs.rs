@@ -3,18 +3,18 @@
 
 use leptos::prelude::*;
 
-use crate::desk::Begin;
 use crate::dom;
+use crate::export_import::ExportImportDialog;
 use crate::page::{Dialog, page};
-use crate::portable::Portable;
-use crate::share::Share;
+use crate::share::ShareDialog;
 use crate::text::t;
 use crate::url;
 use crate::widgets::{Button, ButtonKind, Modal, Number};
-use orrery_view::hands::scale_command;
+use crate::workspace::NewClusterDialog;
+use orrery_view::actions::scale_command;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::subject::ObjectId;
-use orrery_view::words::Lang;
 
 /// Maximum number of replicas in the scale dialog.
 const REPLICAS_MAX: u32 = 1000;
@@ -29,20 +29,30 @@ pub fn Dialogs() -> impl IntoView {
     let page = page();
     move || {
         Some(match page.dialog.get()? {
-            Dialog::Help => view! { <KeySheet/> }.into_any(),
-            Dialog::Scale(id, now) => view! { <Scale id=id now=now/> }.into_any(),
+            Dialog::Help => view! { <HelpDialog/> }.into_any(),
+            Dialog::Scale(id, current) => view! { <ScaleDialog id=id current=current/> }.into_any(),
             // These need the engine, so they open once it has loaded.
-            Dialog::Begin => page.desk.get().map(|desk| view! { <Begin desk=desk/> })?.into_any(),
-            Dialog::Portable => page.desk.get().map(|_| view! { <Portable/> })?.into_any(),
-            Dialog::Share => page.desk.get().map(|desk| view! { <Share desk=desk/> })?.into_any(),
+            Dialog::NewCluster => page
+                .workspace
+                .get()
+                .map(|workspace| view! { <NewClusterDialog workspace=workspace/> })?
+                .into_any(),
+            Dialog::ExportImport => {
+                page.workspace.get().map(|_| view! { <ExportImportDialog/> })?.into_any()
+            }
+            Dialog::Share => page
+                .workspace
+                .get()
+                .map(|workspace| view! { <ShareDialog workspace=workspace/> })?
+                .into_any(),
         })
     }
 }
 
 /// A row of the keyboard help: the keys and their description.
-type Line = (&'static [&'static str], fn(Lang) -> &'static str);
+type Shortcut = (&'static [&'static str], fn(Lang) -> &'static str);
 
-const LINES: [Line; 14] = [
+const SHORTCUTS: [Shortcut; 14] = [
     (&["Space", "K"], Lang::key_play),
     (&[",", "."], Lang::key_step),
     (&["←", "→"], Lang::key_seek),
@@ -60,7 +70,7 @@ const LINES: [Line; 14] = [
 ];
 
 #[component]
-fn KeySheet() -> impl IntoView {
+fn HelpDialog() -> impl IntoView {
     let page = page();
     let title = t(Lang::keys_title);
     let large = RwSignal::new(dom::root_is("data-text", LARGE));
@@ -69,11 +79,11 @@ fn KeySheet() -> impl IntoView {
         dom::set_root("data-text", text.unwrap_or_default());
         url::write(&[("text", text)], false);
     });
-    let line = |(keys, word): &'static Line| {
+    let line = |(keys, description): &'static Shortcut| {
         let keys = keys.iter().map(|key| view! { <kbd>{*key}</kbd> });
         view! {
             <dt class="keys__keys">{keys.collect_view()}</dt>
-            <dd>{t(*word)}</dd>
+            <dd>{t(*description)}</dd>
         }
     };
     view! {
@@ -82,9 +92,9 @@ fn KeySheet() -> impl IntoView {
             on_close=move |()| page.dialog.set(None)
         >
             <p class="keys__note">{t(Lang::keys_scope)}</p>
-            <dl class="keys">{LINES.iter().map(line).collect_view()}</dl>
-            <Switch id="single-keys" word=Lang::keys_switch state=page.single_keys/>
-            <Switch id="large-text" word=Lang::large_text state=large/>
+            <dl class="keys">{SHORTCUTS.iter().map(line).collect_view()}</dl>
+            <Switch id="single-keys" label=Lang::keys_switch state=page.single_keys/>
+            <Switch id="large-text" label=Lang::large_text state=large/>
             <p class="keys__note">{t(Lang::about)}</p>
         </Modal>
     }
@@ -95,12 +105,12 @@ fn KeySheet() -> impl IntoView {
 fn Switch(
     /// The `id` of the label element.
     id: &'static str,
-    word: fn(Lang) -> &'static str,
+    label: fn(Lang) -> &'static str,
     state: RwSignal<bool>,
 ) -> impl IntoView {
     view! {
         <div class="keys__switch">
-            <span id=id>{t(word)}</span>
+            <span id=id>{t(label)}</span>
             <button
                 type="button"
                 role="switch"
@@ -114,33 +124,33 @@ fn Switch(
 }
 
 #[component]
-fn Scale(
+fn ScaleDialog(
     /// The object to scale.
     id: ObjectId,
     /// The current desired replica count.
-    now: u32,
+    current: u32,
 ) -> impl IntoView {
     let page = page();
-    let wanted = RwSignal::new(now);
+    let desired = RwSignal::new(current);
     let title = {
         let name = id.slash();
         Signal::derive(move || format!("{} {name}", page.lang.get().scale_title()))
     };
-    let command = Signal::derive(move || scale_command(&id, wanted.get()));
+    let command = Signal::derive(move || scale_command(&id, desired.get()));
     let replicas = t(Lang::scale_replicas);
     let close = move || page.dialog.set(None);
     let apply = move || {
         let line = command.get_untracked();
         close();
-        page.act(orrery_view::hands::Act::Send(Intent::Run(line)));
+        page.act(orrery_view::actions::MenuAction::Send(Intent::Run(line)));
     };
     view! {
         <Modal title=title on_close=move |()| close()>
             <Number
                 id="replicas"
                 label=Signal::derive(move || replicas().to_string())
-                value=wanted
-                most=REPLICAS_MAX
+                value=desired
+                max=REPLICAS_MAX
                 autofocus=true
                 on_enter=move |()| apply()
             />

@@ -23,7 +23,7 @@ pub fn set_root(name: &str, value: &str) {
 
 /// Returns whether an attribute of the root element equals `value`.
 pub fn root_is(name: &str, value: &str) -> bool {
-    root().and_then(|root| root.get_attribute(name)).is_some_and(|is| is == value)
+    root().and_then(|root| root.get_attribute(name)).is_some_and(|actual| actual == value)
 }
 
 /// Removes the element with this `id`.
@@ -65,24 +65,24 @@ pub fn media(query: &str) -> bool {
     found.is_some_and(|list| list.matches())
 }
 
-pub fn calm() -> bool {
+pub fn prefers_reduced_motion() -> bool {
     media("(prefers-reduced-motion: reduce)")
 }
 
 /// Calls `callback` with the inner width and height of `element`, initially and on every resize,
 /// until the calling component is unmounted.
-pub fn on_resize(element: &Element, then: impl Fn(f64, f64) + 'static) {
+pub fn on_resize(element: &Element, callback: impl Fn(f64, f64) + 'static) {
     let watched = element.clone();
     let report = Closure::<dyn Fn()>::new(move || {
-        then(f64::from(watched.client_width()), f64::from(watched.client_height()));
+        callback(f64::from(watched.client_width()), f64::from(watched.client_height()));
     });
     let observer = web_sys::ResizeObserver::new(report.as_ref().unchecked_ref());
     if let Ok(observer) = observer {
         observer.observe(element);
         // The observer and its closure must live as long as the component.
-        let kept = StoredValue::new_local(Some((observer, report)));
+        let handles = StoredValue::new_local(Some((observer, report)));
         on_cleanup(move || {
-            if let Some((observer, _)) = kept.try_update_value(Option::take).flatten() {
+            if let Some((observer, _)) = handles.try_update_value(Option::take).flatten() {
                 observer.disconnect();
             }
         });
@@ -90,11 +90,11 @@ pub fn on_resize(element: &Element, then: impl Fn(f64, f64) + 'static) {
 }
 
 /// Downloads `url` as a file called `name`.
-pub fn save(name: &str, address: &str) {
+pub fn save(name: &str, url: &str) {
     let Ok(link) = document().create_element("a") else {
         return;
     };
-    for (attribute, value) in [("download", name), ("href", address)] {
+    for (attribute, value) in [("download", name), ("href", url)] {
         // These attribute names are valid, so this cannot fail.
         let _ = link.set_attribute(attribute, value);
     }
@@ -115,11 +115,11 @@ pub fn copy(text: &str) -> Option<JsValue> {
 
 /// Loads `path` with the function `loader` of the script in `index.html` and passes the result to
 /// `callback`. A failure is only logged.
-pub fn load(how: &str, path: &'static str, then: impl FnOnce(JsValue) + 'static) {
-    let done = Closure::once_into_js(then);
+pub fn load(loader: &str, path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
+    let done = Closure::once_into_js(callback);
     // Wasm has no `import()` or `fetch()`, so the script provides them.
     let script = get(&window(), "orrery");
-    let Some(promise) = call(&script, how, &[&path.into()]) else {
+    let Some(promise) = call(&script, loader, &[&path.into()]) else {
         return;
     };
     let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));

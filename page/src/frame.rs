@@ -40,15 +40,15 @@ fn tick(page: Page, frame: StoredValue<Frame, LocalStorage>) {
     let speed = page.with_host(|host| host.speed());
     state.pace.begin(elapsed, speed);
     let busy = run_slices(page, &mut state.pace, start);
-    let goes_on = busy || page.with_host(|host| host.speed()).is_some();
-    state.last_ms = goes_on.then_some(start);
+    let keep_running = busy || page.with_host(|host| host.speed()).is_some();
+    state.last_ms = keep_running.then_some(start);
     let reached = speed.and_then(|speed| state.pace.shortfall(speed));
-    if page.reached.get_untracked() != reached {
-        page.reached.set(reached);
+    if page.actual_speed.get_untracked() != reached {
+        page.actual_speed.set(reached);
     }
     frame.set_value(state);
     page.drain();
-    if goes_on {
+    if keep_running {
         wake(page, frame);
     }
 }
@@ -61,10 +61,11 @@ fn run_slices(page: Page, pace: &mut Pace, start: f64) -> bool {
         pace.pay(slice.simulated);
         let idle = slice.simulated.is_zero() && !slice.busy;
         let done = pace.owed().is_zero() && !slice.busy;
-        let late = dom::now_ms() - start >= pace.share(slice.loads).as_secs_f64() * 1000.0;
-        if idle || done || late {
+        let over_budget =
+            dom::now_ms() - start >= pace.share(slice.is_loading).as_secs_f64() * 1000.0;
+        if idle || done || over_budget {
             pace.end();
-            return slice.goes_on();
+            return slice.has_more_work();
         }
     }
 }

@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 
 /// The SVG symbols that every icon references.
-const SHEET: &str = include_str!("icons.svg");
+const SPRITE: &str = include_str!("icons.svg");
 
 /// The SVG sprite, rendered once per document.
 #[component]
-pub fn IconSheet() -> impl IntoView {
-    view! { <svg class="icon-sheet" aria-hidden="true"><defs inner_html=SHEET></defs></svg> }
+pub fn IconSprite() -> impl IntoView {
+    view! { <svg class="icon-sprite" aria-hidden="true"><defs inner_html=SPRITE></defs></svg> }
 }
 
 /// A decorative icon; the parent element must provide the accessible name.

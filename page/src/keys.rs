@@ -10,7 +10,7 @@ use super::page::{Dialog, Page};
 
 /// A key action that the focused component must handle itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Local {
+pub enum LocalAction {
     /// Moves the focus on the map.
     Move(Direction),
     /// Opens the action menu of the focused item.
@@ -18,7 +18,7 @@ pub enum Local {
 }
 
 /// Handles a key press in `area`, passing component-specific actions to `local`.
-pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(Local)) {
+pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(LocalAction)) {
     let key = event.key();
     let press = Press {
         key: &key,
@@ -26,27 +26,27 @@ pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(L
         modified: event.ctrl_key() || event.alt_key() || event.meta_key(),
     };
     let single = page.single_keys.get_untracked();
-    let done = page.board.clock.with_untracked(|clock| {
-        page.board.lanes.with_untracked(|lanes| action(press, area, single, clock, lanes))
+    let key_action = page.store.clock.with_untracked(|clock| {
+        page.store.lanes.with_untracked(|lanes| action(press, area, single, clock, lanes))
     });
-    let Some(done) = done else {
+    let Some(key_action) = key_action else {
         return;
     };
-    if done == KeyAction::Deselect && page.selected.with_untracked(Option::is_none) {
+    if key_action == KeyAction::Deselect && page.selected.with_untracked(Option::is_none) {
         // With nothing to deselect, let the event propagate to an ancestor.
         return;
     }
     event.prevent_default();
     event.stop_propagation();
-    let extent = page.board.lanes.with_untracked(|lanes| lanes.extent());
-    let now = page.board.clock.with_untracked(|clock| clock.time);
-    match done {
+    let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
+    let now = page.store.clock.with_untracked(|clock| clock.time);
+    match key_action {
         KeyAction::Send(intent) => page.send(intent),
-        KeyAction::Move(direction) => local(Local::Move(direction)),
-        KeyAction::Menu => local(Local::Menu),
+        KeyAction::Move(direction) => local(LocalAction::Move(direction)),
+        KeyAction::Menu => local(LocalAction::Menu),
         KeyAction::Help => page.dialog.set(Some(Dialog::Help)),
-        KeyAction::Zoom(closer) => {
-            page.window.update(|window| *window = window.zoomed(closer, now, extent));
+        KeyAction::Zoom(zoom_in) => {
+            page.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
         }
         KeyAction::Pan(right) => {
             page.window.update(|window| *window = window.panned(right, extent))

@@ -14,10 +14,10 @@ use super::page::Page;
 use orrery_view::remote::Benchmarks;
 
 /// Time allowed for CodeMirror, which displays the diagnostics, to load after the first paint.
-const EDITOR_COMES: Duration = Duration::from_secs(3);
+const EDITOR_LOAD_DELAY: Duration = Duration::from_secs(3);
 /// Number of unmeasured keystrokes, which warm up the browser's JIT compiler.
-const KEYS_BEFORE: usize = 20;
-const BETWEEN_KEYS: Duration = Duration::from_millis(50);
+const WARMUP_KEYS: usize = 20;
+const KEY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A callback that receives the latency of each keystroke, in milliseconds.
 type Report = Box<dyn FnOnce(&[f64])>;
@@ -28,34 +28,34 @@ struct Typist {
     /// The time of the last key press; `None` once its result has been displayed.
     pressed_ms: Option<f64>,
     spent_ms: Vec<f64>,
-    then: Option<Report>,
+    report: Option<Report>,
 }
 
 /// Types into the editor and reports the latency of each keystroke, in milliseconds.
-pub fn measure(page: Page, input: Benchmarks, then: impl FnOnce(&[f64]) + 'static) {
+pub fn measure(page: Page, input: Benchmarks, report: impl FnOnce(&[f64]) + 'static) {
     let typist = StoredValue::new_local(Typist {
         letters: input.typed.chars().collect::<Vec<_>>().into_iter(),
         pressed_ms: None,
         spent_ms: Vec::new(),
-        then: Some(Box::new(then)),
+        report: Some(Box::new(report)),
     });
     Effect::new(move || {
-        page.board.diagnostics.track();
+        page.store.diagnostics.track();
         // The microtask runs after the effects that render the diagnostics.
-        queue_microtask(move || typist.update_value(Typist::shown));
+        queue_microtask(move || typist.update_value(Typist::record_sample));
     });
     page.files.open("shops.yaml".into(), input.manifest);
-    set_timeout(move || go_to_mistake(typist), EDITOR_COMES);
+    set_timeout(move || go_to_error(typist), EDITOR_LOAD_DELAY);
 }
 
 /// Moves the cursor to the first error by clicking it in the problem list.
-fn go_to_mistake(typist: StoredValue<Typist, LocalStorage>) {
+fn go_to_error(typist: StoredValue<Typist, LocalStorage>) {
     // Without a problem to click, the result is infinite.
     let problem = document().query_selector(".problems__one").ok().flatten();
     if let Some(problem) = problem.and_then(|problem| problem.dyn_into::<HtmlElement>().ok()) {
         problem.click();
     }
-    set_timeout(move || press(typist), BETWEEN_KEYS);
+    set_timeout(move || press(typist), KEY_INTERVAL);
 }
 
 fn press(typist: StoredValue<Typist, LocalStorage>) {
@@ -65,7 +65,7 @@ fn press(typist: StoredValue<Typist, LocalStorage>) {
             let letter = letter.to_string().into();
             // To the editor, `insertText` is indistinguishable from real typing.
             dom::call(&document(), "execCommand", &[&"insertText".into(), &false.into(), &letter]);
-            set_timeout(move || press(typist), BETWEEN_KEYS);
+            set_timeout(move || press(typist), KEY_INTERVAL);
         }
         Some(None) => typist.update_value(Typist::finish),
         None => {}
@@ -73,7 +73,7 @@ fn press(typist: StoredValue<Typist, LocalStorage>) {
 }
 
 impl Typist {
-    fn shown(&mut self) {
+    fn record_sample(&mut self) {
         if let Some(pressed) = self.pressed_ms.take() {
             // Reading `offsetHeight` forces a layout.
             let _ = document().body().map(|body| body.offset_height());
@@ -82,7 +82,7 @@ impl Typist {
     }
 
     fn finish(&mut self) {
-        let Some(then) = self.then.take() else { return };
-        then(self.spent_ms.get(KEYS_BEFORE..).unwrap_or_default());
+        let Some(report) = self.report.take() else { return };
+        report(self.spent_ms.get(WARMUP_KEYS..).unwrap_or_default());
     }
 }

@@ -10,11 +10,11 @@ use super::dom;
 use super::editor::Editor;
 use super::header::Header;
 
-use super::icons::{Icon, IconSheet};
+use super::derived::{distinct, memo};
+use super::icons::{Icon, IconSprite};
 use super::inspector::Inspector;
 use super::live::LiveRegion;
-use super::page::{Centre, Panel, page};
-use super::steady::{memo, steady};
+use super::page::{Centre, LayoutPanel, page};
 use super::text::t;
 use super::timebar::TimeBar;
 use super::widgets::Split;
@@ -22,7 +22,7 @@ use super::widgets::menu::MenuHost;
 use super::widgets::split::Axis;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 /// The full (not embedded) page.
 #[component]
@@ -39,14 +39,14 @@ pub fn Layout() -> impl IntoView {
             console.get(),
         )
     };
-    let booting = steady(move || page.board.clock.with(|clock| clock.booting));
-    let follows = memo(move || page.board.follows());
-    let compares = memo(move || {
-        page.board.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft
+    let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
+    let has_walkthrough = memo(move || page.store.has_walkthrough());
+    let is_comparing = memo(move || {
+        page.store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft
     });
-    let by_steps = page.board.by_steps;
+    let by_steps = page.store.by_steps;
     view! {
-        <IconSheet/>
+        <IconSprite/>
         <SkipLink/>
         <div
             class="page"
@@ -54,18 +54,18 @@ pub fn Layout() -> impl IntoView {
             class:page--no-right=move || !page.right_open.get()
             data-panel=move || page.panel.get().slug()
             data-booting=move || booting.get().then_some("")
-            data-telling=move || follows.get().then_some("")
+            data-walkthrough=move || has_walkthrough.get().then_some("")
             data-steps=move || by_steps.get().then_some("")
-            data-comparing=move || compares.get().then_some("")
+            data-comparing=move || is_comparing.get().then_some("")
             style=style
         >
             <Header/>
             <main class="page__panels">
                 <LeftColumn console=console/>
                 <div class="page__stage" id="stage" tabindex="-1">
-                    <ColumnEdge label=Lang::resize_left size=left open=page.left_open/>
+                    <ColumnSplitter label=Lang::resize_left size=left open=page.left_open/>
                     <CentrePanel/>
-                    <ColumnEdge
+                    <ColumnSplitter
                         label=Lang::resize_right
                         size=right
                         open=page.right_open
@@ -93,7 +93,7 @@ fn SkipLink() -> impl IntoView {
     let page = page();
     let go = move |event: web_sys::MouseEvent| {
         event.prevent_default();
-        page.panel.set(Panel::Stage);
+        page.panel.set(LayoutPanel::Stage);
         dom::focus("stage");
         if let Some(key) = page.map_focus.get_untracked() {
             dom::focus(&key.dom_id());
@@ -118,8 +118,8 @@ fn LeftColumn(
                 label=Signal::derive(move || label().to_string())
                 axis=Axis::Rows
                 size=console
-                least=96.0
-                most=640.0
+                min=96.0
+                max=640.0
                 after=true
                 on_toggle=move |()| console.set(248.0)
             />
@@ -131,7 +131,7 @@ fn LeftColumn(
 
 /// The splitter of a side column. A double click hides the column.
 #[component]
-fn ColumnEdge(
+fn ColumnSplitter(
     /// The accessible name.
     label: fn(Lang) -> &'static str,
     /// The column's width in pixels.
@@ -148,8 +148,8 @@ fn ColumnEdge(
             label=Signal::derive(move || label().to_string())
             axis=Axis::Columns
             size=size
-            least=260.0
-            most=640.0
+            min=260.0
+            max=640.0
             after=after
             on_toggle=move |()| open.update(|open| *open = !*open)
         />
@@ -160,30 +160,30 @@ fn ColumnEdge(
 #[component]
 fn PanelBar() -> impl IntoView {
     let page = page();
-    let item = move |panel: Panel| {
-        let (icon, word): (_, fn(Lang) -> &'static str) = match panel {
-            Panel::Stage => ("map", Lang::panel_stage),
-            Panel::Editor => ("file", Lang::panel_editor),
-            Panel::Terminal => ("terminal", Lang::panel_terminal),
-            Panel::Record => ("record", Lang::panel_record),
-            Panel::Inspector => ("inspect", Lang::panel_inspector),
+    let item = move |panel: LayoutPanel| {
+        let (icon, label): (_, fn(Lang) -> &'static str) = match panel {
+            LayoutPanel::Stage => ("map", Lang::panel_stage),
+            LayoutPanel::Editor => ("file", Lang::panel_editor),
+            LayoutPanel::Terminal => ("terminal", Lang::panel_terminal),
+            LayoutPanel::Activity => ("record", Lang::panel_record),
+            LayoutPanel::Inspector => ("inspect", Lang::panel_inspector),
         };
         view! {
             <button
                 type="button"
                 class="panel-bar__item"
-                class:panel-bar__item--stage=panel == Panel::Stage
+                class:panel-bar__item--stage=panel == LayoutPanel::Stage
                 aria-current=move || (page.panel.get() == panel).then_some("true")
                 on:click=move |_| page.panel.set(panel)
             >
                 <Icon name=icon/>
-                <span>{t(word)}</span>
+                <span>{t(label)}</span>
             </button>
         }
     };
     view! {
         <nav class="panel-bar" aria-label=t(Lang::panels)>
-            {Panel::ALL.map(item).collect_view()}
+            {LayoutPanel::ALL.map(item).collect_view()}
         </nav>
     }
 }

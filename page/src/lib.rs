@@ -12,19 +12,19 @@
 //! - `widgets`: generic components; `icons`: SVG symbols; `text`: localized text.
 //! - one directory per panel, each with a stylesheet in `style/`.
 
+mod actions;
 mod bench;
-mod board;
 mod centre;
 mod compare;
 mod console;
-mod desk;
+mod derived;
 mod dialogs;
 mod dom;
 mod editor;
 mod embed;
 mod engine;
+mod export_import;
 mod frame;
-mod hands;
 mod header;
 mod icons;
 mod inspector;
@@ -35,18 +35,18 @@ mod live;
 mod network;
 mod objects;
 mod page;
+mod panel;
 mod panic;
-mod portable;
 mod raft;
 mod share;
-mod sheet;
 mod stage;
-mod steady;
-mod telling;
+mod store;
 mod text;
 mod timebar;
 mod url;
+mod walkthrough;
 mod widgets;
+mod workspace;
 
 use leptos::mount::{UnmountHandle, mount_to};
 use leptos::prelude::*;
@@ -56,7 +56,7 @@ use web_sys::HtmlElement;
 
 use orrery_view::intent::Intent;
 use orrery_view::library::Library;
-use orrery_view::raft::Troupe;
+use orrery_view::raft::SandboxMembers;
 use orrery_view::remote::DEFAULT_SEED;
 
 use page::Page;
@@ -70,47 +70,47 @@ pub async fn start() {
 }
 
 /// Mounts the page in `parent`, without examples.
-pub fn mount(home: HtmlElement) -> UnmountHandle<impl Mountable> {
-    mount_with(home, None)
+pub fn mount(parent: HtmlElement) -> UnmountHandle<impl Mountable> {
+    mount_with(parent, None)
 }
 
-fn mount_with(home: HtmlElement, examples: Option<String>) -> UnmountHandle<impl Mountable> {
+fn mount_with(parent: HtmlElement, examples: Option<String>) -> UnmountHandle<impl Mountable> {
     panic::install();
-    mount_to(home, move || view! { <App examples=examples/> })
+    mount_to(parent, move || view! { <App examples=examples/> })
 }
 
 /// The root component: the page with the cluster that the URL specifies.
 #[component]
 fn App(examples: Option<String>) -> impl IntoView {
-    let address = url::read();
-    let seed = address.seed.unwrap_or(DEFAULT_SEED);
+    let params = url::read();
+    let seed = params.seed.unwrap_or(DEFAULT_SEED);
     let library = examples.as_deref().map_or(Ok(Library::default()), Library::parse);
-    let page = Page::new(&address, seed, library.clone().unwrap_or_default());
+    let page = Page::new(&params, seed, library.clone().unwrap_or_default());
     provide_context(page);
     if let Err(error) = library {
         page.offer(&error, None);
     }
     let document = url::document();
-    let is_first_cluster = document.is_none()
-        && (seed, address.masters, address.members) == (DEFAULT_SEED, None, None);
+    let is_first_cluster =
+        document.is_none() && (seed, params.masters, params.members) == (DEFAULT_SEED, None, None);
     if document.is_some() {
         // The document includes its own files.
         page.files.clear(false);
     }
     // A full session defines its own topology, but a manifest or example may need these settings.
     if document.is_none_or(|document| document.contains('=')) {
-        if let Some(masters) = address.masters {
+        if let Some(masters) = params.masters {
             page.send(Intent::Masters(masters));
         }
-        if let Some(members) = address.members {
-            page.send(Intent::Troupe(Troupe::Alone(members)));
+        if let Some(members) = params.members {
+            page.send(Intent::Troupe(SandboxMembers::Alone(members)));
         }
     }
     spawn_local_scoped_with_cancellation(connect(page, seed, examples.unwrap_or_default()));
     if page.embed {
         // The loading shell stays until the embed is ready to replace it.
         return view! {
-            {move || page.desk.get().map(embed::embed)}
+            {move || page.workspace.get().map(embed::embed)}
             <widgets::toast::Toasts/>
         }
         .into_any();
@@ -132,6 +132,6 @@ async fn connect(page: Page, seed: u64, examples: String) {
         remote.describe(descriptions);
     }
     bench::start(page, remote.clone());
-    desk::start(page);
+    workspace::start(page);
     page.connect(Box::new(remote));
 }

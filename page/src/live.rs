@@ -11,32 +11,32 @@ use super::page::page;
 #[component]
 pub fn LiveRegion() -> impl IntoView {
     let page = page();
-    let said = RwSignal::new(String::new());
+    let announcement = RwSignal::new(String::new());
     let announcer = StoredValue::new(Announcer::default());
     let waiting = StoredValue::new(false);
-    let speak = move || {
+    let announce = move || {
         waiting.set_value(false);
         let lang = page.lang.get_untracked();
-        let pods = page.board.picture;
+        let pods = page.store.picture;
         let sentence = pods.with_value(|picture| pods_sentence(picture.pods.values(), lang));
         let scrubbing = page.scrubbing.get_untracked();
         let offered =
             announcer.try_update_value(|announcer| announcer.offer(PAUSE, scrubbing, &sentence));
         if let Some(sentence) = offered.flatten() {
-            said.set(sentence);
+            announcement.set(sentence);
         }
     };
     Effect::new(move || {
-        page.board.revision.track();
+        page.store.revision.track();
         if !waiting.get_value() {
             waiting.set_value(true);
             // Wait slightly longer than the pause, so that related changes are announced together.
-            set_timeout(speak, PAUSE + Duration::from_millis(50));
+            set_timeout(announce, PAUSE + Duration::from_millis(50));
         }
     });
     view! {
         <div class="unseen" role="status" aria-live="polite">
-            {said}
+            {announcement}
         </div>
     }
 }

@@ -8,28 +8,28 @@ use std::time::Duration;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use orrery_view::actions::MenuAction;
 use orrery_view::clock::Speed;
-use orrery_view::document::Opened;
-use orrery_view::hands::Act;
+use orrery_view::document::OpenResult;
+use orrery_view::editor::FileView;
 use orrery_view::host::{Change, Host, Notice};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::lanes::Window;
 use orrery_view::library::Library;
-use orrery_view::manuscript::FileView;
+use orrery_view::panel::is_on_machine;
 use orrery_view::picture::PictureChange;
 use orrery_view::relay::Relay;
-use orrery_view::sheet::is_on_machine;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_view::words::Lang;
 
-use super::board::{Board, set_if_new};
-use super::desk::Desk;
 use super::dom;
 use super::editor::Files;
 use super::frame::Frame;
-use super::url::{self, Address};
+use super::store::{ViewStore, set_if_changed};
+use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
+use super::workspace::Workspace;
 
 /// The view shown in the center of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -62,19 +62,19 @@ impl Centre {
 
 /// The visible panel on screens that fit only one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Panel {
+pub enum LayoutPanel {
     /// The cluster view.
     Stage,
     Editor,
     Terminal,
-    Record,
+    Activity,
     Inspector,
 }
 
-impl Panel {
+impl LayoutPanel {
     /// All panels, in panel bar order.
     pub const ALL: [Self; 5] =
-        [Self::Stage, Self::Editor, Self::Terminal, Self::Record, Self::Inspector];
+        [Self::Stage, Self::Editor, Self::Terminal, Self::Activity, Self::Inspector];
 
     /// Returns the value of `data-panel`.
     pub const fn slug(self) -> &'static str {
@@ -82,7 +82,7 @@ impl Panel {
             Self::Stage => "stage",
             Self::Editor => "editor",
             Self::Terminal => "terminal",
-            Self::Record => "record",
+            Self::Activity => "record",
             Self::Inspector => "inspector",
         }
     }
@@ -93,9 +93,9 @@ impl Panel {
 pub enum Dialog {
     /// Keyboard help.
     Help,
-    Begin,
+    NewCluster,
     /// Export and import.
-    Portable,
+    ExportImport,
     /// Sharing as a link, an embed or an image.
     Share,
     /// Scaling an object, with its current replica count.
@@ -105,22 +105,22 @@ pub enum Dialog {
 /// A temporary notification.
 #[derive(Clone)]
 pub struct Toast {
-    pub number: u64,
+    pub id: u64,
     pub notice: Notice,
     /// An optional action button.
-    pub offer: Option<Offer>,
+    pub action: Option<ToastAction>,
 }
 
 /// A toast's button: its label and its handler.
 ///
 /// Not a `Callback`, which would be disposed with the component that created it, such as a dialog.
-pub type Offer = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
+pub type ToastAction = (fn(Lang) -> &'static str, Arc<dyn Fn() + Send + Sync>);
 
 /// The context shared by all components. It holds only handles, so it is cheap to copy.
 #[derive(Clone, Copy)]
 pub struct Page {
     /// The signals fed by the engine.
-    pub board: Board,
+    pub store: ViewStore,
     pub lang: RwSignal<Lang>,
     /// Whether the theme is dark.
     pub dark: RwSignal<bool>,
@@ -131,7 +131,7 @@ pub struct Page {
     /// Whether the Placement view is a table instead of a map.
     pub as_table: RwSignal<bool>,
     /// The visible panel on small screens.
-    pub panel: RwSignal<Panel>,
+    pub panel: RwSignal<LayoutPanel>,
     /// The selected tab below the editor.
     pub console: RwSignal<&'static str>,
     /// Whether the left column is shown on large screens.
@@ -148,11 +148,11 @@ pub struct Page {
     /// Whether single-character shortcuts are enabled.
     pub single_keys: RwSignal<bool>,
     /// The speed actually achieved, if lower than requested.
-    pub reached: RwSignal<Option<Speed>>,
+    pub actual_speed: RwSignal<Option<Speed>>,
     /// The files open in the editor.
     pub files: Files,
     /// A position for the editor to jump to.
-    pub reveal: RwSignal<Option<orrery_view::manuscript::Caret>>,
+    pub reveal: RwSignal<Option<orrery_view::editor::Caret>>,
     /// The open menu.
     pub menu: RwSignal<Option<OpenMenu>>,
     /// The open dialog.
@@ -160,7 +160,7 @@ pub struct Page {
     /// The visible toasts.
     pub toasts: RwSignal<Vec<Toast>>,
     /// Saves and opens sessions; `None` until the engine has loaded.
-    pub desk: RwSignal<Option<Desk>>,
+    pub workspace: RwSignal<Option<Workspace>>,
     /// Whether the map shows the prerecorded default cluster instead of a live one.
     pub shows_preview: RwSignal<bool>,
     /// Commands queued until the cluster is ready.
@@ -168,9 +168,9 @@ pub struct Page {
     /// The manifest to open when no other file is open.
     pub first_file: StoredValue<Option<FileView>>,
     /// The number of user actions that should be persisted.
-    pub done: RwSignal<u64>,
+    pub change_count: RwSignal<u64>,
     /// The result of opening a document.
-    pub opened: RwSignal<Option<Opened>>,
+    pub opened: RwSignal<Option<OpenResult>>,
     next_toast: StoredValue<u64>,
     relay: StoredValue<Rc<RefCell<Relay>>, LocalStorage>,
     frame: StoredValue<Frame, LocalStorage>,
@@ -183,16 +183,16 @@ pub fn page() -> Page {
 
 impl Page {
     /// Creates a page configured by `params`, waiting for an engine with this seed.
-    pub fn new(address: &Address, seed: u64, library: Library) -> Self {
+    pub fn new(params: &UrlParams, seed: u64, library: Library) -> Self {
         let relay = Relay::with_library(seed, &library);
         let page = Self {
-            board: Board::new(),
-            lang: RwSignal::new(address.lang),
-            dark: RwSignal::new(address.dark),
-            centre: RwSignal::new(address.centre),
-            embed: address.embed,
-            as_table: RwSignal::new(address.table),
-            panel: RwSignal::new(Panel::Stage),
+            store: ViewStore::new(),
+            lang: RwSignal::new(params.lang),
+            dark: RwSignal::new(params.dark),
+            centre: RwSignal::new(params.centre),
+            embed: params.embed,
+            as_table: RwSignal::new(params.table),
+            panel: RwSignal::new(LayoutPanel::Stage),
             console: RwSignal::new("terminal"),
             left_open: RwSignal::new(true),
             right_open: RwSignal::new(true),
@@ -201,29 +201,29 @@ impl Page {
             window: RwSignal::new(Window::All),
             scrubbing: RwSignal::new(false),
             single_keys: RwSignal::new(true),
-            reached: RwSignal::new(None),
+            actual_speed: RwSignal::new(None),
             files: Files::new(),
             reveal: RwSignal::new(None),
             menu: RwSignal::new(None),
             dialog: RwSignal::new(None),
             toasts: RwSignal::new(Vec::new()),
-            desk: RwSignal::new(None),
+            workspace: RwSignal::new(None),
             shows_preview: RwSignal::new(false),
             queued: RwSignal::new(Vec::new()),
             first_file: StoredValue::new(library.first()),
-            done: RwSignal::new(0),
+            change_count: RwSignal::new(0),
             opened: RwSignal::new(None),
             next_toast: StoredValue::new(0),
             relay: StoredValue::new_local(Rc::new(RefCell::new(relay))),
             frame: StoredValue::new_local(Frame::default()),
         };
-        page.reflect_address();
+        page.sync_url();
         page.drain();
         page
     }
 
     /// Keeps the root element's attributes and the URL in sync with the page state.
-    fn reflect_address(self) {
+    fn sync_url(self) {
         Effect::new(move |before: Option<Lang>| {
             let lang = self.lang.get();
             dom::set_root("lang", lang.tag());
@@ -251,26 +251,26 @@ impl Page {
     }
 
     /// Switches the center view and pushes a browser history entry.
-    pub fn look_at(self, centre: Centre) {
+    pub fn show_view(self, centre: Centre) {
         if self.centre.get_untracked() != centre {
             // An embed must not add to the host page's history.
             url::write(&[("view", centre.slug())], !self.embed);
         }
         self.centre.set(centre);
-        self.panel.set(Panel::Stage);
+        self.panel.set(LayoutPanel::Stage);
         self.end_comparison();
     }
 
     /// Ends the branch comparison, if one is open.
     pub fn end_comparison(self) {
-        if self.board.comparison.with_untracked(Option::is_some) {
+        if self.store.comparison.with_untracked(Option::is_some) {
             self.send(Intent::Compare(None));
         }
     }
 
     /// Sends an intent to the engine and applies the resulting changes.
     pub fn send(self, intent: Intent) {
-        let (is_kept, is_reported) = (intent.is_kept(), intent.gives_command());
+        let (is_persisted, is_reported) = (intent.needs_save(), intent.is_command());
         if let Intent::Select(subject) = &intent {
             self.selected.set(subject.clone());
         }
@@ -285,8 +285,8 @@ impl Page {
             // Store the report outside wasm right away, for the crash page.
             super::panic::remember("report", &self.with_host(|host| host.report()));
         }
-        if is_kept {
-            self.done.update(|count| *count += 1);
+        if is_persisted {
+            self.change_count.update(|count| *count += 1);
         }
         self.drain();
         self.wake();
@@ -308,22 +308,24 @@ impl Page {
     /// Selects `subject`. On narrow screens this also switches to the inspector.
     pub fn select(self, subject: Subject) {
         if dom::media("(max-width: 1179px)") {
-            self.panel.set(Panel::Inspector);
+            self.panel.set(LayoutPanel::Inspector);
         }
         self.send(Intent::Select(Some(subject)));
     }
 
     /// Performs the action of a menu item.
-    pub fn act(self, act: Act) {
+    pub fn act(self, act: MenuAction) {
         match act {
-            Act::Send(intent) => {
+            MenuAction::Send(intent) => {
                 if matches!(intent, Intent::Run(_)) {
                     // Show the terminal so that the user sees the command run.
                     self.console.set("terminal");
                 }
                 self.send(intent);
             }
-            Act::AskReplicas(id, now) => self.dialog.set(Some(Dialog::Scale(id, now))),
+            MenuAction::AskReplicas(id, current) => {
+                self.dialog.set(Some(Dialog::Scale(id, current)))
+            }
         }
     }
 
@@ -335,7 +337,7 @@ impl Page {
     /// Applies all pending changes from the engine.
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {
-            match self.board.apply(change) {
+            match self.store.apply(change) {
                 Some(Change::Open(file)) if is_on_machine(&file.name) => {
                     self.files.put(file.name, file.text)
                 }
@@ -349,14 +351,14 @@ impl Page {
             let relay = relay.borrow();
             (relay.shows_preview(), relay.queued_lines())
         });
-        set_if_new(self.shows_preview, shows_preview);
-        set_if_new(self.queued, queued);
-        let shown = self.board.inspector.with_untracked(|inspector| {
+        set_if_changed(self.shows_preview, shows_preview);
+        set_if_changed(self.queued, queued);
+        let shown = self.store.inspector.with_untracked(|inspector| {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });
         if shown.is_some() && shown != self.selected.get_untracked() {
             if shown == Some(Subject::Script) && dom::media("(max-width: 1179px)") {
-                self.panel.set(Panel::Inspector);
+                self.panel.set(LayoutPanel::Inspector);
             }
             self.selected.set(shown);
         }
@@ -369,30 +371,30 @@ impl Page {
 
     /// Shows a short-lived toast.
     pub fn notify(self, notice: Notice) {
-        const STAYS: Duration = Duration::from_secs(6);
-        self.toast(notice, None, STAYS);
+        const TIMEOUT: Duration = Duration::from_secs(6);
+        self.toast(notice, None, TIMEOUT);
     }
 
     /// Shows a longer-lived toast, with an optional action button.
-    pub fn offer(self, text: &str, offer: Option<Offer>) {
-        const STAYS: Duration = Duration::from_secs(20);
-        self.toast(Notice::Text(text.into()), offer, STAYS);
+    pub fn offer(self, text: &str, offer: Option<ToastAction>) {
+        const TIMEOUT: Duration = Duration::from_secs(20);
+        self.toast(Notice::Text(text.into()), offer, TIMEOUT);
     }
 
-    fn toast(self, notice: Notice, offer: Option<Offer>, stays: Duration) {
-        let number = self.next_toast.get_value();
-        self.next_toast.set_value(number + 1);
+    fn toast(self, notice: Notice, action: Option<ToastAction>, timeout: Duration) {
+        let id = self.next_toast.get_value();
+        self.next_toast.set_value(id + 1);
         self.toasts.update(|toasts| {
-            toasts.push(Toast { number, notice, offer });
+            toasts.push(Toast { id, notice, action });
             let excess = toasts.len().saturating_sub(3);
             toasts.drain(..excess);
         });
-        set_timeout(move || self.dismiss(number), stays);
+        set_timeout(move || self.dismiss(id), timeout);
     }
 
     /// Removes a toast.
-    pub fn dismiss(self, number: u64) {
-        self.toasts.update(|toasts| toasts.retain(|toast| toast.number != number));
+    pub fn dismiss(self, id: u64) {
+        self.toasts.update(|toasts| toasts.retain(|toast| toast.id != id));
     }
 
     /// Updates the active file with text typed in the editor.
@@ -401,12 +403,12 @@ impl Page {
             && file.text.with_untracked(|old| *old != text)
         {
             file.text.set(text);
-            self.done.update(|count| *count += 1);
+            self.change_count.update(|count| *count += 1);
         }
     }
 
     /// Returns the name and text of the active file.
-    pub fn manuscript(self) -> Option<(SmolStr, String)> {
+    pub fn active_file(self) -> Option<(SmolStr, String)> {
         self.files.active_text()
     }
 }

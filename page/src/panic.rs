@@ -23,7 +23,7 @@ pub fn remember(name: &str, text: &str) {
 }
 
 /// Returns whether Orrery has panicked, in which case its state cannot be trusted.
-pub fn has_failed() -> bool {
-    let words = get(&get(&window(), "orrery"), "panic").as_string();
-    words.is_some_and(|words| !words.is_empty())
+pub fn has_panicked() -> bool {
+    let message = get(&get(&window(), "orrery"), "panic").as_string();
+    message.is_some_and(|message| !message.is_empty())
 }

@@ -9,11 +9,11 @@ use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
 use super::page::Centre;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 /// The settings given in the URL.
 #[derive(Clone, Debug, Default)]
-pub struct Address {
+pub struct UrlParams {
     pub lang: Lang,
     /// Whether the theme is dark.
     pub dark: bool,
@@ -32,7 +32,7 @@ pub struct Address {
 }
 
 /// Parses the current URL.
-pub fn read() -> Address {
+pub fn read() -> UrlParams {
     let path = window().location().pathname().unwrap_or_default();
     let query = query();
     let get = |name: &str| query.as_ref().and_then(|query| query.get(name));
@@ -41,7 +41,7 @@ pub fn read() -> Address {
     let centre = |name| Centre::ALL.into_iter().find(|c| c.slug().unwrap_or("placement") == name);
     let preferred = window().navigator().language().unwrap_or_default();
     let root_theme = super::dom::root().and_then(|root| root.get_attribute("data-theme"));
-    Address {
+    UrlParams {
         lang: Lang::choose(get("lang").as_deref(), &path, &preferred),
         // The script in `index.html` chose the theme before the first paint.
         dark: root_theme.as_deref() == Some("dark"),
@@ -60,12 +60,12 @@ fn query() -> Option<UrlSearchParams> {
 }
 
 /// Returns the query parameter `name`, or an empty string if it is absent.
-pub fn asked(name: &str) -> String {
+pub fn param(name: &str) -> String {
     query().and_then(|query| query.get(name)).unwrap_or_default()
 }
 
 /// Returns the current URL without `embed`.
-pub fn whole() -> String {
+pub fn full_page_url() -> String {
     let location = window().location();
     let path = location.pathname().unwrap_or_default();
     let hash = location.hash().unwrap_or_default();
@@ -77,7 +77,7 @@ pub fn whole() -> String {
 }
 
 /// Sets query parameters; `None` removes one. Adds a history entry if `push` is set.
-pub fn write(values: &[(&str, Option<&str>)], adds: bool) {
+pub fn write(values: &[(&str, Option<&str>)], push: bool) {
     let location = window().location();
     let Some(query) = query() else {
         return;
@@ -95,7 +95,7 @@ pub fn write(values: &[(&str, Option<&str>)], adds: bool) {
     let hash = location.hash().unwrap_or_default();
     let query = String::from(query.to_string());
     let mark = if query.is_empty() { "" } else { "?" };
-    show(&format!("{path}{mark}{query}{hash}"), &state(), adds);
+    set(&format!("{path}{mark}{query}{hash}"), &state(), push);
 }
 
 /// Returns the document that the URL refers to: the hash if it is one (`s1.…`, `yaml=…`,
@@ -113,10 +113,10 @@ pub fn state() -> JsValue {
 }
 
 /// Changes the URL without loading it, pushing or replacing a history entry that holds `state`.
-pub fn show(address: &str, state: &JsValue, adds: bool) {
+pub fn set(url: &str, state: &JsValue, push: bool) {
     if let Ok(history) = window().history() {
-        let how = if adds { "pushState" } else { "replaceState" };
+        let method = if push { "pushState" } else { "replaceState" };
         // A sandboxed iframe may forbid this; the page works without it.
-        let _ = call(&history, how, &[state, &"".into(), &address.into()]);
+        let _ = call(&history, method, &[state, &"".into(), &url.into()]);
     }
 }

@@ -22,21 +22,21 @@ pub const ADMIN: &str = "kubernetes-admin";
 pub const ANONYMOUS: &str = "system:anonymous";
 
 /// The certificates and keys of one run.
-pub struct Papers {
+pub struct Certificates {
     /// The TLS server configuration.
     pub server: Arc<ServerConfig>,
     /// The CA certificate, in PEM.
-    pub authority: String,
+    pub ca: String,
     /// The admin client certificate and key, in PEM.
     pub admin: (String, String),
     admin_certificate: CertificateDer<'static>,
 }
 
-impl Papers {
+impl Certificates {
     /// Returns the user for a peer certificate chain that has already been verified.
-    pub fn user(&self, shown: Option<&[CertificateDer<'_>]>) -> &'static str {
-        let first = shown.and_then(|shown| shown.first());
-        match first.is_some_and(|shown| *shown == self.admin_certificate) {
+    pub fn user(&self, peer: Option<&[CertificateDer<'_>]>) -> &'static str {
+        let first = peer.and_then(|peer| peer.first());
+        match first.is_some_and(|peer| *peer == self.admin_certificate) {
             true => ADMIN,
             false => ANONYMOUS,
         }
@@ -44,30 +44,31 @@ impl Papers {
 }
 
 /// Generates all certificates for a server at `address`.
-pub fn issue(address: IpAddr) -> Result<Papers, String> {
-    let told = |error: &dyn std::fmt::Display| format!("cannot generate certificates: {error}");
-    let told_rcgen = |error: rcgen::Error| told(&error);
+pub fn issue(address: IpAddr) -> Result<Certificates, String> {
+    let to_message =
+        |error: &dyn std::fmt::Display| format!("cannot generate certificates: {error}");
+    let rcgen_error = |error: rcgen::Error| to_message(&error);
     let mut params = CertificateParams::default();
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     params.distinguished_name.push(DnType::CommonName, "orrery");
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::DigitalSignature];
-    let key = KeyPair::generate().map_err(told_rcgen)?;
-    let authority = params.self_signed(&key).map_err(told_rcgen)?;
+    let key = KeyPair::generate().map_err(rcgen_error)?;
+    let ca = params.self_signed(&key).map_err(rcgen_error)?;
     let issuer = Issuer::new(params, key);
 
     let names = vec!["localhost".into(), "127.0.0.1".into(), "::1".into(), address.to_string()];
-    let mut params = CertificateParams::new(names).map_err(told_rcgen)?;
+    let mut params = CertificateParams::new(names).map_err(rcgen_error)?;
     params.distinguished_name.push(DnType::CommonName, "kube-apiserver");
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
-    let server_key = KeyPair::generate().map_err(told_rcgen)?;
-    let server = params.signed_by(&server_key, &issuer).map_err(told_rcgen)?;
+    let server_key = KeyPair::generate().map_err(rcgen_error)?;
+    let server = params.signed_by(&server_key, &issuer).map_err(rcgen_error)?;
 
     let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, ADMIN);
     params.distinguished_name.push(DnType::OrganizationName, "system:masters");
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    let admin_key = KeyPair::generate().map_err(told_rcgen)?;
-    let admin = params.signed_by(&admin_key, &issuer).map_err(told_rcgen)?;
+    let admin_key = KeyPair::generate().map_err(rcgen_error)?;
+    let admin = params.signed_by(&admin_key, &issuer).map_err(rcgen_error)?;
 
     #[expect(
         deprecated,
@@ -75,22 +76,23 @@ pub fn issue(address: IpAddr) -> Result<Papers, String> {
     )]
     let provider = Arc::new(ring::default_provider());
     let mut roots = RootCertStore::empty();
-    roots.add(authority.der().clone()).map_err(|error| told(&error))?;
+    roots.add(ca.der().clone()).map_err(|error| to_message(&error))?;
     let verifier = WebPkiClientVerifier::builder_with_provider(roots.into(), provider.clone())
         .allow_unauthenticated()
         .build()
-        .map_err(|error| told(&error))?;
-    let key = PrivateKeyDer::try_from(server_key.serialize_der()).map_err(|error| told(&error))?;
+        .map_err(|error| to_message(&error))?;
+    let key =
+        PrivateKeyDer::try_from(server_key.serialize_der()).map_err(|error| to_message(&error))?;
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
-        .map_err(|error| told(&error))?
+        .map_err(|error| to_message(&error))?
         .with_client_cert_verifier(verifier)
         .with_single_cert(vec![server.der().clone()], key)
-        .map_err(|error| told(&error))?;
+        .map_err(|error| to_message(&error))?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
-    Ok(Papers {
+    Ok(Certificates {
         server: Arc::new(config),
-        authority: authority.pem(),
+        ca: ca.pem(),
         admin: (admin.pem(), admin_key.serialize_pem()),
         admin_certificate: admin.der().clone(),
     })

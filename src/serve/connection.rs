@@ -18,26 +18,26 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use super::carrier::{Ask, PIECES_MAX, Piece};
+use super::bridge::{BridgeMessage, CHUNKS_MAX, ResponseChunk};
 use super::listener::Line;
 use super::openapi;
-use super::patience::Patient;
 use super::protobuf::{self, swagger};
-use super::reply::{self, Reply};
+use super::response::{self, ResponseBody};
 use super::spdy;
 use super::websocket;
+use super::write_timeout::TimeoutStream;
 use orrery_api::{HttpRequest, HttpResponse, Reason, Status, Str};
 use orrery_manifest::BYTES_MAX;
 
 /// The timeout for reading headers, which also limits the idle time between requests.
-const HEADERS_MAX: Duration = Duration::from_secs(90);
+const HEADER_TIMEOUT: Duration = Duration::from_secs(90);
 /// The timeout for reading a request body.
-const BODY_MAX: Duration = Duration::from_secs(30);
+const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// The timeout for the simulation's response. Models --request-timeout.
-const ANSWER_MAX: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
 const HEADER_BYTES_MAX: usize = 64 << 10;
 /// The request headers that are forwarded to the simulated apiserver.
-const HEARD: [&str; 7] = [
+const FORWARDED_HEADERS: [&str; 7] = [
     "accept",
     "authorization",
     "content-type",
@@ -48,7 +48,7 @@ const HEARD: [&str; 7] = [
 ];
 
 /// The client of a connection.
-pub struct Caller {
+pub struct Peer {
     /// The connection's line into the simulation.
     pub line: Line,
     /// The authenticated user.
@@ -58,93 +58,96 @@ pub struct Caller {
 }
 
 /// Serves a connection until it closes.
-pub async fn serve<S>(stream: S, caller: Caller)
+pub async fn serve<S>(stream: S, peer: Peer)
 where
     S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
 {
-    let caller = Arc::new(caller);
+    let peer = Arc::new(peer);
     let service = service_fn(move |request| {
-        let caller = caller.clone();
-        async move { answer(&caller, request).await }
+        let peer = peer.clone();
+        async move { handle_request(&peer, request).await }
     });
     let connection = http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEADERS_MAX)
+        .header_read_timeout(HEADER_TIMEOUT)
         .max_buf_size(HEADER_BYTES_MAX)
-        .serve_connection(TokioIo::new(Patient::new(stream)), service)
+        .serve_connection(TokioIo::new(TimeoutStream::new(stream)), service)
         .with_upgrades();
     // A connection error has no recipient: the client is gone.
     _ = connection.await;
 }
 
-async fn answer(
-    caller: &Arc<Caller>,
+async fn handle_request(
+    peer: &Arc<Peer>,
     mut request: Request<Incoming>,
-) -> io::Result<Response<Reply>> {
-    let (sender, mut pieces) = mpsc::channel(PIECES_MAX);
-    if caller.local_only && !means_this_machine(&request) {
+) -> io::Result<Response<ResponseBody>> {
+    let (sender, mut chunks) = mpsc::channel(CHUNKS_MAX);
+    if peer.local_only && !host_is_localhost(&request) {
         let text = "plain HTTP is local only: use localhost or 127.0.0.1";
-        return Ok(refuse(&Status::new(403, Reason::Forbidden, text), pieces));
+        return Ok(error_response(&Status::new(403, Reason::Forbidden, text), chunks));
     }
-    let mut upgrade = websocket::Upgrade::of(&mut request);
-    let mut request = match read(request).await {
+    let mut upgrade = websocket::Upgrade::from_request(&mut request);
+    let mut request = match read_request(request).await {
         Ok(request) => request,
-        Err(status) => return Ok(refuse(&status, pieces)),
+        Err(status) => return Ok(error_response(&status, chunks)),
     };
-    let as_protobuf = swagger::take_over(&mut request);
-    let is_openapi = openapi::is_at(&request.path);
-    if upgrade.as_ref().is_some_and(websocket::Upgrade::tunnels) {
-        spdy::ask_for_any(&mut request);
+    let as_protobuf = swagger::rewrite_accept(&mut request);
+    let is_openapi = openapi::is_document_path(&request.path);
+    if upgrade.as_ref().is_some_and(websocket::Upgrade::is_spdy_tunnel) {
+        spdy::set_placeholder_port(&mut request);
     }
     let request = Arc::new(request);
-    let line = caller.line.number();
-    let ask = Ask::Request { line, user: caller.user, request: request.clone(), reply: sender };
-    if !caller.line.ask(ask) {
+    let line = peer.line.number();
+    let message =
+        BridgeMessage::Request { line, user: peer.user, request: request.clone(), reply: sender };
+    if !peer.line.send(message) {
         let text = "the server has received too many requests and has asked us to try again later";
         let status = Status::new(429, Reason::TooManyRequests, text);
-        return Ok(refuse(&Status { retry_after_secs: 1, ..status }, pieces));
+        return Ok(error_response(&Status { retry_after_secs: 1, ..status }, chunks));
     }
-    match timeout(ANSWER_MAX, pieces.recv()).await {
-        Ok(Some(Piece::Answer(answer)))
-            if let Some(upgrade) = upgrade.take_if(|upgrade| upgrade.takes(&answer)) =>
+    match timeout(REQUEST_TIMEOUT, chunks.recv()).await {
+        Ok(Some(ResponseChunk::Response(response)))
+            if let Some(upgrade) = upgrade.take_if(|upgrade| upgrade.should_upgrade(&response)) =>
         {
-            Ok(upgrade.accept(&answer, pieces, caller.clone(), request))
+            Ok(upgrade.accept(&response, chunks, peer.clone(), request))
         }
-        Ok(Some(Piece::Answer(answer))) if answer.code == 101 => {
+        Ok(Some(ResponseChunk::Response(response))) if response.code == 101 => {
             let text = "unable to upgrade: unable to negotiate protocol";
-            Ok(refuse(&Status::bad_request(text), pieces))
+            Ok(error_response(&Status::bad_request(text), chunks))
         }
-        Ok(Some(Piece::Answer(answer)))
-            if is_openapi && answer.code == 200 && answer.media_type == "application/json" =>
+        Ok(Some(ResponseChunk::Response(response)))
+            if is_openapi && response.code == 200 && response.media_type == "application/json" =>
         {
-            let document = openapi::described(&answer.body);
+            let document = openapi::with_descriptions(&response.body);
             let (media_type, bytes) = match as_protobuf {
                 true => swagger::encode(&document),
-                false => (answer.media_type, document.to_json().into_bytes()),
+                false => (response.media_type, document.to_json().into_bytes()),
             };
-            Ok(reply::of_bytes(media_type, bytes))
+            Ok(response::from_bytes(media_type, bytes))
         }
-        Ok(Some(Piece::Answer(answer))) => Ok(reply::of(&answer, pieces)),
+        Ok(Some(ResponseChunk::Response(response))) => {
+            Ok(response::from_simulated(&response, chunks))
+        }
         // The simulated connection to the apiserver was lost, so the real one is reset.
         Ok(_) => Err(io::ErrorKind::ConnectionReset.into()),
         Err(_) => {
             let text = "Timeout: request did not complete within requested timeout";
-            Ok(refuse(&Status::timeout(text), pieces))
+            Ok(error_response(&Status::timeout(text), chunks))
         }
     }
 }
 
 /// Returns whether the `Host` header is `localhost` or a loopback address.
-fn means_this_machine(request: &Request<Incoming>) -> bool {
+fn host_is_localhost(request: &Request<Incoming>) -> bool {
     let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
     matches!(name, "localhost" | "127.0.0.1" | "[::1]")
 }
 
 /// Reads the body and converts the request to the simulation's type.
-async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
+async fn read_request(request: Request<Incoming>) -> Result<HttpRequest, Status> {
     let (parts, body) = request.into_parts();
-    let body = match timeout(BODY_MAX, Limited::new(body, BYTES_MAX).collect()).await {
+    let body = match timeout(BODY_TIMEOUT, Limited::new(body, BYTES_MAX).collect()).await {
         Ok(Ok(body)) => body.to_bytes(),
         Ok(Err(error)) if error.is::<http_body_util::LengthLimitError>() => {
             let text = format!("Request entity too large: limit is {BYTES_MAX}");
@@ -153,17 +156,17 @@ async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
         Ok(Err(_)) => return Err(Status::bad_request("the request body is truncated")),
         Err(_) => return Err(Status::new(408, Reason::Timeout, "timed out reading the body")),
     };
-    let heard = HEARD.iter().flat_map(|name| {
+    let forwarded = FORWARDED_HEADERS.iter().flat_map(|name| {
         let values = parts.headers.get_all(*name).into_iter();
         values.map(|value| {
             (Str::new_static(name), Str::from(String::from_utf8_lossy(value.as_bytes())))
         })
     });
-    let mut headers: Vec<(Str, Str)> = heard.collect();
-    let binary = headers.iter_mut().find(|(name, value)| {
+    let mut headers: Vec<(Str, Str)> = forwarded.collect();
+    let protobuf_header = headers.iter_mut().find(|(name, value)| {
         name == "content-type" && value.starts_with("application/vnd.kubernetes.protobuf")
     });
-    let body = match binary {
+    let body = match protobuf_header {
         // The simulation only handles text bodies, so protobuf is converted to JSON.
         Some((_, media_type)) if !body.is_empty() => {
             *media_type = Str::new_static("application/json");
@@ -183,9 +186,12 @@ async fn read(request: Request<Incoming>) -> Result<HttpRequest, Status> {
 }
 
 /// Builds a `Status` response for an error that occurs outside the simulation.
-fn refuse(status: &Status, pieces: mpsc::Receiver<Piece>) -> Response<Reply> {
+fn error_response(
+    status: &Status,
+    chunks: mpsc::Receiver<ResponseChunk>,
+) -> Response<ResponseBody> {
     let body = status.to_value().to_json() + "\n";
     let response = HttpResponse::new(status.code, "application/json", body);
     let retry_after_secs = status.retry_after_secs;
-    reply::of(&HttpResponse { retry_after_secs, ..response }, pieces)
+    response::from_simulated(&HttpResponse { retry_after_secs, ..response }, chunks)
 }

@@ -5,33 +5,33 @@ use std::io::Write as _;
 use std::net::SocketAddr;
 use std::path::Path;
 
-use super::certificates::{ADMIN, Papers};
+use super::certificates::{ADMIN, Certificates};
 use orrery_api::base64;
 
 /// Writes the kubeconfig to `path`, readable only by its owner.
-pub fn write(path: &Path, server: SocketAddr, papers: &Papers) -> Result<(), String> {
-    let told = |error: std::io::Error| format!("{}: {error}", path.display());
-    if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-        fs::create_dir_all(folder).map_err(told)?;
+pub fn write(path: &Path, server: SocketAddr, certs: &Certificates) -> Result<(), String> {
+    let with_path = |error: std::io::Error| format!("{}: {error}", path.display());
+    if let Some(dir) = path.parent().filter(|dir| !dir.as_os_str().is_empty()) {
+        fs::create_dir_all(dir).map_err(with_path)?;
     }
     // An existing file may have wider permissions, so it is replaced instead of overwritten.
     if path.exists() {
-        fs::remove_file(path).map_err(told)?;
+        fs::remove_file(path).map_err(with_path)?;
     }
     let mut options = fs::OpenOptions::new();
     options.write(true).create_new(true);
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
-    let mut file = options.open(path).map_err(told)?;
-    file.write_all(text(server, papers).as_bytes()).map_err(told)
+    let mut file = options.open(path).map_err(with_path)?;
+    file.write_all(render(server, certs).as_bytes()).map_err(with_path)
 }
 
-fn text(server: SocketAddr, papers: &Papers) -> String {
+fn render(server: SocketAddr, certs: &Certificates) -> String {
     // A server on the unspecified address is also reachable on loopback.
     let host = if server.ip().is_unspecified() { "127.0.0.1".into() } else { host(server) };
     let port = server.port();
-    let [authority, certificate, key] = [&papers.authority, &papers.admin.0, &papers.admin.1]
-        .map(|pem| base64::encode(pem.as_bytes()));
+    let [ca, certificate, key] =
+        [&certs.ca, &certs.admin.0, &certs.admin.1].map(|pem| base64::encode(pem.as_bytes()));
     format!(
         "\
 apiVersion: v1
@@ -39,7 +39,7 @@ kind: Config
 clusters:
 - name: orrery
   cluster:
-    certificate-authority-data: {authority}
+    certificate-authority-data: {ca}
     server: https://{host}:{port}
 users:
 - name: {ADMIN}

@@ -11,36 +11,36 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-use super::carrier::Ask;
-use super::certificates::{ADMIN, ANONYMOUS, Papers};
-use super::connection::{self, Caller};
+use super::bridge::BridgeMessage;
+use super::certificates::{ADMIN, ANONYMOUS, Certificates};
+use super::connection::{self, Peer};
 use orrery_cluster::LINES_MAX;
 
-const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
+const TLS_HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The pool of free lines.
 #[derive(Clone)]
-pub struct Lines {
+pub struct LinePool {
     free: Arc<Mutex<Vec<u16>>>,
-    asks: SyncSender<Ask>,
+    sender: SyncSender<BridgeMessage>,
 }
 
 /// A line held by a connection. Dropping it hangs up and returns it to the pool.
 pub struct Line {
     number: u16,
-    lines: Lines,
+    pool: LinePool,
 }
 
-impl Lines {
+impl LinePool {
     /// Creates a pool in which all lines are free and send to `sender`.
-    pub fn new(asks: SyncSender<Ask>) -> Self {
-        Self { free: Arc::new(Mutex::new((0..LINES_MAX).rev().collect())), asks }
+    pub fn new(sender: SyncSender<BridgeMessage>) -> Self {
+        Self { free: Arc::new(Mutex::new((0..LINES_MAX).rev().collect())), sender }
     }
 
     /// Takes a free line, if there is one.
     fn take(&self) -> Option<Line> {
         let number = self.free.lock().unwrap_or_else(PoisonError::into_inner).pop()?;
-        Some(Line { number, lines: self.clone() })
+        Some(Line { number, pool: self.clone() })
     }
 }
 
@@ -50,24 +50,24 @@ impl Line {
     }
 
     /// Takes another line from the same pool, if one is free.
-    pub fn another(&self) -> Option<Self> {
-        self.lines.take()
+    pub fn take_another(&self) -> Option<Self> {
+        self.pool.take()
     }
 
     /// Sends a message to the simulation. Returns false if it has stopped or the queue is full.
-    pub fn ask(&self, ask: Ask) -> bool {
-        self.lines.asks.try_send(ask).is_ok()
+    pub fn send(&self, message: BridgeMessage) -> bool {
+        self.pool.sender.try_send(message).is_ok()
     }
 }
 
 impl Drop for Line {
     fn drop(&mut self) {
-        let (number, lines) = (self.number, self.lines.clone());
+        let (number, pool) = (self.number, self.pool.clone());
         // A line may be reused only after its hang-up is queued, and the queue may be full, so the
         // send runs on a thread that can block.
         let hang_up = move || {
-            if lines.asks.send(Ask::HangUp(number)).is_ok() {
-                lines.free.lock().unwrap_or_else(PoisonError::into_inner).push(number);
+            if pool.sender.send(BridgeMessage::HangUp(number)).is_ok() {
+                pool.free.lock().unwrap_or_else(PoisonError::into_inner).push(number);
             }
         };
         match tokio::runtime::Handle::try_current() {
@@ -78,16 +78,17 @@ impl Drop for Line {
 }
 
 /// Serves HTTPS. A client that presents the admin certificate is authenticated as the admin.
-pub async fn serve_tls(listener: TcpListener, papers: Arc<Papers>, lines: Lines) {
-    let acceptor = TlsAcceptor::from(papers.server.clone());
-    accept(&listener, &lines, |stream, line| {
-        let (acceptor, papers) = (acceptor.clone(), papers.clone());
+pub async fn serve_tls(listener: TcpListener, certs: Arc<Certificates>, pool: LinePool) {
+    let acceptor = TlsAcceptor::from(certs.server.clone());
+    accept(&listener, &pool, |stream, line| {
+        let (acceptor, certs) = (acceptor.clone(), certs.clone());
         async move {
-            let Ok(Ok(stream)) = timeout(HANDSHAKE_MAX, acceptor.accept(stream)).await else {
+            let Ok(Ok(stream)) = timeout(TLS_HANDSHAKE_TIMEOUT, acceptor.accept(stream)).await
+            else {
                 return;
             };
-            let user = papers.user(stream.get_ref().1.peer_certificates());
-            connection::serve(stream, Caller { line, user, local_only: false }).await;
+            let user = certs.user(stream.get_ref().1.peer_certificates());
+            connection::serve(stream, Peer { line, user, local_only: false }).await;
         }
     })
     .await;
@@ -95,17 +96,17 @@ pub async fn serve_tls(listener: TcpListener, papers: Arc<Papers>, lines: Lines)
 
 /// Serves plain HTTP. On loopback every client is the admin, as with `kubectl proxy`; on any other
 /// address it is anonymous.
-pub async fn serve_plain(listener: TcpListener, is_local: bool, lines: Lines) {
+pub async fn serve_plain(listener: TcpListener, is_local: bool, pool: LinePool) {
     let user = if is_local { ADMIN } else { ANONYMOUS };
-    accept(&listener, &lines, |stream, line| async move {
-        connection::serve(stream, Caller { line, user, local_only: is_local }).await;
+    accept(&listener, &pool, |stream, line| async move {
+        connection::serve(stream, Peer { line, user, local_only: is_local }).await;
     })
     .await;
 }
 
 async fn accept<F: Future<Output = ()> + Send + 'static>(
     listener: &TcpListener,
-    lines: &Lines,
+    pool: &LinePool,
     serve: impl Fn(TcpStream, Line) -> F,
 ) {
     loop {
@@ -116,7 +117,7 @@ async fn accept<F: Future<Output = ()> + Send + 'static>(
             continue;
         };
         // Connections over the limit are closed.
-        let Some(line) = lines.take() else { continue };
+        let Some(line) = pool.take() else { continue };
         _ = stream.set_nodelay(true);
         tokio::spawn(serve(stream, line));
     }

@@ -9,20 +9,20 @@
 //! Invariant: the wall clock affects the simulation only through the times at which commands
 //! arrive.
 
-mod carrier;
+mod bridge;
 mod certificates;
 mod connection;
-mod dialect;
-mod hands;
-mod keyboard;
+mod control;
 mod kubeconfig;
+mod line_discipline;
 mod listener;
 mod openapi;
-mod patience;
 mod protobuf;
-mod reply;
+mod response;
 mod spdy;
+mod subprotocol;
 mod websocket;
+mod write_timeout;
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -30,8 +30,11 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::sync::mpsc;
 
-use carrier::Carrier;
-pub use hands::Hands;
+use bridge::Bridge;
+pub use control::ControlHandle;
+
+#[deprecated(note = "renamed to `ControlHandle`")]
+pub type Hands = ControlHandle;
 use orrery_cluster::{Cluster, Command, Config, Machine, Style};
 use orrery_sim::{Duration, Time};
 
@@ -76,8 +79,8 @@ impl Default for Options {
 
 /// A simulated cluster with HTTPS and HTTP listeners.
 pub struct Server {
-    carrier: Carrier,
-    hands: Hands,
+    bridge: Bridge,
+    control: ControlHandle,
     https: SocketAddr,
     http: SocketAddr,
     /// Keeps the connections alive.
@@ -94,25 +97,25 @@ impl Server {
             .enable_all()
             .build()
             .map_err(|error| format!("cannot start threads: {error}"))?;
-        let papers = certificates::issue(options.address)?;
-        let (asks, asked) = mpsc::sync_channel(ASKS_MAX);
-        let hands = Hands::new(options, asks.clone());
-        let lines = listener::Lines::new(asks);
+        let certs = certificates::issue(options.address)?;
+        let (inbox_sender, inbox) = mpsc::sync_channel(INBOX_CAPACITY);
+        let control = ControlHandle::new(options, inbox_sender.clone());
+        let pool = listener::LinePool::new(inbox_sender);
         let bind = |port| {
             let address = SocketAddr::new(options.address, port);
-            let told = |error| format!("cannot listen on {address}: {error}");
-            runtime.block_on(tokio::net::TcpListener::bind(address)).map_err(told)
+            let bind_error = |error| format!("cannot listen on {address}: {error}");
+            runtime.block_on(tokio::net::TcpListener::bind(address)).map_err(bind_error)
         };
         let (tls, plain) = (bind(options.https_port)?, bind(options.http_port)?);
         let address = |listener: &tokio::net::TcpListener| {
             listener.local_addr().map_err(|error| format!("cannot listen: {error}"))
         };
         let (https, http) = (address(&tls)?, address(&plain)?);
-        kubeconfig::write(&options.kubeconfig, https, &papers)?;
-        runtime.spawn(listener::serve_tls(tls, Arc::new(papers), lines.clone()));
-        runtime.spawn(listener::serve_plain(plain, options.address.is_loopback(), lines));
-        let carrier = Carrier::new(cluster, options.speed_thousandths, asked);
-        Ok(Self { carrier, hands, https, http, _runtime: runtime })
+        kubeconfig::write(&options.kubeconfig, https, &certs)?;
+        runtime.spawn(listener::serve_tls(tls, Arc::new(certs), pool.clone()));
+        runtime.spawn(listener::serve_plain(plain, options.address.is_loopback(), pool));
+        let bridge = Bridge::new(cluster, options.speed_thousandths, inbox);
+        Ok(Self { bridge, control, https, http, _runtime: runtime })
     }
 
     /// Returns the HTTPS and HTTP addresses, in that order.
@@ -121,39 +124,45 @@ impl Server {
     }
 
     /// Returns a handle for sending commands to the cluster, also while it runs.
-    pub fn hands(&self) -> Hands {
-        self.hands.clone()
+    pub fn control(&self) -> ControlHandle {
+        self.control.clone()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `control`")]
+    pub fn hands(&self) -> ControlHandle {
+        self.control()
     }
 
     /// Runs the simulation and serves requests until `stop` is set.
     pub fn run(mut self, stop: &AtomicBool) {
-        self.carrier.run(stop);
+        self.bridge.run(stop);
     }
 
     /// Returns the output of the cluster's terminal, which shows the result of applying the
     /// manifests.
     pub fn screen(&self) -> String {
-        let lines = self.carrier.cluster().terminal().screen().lines();
+        let lines = self.bridge.cluster().terminal().screen().lines();
         lines.map(|(_, line)| line.text.to_string() + "\n").collect()
     }
 }
 
 /// The capacity of the queue from connections to the simulation thread.
-const ASKS_MAX: usize = 256;
+const INBOX_CAPACITY: usize = 256;
 /// The age of a cluster when serving starts: long enough for its nodes to be Ready.
-const BOOT: Duration = Duration::from_secs(60);
+const BOOT_TIME: Duration = Duration::from_secs(60);
 
 /// Creates a cluster that started `BOOT_TIME` before `now`, and applies the manifests to it.
 fn boot(options: &Options, now: Time) -> Cluster {
-    let small =
+    let worker =
         |n| Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new(format!("node-{n}")) };
     let mut config = Config {
-        workers: (1..=options.workers).map(small).collect(),
+        workers: (1..=options.workers).map(worker).collect(),
         ..Config::new(options.seed, options.masters, Style::Kubeadm)
     };
-    config.start = Time::from_secs(now.as_secs().saturating_sub(BOOT.as_secs()));
+    config.start = Time::from_secs(now.as_secs().saturating_sub(BOOT_TIME.as_secs()));
     let mut cluster = Cluster::new(config, &mut ());
-    let ready = Time::from_secs(now.as_secs().saturating_sub(BOOT.as_secs() / 3));
+    let ready = Time::from_secs(now.as_secs().saturating_sub(BOOT_TIME.as_secs() / 3));
     cluster.run_until(ready, u64::MAX, &mut ());
     for (name, text) in &options.manifests {
         let (name, text) = (name.clone(), text.clone());

@@ -7,12 +7,12 @@ use orrery_api::Value;
 use orrery_manifest::{descriptions, parse_json};
 
 /// Returns whether `path` is that of an OpenAPI document.
-pub fn is_at(path: &str) -> bool {
+pub fn is_document_path(path: &str) -> bool {
     path == "/openapi/v2" || path.starts_with("/openapi/v3/")
 }
 
 /// Parses a document and adds the descriptions of its types and fields.
-pub fn described(document: &str) -> Value {
+pub fn with_descriptions(document: &str) -> Value {
     let mut document = parse_json(document).unwrap_or_default();
     let path = match document.at("definitions").is_null() {
         true => &["components", "schemas"][..],
@@ -20,15 +20,15 @@ pub fn described(document: &str) -> Value {
     };
     for (name, schema) in document.entry_path(path).make_map().iter_mut() {
         let (text, fields) = descriptions::of_definition(name);
-        describe(schema, text);
+        set_description(schema, text);
         for (field, text) in fields {
-            describe(schema.entry_path(&["properties", field]), text);
+            set_description(schema.entry_path(&["properties", field]), text);
         }
     }
     document
 }
 
-fn describe(schema: &mut Value, text: String) {
+fn set_description(schema: &mut Value, text: String) {
     if !text.is_empty() {
         *schema.entry("description") = text.into();
     }
@@ -42,7 +42,7 @@ mod tests {
     fn types_and_fields_are_described() {
         let schemas = r#"{"io.k8s.api.core.v1.PodSpec":{"properties":{"containers":{}}},"x.Y":{}}"#;
         let check = |document: String, path: &[&str]| {
-            let document = described(&document);
+            let document = with_descriptions(&document);
             let schemas = document.at_path(path);
             let spec = schemas.at("io.k8s.api.core.v1.PodSpec");
             assert_eq!(spec.at("description").text(), "PodSpec is a description of a pod.");

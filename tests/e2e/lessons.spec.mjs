@@ -24,9 +24,9 @@ async function trace(page, line) {
   await page.locator(".terminal__follow").last().click();
 }
 
-const steps = (page) => page.locator(".telling__step");
-const currentTitle = (page) => page.locator(".telling__step--now .telling__title");
-const button = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
+const steps = (page) => page.locator(".walkthrough__step");
+const currentTitle = (page) => page.locator(".walkthrough__step--now .walkthrough__title");
+const button = (page, name) => page.locator(".walkthrough__foot").getByRole("button", { name });
 
 for (const variant of variants) {
   test(`a command is traced to its running pods (${variant.name})`, () =>
@@ -40,14 +40,14 @@ for (const variant of variants) {
       // Next runs the simulation until the step has happened.
       for (let step = 2; step <= 8; step += 1) {
         await button(page, next).click();
-        await page.locator(".telling__step--now .disc", { hasText: String(step) }).waitFor();
+        await page.locator(".walkthrough__step--now .disc", { hasText: String(step) }).waitFor();
         await idle(page);
       }
       assert.equal(await page.locator(".pod__face").count(), 2);
       assert.equal(await page.locator(".made__item").count(), 3, "Deployment, ReplicaSet, Pods");
       await assertAccessible(page);
       await button(page, back).click();
-      await page.locator(".telling__step--now .disc", { hasText: "7" }).waitFor();
+      await page.locator(".walkthrough__step--now .disc", { hasText: "7" }).waitFor();
       await idle(page);
       assert.ok(await page.locator(".disc-spot .disc").count(), "step numbers are shown on the map");
     }));
@@ -154,7 +154,7 @@ test("a trace can be navigated by keyboard alone", () =>
     await button(page, "Next").focus();
     await page.keyboard.press("Enter");
     await page.waitForFunction((text) => {
-      const title = document.querySelector(".telling__step--now .telling__title");
+      const title = document.querySelector(".walkthrough__step--now .walkthrough__title");
       return title && title.innerText !== text;
     }, first);
     assert.ok(await button(page, "Next").evaluate((node) => node === document.activeElement));
@@ -167,11 +167,11 @@ test("on a phone the map stays above the text, and the steps replace the time ba
     await stepButtons(page).nth(1).click();
     await waitForStep(page, 2);
     assert.equal(await page.locator(".transport").isVisible(), false);
-    await page.locator(".telling__play").click();
+    await page.locator(".walkthrough__play").click();
     await waitForStep(page, 3);
-    await page.locator(".telling__play").click();
+    await page.locator(".walkthrough__play").click();
     const [map, text] = await Promise.all(
-      [".stage__port", ".telling"].map((part) => page.locator(part).boundingBox()),
+      [".stage__port", ".walkthrough"].map((part) => page.locator(part).boundingBox()),
     );
     assert.ok(map.height > 120 && text.y > map.y, JSON.stringify([map, text]));
     await assertAccessible(page);
@@ -209,7 +209,7 @@ test("a pod's list of causes stays the same while stepping through it", () =>
     await idle(page);
     const causes = await steps(page).count();
     await steps(page).first().locator("button").click();
-    await page.locator(".telling__step--now").waitFor();
+    await page.locator(".walkthrough__step--now").waitFor();
     await idle(page);
     assert.equal(await steps(page).count(), causes);
   }));

@@ -218,7 +218,7 @@ test("a lesson edited in the examples file appears in the library", () => {
     await lesson.waitFor();
     assert.equal(await page.getByRole("menuitem", { name: title }).count(), 0);
     await lesson.click();
-    await page.locator(".telling__step--now").waitFor();
+    await page.locator(".walkthrough__step--now").waitFor();
   });
 });
 

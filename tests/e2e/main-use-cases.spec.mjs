@@ -98,7 +98,7 @@ for (const variant of variants) {
       await idle(page);
       assert.match(await explanation.innerText(), ui.placed);
       assert.ok(await page.locator(".scores__row--chosen").count(), "the scores are shown");
-      const causes = page.locator(".telling__title");
+      const causes = page.locator(".walkthrough__title");
       assert.equal(await causes.first().innerText(), ui.applied);
       await page.getByRole("tab", { name: ui.events }).click();
       await page.getByText("Successfully assigned default/").first().waitFor();

@@ -61,8 +61,8 @@ const timeButton = (page, name) =>
   page.locator(".transport").getByRole("button", { name, exact: true });
 const cards = (page) => page.locator(".net__row--service .net__card");
 const requests = (page) => page.locator(".ask");
-const currentStep = (page) => page.locator(".telling__step--now .telling__title");
-const stepButton = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
+const currentStep = (page) => page.locator(".walkthrough__step--now .walkthrough__title");
+const stepButton = (page, name) => page.locator(".walkthrough__foot").getByRole("button", { name });
 
 /** Plays the simulation until `locator` is visible. */
 async function playUntil(page, ui, locator) {
@@ -83,7 +83,7 @@ for (const variant of variants) {
       // A failed request shows the reason and how far it got.
       await page.getByRole("button", { name: ui.send }).click();
       await requests(page).filter({ hasText: ui.reason }).click();
-      await page.locator(".telling__step", { hasText: ui.reason }).waitFor();
+      await page.locator(".walkthrough__step", { hasText: ui.reason }).waitFor();
       await page.locator(".net__rules--bad").waitFor();
       await assertAccessible(page);
 
@@ -114,7 +114,7 @@ test("the example creates a Service and a client, and a request is traced hop by
       const before = await currentStep(page).innerText();
       await stepButton(page, ui.back).click();
       await page.waitForFunction((text) => {
-        const title = document.querySelector(".telling__step--now .telling__title");
+        const title = document.querySelector(".walkthrough__step--now .walkthrough__title");
         return title && title.innerText !== text;
       }, before);
       await idle(page);
@@ -172,7 +172,7 @@ test("the Network view works on a phone", () =>
     await cards(page).nth(2).waitFor();
     await page.getByRole("button", { name: ui.send }).click();
     await requests(page).first().click();
-    await page.locator(".telling__step--now").waitFor();
+    await page.locator(".walkthrough__step--now").waitFor();
     const width = await page.evaluate(() => document.documentElement.scrollWidth);
     assert.ok(width <= sizes.phone.width, `${width}`);
     await assertAccessible(page);

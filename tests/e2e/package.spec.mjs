@@ -43,7 +43,7 @@ test("the one-file HTML opens a lesson and runs commands without a request", () 
   const requests = [];
   const prepare = (page) => page.on("request", (request) => requests.push(request.url()));
   return playground.visit({ path: pathToFileURL(file), hash: "example=spread", prepare }, async (page) => {
-    await page.locator(".telling__step").first().waitFor();
+    await page.locator(".walkthrough__step").first().waitFor();
     const line = page.getByRole("textbox", { name: "Command", exact: true });
     await line.fill("kubectl explain pod.spec.nodeName");
     await line.press("Enter");

@@ -34,16 +34,16 @@ async function openLesson(page, lesson) {
 
 /** Waits until step `number` is the current step, and returns its text. */
 async function waitForStep(page, number) {
-  const now = page.locator(".telling__step--now");
+  const now = page.locator(".walkthrough__step--now");
   await now.locator(".disc", { hasText: new RegExp(`^${number}$`) }).waitFor();
   await idle(page);
-  return text(now.locator(".telling__note"));
+  return text(now.locator(".walkthrough__note"));
 }
 
-const stepButton = (page, name) => page.locator(".telling__foot").getByRole("button", { name });
+const stepButton = (page, name) => page.locator(".walkthrough__foot").getByRole("button", { name });
 
 /** Returns the number of the current step. */
-const currentStep = async (page) => Number(await text(page.locator(".telling__step--now .disc")));
+const currentStep = async (page) => Number(await text(page.locator(".walkthrough__step--now .disc")));
 
 /** Advances to the next step and returns its text. */
 async function next(page) {
@@ -54,7 +54,7 @@ async function next(page) {
 
 /** Advances to the last step and returns the number of steps. */
 async function toEnd(page) {
-  const count = await page.locator(".telling__step").count();
+  const count = await page.locator(".walkthrough__step").count();
   for (let now = await currentStep(page); now < count; now += 1) await next(page);
   assert.ok(await stepButton(page, "Next").isDisabled(), "this is the last step");
   return count;
@@ -294,11 +294,11 @@ test("a lesson continues across views, and Back returns to the user's cluster", 
     await openLesson(page, "leader-crash");
     await page.getByRole("button", { name: "Placement" }).click();
     await next(page);
-    assert.equal(await page.locator(".telling__step").count(), 4);
+    assert.equal(await page.locator(".walkthrough__step").count(), 4);
     await page.goBack();
     await page.goBack();
     await page.locator(".position__time", { hasText: time }).waitFor();
-    assert.equal(await page.locator(".telling__step").count(), 0);
+    assert.equal(await page.locator(".walkthrough__step").count(), 0);
   }));
 
 test("leaving the sandbox restores the cluster", () =>
@@ -355,7 +355,7 @@ test("heartbeats can be skipped", () =>
 test("a legacy scene link opens the lesson", () =>
   playground.visit({ query: { view: "raft", scene: "figure-7" } }, async (page) => {
     await waitForStep(page, 1);
-    assert.equal(await page.locator(".telling__step").count(), 15);
+    assert.equal(await page.locator(".walkthrough__step").count(), 15);
   }));
 
 test("the Raft view can be embedded on its own", () =>

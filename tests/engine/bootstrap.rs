@@ -13,7 +13,7 @@ use serde_json::Value;
 use orrery_testkit::recordings;
 
 /// Expected differences, as (object prefix, field path prefix, reason).
-const KNOWN: [(&str, &str, &str); 8] = [
+const KNOWN_DIFFERENCES: [(&str, &str, &str); 8] = [
     (
         "services/default/kubernetes",
         "spec.ports.0.targetPort",
@@ -29,7 +29,7 @@ const KNOWN: [(&str, &str, &str); 8] = [
 ];
 
 /// Timestamps and identifiers that vary between runs and are not compared.
-const PASSING: [&str; 7] = [
+const VOLATILE_FIELDS: [&str; 7] = [
     "creationTimestamp",
     "managedFields",
     "resourceVersion",
@@ -41,16 +41,19 @@ const PASSING: [&str; 7] = [
 
 /// Inserts every leaf of `value` into `into`, keyed by its dotted path.
 fn flatten(value: &Value, path: &str, into: &mut BTreeMap<String, String>) {
-    let below = |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
+    let child_path =
+        |key: &str| if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") };
     match value {
         Value::Object(fields) if !fields.is_empty() => {
-            for (key, value) in fields.iter().filter(|(key, _)| !PASSING.contains(&key.as_str())) {
-                flatten(value, &below(key), into);
+            for (key, value) in
+                fields.iter().filter(|(key, _)| !VOLATILE_FIELDS.contains(&key.as_str()))
+            {
+                flatten(value, &child_path(key), into);
             }
         }
         Value::Array(items) if !items.is_empty() => {
             for (at, value) in items.iter().enumerate() {
-                flatten(value, &below(&at.to_string()), into);
+                flatten(value, &child_path(&at.to_string()), into);
             }
         }
         _ => _ = into.insert(path.to_owned(), value.to_string()),
@@ -66,9 +69,9 @@ fn fields(objects: &[Value]) -> BTreeMap<(String, String), String> {
             "" => text("name"),
             namespace => format!("{namespace}/{}", text("name")),
         };
-        let mut own = BTreeMap::new();
-        flatten(object, "", &mut own);
-        all.extend(own.into_iter().map(|(path, value)| ((key.clone(), path), value)));
+        let mut leaves = BTreeMap::new();
+        flatten(object, "", &mut leaves);
+        all.extend(leaves.into_iter().map(|(path, value)| ((key.clone(), path), value)));
     }
     all
 }
@@ -93,10 +96,11 @@ fn differences(recorded: &Value) -> Vec<(String, String, String)> {
         let all: BTreeSet<_> = recorded.keys().chain(ours.keys()).collect();
         let none = "nothing".to_owned();
         for at in all {
-            let (was, is) = (recorded.get(at).unwrap_or(&none), ours.get(at).unwrap_or(&none));
-            if was != is {
-                let how = format!("{was} was recorded, ours is {is}");
-                found.push((format!("{plural}/{}", at.0), at.1.clone(), how));
+            let (expected, actual) =
+                (recorded.get(at).unwrap_or(&none), ours.get(at).unwrap_or(&none));
+            if expected != actual {
+                let description = format!("{expected} was recorded, ours is {actual}");
+                found.push((format!("{plural}/{}", at.0), at.1.clone(), description));
             }
         }
     }
@@ -104,20 +108,23 @@ fn differences(recorded: &Value) -> Vec<(String, String, String)> {
 }
 
 #[test]
-fn a_new_cluster_has_what_a_real_one_has() {
+fn bootstrap_objects_match_the_recording() {
     let recorded = recordings("openapi").join("bootstrap-objects.json");
     let text = std::fs::read_to_string(recorded).expect("a recording");
     let found = differences(&serde_json::from_str(&text).expect("JSON"));
     let is_known = |(object, field, _): &&(String, String, String)| {
-        KNOWN.iter().any(|known| object.starts_with(known.0) && field.starts_with(known.1))
+        KNOWN_DIFFERENCES
+            .iter()
+            .any(|known| object.starts_with(known.0) && field.starts_with(known.1))
     };
     let new = found.iter().filter(|difference| !is_known(difference));
-    let mut wrong: Vec<String> =
-        new.map(|(object, field, how)| format!("{object} {field}: {how}")).collect();
-    for (object, field, why) in KNOWN {
+    let mut failures: Vec<String> = new
+        .map(|(object, field, description)| format!("{object} {field}: {description}"))
+        .collect();
+    for (object, field, reason) in KNOWN_DIFFERENCES {
         if !found.iter().any(|found| found.0.starts_with(object) && found.1.starts_with(field)) {
-            wrong.push(format!("{object} {field} now matches; remove its entry ({why})"));
+            failures.push(format!("{object} {field} now matches; remove its entry ({reason})"));
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }

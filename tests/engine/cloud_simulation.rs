@@ -4,11 +4,11 @@
 
 use orrery::cluster::{Resource, Session};
 
-use super::player::{pass, played, run};
+use super::helpers::{advance, run, run_script};
 use super::seeds::seeds;
 use orrery::sim::Rng;
 
-const DEEDS: [&str; 12] = [
+const ACTIONS: [&str; 12] = [
     "cloud stop NODE",
     "cloud start NODE",
     "cloud delete NODE",
@@ -25,7 +25,7 @@ const DEEDS: [&str; 12] = [
 
 fn start() -> Session {
     let notes = include_str!("../../examples/disk.yaml").split_once("---\n").unwrap().1;
-    played(&format!(
+    run_script(&format!(
         "cluster kubeadm cloud=yes\nnodes 3\naddon csi-disk\nfile notes.yaml <<EOF\n{notes}EOF\n\
          $ kubectl apply -f notes.yaml; kubectl create deployment web --image=nginx --replicas=2\n\
          $ kubectl expose deployment web --port=80 --type=LoadBalancer\nwait 40s"
@@ -33,24 +33,24 @@ fn start() -> Session {
 }
 
 #[test]
-fn disks_and_addresses_outlive_what_befalls_the_cloud() {
+fn disks_and_load_balancers_survive_cloud_faults() {
     let start = start();
     for seed in seeds("CLOUD", 6) {
         let (mut session, mut rng, mut written) = (start.clone(), Rng::new(seed), Vec::new());
-        let mut done = format!("ORRERY_CLOUD_SEED={seed}");
+        let mut history = format!("ORRERY_CLOUD_SEED={seed}");
         for round in 0..12 {
             let write = format!(
                 "timeout 5 kubectl exec deploy/notes -- sh -c 'echo {round} >> /notes/log && echo kept'"
             );
             written.extend((run(&mut session, &write).trim() == "kept").then_some(round));
-            let deed = DEEDS[rng.below(DEEDS.len() as u64) as usize]
+            let action = ACTIONS[rng.below(ACTIONS.len() as u64) as usize]
                 .replace("NODE", &format!("node-{}", 1 + rng.below(3)));
-            run(&mut session, &deed);
-            done += &format!("\n{deed}");
+            run(&mut session, &action);
+            history += &format!("\n{action}");
             for _ in 0..rng.below(90) {
-                pass(&mut session, 1);
+                advance(&mut session, 1);
                 let attached = session.cluster().collection(Resource::VOLUMEATTACHMENTS);
-                assert!(attached.map_or(0, |all| all.len()) <= 1, "attached twice: {done}");
+                assert!(attached.map_or(0, |all| all.len()) <= 1, "attached twice: {history}");
             }
         }
         run(
@@ -58,14 +58,14 @@ fn disks_and_addresses_outlive_what_befalls_the_cloud() {
             "cloud ok; cloud manager start; for n in 1 2 3; do cloud add node-$n; cloud start node-$n; done",
         );
         // Pod eviction takes five minutes, and force-detaching a disk from a lost node takes six.
-        pass(&mut session, 720);
-        done += &run(&mut session, "echo; kubectl get nodes,pods,volumeattachments -A");
+        advance(&mut session, 720);
+        history += &run(&mut session, "echo; kubectl get nodes,pods,volumeattachments -A");
         let log = run(&mut session, "kubectl exec deploy/notes -- cat /notes/log");
         assert!(!written.is_empty());
         assert!(
             written.iter().all(|round| log.lines().any(|line| line == round.to_string())),
-            "{written:?} {log} {done}"
+            "{written:?} {log} {history}"
         );
-        assert!(run(&mut session, "curl -s -m 5 203.0.113.10").contains("Welcome"), "{done}");
+        assert!(run(&mut session, "curl -s -m 5 203.0.113.10").contains("Welcome"), "{history}");
     }
 }

@@ -8,55 +8,55 @@ use std::path::PathBuf;
 use orrery::api::diff;
 use orrery::scenario::{self, Action, Script, Transcript, normalise};
 
+use super::helpers::{run, run_script};
 use super::known_failures::{self, Differences};
-use super::player::{played, run};
 use orrery::sim::SharedSort;
 use orrery_testkit::recordings;
 
 #[test]
-fn recorded_commands_print_what_they_printed() {
+fn kubectl_output_matches_the_recordings() {
     compare("kubectl");
 }
 
 #[test]
-fn recorded_kustomizations_come_to_the_same() {
+fn kustomize_output_matches_the_recordings() {
     compare("kustomize");
 }
 
 #[test]
-fn recorded_pods_live_as_they_did() {
+fn pod_lifecycles_match_the_recordings() {
     compare("pods");
 }
 
 #[test]
-fn learners_get_the_right_answers() {
+fn learner_questions_match_the_recordings() {
     compare("questions");
 }
 
 /// Also sets a floor on matching lines: a known failure would otherwise hide regressions in the
 /// rest of that command's output.
 #[test]
-fn machines_break_and_mend_as_they_did() {
+fn troubleshooting_drills_match_the_recordings() {
     let equal = compare("drills");
     assert!(equal >= 1730, "{equal} lines are as recorded");
 }
 
 #[test]
-fn clouds_disks_and_metrics_do_as_they_did() {
+fn cloud_disks_and_metrics_match_the_recordings() {
     let equal = compare("cloud");
     assert!(equal >= 1520, "{equal} lines are as recorded");
 }
 
 #[test]
-fn kubeadm_writes_and_says_what_it_did() {
+fn kubeadm_output_and_files_match_the_recordings() {
     let recorded = |name: &str| fs::read_to_string(recordings("kubeadm").join(name)).expect(name);
     // Strips tokens, keys, hashes and durations, and the phase that only some runs have.
-    let steady = |text: &str| -> Vec<String> {
-        let marks = ["healthy after", "token", "certificate-key "];
+    let normalize = |text: &str| -> Vec<String> {
+        let markers = ["healthy after", "token", "certificate-key "];
         let cut = |line: &str| {
-            marks
+            markers
                 .iter()
-                .fold(line, |line, mark| line.split(mark).next().unwrap_or_default())
+                .fold(line, |line, marker| line.split(marker).next().unwrap_or_default())
                 .to_owned()
         };
         let lines = text
@@ -65,24 +65,26 @@ fn kubeadm_writes_and_says_what_it_did() {
             .filter(|line| line.contains(' ') && !line.starts_with("[kubelet-finalize]"));
         lines.map(cut).collect()
     };
-    let (mut one, mut three) =
-        (played("cluster empty\nmaster master-1"), played("cluster empty cni=yes\nmasters 3"));
-    assert_eq!(
-        steady(&run(&mut one, "ssh master-1 kubeadm init")),
-        steady(&recorded("one/kubeadm-init.txt"))
+    let (mut one, mut three) = (
+        run_script("cluster empty\nmaster master-1"),
+        run_script("cluster empty cni=yes\nmasters 3"),
     );
-    let said = run(&mut three, "ssh master-1 kubeadm init --upload-certs");
-    assert_eq!(steady(&said), steady(&recorded("kubeadm-init-upload-certs.txt")));
-    let join = said
+    assert_eq!(
+        normalize(&run(&mut one, "ssh master-1 kubeadm init")),
+        normalize(&recorded("one/kubeadm-init.txt"))
+    );
+    let output = run(&mut three, "ssh master-1 kubeadm init --upload-certs");
+    assert_eq!(normalize(&output), normalize(&recorded("kubeadm-init-upload-certs.txt")));
+    let join = output
         .split("\n\n")
         .find(|part| part.contains("--control-plane"))
         .unwrap()
         .replace("\\\n\t", "");
     for master in ["master-2", "master-3"] {
-        let said = run(&mut three, &format!("sleep 20; ssh {master} {join}"));
-        assert!(said.contains("a new control plane instance was created"), "{said}");
+        let output = run(&mut three, &format!("sleep 20; ssh {master} {join}"));
+        assert!(output.contains("a new control plane instance was created"), "{output}");
     }
-    for name in orrery::machines::launch::PROGRAMS {
+    for name in orrery::machines::launch::COMPONENTS {
         let cat = |host| format!("ssh {host} cat /etc/kubernetes/manifests/{name}.yaml");
         assert_eq!(run(&mut one, &cat("master-1")), recorded(&format!("one/{name}.yaml")));
         assert_eq!(run(&mut three, &cat("master-3")), recorded(&format!("third/{name}.yaml")));
@@ -93,12 +95,12 @@ fn kubeadm_writes_and_says_what_it_did() {
 
 /// Returns the sorted `.case` files in the recordings directory `kind`.
 fn files(kind: &str) -> Vec<PathBuf> {
-    let folder = recordings(kind);
-    let files = fs::read_dir(&folder).expect("the recordings can be listed");
+    let dir = recordings(kind);
+    let files = fs::read_dir(&dir).expect("the recordings can be listed");
     let mut files: Vec<PathBuf> = files.map(|file| file.expect("readable").path()).collect();
-    files.retain(|file| file.extension().is_some_and(|end| end == "case"));
+    files.retain(|file| file.extension().is_some_and(|extension| extension == "case"));
     files.shared_sort();
-    assert!(!files.is_empty(), "no recordings in {}", folder.display());
+    assert!(!files.is_empty(), "no recordings in {}", dir.display());
     files
 }
 

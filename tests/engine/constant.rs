@@ -4,7 +4,7 @@
 //! Any engine change that alters the simulated history changes the hash. That is expected, and the
 //! test prints the new value. A mismatch between the two engines is a bug.
 
-use orrery::scenario::{Runner, Script, link};
+use orrery::scenario::{Script, ScriptRunner, link};
 
 const SCRIPT: &str = "# the same everywhere
 cluster teaching
@@ -28,7 +28,7 @@ const RECORD_HASH: u64 = 0x56ba_2f5c_cb49_1f03;
 fn the_record_hash_is_constant() {
     let (script, problems) = Script::parse(SCRIPT);
     assert_eq!(problems, []);
-    let mut runner = Runner::new(&script);
+    let mut runner = ScriptRunner::new(&script);
     for step in &script.steps {
         runner.play(step);
     }

@@ -1,49 +1,49 @@
 //! Session documents: a saved session must reopen to the same state.
 
 use orrery::cluster::{Command, Config, Machine, Style};
-use orrery::scenario::{self, Desk, Place};
+use orrery::scenario::{self, OpenPosition, Workspace};
 
-use crate::sessions::{Deed, check, check_any, live, open};
+use crate::sessions::{SessionOp, check_random_sessions, check_round_trip, open, run_session};
 
 #[test]
-fn whatever_was_done_its_document_opens_to_the_same_record() {
-    check_any(24);
+fn random_sessions_round_trip() {
+    check_random_sessions(24);
 }
 
 #[test]
-fn clusters_of_every_kind_open_to_the_same_record() {
-    let typed = |line: &str| Deed::Does(Command::Type { line: line.to_owned() });
-    let deeds = [
+fn sessions_round_trip_for_every_cluster_kind() {
+    let typed = |line: &str| SessionOp::Execute(Command::Type { line: line.to_owned() });
+    let ops = [
         typed("kubectl create deployment web --image=nginx --replicas=3"),
-        Deed::Plays(3_000_000),
-        Deed::Seeks(9_000_000),
+        SessionOp::Play(3_000_000),
+        SessionOp::Seek(9_000_000),
         typed("kubectl get pods"),
-        Deed::Plays(500_000),
-        Deed::Back(3),
+        SessionOp::Play(500_000),
+        SessionOp::StepBack(3),
     ];
     let worker = Machine { labels: vec![("gpu".into(), "a b".into())], ..Machine::new("big") };
     let imported = Config { workers: vec![worker], ..Config::bare(3, 0) };
     let kubelets =
         Config { workers: vec![Machine::new("a")], ..Config::new(1, 1, Style::BareControlPlane) };
     for config in [Config::teaching(7), Config::etcd(1, 3, 2), imported, kubelets] {
-        check(&live(config, &deeds));
+        check_round_trip(&run_session(config, &ops));
     }
 }
 
 #[test]
-fn moments_are_found_by_their_times_where_events_are_counted_otherwise() {
-    let typed = |line: &str| Deed::Does(Command::Type { line: line.to_owned() });
-    let deeds = [
+fn moments_fall_back_to_time_when_event_counts_differ() {
+    let typed = |line: &str| SessionOp::Execute(Command::Type { line: line.to_owned() });
+    let ops = [
         typed("kubectl create deployment web --image=nginx --replicas=3"),
-        Deed::Plays(3_000_000),
+        SessionOp::Play(3_000_000),
         typed("kubectl get pods"),
-        Deed::Seeks(9_000_000),
+        SessionOp::Seek(9_000_000),
         typed("kubectl get nodes"),
-        Deed::Plays(2_000_000),
+        SessionOp::Play(2_000_000),
     ];
-    let session = live(Config::teaching(7), &deeds);
-    let text = scenario::write(&session, &Desk::default(), Place::Here);
-    let counted = |count: fn(u64) -> String| {
+    let session = run_session(Config::teaching(7), &ops);
+    let text = scenario::write(&session, &Workspace::default(), OpenPosition::Here);
+    let map_counts = |count: fn(u64) -> String| {
         let mut parts = text.split('#');
         let mut out = parts.next().unwrap_or_default().to_owned();
         for part in parts {
@@ -54,14 +54,15 @@ fn moments_are_found_by_their_times_where_events_are_counted_otherwise() {
         }
         out
     };
-    for other in [counted(|_| String::new()), counted(|events| format!("#{}", events + 5000))] {
+    for other in [map_counts(|_| String::new()), map_counts(|events| format!("#{}", events + 5000))]
+    {
         let opened = open(&other);
         assert_eq!(opened.cluster().moment(), session.cluster().moment(), "{other}");
         assert_eq!(opened.cluster().record_hash(), session.cluster().record_hash());
         assert_eq!(opened.head(), session.head());
     }
     // The saved event counts are now too low, so the commands that follow them run earlier.
-    let opened = open(&counted(|events| format!("#{}", events * 9 / 10)));
+    let opened = open(&map_counts(|events| format!("#{}", events * 9 / 10)));
     assert!(opened.cluster().now() <= session.cluster().now());
     assert_eq!(opened.done().len(), session.done().len());
     assert!(opened.is_at_head());

@@ -3,17 +3,17 @@
 use std::time::Duration;
 
 use orrery::cluster::{
-    Cluster, Command, Config, MemberDeed, MessageDeed, Said, Session, Style, Summary,
+    Cluster, Command, Config, MemberAction, MessageAction, PayloadSummary, Session, Style, Summary,
 };
 use orrery::etcd::raft::Role;
 
 fn session() -> Session {
     let mut session = Session::new(Config::new(7, 3, Style::Bare));
-    pass(&mut session, Duration::from_secs(20));
+    advance(&mut session, Duration::from_secs(20));
     session
 }
 
-fn pass(session: &mut Session, span: Duration) {
+fn advance(session: &mut Session, span: Duration) {
     session.play(session.cluster().now() + span, u64::MAX);
 }
 
@@ -21,18 +21,19 @@ fn pass(session: &mut Session, span: Duration) {
 fn messages(session: &mut Session) -> Vec<u64> {
     loop {
         let in_flight = session.cluster().in_flight();
-        let of_raft =
-            in_flight.filter(|(.., packet)| matches!(Said::of(&packet.payload), Said::Raft { .. }));
-        let numbers: Vec<u64> = of_raft.map(|(_, number, _)| number).collect();
+        let raft_messages = in_flight.filter(|(.., packet)| {
+            matches!(PayloadSummary::of(&packet.payload), PayloadSummary::Raft { .. })
+        });
+        let numbers: Vec<u64> = raft_messages.map(|(_, number, _)| number).collect();
         if !numbers.is_empty() {
             return numbers;
         }
-        pass(session, Duration::from_millis(1));
+        advance(session, Duration::from_millis(1));
     }
 }
 
-fn befall(session: &mut Session, number: u64, deed: MessageDeed) {
-    session.execute(Command::Message { number, deed });
+fn inject(session: &mut Session, number: u64, action: MessageAction) {
+    session.execute(Command::Message { number, deed: action });
 }
 
 fn is_in_flight(cluster: &Cluster, number: u64) -> bool {
@@ -40,50 +41,50 @@ fn is_in_flight(cluster: &Cluster, number: u64) -> bool {
 }
 
 #[test]
-fn single_messages_are_held_delivered_dropped_doubled_and_delayed() {
+fn messages_can_be_held_delivered_dropped_duplicated_and_delayed() {
     let mut session = session();
     let number = messages(&mut session)[0];
-    befall(&mut session, number, MessageDeed::Hold);
+    inject(&mut session, number, MessageAction::Hold);
     assert!(!is_in_flight(session.cluster(), number));
     assert!(session.cluster().held().any(|(held, _)| held == number));
-    pass(&mut session, Duration::from_secs(1));
+    advance(&mut session, Duration::from_secs(1));
     let count = |session: &Session| session.cluster().in_flight().count();
     let before = count(&session);
-    befall(&mut session, number, MessageDeed::Deliver);
+    inject(&mut session, number, MessageAction::Deliver);
     assert_eq!((session.cluster().held().count(), count(&session)), (0, before + 1));
     let number = messages(&mut session)[0];
     let before = count(&session);
-    befall(&mut session, number, MessageDeed::Duplicate);
+    inject(&mut session, number, MessageAction::Duplicate);
     assert_eq!(count(&session), before + 1);
     let number = messages(&mut session)[0];
     let before = count(&session);
-    befall(&mut session, number, MessageDeed::Drop);
+    inject(&mut session, number, MessageAction::Drop);
     assert_eq!(count(&session), before - 1);
     let number = messages(&mut session)[0];
-    befall(&mut session, number, MessageDeed::Delay { micros: 500_000 });
+    inject(&mut session, number, MessageAction::Delay { micros: 500_000 });
     assert!(!is_in_flight(session.cluster(), number), "a delayed message is renumbered");
-    befall(&mut session, u64::MAX, MessageDeed::Drop);
-    pass(&mut session, Duration::from_secs(5));
+    inject(&mut session, u64::MAX, MessageAction::Drop);
+    advance(&mut session, Duration::from_secs(5));
     assert!(leader(session.cluster()).is_some());
 }
 
 fn leader(cluster: &Cluster) -> Option<u8> {
-    let leads = |at: &u8| cluster.etcd(*at).is_some_and(|m| m.node().role() == Role::Leader);
-    (0..cluster.places().masters()).find(leads)
+    let is_leader = |at: &u8| cluster.etcd(*at).is_some_and(|m| m.node().role() == Role::Leader);
+    (0..cluster.topology().masters()).find(is_leader)
 }
 
 /// Returns a sample of commands covering the etcd member, network and timer faults.
-fn all() -> Vec<Command> {
-    let member = |n: u8, deed| Command::Member { host: format!("master-{n}"), deed };
+fn all_faults() -> Vec<Command> {
+    let member = |n: u8, action| Command::Member { host: format!("master-{n}"), deed: action };
     let [a, b] = ["master-1", "master-2"].map(str::to_owned);
     vec![
-        member(1, MemberDeed::Pause),
-        member(1, MemberDeed::Resume),
-        member(2, MemberDeed::TimeOut),
-        member(3, MemberDeed::Crash),
-        member(1, MemberDeed::SlowDisk { micros: 20_000 }),
-        member(1, MemberDeed::FullDisk { is_full: true }),
-        member(1, MemberDeed::FullDisk { is_full: false }),
+        member(1, MemberAction::Pause),
+        member(1, MemberAction::Resume),
+        member(2, MemberAction::TimeOut),
+        member(3, MemberAction::Crash),
+        member(1, MemberAction::SlowDisk { micros: 20_000 }),
+        member(1, MemberAction::FullDisk { is_full: true }),
+        member(1, MemberAction::FullDisk { is_full: false }),
         Command::CutOneWay { from: a.clone(), to: b.clone() },
         Command::Worsen {
             a: a.clone(),
@@ -97,22 +98,22 @@ fn all() -> Vec<Command> {
         Command::MendAll,
         Command::Timers { aligned: true },
         Command::Timers { aligned: false },
-        member(2, MemberDeed::CorruptData),
-        member(2, MemberDeed::CorruptSnapshot),
-        member(2, MemberDeed::Wipe),
+        member(2, MemberAction::CorruptData),
+        member(2, MemberAction::CorruptSnapshot),
+        member(2, MemberAction::Wipe),
         Command::Restore { directory: "nowhere".to_owned() },
     ]
 }
 
 #[test]
-fn every_fault_is_written_down_and_replays_the_same() {
+fn faults_serialize_and_replay_deterministically() {
     let mut session = session();
-    for command in all() {
+    for command in all_faults() {
         let text = serde_json::to_string(&command).expect("commands serialize");
         let read: Command = serde_json::from_str(&text).expect("commands deserialize");
         assert_eq!(read, command);
         session.execute(read);
-        pass(&mut session, Duration::from_millis(1500));
+        advance(&mut session, Duration::from_millis(1500));
     }
     let cluster = session.cluster();
     let (hash, state) = (cluster.record_hash(), cluster.state_hash());
@@ -127,14 +128,14 @@ fn every_fault_is_written_down_and_replays_the_same() {
 fn a_lost_message_is_recorded() {
     let mut session = session();
     let number = messages(&mut session)[0];
-    befall(&mut session, number, MessageDeed::Drop);
+    inject(&mut session, number, MessageAction::Drop);
     let last = session.timeline().next_id().0 - 1;
     let record = session.timeline().get(orrery::sim::RecordId(last));
     let lost = record.map(|record| record.payload.clone());
     assert!(
         matches!(
             lost,
-            Some(orrery::cluster::Record::Lost(Summary { said: Said::Raft { .. }, .. }))
+            Some(orrery::cluster::Record::Lost(Summary { said: PayloadSummary::Raft { .. }, .. }))
         ),
         "{lost:?}"
     );

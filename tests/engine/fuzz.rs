@@ -7,7 +7,7 @@ use proptest::prelude::*;
 
 /// Generates strings from the parsers' syntax fragments mixed with arbitrary characters.
 fn text() -> impl Strategy<Value = String> {
-    let known = vec![
+    let fragments = vec![
         "{",
         "}",
         "[",
@@ -63,7 +63,7 @@ fn text() -> impl Strategy<Value = String> {
         "한",
         "\u{0}",
     ];
-    let piece = prop_oneof![5 => proptest::sample::select(known).prop_map(str::to_owned),
+    let piece = prop_oneof![5 => proptest::sample::select(fragments).prop_map(str::to_owned),
                             1 => "\\PC{0,4}"];
     proptest::collection::vec(piece, 0..24).prop_map(|pieces| pieces.concat())
 }
@@ -76,7 +76,7 @@ proptest! {
     })]
 
     #[test]
-    fn no_text_makes_a_reader_panic_or_hang(text in text()) {
+    fn parsers_never_panic_or_hang(text in text()) {
         let _ = read(&text);
         let json = parse_json(&text);
         prop_assert!(json.is_err() || parse_json(&json.unwrap().to_json()).is_ok());
@@ -87,8 +87,8 @@ proptest! {
         let _ = Path::parse(&text);
         let _ = parse_rfc3339(&text);
         if let Some(quantity) = Quantity::parse(&text) {
-            let again = Quantity::parse(&quantity.to_string());
-            prop_assert_eq!(again, Some(quantity));
+            let reparsed = Quantity::parse(&quantity.to_string());
+            prop_assert_eq!(reparsed, Some(quantity));
         }
     }
 }

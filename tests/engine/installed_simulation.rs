@@ -20,39 +20,39 @@ const RUNS: u64 = 2;
 const CHANGES: usize = 25;
 /// Seconds allowed for recovery: a lost node is marked NotReady after 50 s, and its pods are
 /// rescheduled after 5 minutes.
-const CALM: u64 = 420;
+const RECOVERY_SECS: u64 = 420;
 
-struct Life {
+struct Simulation {
     session: Session,
     rng: Rng,
-    done: Vec<String>,
+    history: Vec<String>,
 }
 
-impl Life {
+impl Simulation {
     fn new(seed: u64) -> Self {
         let session = Session::new(Config::teaching(seed));
-        let mut life = Self { session, rng: Rng::new(seed).split("installed"), done: Vec::new() };
-        life.pass(25);
+        let mut sim = Self { session, rng: Rng::new(seed).split("installed"), history: Vec::new() };
+        sim.advance(25);
         for name in ["metallb", "ingress-nginx", "ingress"] {
             let text = std::fs::read_to_string(format!("examples/{name}.yaml")).expect(name);
-            life.session.execute(Command::Write { name: format!("{name}.yaml"), text });
-            life.run(&format!("kubectl apply -f {name}.yaml"));
+            sim.session.execute(Command::Write { name: format!("{name}.yaml"), text });
+            sim.run(&format!("kubectl apply -f {name}.yaml"));
         }
-        life.pass(30);
+        sim.advance(30);
         let text = std::fs::read_to_string("examples/metallb-pool.yaml").expect("the pool");
-        life.session.execute(Command::Write { name: "pool.yaml".to_owned(), text });
-        life.run("kubectl apply -f pool.yaml");
-        life
+        sim.session.execute(Command::Write { name: "pool.yaml".to_owned(), text });
+        sim.run("kubectl apply -f pool.yaml");
+        sim
     }
 
-    fn pass(&mut self, seconds: u64) {
-        super::player::pass(&mut self.session, seconds);
+    fn advance(&mut self, seconds: u64) {
+        super::helpers::advance(&mut self.session, seconds);
     }
 
     /// Runs a shell command to completion and returns its output.
     fn run(&mut self, line: &str) -> String {
-        self.done.push(line.to_owned());
-        super::player::run(&mut self.session, line)
+        self.history.push(line.to_owned());
+        super::helpers::run(&mut self.session, line)
     }
 
     /// Applies one random change or fault.
@@ -74,11 +74,11 @@ impl Life {
             }
             6 => "kubectl delete pod -n ingress-nginx --all --wait=false".to_owned(),
             7 => {
-                self.done.push(format!("power off {host}"));
+                self.history.push(format!("power off {host}"));
                 return self.session.execute(Command::PowerOff { host });
             }
             _ => {
-                self.done.push(format!("power on {host}"));
+                self.history.push(format!("power on {host}"));
                 return self.session.execute(Command::PowerOn { host });
             }
         };
@@ -86,32 +86,32 @@ impl Life {
     }
 
     /// Maps each assigned load balancer IP to its Service. Fails if two Services share an IP.
-    fn given(&self) -> Result<BTreeMap<String, String>, String> {
-        let mut given = BTreeMap::new();
+    fn assigned_ips(&self) -> Result<BTreeMap<String, String>, String> {
+        let mut assigned_ips = BTreeMap::new();
         let services = self.session.cluster().collection(Resource::SERVICES);
         for object in services.into_iter().flat_map(|all| all.iter()) {
             let Some(service) = object.get::<Service>() else { continue };
             for ingress in service.status.load_balancer.ingress.iter() {
                 let (ip, name) = (ingress.at("ip").text().to_owned(), object.key().to_string());
-                if let Some(other) = given.insert(ip.clone(), name.clone()) {
+                if let Some(other) = assigned_ips.insert(ip.clone(), name.clone()) {
                     return Err(format!("{other} and {name} both have {ip}"));
                 }
             }
         }
-        Ok(given)
+        Ok(assigned_ips)
     }
 
     /// Checks that every LoadBalancer Service has an IP and serves the nginx page.
-    fn answers(&mut self) -> Result<(), String> {
-        let given = self.given()?;
+    fn check_reachable(&mut self) -> Result<(), String> {
+        let assigned_ips = self.assigned_ips()?;
         let services = self.session.cluster().collection(Resource::SERVICES);
         let all = services.into_iter().flat_map(|all| all.iter());
-        let wanted =
+        let load_balancers =
             all.filter(|it| it.get::<Service>().is_some_and(|it| it.spec.kind == "LoadBalancer"));
-        if wanted.count() != given.len() {
-            return Err(format!("not every Service has an address: {given:?}"));
+        if load_balancers.count() != assigned_ips.len() {
+            return Err(format!("not every Service has an address: {assigned_ips:?}"));
         }
-        for (ip, service) in &given {
+        for (ip, service) in &assigned_ips {
             let host = if service.starts_with("ingress") { "-H 'Host: shop.example' " } else { "" };
             let first = self.session.timeline().next_id();
             let page = self.run(&format!("curl -s -m 5 {host}http://{ip}"));
@@ -129,31 +129,31 @@ impl Life {
 }
 
 /// Performs one run and returns its record hash.
-fn live(seed: u64) -> Result<u64, String> {
-    let mut life = Life::new(seed);
+fn simulate(seed: u64) -> Result<u64, String> {
+    let mut sim = Simulation::new(seed);
     let mut result = Ok(());
     for _ in 0..CHANGES {
-        life.change();
-        let pause = life.rng.below(20);
-        life.pass(pause);
-        result = result.and(life.given().map(drop));
+        sim.change();
+        let pause = sim.rng.below(20);
+        sim.advance(pause);
+        result = result.and(sim.assigned_ips().map(drop));
     }
     for node in 1..=3 {
-        life.session.execute(Command::PowerOn { host: format!("node-{node}") });
+        sim.session.execute(Command::PowerOn { host: format!("node-{node}") });
     }
-    life.pass(CALM);
-    result = result.and_then(|()| life.answers());
-    let hash = life.session.cluster().record_hash();
-    result.map(|()| hash).map_err(|why| format!("{why}\nafter:\n{}", life.done.join("\n")))
+    sim.advance(RECOVERY_SECS);
+    result = result.and_then(|()| sim.check_reachable());
+    let hash = sim.session.cluster().record_hash();
+    result.map(|()| hash).map_err(|error| format!("{error}\nafter:\n{}", sim.history.join("\n")))
 }
 
 #[test]
-fn what_is_installed_recovers() {
+fn installed_addons_recover_from_faults() {
     for seed in seeds("INSTALLED", RUNS) {
-        let lived = live(seed);
-        assert!(lived.is_ok(), "ORRERY_INSTALLED_SEED={seed}: {}", lived.unwrap_err());
+        let outcome = simulate(seed);
+        assert!(outcome.is_ok(), "ORRERY_INSTALLED_SEED={seed}: {}", outcome.unwrap_err());
         if seed == 0 {
-            assert_eq!(lived, live(seed), "the run is deterministic");
+            assert_eq!(outcome, simulate(seed), "the run is deterministic");
         }
     }
 }

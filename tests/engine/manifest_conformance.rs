@@ -10,13 +10,13 @@ use orrery::manifest::parse_json;
 use orrery::scenario::{ManifestVerdict, Manifests};
 
 use super::known_failures::{self, Differences};
-use orrery_testkit::outside;
+use orrery_testkit::third_party_data;
 
 #[test]
-fn recorded_manifests_are_judged_and_defaulted_as_they_were() {
-    let Some(folder) = outside("manifests") else { return };
+fn validation_and_defaulting_match_the_recordings() {
+    let Some(dir) = third_party_data("manifests") else { return };
     let read = |name: &str| {
-        fs::read_to_string(folder.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
+        fs::read_to_string(dir.join(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
     };
     let table = |name: &str| parse_json(&read(name)).expect("recordings are JSON");
     let (verdicts, defaulted) = (table("verdicts.json"), table("defaulted.json"));
@@ -29,9 +29,9 @@ fn recorded_manifests_are_judged_and_defaulted_as_they_were() {
             defaulted: defaulted.at(name).as_str().map(str::to_owned),
         };
         let (verdict, defaults) = manifests.compare(name, &read(name), &recorded);
-        for (figure, difference) in [("verdict", verdict), ("defaulted", defaults)] {
+        for (aspect, difference) in [("verdict", verdict), ("defaulted", defaults)] {
             let Some(difference) = difference else { continue };
-            found.insert(format!("manifest:{figure} {name}"), difference.to_string());
+            found.insert(format!("manifest:{aspect} {name}"), difference.to_string());
         }
     }
     assert!(verdicts.as_map().is_some_and(|all| !all.is_empty()), "there are recordings");

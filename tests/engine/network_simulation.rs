@@ -19,66 +19,71 @@ const RUNS: u64 = 3;
 /// Number of requests per run.
 const REQUESTS: usize = 40;
 /// Allowed cache lag: a pod may still receive traffic for this many seconds after it is gone.
-const LAG: usize = 3;
+const LAG_SECS: usize = 3;
 
 const SERVICES: [&str; 2] = ["web", "db"];
 const CALLERS: [&str; 3] = ["shop", "admin", "guest"];
 
 /// The ingress that a NetworkPolicy allows to a Service's pods: from all callers, none, or one.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-enum Door {
+enum Access {
     #[default]
     Open,
     Closed,
-    For(&'static str),
+    Only(&'static str),
 }
 
-struct Life {
+struct Simulation {
     session: Session,
     rng: Rng,
-    doors: [Door; SERVICES.len()],
+    access: [Access; SERVICES.len()],
     /// The ready pods behind each Service, sampled every second, oldest first.
-    known: Vec<[BTreeSet<String>; SERVICES.len()]>,
-    done: Vec<String>,
+    ready_history: Vec<[BTreeSet<String>; SERVICES.len()]>,
+    history: Vec<String>,
 }
 
-impl Life {
+impl Simulation {
     fn new(seed: u64) -> Self {
         let session = Session::new(Config::teaching(seed));
         let rng = Rng::new(seed).split("network");
-        let mut life =
-            Self { session, rng, doors: Default::default(), known: Vec::new(), done: Vec::new() };
-        life.pass(25);
+        let mut sim = Self {
+            session,
+            rng,
+            access: Default::default(),
+            ready_history: Vec::new(),
+            history: Vec::new(),
+        };
+        sim.advance(25);
         for service in SERVICES {
-            life.run(&format!(
+            sim.run(&format!(
                 "kubectl create deployment {service} --image=nginx:1.28 --replicas=2"
             ));
-            life.run(&format!("kubectl expose deployment {service} --port=80"));
+            sim.run(&format!("kubectl expose deployment {service} --port=80"));
         }
         for caller in CALLERS {
             let line = format!("kubectl run {caller} --image=busybox:1.37 -- sleep 100000");
-            life.run(&line);
+            sim.run(&line);
         }
-        life.pass(25);
-        life
+        sim.advance(25);
+        sim
     }
 
     /// Advances time, sampling the ready pods every second.
-    fn pass(&mut self, seconds: usize) {
+    fn advance(&mut self, seconds: usize) {
         for _ in 0..seconds {
             let end = self.session.cluster().now() + Duration::from_secs(1);
             self.session.play(end, u64::MAX);
             let ready = SERVICES.map(|service| ready(self.session.cluster(), service));
-            self.known.push(ready);
+            self.ready_history.push(ready);
         }
     }
 
     /// Runs a shell command to completion and returns its exit code.
     fn run(&mut self, line: &str) -> i32 {
-        self.done.push(line.to_owned());
+        self.history.push(line.to_owned());
         self.session.execute(Command::Type { line: line.to_owned() });
         while self.session.cluster().terminal().busy() {
-            self.pass(1);
+            self.advance(1);
         }
         let screen = self.session.cluster().terminal().screen();
         let command = screen.command(screen.commands_end() - 1).expect("the line was run");
@@ -98,22 +103,26 @@ impl Life {
                 format!("kubectl set selector service {service} app={label}")
             }
             _ => {
-                let doors =
-                    [Door::Open, Door::Closed, Door::For(CALLERS[0]), Door::For(CALLERS[1])];
-                self.doors[at] = doors[self.rng.below(4) as usize];
-                return self.set_door(service, self.doors[at]);
+                let choices = [
+                    Access::Open,
+                    Access::Closed,
+                    Access::Only(CALLERS[0]),
+                    Access::Only(CALLERS[1]),
+                ];
+                self.access[at] = choices[self.rng.below(4) as usize];
+                return self.set_policy(service, self.access[at]);
             }
         };
         self.run(&line);
     }
 
-    fn set_door(&mut self, service: &str, door: Door) {
-        if door == Door::Open {
+    fn set_policy(&mut self, service: &str, access: Access) {
+        if access == Access::Open {
             self.run(&format!("kubectl delete networkpolicy {service} --ignore-not-found"));
             return;
         }
-        let from = match door {
-            Door::For(caller) => {
+        let from = match access {
+            Access::Only(caller) => {
                 format!(
                     "\n  ingress:\n  - from:\n    - podSelector:\n        matchLabels: {{run: {caller}}}"
                 )
@@ -129,7 +138,7 @@ impl Life {
     }
 
     /// Sends a request from a random caller to a random Service and checks the result.
-    fn ask(&mut self) -> Result<(), String> {
+    fn check_request(&mut self) -> Result<(), String> {
         let caller = CALLERS[self.rng.below(CALLERS.len() as u64) as usize];
         let at = self.rng.below(SERVICES.len() as u64) as usize;
         let service = SERVICES[at];
@@ -142,24 +151,24 @@ impl Life {
                 _ => None,
             })
             .collect();
-        let may = match self.doors[at] {
-            Door::Open => true,
-            Door::Closed => false,
-            Door::For(only) => only == caller,
+        let is_allowed = match self.access[at] {
+            Access::Open => true,
+            Access::Closed => false,
+            Access::Only(only) => only == caller,
         };
         for hop in &hops {
             if let Hop::Found(name, ip) = hop {
-                let held = address(self.session.cluster(), service);
-                if held != Some(ip.to_string()) {
-                    return Err(format!("{name} is {ip}, but the API holds {held:?}"));
+                let expected_ip = cluster_ip(self.session.cluster(), service);
+                if expected_ip != Some(ip.to_string()) {
+                    return Err(format!("{name} is {ip}, but the API holds {expected_ip:?}"));
                 }
             }
         }
         match (hops.last(), code) {
             (Some(Hop::Answered(pod, 200)), 0) => {
-                let recent = self.known.iter().rev().take(LAG);
-                let is_known = recent.into_iter().any(|all| all[at].contains(pod.as_str()));
-                match (is_known, may) {
+                let recent = self.ready_history.iter().rev().take(LAG_SECS);
+                let was_ready = recent.into_iter().any(|all| all[at].contains(pod.as_str()));
+                match (was_ready, is_allowed) {
                     (true, true) => Ok(()),
                     (false, _) => Err(format!("{pod} responded but is not ready in {service}")),
                     (_, false) => Err(format!("{caller} reached {pod} despite the policy")),
@@ -180,32 +189,32 @@ fn ready(cluster: &Cluster, service: &str) -> BTreeSet<String> {
         .unwrap_or_default();
     let pods = cluster.collection(Resource::PODS).into_iter();
     let pods = pods.flat_map(|pods| pods.in_namespace("default"));
-    let fits = |pod: &&orrery::api::Object| {
+    let is_selected = |pod: &&orrery::api::Object| {
         let labels = &pod.meta().labels;
         !selector.is_empty() && selector.iter().all(|(key, value)| labels.get(key) == Some(value))
     };
     let is_ready = |pod: &&orrery::api::Object| pod.get::<Pod>().is_some_and(Pod::is_ready);
-    pods.filter(fits).filter(is_ready).map(|pod| pod.name().to_owned()).collect()
+    pods.filter(is_selected).filter(is_ready).map(|pod| pod.name().to_owned()).collect()
 }
 
-fn address(cluster: &Cluster, service: &str) -> Option<String> {
+fn cluster_ip(cluster: &Cluster, service: &str) -> Option<String> {
     let all = cluster.collection(Resource::SERVICES)?;
     let service = all.get(&Key::new("default", service))?;
     Some(service.get::<Service>()?.spec.cluster_ip.to_string())
 }
 
 #[test]
-fn requests_find_their_way_or_a_reason() {
+fn requests_reach_a_ready_pod_or_fail_with_a_reason() {
     for seed in seeds("NETWORK", RUNS) {
-        let mut life = Life::new(seed);
+        let mut sim = Simulation::new(seed);
         for _ in 0..REQUESTS {
-            if life.rng.chance(400_000) {
-                life.change();
+            if sim.rng.chance(400_000) {
+                sim.change();
             }
-            let pause = life.rng.below(4) as usize;
-            life.pass(pause);
-            if let Err(problem) = life.ask() {
-                panic!("ORRERY_NETWORK_SEED={seed}: {problem}\nafter:\n{}", life.done.join("\n"));
+            let pause = sim.rng.below(4) as usize;
+            sim.advance(pause);
+            if let Err(problem) = sim.check_request() {
+                panic!("ORRERY_NETWORK_SEED={seed}: {problem}\nafter:\n{}", sim.history.join("\n"));
             }
         }
     }

@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use orrery::etcd::raft::conform::{self, FileResult, Suite};
 
 use orrery::sim::SharedSort;
-use orrery_testkit::outside;
+use orrery_testkit::third_party_data;
 
-fn replay(folder: &Path, suite: Suite) -> Vec<FileResult> {
-    let files = fs::read_dir(folder.join(suite.folder())).expect("each suite has a directory");
+fn replay(dir: &Path, suite: Suite) -> Vec<FileResult> {
+    let files = fs::read_dir(dir.join(suite.dir_name())).expect("each suite has a directory");
     let mut paths: Vec<PathBuf> = files.map(|file| file.expect("readable").path()).collect();
     paths.shared_sort();
     let replay = |path: &PathBuf| {
@@ -22,10 +22,10 @@ fn replay(folder: &Path, suite: Suite) -> Vec<FileResult> {
 
 #[test]
 fn reference_scripts() {
-    let Some(folder) = outside("etcd-raft") else { return };
+    let Some(dir) = third_party_data("etcd-raft") else { return };
     let results: Vec<FileResult> =
-        Suite::ALL.iter().flat_map(|&suite| replay(&folder, suite)).collect();
-    assert!(!results.is_empty(), "no scripts in {}", folder.display());
+        Suite::ALL.iter().flat_map(|&suite| replay(&dir, suite)).collect();
+    assert!(!results.is_empty(), "no scripts in {}", dir.display());
     let failed: Vec<String> =
         results.iter().filter(|result| !result.is_ok()).map(FileResult::to_string).collect();
     assert!(

@@ -8,24 +8,24 @@ use std::path::Path;
 use orrery::scenario::{self, Script};
 
 #[test]
-fn scenarios_come_out_as_written() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios");
+fn scenarios_produce_the_expected_output() {
+    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios");
     let rewrite = std::env::var_os("ORRERY_REWRITE").is_some();
-    let mut wrong = Vec::new();
-    let mut played = 0;
-    for file in fs::read_dir(&folder).expect("the scenarios are there") {
+    let mut failures = Vec::new();
+    let mut count = 0;
+    for file in fs::read_dir(&dir).expect("the scenarios are there") {
         let file = file.expect("a readable entry").path();
         let name = file.file_name().unwrap_or_default().to_string_lossy().into_owned();
         let text = fs::read_to_string(&file).expect("scripts are text");
         let (script, problems) = Script::parse(&text);
         assert_eq!(problems, [], "{name}");
         let transcript = scenario::run(&script);
-        played += 1;
+        count += 1;
         if rewrite {
             fs::write(&file, transcript.to_string()).expect("scripts can be written");
         }
-        wrong.extend(transcript.differences().map(|(_, text)| format!("{name}, {text}")));
+        failures.extend(transcript.differences().map(|(_, text)| format!("{name}, {text}")));
     }
-    assert!(played > 0, "no scripts in {}", folder.display());
-    assert!(rewrite || wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(count > 0, "no scripts in {}", dir.display());
+    assert!(rewrite || failures.is_empty(), "{}", failures.join("\n"));
 }

@@ -9,7 +9,7 @@ use orrery::scheduler::conform::{Report, run};
 use orrery_testkit::recordings;
 
 #[test]
-fn scores_and_refuses_as_the_real_one() {
+fn filtering_and_scoring_match_the_recording() {
     let report = replay("random.json");
     assert!(report.decisions.of > 0 && report.scores.of > 0, "{report}");
     assert!(report.decisions.is_full() && report.scores.is_full(), "{report}");
@@ -17,7 +17,7 @@ fn scores_and_refuses_as_the_real_one() {
 }
 
 #[test]
-fn preempts_as_the_real_one() {
+fn preemption_matches_the_recording() {
     let report = replay("preemption.json");
     assert!(report.preemptions.of > 0, "{report}");
     assert!(report.decisions.is_full() && report.preemptions.is_full(), "{report}");
@@ -35,7 +35,7 @@ fn replay(name: &str) -> Report {
 fn convert(value: &serde_yaml::Value) -> Value {
     match value {
         serde_yaml::Value::Null => Value::Null,
-        serde_yaml::Value::Bool(truth) => Value::Bool(*truth),
+        serde_yaml::Value::Bool(flag) => Value::Bool(*flag),
         serde_yaml::Value::Number(number) => Value::Int(number.as_i64().expect("whole numbers")),
         serde_yaml::Value::String(text) => text.as_str().into(),
         serde_yaml::Value::Sequence(items) => items.iter().map(convert).collect(),

@@ -10,42 +10,42 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use orrery::api::parse_rfc3339;
-use orrery::serve::{Hands, Options, Server};
+use orrery::serve::{ControlHandle, Options, Server};
 use orrery::sim::Time;
 
 /// The initial wall-clock time that clients see.
 const START: Time = Time::from_secs(1_767_603_600);
 
 /// A server that runs on a background thread until dropped.
-struct Served {
+struct TestServer {
     http: SocketAddr,
     kubeconfig: PathBuf,
-    hands: Hands,
+    control: ControlHandle,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Served {
+impl TestServer {
     #[expect(clippy::disallowed_methods, reason = "a server runs beside its clients")]
     fn start(name: &str, masters: u8) -> Self {
-        let folder = std::env::temp_dir().join(format!("orrery-{}-{name}", std::process::id()));
+        let dir = std::env::temp_dir().join(format!("orrery-{}-{name}", std::process::id()));
         let options = Options {
             https_port: 0,
             http_port: 0,
             masters,
             // Run at 20 times real time to keep the tests short.
             speed_thousandths: 20_000,
-            kubeconfig: folder.join("kubeconfig"),
+            kubeconfig: dir.join("kubeconfig"),
             ..Options::default()
         };
         let server = Server::start(&options, START).unwrap();
         let (_, http) = server.addresses();
-        let (hands, stop) = (server.hands(), Arc::new(AtomicBool::new(false)));
+        let (control, stop) = (server.control(), Arc::new(AtomicBool::new(false)));
         let thread = std::thread::spawn({
             let stop = stop.clone();
             move || server.run(&stop)
         });
-        Self { http, kubeconfig: options.kubeconfig, hands, stop, thread: Some(thread) }
+        Self { http, kubeconfig: options.kubeconfig, control, stop, thread: Some(thread) }
     }
 
     fn connect(&self) -> Connection {
@@ -55,14 +55,14 @@ impl Served {
     }
 
     /// Sends a request on a new connection and returns the status code and body.
-    fn ask(&self, method: &str, target: &str, headers: &str, body: &str) -> (u16, String) {
+    fn request(&self, method: &str, target: &str, headers: &str, body: &str) -> (u16, String) {
         let mut connection = self.connect();
         connection.send(method, target, headers, body);
-        connection.answer()
+        connection.response()
     }
 }
 
-impl Drop for Served {
+impl Drop for TestServer {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         let ended = self.thread.take().map(JoinHandle::join);
@@ -107,7 +107,7 @@ impl Connection {
         (code.unwrap_or_else(|| panic!("no status: {status:?}")), headers)
     }
 
-    fn answer(&mut self) -> (u16, String) {
+    fn response(&mut self) -> (u16, String) {
         let (code, headers) = self.head();
         let len = headers.iter().find_map(|header| header.strip_prefix("content-length: "));
         let mut body = vec![0; len.expect("a length").parse().unwrap()];
@@ -118,9 +118,9 @@ impl Connection {
     /// Reads one chunk of a chunked body.
     fn chunk(&mut self) -> String {
         let len = usize::from_str_radix(&self.line(), 16).unwrap();
-        let mut piece = vec![0; len + 2];
-        self.stream.read_exact(&mut piece).unwrap();
-        String::from_utf8_lossy(&piece[..len]).into_owned()
+        let mut chunk = vec![0; len + 2];
+        self.stream.read_exact(&mut chunk).unwrap();
+        String::from_utf8_lossy(&chunk[..len]).into_owned()
     }
 }
 
@@ -128,12 +128,15 @@ const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
 #[test]
 fn plain_sockets_are_served() {
-    let served = Served::start("plain", 1);
-    let check =
-        |method: &str, target: &str, (headers, body): (&str, &str), code: u16, part: &str| {
-            let answer = served.ask(method, target, headers, body);
-            assert!(answer.0 == code && answer.1.contains(part), "{method} {target}: {answer:?}");
-        };
+    let server = TestServer::start("plain", 1);
+    let check = |method: &str,
+                 target: &str,
+                 (headers, body): (&str, &str),
+                 code: u16,
+                 part: &str| {
+        let response = server.request(method, target, headers, body);
+        assert!(response.0 == code && response.1.contains(part), "{method} {target}: {response:?}");
+    };
     let none = ("", "");
     check("GET", "/readyz", none, 200, "ok");
     check("GET", "/version", none, 200, "v1.36");
@@ -148,9 +151,9 @@ fn plain_sockets_are_served() {
         "Content-Type: application/apply-patch+yaml\r\n",
         "{\"apiVersion\":\"v1\",\"kind\":\"ConfigMap\",\"metadata\":{\"name\":\"b\"}}",
     );
-    let place = "/api/v1/namespaces/default/configmaps/b?fieldManager=me";
-    check("PATCH", place, applied, 201, "\"name\":\"b\"");
-    check("PATCH", place, applied, 200, "\"name\":\"b\"");
+    let path = "/api/v1/namespaces/default/configmaps/b?fieldManager=me";
+    check("PATCH", path, applied, 201, "\"name\":\"b\"");
+    check("PATCH", path, applied, 200, "\"name\":\"b\"");
     let token = ("Authorization: Bearer nobody\r\n", "");
     check("GET", CONFIG_MAPS, token, 401, "Unauthorized");
     let jane = ("Impersonate-User: jane\r\n", "");
@@ -168,23 +171,23 @@ fn plain_sockets_are_served() {
 }
 
 #[test]
-fn watches_go_on_until_they_end() {
-    let served = Served::start("watch", 1);
-    let mut watch = served.connect();
+fn watches_stream_events_until_they_time_out() {
+    let server = TestServer::start("watch", 1);
+    let mut watch = server.connect();
     watch.send("GET", &format!("{CONFIG_MAPS}?watch=1&timeoutSeconds=3"), "", "");
     assert_eq!(watch.head().0, 200);
     // A watch starts with the existing objects.
     assert!(watch.chunk().contains("\"type\":\"ADDED\""));
-    served.ask("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"seen\"}}");
+    server.request("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"seen\"}}");
     let seen = watch.chunk();
     assert!(seen.contains("ADDED") && seen.contains("\"name\":\"seen\"") && seen.ends_with('\n'));
-    served.ask("DELETE", &format!("{CONFIG_MAPS}/seen"), "", "");
+    server.request("DELETE", &format!("{CONFIG_MAPS}/seen"), "", "");
     assert!(watch.chunk().contains("\"type\":\"DELETED\""));
     assert_eq!(watch.chunk(), "", "the watch timed out");
     // A WebSocket watch requires an `Origin` header and sends one event per message.
     let target = format!("{CONFIG_MAPS}?watch=1&timeoutSeconds=2");
     for (origin, code) in [("", 403), ("Origin: http://localhost\r\n", 101)] {
-        watch = served.connect();
+        watch = server.connect();
         watch.send("GET", &target, &format!("{UPGRADE}{origin}"), "");
         assert_eq!(watch.head().0, code);
     }
@@ -193,14 +196,14 @@ fn watches_go_on_until_they_end() {
     assert_eq!(watch.message(), (0x03, vec![0xe8]), "a normal closure");
     // By now 100 simulated seconds have passed, but timestamps follow the clients' clock, on which
     // fewer than 50 have.
-    served.ask("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"late\"}}");
+    server.request("POST", CONFIG_MAPS, "", "{\"metadata\":{\"name\":\"late\"}}");
     let late = format!("{CONFIG_MAPS}/late");
-    let (_, seen) = served.ask("GET", &late, "", "");
+    let (_, seen) = server.request("GET", &late, "", "");
     let (_, created) = seen.split_once("\"creationTimestamp\":\"").unwrap();
     let created = parse_rfc3339(&created[..20]).unwrap() / 1_000_000;
-    let passed = created - i64::try_from(START.as_secs()).unwrap();
-    assert!((5..50).contains(&passed), "{passed}");
-    assert_eq!(served.ask("PUT", &late, "", &seen), (200, seen), "nothing has changed");
+    let elapsed = created - i64::try_from(START.as_secs()).unwrap();
+    assert!((5..50).contains(&elapsed), "{elapsed}");
+    assert_eq!(server.request("PUT", &late, "", &seen), (200, seen), "nothing has changed");
 }
 
 impl Connection {
@@ -219,7 +222,7 @@ impl Connection {
     }
 
     /// Sends a short WebSocket message on `channel`.
-    fn tell(&mut self, channel: u8, text: &str) {
+    fn send_message(&mut self, channel: u8, text: &str) {
         // Client frames must be masked; an all-zero mask leaves the payload unchanged.
         let len = 0x80 | u8::try_from(text.len() + 1).unwrap();
         let head = [0x82, len, 0, 0, 0, 0, channel];
@@ -230,39 +233,39 @@ impl Connection {
 const PODS: &str = "/api/v1/namespaces/default/pods";
 
 /// Starts a server and waits until its pod `web` is running.
-fn with_pod(name: &str) -> Served {
-    let served = Served::start(name, 1);
+fn with_pod(name: &str) -> TestServer {
+    let server = TestServer::start(name, 1);
     let pod = "{\"metadata\":{\"name\":\"web\"},\"spec\":{\"containers\":[{\"name\":\"web\",\
                \"image\":\"nginx\"}]}}";
-    assert_eq!(served.ask("POST", PODS, "", pod).0, 201);
-    let mut watch = served.connect();
+    assert_eq!(server.request("POST", PODS, "", pod).0, 201);
+    let mut watch = server.connect();
     watch.send("GET", &format!("{PODS}?watch=1&fieldSelector=metadata.name=web"), "", "");
     watch.head();
     while !watch.chunk().contains("\"phase\":\"Running\"") {}
-    served
+    server
 }
 
 #[test]
-fn pods_are_reached_by_websocket() {
-    let served = with_pod("ports");
+fn port_forward_exec_and_logs_work_over_websocket() {
+    let server = with_pod("ports");
     let upgrade = &format!("{UPGRADE}Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n");
-    let mut ports = served.connect();
+    let mut ports = server.connect();
     ports.send("GET", &format!("{PODS}/web/portforward?ports=80,8080"), upgrade, "");
     assert_eq!(ports.head().0, 101);
     // Each port has a data channel and an error channel; both start with the port number.
     let [web, none] = [80u16, 8080].map(|port| port.to_le_bytes().to_vec());
     assert_eq!([ports.message(), ports.message()], [(0, web.clone()), (1, web)]);
     assert_eq!([ports.message(), ports.message()], [(2, none.clone()), (3, none)]);
-    let (channel, refusal) = ports.message();
-    assert!(channel == 3 && String::from_utf8_lossy(&refusal).ends_with("connection refused"));
-    ports.tell(0, "GET / HTTP/1.1\r\nHost: web\r\n\r\n");
-    let (channel, answer) = ports.message();
-    let answer = String::from_utf8_lossy(&answer);
-    assert!(channel == 0 && answer.starts_with("HTTP/1.1 200 OK\r\n"), "{answer}");
-    assert!(answer.contains("Welcome to nginx!"), "{answer}");
+    let (channel, port_error) = ports.message();
+    assert!(channel == 3 && String::from_utf8_lossy(&port_error).ends_with("connection refused"));
+    ports.send_message(0, "GET / HTTP/1.1\r\nHost: web\r\n\r\n");
+    let (channel, response) = ports.message();
+    let response = String::from_utf8_lossy(&response);
+    assert!(channel == 0 && response.starts_with("HTTP/1.1 200 OK\r\n"), "{response}");
+    assert!(response.contains("Welcome to nginx!"), "{response}");
     // With no subprotocol or an old one, the error channel reports only failures.
     let exec = format!("{PODS}/web/exec?command=sh&stdin=1&stdout=1");
-    for (protocol, stdout, typed, said) in [
+    for (protocol, stdout, typed, output) in [
         ("", 1, "\0echo hi; exit 3\n", "hi\n"),
         (
             "Sec-WebSocket-Protocol: base64.channel.k8s.io\r\n",
@@ -271,7 +274,7 @@ fn pods_are_reached_by_websocket() {
             "aGkK",
         ),
     ] {
-        let mut program = served.connect();
+        let mut program = server.connect();
         program.send("GET", &exec, &format!("{UPGRADE}{protocol}"), "");
         assert_eq!(program.head().0, 101);
         assert_eq!(program.message(), (stdout, Vec::new()), "the command started");
@@ -279,15 +282,15 @@ fn pods_are_reached_by_websocket() {
         let len = 0x80 | u8::try_from(typed.len()).unwrap();
         let head = [0x81, len, 0, 0, 0, 0];
         program.stream.get_mut().write_all(&[&head, typed.as_bytes()].concat()).unwrap();
-        assert_eq!(program.message(), (stdout, said.as_bytes().to_vec()));
-        let (channel, why) = program.message();
+        assert_eq!(program.message(), (stdout, output.as_bytes().to_vec()));
+        let (channel, error) = program.message();
         assert_eq!(channel, stdout + 2);
         assert!(
-            !protocol.is_empty() || String::from_utf8_lossy(&why).contains("exit code 3"),
-            "{why:?}"
+            !protocol.is_empty() || String::from_utf8_lossy(&error).contains("exit code 3"),
+            "{error:?}"
         );
     }
-    let mut log = served.connect();
+    let mut log = server.connect();
     log.send("GET", &format!("{PODS}/web/log?limitBytes=5"), UPGRADE, "");
     assert_eq!(log.head().0, 101);
     let mut text = [0; 9];
@@ -296,26 +299,26 @@ fn pods_are_reached_by_websocket() {
 }
 
 #[test]
-fn a_keyboard_types_into_a_container() {
-    let served = with_pod("keyboard");
+fn exec_with_a_tty_handles_keystrokes() {
+    let server = with_pod("keyboard");
     let upgrade = &format!("{UPGRADE}Sec-WebSocket-Protocol: v4.channel.k8s.io\r\n");
     // A TTY client sends raw keystrokes, with a carriage return for Enter.
-    let mut shell = served.connect();
+    let mut shell = server.connect();
     shell.send("GET", &format!("{PODS}/web/exec?command=sh&stdin=1&stdout=1&tty=1"), upgrade, "");
     assert_eq!(shell.head().0, 101);
     assert_eq!([shell.message().1, shell.message().1], [&b""[..], b"# "]);
-    for (keys, shown) in [("echo hx", "echo hx"), ("\u{7f}", "\u{8} \u{8}"), ("i\r", "i\r\n")] {
-        shell.tell(0, keys);
-        assert_eq!(shell.message(), (1, shown.as_bytes().to_vec()));
+    for (keys, echo) in [("echo hx", "echo hx"), ("\u{7f}", "\u{8} \u{8}"), ("i\r", "i\r\n")] {
+        shell.send_message(0, keys);
+        assert_eq!(shell.message(), (1, echo.as_bytes().to_vec()));
     }
     assert_eq!([shell.message().1, shell.message().1], [&b"hi\r\n"[..], b"# "]);
     // Ctrl+D ends the program that is reading stdin, not its parent shell.
-    shell.tell(0, "wc -l\r");
+    shell.send_message(0, "wc -l\r");
     assert_eq!(shell.message().1, b"wc -l\r\n");
-    shell.tell(0, "a\r\u{4}");
-    let said = [(); 3].map(|()| shell.message().1);
-    assert_eq!(said, [&b"a\r\n"[..], b"1\r\n", b"# "]);
-    shell.tell(0, "echo on\r");
+    shell.send_message(0, "a\r\u{4}");
+    let output = [(); 3].map(|()| shell.message().1);
+    assert_eq!(output, [&b"a\r\n"[..], b"1\r\n", b"# "]);
+    shell.send_message(0, "echo on\r");
     assert_eq!([shell.message().1, shell.message().1], [&b"echo on\r\n"[..], b"on\r\n"]);
 }
 
@@ -324,18 +327,18 @@ const UPGRADE: &str = "Connection: Upgrade\r\nUpgrade: websocket\r\nSec-WebSocke
                        Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
 
 #[test]
-fn a_client_feels_that_its_apiserver_is_gone() {
-    let served = Served::start("broken", 1);
-    let mut watch = served.connect();
+fn stopping_the_apiserver_aborts_watches() {
+    let server = TestServer::start("broken", 1);
+    let mut watch = server.connect();
     watch.send("GET", &format!("{CONFIG_MAPS}?watch=1"), "", "");
     assert_eq!(watch.head().0, 200);
     watch.chunk();
-    served.hands.give("stop kube-apiserver master").unwrap();
+    server.control.execute("stop kube-apiserver master").unwrap();
     let mut rest = Vec::new();
     _ = watch.stream.read_to_end(&mut rest);
     assert!(!rest.ends_with(b"0\r\n\r\n"), "the body is truncated: {rest:?}");
-    assert!(served.hands.give("stop nothing").is_err());
-    assert!(served.hands.give("wait 3s").is_err());
+    assert!(server.control.execute("stop nothing").is_err());
+    assert!(server.control.execute("wait 3s").is_err());
 }
 
 #[test]
@@ -344,9 +347,9 @@ fn kubectl_is_served() {
         println!("skipped: there is no kubectl on the path");
         return;
     };
-    let served = Served::start("kubectl", 3);
+    let server = TestServer::start("kubectl", 3);
     let run = |line: &str, stdin: &str| {
-        let output = kubectl_run(&kubectl, &served.kubeconfig, line, stdin);
+        let output = kubectl_run(&kubectl, &server.kubeconfig, line, stdin);
         let text = format!(
             "{}{}",
             String::from_utf8_lossy(&output.stdout),
@@ -426,7 +429,7 @@ spec:
 
 fn kubectl() -> Option<PathBuf> {
     let path = std::env::var_os("PATH")?;
-    std::env::split_paths(&path).map(|folder| folder.join("kubectl")).find(|file| file.is_file())
+    std::env::split_paths(&path).map(|dir| dir.join("kubectl")).find(|file| file.is_file())
 }
 
 fn kubectl_run(kubectl: &Path, kubeconfig: &Path, line: &str, stdin: &str) -> Output {

@@ -6,25 +6,25 @@ use std::time::Duration;
 
 use orrery::api::{Clock, HttpRequest};
 use orrery::cluster::{
-    Command, Component, Config, Grain, Limit, MemberDeed, MessageDeed, Session, Tuning,
+    Command, Component, Config, Limit, MemberAction, MessageAction, Session, StepSize, Tuning,
 };
-use orrery::scenario::{self, Beat, Desk, Place, Runner, Script, link};
+use orrery::scenario::{self, LessonStep, OpenPosition, Script, ScriptRunner, Workspace, link};
 use proptest::prelude::*;
 use proptest::test_runner::{Config as Cases, RngAlgorithm, TestRng, TestRunner};
 
 /// A user operation on a session. Times are in microseconds.
 #[derive(Clone, Debug)]
-pub enum Deed {
-    Does(Command),
-    Plays(u64),
-    Steps(u8),
-    Back(u8),
-    Seeks(u64),
-    Switches(usize),
+pub enum SessionOp {
+    Execute(Command),
+    Play(u64),
+    Step(u8),
+    StepBack(u8),
+    Seek(u64),
+    SwitchBranch(usize),
 }
 
 /// Generates strings that need escaping in a document.
-fn odd_text() -> impl Strategy<Value = String> {
+fn awkward_text() -> impl Strategy<Value = String> {
     let parts =
         ["a", "kind: Pod", " ", "\n", "\r\n", "\0", "EOF", "%", "%0A", "한", "\t", "#", ","];
     let parts = proptest::collection::vec(proptest::sample::select(parts.to_vec()), 0..6);
@@ -44,11 +44,11 @@ fn typed() -> impl Strategy<Value = String> {
         "sleep 3; echo done > a.txt",
         "kubectl delete pod --all --wait=false",
     ];
-    prop_oneof![proptest::sample::select(lines.to_vec()).prop_map(str::to_owned), odd_text()]
+    prop_oneof![proptest::sample::select(lines.to_vec()).prop_map(str::to_owned), awkward_text()]
 }
 
 fn component() -> impl Strategy<Value = Component> {
-    let node = orrery::cluster::Places::new(&Config::teaching(1)).host("node-1").unwrap();
+    let node = orrery::cluster::Topology::new(&Config::teaching(1)).host("node-1").unwrap();
     let all = vec![
         Component::Etcd(1),
         Component::Apiserver(0),
@@ -61,27 +61,29 @@ fn component() -> impl Strategy<Value = Component> {
 }
 
 fn request() -> impl Strategy<Value = Command> {
-    (odd_text(), odd_text(), odd_text(), any::<(u8, u32)>()).prop_map(|(path, value, body, n)| {
-        let (line, number) = (n.0.into(), n.1);
-        let request = HttpRequest {
-            headers: vec![("accept".into(), value.as_str().into())],
-            clock: Clock::of((i64::from(n.1) - 5, n.0.into())),
-            ..HttpRequest::post(&format!("/{path}?x={value}"), body)
-        };
-        Command::Http { line, number, user: value, request: Arc::new(request) }
-    })
+    (awkward_text(), awkward_text(), awkward_text(), any::<(u8, u32)>()).prop_map(
+        |(path, value, body, n)| {
+            let (line, number) = (n.0.into(), n.1);
+            let request = HttpRequest {
+                headers: vec![("accept".into(), value.as_str().into())],
+                clock: Clock::of((i64::from(n.1) - 5, n.0.into())),
+                ..HttpRequest::post(&format!("/{path}?x={value}"), body)
+            };
+            Command::Http { line, number, user: value, request: Arc::new(request) }
+        },
+    )
 }
 
 fn command() -> impl Strategy<Value = Command> {
     let member = prop_oneof![
-        Just(MemberDeed::Pause),
-        Just(MemberDeed::Crash),
-        Just(MemberDeed::FullDisk { is_full: true }),
-        (0..9_000_000_u64).prop_map(|micros| MemberDeed::SlowDisk { micros }),
+        Just(MemberAction::Pause),
+        Just(MemberAction::Crash),
+        Just(MemberAction::FullDisk { is_full: true }),
+        (0..9_000_000_u64).prop_map(|micros| MemberAction::SlowDisk { micros }),
     ];
     let message = prop_oneof![
-        Just(MessageDeed::Hold),
-        (0..9_000_000_u64).prop_map(|micros| MessageDeed::Delay { micros }),
+        Just(MessageAction::Hold),
+        (0..9_000_000_u64).prop_map(|micros| MessageAction::Delay { micros }),
     ];
     let tuning = (1..400_u32, any::<bool>()).prop_map(|(heartbeat_ms, pre_vote)| Command::Tune {
         tuning: Tuning { heartbeat_ms, pre_vote, ..Tuning::default() },
@@ -95,7 +97,7 @@ fn command() -> impl Strategy<Value = Command> {
     let groups = proptest::collection::vec(proptest::collection::vec(host(), 0..3), 0..3);
     prop_oneof![
         6 => typed().prop_map(|line| Command::Type { line }),
-        3 => (odd_text(), odd_text()).prop_map(|(name, text)| Command::Write { name, text }),
+        3 => (awkward_text(), awkward_text()).prop_map(|(name, text)| Command::Write { name, text }),
         4 => simple,
         1 => host().prop_map(|host| Command::PowerOff { host }),
         1 => host().prop_map(|host| Command::PowerOn { host }),
@@ -108,46 +110,48 @@ fn command() -> impl Strategy<Value = Command> {
             Command::Worsen { a, b, loss_per_million: loss, delay_micros, jitter_micros }
         }),
         1 => groups.prop_map(|groups| Command::Partition { groups }),
-        1 => (host(), member).prop_map(|(host, deed)| Command::Member { host, deed }),
-        1 => (0..9000_u64, message).prop_map(|(number, deed)| Command::Message { number, deed }),
+        1 => (host(), member).prop_map(|(host, action)| Command::Member { host, deed: action }),
+        1 => (0..9000_u64, message).prop_map(|(number, action)| Command::Message { number, deed: action }),
         1 => tuning,
-        1 => (odd_text(), any::<i32>()).prop_map(|(prefix, code)| Command::Finish { prefix, code }),
-        1 => odd_text().prop_map(|directory| Command::Restore { directory }),
+        1 => (awkward_text(), any::<i32>()).prop_map(|(prefix, code)| Command::Finish { prefix, code }),
+        1 => awkward_text().prop_map(|directory| Command::Restore { directory }),
         2 => request(),
-        1 => odd_text().prop_map(|text| Command::Input { line: 1, number: 2, text }),
+        1 => awkward_text().prop_map(|text| Command::Input { line: 1, number: 2, text }),
     ]
 }
 
-fn deed() -> impl Strategy<Value = Deed> {
+fn op() -> impl Strategy<Value = SessionOp> {
     prop_oneof![
-        6 => command().prop_map(Deed::Does),
-        4 => (0..4_000_000_u64).prop_map(Deed::Plays),
-        2 => (0..9_u8).prop_map(Deed::Steps),
-        1 => (0..9_u8).prop_map(Deed::Back),
-        2 => (0..30_000_000_u64).prop_map(Deed::Seeks),
-        1 => (0..4_usize).prop_map(Deed::Switches),
+        6 => command().prop_map(SessionOp::Execute),
+        4 => (0..4_000_000_u64).prop_map(SessionOp::Play),
+        2 => (0..9_u8).prop_map(SessionOp::Step),
+        1 => (0..9_u8).prop_map(SessionOp::StepBack),
+        2 => (0..30_000_000_u64).prop_map(SessionOp::Seek),
+        1 => (0..4_usize).prop_map(SessionOp::SwitchBranch),
     ]
 }
 
 /// Applies `ops` to a cluster that has been running for 8 s.
-pub fn live(config: Config, deeds: &[Deed]) -> Session {
+pub fn run_session(config: Config, ops: &[SessionOp]) -> Session {
     let mut session = Session::new(config);
     let start = session.cluster().now();
     session.play(start + Duration::from_secs(8), u64::MAX);
-    for deed in deeds {
+    for op in ops {
         let now = session.cluster().now();
-        match deed {
-            Deed::Does(command) => session.execute(command.clone()),
-            Deed::Plays(micros) => _ = session.play(now + Duration::from_micros(*micros), u64::MAX),
-            Deed::Steps(steps) => {
+        match op {
+            SessionOp::Execute(command) => session.execute(command.clone()),
+            SessionOp::Play(micros) => {
+                _ = session.play(now + Duration::from_micros(*micros), u64::MAX)
+            }
+            SessionOp::Step(steps) => {
                 let limit = Limit { events: 1, time: Duration::from_secs(60) };
-                (0..*steps).for_each(|_| _ = session.step(Grain::Message, limit));
+                (0..*steps).for_each(|_| _ = session.step(StepSize::Message, limit));
             }
-            Deed::Back(steps) => {
-                (0..*steps).for_each(|_| _ = session.step_back(Grain::Message));
+            SessionOp::StepBack(steps) => {
+                (0..*steps).for_each(|_| _ = session.step_back(StepSize::Message));
             }
-            Deed::Seeks(micros) => session.seek(start + Duration::from_micros(*micros)),
-            Deed::Switches(branch) => session.switch(branch % session.branches().len()),
+            SessionOp::Seek(micros) => session.seek(start + Duration::from_micros(*micros)),
+            SessionOp::SwitchBranch(branch) => session.switch(branch % session.branches().len()),
         }
         session.settle();
     }
@@ -158,7 +162,7 @@ pub fn live(config: Config, deeds: &[Deed]) -> Session {
 pub fn open(text: &str) -> Session {
     let (script, problems) = Script::parse(text);
     assert_eq!(problems, [], "{text}");
-    let mut runner = Runner::switched_on(&script);
+    let mut runner = ScriptRunner::switched_on(&script);
     for step in &script.steps {
         while !runner.begin(step) {
             while !runner.go_on(100) {}
@@ -172,48 +176,46 @@ pub fn open(text: &str) -> Session {
 }
 
 /// Asserts that `session` survives a round trip through a document and a link. Returns the link.
-pub fn check(session: &Session) -> String {
-    let mut told = Beat::new("What is told");
-    told.say("and why");
-    told.at = Some((0, session.branches()[0].head()));
-    let desk = Desk {
+pub fn check_round_trip(session: &Session) -> String {
+    let mut lesson = LessonStep::new("What is told");
+    lesson.push_line("and why");
+    lesson.at = Some((0, session.branches()[0].head()));
+    let workspace = Workspace {
         drafts: vec![("a b.yaml".into(), Some("kind: Pod".into())), ("c".into(), None)],
         typing: "kubectl get ".into(),
         selected: "pod/default/web".into(),
         aside: "cluster teaching\nfile a <<EOF\nEOF\n".into(),
         titles: ["A".to_owned(), "나".to_owned()],
-        beats: vec![told],
+        beats: vec![lesson],
     };
-    let text = scenario::write(session, &desk, Place::Here);
+    let text = scenario::write(session, &workspace, OpenPosition::Here);
     let read = link::read(&link::write(&text)).unwrap();
     assert_eq!(read.text, text);
     let script = Script::parse(&text).0;
-    assert_eq!((&script.titles, &script.beats), (&desk.titles, &desk.beats));
-    let told = Desk { titles: script.titles, beats: script.beats, ..script.desk };
-    assert_eq!(told, desk);
+    assert_eq!((&script.titles, &script.beats), (&workspace.titles, &workspace.beats));
+    let lesson = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
+    assert_eq!(lesson, workspace);
     let opened = open(&text);
-    let (there, here) = (session.cluster(), opened.cluster());
-    assert_eq!(here.moment(), there.moment(), "{text}");
-    assert_eq!(here.record_hash(), there.record_hash(), "{text}");
-    assert_eq!(here.state_hash(), there.state_hash(), "{text}");
-    assert_eq!(scenario::write(&opened, &desk, Place::Here), text);
+    let (original, reopened) = (session.cluster(), opened.cluster());
+    assert_eq!(reopened.moment(), original.moment(), "{text}");
+    assert_eq!(reopened.record_hash(), original.record_hash(), "{text}");
+    assert_eq!(reopened.state_hash(), original.state_hash(), "{text}");
+    assert_eq!(scenario::write(&opened, &workspace, OpenPosition::Here), text);
     link::write(&text)
 }
 
 /// Round-trips `cases` deterministically generated sessions and stores them as cases for the
 /// WebAssembly engine.
-pub fn check_any(cases: u32) {
+pub fn check_random_sessions(cases: u32) {
     let cases = Cases { cases, failure_persistence: None, ..Cases::default() };
     let rng = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let number = std::cell::Cell::new(0);
-    let outcome = TestRunner::new_with_rng(cases, rng).run(
-        &proptest::collection::vec(deed(), 0..14),
-        |deeds| {
-            let session = live(Config { masters: 3, ..Config::bare(7, 2) }, &deeds);
+    let outcome =
+        TestRunner::new_with_rng(cases, rng).run(&proptest::collection::vec(op(), 0..14), |ops| {
+            let session = run_session(Config { masters: 3, ..Config::bare(7, 2) }, &ops);
             let name = format!("session-{}", number.replace(number.get() + 1));
-            crate::wasm_cases::write(&name, &session, &check(&session));
+            crate::wasm_cases::write(&name, &session, &check_round_trip(&session));
             Ok(())
-        },
-    );
+        });
     outcome.unwrap();
 }

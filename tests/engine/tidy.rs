@@ -32,7 +32,7 @@ impl fmt::Display for Finding {
 }
 
 /// Directories that contain no project sources.
-const FOREIGN: [&str; 4] = ["target", "dist", "node_modules", ".git"];
+const SKIPPED_DIRS: [&str; 4] = ["target", "dist", "node_modules", ".git"];
 
 /// Path prefix of the generated files that list the API of earlier releases. They are never edited.
 const FROZEN: &str = "tests/released/0";
@@ -51,14 +51,14 @@ fn check(path: &str, text: &str) -> Vec<Finding> {
 }
 
 /// Calls `visit` with the path and contents of every UTF-8 file outside `SKIPPED_DIRS`.
-fn walk(folder: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
-    let mut entries: Vec<_> = fs::read_dir(folder).unwrap().map(Result::unwrap).collect();
+fn walk(dir: &Path, path: &str, visit: &mut impl FnMut(&str, &str)) {
+    let mut entries: Vec<_> = fs::read_dir(dir).unwrap().map(Result::unwrap).collect();
     entries.shared_sort_by_key(fs::DirEntry::file_name);
     for entry in entries {
         let name = entry.file_name().into_string().expect("our file names are UTF-8");
         let path = if path.is_empty() { name.clone() } else { format!("{path}/{name}") };
         if entry.file_type().unwrap().is_dir() {
-            if !FOREIGN.contains(&name.as_str()) {
+            if !SKIPPED_DIRS.contains(&name.as_str()) {
                 walk(&entry.path(), &path, visit);
             }
         } else if let Ok(text) = fs::read_to_string(entry.path()) {
@@ -84,12 +84,12 @@ fn the_tree_is_tidy() {
 #[track_caller]
 fn expect(path: &str, text: &str, expected: &[(usize, &str)]) {
     let found = check(path, text);
-    let shown: Vec<String> = found.iter().map(Finding::to_string).collect();
-    assert_eq!(found.len(), expected.len(), "{path}\n{text}\n{shown:#?}");
+    let messages: Vec<String> = found.iter().map(Finding::to_string).collect();
+    assert_eq!(found.len(), expected.len(), "{path}\n{text}\n{messages:#?}");
     for (finding, (line, part)) in found.iter().zip(expected) {
         assert!(
             finding.line == *line && finding.advice.contains(part),
-            "{line} {part}: {shown:#?}"
+            "{line} {part}: {messages:#?}"
         );
     }
 }

@@ -1,7 +1,7 @@
 //! Network traces: the hops recorded for requests to pods, Services and nodes.
 
 use orrery::cluster::Record;
-use orrery::scenario::{Runner, Script};
+use orrery::scenario::{Script, ScriptRunner};
 use orrery::sim::RecordId;
 
 /// Runs `script` on a cluster with a client pod `box` and two `web` pods, and returns the hops.
@@ -16,7 +16,7 @@ wait 20s
 ";
     let (script, problems) = Script::parse(&format!("{CLUSTER}{script}"));
     assert_eq!(problems, []);
-    let mut runner = Runner::new(&script);
+    let mut runner = ScriptRunner::new(&script);
     script.steps.iter().for_each(|step| _ = runner.play(step));
     let records = runner.session().timeline().from(RecordId::NONE);
     let hops = records.filter_map(|(_, record)| match &record.payload {
@@ -27,19 +27,19 @@ wait 20s
 }
 
 #[test]
-fn a_request_is_told_hop_by_hop() {
-    let told = hops("$ kubectl exec box -- wget -qO- http://web\n");
-    let find = |what: &str| told.iter().position(|hop| hop.contains(what));
-    let way = ["web.default.svc.cluster.local is 10.", "-j KUBE-SVC-", "-j DNAT", "answers 200"];
-    let way = way.map(|hop| find(hop).unwrap_or_else(|| panic!("no {hop} in {told:#?}")));
-    assert!(way.is_sorted(), "{told:#?}");
+fn a_request_is_traced_hop_by_hop() {
+    let trace = hops("$ kubectl exec box -- wget -qO- http://web\n");
+    let find = |needle: &str| trace.iter().position(|hop| hop.contains(needle));
+    let route = ["web.default.svc.cluster.local is 10.", "-j KUBE-SVC-", "-j DNAT", "answers 200"];
+    let route = route.map(|hop| find(hop).unwrap_or_else(|| panic!("no {hop} in {trace:#?}")));
+    assert!(route.is_sorted(), "{trace:#?}");
 }
 
 #[test]
-fn a_failure_ends_in_the_sentence_that_helps() {
+fn the_last_hop_explains_a_failure() {
     let check = |script: &str, expected: &str| {
-        let told = hops(script);
-        assert!(told.last().is_some_and(|last| last.contains(expected)), "{expected}: {told:#?}");
+        let trace = hops(script);
+        assert!(trace.last().is_some_and(|last| last.contains(expected)), "{expected}: {trace:#?}");
     };
     check(
         "$ kubectl patch service web -p '{\"spec\":{\"selector\":{\"app\":\"wbe\"}}}'\nwait 5s\n\
@@ -56,7 +56,10 @@ fn a_failure_ends_in_the_sentence_that_helps() {
     check("$ curl -m 1 10.96.0.1\n", inside);
     check("$ curl -m 1 192.168.1.240\n", "no machine has the address 192.168.1.240");
     let address = "$(kubectl get node node-2 -o jsonpath='{.status.addresses[0].address}')";
-    for ask in ["curl -m 1", "ping -c 1 -W 1"] {
-        check(&format!("power off node-2\nwait 1s\n$ {ask} {address}\n"), "node-2 does not answer");
+    for command in ["curl -m 1", "ping -c 1 -W 1"] {
+        check(
+            &format!("power off node-2\nwait 1s\n$ {command} {address}\n"),
+            "node-2 does not answer",
+        );
     }
 }

@@ -75,7 +75,7 @@ fn the_terminal_lists_its_current_files() {
 }
 
 #[test]
-fn hosts_of_the_library_have_the_examples() {
+fn relay_and_engine_host_provide_the_examples() {
     let mut relay = Relay::new(7);
     assert!(relay.changes().contains(&Change::Open(library::first())));
     relay.connect(Box::new(EngineHost::new(Config::teaching(7))));

@@ -6,8 +6,8 @@
 use std::fs;
 use std::path::Path;
 
-use crate::files::{at, copy, copy_directory, digest, read, write};
-use crate::modules::Bound;
+use crate::files::{copy, copy_directory, digest, read, with_path, write};
+use crate::modules::BindgenOutput;
 use crate::{Result, tools};
 
 const LINK: &str = "<link data-trunk ";
@@ -16,20 +16,20 @@ const DOWNLOADS: &str = "id=\"downloads\"";
 
 /// Adds the engine, its preview and the examples to the page in `dir`, and lists them in its
 /// `index.html`.
-pub fn add_downloads(engine: &Bound, folder: &Path) -> Result<()> {
-    copy_directory(&engine.directory, &folder.join("lazy"))?;
+pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
+    copy_directory(&engine.directory, &dir.join("lazy"))?;
     let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
     let mut add = |key: &str, extension: &str, content: &[u8]| {
         let name = format!("{key}-{}.{extension}", digest(content));
         attributes += &format!(" data-{key}=\"{name}\"");
-        write(&folder.join(name), content)
+        write(&dir.join(name), content)
     };
     let examples = orrery_bundle::pack_directory(&tools::root().join("examples"));
     add("examples", "txt", examples.map_err(|error| error.to_string())?.as_bytes())?;
     if let Some(preview) = &engine.preview {
-        add("preview", "bin", &fs::read(preview).map_err(at(preview))?)?;
+        add("preview", "bin", &fs::read(preview).map_err(with_path(preview))?)?;
     }
-    let file = folder.join("index.html");
+    let file = dir.join("index.html");
     let page = read(&file)?;
     if !page.contains(DOWNLOADS) {
         return Err(format!("index.html has no element with {DOWNLOADS}"));
@@ -38,36 +38,36 @@ pub fn add_downloads(engine: &Bound, folder: &Path) -> Result<()> {
 }
 
 /// Copies the page's module and everything that `index.html` links to into `dir`.
-pub fn add_page(module: &Bound, folder: &Path) -> Result<()> {
+pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
     let name = &module.name;
-    copy_directory(&module.directory, folder)?;
+    copy_directory(&module.directory, dir)?;
     let template = read(&tools::root().join("index.html"))?;
     let mut page = String::new();
     let mut rest = template.as_str();
     while let Some(start) = rest.find(LINK) {
         let end = start + rest[start..].find('>').ok_or("index.html: unclosed link tag")? + 1;
         page.push_str(&rest[..start]);
-        page.push_str(&place(&rest[start..end], name, folder)?);
+        page.push_str(&process_link(&rest[start..end], name, dir)?);
         rest = &rest[end..];
     }
     page.push_str(rest);
-    let page = page.replace("</body>", &format!("{}</body>", start(name)));
-    write(&folder.join("index.html"), page)
+    let page = page.replace("</body>", &format!("{}</body>", start_script(name)));
+    write(&dir.join("index.html"), page)
 }
 
 /// Writes the site's URL into the page in `dir`. Link previews need an absolute image URL.
-pub fn settle(folder: &Path, address: &str) -> Result<()> {
-    const PICTURE: &str = "content=\"embed/card.png\"";
-    if !address.starts_with("http") || address.contains(['"', '<']) {
-        return Err(format!("--site needs the page's URL, such as https://…/, not {address}"));
+pub fn set_site_url(dir: &Path, url: &str) -> Result<()> {
+    const PREVIEW_IMAGE: &str = "content=\"embed/card.png\"";
+    if !url.starts_with("http") || url.contains(['"', '<']) {
+        return Err(format!("--site needs the page's URL, such as https://…/, not {url}"));
     }
-    let file = folder.join("index.html");
-    let whole = format!("content=\"{}/embed/card.png\"", address.trim_end_matches('/'));
-    write(&file, read(&file)?.replace(PICTURE, &whole))
+    let file = dir.join("index.html");
+    let absolute = format!("content=\"{}/embed/card.png\"", url.trim_end_matches('/'));
+    write(&file, read(&file)?.replace(PREVIEW_IMAGE, &absolute))
 }
 
 /// Processes a `data-trunk` link and returns the HTML that replaces it.
-fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
+fn process_link(link: &str, name: &str, dir: &Path) -> Result<String> {
     let value = |attribute: &str| {
         let from = link.find(&format!(" {attribute}=\""))? + attribute.len() + 3;
         link[from..].split('"').next()
@@ -75,14 +75,14 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
     let unknown = || format!("index.html: `cargo xtask` does not support {link}");
     let source = tools::root().join(value("href").ok_or_else(unknown)?);
     let file_name = source.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    let target = folder.join(value("data-target-path").unwrap_or_default());
+    let target = dir.join(value("data-target-path").unwrap_or_default());
     Ok(match value("rel").ok_or_else(unknown)? {
         "inline" => format!("<style>{}</style>", read(&source)?),
         // Chromium refetches an icon file whenever the URL changes, which happens on every command,
         // so the icon is inlined. The file is for the other pages.
         "icon" => {
-            copy(&source, &folder.join(&file_name))?;
-            format!("<link rel=\"icon\" href=\"{}\" />", data_address(&read(&source)?))
+            copy(&source, &dir.join(&file_name))?;
+            format!("<link rel=\"icon\" href=\"{}\" />", data_url(&read(&source)?))
         }
         "copy-file" => {
             copy(&source, &target.join(file_name))?;
@@ -103,16 +103,16 @@ fn place(link: &str, name: &str, folder: &Path) -> Result<String> {
 }
 
 /// Returns an SVG image as a `data:` URL.
-fn data_address(svg: &str) -> String {
+fn data_url(svg: &str) -> String {
     let line = svg.split_whitespace().collect::<Vec<_>>().join(" ");
-    let escaped = line.chars().map(|letter| match letter {
-        '"' | '#' | '%' | '&' | '<' | '>' => format!("%{:02X}", u32::from(letter)),
-        _ => letter.to_string(),
+    let escaped = line.chars().map(|c| match c {
+        '"' | '#' | '%' | '&' | '<' | '>' => format!("%{:02X}", u32::from(c)),
+        _ => c.to_string(),
     });
     format!("data:image/svg+xml,{}", escaped.collect::<String>())
 }
 
 /// Returns the script tag that starts the page.
-fn start(name: &str) -> String {
+fn start_script(name: &str) -> String {
     format!("<script type=\"module\">orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\")</script>")
 }

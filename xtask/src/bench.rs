@@ -5,13 +5,13 @@
 
 use crate::console::run;
 use crate::modules::Profile;
-use crate::{Result, page, size, tools, unknown};
+use crate::{Result, page, size, tools, unknown_argument};
 
 /// Runs `cargo xtask bench`.
-pub fn run_benches(args: &[String]) -> Result<()> {
+pub fn run_benchmarks(args: &[String]) -> Result<()> {
     let (flags, names): (Vec<_>, Vec<_>) = args.iter().partition(|arg| arg.starts_with('-'));
     if let Some(flag) = flags.iter().find(|flag| **flag != "--browser") {
-        return Err(unknown("bench", flag));
+        return Err(unknown_argument("bench", flag));
     }
     if flags.is_empty() {
         let native = "run --release -- bench";

@@ -8,10 +8,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::console::{Stopwatch, run};
-use crate::files::{at, remove_directory};
+use crate::files::{remove_directory, with_path};
 use crate::modules::Profile;
 use crate::tools::Bindgen;
-use crate::{Result, install, javascript, page, size, tools, unknown};
+use crate::{Result, install, javascript, page, size, tools, unknown_argument};
 
 /// The timeout for all wasm tests together, in seconds.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
@@ -44,7 +44,12 @@ const STEPS: [Step; 6] = [
     Step { name: "lint", title: "formatting and lints", needs_page: false, run: lint },
     Step { name: "native", title: "native tests", needs_page: false, run: native },
     Step { name: "wasm", title: "tests in the browser", needs_page: false, run: wasm },
-    Step { name: "install", title: "downstream use", needs_page: false, run: install::prove },
+    Step {
+        name: "install",
+        title: "downstream use",
+        needs_page: false,
+        run: install::test_downstream,
+    },
     Step { name: "size", title: "size of the page", needs_page: true, run: size },
     Step { name: "e2e", title: "end-to-end tests", needs_page: true, run: e2e },
 ];
@@ -54,7 +59,7 @@ pub fn run_steps(args: &[String]) -> Result<()> {
     let split = args.iter().position(|arg| arg == "--").unwrap_or(args.len());
     let (names, filter) = (&args[..split], args.get(split + 1..).unwrap_or_default());
     if let Some(name) = names.iter().find(|name| STEPS.iter().all(|step| step.name != **name)) {
-        return Err(unknown("test", name));
+        return Err(unknown_argument("test", name));
     }
     if !filter.is_empty() && names.len() != 1 {
         return Err("arguments after -- need exactly one step name before it".to_owned());
@@ -94,7 +99,7 @@ fn timed(title: &str, work: impl FnOnce() -> Result<()>) -> Result<String> {
 fn lint(_filter: &[String]) -> Result<()> {
     cargo("fmt --all --check")?;
     javascript::check()?;
-    tools::wasm_target()?;
+    tools::ensure_wasm_target()?;
     // The page and its tests are linted for wasm only, everything else natively only.
     cargo("clippy --all-targets -- --deny warnings")?;
     cargo(
@@ -114,7 +119,7 @@ fn native(filter: &[String]) -> Result<()> {
 }
 
 fn wasm(filter: &[String]) -> Result<()> {
-    tools::wasm_target()?;
+    tools::ensure_wasm_target()?;
     let runner = tools::bindgen(Bindgen::TestRunner)?;
     let browser = tools::browser()?;
     let mut tests = tools::cargo();
@@ -134,13 +139,13 @@ fn size(_filter: &[String]) -> Result<()> {
 }
 
 fn e2e(filter: &[String]) -> Result<()> {
-    let folder = tools::root().join("tests/e2e");
+    let dir = tools::root().join("tests/e2e");
     let wanted = |path: &PathBuf| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         name.ends_with(".spec.mjs")
             && (filter.is_empty() || filter.iter().any(|part| name.contains(part)))
     };
-    let entries = fs::read_dir(&folder).map_err(at(&folder))?;
+    let entries = fs::read_dir(&dir).map_err(with_path(&dir))?;
     let mut specs: Vec<PathBuf> =
         entries.flatten().map(|entry| entry.path()).filter(wanted).collect();
     specs.sort();
@@ -165,12 +170,12 @@ fn cargo(arguments: &str) -> Result<()> {
 
 /// Writes the WebDriver capabilities file with Chromium's path and flags.
 fn capabilities(chromium: &Path) -> Result<PathBuf> {
-    let file = tools::scratch()?.join("webdriver.json");
+    let file = tools::scratch_dir()?.join("webdriver.json");
     // `Debug` output is valid JSON as long as the path and flags are plain ASCII.
     let json = format!(
         "{{\"goog:chromeOptions\": {{\"binary\": {:?}, \"args\": {CHROMIUM_FLAGS:?}}}}}",
         chromium.to_string_lossy()
     );
-    fs::write(&file, json).map_err(at(&file))?;
+    fs::write(&file, json).map_err(with_path(&file))?;
     Ok(file)
 }

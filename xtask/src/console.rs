@@ -9,23 +9,23 @@ use std::time::Instant;
 use crate::Result;
 
 /// Prints `title`, runs `work`, and prints how long it took.
-pub fn step<T>(what: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
-    println!("-- {what} ...");
+pub fn step<T>(title: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
+    println!("-- {title} ...");
     let stopwatch = Stopwatch::start();
-    let outcome = work()?;
-    println!("-- {what}: {}", stopwatch.read().split_whitespace().collect::<Vec<_>>().join(" "));
-    Ok(outcome)
+    let result = work()?;
+    println!("-- {title}: {}", stopwatch.read().split_whitespace().collect::<Vec<_>>().join(" "));
+    Ok(result)
 }
 
 /// Runs a command with inherited output. The error message names the command.
 pub fn run(command: &mut Command) -> Result<()> {
-    let shown = shown(command);
+    let command_line = command_line(command);
     // Stdin is closed so that no child blocks on a prompt.
     let status = command
         .stdin(Stdio::null())
         .status()
-        .map_err(|error| format!("cannot start `{shown}`: {error}"))?;
-    if status.success() { Ok(()) } else { Err(format!("`{shown}` failed ({status})")) }
+        .map_err(|error| format!("cannot start `{command_line}`: {error}"))?;
+    if status.success() { Ok(()) } else { Err(format!("`{command_line}` failed ({status})")) }
 }
 
 /// Returns a command's trimmed stdout, or `None` if it is missing or fails.
@@ -37,11 +37,11 @@ pub fn output(command: &mut Command) -> Option<String> {
 
 /// Runs a command with inherited stderr and returns its stdout.
 pub fn capture(command: &mut Command) -> Result<String> {
-    let shown = shown(command);
+    let command_line = command_line(command);
     let output = command.stdin(Stdio::null()).stderr(Stdio::inherit()).output();
-    let output = output.map_err(|error| format!("cannot start `{shown}`: {error}"))?;
+    let output = output.map_err(|error| format!("cannot start `{command_line}`: {error}"))?;
     if !output.status.success() {
-        return Err(format!("`{shown}` failed ({})", output.status));
+        return Err(format!("`{command_line}` failed ({})", output.status));
     }
     Ok(String::from_utf8_lossy(&output.stdout).into_owned())
 }
@@ -74,13 +74,13 @@ fn cpu_seconds() -> Option<[f64; 2]> {
         let ticks = line.split_whitespace().skip(skip).take(take);
         ticks.map(|ticks| Some(ticks.parse::<f64>().ok()? / 100.0)).sum()
     };
-    let own = std::fs::read_to_string("/proc/self/stat").ok()?;
+    let process = std::fs::read_to_string("/proc/self/stat").ok()?;
     let machine = std::fs::read_to_string("/proc/stat").ok()?;
-    Some([sum(own.rsplit_once(')')?.1, 13, 2)?, sum(&machine, 1, 3)?])
+    Some([sum(process.rsplit_once(')')?.1, 13, 2)?, sum(&machine, 1, 3)?])
 }
 
-fn shown(command: &Command) -> String {
-    let mut words = vec![command.get_program().to_string_lossy().into_owned()];
-    words.extend(command.get_args().map(|arg| arg.to_string_lossy().into_owned()));
-    words.join(" ")
+fn command_line(command: &Command) -> String {
+    let mut args = vec![command.get_program().to_string_lossy().into_owned()];
+    args.extend(command.get_args().map(|arg| arg.to_string_lossy().into_owned()));
+    args.join(" ")
 }

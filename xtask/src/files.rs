@@ -8,25 +8,25 @@ use std::path::{Path, PathBuf};
 use crate::Result;
 
 /// Returns a function that adds `path` to an I/O error.
-pub fn at(path: &Path) -> impl Fn(io::Error) -> String + Copy {
+pub fn with_path(path: &Path) -> impl Fn(io::Error) -> String + Copy {
     move |error| format!("{}: {error}", path.display())
 }
 
 /// Reads a text file.
 pub fn read(file: &Path) -> Result<String> {
-    fs::read_to_string(file).map_err(at(file))
+    fs::read_to_string(file).map_err(with_path(file))
 }
 
 /// Writes a file, creating its directory.
 pub fn write(file: &Path, content: impl AsRef<[u8]>) -> Result<()> {
     create_parent(file)?;
-    fs::write(file, content).map_err(at(file))
+    fs::write(file, content).map_err(with_path(file))
 }
 
 /// Copies a file, creating the target's directory.
 pub fn copy(from: &Path, to: &Path) -> Result<()> {
     create_parent(to)?;
-    fs::copy(from, to).map(drop).map_err(at(from))
+    fs::copy(from, to).map(drop).map_err(with_path(from))
 }
 
 /// Copies every file below `from` to the same path below `to`.
@@ -39,7 +39,11 @@ pub fn copy_directory(from: &Path, to: &Path) -> Result<()> {
 
 /// Removes a directory with its content, if it exists.
 pub fn remove_directory(directory: &Path) -> Result<()> {
-    if directory.exists() { fs::remove_dir_all(directory).map_err(at(directory)) } else { Ok(()) }
+    if directory.exists() {
+        fs::remove_dir_all(directory).map_err(with_path(directory))
+    } else {
+        Ok(())
+    }
 }
 
 /// Returns a content hash for a file name, so that the file can be cached indefinitely.
@@ -52,8 +56,8 @@ pub fn digest(content: &[u8]) -> String {
 /// Lists all files below a directory, sorted by path.
 pub fn files_below(directory: &Path) -> Result<Vec<PathBuf>> {
     let mut files = Vec::new();
-    for entry in fs::read_dir(directory).map_err(at(directory))? {
-        let path = entry.map_err(at(directory))?.path();
+    for entry in fs::read_dir(directory).map_err(with_path(directory))? {
+        let path = entry.map_err(with_path(directory))?.path();
         if path.is_dir() {
             files.extend(files_below(&path)?);
         } else {
@@ -65,5 +69,5 @@ pub fn files_below(directory: &Path) -> Result<Vec<PathBuf>> {
 }
 
 fn create_parent(file: &Path) -> Result<()> {
-    file.parent().map_or(Ok(()), |parent| fs::create_dir_all(parent).map_err(at(parent)))
+    file.parent().map_or(Ok(()), |parent| fs::create_dir_all(parent).map_err(with_path(parent)))
 }

@@ -22,12 +22,12 @@ const SCRIPT: &str = "# A pod runs\ncluster teaching\n$ kubectl run web --image=
 const MANIFEST: &str = "examples/deployment.yaml";
 
 /// Runs all downstream checks.
-pub fn prove(_filter: &[String]) -> Result<()> {
-    let home = tools::scratch()?.join("install");
+pub fn test_downstream(_filter: &[String]) -> Result<()> {
+    let home = tools::scratch_dir()?.join("install");
     remove_directory(&home)?;
-    let address = publish(&home.join("repository"))?;
-    depend(&home, &address)?;
-    let orrery = install(&home, &address)?;
+    let url = create_repository(&home.join("repository"))?;
+    check_dependent(&home, &url)?;
+    let orrery = install(&home, &url)?;
     let script = home.join("pod.case");
     write(&script, SCRIPT)?;
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script))?;
@@ -36,7 +36,7 @@ pub fn prove(_filter: &[String]) -> Result<()> {
     drop(reader);
     run(Command::new(&orrery).current_dir(&home).arg("run").arg(&script).stdout(unread))?;
     match tools::kubectl()? {
-        Some(kubectl) => ask(&home, &orrery, &kubectl),
+        Some(kubectl) => test_kubectl(&home, &orrery, &kubectl),
         None if env::var_os("CI").is_some() => Err("CI needs kubectl 1.32 to 1.36".to_owned()),
         None => {
             println!("skipped: kubectl not found; install version 1.32 to 1.36, or set KUBECTL");
@@ -46,7 +46,7 @@ pub fn prove(_filter: &[String]) -> Result<()> {
 }
 
 /// Copies the checkout, including uncommitted changes, into a new repository and returns its URL.
-fn publish(repository: &Path) -> Result<String> {
+fn create_repository(repository: &Path) -> Result<String> {
     let files = output(tools::git().args(["ls-files", "-co", "--exclude-standard"]))
         .ok_or("cannot install from the checkout: it is not a git repository")?;
     for file in files.lines() {
@@ -74,16 +74,16 @@ fn publish(repository: &Path) -> Result<String> {
 }
 
 /// Type-checks the library's example as a downstream program. A doc test runs it.
-fn depend(home: &Path, address: &str) -> Result<()> {
+fn check_dependent(home: &Path, url: &str) -> Result<()> {
     let program = home.join("program");
     let manifest = format!(
         "[package]\nname = \"program\"\nedition = \"2024\"\n\n[dependencies]\n\
-         orrery = {{ git = \"{address}\", default-features = false }}\n\n[workspace]\n"
+         orrery = {{ git = \"{url}\", default-features = false }}\n\n[workspace]\n"
     );
     write(&program.join("Cargo.toml"), manifest)?;
     write(&program.join("src/main.rs"), format!("fn main() {{\n{}}}\n", example()))?;
     step("type-checking a program that depends on orrery by git", || {
-        run(quick(home).current_dir(&program).args(["check", "--quiet"]))
+        run(unoptimized_cargo(home).current_dir(&program).args(["check", "--quiet"]))
     })
 }
 
@@ -95,19 +95,17 @@ fn example() -> String {
 }
 
 /// Installs the binary from the repository and returns its path.
-fn install(home: &Path, address: &str) -> Result<PathBuf> {
+fn install(home: &Path, url: &str) -> Result<PathBuf> {
     step("installing orrery from a git URL", || {
-        let mut cargo = quick(home);
-        cargo
-            .current_dir(home)
-            .args(["install", "--quiet", "--locked", "--git", address, "orrery"]);
+        let mut cargo = unoptimized_cargo(home);
+        cargo.current_dir(home).args(["install", "--quiet", "--locked", "--git", url, "orrery"]);
         run(cargo.arg("--root").arg(home))
     })?;
     Ok(home.join("bin").join(tools::executable("orrery")))
 }
 
 /// Returns cargo with optimization off: the installed binary runs for only a few seconds.
-fn quick(home: &Path) -> Command {
+fn unoptimized_cargo(home: &Path) -> Command {
     let mut cargo = tools::cargo();
     cargo
         .env("CARGO_TARGET_DIR", home.join("target"))
@@ -119,37 +117,37 @@ fn quick(home: &Path) -> Command {
 
 /// Runs a real kubectl against `orrery serve`: applies a manifest, waits for its pods, and forwards
 /// a port.
-fn ask(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
+fn test_kubectl(home: &Path, orrery: &Path, kubectl: &Path) -> Result<()> {
     let mut serve = Command::new(orrery);
     serve.current_dir(home).args(["serve", "--speed", "5", "--port", "0", "--http-port", "0"]);
     serve.arg("--kubeconfig").arg(home.join("kubeconfig")).stdin(Stdio::piped());
     let child = serve.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut server = Server(child);
+    let mut server = ChildGuard(child);
     let lines = BufReader::new(server.0.stdout.take().expect("it is piped")).lines();
     let config = lines
         .map_while(std::result::Result::ok)
         .find_map(|line| Some(line.split_once("KUBECONFIG=")?.1.trim().to_owned()))
         .ok_or("`orrery serve` exited without printing its kubeconfig path")?;
-    let ask = |words: &[&str]| {
-        println!("-- kubectl {}", words.join(" "));
-        run(Command::new(kubectl).current_dir(home).env("KUBECONFIG", &config).args(words))
+    let run_kubectl = |args: &[&str]| {
+        println!("-- kubectl {}", args.join(" "));
+        run(Command::new(kubectl).current_dir(home).env("KUBECONFIG", &config).args(args))
     };
     let manifest = tools::root().join(MANIFEST);
-    ask(&["apply", "-f", &manifest.to_string_lossy()])?;
-    ask(&["wait", "--for=condition=Available", "--timeout=60s", "deployment", "--all"])?;
-    ask(&["get", "pods", "--output=wide"])?;
-    ask(&["run", "page", "--image=nginx"])?;
-    ask(&["wait", "--for=condition=Ready", "--timeout=60s", "pod/page"])?;
+    run_kubectl(&["apply", "-f", &manifest.to_string_lossy()])?;
+    run_kubectl(&["wait", "--for=condition=Available", "--timeout=60s", "deployment", "--all"])?;
+    run_kubectl(&["get", "pods", "--output=wide"])?;
+    run_kubectl(&["run", "page", "--image=nginx"])?;
+    run_kubectl(&["wait", "--for=condition=Ready", "--timeout=60s", "pod/page"])?;
     let mut forward = Command::new(kubectl);
     forward.env("KUBECONFIG", &config).args(["port-forward", "pod/page", ":80"]);
-    visit(&mut forward)
+    test_port_forward(&mut forward)
 }
 
 /// Starts `kubectl port-forward` and fetches the pod's page through it twice, as browsers do.
-fn visit(forward: &mut Command) -> Result<()> {
+fn test_port_forward(forward: &mut Command) -> Result<()> {
     println!("-- kubectl port-forward pod/page :80");
     let child = forward.stdout(Stdio::piped()).spawn().map_err(|error| error.to_string())?;
-    let mut forward = Server(child);
+    let mut forward = ChildGuard(child);
     let mut lines = BufReader::new(forward.0.stdout.take().expect("it is piped")).lines();
     let port = lines
         .find_map(|line| Some(line.ok()?.split_once("127.0.0.1:")?.1.split_once(' ')?.0.to_owned()))
@@ -173,9 +171,9 @@ fn get(address: &str) -> io::Result<String> {
 }
 
 /// A child process that is killed on drop, so that it never outlives the test.
-struct Server(Child);
+struct ChildGuard(Child);
 
-impl Drop for Server {
+impl Drop for ChildGuard {
     fn drop(&mut self) {
         // The process may have exited already.
         let _ = self.0.kill();

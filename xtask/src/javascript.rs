@@ -6,7 +6,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::console::run;
-use crate::files::{self, at};
+use crate::files::{self, with_path};
 use crate::{Result, tools};
 
 const PACKAGE: &str = "xtask/js";
@@ -22,8 +22,8 @@ pub fn check() -> Result<()> {
     let mut scripts = Vec::new();
     find_scripts(&tools::root(), "", &mut scripts)?;
     scripts.retain(|script| !unchecked.contains(&script.as_str()));
-    tools::npm_packages(PACKAGE)?;
-    tools::npm_packages("tests/e2e")?;
+    tools::install_npm_packages(PACKAGE)?;
+    tools::install_npm_packages("tests/e2e")?;
 
     let mut eslint = tools::node()?;
     eslint.arg(format!("{PACKAGE}/node_modules/eslint/bin/eslint.js"));
@@ -55,8 +55,8 @@ fn type_errors<'a>(report: &'a str, unchecked: &[&str]) -> Vec<&'a str> {
 
 /// Collects the paths of JavaScript files, relative to the checkout.
 fn find_scripts(directory: &Path, prefix: &str, scripts: &mut Vec<String>) -> Result<()> {
-    for entry in fs::read_dir(directory).map_err(at(directory))? {
-        let entry = entry.map_err(at(directory))?;
+    for entry in fs::read_dir(directory).map_err(with_path(directory))? {
+        let entry = entry.map_err(with_path(directory))?;
         let name = entry.file_name().to_string_lossy().into_owned();
         if entry.path().is_dir() && !GENERATED_DIRECTORIES.contains(&name.as_str()) {
             find_scripts(&entry.path(), &format!("{prefix}{name}/"), scripts)?;

@@ -57,12 +57,12 @@ fn main() -> ExitCode {
         Some((command, rest)) => (command.as_str(), rest),
         None => ("", &[][..]),
     };
-    let outcome = match command {
+    let result = match command {
         "serve" => serve::serve(rest),
         "build" => page::build(rest),
         "package" => page::package(rest),
         "test" => checks::run_steps(rest),
-        "bench" => bench::run_benches(rest),
+        "bench" => bench::run_benchmarks(rest),
         "picture" => page::picture(rest),
         "schema" => write_schema(rest),
         "editor" => page::editor(rest),
@@ -73,10 +73,10 @@ fn main() -> ExitCode {
         }
         other => Err(format!("unknown command `{other}`\n\n{USAGE}")),
     };
-    match outcome {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
-        Err(sentence) => {
-            eprintln!("error: {sentence}");
+        Err(error) => {
+            eprintln!("error: {error}");
             ExitCode::FAILURE
         }
     }
@@ -85,14 +85,14 @@ fn main() -> ExitCode {
 /// Runs `cargo xtask schema`.
 fn write_schema(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
-        return Err(unknown("schema", argument));
+        return Err(unknown_argument("schema", argument));
     }
-    let recordings = tools::conformance().ok_or("set ORRERY_CONFORMANCE to the recordings")?;
+    let recordings = tools::conformance_dir().ok_or("set ORRERY_CONFORMANCE to the recordings")?;
     let generator = ["run", "--quiet", "--package", "schema", "--"];
     console::run(tools::cargo().args(generator).arg(recordings.join("openapi")))
 }
 
 /// Returns the error message for an argument that `command` does not accept.
-fn unknown(command: &str, argument: &str) -> String {
+fn unknown_argument(command: &str, argument: &str) -> String {
     format!("`cargo xtask {command}` has no argument `{argument}`; see `cargo xtask help`")
 }

@@ -9,7 +9,7 @@ use std::process::Command;
 
 use crate::Result;
 use crate::console::{run, step};
-use crate::files::{self, at};
+use crate::files::{self, with_path};
 use crate::tools::{self, Bindgen};
 
 /// The build profile of the modules.
@@ -31,7 +31,7 @@ pub enum Module {
 }
 
 /// The output of wasm-bindgen for one module.
-pub struct Bound {
+pub struct BindgenOutput {
     /// The directory with `NAME.js` and `NAME_bg.wasm`.
     pub directory: PathBuf,
     /// The base file name, which ends with the module's digest.
@@ -62,7 +62,7 @@ impl Module {
 
 /// Returns the command that compiles `modules`.
 pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
-    tools::wasm_target()?;
+    tools::ensure_wasm_target()?;
     let mut cargo = tools::cargo();
     cargo.args(["build", "--target", tools::WASM_TARGET, "--profile", profile.name()]);
     for module in modules {
@@ -72,11 +72,12 @@ pub fn compile(profile: Profile, modules: &[Module]) -> Result<Command> {
 }
 
 /// Runs wasm-bindgen on a compiled module, unless its output is up to date.
-pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
+pub fn bind(profile: Profile, module: Module) -> Result<BindgenOutput> {
     let (package, stem) = module.names();
     let output = tools::target()?.join(tools::WASM_TARGET).join(profile.name());
     let compiled = output.join(format!("{}.wasm", package.replace('-', "_")));
-    let name = format!("{stem}-{}", files::digest(&fs::read(&compiled).map_err(at(&compiled))?));
+    let name =
+        format!("{stem}-{}", files::digest(&fs::read(&compiled).map_err(with_path(&compiled))?));
     let home = output.join("bound").join(stem);
     let directory = home.join(&name);
     if !directory.is_dir() {
@@ -87,13 +88,13 @@ pub fn bind(profile: Profile, module: Module) -> Result<Bound> {
         step(&format!("running wasm-bindgen on the {stem}"), || {
             run(bindgen.arg(&compiled).arg(&staging).arg(&name))
         })?;
-        fs::rename(&staging, &directory).map_err(at(&directory))?;
+        fs::rename(&staging, &directory).map_err(with_path(&directory))?;
     }
     let preview = home.join("preview.bin");
     if module == Module::Engine && !preview.is_file() && tools::has_node() {
         record_preview(&directory.join(&name), &preview)?;
     }
-    Ok(Bound { directory, name, preview: preview.is_file().then_some(preview) })
+    Ok(BindgenOutput { directory, name, preview: preview.is_file().then_some(preview) })
 }
 
 fn record_preview(engine: &Path, preview: &Path) -> Result<()> {

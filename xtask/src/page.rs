@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 
 use crate::console::{run, step};
-use crate::files::{self, at};
+use crate::files::{self, with_path};
 use crate::modules::{self, Module, Profile};
 use crate::tools::Bindgen;
-use crate::{Result, assemble, size, tools, unknown};
+use crate::{Result, assemble, size, tools, unknown_argument};
 
 /// Runs `cargo xtask build`.
 pub fn build(args: &[String]) -> Result<()> {
@@ -21,11 +21,11 @@ pub fn build(args: &[String]) -> Result<()> {
         [release, rest @ ..] if release == "--release" => {
             let site = match rest {
                 [] => None,
-                [flag, address] if flag == "--site" => Some(address),
-                [other, ..] => return Err(unknown("build", other)),
+                [flag, url] if flag == "--site" => Some(url),
+                [other, ..] => return Err(unknown_argument("build", other)),
             };
             build_page(Profile::Release, &dist())?;
-            site.map_or(Ok(()), |address| assemble::settle(&dist(), address))?;
+            site.map_or(Ok(()), |url| assemble::set_site_url(&dist(), url))?;
             size::compress().map(drop)
         }
         [single] if single == "--single-file" => {
@@ -33,14 +33,14 @@ pub fn build(args: &[String]) -> Result<()> {
             let file = tools::root().join("target/single/orrery.html");
             run(tools::node()?.arg("page/single/pack.mjs").arg(file))
         }
-        [other, ..] => Err(unknown("build", other)),
+        [other, ..] => Err(unknown_argument("build", other)),
     }
 }
 
 /// Runs `cargo xtask package`.
 pub fn package(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
-        return Err(unknown("package", argument));
+        return Err(unknown_argument("package", argument));
     }
     build_page(Profile::Release, &dist())?;
     step("packing the page for npm", || {
@@ -51,7 +51,7 @@ pub fn package(args: &[String]) -> Result<()> {
 /// Runs `cargo xtask picture`: builds the page and takes the README's screenshots.
 pub fn picture(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
-        return Err(unknown("picture", argument));
+        return Err(unknown_argument("picture", argument));
     }
     build_page(Profile::Release, &dist())?;
     run(tools::browser_script()?.arg("tests/e2e/picture.mjs"))
@@ -60,7 +60,7 @@ pub fn picture(args: &[String]) -> Result<()> {
 /// Runs `cargo xtask editor`, Trunk's pre-build hook.
 pub fn editor(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
-        return Err(unknown("editor", argument));
+        return Err(unknown_argument("editor", argument));
     }
     bundle_editor()
 }
@@ -69,7 +69,7 @@ pub fn editor(args: &[String]) -> Result<()> {
 /// Trunk's staging directory.
 pub fn engine(args: &[String]) -> Result<()> {
     if let Some(argument) = args.first() {
-        return Err(unknown("engine", argument));
+        return Err(unknown_argument("engine", argument));
     }
     let staging = env::var_os("TRUNK_STAGING_DIR")
         .ok_or("Trunk runs this command; use `trunk build` or `cargo xtask build`")?;
@@ -108,9 +108,9 @@ impl Build {
         println!("-- compiling the page{}", if in_background { " in the background" } else { "" });
         let mut log = None;
         if in_background {
-            let path = tools::scratch()?.join("page.log");
-            let file = fs::File::create(&path).map_err(at(&path))?;
-            cargo.stderr(file.try_clone().map_err(at(&path))?).stdout(file);
+            let path = tools::scratch_dir()?.join("page.log");
+            let file = fs::File::create(&path).map_err(with_path(&path))?;
+            cargo.stderr(file.try_clone().map_err(with_path(&path))?).stdout(file);
             log = Some(path);
         }
         let cargo = cargo.spawn().map_err(|error| format!("cannot start cargo: {error}"))?;
@@ -141,7 +141,7 @@ impl Build {
             step("minifying", || run(tools::node()?.arg("editor/shorten.mjs").arg(&staging)))?;
         }
         files::remove_directory(directory)?;
-        fs::rename(&staging, directory).map_err(at(directory))
+        fs::rename(&staging, directory).map_err(with_path(directory))
     }
 }
 
@@ -153,11 +153,11 @@ pub fn dist() -> PathBuf {
 /// Bundles the code editor. Without Node.js the page falls back to a plain text area.
 fn bundle_editor() -> Result<()> {
     let bundle_dir = tools::root().join("editor/dist");
-    fs::create_dir_all(&bundle_dir).map_err(at(&bundle_dir))?;
+    fs::create_dir_all(&bundle_dir).map_err(with_path(&bundle_dir))?;
     if !tools::has_node() {
         println!("-- Node.js 20 or newer not found: a plain text area replaces the editor");
         return Ok(());
     }
-    tools::npm_packages("editor")?;
+    tools::install_npm_packages("editor")?;
     run(tools::node()?.arg("editor/build.mjs"))
 }

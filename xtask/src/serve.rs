@@ -17,7 +17,7 @@ use std::time::{Duration, SystemTime};
 use crate::files::files_below;
 use crate::modules::Profile;
 use crate::page::build_page;
-use crate::{Result, tools, unknown};
+use crate::{Result, tools, unknown_argument};
 
 /// The default port. If it is in use, the following ports are tried, `PORTS_TRIED` in all.
 const PORT: u16 = 8080;
@@ -35,19 +35,19 @@ const WATCHED: [&str; 9] = [
     "editor/src",
 ];
 /// The interval between scans of `WATCHED`. Scanning a few thousand files takes milliseconds.
-const LOOK_EVERY: Duration = Duration::from_millis(400);
+const POLL_INTERVAL: Duration = Duration::from_millis(400);
 /// The maximum size of a request head.
 const REQUEST_BYTES_MAX: u64 = 64 << 10;
-const REQUEST_TIME_MAX: Duration = Duration::from_secs(10);
+const READ_TIMEOUT: Duration = Duration::from_secs(10);
 /// The live-reload script. It retries every second while the server is down.
-const RELOAD: &str = "<script>(function wait(){fetch('/changed').then(function(response){\
+const RELOAD_SCRIPT: &str = "<script>(function wait(){fetch('/changed').then(function(response){\
                       response.ok?location.reload():setTimeout(wait,1000)},\
                       function(){setTimeout(wait,1000)})})()</script>";
 
 /// The number of completed rebuilds, and the condition variable that `/changed` requests wait on.
 #[derive(Default)]
-struct Pages {
-    made: Mutex<u64>,
+struct Rebuilds {
+    count: Mutex<u64>,
     changed: Condvar,
 }
 
@@ -60,36 +60,36 @@ pub fn serve(args: &[String]) -> Result<()> {
             "--port" => port = Some(parse_port(args.next())?),
             "--no-open" => may_open = false,
             "--release" => profile = Profile::Release,
-            other => return Err(unknown("serve", other)),
+            other => return Err(unknown_argument("serve", other)),
         }
     }
     let listener = listen(port)?;
     let port = listener.local_addr().map_err(|error| error.to_string())?.port();
-    let address = format!("http://127.0.0.1:{port}/");
-    println!("-- the playground will be at {address} once it is compiled");
+    let url = format!("http://127.0.0.1:{port}/");
+    println!("-- the playground will be at {url} once it is compiled");
     // A separate directory keeps this from overwriting a concurrent build or test.
-    let folder = tools::scratch()?.join("served");
-    let mut seen = times()?;
-    build_page(profile, &folder)?;
-    println!("-- the playground is at {address} (Ctrl-C to stop)");
+    let dir = tools::scratch_dir()?.join("served");
+    let mut seen = modified_times()?;
+    build_page(profile, &dir)?;
+    println!("-- the playground is at {url} (Ctrl-C to stop)");
     if may_open {
-        open(&address);
+        open_browser(&url);
     }
-    let pages = Arc::new(Pages::default());
-    let (hands, served) = (pages.clone(), folder.clone());
-    thread::spawn(move || accept(&listener, &served, &hands));
+    let rebuilds = Arc::new(Rebuilds::default());
+    let (server_rebuilds, server_dir) = (rebuilds.clone(), dir.clone());
+    thread::spawn(move || accept(&listener, &server_dir, &server_rebuilds));
     loop {
-        thread::sleep(LOOK_EVERY);
-        let now = times()?;
+        thread::sleep(POLL_INTERVAL);
+        let now = modified_times()?;
         if now == seen {
             continue;
         }
         seen = now;
-        match build_page(profile, &folder) {
+        match build_page(profile, &dir) {
             Ok(()) => {
                 println!("-- the page is up to date");
-                *pages.made.lock().expect("the lock is not poisoned") += 1;
-                pages.changed.notify_all();
+                *rebuilds.count.lock().expect("the lock is not poisoned") += 1;
+                rebuilds.changed.notify_all();
             }
             Err(error) => eprintln!("error: {error}"),
         }
@@ -97,34 +97,34 @@ pub fn serve(args: &[String]) -> Result<()> {
 }
 
 /// Returns the modification time of each watched file.
-fn times() -> Result<BTreeMap<PathBuf, SystemTime>> {
-    let mut times = BTreeMap::new();
+fn modified_times() -> Result<BTreeMap<PathBuf, SystemTime>> {
+    let mut modified_times = BTreeMap::new();
     for name in WATCHED {
         let path = tools::root().join(name);
         let files = if path.is_dir() { files_below(&path)? } else { vec![path] };
         for file in files {
             // The file may be missing while an editor replaces it.
             if let Ok(time) = fs::metadata(&file).and_then(|data| data.modified()) {
-                times.insert(file, time);
+                modified_times.insert(file, time);
             }
         }
     }
-    Ok(times)
+    Ok(modified_times)
 }
 
 /// Accepts connections, with one thread each: a browser opens only a few.
-fn accept(listener: &TcpListener, folder: &Path, pages: &Arc<Pages>) {
+fn accept(listener: &TcpListener, dir: &Path, rebuilds: &Arc<Rebuilds>) {
     for stream in listener.incoming().flatten() {
-        let (folder, pages) = (folder.to_owned(), pages.clone());
+        let (dir, rebuilds) = (dir.to_owned(), rebuilds.clone());
         thread::spawn(move || {
             // A browser that disconnects early is not an error.
-            let _ = answer(&stream, &folder, &pages);
+            let _ = handle_request(&stream, &dir, &rebuilds);
         });
     }
 }
 
-fn answer(mut stream: &TcpStream, folder: &Path, pages: &Pages) -> std::io::Result<()> {
-    stream.set_read_timeout(Some(REQUEST_TIME_MAX))?;
+fn handle_request(mut stream: &TcpStream, dir: &Path, rebuilds: &Rebuilds) -> std::io::Result<()> {
+    stream.set_read_timeout(Some(READ_TIMEOUT))?;
     let mut lines = BufReader::new(stream.take(REQUEST_BYTES_MAX)).lines();
     let request = lines.next().transpose()?.unwrap_or_default();
     // Unread headers would make the browser see a connection reset.
@@ -132,17 +132,17 @@ fn answer(mut stream: &TcpStream, folder: &Path, pages: &Pages) -> std::io::Resu
     let path = request.strip_prefix("GET ").and_then(|rest| rest.split([' ', '?']).next());
     let (status, kind, body) = match path {
         Some("/changed") => {
-            let made = pages.made.lock().expect("the lock is not poisoned");
-            let before = *made;
-            drop(pages.changed.wait_while(made, |made| *made == before));
+            let count = rebuilds.count.lock().expect("the lock is not poisoned");
+            let before = *count;
+            drop(rebuilds.changed.wait_while(count, |count| *count == before));
             ("204 No Content", "text/plain", Vec::new())
         }
         Some("/" | "/index.html") => {
-            let page = fs::read_to_string(folder.join("index.html"))?;
-            ("200 OK", "text/html; charset=utf-8", format!("{page}{RELOAD}").into_bytes())
+            let page = fs::read_to_string(dir.join("index.html"))?;
+            ("200 OK", "text/html; charset=utf-8", format!("{page}{RELOAD_SCRIPT}").into_bytes())
         }
         Some(path) if path.split('/').all(|part| part != "..") => {
-            let file = folder.join(path.trim_start_matches('/'));
+            let file = dir.join(path.trim_start_matches('/'));
             match fs::read(&file) {
                 Ok(body) => ("200 OK", media_type(&file), body),
                 Err(_) => ("404 Not Found", "text/plain", b"file not found".to_vec()),
@@ -180,9 +180,9 @@ fn parse_port(argument: Option<&String>) -> Result<u16> {
 }
 
 /// Listens on the requested port, or else on the first free one from `PORT`.
-fn listen(asked: Option<u16>) -> Result<TcpListener> {
+fn listen(requested: Option<u16>) -> Result<TcpListener> {
     let bind = |port: u16| TcpListener::bind(("127.0.0.1", port)).ok();
-    match asked {
+    match requested {
         Some(port) => {
             bind(port).ok_or_else(|| format!("port {port} is in use; choose another with --port"))
         }
@@ -193,7 +193,7 @@ fn listen(asked: Option<u16>) -> Result<TcpListener> {
 }
 
 /// Opens the URL in a browser, if a display is available.
-fn open(address: &str) {
+fn open_browser(url: &str) {
     let is_set = |variable| env::var_os(variable).is_some_and(|value| !value.is_empty());
     let mut command = if cfg!(windows) {
         let mut command = Command::new("cmd");
@@ -207,5 +207,5 @@ fn open(address: &str) {
         return;
     };
     // Failure is harmless, because the URL is also printed.
-    let _ = command.arg(address).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    let _ = command.arg(url).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
 }

@@ -43,14 +43,14 @@ pub fn root() -> PathBuf {
 }
 
 /// Returns a directory for temporary files: the one in cargo's output that holds this executable.
-pub fn scratch() -> Result<PathBuf> {
+pub fn scratch_dir() -> Result<PathBuf> {
     let program = env::current_exe().map_err(|error| format!("cannot locate xtask: {error}"))?;
     Ok(program.parent().expect("an executable has a parent directory").to_owned())
 }
 
 /// Returns cargo's target directory.
 pub fn target() -> Result<PathBuf> {
-    Ok(scratch()?.parent().expect("this program is in target/debug").to_owned())
+    Ok(scratch_dir()?.parent().expect("this program is in target/debug").to_owned())
 }
 
 /// Returns a command for the cargo that started xtask, running in the checkout.
@@ -61,13 +61,13 @@ pub fn cargo() -> Command {
 }
 
 /// Returns the directory with recordings of real Kubernetes, if there is one.
-pub fn conformance() -> Option<PathBuf> {
-    let named = env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from);
-    named.or_else(|| Some(root().join("../shared/conformance")).filter(|folder| folder.is_dir()))
+pub fn conformance_dir() -> Option<PathBuf> {
+    let from_env = env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from);
+    from_env.or_else(|| Some(root().join("../shared/conformance")).filter(|dir| dir.is_dir()))
 }
 
 /// Installs Rust's wasm target if it is missing.
-pub fn wasm_target() -> Result<()> {
+pub fn ensure_wasm_target() -> Result<()> {
     let libraries = output(Command::new("rustc").current_dir(root()).args([
         "--print",
         "target-libdir",
@@ -105,13 +105,14 @@ pub fn bindgen(which: Bindgen) -> Result<PathBuf> {
         Bindgen::Plain => ("bindgen", ""),
         Bindgen::TestRunner => ("wasm-bindgen-test-runner", "test-runner"),
     };
-    let (version, ours) = (locked_version("wasm-bindgen")?, digest(BINDGEN_SOURCE.as_bytes()));
-    let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{ours}"));
+    let (version, source_digest) =
+        (locked_version("wasm-bindgen")?, digest(BINDGEN_SOURCE.as_bytes()));
+    let home = cache_dir()?.join(format!("wasm-bindgen-{version}-{source_digest}"));
     let file = home.join("bin").join(executable(program));
     if !file.is_file() {
-        let what = format!("building {program} (once)");
+        let title = format!("building {program} (once)");
         let build = home.join("build");
-        step(&what, || {
+        step(&title, || {
             let mut install = cargo();
             install.args(["install", "--path", "xtask/bindgen", "--locked", "--profile", "tools"]);
             install.args(["--quiet", "--force", "--features", features]);
@@ -181,30 +182,30 @@ pub fn node() -> Result<Command> {
 /// Returns a Node.js command with the packages and the browser that `tests/e2e` needs.
 pub fn browser_script() -> Result<Command> {
     let mut node = node()?;
-    npm_packages("tests/e2e")?;
+    install_npm_packages("tests/e2e")?;
     node.env("CHROME", browser()?.chromium);
     Ok(node)
 }
 
 /// Installs the packages in the lock file of `dir`, which is relative to the checkout.
-pub fn npm_packages(folder: &str) -> Result<()> {
-    let folder = root().join(folder);
-    let lock = fs::read(folder.join("package-lock.json"))
-        .map_err(|error| format!("cannot read {}/package-lock.json: {error}", folder.display()))?;
+pub fn install_npm_packages(dir: &str) -> Result<()> {
+    let dir = root().join(dir);
+    let lock = fs::read(dir.join("package-lock.json"))
+        .map_err(|error| format!("cannot read {}/package-lock.json: {error}", dir.display()))?;
     // npm takes a second to detect that nothing changed; comparing the lock file is instant.
-    let stamp = folder.join("node_modules/.installed-lock");
+    let stamp = dir.join("node_modules/.installed-lock");
     if fs::read(&stamp).is_ok_and(|installed| installed == lock) {
         return Ok(());
     }
-    step(&format!("installing the npm packages of {}", folder.display()), || {
+    step(&format!("installing the npm packages of {}", dir.display()), || {
         let npm = if cfg!(windows) { "npm.cmd" } else { "npm" };
-        run(Command::new(npm).current_dir(&folder).args([
+        run(Command::new(npm).current_dir(&dir).args([
             "ci",
             "--ignore-scripts",
             "--no-audit",
             "--no-fund",
         ]))?;
-        fs::write(&stamp, &lock).map_err(crate::files::at(&stamp))
+        fs::write(&stamp, &lock).map_err(crate::files::with_path(&stamp))
     })
 }
 
@@ -238,10 +239,10 @@ pub fn browser() -> Result<Browser> {
 }
 
 fn find_browser() -> Option<Browser> {
-    let named = |variable: &str| env::var_os(variable).map(PathBuf::from);
+    let from_env = |variable: &str| env::var_os(variable).map(PathBuf::from);
     Some(Browser {
-        chromium: named("CHROME").or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))?,
-        chromedriver: named("CHROMEDRIVER").or_else(|| find("chromedriver"))?,
+        chromium: from_env("CHROME").or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))?,
+        chromedriver: from_env("CHROMEDRIVER").or_else(|| find("chromedriver"))?,
     })
 }
 
@@ -259,11 +260,11 @@ pub fn executable(name: &str) -> String {
 
 /// Returns the tool cache, which is outside the checkout and shared by all clones.
 fn cache_dir() -> Result<PathBuf> {
-    let named = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty());
-    let base = named("XDG_CACHE_HOME")
+    let from_env = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty());
+    let base = from_env("XDG_CACHE_HOME")
         .map(PathBuf::from)
-        .or_else(|| named("HOME").map(|home| PathBuf::from(home).join(".cache")))
-        .or_else(|| named("LOCALAPPDATA").map(PathBuf::from))
+        .or_else(|| from_env("HOME").map(|home| PathBuf::from(home).join(".cache")))
+        .or_else(|| from_env("LOCALAPPDATA").map(PathBuf::from))
         .ok_or("no cache directory for tools: set XDG_CACHE_HOME or HOME")?;
     Ok(base.join("orrery"))
 }
@@ -271,7 +272,7 @@ fn cache_dir() -> Result<PathBuf> {
 /// Returns the version of a package in Cargo.lock.
 fn locked_version(package: &str) -> Result<String> {
     let path = root().join("Cargo.lock");
-    let lock = fs::read_to_string(&path).map_err(crate::files::at(&path))?;
+    let lock = fs::read_to_string(&path).map_err(crate::files::with_path(&path))?;
     let mut lines = lock.lines();
     let name_line = format!("name = \"{package}\"");
     lines

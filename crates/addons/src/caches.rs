@@ -12,21 +12,21 @@ use orrery_sim::{Duration, Rng, SharedSort};
 
 /// Relist interval for a resource that the program may not watch. Models the maximum backoff of
 /// reflector.go.
-const RELIST: Duration = Duration::from_secs(30);
+const RELIST_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The informer caches of one program, which has read-only access to them.
 #[derive(Clone, Debug)]
 pub struct Caches {
     informers: Vec<Informer>,
-    none: Collection,
+    empty: Collection,
 }
 
 /// The result of passing a message to an informer.
-pub(super) enum Heard {
+pub(super) enum CacheUpdate {
     /// The cache changed by these deltas.
     Changes(Vec<Delta>),
     /// The informer must be restarted after this delay.
-    Again(Duration),
+    RetryAfter(Duration),
     Nothing,
 }
 
@@ -39,14 +39,14 @@ impl Caches {
         };
         Self {
             informers: selections.into_iter().map(informer).collect(),
-            none: Collection::default(),
+            empty: Collection::default(),
         }
     }
 
     /// Returns the cached objects of a resource; empty if it is not watched.
     pub fn all(&self, resource: Resource) -> &Collection {
         let informer = self.informers.iter().find(|informer| informer.resource() == resource);
-        informer.map_or(&self.none, Informer::objects)
+        informer.map_or(&self.empty, Informer::objects)
     }
 
     /// Returns the cached object at `key`.
@@ -61,8 +61,8 @@ impl Caches {
 
     /// Returns the EndpointSlices of a Service.
     pub fn slices(&self, service: &Key) -> impl Iterator<Item = &EndpointSlice> {
-        let is_it = |informer: &&Informer| informer.resource() == Resource::ENDPOINTSLICES;
-        let informer = self.informers.iter().find(is_it);
+        let is_match = |informer: &&Informer| informer.resource() == Resource::ENDPOINTSLICES;
+        let informer = self.informers.iter().find(is_match);
         let slices = informer.into_iter().flat_map(|informer| informer.of_service(service));
         slices.filter_map(Object::get)
     }
@@ -71,9 +71,10 @@ impl Caches {
     pub fn endpoints(&self, service: &Key, port: &ServicePort) -> Vec<(Ipv4Addr, u16)> {
         let mut found = Vec::new();
         for slice in self.slices(service) {
-            let is_it = |name: Option<&str>| name.unwrap_or_default() == port.name;
-            let own = slice.body.ports.iter().find(|own| is_it(own.name.as_deref()));
-            let number = own.and_then(|own| u16::try_from(own.port?).ok());
+            let is_match = |name: Option<&str>| name.unwrap_or_default() == port.name;
+            let slice_port =
+                slice.body.ports.iter().find(|slice_port| is_match(slice_port.name.as_deref()));
+            let number = slice_port.and_then(|slice_port| u16::try_from(slice_port.port?).ok());
             let ready = slice.body.endpoints.iter().filter(|it| it.conditions.ready != Some(false));
             let addresses = ready.filter_map(|endpoint| endpoint.addresses.first()?.parse().ok());
             found.extend(addresses.filter_map(|ip| Some((ip, number?))));
@@ -109,17 +110,17 @@ impl Caches {
         inbound: Inbound<Token>,
         (client, rng): (&mut Client<Token>, &mut Rng),
         out: &mut Out,
-    ) -> Heard {
-        let Some(informer) = self.informers.get_mut(at) else { return Heard::Nothing };
+    ) -> CacheUpdate {
+        let Some(informer) = self.informers.get_mut(at) else { return CacheUpdate::Nothing };
         let progress = match inbound {
             Inbound::Response(token, response) => {
                 let progress = informer.on_response(&response, client, out, token, rng);
-                let is_refused = |status: &Status| status.reason == Reason::Forbidden;
-                if informer.is_synced() && response.result.as_ref().is_err_and(is_refused) {
+                let is_forbidden = |status: &Status| status.reason == Reason::Forbidden;
+                if informer.is_synced() && response.result.as_ref().is_err_and(is_forbidden) {
                     // A client with permission to list but not to watch falls back to periodic
                     // relists.
-                    informer.begin_anew();
-                    return Heard::Again(RELIST);
+                    informer.force_relist();
+                    return CacheUpdate::RetryAfter(RELIST_INTERVAL);
                 }
                 progress
             }
@@ -127,21 +128,21 @@ impl Caches {
             Inbound::WatchClosed(_, status) => informer.on_watch_closed(status.as_deref(), rng),
             Inbound::Text(..) => Progress::Nothing,
         };
-        Heard::from(progress)
+        CacheUpdate::from(progress)
     }
 
     /// Handles a lost connection of the informer at index `at`.
-    pub(super) fn on_lost(&mut self, at: usize, rng: &mut Rng) -> Heard {
+    pub(super) fn on_disconnect(&mut self, at: usize, rng: &mut Rng) -> CacheUpdate {
         let informer = self.informers.get_mut(at);
-        informer.map_or(Heard::Nothing, |informer| informer.on_failure(None, rng).into())
+        informer.map_or(CacheUpdate::Nothing, |informer| informer.on_failure(None, rng).into())
     }
 }
 
-impl From<Progress> for Heard {
+impl From<Progress> for CacheUpdate {
     fn from(progress: Progress) -> Self {
         match progress {
             Progress::Changed(deltas) => Self::Changes(deltas),
-            Progress::Retry(after) => Self::Again(after),
+            Progress::Retry(after) => Self::RetryAfter(after),
             Progress::Nothing => Self::Nothing,
         }
     }

@@ -5,37 +5,37 @@
 //! into the webhook configuration. That step is omitted, because the certificate is never verified
 //! here.
 
-use super::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Payload, Selection};
 use orrery_api::{Key, Resource, Str, Value, base64};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
 /// Time taken to generate a key.
-const WORK: Duration = Duration::from_millis(400);
+const KEYGEN_TIME: Duration = Duration::from_millis(400);
 
 /// One run of kube-webhook-certgen, which exits when done.
 #[derive(Clone, Debug)]
-pub struct Errand {
+pub struct CertGen {
     /// The Secret to create; `None` unless the command is `create`.
     secret: Option<Key>,
-    has_worked: bool,
+    has_generated_key: bool,
     is_done: bool,
 }
 
-impl Errand {
+impl CertGen {
     /// Creates the program for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        let words = place.manifest().map(|it| it.args.clone()).unwrap_or_default();
-        let creates = words.iter().any(|word| word == "create");
-        let namespace = place.flag("--namespace=").unwrap_or_default();
-        let secret = place.flag("--secret-name=").filter(|_| creates);
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        let args = ctx.manifest().map(|it| it.args.clone()).unwrap_or_default();
+        let creates = args.iter().any(|arg| arg == "create");
+        let namespace = ctx.flag("--namespace=").unwrap_or_default();
+        let secret = ctx.flag("--secret-name=").filter(|_| creates);
         let secret = secret.map(|name| Key::new(&namespace, &name));
-        Self { secret, has_worked: false, is_done: false }
+        Self { secret, has_generated_key: false, is_done: false }
     }
 }
 
-impl Program for Errand {
+impl Program for CertGen {
     fn source(&self) -> Str {
         Str::new_static("kube-webhook-certgen")
     }
@@ -44,27 +44,27 @@ impl Program for Errand {
         Vec::new()
     }
 
-    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}
+    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Enqueuer<'_>) {}
 
-    fn on_synced(&mut self, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, _: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add(Resource::SECRETS, self.secret.clone().unwrap_or_default());
     }
 
-    fn look_after(&mut self, _: &Subject, work: &mut Work<'_>) {
-        if !std::mem::replace(&mut self.has_worked, true) {
-            return work.again_after(WORK);
+    fn reconcile(&mut self, _: &WorkItem, work: &mut ReconcileContext<'_>) {
+        if !std::mem::replace(&mut self.has_generated_key, true) {
+            return work.requeue_after(KEYGEN_TIME);
         }
         match &self.secret {
-            Some(key) => work.ask(secret(key)),
+            Some(key) => work.request(secret(key)),
             None => self.is_done = true,
         }
     }
 
-    fn on_granted(&mut self, _: &Subject) {
+    fn on_success(&mut self, _: &WorkItem) {
         self.is_done = true;
     }
 
-    fn end(&self) -> Option<i32> {
+    fn exit_code(&self) -> Option<i32> {
         self.is_done.then_some(0)
     }
 }

@@ -9,14 +9,14 @@ use orrery_sim::{Map, Set};
 
 /// Object keys indexed by the hosts in their rules.
 #[derive(Clone, Default, Debug)]
-pub struct Hosts(Map<Str, Set<Key>>);
+pub struct HostIndex(Map<Str, Set<Key>>);
 
-impl Hosts {
+impl HostIndex {
     /// Adds an object under `hosts`, or removes it if `is_present` is false.
-    pub fn note(&mut self, key: &Key, hosts: Vec<Str>, is_there: bool) {
+    pub fn update(&mut self, key: &Key, hosts: Vec<Str>, is_present: bool) {
         for host in hosts {
             let keys = self.0.entry_or(host.clone(), Set::new);
-            match is_there {
+            match is_present {
                 true => _ = keys.add(key.clone()),
                 false => _ = keys.remove(key),
             }
@@ -31,8 +31,8 @@ impl Hosts {
         if self.0.contains_key(name) {
             return name.into();
         }
-        let mut wild = name.match_indices('.').map(|(at, _)| format!("*{}", &name[at..]));
-        wild.find(|host| self.0.contains_key(host.as_str())).unwrap_or_default().into()
+        let mut wildcards = name.match_indices('.').map(|(at, _)| format!("*{}", &name[at..]));
+        wildcards.find(|host| self.0.contains_key(host.as_str())).unwrap_or_default().into()
     }
 
     /// Returns the objects that have rules for a host.
@@ -42,7 +42,7 @@ impl Hosts {
 }
 
 /// Returns the lowercase host name of a `Host` header, without the port.
-pub fn named(header: &str) -> String {
+pub fn host_name(header: &str) -> String {
     header.split(':').next().unwrap_or_default().to_ascii_lowercase()
 }
 
@@ -51,10 +51,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_nearest_host_answers() {
-        let mut hosts = Hosts::default();
+    fn most_specific_host_matches() {
+        let mut hosts = HostIndex::default();
         let key = Key::new("a", "b");
-        hosts.note(&key, ["a.shop.org", "*.shop.org", "*.org", ""].map(Str::from).into(), true);
+        hosts.update(&key, ["a.shop.org", "*.shop.org", "*.org", ""].map(Str::from).into(), true);
         let check = |name: &str, expected: &str| assert_eq!(hosts.find(name), expected, "{name}");
         check("a.shop.org", "a.shop.org");
         check("b.shop.org", "*.shop.org");
@@ -62,7 +62,7 @@ mod tests {
         check("shop.org", "*.org");
         check("org", "");
         check("", "");
-        hosts.note(&key, vec!["*.org".into()], false);
+        hosts.update(&key, vec!["*.org".into()], false);
         assert_eq!(hosts.find("shop.org"), "");
     }
 }

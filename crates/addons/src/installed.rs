@@ -1,7 +1,7 @@
 //! The table that maps container images to add-on programs.
 
-use super::program::{Place, Program};
-use super::{certgen, cloud, collector, csi, gateway, metallb, metrics, nginx};
+use super::program::{Program, ProgramContext};
+use super::{certgen, cloud, csi, fluent_bit, gateway, metallb, metrics, nginx};
 use orrery_sim::Rng;
 
 /// Declares the programs, each with the suffix of its image repository.
@@ -18,11 +18,11 @@ macro_rules! installed {
 
         impl Installed {
             /// Creates the programs of a container; none if its image is unknown.
-            pub fn begin(place: &Place, rng: &Rng) -> Vec<Self> {
-                let known = place.manifest().and_then(|manifest| known(&manifest.image));
+            pub fn begin(ctx: &ProgramContext, rng: &Rng) -> Vec<Self> {
+                let known = ctx.manifest().and_then(|manifest| known(&manifest.image));
                 let mut all = Vec::new();
                 $(if known == Some($repository) {
-                    all.push(Self::$name(<$program>::begin(place, rng.split("luck"))));
+                    all.push(Self::$name(<$program>::begin(ctx, rng.split("luck"))));
                 })*
                 all
             }
@@ -43,24 +43,24 @@ macro_rules! installed {
 }
 
 installed! {
-    Balancer(metallb::Controller) "metallb/controller",
+    Balancer(metallb::MetalLbController) "metallb/controller",
     Speaker(metallb::Speaker) "metallb/speaker",
-    Ingress(nginx::Ingress) "ingress-nginx/controller",
-    Certificate(certgen::Errand) "ingress-nginx/kube-webhook-certgen",
-    Gateway(gateway::Gateways) "nginx/nginx-gateway-fabric",
+    Ingress(nginx::IngressController) "ingress-nginx/controller",
+    Certificate(certgen::CertGen) "ingress-nginx/kube-webhook-certgen",
+    Gateway(gateway::GatewayController) "nginx/nginx-gateway-fabric",
     Metrics(metrics::MetricsServer) "metrics-server/metrics-server",
     Provisioner(csi::Provisioner) "sig-storage/csi-provisioner",
     Attacher(csi::Attacher) "sig-storage/csi-attacher",
     Resizer(csi::Resizer) "sig-storage/csi-resizer",
     Registrar(csi::Registrar) "sig-storage/csi-node-driver-registrar",
-    Snapshots(csi::Snapshots) "sig-storage/snapshot-controller",
+    Snapshots(csi::SnapshotController) "sig-storage/snapshot-controller",
     Snapshotter(csi::Snapshotter) "sig-storage/csi-snapshotter",
     Autoscaler(cloud::Autoscaler) "cluster-autoscaler",
-    Collector(collector::Collector) "fluent/fluent-bit",
-    CloudNodes(cloud::Nodes) "cloud-controller-manager",
-    CloudLifecycle(cloud::Lifecycle) "cloud-controller-manager",
-    CloudRoutes(cloud::Routes) "cloud-controller-manager",
-    CloudBalancers(cloud::Balancers) "cloud-controller-manager",
+    Collector(fluent_bit::FluentBit) "fluent/fluent-bit",
+    CloudNodes(cloud::CloudNodeController) "cloud-controller-manager",
+    CloudLifecycle(cloud::CloudNodeLifecycleController) "cloud-controller-manager",
+    CloudRoutes(cloud::RouteController) "cloud-controller-manager",
+    CloudBalancers(cloud::ServiceController) "cloud-controller-manager",
 }
 
 /// Returns whether an image runs a simulated add-on.
@@ -73,11 +73,11 @@ fn known(image: &str) -> Option<&'static str> {
     let image = image.split('@').next().unwrap_or_default();
     let tag = image.rfind(':').filter(|at| !image[*at..].contains('/'));
     let repository = &image[..tag.unwrap_or(image.len())];
-    let is_it = |known: &&&str| {
+    let is_match = |known: &&&str| {
         let registry = repository.strip_suffix(**known);
         registry.is_some_and(|registry| registry.is_empty() || registry.ends_with('/'))
     };
-    REPOSITORIES.iter().find(is_it).copied()
+    REPOSITORIES.iter().find(is_match).copied()
 }
 
 #[cfg(test)]
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn programs_are_known_by_their_images() {
+    fn programs_are_identified_by_image_repository() {
         let check = |image: &str, expected| assert_eq!(known(image), expected, "{image}");
         check("quay.io/metallb/controller:v0.15.2", Some("metallb/controller"));
         check("metallb/speaker", Some("metallb/speaker"));

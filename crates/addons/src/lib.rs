@@ -18,8 +18,8 @@
 mod caches;
 mod certgen;
 mod cloud;
-mod collector;
 mod csi;
+mod fluent_bit;
 mod gateway;
 mod hosts;
 mod http;
@@ -35,7 +35,7 @@ mod verdict;
 
 pub use caches::Caches;
 pub use installed::is_known;
-pub use machine::{Addons, Ask, FIRST, Input, Out, Timer, Wake};
-pub use program::{Place, Program, Reply, Subject, Tasks, Work};
-pub use record::{Record, What};
-pub use verdict::Verdict;
+pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
+pub use program::{Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, WorkItem};
+pub use record::{Record, RecordKind};
+pub use verdict::RoutingVerdict;

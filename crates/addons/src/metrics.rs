@@ -6,9 +6,12 @@
 use std::sync::Arc;
 
 use super::http::error_page;
-use super::{Caches, Place, Program, Reply, Subject, Tasks, Verdict, Work};
+use super::{
+    Caches, Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, RoutingVerdict,
+    WorkItem,
+};
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Answer, Call, Selection};
+use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::{
     Connect, HttpRequest, HttpResponse, Key, Object, ProxyOptions, Quantity, Reason, Resource,
     Status, Str, Timestamp, Value,
@@ -17,32 +20,32 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time, VecMap};
 
 /// Default scrape interval (`--metric-resolution`).
-const RESOLUTION: Duration = Duration::from_secs(60);
+const DEFAULT_RESOLUTION: Duration = Duration::from_secs(60);
 /// Seconds that a container must have run before a single scrape yields a usable rate.
-const YOUNG: f64 = 10.0;
+const MIN_CONTAINER_AGE: f64 = 10.0;
 /// Group and version of the metrics API.
-const GROUP: &str = "metrics.k8s.io/v1beta1";
+const GROUP_VERSION: &str = "metrics.k8s.io/v1beta1";
 
 #[derive(Clone, Debug)]
 pub struct MetricsServer {
     resolution: Duration,
     /// The last two scrapes of each node, newest first.
-    nodes: VecMap<Str, Vec<Arc<Page>>>,
+    nodes: VecMap<Str, Vec<Arc<Scrape>>>,
 }
 
 /// One scrape of a kubelet.
 #[derive(Clone, Default, Debug)]
-struct Page {
+struct Scrape {
     /// Timestamp in seconds.
     at: f64,
-    node: Point,
+    node: MetricsPoint,
     /// Metrics and start time of each container, by namespace, pod and container name.
-    containers: VecMap<(Str, Str, Str), (Point, f64)>,
+    containers: VecMap<(Str, Str, Str), (MetricsPoint, f64)>,
 }
 
 /// Cumulative CPU time in seconds, and memory in bytes.
 #[derive(Clone, Copy, Default, Debug)]
-struct Point {
+struct MetricsPoint {
     cpu: f64,
     memory: f64,
 }
@@ -54,10 +57,10 @@ struct Usage {
     window: f64,
 }
 
-impl Page {
+impl Scrape {
     /// Parses a kubelet's `/metrics/resource` response.
-    fn read(text: &str) -> Self {
-        let mut page = Self::default();
+    fn parse(text: &str) -> Self {
+        let mut scrape = Self::default();
         for line in text.lines().filter(|line| !line.starts_with('#')) {
             let (name, labels, rest) = match line.split_once('{') {
                 Some((name, rest)) => match rest.split_once('}') {
@@ -70,31 +73,31 @@ impl Page {
                 },
             };
             let mut numbers =
-                rest.split_whitespace().map(|word| word.parse::<f64>().unwrap_or(0.0));
+                rest.split_whitespace().map(|field| field.parse::<f64>().unwrap_or(0.0));
             let value = numbers.next().unwrap_or(0.0);
             let label = |name: &str| {
                 let found = labels.split(',').find_map(|pair| pair.strip_prefix(name));
                 Str::from(found.unwrap_or_default().trim_matches(['=', '"']))
             };
             let key = (label("namespace"), label("pod"), label("container"));
-            let container = || page.containers.entry(key).or_default();
+            let container = || scrape.containers.entry(key).or_default();
             match name {
                 "container_cpu_usage_seconds_total" => container().0.cpu = value,
                 "container_memory_working_set_bytes" => container().0.memory = value,
                 "container_start_time_seconds" => container().1 = value,
                 "node_cpu_usage_seconds_total" => {
-                    page.node.cpu = value;
-                    page.at = numbers.next().unwrap_or(0.0) / 1000.0;
+                    scrape.node.cpu = value;
+                    scrape.at = numbers.next().unwrap_or(0.0) / 1000.0;
                 }
-                "node_memory_working_set_bytes" => page.node.memory = value,
+                "node_memory_working_set_bytes" => scrape.node.memory = value,
                 _ => {}
             }
         }
-        page
+        scrape
     }
 }
 
-fn rate((from, before): (f64, Point), (to, now): (f64, Point)) -> Option<Usage> {
+fn rate((from, before): (f64, MetricsPoint), (to, now): (f64, MetricsPoint)) -> Option<Usage> {
     let window = to - from;
     (window > 0.0).then(|| Usage {
         cpu: ((now.cpu - before.cpu) / window).max(0.0),
@@ -104,7 +107,7 @@ fn rate((from, before): (f64, Point), (to, now): (f64, Point)) -> Option<Usage> 
 }
 
 impl Usage {
-    fn amounts(&self) -> Value {
+    fn quantities(&self) -> Value {
         let nanos = (self.cpu * 1e9).round() as u64;
         let kib = (self.memory / 1024.0).round() as u64;
         let amount = |text: String| Quantity::parse(&text).unwrap_or_default().to_string().into();
@@ -114,10 +117,10 @@ impl Usage {
 
 impl MetricsServer {
     /// Creates the program for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         let seconds =
-            place.flag("--metric-resolution=").and_then(|it| it.strip_suffix('s')?.parse().ok());
-        let resolution = seconds.map_or(RESOLUTION, Duration::from_secs);
+            ctx.flag("--metric-resolution=").and_then(|it| it.strip_suffix('s')?.parse().ok());
+        let resolution = seconds.map_or(DEFAULT_RESOLUTION, Duration::from_secs);
         Self { resolution, nodes: VecMap::new() }
     }
 
@@ -125,39 +128,43 @@ impl MetricsServer {
     fn node(&self, node: &Object) -> Option<Value> {
         let [last, before] = &self.nodes.get(node.name())?[..] else { return None };
         let usage = rate((before.at, before.node), (last.at, last.node))?;
-        let mut value = described("NodeMetrics", node, last.at, usage.window);
-        *value.entry("usage") = usage.amounts();
+        let mut value = metrics_header("NodeMetrics", node, last.at, usage.window);
+        *value.entry("usage") = usage.quantities();
         Some(value)
     }
 
     /// Returns the PodMetrics of a pod; `None` while one of its containers is too new to measure.
     fn pod(&self, pod: &Object) -> Option<Value> {
-        let of_pod = |page: &Page| -> Vec<(Str, Point, f64)> {
-            let all = page.containers.iter();
-            let own =
-                all.filter(|((space, name, _), _)| space == pod.namespace() && name == pod.name());
-            own.map(|((.., container), (point, since))| (container.clone(), *point, *since))
+        let of_pod = |scrape: &Scrape| -> Vec<(Str, MetricsPoint, f64)> {
+            let all = scrape.containers.iter();
+            let matching = all.filter(|((namespace, name, _), _)| {
+                namespace == pod.namespace() && name == pod.name()
+            });
+            matching
+                .map(|((.., container), (point, since))| (container.clone(), *point, *since))
                 .collect()
         };
-        let pages = self
+        let scrapes = self
             .nodes
             .values()
-            .find(|pages| pages.first().is_some_and(|it| !of_pod(it).is_empty()))?;
-        let last = pages.first()?;
-        let before = pages.get(1).map(|page| (page.at, of_pod(page)));
+            .find(|scrapes| scrapes.first().is_some_and(|it| !of_pod(it).is_empty()))?;
+        let last = scrapes.first()?;
+        let before = scrapes.get(1).map(|scrape| (scrape.at, of_pod(scrape)));
         let (mut containers, mut window) = (Vec::new(), f64::MAX);
         for (name, point, since) in of_pod(last) {
-            let known = before.as_ref().and_then(|(at, all)| {
-                let (_, point, then) = all.iter().find(|(known, ..)| *known == name)?;
+            let previous = before.as_ref().and_then(|(at, all)| {
+                let (_, point, then) = all.iter().find(|(previous, ..)| *previous == name)?;
                 (*then == since).then_some((*at, *point))
             });
             // Without an earlier sample, the rate is measured from the container's start.
-            let from = known.or((last.at - since >= YOUNG).then_some((since, Point::default())))?;
+            let from = previous
+                .or((last.at - since >= MIN_CONTAINER_AGE)
+                    .then_some((since, MetricsPoint::default())))?;
             let usage = rate(from, (last.at, point))?;
             window = window.min(usage.window);
-            containers.push(Value::map([("name", name.into()), ("usage", usage.amounts())]));
+            containers.push(Value::map([("name", name.into()), ("usage", usage.quantities())]));
         }
-        let mut value = described("PodMetrics", pod, last.at, window);
+        let mut value = metrics_header("PodMetrics", pod, last.at, window);
         *value.entry("containers") = containers.into();
         Some(value)
     }
@@ -170,9 +177,9 @@ impl MetricsServer {
     ) -> Result<Value, Status> {
         let pods = |namespace: &str| -> Vec<Value> {
             let all = caches.all(Resource::PODS).iter();
-            let meant = all.filter(|pod| namespace.is_empty() || pod.namespace() == namespace);
-            let meant = meant.filter(|pod| selector.matches(&pod.meta().labels));
-            meant.filter_map(|pod| self.pod(pod)).collect()
+            let selected = all.filter(|pod| namespace.is_empty() || pod.namespace() == namespace);
+            let selected = selected.filter(|pod| selector.matches(&pod.meta().labels));
+            selected.filter_map(|pod| self.pod(pod)).collect()
         };
         let absent = |text: String| Status::new(404, Reason::NotFound, text);
         let missing = |kind: &str, name: &str| absent(format!("{kind} \"{name}\" not found"));
@@ -180,8 +187,8 @@ impl MetricsServer {
             [] => Ok(resources()),
             ["nodes"] => {
                 let all = caches.all(Resource::NODES).iter();
-                let meant = all.filter(|node| selector.matches(&node.meta().labels));
-                Ok(list("NodeMetricsList", meant.filter_map(|node| self.node(node)).collect()))
+                let selected = all.filter(|node| selector.matches(&node.meta().labels));
+                Ok(list("NodeMetricsList", selected.filter_map(|node| self.node(node)).collect()))
             }
             ["nodes", name] => {
                 let node = caches.get(Resource::NODES, &Key::new("", name));
@@ -202,7 +209,7 @@ impl MetricsServer {
 }
 
 /// Returns the fields common to NodeMetrics and PodMetrics: type, metadata, timestamp and window.
-fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
+fn metrics_header(kind: &str, object: &Object, at: f64, window: f64) -> Value {
     let time = Timestamp::at(Time::from_micros((at * 1e6) as u64)).to_string();
     let labels =
         object.meta().labels.iter().map(|(key, value)| (key.clone(), value.clone().into()));
@@ -215,7 +222,7 @@ fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
         *meta.entry("namespace") = object.namespace().into();
     }
     Value::map([
-        ("apiVersion", GROUP.into()),
+        ("apiVersion", GROUP_VERSION.into()),
         ("kind", kind.into()),
         ("metadata", meta),
         ("timestamp", time.into()),
@@ -225,7 +232,7 @@ fn described(kind: &str, object: &Object, at: f64, window: f64) -> Value {
 
 fn list(kind: &str, items: Vec<Value>) -> Value {
     Value::map([
-        ("apiVersion", GROUP.into()),
+        ("apiVersion", GROUP_VERSION.into()),
         ("items", items.into()),
         ("kind", kind.into()),
         ("metadata", Value::map::<&str, 0>([])),
@@ -239,8 +246,8 @@ fn table(found: &Value) -> Value {
     let row = |item: &Value| {
         let sum = |name: &str| {
             let parts = item.at("containers").items().iter().chain([item]);
-            let amounts = parts.filter_map(|it| Quantity::parse(it.at("usage").at(name).text()));
-            Value::from(amounts.reduce(Quantity::plus).unwrap_or_default().to_string())
+            let quantities = parts.filter_map(|it| Quantity::parse(it.at("usage").at(name).text()));
+            Value::from(quantities.reduce(Quantity::plus).unwrap_or_default().to_string())
         };
         let name = item.at("metadata").at("name").clone();
         let cells = vec![name, sum("cpu"), sum("memory"), item.at("window").clone()];
@@ -273,7 +280,7 @@ fn resources() -> Value {
     let all = vec![resource("nodes", "NodeMetrics", false), resource("pods", "PodMetrics", true)];
     Value::map([
         ("apiVersion", "v1".into()),
-        ("groupVersion", GROUP.into()),
+        ("groupVersion", GROUP_VERSION.into()),
         ("kind", "APIResourceList".into()),
         ("resources", all.into()),
     ])
@@ -288,7 +295,7 @@ impl Program for MetricsServer {
         vec![Selection::all(Resource::NODES), Selection::all(Resource::PODS)]
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         if object.resource() == Resource::NODES && (delta.before.is_none() || delta.after.is_none())
         {
@@ -296,11 +303,11 @@ impl Program for MetricsServer {
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(Resource::NODES, caches);
     }
 
-    fn look_after(&mut self, (resource, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         if work.caches.get(*resource, key).is_none() {
             self.nodes.remove(key.name());
             return;
@@ -308,30 +315,31 @@ impl Program for MetricsServer {
         let request = Arc::new(HttpRequest::get("/metrics/resource"));
         let options = ProxyOptions { port: Str::default(), from: Str::default(), request };
         let how = Arc::new(Connect::Proxy(options));
-        work.ask(Call::Connect { resource: Resource::NODES, key: key.clone(), how });
-        work.again_after(self.resolution);
+        work.request(Call::Connect { resource: Resource::NODES, key: key.clone(), how });
+        work.requeue_after(self.resolution);
     }
 
-    fn on_answer(&mut self, (_, key): &Subject, answer: &Answer) {
-        let Answer::Http(page) = answer else { return };
-        let pages = self.nodes.entry(key.name().into()).or_default();
-        pages.insert(0, Arc::new(Page::read(&page.body)));
-        pages.truncate(2);
+    fn on_response(&mut self, (_, key): &WorkItem, response: &ResponseBody) {
+        let ResponseBody::Http(scrape) = response else { return };
+        let scrapes = self.nodes.entry(key.name().into()).or_default();
+        scrapes.insert(0, Arc::new(Scrape::parse(&scrape.body)));
+        scrapes.truncate(2);
     }
 
     fn ports(&self) -> &'static [u16] {
         &[10250]
     }
 
-    fn answer(&mut self, _: u16, request: &HttpRequest, caches: &Caches) -> Reply {
+    fn serve(&mut self, _: u16, request: &HttpRequest, caches: &Caches) -> HttpReply {
         let segments = request.segments();
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
         let ["apis", "metrics.k8s.io", "v1beta1", rest @ ..] = &segments[..] else {
             return match segments[..] {
-                ["livez" | "readyz" | "healthz"] => {
-                    Reply::Answer(HttpResponse::new(200, "text/plain", "ok"), Verdict::Told)
-                }
-                _ => error_page(404, Verdict::Told),
+                ["livez" | "readyz" | "healthz"] => HttpReply::Respond(
+                    HttpResponse::new(200, "text/plain", "ok"),
+                    RoutingVerdict::ServedLocally,
+                ),
+                _ => error_page(404, RoutingVerdict::ServedLocally),
             };
         };
         let parameters = request.parameters();
@@ -344,7 +352,10 @@ impl Program for MetricsServer {
             Ok(value) => (200, value.to_json()),
             Err(status) => (status.code, status.to_value().to_json()),
         };
-        Reply::Answer(HttpResponse::new(code, "application/json", body), Verdict::Told)
+        HttpReply::Respond(
+            HttpResponse::new(code, "application/json", body),
+            RoutingVerdict::ServedLocally,
+        )
     }
 }
 
@@ -353,15 +364,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_reads_the_page_of_a_kubelet() {
+    fn parses_kubelet_resource_metrics() {
         let of = "{container=\"c\",namespace=\"default\",pod=\"meter\"}";
-        let page = Page::read(&format!(
+        let scrape = Scrape::parse(&format!(
             "# TYPE container_start_time_seconds gauge\ncontainer_start_time_seconds{of} 1.798e+09\n\
              container_cpu_usage_seconds_total{of} 2.5 1798000010000\n\
              node_cpu_usage_seconds_total 40 1798000010000\n"
         ));
         let key = ("default".into(), "meter".into(), "c".into());
-        let (used, since) = page.containers[&key];
-        assert_eq!((used.cpu, since, page.at), (2.5, 1_798_000_000.0, 1_798_000_010.0));
+        let (used, since) = scrape.containers[&key];
+        assert_eq!((used.cpu, since, scrape.at), (2.5, 1_798_000_000.0, 1_798_000_010.0));
     }
 }

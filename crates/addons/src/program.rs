@@ -9,16 +9,16 @@ use std::fmt::Debug;
 use std::net::Ipv4Addr;
 
 use super::http::error_page;
-use super::{Caches, Verdict};
-use orrery_api::rpc::{Answer, Call, Selection};
+use super::{Caches, RoutingVerdict};
+use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::types::{Container, Pod, Uid};
 use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Str, volumes};
-use orrery_client::{Delta, Told, WorkQueue};
-use orrery_cloud::{Delivery, Order};
+use orrery_client::{Delta, EventSpec, WorkQueue};
+use orrery_cloud::{CloudReply, CloudRequest};
 use orrery_sim::{Duration, RecordId, Time};
 
 /// A work queue entry: the object to reconcile.
-pub type Subject = (Resource, Key);
+pub type WorkItem = (Resource, Key);
 
 /// An API client that runs in a container. The value is its in-memory state, which is lost with the
 /// container.
@@ -30,25 +30,25 @@ pub trait Program: Debug {
     fn watches(&self) -> Vec<Selection>;
 
     /// Handles a cache change by adding the affected items to `tasks`.
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Tasks<'_>);
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>);
 
     /// Handles the initial cache sync; reconciling starts after this.
-    fn on_synced(&mut self, _caches: &Caches, _tasks: &mut Tasks<'_>) {}
+    fn on_synced(&mut self, _caches: &Caches, _tasks: &mut Enqueuer<'_>) {}
 
     /// Reconciles an object, which may have been deleted.
-    fn look_after(&mut self, subject: &Subject, work: &mut Work<'_>);
+    fn reconcile(&mut self, item: &WorkItem, work: &mut ReconcileContext<'_>);
 
     /// Handles the success of all API requests for an item.
-    fn on_granted(&mut self, _subject: &Subject) {}
+    fn on_success(&mut self, _item: &WorkItem) {}
 
     /// Handles a successful response to one API request for an item.
-    fn on_answer(&mut self, _subject: &Subject, _answer: &Answer) {}
+    fn on_response(&mut self, _item: &WorkItem, _response: &ResponseBody) {}
 
     /// Handles the failure of one API request for an item, given its error message.
-    fn on_refusal(&mut self, _subject: &Subject, _why: &Str) {}
+    fn on_error(&mut self, _item: &WorkItem, _message: &Str) {}
 
     /// Returns the exit code once a run-to-completion program has finished.
-    fn end(&self) -> Option<i32> {
+    fn exit_code(&self) -> Option<i32> {
         None
     }
 
@@ -60,23 +60,23 @@ pub trait Program: Debug {
 
     /// Serves an HTTP request to one of the program's ports. Called only after the caches have
     /// synced.
-    fn answer(&mut self, _port: u16, _request: &HttpRequest, _caches: &Caches) -> Reply {
-        error_page(404, Verdict::Starting)
+    fn serve(&mut self, _port: u16, _request: &HttpRequest, _caches: &Caches) -> HttpReply {
+        error_page(404, RoutingVerdict::Starting)
     }
 }
 
 /// The handling of an HTTP request, with the reason for it.
 #[derive(Clone, Debug)]
-pub enum Reply {
+pub enum HttpReply {
     /// Responds directly.
-    Answer(HttpResponse, Verdict),
+    Respond(HttpResponse, RoutingVerdict),
     /// Proxies the request to an address and port and relays the response.
-    HandOn((Ipv4Addr, u16), HttpRequest, Verdict),
+    Proxy((Ipv4Addr, u16), HttpRequest, RoutingVerdict),
 }
 
 /// The container that a program runs in.
 #[derive(Clone, Debug)]
-pub struct Place {
+pub struct ProgramContext {
     /// The pod as it was when the container started.
     pub pod: Object,
     /// The container's name.
@@ -87,36 +87,36 @@ pub struct Place {
 }
 
 /// A handle through which event handlers add items to the work queue.
-pub struct Tasks<'a> {
-    queue: &'a mut WorkQueue<Subject>,
+pub struct Enqueuer<'a> {
+    queue: &'a mut WorkQueue<WorkItem>,
     reason: RecordId,
 }
 
 /// The inputs and accumulated outputs of one reconcile.
-pub struct Work<'a> {
+pub struct ReconcileContext<'a> {
     pub now: Time,
     pub caches: &'a Caches,
     /// The result of this item's cloud request, if that triggered the reconcile.
-    pub delivered: Option<Result<Delivery, Str>>,
+    pub cloud_result: Option<Result<CloudReply, Str>>,
     /// API requests to send.
     pub(super) calls: Vec<Call>,
     /// Events to record.
-    pub(super) told: Vec<Told>,
+    pub(super) events: Vec<EventSpec>,
     /// Addresses that the machine starts (`true`) or stops announcing.
     pub(super) claims: Vec<(Ipv4Addr, bool)>,
     /// The CSI driver to register on the node.
     pub(super) driver: Option<volumes::Driver>,
     /// The request to send to the cloud.
-    pub(super) order: Option<Order>,
+    pub(super) cloud_request: Option<CloudRequest>,
     /// The node whose log store receives this node's logs.
     pub(super) logs_to: Option<Str>,
     /// Other items to enqueue.
-    pub(super) others: Vec<Subject>,
+    pub(super) enqueued: Vec<WorkItem>,
     /// Delay after which to requeue this item.
-    pub(super) again: Option<Duration>,
+    pub(super) requeue: Option<Duration>,
 }
 
-impl Place {
+impl ProgramContext {
     /// Returns the container's spec.
     pub fn manifest(&self) -> Option<&Container> {
         let spec = &self.pod.get::<Pod>()?.spec;
@@ -127,8 +127,8 @@ impl Place {
     /// Returns the value of a flag such as `--ingress-class=` from the container's args or command.
     pub fn flag(&self, flag: &str) -> Option<Str> {
         let container = self.manifest()?;
-        let words = container.args.iter().chain(container.command.iter());
-        let value = words.into_iter().find_map(|word| word.strip_prefix(flag))?;
+        let args = container.args.iter().chain(container.command.iter());
+        let value = args.into_iter().find_map(|arg| arg.strip_prefix(flag))?;
         Some(value.replace("$(POD_NAMESPACE)", self.pod.namespace()).into())
     }
 
@@ -143,20 +143,21 @@ impl Place {
     }
 
     /// Returns the user name that the program authenticates as.
-    pub fn account(&self) -> Str {
+    pub fn user_name(&self) -> Str {
         if let Some(user) = &self.user {
             return user.clone();
         }
         let pod = self.pod.get::<Pod>();
-        let own = pod.map(|pod| pod.spec.service_account_name.as_str()).unwrap_or_default();
-        let name = if own.is_empty() { "default" } else { own };
+        let service_account =
+            pod.map(|pod| pod.spec.service_account_name.as_str()).unwrap_or_default();
+        let name = if service_account.is_empty() { "default" } else { service_account };
         format!("system:serviceaccount:{}:{name}", self.pod.namespace()).into()
     }
 }
 
-impl<'a> Tasks<'a> {
+impl<'a> Enqueuer<'a> {
     /// Wraps a queue; items added to it record `reason` as their cause.
-    pub fn new(queue: &'a mut WorkQueue<Subject>, reason: RecordId) -> Self {
+    pub fn new(queue: &'a mut WorkQueue<WorkItem>, reason: RecordId) -> Self {
         Self { queue, reason }
     }
 
@@ -173,38 +174,38 @@ impl<'a> Tasks<'a> {
     }
 }
 
-impl<'a> Work<'a> {
+impl<'a> ReconcileContext<'a> {
     pub fn new(now: Time, caches: &'a Caches) -> Self {
         Self {
             now,
             caches,
-            delivered: None,
+            cloud_result: None,
             calls: Vec::new(),
-            told: Vec::new(),
+            events: Vec::new(),
             claims: Vec::new(),
             driver: None,
-            order: None,
+            cloud_request: None,
             logs_to: None,
-            others: Vec::new(),
-            again: None,
+            enqueued: Vec::new(),
+            requeue: None,
         }
     }
 
     /// Queues an API request.
-    pub fn ask(&mut self, call: Call) {
+    pub fn request(&mut self, call: Call) {
         self.calls.push(call);
     }
 
     /// Records a Normal event for an object.
     pub fn normal(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         let (object, message) = (object.reference(), message.into());
-        self.told.push(Told { object, is_warning: false, reason, message });
+        self.events.push(EventSpec { object, is_warning: false, reason, message });
     }
 
     /// Records a Warning event for an object.
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
         let (object, message) = (object.reference(), message.into());
-        self.told.push(Told { object, is_warning: true, reason, message });
+        self.events.push(EventSpec { object, is_warning: true, reason, message });
     }
 
     /// Starts or stops announcing an address on the node network.
@@ -219,17 +220,17 @@ impl<'a> Work<'a> {
 
     /// Sends a cloud request once this reconcile's API requests have succeeded. The item is then
     /// reconciled again with the result.
-    pub fn order(&mut self, order: Order) {
-        self.order = Some(order);
+    pub fn cloud_request(&mut self, cloud_request: CloudRequest) {
+        self.cloud_request = Some(cloud_request);
     }
 
     /// Enqueues another object.
     pub fn add(&mut self, resource: Resource, key: Key) {
-        self.others.push((resource, key));
+        self.enqueued.push((resource, key));
     }
 
     /// Requeues this item after a delay.
-    pub fn again_after(&mut self, after: Duration) {
-        self.again = Some(after);
+    pub fn requeue_after(&mut self, after: Duration) {
+        self.requeue = Some(after);
     }
 }

@@ -2,10 +2,10 @@
 
 use std::fmt;
 
-use super::{Subject, Verdict};
+use super::{RoutingVerdict, WorkItem};
 use orrery_api::types::ObjectReference;
 use orrery_api::{Key, MicroTime, Resource, Str, Value};
-use orrery_client::Told;
+use orrery_client::EventSpec;
 use orrery_sim::{Fingerprint, Time};
 
 /// A timeline record of an add-on program.
@@ -13,31 +13,31 @@ use orrery_sim::{Fingerprint, Time};
 pub struct Record {
     /// The pod that the program runs in.
     pub pod: Key,
-    pub what: What,
+    pub kind: RecordKind,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum What {
+pub enum RecordKind {
     /// The caches have synced and reconciling starts.
     Started,
     /// A reconcile of this item took action.
-    Synced(Subject),
+    Synced(WorkItem),
     /// The program recorded an event.
-    Event(Told),
+    Event(EventSpec),
     /// A request for this item failed with this error and will be retried.
-    Failed(Subject, Str),
+    Failed(WorkItem, Str),
     /// The program handled an HTTP request.
-    Answers(Verdict),
+    Served(RoutingVerdict),
 }
 
 impl Record {
     /// Returns the object that the record is about.
     pub fn subject(&self) -> Option<(Resource, Key)> {
-        match &self.what {
-            What::Started | What::Answers(_) => Some((Resource::PODS, self.pod.clone())),
-            What::Synced(subject) | What::Failed(subject, _) => Some(subject.clone()),
-            What::Event(told) => {
-                let ObjectReference { api_version, kind, namespace, name, .. } = &told.object;
+        match &self.kind {
+            RecordKind::Started | RecordKind::Served(_) => Some((Resource::PODS, self.pod.clone())),
+            RecordKind::Synced(subject) | RecordKind::Failed(subject, _) => Some(subject.clone()),
+            RecordKind::Event(event) => {
+                let ObjectReference { api_version, kind, namespace, name, .. } = &event.object;
                 Some((Resource::of_kind(api_version, kind)?, Key::new(namespace, name)))
             }
         }
@@ -45,32 +45,32 @@ impl Record {
 
     /// Returns whether the record counts as a step when stepping by action.
     pub fn is_action(&self) -> bool {
-        matches!(self.what, What::Started | What::Synced(_) | What::Answers(_))
+        matches!(self.kind, RecordKind::Started | RecordKind::Synced(_) | RecordKind::Served(_))
     }
 
     /// Adds the record to the record hash.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         hash.str(self.pod.as_str());
-        hash.str(&self.what.to_string());
+        hash.str(&self.kind.to_string());
     }
 }
 
-impl What {
+impl RecordKind {
     /// Formats the record as a log line: klog for ingress-nginx, JSON for the others.
-    pub fn line(&self, source: &str, now: Time) -> Str {
-        let is_bad = match self {
+    pub fn log_line(&self, source: &str, now: Time) -> Str {
+        let is_error = match self {
             Self::Failed(..) => true,
-            Self::Event(told) => told.is_warning,
+            Self::Event(event) => event.is_warning,
             _ => false,
         };
         let time = MicroTime::at(now).to_string();
         if source == "nginx-ingress-controller" {
-            let (letter, part) = (if is_bad { 'E' } else { 'I' }, |from, to| time.get(from..to));
+            let (letter, part) = (if is_error { 'E' } else { 'I' }, |from, to| time.get(from..to));
             let [month, day, clock] =
                 [part(5, 7), part(8, 10), part(11, 26)].map(Option::unwrap_or_default);
             return format!("{letter}{month}{day} {clock}       7 controller] {self}\n").into();
         }
-        let level = if is_bad { "error" } else { "info" };
+        let level = if is_error { "error" } else { "info" };
         let text = Value::from(self.to_string()).to_json();
         format!("{{\"level\":\"{level}\",\"msg\":{text},\"ts\":\"{time}\"}}\n").into()
     }
@@ -78,25 +78,25 @@ impl What {
 
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.pod.name(), self.what)
+        write!(f, "{}: {}", self.pod.name(), self.kind)
     }
 }
 
-impl fmt::Display for What {
+impl fmt::Display for RecordKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let kind = |resource: &Resource| resource.info().singular;
         match self {
             Self::Started => f.write_str("knows the cluster and begins to work"),
             Self::Synced((resource, key)) => write!(f, "looks after {} {key}", kind(resource)),
-            Self::Event(Told { object, is_warning, reason, message }) => {
+            Self::Event(EventSpec { object, is_warning, reason, message }) => {
                 let ObjectReference { kind, name, .. } = object;
                 let severity = if *is_warning { "Warning" } else { "Normal" };
                 write!(f, "event about {kind} {name}: {severity} {reason}: {message}")
             }
-            Self::Failed((resource, key), why) => {
-                write!(f, "cannot look after {} {key}: {why}", kind(resource))
+            Self::Failed((resource, key), error) => {
+                write!(f, "cannot look after {} {key}: {error}", kind(resource))
             }
-            Self::Answers(verdict) => verdict.fmt(f),
+            Self::Served(verdict) => verdict.fmt(f),
         }
     }
 }

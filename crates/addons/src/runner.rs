@@ -5,25 +5,27 @@
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-use super::caches::{Caches, Heard};
+use super::caches::{CacheUpdate, Caches};
 use super::http::error_page;
 use super::installed::Installed;
-use super::machine::{Ask, Out, Timer, Wake};
-use super::program::{Place, Reply, Subject, Tasks, Work};
-use super::record::{Record, What};
-use super::verdict::Verdict;
+use super::machine::{AddonEffect, Out, Timer, Wake};
+use super::program::{Enqueuer, HttpReply, ProgramContext, ReconcileContext, WorkItem};
+use super::record::{Record, RecordKind};
+use super::verdict::RoutingVerdict;
 use orrery_api::rpc::{Response, ToClient};
 use orrery_api::{HttpRequest, Status, Str, volumes};
-use orrery_client::{Client, DELAYS, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
-use orrery_cloud::{Delivery, Order};
+use orrery_client::{
+    Client, DELAYS, Delta, EventSpec, Identity, Inbound, Recorder, Source, WorkQueue,
+};
+use orrery_cloud::{CloudReply, CloudRequest};
 use orrery_sim::{Address, Causes, Duration, RecordId, Rng, VecMap, VecSet};
 
 /// Maximum number of items in progress at once.
 const WORKERS: usize = 5;
 /// Client rate limit: QPS and burst.
-const RATE: (u32, u32) = (20, 30);
+const RATE_LIMIT: (u32, u32) = (20, 30);
 /// Delay between an input and the requests that it causes.
-const WORK: Duration = Duration::from_micros(500);
+const PROCESSING_DELAY: Duration = Duration::from_micros(500);
 
 /// The purpose of an API request.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -31,70 +33,70 @@ pub enum Token {
     /// The informer at this index.
     Cache(usize),
     /// The reconcile of this item.
-    Task(Subject),
+    Task(WorkItem),
     /// Recording an event.
     Event,
 }
 
 /// The outstanding API requests of one item.
 #[derive(Clone, Debug)]
-struct Asked {
+struct PendingRequests {
     /// Number of responses still expected.
-    missing: usize,
+    remaining: usize,
     /// The first error, if a request failed.
-    why: Option<Str>,
+    error: Option<Str>,
     /// The cloud request to send once all API requests have succeeded.
-    order: Option<Order>,
+    order: Option<CloudRequest>,
 }
 
 /// A running program.
 #[derive(Clone, Debug)]
-pub struct Runner {
-    pub place: Arc<Place>,
+pub struct ProgramRunner {
+    pub ctx: Arc<ProgramContext>,
     program: Installed,
     /// The ID that distinguishes its requests and timers from those of other programs on the
     /// machine.
-    space: u8,
+    id: u8,
     caches: Caches,
     client: Client<Token>,
-    tasks: WorkQueue<Subject>,
-    asked: VecMap<Subject, Asked>,
+    tasks: WorkQueue<WorkItem>,
+    pending: VecMap<WorkItem, PendingRequests>,
     recorder: Recorder,
     /// The addresses that it announces on the node network.
     claimed: VecSet<Ipv4Addr>,
     /// The CSI driver that it has registered with the kubelet.
     driver: Option<volumes::Driver>,
     /// Effects that the `Addons` component has not collected yet.
-    pub asks: Vec<Ask>,
-    has_begun: bool,
+    pub effects: Vec<AddonEffect>,
+    has_synced: bool,
     rng: Rng,
 }
 
-impl Runner {
+impl ProgramRunner {
     /// Creates the runner for a program in a newly started container.
-    pub fn begin(
+    pub fn new(
         program: Installed,
-        place: Arc<Place>,
-        (server, space): (Address, u8),
+        ctx: Arc<ProgramContext>,
+        (server, id): (Address, u8),
         rng: Rng,
     ) -> Self {
         let source = program.program().source();
-        let identity = Identity { user: place.account(), agent: source.clone() };
+        let identity = Identity { user: ctx.user_name(), agent: source.clone() };
         let (component, host) = (source, Str::default());
         Self {
             caches: Caches::new(program.program().watches()),
             program,
-            space,
-            client: Client::new(server, identity, RATE, space),
+            id,
+            client: Client::new(server, identity, RATE_LIMIT, id),
             tasks: WorkQueue::new(WORKERS, DELAYS),
-            asked: VecMap::new(),
+            pending: VecMap::new(),
             recorder: Recorder::new(Source { component, host, series: false }),
             claimed: VecSet::new(),
             driver: None,
-            asks: Vec::new(),
-            has_begun: false,
+            effects: Vec::new(),
+            has_synced: false,
             rng,
-            place,
+            ctx,
         }
     }
 
@@ -102,16 +104,16 @@ impl Runner {
     pub fn start(&mut self, out: &mut Out) {
         self.caches.start(&mut self.client, out);
         self.on_changes(&[], out);
-        self.work(out);
+        self.process_queue(out);
     }
 
     /// Stops the program with its container: abandons pending requests, withdraws its addresses and
     /// deregisters its driver.
-    pub fn end(mut self, out: &mut Out) -> Vec<Ask> {
+    pub fn stop(mut self, out: &mut Out) -> Vec<AddonEffect> {
         self.client.abandon(out, |_| true);
-        self.asks.extend(self.claimed.into_iter().map(|ip| Ask::Claim(ip, false)));
-        self.asks.extend(self.driver.map(|driver| Ask::Driver(driver, false)));
-        self.asks
+        self.effects.extend(self.claimed.into_iter().map(|ip| AddonEffect::Claim(ip, false)));
+        self.effects.extend(self.driver.map(|driver| AddonEffect::Driver(driver, false)));
+        self.effects
     }
 
     /// Returns whether the program announces an address on the node network.
@@ -120,19 +122,19 @@ impl Runner {
     }
 
     /// Returns whether the program serves a port itself.
-    pub fn answers_at(&self, port: u16) -> bool {
+    pub fn serves_port(&self, port: u16) -> bool {
         self.program.program().ports().contains(&port)
     }
 
     /// Serves an HTTP request. Responds with 404 until the caches have synced.
-    pub fn answer(&mut self, port: u16, request: &HttpRequest, out: &mut Out) -> Reply {
-        let reply = match self.has_begun {
-            true => self.program.program_mut().answer(port, request, &self.caches),
-            false => error_page(404, Verdict::Starting),
+    pub fn serve(&mut self, port: u16, request: &HttpRequest, out: &mut Out) -> HttpReply {
+        let reply = match self.has_synced {
+            true => self.program.program_mut().serve(port, request, &self.caches),
+            false => error_page(404, RoutingVerdict::Starting),
         };
-        let (Reply::Answer(_, verdict) | Reply::HandOn(_, _, verdict)) = &reply;
+        let (HttpReply::Respond(_, verdict) | HttpReply::Proxy(_, _, verdict)) = &reply;
         let causes = Causes::one(out.current());
-        out.record_now(causes, self.tells(What::Answers(verdict.clone())));
+        out.record_now(causes, self.to_record(RecordKind::Served(verdict.clone())));
         reply
     }
 
@@ -141,19 +143,19 @@ impl Runner {
         let Some(inbound) = self.client.receive(message) else { return };
         match inbound {
             Inbound::Response(Token::Event, response) => self.recorder.on_response(&response),
-            Inbound::Response(Token::Task(subject), response) => {
-                self.on_answer(&subject, &response, out);
+            Inbound::Response(Token::Task(item), response) => {
+                self.on_response(&item, &response, out);
             }
             Inbound::Response(Token::Cache(at), _)
             | Inbound::Events(Token::Cache(at), _)
             | Inbound::WatchClosed(Token::Cache(at), _) => {
                 let with = (&mut self.client, &mut self.rng);
-                let heard = self.caches.receive(at, inbound, with, out);
-                self.on_heard(at, heard, out);
+                let update = self.caches.receive(at, inbound, with, out);
+                self.on_cache_update(at, update, out);
             }
             _ => {}
         }
-        self.work(out);
+        self.process_queue(out);
     }
 
     /// Handles a lost connection, which fails all pending requests.
@@ -163,14 +165,14 @@ impl Runner {
         for token in self.client.disconnected(out.now()) {
             match token {
                 Token::Cache(at) => {
-                    let heard = self.caches.on_lost(at, &mut self.rng);
-                    self.on_heard(at, heard, out);
+                    let update = self.caches.on_disconnect(at, &mut self.rng);
+                    self.on_cache_update(at, update, out);
                 }
-                Token::Task(subject) => self.on_answer(&subject, &lost, out),
+                Token::Task(item) => self.on_response(&item, &lost, out),
                 Token::Event => {}
             }
         }
-        self.work(out);
+        self.process_queue(out);
     }
 
     /// Handles a timer.
@@ -179,92 +181,108 @@ impl Runner {
             Wake::Cache(at) => self.caches.start_one(at, &mut self.client, out),
             Wake::Tasks => self.tasks.wake(out.now()),
         }
-        self.work(out);
+        self.process_queue(out);
     }
 
-    fn tells(&self, what: What) -> Record {
-        Record { pod: self.place.pod.key(), what }
+    fn to_record(&self, kind: RecordKind) -> Record {
+        Record { pod: self.ctx.pod.key(), kind }
     }
 
     /// Emits a record and also prints it to the container's log.
-    fn print(&mut self, what: What, out: &mut Out) -> RecordId {
-        let line = what.line(&self.program.program().source(), out.now());
-        self.asks.push(Ask::Print(self.place.clone(), line));
-        out.record(self.tells(what))
+    fn log(&mut self, kind: RecordKind, out: &mut Out) -> RecordId {
+        let line = kind.log_line(&self.program.program().source(), out.now());
+        self.effects.push(AddonEffect::Print(self.ctx.clone(), line));
+        out.record(self.to_record(kind))
     }
 
-    fn on_heard(&mut self, at: usize, heard: Heard, out: &mut Out) {
-        match heard {
-            Heard::Changes(deltas) => self.on_changes(&deltas, out),
-            Heard::Again(after) => {
-                out.timer(after, Timer::Wake(self.space, Wake::Cache(at)));
+    fn on_cache_update(&mut self, at: usize, update: CacheUpdate, out: &mut Out) {
+        match update {
+            CacheUpdate::Changes(deltas) => self.on_changes(&deltas, out),
+            CacheUpdate::RetryAfter(after) => {
+                out.timer(after, Timer::Wake(self.id, Wake::Cache(at)));
             }
-            Heard::Nothing => {}
+            CacheUpdate::Nothing => {}
         }
     }
 
     fn on_changes(&mut self, deltas: &[Delta], out: &mut Out) {
-        if self.has_begun {
+        if self.has_synced {
             let program = self.program.program_mut();
-            let mut tasks = Tasks::new(&mut self.tasks, out.current());
+            let mut tasks = Enqueuer::new(&mut self.tasks, out.current());
             for delta in deltas {
                 program.on_change(delta, &self.caches, &mut tasks);
             }
         } else if self.caches.are_synced() {
-            self.has_begun = true;
-            let record = self.print(What::Started, out);
+            self.has_synced = true;
+            let record = self.log(RecordKind::Started, out);
             let program = self.program.program_mut();
-            program.on_synced(&self.caches, &mut Tasks::new(&mut self.tasks, record));
+            program.on_synced(&self.caches, &mut Enqueuer::new(&mut self.tasks, record));
         }
     }
 
     /// Reconciles queued items until none is ready.
-    fn work(&mut self, out: &mut Out) {
-        while let Some((subject, causes)) = self.tasks.take() {
-            self.look_after(subject, causes, None, out);
+    fn process_queue(&mut self, out: &mut Out) {
+        while let Some((item, causes)) = self.tasks.take() {
+            self.reconcile(item, causes, None, out);
         }
-        self.tasks.arm(out, Timer::Wake(self.space, Wake::Tasks));
-        if let Some(code) = self.program.program().end() {
-            self.asks.push(Ask::End(self.place.pod.key(), code));
+        self.tasks.arm(out, Timer::Wake(self.id, Wake::Tasks));
+        if let Some(code) = self.program.program().exit_code() {
+            self.effects.push(AddonEffect::Exit(self.ctx.pod.key(), code));
         }
     }
 
     /// Reconciles an item with the result of its cloud request.
-    pub fn deliver(&mut self, subject: Subject, delivered: Result<Delivery, Str>, out: &mut Out) {
-        self.look_after(subject, Causes::one(out.current()), Some(delivered), out);
-        self.work(out);
-    }
-
-    fn look_after(
+    pub fn on_cloud_result(
         &mut self,
-        subject: Subject,
-        causes: Causes,
-        delivered: Option<Result<Delivery, Str>>,
+        item: WorkItem,
+        cloud_result: Result<CloudReply, Str>,
         out: &mut Out,
     ) {
-        let mut work = Work { delivered, ..Work::new(out.now(), &self.caches) };
-        self.program.program_mut().look_after(&subject, &mut work);
-        let Work { calls, told, claims, driver, order, others, again, logs_to, .. } = work;
-        self.asks.extend(logs_to.map(Ask::Logs));
+        self.reconcile(item, Causes::one(out.current()), Some(cloud_result), out);
+        self.process_queue(out);
+    }
+
+    fn reconcile(
+        &mut self,
+        item: WorkItem,
+        causes: Causes,
+        cloud_result: Option<Result<CloudReply, Str>>,
+        out: &mut Out,
+    ) {
+        let mut work =
+            ReconcileContext { cloud_result, ..ReconcileContext::new(out.now(), &self.caches) };
+        self.program.program_mut().reconcile(&item, &mut work);
+        let ReconcileContext {
+            calls,
+            events,
+            claims,
+            driver,
+            cloud_request: order,
+            enqueued,
+            requeue,
+            logs_to,
+            ..
+        } = work;
+        self.effects.extend(logs_to.map(AddonEffect::ShipLogs));
         let is_idle = calls.is_empty()
-            && told.is_empty()
+            && events.is_empty()
             && claims.is_empty()
-            && order.as_ref().is_none_or(Order::is_question);
+            && order.as_ref().is_none_or(CloudRequest::is_read_only);
         let reason = causes.trigger;
         let before = match is_idle {
             // A reconcile that did nothing leaves no record.
             true => out.resume(reason),
-            false => out.record_now(causes, self.tells(What::Synced(subject.clone()))),
+            false => out.record_now(causes, self.to_record(RecordKind::Synced(item.clone()))),
         };
         let current = out.current();
-        for other in others {
+        for other in enqueued {
             self.tasks.add(other, current);
         }
-        if let Some(after) = again {
-            self.tasks.add_at(subject.clone(), out.now() + after, current);
+        if let Some(after) = requeue {
+            self.tasks.add_at(item.clone(), out.now() + after, current);
         }
         if let Some(driver) = driver {
-            self.asks.push(Ask::Driver(driver.clone(), true));
+            self.effects.push(AddonEffect::Driver(driver.clone(), true));
             self.driver = Some(driver);
         }
         for (ip, is_ours) in claims {
@@ -272,66 +290,70 @@ impl Runner {
                 true => self.claimed.insert(ip),
                 false => self.claimed.remove(&ip),
             };
-            self.asks.push(Ask::Claim(ip, is_ours));
+            self.effects.push(AddonEffect::Claim(ip, is_ours));
         }
         match order {
             order if !calls.is_empty() => {
-                let asked = Asked { missing: calls.len(), why: None, order };
-                self.asked.insert(subject.clone(), asked);
+                let pending = PendingRequests { remaining: calls.len(), error: None, order };
+                self.pending.insert(item.clone(), pending);
             }
-            Some(order) => self.asks.push(Ask::Order(self.space, subject.clone(), order, current)),
+            Some(order) => {
+                self.effects.push(AddonEffect::CloudRequest(self.id, item.clone(), order, current))
+            }
             None => {
-                self.tasks.forget(&subject);
-                self.tasks.done(&subject);
+                self.tasks.forget(&item);
+                self.tasks.done(&item);
             }
         }
         for call in calls {
-            self.client.call_after(WORK, out, call, Token::Task(subject.clone()));
+            self.client.call_after(PROCESSING_DELAY, out, call, Token::Task(item.clone()));
         }
-        for told in told {
-            self.tell(told, out);
+        for events in events {
+            self.record_event(events, out);
         }
         out.resume(before);
     }
 
-    fn tell(&mut self, told: Told, out: &mut Out) {
-        let record = self.print(What::Event(told.clone()), out);
+    fn record_event(&mut self, event: EventSpec, out: &mut Out) {
+        let record = self.log(RecordKind::Event(event.clone()), out);
         let before = out.resume(record);
-        self.recorder.record(&mut self.client, out, &told, Token::Event);
+        self.recorder.record(&mut self.client, out, &event, Token::Event);
         out.resume(before);
     }
 
     /// Handles the response to one of an item's API requests.
-    fn on_answer(&mut self, subject: &Subject, response: &Response, out: &mut Out) {
+    fn on_response(&mut self, item: &WorkItem, response: &Response, out: &mut Out) {
         match &response.result {
-            Ok(answer) => self.program.program_mut().on_answer(subject, answer),
-            Err(status) => self.program.program_mut().on_refusal(subject, &status.message),
+            Ok(body) => self.program.program_mut().on_response(item, body),
+            Err(status) => self.program.program_mut().on_error(item, &status.message),
         }
-        let Some(Asked { missing, why, .. }) = self.asked.get_mut(subject) else { return };
-        *missing -= 1;
+        let Some(PendingRequests { remaining, error, .. }) = self.pending.get_mut(item) else {
+            return;
+        };
+        *remaining -= 1;
         // AlreadyExists counts as a successful create.
         if let Err(status) = &response.result
             && !status.is_already_exists()
         {
-            why.get_or_insert_with(|| status.message.clone());
+            error.get_or_insert_with(|| status.message.clone());
         }
-        if *missing > 0 {
+        if *remaining > 0 {
             return;
         }
-        match self.asked.remove(subject) {
-            Some(Asked { why: Some(why), .. }) => {
-                let record = self.print(What::Failed(subject.clone(), why), out);
-                self.tasks.retry(subject.clone(), out.now(), record);
+        match self.pending.remove(item) {
+            Some(PendingRequests { error: Some(error), .. }) => {
+                let record = self.log(RecordKind::Failed(item.clone(), error), out);
+                self.tasks.retry(item.clone(), out.now(), record);
             }
-            Some(Asked { order: Some(order), .. }) => {
-                let ask = Ask::Order(self.space, subject.clone(), order, out.current());
-                return self.asks.push(ask);
+            Some(PendingRequests { order: Some(order), .. }) => {
+                let effect = AddonEffect::CloudRequest(self.id, item.clone(), order, out.current());
+                return self.effects.push(effect);
             }
             _ => {
-                self.tasks.forget(subject);
-                self.program.program_mut().on_granted(subject);
+                self.tasks.forget(item);
+                self.program.program_mut().on_success(item);
             }
         }
-        self.tasks.done(subject);
+        self.tasks.done(item);
     }
 }

@@ -7,11 +7,11 @@ use orrery_api::{Key, Str};
 /// A program's decision on an HTTP request. Rules are named after their object:
 /// `Ingress default/shop`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum RoutingVerdict {
     /// A rule routes to a Service: the rule, the Service, and the chosen endpoint with the path.
-    Leads(Str, Key, Str),
+    Routed(Str, Key, Str),
     /// A rule redirects the client to this location.
-    SendsOn(Str, Str),
+    Redirected(Str, Str),
     /// No object of this kind has a rule for the host, which may be empty.
     NoHost(&'static str, Str),
     /// Objects of this kind have rules for the host, but none for the path.
@@ -19,22 +19,22 @@ pub enum Verdict {
     /// A rule routes to a Service that does not exist.
     NoService(Str, Key),
     /// A rule routes to a Service that has no ready endpoints.
-    NobodyReady(Str, Key),
+    NoEndpoints(Str, Key),
     /// A rule is invalid for this reason.
-    Faulty(Str, Str),
+    InvalidRule(Str, Str),
     /// The program responds from its own data.
-    Told,
+    ServedLocally,
     /// The program's caches have not synced yet.
     Starting,
 }
 
-impl fmt::Display for Verdict {
+impl fmt::Display for RoutingVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Leads(rule, service, to) => {
+            Self::Routed(rule, service, to) => {
                 write!(f, "{rule} leads to Service {service}, of which {to} is asked")
             }
-            Self::SendsOn(rule, to) => write!(f, "{rule} sends on to {to}"),
+            Self::Redirected(rule, to) => write!(f, "{rule} sends on to {to}"),
             Self::NoHost(kind, host) if host.is_empty() => {
                 write!(f, "no {kind} has a rule for requests that name no host")
             }
@@ -45,11 +45,11 @@ impl fmt::Display for Verdict {
             Self::NoService(rule, service) => {
                 write!(f, "{rule} leads to Service {service}, which there is not")
             }
-            Self::NobodyReady(rule, service) => {
+            Self::NoEndpoints(rule, service) => {
                 write!(f, "{rule} leads to Service {service}, behind which nobody is ready")
             }
-            Self::Faulty(rule, why) => write!(f, "{rule} cannot be followed: {why}"),
-            Self::Told => f.write_str("it says what it knows"),
+            Self::InvalidRule(rule, reason) => write!(f, "{rule} cannot be followed: {reason}"),
+            Self::ServedLocally => f.write_str("it says what it knows"),
             Self::Starting => f.write_str("it has just started and does not know the cluster yet"),
         }
     }

@@ -64,7 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ages_grow_coarser() {
+    fn longer_durations_have_less_precision() {
         const MINUTE: i64 = 60;
         const HOUR: i64 = 60 * MINUTE;
         const DAY: i64 = 24 * HOUR;
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_of_seconds_are_cut_off() {
+    fn fractional_seconds_are_truncated() {
         let now = Time::from_micros(10_900_000);
         assert_eq!(since(Some(Timestamp(9)), now), "1s");
         assert_eq!(since(Some(Timestamp(12)), now), "0s");

@@ -29,7 +29,7 @@ pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
                 };
             };
             if byte == b'=' {
-                return finish(bytes, group, digits, at, text.len(), significant);
+                return decode_padded_group(bytes, group, digits, at, text.len(), significant);
             }
             let digit = ALPHABET.iter().position(|&b| b == byte).ok_or(Base64Error(at))?;
             group = group << 6 | digit as u32;
@@ -40,7 +40,7 @@ pub fn decode(text: &str) -> Result<Vec<u8>, Base64Error> {
 }
 
 /// Decodes the final, padded group and checks that nothing follows the padding.
-fn finish(
+fn decode_padded_group(
     mut bytes: Vec<u8>,
     group: u32,
     digits: usize,
@@ -81,16 +81,16 @@ pub fn encode(bytes: &[u8]) -> String {
 /// Decodes unpadded text in the URL-safe alphabet.
 pub fn decode_url(text: &str) -> Result<Vec<u8>, Base64Error> {
     let padding = "=".repeat((4 - text.len() % 4) % 4);
-    decode(&(text.chars().map(other_alphabet).collect::<String>() + &padding))
+    decode(&(text.chars().map(swap_alphabet).collect::<String>() + &padding))
 }
 
 /// Encodes `bytes` in the URL-safe alphabet, without padding.
 pub fn encode_url(bytes: &[u8]) -> String {
-    encode(bytes).trim_end_matches('=').chars().map(other_alphabet).collect()
+    encode(bytes).trim_end_matches('=').chars().map(swap_alphabet).collect()
 }
 
 /// Maps `c` from the standard alphabet to the URL-safe one, or back.
-fn other_alphabet(c: char) -> char {
+fn swap_alphabet(c: char) -> char {
     match c {
         '+' => '-',
         '-' => '+',
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_goes_into_urls_has_an_alphabet_of_its_own() {
+    fn url_encoding_uses_the_url_safe_alphabet() {
         let bytes = [0xfb, 0xff, 0xfe, 0x00];
         assert_eq!((encode(&bytes).as_str(), encode_url(&bytes).as_str()), ("+//+AA==", "-__-AA"));
         assert_eq!(decode_url("-__-AA"), Ok(bytes.to_vec()));
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_and_writes_as_go_does() {
+    fn decodes_and_encodes_like_go() {
         let check = |text: &str, bytes: &[u8]| {
             assert_eq!(decode(text), Ok(bytes.to_vec()), "{text}");
             assert_eq!(encode(bytes), text);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn tells_where_it_stopped() {
+    fn errors_report_the_offset() {
         for (text, at) in [
             ("not base64!", 3),
             ("plain!", 5),

@@ -44,13 +44,13 @@ fn text(secret: &Value, key: &str) -> String {
 
 impl Token {
     /// Generates a random token.
-    pub fn random(luck: &mut Rng) -> Self {
+    pub fn random(rng: &mut Rng) -> Self {
         const LETTERS: &[u8] = b"0123456789abcdefghijklmnopqrstuvwxyz";
-        let mut some = |count: usize| -> String {
-            let letter = |_| char::from(LETTERS[luck.below(LETTERS.len() as u64) as usize]);
+        let mut random_string = |count: usize| -> String {
+            let letter = |_| char::from(LETTERS[rng.below(LETTERS.len() as u64) as usize]);
             (0..count).map(letter).collect()
         };
-        Self { id: some(6), secret: some(16) }
+        Self { id: random_string(6), secret: random_string(16) }
     }
 
     /// Parses a token of the form `id.secret`.
@@ -64,9 +64,15 @@ impl Token {
     }
 
     /// Reads the token from a Secret; `None` if the ID or the secret is missing.
-    pub fn kept(secret: &Value) -> Option<Self> {
+    pub fn from_secret(secret: &Value) -> Option<Self> {
         let [id, secret] = ["token-id", "token-secret"].map(|key| text(secret, key));
         (!id.is_empty() && !secret.is_empty()).then_some(Self { id, secret })
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `from_secret`")]
+    pub fn kept(secret: &Value) -> Option<Self> {
+        Self::from_secret(secret)
     }
 
     /// Returns the YAML manifest of the token's Secret.
@@ -101,7 +107,7 @@ impl std::fmt::Display for Token {
 
 impl Terms {
     /// Reads the terms from a token's Secret.
-    pub fn kept(secret: &Value) -> Self {
+    pub fn from_secret(secret: &Value) -> Self {
         let usages = ["authentication", "signing"].into_iter();
         let usages = usages.filter(|it| text(secret, &format!("usage-bootstrap-{it}")) == "true");
         let expires = parse_rfc3339(&text(secret, "expiration"));
@@ -114,9 +120,15 @@ impl Terms {
         }
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `from_secret`")]
+    pub fn kept(secret: &Value) -> Self {
+        Self::from_secret(secret)
+    }
+
     /// Returns whether the token allows `usage` and has not expired at `now`.
     pub fn allow(&self, usage: &str, now: Time) -> bool {
-        self.usages.iter().any(|own| own == usage) && self.expires.is_none_or(|at| at > now)
+        self.usages.iter().any(|allowed| allowed == usage) && self.expires.is_none_or(|at| at > now)
     }
 }
 
@@ -125,12 +137,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tokens_are_read_as_they_are_written() {
+    fn tokens_round_trip_and_expire() {
         let token = Token::random(&mut Rng::new(1));
         assert_eq!(Token::parse(&token.to_string()), Some(token));
-        for wrong in ["", ".", "abcdef", "abcdef.0123456789abcde", "ABCDEF.0123456789abcdef", "é.é"]
+        for invalid in
+            ["", ".", "abcdef", "abcdef.0123456789abcde", "ABCDEF.0123456789abcdef", "é.é"]
         {
-            assert_eq!(Token::parse(wrong), None, "{wrong}");
+            assert_eq!(Token::parse(invalid), None, "{invalid}");
         }
         let terms = Terms {
             description: String::new(),
@@ -138,8 +151,10 @@ mod tests {
             usages: vec!["signing".to_owned()],
             groups: Vec::new(),
         };
-        let may = |usage: &str, secs| terms.allow(usage, Time::from_secs(secs));
-        assert!(may("signing", 999) && !may("signing", 1_000) && !may("authentication", 999));
-        assert_eq!(Token::kept(&Value::Null), None);
+        let allows = |usage: &str, secs| terms.allow(usage, Time::from_secs(secs));
+        assert!(
+            allows("signing", 999) && !allows("signing", 1_000) && !allows("authentication", 999)
+        );
+        assert_eq!(Token::from_secret(&Value::Null), None);
     }
 }

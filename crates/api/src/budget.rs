@@ -17,28 +17,34 @@ pub fn selector(budget: &Value) -> Selector {
 
 /// Sets the `DisruptionAllowed` condition from `disruptionsAllowed`. Models
 /// UpdateDisruptionAllowedCondition.
-pub fn note_allowed(status: &mut Value, now: Time) {
+pub fn update_disruption_allowed_condition(status: &mut Value, now: Time) {
     let condition = match status.at("disruptionsAllowed").as_int() {
         Some(1..) => ("True", "SufficientPods", ""),
         _ => ("False", "InsufficientPods", ""),
     };
-    note(status, condition, now);
+    set_condition(status, condition, now);
 }
 
 /// Sets the `DisruptionAllowed` condition to the given status, reason and message.
-pub fn note(status: &mut Value, (truth, reason, message): (&str, &str, &str), now: Time) {
+pub fn set_condition(
+    status: &mut Value,
+    (condition_status, reason, message): (&str, &str, &str),
+    now: Time,
+) {
     let generation = status.at("observedGeneration").as_int().unwrap_or(0);
     let conditions = status.entry("conditions").make_list();
-    let since = match conditions.first() {
-        Some(known) if known.at("status").text() == truth => known.at("lastTransitionTime").clone(),
+    let transition_time = match conditions.first() {
+        Some(existing) if existing.at("status").text() == condition_status => {
+            existing.at("lastTransitionTime").clone()
+        }
         _ => Timestamp::at(now).to_string().into(),
     };
     *conditions = vec![Value::map([
-        ("lastTransitionTime", since),
+        ("lastTransitionTime", transition_time),
         ("message", message.into()),
         ("observedGeneration", generation.into()),
         ("reason", reason.into()),
-        ("status", truth.into()),
+        ("status", condition_status.into()),
         ("type", "DisruptionAllowed".into()),
     ])];
 }

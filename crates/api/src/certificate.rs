@@ -10,7 +10,7 @@ use super::signing_request::SigningRequest;
 use orrery_sim::{Fingerprint, Time};
 
 /// The length of a signature in bytes.
-const SIGNATURE: u64 = 256;
+const SIGNATURE_LEN: u64 = 256;
 
 /// The parsed fields of a certificate.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -32,11 +32,11 @@ pub struct Certificate {
 }
 
 /// Computes the simulated signature of `signed` with `key`, which is empty for the cluster's CAs.
-pub fn signature(signed: &[u8], by: &[u8]) -> Vec<u8> {
+pub fn signature(signed: &[u8], key: &[u8]) -> Vec<u8> {
     let mut digest = Fingerprint::new();
     digest.bytes(signed);
-    digest.bytes(by);
-    let rounds = (0..SIGNATURE / 8).flat_map(|at| {
+    digest.bytes(key);
+    let rounds = (0..SIGNATURE_LEN / 8).flat_map(|at| {
         digest.u64(at);
         digest.finish().to_be_bytes()
     });
@@ -58,8 +58,8 @@ impl Certificate {
     /// Parses the first certificate in a PEM text.
     pub fn read(text: &str) -> Option<Self> {
         let bytes = der::from_pem("CERTIFICATE", text)?;
-        let whole = elements(elements(&bytes).first()?.body);
-        let [signed, _, sealed] = &whole[..] else { return None };
+        let top_level = elements(elements(&bytes).first()?.body);
+        let [signed, _, signature_value] = &top_level[..] else { return None };
         let parts = elements(signed.body);
         let [_, _, _, issuer, times, subject, _, extras @ ..] = &parts[..] else { return None };
         let times = elements(times.body);
@@ -67,26 +67,26 @@ impl Certificate {
         let extensions = extras.iter().filter(|part| part.tag == 0xa3);
         let extensions = extensions.flat_map(|part| elements(part.body));
         let extensions: Vec<_> = extensions.flat_map(|all| elements(all.body)).collect();
-        let names = SigningRequest::alternatives_in(&extensions);
-        let texts = |kind: u8| names.iter().filter(move |(own, _)| *own == kind);
+        let names = SigningRequest::parse_alt_names(&extensions);
+        let texts = |kind: u8| names.iter().filter(move |(tag, _)| *tag == kind);
         let name = |(_, bytes): &(u8, Vec<u8>)| String::from_utf8_lossy(bytes).into_owned();
         let address = |(_, bytes): &(u8, Vec<u8>)| {
             bytes.iter().map(u8::to_string).collect::<Vec<_>>().join(".")
         };
-        let subject = SigningRequest::attributes_in(subject.body);
-        let issuer = SigningRequest::attributes_in(issuer.body);
-        let of = |all: &[(u8, String)], number: u8| -> Vec<String> {
-            all.iter().filter(|(own, _)| *own == number).map(|(_, text)| text.clone()).collect()
+        let subject = SigningRequest::parse_attributes(subject.body);
+        let issuer = SigningRequest::parse_attributes(issuer.body);
+        let values_of = |all: &[(u8, String)], number: u8| -> Vec<String> {
+            all.iter().filter(|(tag, _)| *tag == number).map(|(_, text)| text.clone()).collect()
         };
         Some(Self {
-            name: of(&subject, SigningRequest::COMMON_NAME).pop().unwrap_or_default(),
-            organizations: of(&subject, SigningRequest::ORGANIZATION),
-            issuer: of(&issuer, SigningRequest::COMMON_NAME).pop().unwrap_or_default(),
+            name: values_of(&subject, SigningRequest::COMMON_NAME).pop().unwrap_or_default(),
+            organizations: values_of(&subject, SigningRequest::ORGANIZATION),
+            issuer: values_of(&issuer, SigningRequest::COMMON_NAME).pop().unwrap_or_default(),
             not_before: instant(not_before.body)?,
             not_after: instant(not_after.body)?,
             names: texts(2).map(name).collect(),
             addresses: texts(7).map(address).collect(),
-            is_sound: sealed.body.get(1..) == Some(&signature(signed.encoded, &[])[..]),
+            is_sound: signature_value.body.get(1..) == Some(&signature(signed.encoded, &[])[..]),
         })
     }
 
@@ -103,9 +103,12 @@ impl Certificate {
             return Some(format!("{expired} {} is before {}", time(now), time(self.not_before)));
         }
         // Unlike Go, this accepts any host if there are no alternative names of the host's type.
-        let known = if is_address { &self.addresses } else { &self.names };
-        if !known.is_empty() && !known.iter().any(|name| name == host) {
-            return Some(format!("certificate is valid for {}, not {host}", known.join(", ")));
+        let valid_hosts = if is_address { &self.addresses } else { &self.names };
+        if !valid_hosts.is_empty() && !valid_hosts.iter().any(|name| name == host) {
+            return Some(format!(
+                "certificate is valid for {}, not {host}",
+                valid_hosts.join(", ")
+            ));
         }
         (!self.is_sound).then(|| "certificate signed by unknown authority".to_owned())
     }
@@ -117,9 +120,9 @@ mod tests {
     use orrery_sim::Duration;
 
     #[test]
-    fn servers_are_believed_as_long_as_their_certificates_say() {
+    fn verification_checks_host_validity_and_issuer() {
         let now = Time::from_secs(1_798_000_000);
-        let known = Certificate {
+        let certificate = Certificate {
             not_before: now - Duration::from_secs(300),
             not_after: now + Duration::from_secs(300),
             names: vec!["kubernetes".to_owned()],
@@ -128,11 +131,11 @@ mod tests {
             ..Certificate::default()
         };
         let check = |host: &str, after: u64, expected: Option<&str>| {
-            let why = known.distrust(host, now + Duration::from_secs(after));
+            let error = certificate.distrust(host, now + Duration::from_secs(after));
             match expected {
-                None => assert_eq!(why, None),
+                None => assert_eq!(error, None),
                 Some(part) => {
-                    assert!(why.as_ref().is_some_and(|why| why.contains(part)), "{why:?}")
+                    assert!(error.as_ref().is_some_and(|error| error.contains(part)), "{error:?}")
                 }
             }
         };
@@ -140,8 +143,8 @@ mod tests {
         check("kubernetes", 0, None);
         check("127.0.0.1", 0, Some("is valid for 10.96.0.1, 192.168.1.11, not 127.0.0.1"));
         check("192.168.1.11", 301, Some("2026-12-23T04:31:41Z is after 2026-12-23T04:31:40Z"));
-        let other = Certificate { is_sound: false, ..known.clone() };
-        assert!(other.distrust("kubernetes", now).is_some_and(|why| why.contains("unknown")));
+        let other = Certificate { is_sound: false, ..certificate.clone() };
+        assert!(other.distrust("kubernetes", now).is_some_and(|error| error.contains("unknown")));
         assert_eq!(
             Certificate::read("-----BEGIN CERTIFICATE-----MIIB-----END CERTIFICATE-----"),
             None

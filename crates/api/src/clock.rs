@@ -54,7 +54,7 @@ impl Clock {
 
     /// Converts a simulated time to client time.
     pub fn at(&self, time: Time) -> Time {
-        MicroTime(self.told(MicroTime::at(time).0)).time()
+        MicroTime(self.client_micros(MicroTime::at(time).0)).time()
     }
 
     /// Converts a client duration to a simulated duration.
@@ -71,62 +71,72 @@ impl Clock {
             return object.clone();
         }
         let mut value = object.to_value();
-        self.tell(object.resource().ty(), &mut value);
+        self.convert_to_client(object.resource().ty(), &mut value);
         Object::load(object.resource(), &value).at_revision(object.revision)
     }
 
     /// Returns the document `value` with its timestamps in client time.
     pub fn document(&self, mut value: Value) -> Value {
         if let (false, Some(ty)) = (self.is_same(), schema::named(value.at("kind").text())) {
-            self.tell(ty, &mut value);
+            self.convert_to_client(ty, &mut value);
         }
         value
     }
 
     /// Converts the timestamps in `value`, a full or partial object of type `ty` sent by a client,
     /// to simulated time. Those that the client left unchanged get their exact value from `stored`.
-    pub fn hear(&self, ty: &Type, value: &mut Value, stored: &Value) {
-        let meant = |micros: i64, stored: &Value, ty: &Ty| match parse_rfc3339(stored.text()) {
-            Some(known) if written(self.told(known), ty) == written(micros, ty) => known,
-            _ => self.heard(micros),
+    pub fn convert_to_simulated(&self, ty: &Type, value: &mut Value, stored: &Value) {
+        let convert = |micros: i64, stored: &Value, ty: &Ty| match parse_rfc3339(stored.text()) {
+            Some(original)
+                if format_time(self.client_micros(original), ty) == format_time(micros, ty) =>
+            {
+                original
+            }
+            _ => self.simulated_micros(micros),
         };
         if !self.is_same() {
-            fields(ty, value, stored, &meant);
+            convert_fields(ty, value, stored, &convert);
         }
     }
 
-    fn tell(&self, ty: &Type, value: &mut Value) {
-        fields(ty, value, &Value::Null, &|micros, _, _| self.told(micros));
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `convert_to_simulated`")]
+    pub fn hear(&self, ty: &Type, value: &mut Value, stored: &Value) {
+        self.convert_to_simulated(ty, value, stored)
+    }
+
+    fn convert_to_client(&self, ty: &Type, value: &mut Value) {
+        convert_fields(ty, value, &Value::Null, &|micros, _, _| self.client_micros(micros));
     }
 
     /// Converts simulated microseconds to client time. Times before `since` are unchanged.
-    fn told(&self, micros: i64) -> i64 {
-        let passed = micros.saturating_sub(self.since);
+    fn client_micros(&self, micros: i64) -> i64 {
+        let elapsed = micros.saturating_sub(self.since);
         match i64::from(self.thousandths) {
-            thousandths if thousandths > 0 && passed > 0 => {
-                self.since + scaled(passed, 1000, thousandths)
+            thousandths if thousandths > 0 && elapsed > 0 => {
+                self.since + scaled(elapsed, 1000, thousandths)
             }
             _ => micros,
         }
     }
 
-    fn heard(&self, micros: i64) -> i64 {
-        let passed = micros.saturating_sub(self.since);
+    fn simulated_micros(&self, micros: i64) -> i64 {
+        let elapsed = micros.saturating_sub(self.since);
         match i64::from(self.thousandths) {
-            thousandths if thousandths > 0 && passed > 0 => {
-                self.since.saturating_add(scaled(passed, thousandths, 1000))
+            thousandths if thousandths > 0 && elapsed > 0 => {
+                self.since.saturating_add(scaled(elapsed, thousandths, 1000))
             }
             _ => micros,
         }
     }
 }
 
-fn scaled(micros: i64, times: i64, parts: i64) -> i64 {
-    let scaled = i128::from(micros) * i128::from(times) / i128::from(parts);
+fn scaled(micros: i64, numerator: i64, denominator: i64) -> i64 {
+    let scaled = i128::from(micros) * i128::from(numerator) / i128::from(denominator);
     i64::try_from(scaled).unwrap_or(i64::MAX)
 }
 
-fn written(micros: i64, ty: &Ty) -> Str {
+fn format_time(micros: i64, ty: &Ty) -> Str {
     match ty {
         Ty::MicroTime => MicroTime(micros).to_string().into(),
         _ => Timestamp(micros.div_euclid(1_000_000)).to_string().into(),
@@ -134,31 +144,41 @@ fn written(micros: i64, ty: &Ty) -> Str {
 }
 
 /// Applies `convert` to every timestamp field, passing it the corresponding value in `stored`.
-fn fields(ty: &Type, value: &mut Value, beside: &Value, change: &impl Fn(i64, &Value, &Ty) -> i64) {
+fn convert_fields(
+    ty: &Type,
+    value: &mut Value,
+    stored: &Value,
+    convert: &impl Fn(i64, &Value, &Ty) -> i64,
+) {
     for field in &ty.fields {
         if !value.at(field.name).is_null() {
-            each(&field.ty, value.entry(field.name), beside.at(field.name), change);
+            convert_value(&field.ty, value.entry(field.name), stored.at(field.name), convert);
         }
     }
 }
 
-fn each(ty: &Ty, value: &mut Value, beside: &Value, change: &impl Fn(i64, &Value, &Ty) -> i64) {
+fn convert_value(
+    ty: &Ty,
+    value: &mut Value,
+    stored: &Value,
+    convert: &impl Fn(i64, &Value, &Ty) -> i64,
+) {
     match ty {
         Ty::Time | Ty::MicroTime => {
             if let Some(micros) = parse_rfc3339(value.text()) {
-                *value = written(change(micros, beside, ty), ty).into();
+                *value = format_time(convert(micros, stored, ty), ty).into();
             }
         }
-        Ty::Object(id) => fields(id.get(), value, beside, change),
+        Ty::Object(id) => convert_fields(id.get(), value, stored, convert),
         Ty::List(item) if !value.items().is_empty() => {
             for (index, value) in value.make_list().iter_mut().enumerate() {
-                let beside = beside.items().get(index).unwrap_or(Value::null());
-                each(item, value, beside, change);
+                let stored = stored.items().get(index).unwrap_or(Value::null());
+                convert_value(item, value, stored, convert);
             }
         }
         Ty::Map(item) if value.as_map().is_some() => {
             for (key, value) in value.make_map().iter_mut() {
-                each(item, value, beside.at(key), change);
+                convert_value(item, value, stored.at(key), convert);
             }
         }
         _ => {}
@@ -183,9 +203,9 @@ mod tests {
     }
 
     #[test]
-    fn times_are_those_of_the_client_and_back() {
+    fn timestamps_round_trip_through_client_time() {
         let clock = Clock::new(Time::from_secs(START as u64), 10_000);
-        let shown = |value: &Value| {
+        let to_client = |value: &Value| {
             let object = Object::load(Resource::PODS, value);
             clock.object(&object).to_value()
         };
@@ -196,23 +216,23 @@ mod tests {
                 .map(|time| parse_rfc3339(time).unwrap() / 1_000_000 - START)
         };
         let stored = pod(105, 1234);
-        let seen = shown(&stored);
+        let seen = to_client(&stored);
         assert_eq!(times(&seen), [10, 123]);
-        assert_eq!(times(&shown(&pod(-5, 0))), [-5, 0], "the clocks had not diverged yet");
+        assert_eq!(times(&to_client(&pod(-5, 0))), [-5, 0], "the clocks had not diverged yet");
         // Only fields that the schema declares as timestamps are converted.
         let path = ["metadata", "annotations", "at"];
         assert_eq!(seen.at_path(&path), stored.at_path(&path));
         let mut back = seen.clone();
-        clock.hear(Resource::PODS.ty(), &mut back, &stored);
+        clock.convert_to_simulated(Resource::PODS.ty(), &mut back, &stored);
         assert_eq!(times(&back), [105, 1234], "unchanged timestamps are restored");
         let mut new = pod(10, 130);
-        clock.hear(Resource::PODS.ty(), &mut new, &stored);
+        clock.convert_to_simulated(Resource::PODS.ty(), &mut new, &stored);
         assert_eq!(times(&new), [105, 1300], "new timestamps are in client time");
-        assert_eq!(times(&shown(&new)), [10, 130]);
+        assert_eq!(times(&to_client(&new)), [10, 130]);
     }
 
     #[test]
-    fn a_clock_that_runs_alike_changes_nothing() {
+    fn clock_scales_time_unless_speed_is_one() {
         let clock = Clock::new(Time::from_secs(5), 1000);
         assert!(clock.is_same() && clock.at(Time::from_secs(9)) == Time::from_secs(9));
         let slow = Clock::new(Time::from_secs(100), 500);

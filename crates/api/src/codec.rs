@@ -221,8 +221,8 @@ impl Rest {
     /// See [`Codec::share_with`].
     pub fn share_with(&mut self, other: &Self) -> bool {
         match (&mut self.0, &other.0) {
-            (Some(own), Some(other)) => share_fields(own, other),
-            (own, other) => own.is_none() && other.is_none(),
+            (Some(this), Some(other)) => share_fields(this, other),
+            (this, other) => this.is_none() && other.is_none(),
         }
     }
 
@@ -248,12 +248,12 @@ impl Rest {
 }
 
 /// See [`Codec::share_with`].
-pub fn share_fields(own: &mut Arc<super::Fields>, other: &Arc<super::Fields>) -> bool {
-    let equal = own == other;
+pub fn share_fields(this: &mut Arc<super::Fields>, other: &Arc<super::Fields>) -> bool {
+    let equal = this == other;
     if equal {
-        *own = other.clone();
+        *this = other.clone();
     } else {
-        for (key, value) in Arc::get_mut(own).into_iter().flat_map(super::Fields::iter_mut) {
+        for (key, value) in Arc::get_mut(this).into_iter().flat_map(super::Fields::iter_mut) {
             other.get(key).into_iter().for_each(|other| _ = value.share_with(other));
         }
     }
@@ -278,7 +278,7 @@ impl Codec for Value {
     fn measure(&self, measure: &mut Measure) {
         match self {
             Value::Null => measure.number(0),
-            Value::Bool(truth) => measure.number(1 + u64::from(*truth)),
+            Value::Bool(flag) => measure.number(1 + u64::from(*flag)),
             Value::Int(number) => measure.number(*number as u64),
             Value::Float(number) => measure.number(number.to_bits()),
             Value::Str(text) => measure.text(text),
@@ -302,16 +302,16 @@ impl Codec for Value {
 
     fn share_with(&mut self, other: &Self) -> bool {
         match (&mut *self, other) {
-            (Value::Map(own), Value::Map(other)) => share_fields(own, other),
-            (Value::List(own), Value::List(other)) if own != other => {
-                let items = Arc::get_mut(own).into_iter().flatten();
+            (Value::Map(this), Value::Map(other)) => share_fields(this, other),
+            (Value::List(this), Value::List(other)) if this != other => {
+                let items = Arc::get_mut(this).into_iter().flatten();
                 items.zip(other.iter()).for_each(|(value, other)| _ = value.share_with(other));
                 false
             }
-            (own, other) => {
-                let equal = own == other;
+            (this, other) => {
+                let equal = this == other;
                 if equal {
-                    *own = other.clone();
+                    *this = other.clone();
                 }
                 equal
             }
@@ -419,8 +419,8 @@ impl<T: Codec> Codec for Option<T> {
 
     fn share_with(&mut self, other: &Self) -> bool {
         match (self, other) {
-            (Some(own), Some(other)) => own.share_with(other),
-            (own, other) => own.is_none() && other.is_none(),
+            (Some(this), Some(other)) => this.share_with(other),
+            (this, other) => this.is_none() && other.is_none(),
         }
     }
 }
@@ -447,8 +447,8 @@ impl<T: Codec> Codec for List<T> {
     fn share_with(&mut self, other: &Self) -> bool {
         let mut equal = self.len() == other.len();
         match Arc::get_mut(self) {
-            Some(own) => own.iter_mut().zip(other.iter()).for_each(|(own, other)| {
-                equal &= own.share_with(other);
+            Some(this) => this.iter_mut().zip(other.iter()).for_each(|(this, other)| {
+                equal &= this.share_with(other);
             }),
             None => equal = Arc::ptr_eq(self, other),
         }
@@ -478,7 +478,7 @@ impl<T: Codec> Codec for Arc<T> {
 
     fn share_with(&mut self, other: &Self) -> bool {
         let equal = match Arc::get_mut(self) {
-            Some(own) => own.share_with(other),
+            Some(this) => this.share_with(other),
             None => Arc::ptr_eq(self, other),
         };
         if equal {
@@ -502,7 +502,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_what_it_does_not_read_and_leaves_out_what_is_empty() {
+    fn keeps_unknown_fields_and_omits_empty_ones() {
         let value = Value::map([("b", "x".into()), ("z", Value::Bool(true))]);
         let sample = Sample::load(&value);
         assert_eq!((sample.name.as_str(), sample.count), ("x", 0));

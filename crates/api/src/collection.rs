@@ -103,17 +103,17 @@ impl Collection {
     /// Inserts `object` and returns the object it replaces.
     pub fn insert(&mut self, object: Object) -> Option<Object> {
         let key = object.key();
-        self.version = self.version.wrapping_add(mark(&key, object.revision));
+        self.version = self.version.wrapping_add(entry_hash(&key, object.revision));
         let before = self.objects.insert(key.clone(), object);
         if let Some(before) = &before {
-            self.version = self.version.wrapping_sub(mark(&key, before.revision));
+            self.version = self.version.wrapping_sub(entry_hash(&key, before.revision));
         }
         before
     }
 
     pub fn remove(&mut self, key: &Key) -> Option<Object> {
         let before = self.objects.remove(key)?;
-        self.version = self.version.wrapping_sub(mark(key, before.revision));
+        self.version = self.version.wrapping_sub(entry_hash(key, before.revision));
         Some(before)
     }
 
@@ -132,7 +132,7 @@ impl Collection {
     }
 }
 
-fn mark(key: &Key, revision: u64) -> u64 {
+fn entry_hash(key: &Key, revision: u64) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str(key.as_str());
     hash.u64(revision);

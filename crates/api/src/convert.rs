@@ -24,8 +24,8 @@ pub fn to_stored(resource: Resource, mut object: Value) -> Value {
         Resource::EVENTS_EVENTS => rename(&mut object, EVENT_FIELDS),
         Resource::HORIZONTALPODAUTOSCALERS_V1 => {
             let spec = object.entry("spec").make_map();
-            if let Some(share) = spec.remove("targetCPUUtilizationPercentage") {
-                let target = [("averageUtilization", share), ("type", "Utilization".into())];
+            if let Some(utilization) = spec.remove("targetCPUUtilizationPercentage") {
+                let target = [("averageUtilization", utilization), ("type", "Utilization".into())];
                 let cpu = [("name", "cpu".into()), ("target", Value::map(target))];
                 let metric = [("type", "Resource".into()), ("resource", Value::map(cpu))];
                 spec.insert("metrics", vec![Value::map(metric)].into());
@@ -34,7 +34,7 @@ pub fn to_stored(resource: Resource, mut object: Value) -> Value {
         }
         _ => return object,
     }
-    written(stored, object)
+    normalize(stored, object)
 }
 
 /// Converts an object from its storage version to the version of `resource`.
@@ -42,24 +42,25 @@ pub fn from_stored(resource: Resource, mut object: Value) -> Value {
     match resource {
         Resource::EVENTS_EVENTS => rename(&mut object, EVENT_FIELDS.map(|(new, old)| (old, new))),
         Resource::HORIZONTALPODAUTOSCALERS_V1 => {
-            let share = |metric: &Value| {
+            let utilization = |metric: &Value| {
                 let cpu = metric.at("resource");
                 let is_cpu = cpu.at("name").text() == "cpu";
                 is_cpu.then(|| cpu.at_path(&["target", "averageUtilization"]).clone())
             };
             let metrics = object.at_path(&["spec", "metrics"]).items();
-            let share = metrics.iter().find_map(share).filter(|share| !share.is_null());
-            if let Some(share) = share {
-                *object.entry_path(&["spec", "targetCPUUtilizationPercentage"]) = share;
+            let utilization =
+                metrics.iter().find_map(utilization).filter(|utilization| !utilization.is_null());
+            if let Some(utilization) = utilization {
+                *object.entry_path(&["spec", "targetCPUUtilizationPercentage"]) = utilization;
             }
         }
         _ => return object,
     }
-    written(resource, object)
+    normalize(resource, object)
 }
 
 /// Sets `apiVersion` for `resource` and drops the fields that its type does not have.
-fn written(resource: Resource, mut object: Value) -> Value {
+fn normalize(resource: Resource, mut object: Value) -> Value {
     *object.entry("apiVersion") = resource.api_version().into();
     decode::examine(resource.ty(), &object).value
 }
@@ -89,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn comes_back_as_it_went_in() {
+    fn conversion_round_trips() {
         check(
             Resource::HORIZONTALPODAUTOSCALERS_V1,
             "{apiVersion: autoscaling/v1, kind: HorizontalPodAutoscaler, metadata: {name: a}, \

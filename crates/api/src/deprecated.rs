@@ -26,7 +26,7 @@ impl Version {
         limit: u64,
         continuation: &str,
     ) -> Result<Self, Status> {
-        let causes = contradictions((version, matching), continuation);
+        let causes = validate_version_match((version, matching), continuation);
         if !causes.is_empty() {
             let texts: Vec<String> = causes.iter().map(Cause::to_string).collect();
             let all = match &texts[..] {
@@ -45,10 +45,10 @@ impl Version {
                 "specifying resource version is not allowed when using continue",
             )),
             (None, _) => {
-                let shown = quote(version);
+                let quoted = quote(version);
                 Err(Status::bad_request(format!(
-                    "invalid resource version: resourceVersion: Invalid value: {shown}: \
-                     strconv.ParseUint: parsing {shown}: invalid syntax"
+                    "invalid resource version: resourceVersion: Invalid value: {quoted}: \
+                     strconv.ParseUint: parsing {quoted}: invalid syntax"
                 )))
             }
             (Some(number), _) => Ok(match matching {
@@ -61,7 +61,7 @@ impl Version {
     }
 }
 
-fn contradictions((version, matching): (&str, &str), continuation: &str) -> Vec<Cause> {
+fn validate_version_match((version, matching): (&str, &str), continuation: &str) -> Vec<Cause> {
     if matching.is_empty() {
         return Vec::new();
     }
@@ -70,25 +70,26 @@ fn contradictions((version, matching): (&str, &str), continuation: &str) -> Vec<
         message: message.into(),
         field: Str::new_static("resourceVersionMatch"),
     };
-    let forbidden = |why: &str| cause("FieldValueForbidden", &format!("Forbidden: {why}"));
+    let forbidden = |detail: &str| cause("FieldValueForbidden", &format!("Forbidden: {detail}"));
     let mut causes = Vec::new();
     if version.is_empty() {
-        const WHY: &str = "resourceVersionMatch is forbidden unless resourceVersion is provided";
-        causes.push(forbidden(WHY));
+        const DETAIL: &str = "resourceVersionMatch is forbidden unless resourceVersion is provided";
+        causes.push(forbidden(DETAIL));
     }
     if !continuation.is_empty() {
         causes.push(forbidden("resourceVersionMatch is forbidden when continue is provided"));
     }
     if !matches!(matching, "Exact" | "NotOlderThan") {
-        let why = format!(
+        let detail = format!(
             "Unsupported value: {}: supported values: \"\", \"Exact\", \"NotOlderThan\"",
             quote(matching)
         );
-        causes.push(cause("FieldValueNotSupported", &why));
+        causes.push(cause("FieldValueNotSupported", &detail));
     }
     if matching == "Exact" && version == "0" {
-        const WHY: &str = "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"";
-        causes.push(forbidden(WHY));
+        const DETAIL: &str =
+            "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"";
+        causes.push(forbidden(DETAIL));
     }
     causes
 }

@@ -106,15 +106,15 @@ fn hunks(parts: &[Block], context: usize) -> Vec<Vec<Block>> {
 pub fn blocks(old: &[&str], new: &[&str]) -> Vec<Block> {
     let mut index = Index::new(new);
     let mut matches = Vec::new();
-    let mut open = vec![(0..old.len(), 0..new.len())];
-    while let Some((in_old, in_new)) = open.pop() {
+    let mut pending = vec![(0..old.len(), 0..new.len())];
+    while let Some((in_old, in_new)) = pending.pop() {
         let found = index.longest_match(old, new, in_old.clone(), in_new.clone());
         if found.2 == 0 {
             continue;
         }
         let (i, j, count) = found;
-        open.push((in_old.start..i, in_new.start..j));
-        open.push((i + count..in_old.end, j + count..in_new.end));
+        pending.push((in_old.start..i, in_new.start..j));
+        pending.push((i + count..in_old.end, j + count..in_new.end));
         matches.push(found);
     }
     matches.shared_sort();
@@ -144,15 +144,15 @@ struct Index<'a> {
 
 impl<'a> Index<'a> {
     fn new(lines: &[&'a str]) -> Self {
-        let mut places: VecMap<&str, Vec<usize>> = VecMap::new();
+        let mut positions: VecMap<&str, Vec<usize>> = VecMap::new();
         for (at, line) in lines.iter().enumerate() {
-            places.entry(line).or_default().push(at);
+            positions.entry(line).or_default().push(at);
         }
         if lines.len() >= FREQUENT_FROM {
-            let often = lines.len() / 100 + 1;
-            places.retain(|_, at| at.len() <= often);
+            let max_occurrences = lines.len() / 100 + 1;
+            positions.retain(|_, at| at.len() <= max_occurrences);
         }
-        Self { lines: places, comparisons_left: COMPARISONS_MAX }
+        Self { lines: positions, comparisons_left: COMPARISONS_MAX }
     }
 
     /// Finds the earliest longest match within the two ranges. Returns its start in `old`, its
@@ -204,7 +204,7 @@ mod tests {
     use super::*;
 
     fn check(old: &str, new: &str, expected: &str) {
-        let text = |words: &str| words.split_whitespace().collect::<Vec<_>>().join("\n");
+        let text = |lines: &str| lines.split_whitespace().collect::<Vec<_>>().join("\n");
         assert_eq!(unified(&text(old), &text(new)), expected);
     }
 
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_far_changes_apart() {
+    fn distant_changes_get_separate_hunks() {
         let old: Vec<_> = (0..30).map(|n| n.to_string()).collect();
         let mut new = old.clone();
         (new[3], new[25]) = ("x".into(), "y".into());

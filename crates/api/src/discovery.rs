@@ -27,7 +27,7 @@ pub struct Entry {
 const CREATE: &[&str] = &["create"];
 
 /// The virtual resources, which support only `create`: group, plural, kind, namespaced.
-const QUESTIONS: [(&str, &str, &str, bool); 7] = [
+const VIRTUAL_RESOURCES: [(&str, &str, &str, bool); 7] = [
     ("", "bindings", "Binding", true),
     ("authentication.k8s.io", "selfsubjectreviews", "SelfSubjectReview", false),
     ("authentication.k8s.io", "tokenreviews", "TokenReview", false),
@@ -40,19 +40,20 @@ const QUESTIONS: [(&str, &str, &str, bool); 7] = [
 /// Returns all built-in served resources.
 pub fn all() -> Vec<Entry> {
     let objects = Resource::served().map(Entry::of);
-    let questions = QUESTIONS.iter().map(|(group, plural, kind, namespaced)| Entry {
-        group,
-        version: "v1",
-        plural,
-        singular: plural.trim_end_matches('s'),
-        kind,
-        short_names: &[],
-        namespaced: *namespaced,
-        verbs: CREATE,
-        categories: &[],
-        subresources: &[],
-    });
-    objects.chain(questions).collect()
+    let virtual_resources =
+        VIRTUAL_RESOURCES.iter().map(|(group, plural, kind, namespaced)| Entry {
+            group,
+            version: "v1",
+            plural,
+            singular: plural.trim_end_matches('s'),
+            kind,
+            short_names: &[],
+            namespaced: *namespaced,
+            verbs: CREATE,
+            categories: &[],
+            subresources: &[],
+        });
+    objects.chain(virtual_resources).collect()
 }
 
 impl Entry {
@@ -93,8 +94,8 @@ impl Entry {
 /// Returns the `/version` response for a version such as `1.36.2`.
 pub fn version(version: &str) -> Value {
     let minor = version.split('.').nth(1).unwrap_or_default();
-    let before = minor.parse::<u32>().unwrap_or_default().saturating_sub(1).to_string();
-    let whole = format!("v{version}");
+    let previous_minor = minor.parse::<u32>().unwrap_or_default().saturating_sub(1).to_string();
+    let git_version = format!("v{version}");
     let fields = [
         ("buildDate", "1970-01-01T00:00:00Z"),
         ("compiler", "gc"),
@@ -102,11 +103,11 @@ pub fn version(version: &str) -> Value {
         ("emulationMinor", minor),
         ("gitCommit", ""),
         ("gitTreeState", ""),
-        ("gitVersion", &whole),
+        ("gitVersion", &git_version),
         ("goVersion", "go1.26.6"),
         ("major", "1"),
         ("minCompatibilityMajor", "1"),
-        ("minCompatibilityMinor", &before),
+        ("minCompatibilityMinor", &previous_minor),
         ("minor", minor),
         ("platform", "linux/amd64"),
     ];

@@ -24,13 +24,13 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
     }
     let mut nanos: u64 = 0;
     while !rest.is_empty() {
-        let (whole, behind) = digits(rest);
-        let (fraction, behind) = behind.strip_prefix('.').map_or(("", behind), digits);
-        if whole.is_empty() && fraction.is_empty() {
+        let (integer, tail) = split_digits(rest);
+        let (fraction, tail) = tail.strip_prefix('.').map_or(("", tail), split_digits);
+        if integer.is_empty() && fraction.is_empty() {
             return Err(invalid());
         }
         let is_number = |c: char| c.is_ascii_digit() || c == '.';
-        let (unit, after) = behind.split_at(behind.find(is_number).unwrap_or(behind.len()));
+        let (unit, after) = tail.split_at(tail.find(is_number).unwrap_or(tail.len()));
         if unit.is_empty() {
             return Err(format!("time: missing unit in duration {}", quote(text)));
         }
@@ -38,10 +38,11 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
         let size = size.ok_or_else(|| {
             format!("time: unknown unit {} in duration {}", quote(unit), quote(text))
         })?;
-        let whole: u64 = if whole.is_empty() { 0 } else { whole.parse().map_err(|_| invalid())? };
+        let integer: u64 =
+            if integer.is_empty() { 0 } else { integer.parse().map_err(|_| invalid())? };
         let part: u64 = format!("{fraction:0<9}")[..9].parse().map_err(|_| invalid())?;
         let part = u128::from(part) * u128::from(size) / 1_000_000_000;
-        let amount = whole.checked_mul(size).and_then(|n| n.checked_add(part as u64));
+        let amount = integer.checked_mul(size).and_then(|n| n.checked_add(part as u64));
         let sum = amount.and_then(|amount| nanos.checked_add(amount));
         nanos = sum.filter(|sum| *sum <= i64::MAX as u64).ok_or_else(invalid)?;
         rest = after;
@@ -50,7 +51,7 @@ pub fn parse_duration(text: &str) -> Result<Duration, String> {
 }
 
 /// Splits `text` after its leading digits.
-fn digits(text: &str) -> (&str, &str) {
+fn split_digits(text: &str) -> (&str, &str) {
     text.split_at(text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len()))
 }
 
@@ -59,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn durations_are_read_as_go_does() {
+    fn parses_durations_like_go() {
         let check = |text: &str, expected: Result<u64, &str>| {
             let expected = expected.map(Duration::from_millis).map_err(str::to_owned);
             assert_eq!(parse_duration(text), expected, "{text}");

@@ -98,7 +98,7 @@ const SUBDOMAIN_MAX: usize = 253;
 
 /// Validates an RFC 1123 DNS label. Models IsDNS1123Label.
 pub fn dns1123_label(text: &str) -> Messages {
-    let mut messages = longer_than(LABEL_MAX, text);
+    let mut messages = check_max_len(LABEL_MAX, text);
     if !is_label(text) {
         let dotted = text.split('.').all(is_label);
         messages.push(if dotted { "must not contain dots".into() } else { LABEL.into() });
@@ -108,7 +108,7 @@ pub fn dns1123_label(text: &str) -> Messages {
 
 /// Validates an RFC 1123 subdomain: labels joined by dots. Models IsDNS1123Subdomain.
 pub fn dns1123_subdomain(text: &str) -> Messages {
-    let mut messages = longer_than(SUBDOMAIN_MAX, text);
+    let mut messages = check_max_len(SUBDOMAIN_MAX, text);
     if !text.split('.').all(is_label) {
         messages.push(subdomain!("").into());
     }
@@ -117,7 +117,7 @@ pub fn dns1123_subdomain(text: &str) -> Messages {
 
 /// Validates an RFC 1035 DNS label, which must start with a letter. Models IsDNS1035Label.
 pub fn dns1035_label(text: &str) -> Messages {
-    let mut messages = longer_than(LABEL_MAX, text);
+    let mut messages = check_max_len(LABEL_MAX, text);
     if !is_label(text) || !text.starts_with(|c: char| c.is_ascii_lowercase()) {
         messages.push(DNS1035_LABEL.into());
     }
@@ -135,9 +135,9 @@ pub fn wildcard_subdomain(text: &str) -> Messages {
 /// Validates a subdomain whose labels may start with or contain underscores. Models
 /// IsDNS1123SubdomainWithUnderscore.
 pub fn dns1123_subdomain_with_underscore(text: &str) -> Messages {
-    let mut messages = longer_than(SUBDOMAIN_MAX, text);
+    let mut messages = check_max_len(SUBDOMAIN_MAX, text);
     let is_part = |part: &str| {
-        is_framed(part.strip_prefix('_').unwrap_or(part), is_lower_alnum, |b| {
+        matches_pattern(part.strip_prefix('_').unwrap_or(part), is_lower_alnum, |b| {
             is_lower_alnum(b) || b == b'-' || b == b'_'
         })
     };
@@ -163,8 +163,8 @@ pub fn qualified_name(text: &str) -> Messages {
         if first.is_empty() {
             messages.push("prefix part must be non-empty".into());
         } else {
-            let wrong = dns1123_subdomain(first).into_iter();
-            messages.extend(wrong.map(|message| format!("prefix part {message}").into()));
+            let errors = dns1123_subdomain(first).into_iter();
+            messages.extend(errors.map(|message| format!("prefix part {message}").into()));
         }
     }
     if name.is_empty() {
@@ -192,7 +192,7 @@ pub fn label_value(text: &str) -> Messages {
 
 /// Validates a ConfigMap key. Models IsConfigMapKey.
 pub fn config_map_key(text: &str) -> Messages {
-    let mut messages = longer_than(SUBDOMAIN_MAX, text);
+    let mut messages = check_max_len(SUBDOMAIN_MAX, text);
     let allowed = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'.' | b'_');
     if text.is_empty() || !text.bytes().all(allowed) {
         messages.push(CONFIG_KEY.into());
@@ -217,7 +217,7 @@ pub fn variable_name(text: &str) -> Messages {
 
 /// Validates a port name. Models IsValidPortName.
 pub fn port_name(text: &str) -> Messages {
-    let mut messages = longer_than(15, text);
+    let mut messages = check_max_len(15, text);
     if text.is_empty() || !text.bytes().all(|b| is_lower_alnum(b) || b == b'-') {
         let charset = "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)";
         messages.push(charset.into());
@@ -271,13 +271,13 @@ pub type NameCheck = fn(text: &str, prefix: bool) -> Messages;
 
 /// Validates a name that must be a DNS subdomain, as most must. Models NameIsDNSSubdomain.
 pub fn name_is_subdomain(text: &str, prefix: bool) -> Messages {
-    dns1123_subdomain(&unless_dash(text, prefix))
+    dns1123_subdomain(&mask_trailing_dash(text, prefix))
 }
 
 /// Validates a name that must be a DNS label: namespaces, and services since 1.36. Models
 /// NameIsDNSLabel.
 pub fn name_is_label(text: &str, prefix: bool) -> Messages {
-    dns1123_label(&unless_dash(text, prefix))
+    dns1123_label(&mask_trailing_dash(text, prefix))
 }
 
 /// Validates a name that only has to be a URL path segment. Models pkg/api/validation/path
@@ -294,14 +294,14 @@ pub fn name_is_path_segment(text: &str, prefix: bool) -> Messages {
 
 /// Replaces the trailing dash of a prefix with a letter, since a suffix will follow. Models
 /// maskTrailingDash.
-fn unless_dash(text: &str, prefix: bool) -> Cow<'_, str> {
+fn mask_trailing_dash(text: &str, prefix: bool) -> Cow<'_, str> {
     match text.strip_suffix('-') {
         Some(rest) if prefix && !rest.is_empty() => format!("{rest}a").into(),
         _ => text.into(),
     }
 }
 
-fn longer_than(max: usize, text: &str) -> Messages {
+fn check_max_len(max: usize, text: &str) -> Messages {
     if text.len() <= max {
         return Messages::new();
     }
@@ -313,17 +313,17 @@ fn is_lower_alnum(b: u8) -> bool {
 }
 
 fn is_label(text: &str) -> bool {
-    is_framed(text, is_lower_alnum, |b| is_lower_alnum(b) || b == b'-')
+    matches_pattern(text, is_lower_alnum, |b| is_lower_alnum(b) || b == b'-')
 }
 
 /// Returns whether `text` is a valid name part of a qualified name, or a non-empty label value.
 fn is_name(text: &str) -> bool {
     let inner = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_' | b'.');
-    is_framed(text, |b| b.is_ascii_alphanumeric(), inner)
+    matches_pattern(text, |b| b.is_ascii_alphanumeric(), inner)
 }
 
 /// Returns whether `text` starts and ends with an `outer` byte and has only `inner` bytes between.
-fn is_framed(text: &str, outer: impl Fn(u8) -> bool, inner: impl Fn(u8) -> bool) -> bool {
+fn matches_pattern(text: &str, outer: impl Fn(u8) -> bool, inner: impl Fn(u8) -> bool) -> bool {
     match text.as_bytes() {
         [] => false,
         [one] => outer(*one),

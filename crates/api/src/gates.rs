@@ -17,16 +17,16 @@ struct Gate {
     /// `locked`, `alone`, or the name that sets all gates of its stage (`AllAlpha`, `AllBeta`).
     stage: &'static str,
     /// The gates it depends on, separated by `>`.
-    needs: &'static str,
+    dependencies: &'static str,
 }
 
 fn all() -> impl Iterator<Item = Gate> {
     TABLE.lines().filter(|line| !line.starts_with('#')).flat_map(|line| {
-        let mut words = line.split(' ');
-        let (default, stage) = (words.next() == Some("on"), words.next().unwrap_or_default());
-        words.map(move |word| {
-            let (name, needs) = word.split_once('>').unwrap_or((word, ""));
-            Gate { name, default, stage, needs }
+        let mut tokens = line.split(' ');
+        let (default, stage) = (tokens.next() == Some("on"), tokens.next().unwrap_or_default());
+        tokens.map(move |token| {
+            let (name, dependencies) = token.split_once('>').unwrap_or((token, ""));
+            Gate { name, default, stage, dependencies }
         })
     })
 }
@@ -50,7 +50,7 @@ impl Gates {
             let is_on = match value.trim_matches(' ') {
                 "\n" => return Err(format!("missing bool value for {name}")),
                 value => parse_bool(value)
-                    .map_err(|why| format!("invalid value of {name}={value}, err: {why}"))?,
+                    .map_err(|error| format!("invalid value of {name}={value}, err: {error}"))?,
             };
             match all().find(|gate| gate.name == name) {
                 Some(Gate { stage: "locked", default, .. }) if default != is_on => {
@@ -65,7 +65,7 @@ impl Gates {
             }
             gates.0.push((name.into(), is_on));
         }
-        gates.unmet_need().map_or(Ok(gates), Err)
+        gates.unmet_dependency().map_or(Ok(gates), Err)
     }
 
     /// Returns the value set for a gate, by name or else by stage. `None` means the default
@@ -74,15 +74,16 @@ impl Gates {
         if self.0.is_empty() {
             return None;
         }
-        let said = |name: &str| self.0.iter().find(|(it, _)| it == name).map(|(_, is_on)| *is_on);
-        said(name).or_else(|| said(all().find(|gate| gate.name == name)?.stage))
+        let explicit =
+            |name: &str| self.0.iter().find(|(it, _)| it == name).map(|(_, is_on)| *is_on);
+        explicit(name).or_else(|| explicit(all().find(|gate| gate.name == name)?.stage))
     }
 
-    fn unmet_need(&self) -> Option<String> {
+    fn unmet_dependency(&self) -> Option<String> {
         let is_on = |gate: &Gate| self.get(gate.name).unwrap_or(gate.default);
-        all().filter(|gate| !gate.needs.is_empty() && is_on(gate)).find_map(|gate| {
+        all().filter(|gate| !gate.dependencies.is_empty() && is_on(gate)).find_map(|gate| {
             let is_off = |name: &&str| all().any(|it| it.name == *name && !is_on(&it));
-            let off: Vec<&str> = gate.needs.split('>').filter(is_off).collect();
+            let off: Vec<&str> = gate.dependencies.split('>').filter(is_off).collect();
             let (name, list) = (gate.name, off.join(" "));
             (!off.is_empty()).then(|| {
                 format!("{name} is enabled, but depends on features that are disabled: [{list}]")
@@ -96,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wrong_gates_are_refused() {
+    fn invalid_gates_are_rejected() {
         for (text, expected) in [
             ("Foo=true", "unrecognized feature gate: Foo"),
             ("EnvFiles", "missing bool value for EnvFiles"),
@@ -120,11 +121,11 @@ mod tests {
     }
 
     #[test]
-    fn a_name_counts_before_its_stage() {
+    fn a_named_gate_overrides_its_stage() {
         assert_eq!(Gates::read(""), Ok(Gates::default()));
         let gates = Gates::read("MemoryQoS=true,AllBeta=false,MemoryQoS=0,WatchList=true").unwrap();
-        let said = ["MemoryQoS", "EnvFiles", "WatchList", "SidecarContainers", "HPAScaleToZero"];
+        let names = ["MemoryQoS", "EnvFiles", "WatchList", "SidecarContainers", "HPAScaleToZero"];
         let expected = [Some(false), Some(false), Some(true), None, None];
-        assert_eq!(said.map(|name| gates.get(name)), expected);
+        assert_eq!(names.map(|name| gates.get(name)), expected);
     }
 }

@@ -68,7 +68,7 @@ impl HttpRequest {
 
     /// Returns all values of the header `name`.
     pub fn headers_named(&self, name: &str) -> impl Iterator<Item = &str> {
-        let named = self.headers.iter().filter(move |(known, _)| known == name);
+        let named = self.headers.iter().filter(move |(key, _)| key == name);
         named.map(|(_, value)| value.as_str())
     }
 
@@ -76,13 +76,15 @@ impl HttpRequest {
     pub fn parameters(&self) -> Vec<(String, String)> {
         let pairs = self.query.split('&').filter(|pair| !pair.is_empty());
         let split = pairs.map(|pair| pair.split_once('=').unwrap_or((pair, "")));
-        split.map(|(name, value)| (decoded(name, true), decoded(value, true))).collect()
+        split
+            .map(|(name, value)| (percent_decode(name, true), percent_decode(value, true)))
+            .collect()
     }
 
     /// Returns the decoded path segments.
     pub fn segments(&self) -> Vec<String> {
         let segments = self.path.split('/').filter(|segment| !segment.is_empty());
-        segments.map(|segment| decoded(segment, false)).collect()
+        segments.map(|segment| percent_decode(segment, false)).collect()
     }
 }
 
@@ -102,7 +104,7 @@ impl HttpResponse {
 }
 
 /// Percent-decodes `text`, leaving malformed escapes as they are.
-fn decoded(text: &str, plus_is_space: bool) -> String {
+fn percent_decode(text: &str, plus_is_space: bool) -> String {
     let bytes = text.as_bytes();
     let mut out = Vec::with_capacity(bytes.len());
     let mut at = 0;
@@ -128,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percent_signs_are_resolved() {
+    fn percent_escapes_are_decoded() {
         let check = |text: &str, expected: &str| {
             let request = HttpRequest::get(&format!("/x?a={text}"));
             assert_eq!(request.parameters(), [("a".to_owned(), expected.to_owned())], "{text}");

@@ -39,7 +39,7 @@ const INDENT: usize = 4;
 fn write_value(out: &mut String, value: &Value, depth: Option<usize>) {
     match value {
         Value::Null => out.push_str("null"),
-        Value::Bool(truth) => out.push_str(if *truth { "true" } else { "false" }),
+        Value::Bool(flag) => out.push_str(if *flag { "true" } else { "false" }),
         Value::Int(number) => write!(out, "{number}").expect("writing to a string cannot fail"),
         Value::Float(number) => out.push_str(&float(*number)),
         Value::Str(text) => write_string(out, text),
@@ -67,7 +67,7 @@ fn write_value(out: &mut String, value: &Value, depth: Option<usize>) {
 }
 
 fn write_ordered(out: &mut String, value: &Value, first: &[&str], depth: usize) {
-    let below = Some(depth);
+    let level = Some(depth);
     match value {
         Value::Map(fields) if !fields.is_empty() => {
             let rank = |key: &str| first.iter().position(|other| *other == key);
@@ -75,22 +75,22 @@ fn write_ordered(out: &mut String, value: &Value, first: &[&str], depth: usize) 
             entries.shared_sort_by_key(|(key, _)| rank(key).unwrap_or(first.len()));
             out.push('{');
             for (at, (key, item)) in entries.into_iter().enumerate() {
-                separate(out, at, below);
+                separate(out, at, level);
                 write_string(out, key);
                 out.push_str(": ");
                 write_ordered(out, item, first, depth + 1);
             }
-            close(out, '}', below);
+            close(out, '}', level);
         }
         Value::List(items) if !items.is_empty() => {
             out.push('[');
             for (at, item) in items.iter().enumerate() {
-                separate(out, at, below);
+                separate(out, at, level);
                 write_ordered(out, item, first, depth + 1);
             }
-            close(out, ']', below);
+            close(out, ']', level);
         }
-        other => write_value(out, other, below),
+        other => write_value(out, other, level),
     }
 }
 
@@ -152,7 +152,7 @@ pub(crate) fn float(number: f64) -> String {
 /// syntax of numbers is not checked.
 pub fn check(text: &[u8]) -> Result<(), String> {
     let mut scanner = Scanner { text, at: 0 };
-    let first = scanner.value("looking for beginning of value", NESTED_MAX)?;
+    let first = scanner.value("looking for beginning of value", MAX_DEPTH)?;
     if let Some(extra) = scanner.peek() {
         return Err(unexpected(extra, "after top-level value"));
     }
@@ -167,22 +167,22 @@ pub fn check(text: &[u8]) -> Result<(), String> {
 }
 
 /// The maximum nesting depth.
-const NESTED_MAX: usize = 100;
+const MAX_DEPTH: usize = 100;
 
 struct Scanner<'a> {
     text: &'a [u8],
     at: usize,
 }
 
-fn unexpected(byte: u8, place: &str) -> String {
+fn unexpected(byte: u8, context: &str) -> String {
     // Go interprets the byte as a code point.
-    let shown = super::quote(&char::from(byte).to_string());
-    let shown = match byte {
+    let quoted = super::quote(&char::from(byte).to_string());
+    let quoted = match byte {
         b'\'' => "\\'",
         b'"' => "\"",
-        _ => &shown[1..shown.len() - 1],
+        _ => &quoted[1..quoted.len() - 1],
     };
-    format!("invalid character '{shown}' {place}")
+    format!("invalid character '{quoted}' {context}")
 }
 
 impl Scanner<'_> {
@@ -201,20 +201,20 @@ impl Scanner<'_> {
     }
 
     /// Skips whitespace and consumes the next byte, which must be one of `allowed`.
-    fn need(&mut self, wanted: &[u8], place: &str) -> Result<u8, String> {
+    fn expect_one_of(&mut self, allowed: &[u8], context: &str) -> Result<u8, String> {
         self.peek();
         let byte = self.next()?;
-        if wanted.contains(&byte) { Ok(byte) } else { Err(unexpected(byte, place)) }
+        if allowed.contains(&byte) { Ok(byte) } else { Err(unexpected(byte, context)) }
     }
 
     /// Skips one value and returns its first byte.
-    fn value(&mut self, place: &str, nested_left: usize) -> Result<u8, String> {
+    fn value(&mut self, context: &str, depth_left: usize) -> Result<u8, String> {
         self.peek();
         let first = self.next()?;
         match first {
-            b'{' | b'[' if nested_left == 0 => return Err("exceeded max depth".to_owned()),
-            b'{' => self.object(nested_left - 1)?,
-            b'[' => self.array(nested_left - 1)?,
+            b'{' | b'[' if depth_left == 0 => return Err("exceeded max depth".to_owned()),
+            b'{' => self.object(depth_left - 1)?,
+            b'[' => self.array(depth_left - 1)?,
             b'"' => self.string()?,
             b't' => self.literal("true")?,
             b'f' => self.literal("false")?,
@@ -224,33 +224,33 @@ impl Scanner<'_> {
                 let in_number = |b: &&u8| b.is_ascii_digit() || b"+-.eE".contains(b);
                 self.at += rest.take_while(in_number).count();
             }
-            other => return Err(unexpected(other, place)),
+            other => return Err(unexpected(other, context)),
         }
         Ok(first)
     }
 
-    fn object(&mut self, nested_left: usize) -> Result<(), String> {
-        let mut wanted: &[u8] = b"\"}";
-        while self.need(wanted, "looking for beginning of object key string")? == b'"' {
+    fn object(&mut self, depth_left: usize) -> Result<(), String> {
+        let mut allowed: &[u8] = b"\"}";
+        while self.expect_one_of(allowed, "looking for beginning of object key string")? == b'"' {
             self.string()?;
-            self.need(b":", "after object key")?;
-            self.value("looking for beginning of value", nested_left)?;
-            if self.need(b",}", "after object key:value pair")? == b'}' {
+            self.expect_one_of(b":", "after object key")?;
+            self.value("looking for beginning of value", depth_left)?;
+            if self.expect_one_of(b",}", "after object key:value pair")? == b'}' {
                 break;
             }
-            wanted = b"\"";
+            allowed = b"\"";
         }
         Ok(())
     }
 
-    fn array(&mut self, nested_left: usize) -> Result<(), String> {
+    fn array(&mut self, depth_left: usize) -> Result<(), String> {
         if self.peek() == Some(b']') {
             self.at += 1;
             return Ok(());
         }
         loop {
-            self.value("looking for beginning of value", nested_left)?;
-            if self.need(b",]", "after array element")? == b']' {
+            self.value("looking for beginning of value", depth_left)?;
+            if self.expect_one_of(b",]", "after array element")? == b']' {
                 return Ok(());
             }
         }
@@ -267,12 +267,13 @@ impl Scanner<'_> {
         }
     }
 
-    fn literal(&mut self, word: &str) -> Result<(), String> {
-        for expected in word.bytes().skip(1) {
+    fn literal(&mut self, keyword: &str) -> Result<(), String> {
+        for expected in keyword.bytes().skip(1) {
             let byte = self.next()?;
             if byte != expected {
-                let place = format!("in literal {word} (expecting '{}')", char::from(expected));
-                return Err(unexpected(byte, &place));
+                let context =
+                    format!("in literal {keyword} (expecting '{}')", char::from(expected));
+                return Err(unexpected(byte, &context));
             }
         }
         Ok(())
@@ -284,7 +285,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn writes_as_go_does() {
+    fn serializes_like_go() {
         let value = Value::map([
             ("b", vec![Value::Int(1), Value::Float(0.5), Value::Float(1e21)].into()),
             ("a", Value::from("<\"\n\u{1}한")),

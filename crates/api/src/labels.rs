@@ -127,7 +127,8 @@ impl From<&LabelSelector> for Selector {
             operator: Operator::Equals,
             values: [value.clone()].into(),
         });
-        let expressions = selector.match_expressions.iter().filter_map(Requirement::of_expression);
+        let expressions =
+            selector.match_expressions.iter().filter_map(Requirement::from_expression);
         Self::from_requirements(equal.chain(expressions).collect())
     }
 }
@@ -157,7 +158,7 @@ impl Requirement {
         }
     }
 
-    fn of_expression(expression: &LabelSelectorRequirement) -> Option<Self> {
+    fn from_expression(expression: &LabelSelectorRequirement) -> Option<Self> {
         let operator = match expression.operator.as_str() {
             "In" => Operator::In,
             "NotIn" => Operator::NotIn,
@@ -170,10 +171,10 @@ impl Requirement {
         Some(Self { key: expression.key.clone(), operator, values: values.into() })
     }
 
-    fn compares(&self, label: Option<&Str>, holds: impl Fn(i64, i64) -> bool) -> bool {
+    fn compares(&self, label: Option<&Str>, compare: impl Fn(i64, i64) -> bool) -> bool {
         let number = |text: &Str| text.parse::<i64>().ok();
         match (label.and_then(number), self.values.first().and_then(number)) {
-            (Some(label), Some(bound)) => holds(label, bound),
+            (Some(label), Some(bound)) => compare(label, bound),
             _ => false,
         }
     }
@@ -234,8 +235,8 @@ impl FieldSelector {
     /// term.
     pub fn parse(text: &str) -> Result<Self, Str> {
         let terms = text.split(',').filter(|term| !term.is_empty()).map(|term| {
-            let split = |mark, equal| {
-                let (path, value) = term.split_once(mark)?;
+            let split = |operator, equal| {
+                let (path, value) = term.split_once(operator)?;
                 Some(FieldTerm { path: path.into(), value: value.into(), equal })
             };
             split("!=", false)
@@ -316,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn field_selectors_name_the_term_at_fault() {
+    fn field_selector_errors_name_the_invalid_term() {
         let selector = FieldSelector::parse("spec.nodeName=a,status.phase!=Running").unwrap();
         assert_eq!(selector.required("spec.nodeName").map(Str::as_str), Some("a"));
         assert_eq!(selector.required("status.phase"), None);

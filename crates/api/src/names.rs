@@ -9,10 +9,10 @@ use orrery_sim::Rng;
 const ALPHABET: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
 
 /// The length of the random suffix.
-const SUFFIX: usize = 5;
+const SUFFIX_LEN: usize = 5;
 
 /// The maximum base length at which the name still fits in a DNS label.
-const BASE_MAX: usize = 63 - SUFFIX;
+const BASE_MAX: usize = 63 - SUFFIX_LEN;
 
 /// Returns `base`, truncated if needed, with a random suffix. Models
 /// apiserver/pkg/storage/names/generate.go GenerateName.
@@ -21,7 +21,7 @@ pub fn generate(base: &str, rng: &mut Rng) -> Str {
     while !base.is_char_boundary(cut) {
         cut -= 1;
     }
-    let suffix = (0..SUFFIX).map(|_| char::from(ALPHABET[rng.below(27) as usize]));
+    let suffix = (0..SUFFIX_LEN).map(|_| char::from(ALPHABET[rng.below(27) as usize]));
     base[..cut].chars().chain(suffix).collect()
 }
 
@@ -33,7 +33,7 @@ pub fn pod_template_hash(template: &PodTemplateSpec, collisions: Option<i32>) ->
     if let Some(collisions) = collisions {
         hash = fnv1a(hash, &u64::from(collisions.cast_unsigned()).to_le_bytes());
     }
-    letters(hash)
+    safe_encode(hash)
 }
 
 /// Hashes the data of a StatefulSet's ControllerRevision. Models
@@ -41,11 +41,11 @@ pub fn pod_template_hash(template: &PodTemplateSpec, collisions: Option<i32>) ->
 pub fn revision_hash(data: &Value, collisions: i64) -> Str {
     let text = format!("{}{collisions}", data.to_json());
     let step = |hash: u32, byte: u8| hash.wrapping_mul(FNV_PRIME) ^ u32::from(byte);
-    letters(text.bytes().fold(FNV_OFFSET, step))
+    safe_encode(text.bytes().fold(FNV_OFFSET, step))
 }
 
 /// Encodes the decimal digits of `number` in `ALPHABET`. Models util/rand SafeEncodeString.
-fn letters(number: u32) -> Str {
+fn safe_encode(number: u32) -> Str {
     number.to_string().bytes().map(|b| char::from(ALPHABET[usize::from(b) % 27])).collect()
 }
 

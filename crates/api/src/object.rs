@@ -190,7 +190,7 @@ kinds! {
 impl Object {
     /// Creates an object that has not been stored yet.
     pub fn new(meta: ObjectMeta, body: impl Into<Body>) -> Self {
-        Self::from_parts(0, Head::of(meta), body.into())
+        Self::from_parts(0, Head::new(meta), body.into())
     }
 
     fn from_parts(revision: u64, head: Arc<Head>, body: Body) -> Self {
@@ -202,7 +202,7 @@ impl Object {
         let mut meta = ObjectMeta::load(value.at("metadata"));
         let version = meta.rest.remove("resourceVersion");
         let revision = version.and_then(|v| v.text().parse().ok()).unwrap_or(0);
-        Self::from_parts(revision, Head::of(meta), Body::load(resource, value))
+        Self::from_parts(revision, Head::new(meta), Body::load(resource, value))
     }
 
     /// Returns the full unstructured object, including `apiVersion`, `kind` and `resourceVersion`.
@@ -327,7 +327,7 @@ impl Object {
         let mut meta = self.meta().clone();
         change(&mut meta);
         let is_same = meta == *self.meta();
-        let head = if is_same { self.data.head.clone() } else { Head::of(meta) };
+        let head = if is_same { self.data.head.clone() } else { Head::new(meta) };
         Self::from_parts(self.revision, head, self.data.body.clone())
     }
 
@@ -370,21 +370,21 @@ impl Object {
         Arc::ptr_eq(&self.data, &other.data)
     }
 
-    fn measured(&self, which: usize) -> u64 {
-        let Data { head, body, measure: known } = &*self.data;
-        if known[which].load(Relaxed) == 0 {
+    fn measured(&self, index: usize) -> u64 {
+        let Data { head, body, measure: cached } = &*self.data;
+        if cached[index].load(Relaxed) == 0 {
             let mut measure = Measure::default();
             head.meta.measure(&mut measure);
             body.measure(&mut measure);
-            known[0].store(measure.hash.finish(), Relaxed);
-            known[1].store(measure.bytes as u64, Relaxed);
+            cached[0].store(measure.hash.finish(), Relaxed);
+            cached[1].store(measure.bytes as u64, Relaxed);
         }
-        known[which].load(Relaxed)
+        cached[index].load(Relaxed)
     }
 }
 
 impl Head {
-    fn of(meta: ObjectMeta) -> Arc<Self> {
+    fn new(meta: ObjectMeta) -> Arc<Self> {
         Arc::new(Self { key: Key::new(&meta.namespace, &meta.name), meta })
     }
 }
@@ -414,7 +414,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn round_trips_with_what_it_does_not_read() {
+    fn round_trip_keeps_unknown_fields() {
         let mut value = Value::map([
             ("apiVersion", "v1".into()),
             ("kind", "Pod".into()),
@@ -432,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn measures_content_not_identity() {
+    fn hash_depends_on_content() {
         let make = |node: &str| {
             let spec = PodSpec { node_name: node.into(), ..PodSpec::default() };
             Object::new(ObjectMeta::default(), Pod { spec: spec.into(), ..Pod::default() })

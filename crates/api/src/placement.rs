@@ -9,9 +9,9 @@ use super::types::{NodeSelectorRequirement, NodeSelectorTerm, PodSpec, Taint, To
 impl Toleration {
     /// Returns whether this toleration matches `taint`. Models ToleratesTaint.
     pub fn tolerates(&self, taint: &Taint) -> bool {
-        let any_or = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
-        any_or(&self.effect, &taint.effect)
-            && any_or(&self.key, &taint.key)
+        let empty_or_equal = |wanted: &str, actual: &str| wanted.is_empty() || wanted == actual;
+        empty_or_equal(&self.effect, &taint.effect)
+            && empty_or_equal(&self.key, &taint.key)
             && match self.operator.as_str() {
                 "" | "Equal" => self.value == taint.value,
                 "Exists" => true,
@@ -38,15 +38,15 @@ impl NodeSelectorTerm {
 
 impl NodeSelectorRequirement {
     fn is_met(&self, value: Option<&str>) -> bool {
-        let among = |value: &str| self.values.iter().any(|known| known == value);
-        let compare = |holds: fn(&i64, &i64) -> bool| {
+        let is_listed = |value: &str| self.values.iter().any(|listed| listed == value);
+        let compare = |predicate: fn(&i64, &i64) -> bool| {
             let bound = self.values.first().and_then(|bound| bound.parse().ok());
             let number = value.and_then(|value| value.parse().ok());
-            number.zip(bound).is_some_and(|(number, bound)| holds(&number, &bound))
+            number.zip(bound).is_some_and(|(number, bound)| predicate(&number, &bound))
         };
         match self.operator.as_str() {
-            "In" => value.is_some_and(among),
-            "NotIn" => !value.is_some_and(among),
+            "In" => value.is_some_and(is_listed),
+            "NotIn" => !value.is_some_and(is_listed),
             "Exists" => value.is_some(),
             "DoesNotExist" => value.is_none(),
             "Gt" => compare(i64::gt),
@@ -63,8 +63,8 @@ impl PodSpec {
         let selected = self.node_selector.iter().all(|(key, value)| labels.get(key) == Some(value));
         let affinity = self.affinity.as_ref().and_then(|affinity| affinity.node_affinity.as_ref());
         let required = affinity.and_then(|affinity| affinity.required.as_ref());
-        let holds = |term: &NodeSelectorTerm| term.is_met(name, labels);
-        selected && required.is_none_or(|r| r.node_selector_terms.iter().any(holds))
+        let term_matches = |term: &NodeSelectorTerm| term.is_met(name, labels);
+        selected && required.is_none_or(|r| r.node_selector_terms.iter().any(term_matches))
     }
 }
 

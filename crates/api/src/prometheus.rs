@@ -15,21 +15,21 @@ pub struct Family<'a> {
     name: &'a str,
     /// The `HELP` and `TYPE` lines, written with the first sample so that empty families are
     /// omitted.
-    head: String,
+    header: String,
 }
 
 /// A Prometheus histogram with `N` buckets. Their bounds are not stored: each call passes them.
 #[derive(Clone, Debug)]
 pub struct Histogram<const N: usize> {
     /// Non-cumulative bucket counts: each value is counted at the first bound it does not exceed.
-    within: [u32; N],
+    buckets: [u32; N],
     count: u64,
     sum: f64,
 }
 
 impl<const N: usize> Default for Histogram<N> {
     fn default() -> Self {
-        Self { within: [0; N], count: 0, sum: 0.0 }
+        Self { buckets: [0; N], count: 0, sum: 0.0 }
     }
 }
 
@@ -37,7 +37,7 @@ impl<const N: usize> Histogram<N> {
     /// Records a value.
     pub fn observe(&mut self, bounds: &[f64; N], value: f64) {
         if let Some(at) = bounds.iter().position(|bound| value <= *bound) {
-            self.within[at] = self.within[at].saturating_add(1);
+            self.buckets[at] = self.buckets[at].saturating_add(1);
         }
         (self.count, self.sum) = (self.count + 1, self.sum + value);
     }
@@ -66,7 +66,7 @@ impl Page {
 
     fn family<'a>(&'a mut self, name: &'a str, kind: &str, help: &str) -> Family<'a> {
         let help = if help.is_empty() { String::new() } else { format!("# HELP {name} {help}\n") };
-        Family { text: &mut self.0, name, head: format!("{help}# TYPE {name} {kind}\n") }
+        Family { text: &mut self.0, name, header: format!("{help}# TYPE {name} {kind}\n") }
     }
 }
 
@@ -83,10 +83,10 @@ impl Family<'_> {
         bounds: &[f64; N],
         histogram: &Histogram<N>,
     ) {
-        let mut below = 0;
-        for (bound, count) in bounds.iter().zip(histogram.within) {
-            below += u64::from(count);
-            self.sample("_bucket", &[labels, &[("le", &bound.to_string())]].concat(), &below);
+        let mut cumulative = 0;
+        for (bound, count) in bounds.iter().zip(histogram.buckets) {
+            cumulative += u64::from(count);
+            self.sample("_bucket", &[labels, &[("le", &bound.to_string())]].concat(), &cumulative);
         }
         self.sample("_bucket", &[labels, &[("le", "+Inf")]].concat(), &histogram.count);
         self.sample("_sum", labels, &histogram.sum);
@@ -94,7 +94,7 @@ impl Family<'_> {
     }
 
     fn sample(&mut self, suffix: &str, labels: &[(&str, &str)], value: &dyn Display) {
-        *self.text += &std::mem::take(&mut self.head);
+        *self.text += &std::mem::take(&mut self.header);
         *self.text += self.name;
         *self.text += suffix;
         for (at, (label, value)) in labels.iter().enumerate() {
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn families_without_samples_are_left_out() {
+    fn empty_families_are_omitted() {
         let mut page = Page::default();
         page.gauge("none", "Nothing.");
         page.gauge("up", "").add(&[], 1);
@@ -129,9 +129,9 @@ mod tests {
 
     #[test]
     fn buckets_count_all_values_up_to_their_bound() {
-        let (bounds, mut page, mut took) = ([0.5, 2.0], Page::default(), Histogram::default());
-        [0.25, 0.5, 1.0, 7.0].into_iter().for_each(|value| took.observe(&bounds, value));
-        page.histogram("t", "").add_histogram(&[("a", "1")], &bounds, &took);
+        let (bounds, mut page, mut durations) = ([0.5, 2.0], Page::default(), Histogram::default());
+        [0.25, 0.5, 1.0, 7.0].into_iter().for_each(|value| durations.observe(&bounds, value));
+        page.histogram("t", "").add_histogram(&[("a", "1")], &bounds, &durations);
         let expected = r#"# TYPE t histogram
 t_bucket{a="1",le="0.5"} 2
 t_bucket{a="1",le="2"} 3

@@ -15,7 +15,7 @@ pub enum QosClass {
 }
 
 /// The resources that determine the class.
-const COMPUTE: [&str; 2] = ["cpu", "memory"];
+const QOS_RESOURCES: [&str; 2] = ["cpu", "memory"];
 
 impl QosClass {
     /// Computes the class of a pod. Models ComputePodQOS.
@@ -55,15 +55,15 @@ impl QosClass {
         let mut all_limited = true;
         for requirements in all {
             let requirements = requirements.borrow();
-            for (at, name) in COMPUTE.into_iter().enumerate() {
+            for (at, name) in QOS_RESOURCES.into_iter().enumerate() {
                 requests[at] = requests[at].plus(positive(&requirements.requests, name));
                 let limit = positive(&requirements.limits, name);
                 all_limited &= !limit.is_zero();
                 limits[at] = limits[at].plus(limit);
             }
         }
-        let none = |amounts: &[Quantity; 2]| amounts.iter().all(|amount| amount.is_zero());
-        if none(&requests) && none(&limits) {
+        let all_zero = |amounts: &[Quantity; 2]| amounts.iter().all(|amount| amount.is_zero());
+        if all_zero(&requests) && all_zero(&limits) {
             Self::BestEffort
         } else if all_limited && requests == limits {
             Self::Guaranteed
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn classes() {
+    fn class_follows_from_requests_and_limits() {
         check(&[["", "", "", ""]], QosClass::BestEffort);
         check(&[["0", "", "", ""]], QosClass::BestEffort);
         check(&[["1", "1Gi", "1000m", "1024Mi"]], QosClass::Guaranteed);

@@ -71,12 +71,12 @@ impl Quantity {
         };
         let end = unsigned.find(|c: char| !c.is_ascii_digit() && c != '.');
         let (number, suffix) = unsigned.split_at(end.unwrap_or(unsigned.len()));
-        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
-        if (whole.is_empty() && fraction.is_empty()) || fraction.contains('.') {
+        let (integer, fraction) = number.split_once('.').unwrap_or((number, ""));
+        if (integer.is_empty() && fraction.is_empty()) || fraction.contains('.') {
             return None;
         }
         let (scale, format) = Scale::parse(suffix)?;
-        let nanos = scale.nanos(whole, fraction);
+        let nanos = scale.nanos(integer, fraction);
         Some(Self { nanos: if negative { -nanos } else { nanos }, format })
     }
 
@@ -158,8 +158,8 @@ impl Scale {
     }
 
     /// Returns `integer.fraction` times the scale, in billionths rounded up.
-    fn nanos(&self, whole: &str, fraction: &str) -> i128 {
-        let mut digits = whole.trim_start_matches('0').to_owned();
+    fn nanos(&self, integer: &str, fraction: &str) -> i128 {
+        let mut digits = integer.trim_start_matches('0').to_owned();
         if digits.len() > 30 {
             return LIMIT;
         }
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_is_malformed() {
+    fn rejects_malformed_quantities() {
         for text in
             ["", " 1", "1 ", "1.2.3", "abc", "1KI", "1mm", "--1", "e3", ".", "1e", "1e+", "é"]
         {

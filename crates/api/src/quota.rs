@@ -14,7 +14,7 @@ pub use crate::deprecated::{amount, resource_of};
 
 const ONE: Quantity = Quantity::new(1, Format::DecimalSi);
 /// The separator between a StorageClass name and the resource limited for that class.
-const BY_CLASS: &str = ".storageclass.storage.k8s.io/";
+const STORAGE_CLASS_INFIX: &str = ".storageclass.storage.k8s.io/";
 /// The suffix after a DeviceClass name in the quota for its claimed devices.
 const DEVICES: &str = ".deviceclass.resource.k8s.io/devices";
 /// The number of devices charged for `allocationMode: All`. Models AllocationResultsMaxSize.
@@ -28,13 +28,14 @@ pub fn counts(resource: Resource, name: &str) -> bool {
         return counted.split_once('.').unwrap_or((counted, "")) == (info.plural, info.group);
     }
     match resource {
-        Resource::PODS => is_of_pods(name),
+        Resource::PODS => is_pod_resource(name),
         Resource::SERVICES => {
             ["services", "services.loadbalancers", "services.nodeports"].contains(&name)
         }
         Resource::PERSISTENTVOLUMECLAIMS => {
-            let what = name.split_once(BY_CLASS).map_or(name, |(_, what)| what);
-            ["persistentvolumeclaims", "requests.storage"].contains(&what)
+            let base_name =
+                name.split_once(STORAGE_CLASS_INFIX).map_or(name, |(_, base_name)| base_name);
+            ["persistentvolumeclaims", "requests.storage"].contains(&base_name)
         }
         Resource::RESOURCECLAIMS => name.ends_with(DEVICES),
         Resource::CONFIGMAPS
@@ -47,16 +48,17 @@ pub fn counts(resource: Resource, name: &str) -> bool {
 
 /// Returns whether pods count toward the quota resource `name`. Models podEvaluator
 /// MatchingResources.
-fn is_of_pods(name: &str) -> bool {
-    let (is_requested, what) = match name.strip_prefix("requests.") {
-        Some(what) => (true, what),
+fn is_pod_resource(name: &str) -> bool {
+    let (is_requested, base_name) = match name.strip_prefix("requests.") {
+        Some(base_name) => (true, base_name),
         None => (false, name.strip_prefix("limits.").unwrap_or(name)),
     };
-    let is_extended = what.contains('/') && !what.contains("kubernetes.io/");
+    let is_extended = base_name.contains('/') && !base_name.contains("kubernetes.io/");
     name == "pods"
-        || ["cpu", "memory", "ephemeral-storage"].contains(&what)
-        || what.starts_with("hugepages-") && !name.starts_with("limits.")
-        || is_requested && (is_extended || what.starts_with("deviceclass.resource.kubernetes.io/"))
+        || ["cpu", "memory", "ephemeral-storage"].contains(&base_name)
+        || base_name.starts_with("hugepages-") && !name.starts_with("limits.")
+        || is_requested
+            && (is_extended || base_name.starts_with("deviceclass.resource.kubernetes.io/"))
 }
 
 /// Returns the object's usage of each of `names`, in order. The names must satisfy [`counts`].
@@ -67,7 +69,7 @@ pub fn usage<'a>(
     now: Time,
 ) -> Vec<Quantity> {
     if let Some(pod) = object.get::<Pod>() {
-        return of_pod(object, pod, names, now);
+        return pod_usage(object, pod, names, now);
     }
     let value = match object.resource() {
         Resource::SERVICES | Resource::PERSISTENTVOLUMECLAIMS | Resource::RESOURCECLAIMS => {
@@ -77,8 +79,8 @@ pub fn usage<'a>(
     };
     let amount = |name: &str| match object.resource() {
         _ if name.starts_with("count/") => ONE,
-        Resource::SERVICES => of_service(&value, name),
-        Resource::PERSISTENTVOLUMECLAIMS => of_claim(&value, name),
+        Resource::SERVICES => service_usage(&value, name),
+        Resource::PERSISTENTVOLUMECLAIMS => pvc_usage(&value, name),
         Resource::RESOURCECLAIMS => devices(&value, name.strip_suffix(DEVICES).unwrap_or(name)),
         _ => ONE,
     };
@@ -86,7 +88,7 @@ pub fn usage<'a>(
 }
 
 /// Models PodUsageFunc.
-fn of_pod<'a>(
+fn pod_usage<'a>(
     object: &Object,
     pod: &Pod,
     names: impl Iterator<Item = &'a str>,
@@ -98,8 +100,8 @@ fn of_pod<'a>(
         _ if name.starts_with("count/") => ONE,
         _ if !is_charged => Quantity::default(),
         _ if name == "pods" => ONE,
-        (Some(what), _) => limits.get(what).unwrap_or_default(),
-        (_, Some(what)) => requests.get(what).unwrap_or_default(),
+        (Some(base_name), _) => limits.get(base_name).unwrap_or_default(),
+        (_, Some(base_name)) => requests.get(base_name).unwrap_or_default(),
         _ => requests.get(name).unwrap_or_default(),
     };
     names.map(amount).collect()
@@ -116,10 +118,10 @@ pub fn is_charged(object: &Object, now: Time) -> bool {
 }
 
 /// Returns a Service's usage; each node port counts separately. Models serviceEvaluator Usage.
-fn of_service(service: &Value, name: &str) -> Quantity {
+fn service_usage(service: &Value, name: &str) -> Quantity {
     let spec = service.at("spec");
     let ports = spec.at("ports").items();
-    let is_balanced = spec.at("type").text() == "LoadBalancer";
+    let is_load_balancer = spec.at("type").text() == "LoadBalancer";
     let ports = match spec.at("type").text() {
         "LoadBalancer" if spec.at("allocateLoadBalancerNodePorts").as_bool() == Some(false) => {
             ports.iter().filter(|port| port.at("nodePort").as_int().unwrap_or(0) != 0).count()
@@ -129,7 +131,7 @@ fn of_service(service: &Value, name: &str) -> Quantity {
     };
     let count = match name {
         "services.nodeports" => ports as i64,
-        "services.loadbalancers" => i64::from(is_balanced),
+        "services.loadbalancers" => i64::from(is_load_balancer),
         _ => 1,
     };
     Quantity::new(count, Format::DecimalSi)
@@ -137,13 +139,13 @@ fn of_service(service: &Value, name: &str) -> Quantity {
 
 /// Returns a PVC's usage: the greater of requested and allocated storage. Models pvcEvaluator
 /// Usage.
-fn of_claim(claim: &Value, name: &str) -> Quantity {
-    let what = match name.split_once(BY_CLASS) {
+fn pvc_usage(claim: &Value, name: &str) -> Quantity {
+    let base_name = match name.split_once(STORAGE_CLASS_INFIX) {
         Some((class, _)) if class != volumes::class_of(claim) => return Quantity::default(),
-        Some((_, what)) => what,
+        Some((_, base_name)) => base_name,
         None => name,
     };
-    if what == "persistentvolumeclaims" {
+    if base_name == "persistentvolumeclaims" {
         return ONE;
     }
     let paths: [&[&str]; 2] = [
@@ -153,14 +155,14 @@ fn of_claim(claim: &Value, name: &str) -> Quantity {
     let amounts = paths.map(|path| Quantity::parse(claim.at_path(path).text()).unwrap_or_default());
     // Storage is rounded up to whole bytes.
     let rounded = |q: Quantity| q.plus(Quantity::new(q.value(), Format::DecimalSi).minus(q));
-    let [asked, ready] = amounts.map(rounded);
-    if ready > asked { ready } else { asked }
+    let [requested, allocated] = amounts.map(rounded);
+    if allocated > requested { allocated } else { requested }
 }
 
 /// Returns the maximum number of devices of `class` that a claim can be allocated. Models
 /// claimEvaluator Usage.
 fn devices(claim: &Value, class: &str) -> Quantity {
-    let of = |request: &Value| match request.at("allocationMode").text() {
+    let device_count = |request: &Value| match request.at("allocationMode").text() {
         _ if request.at("deviceClassName").text() != class => 0,
         "ExactCount" => request.at("count").as_int().unwrap_or(0),
         "All" => ALL_DEVICES,
@@ -168,9 +170,9 @@ fn devices(claim: &Value, class: &str) -> Quantity {
     };
     let requests = claim.at_path(&["spec", "devices", "requests"]).items().iter();
     let count = requests.map(|request| match request.at("firstAvailable").items() {
-        [] => of(request.at("exactly")),
+        [] => device_count(request.at("exactly")),
         // Only one subrequest is allocated, so the largest is charged.
-        some => some.iter().map(of).max().unwrap_or(0),
+        subrequests => subrequests.iter().map(device_count).max().unwrap_or(0),
     });
     Quantity::new(count.sum(), Format::DecimalSi)
 }
@@ -188,7 +190,9 @@ pub fn is_counted(quota: &ResourceQuotaSpec, object: &Object) -> bool {
     let is_in = |scope: &str, selector: &Value| match object.get::<Pod>() {
         Some(pod) => is_in_scope(&pod.spec, scope, selector),
         // Apart from pods, only PVCs have a scope.
-        None => scope == "VolumeAttributesClass" && selects(selector, &attributes_of(&claim)),
+        None => {
+            scope == "VolumeAttributesClass" && selects(selector, &attributes_class_names(&claim))
+        }
     };
     quota.scopes.iter().all(|scope| is_in(scope, &Value::Null))
         && selected.iter().all(|one| is_in(one.at("scopeName").text(), one))
@@ -206,7 +210,7 @@ fn is_in_scope(pod: &PodSpec, scope: &str, selector: &Value) -> bool {
             let class = pod.priority_class_name.as_str();
             selects(selector, &[class][usize::from(class.is_empty())..])
         }
-        "CrossNamespacePodAffinity" => reaches_out(pod),
+        "CrossNamespacePodAffinity" => uses_cross_namespace_affinity(pod),
         _ => false,
     }
 }
@@ -231,7 +235,7 @@ fn selects(selector: &Value, classes: &[&str]) -> bool {
 
 /// Returns a PVC's requested, current and target VolumeAttributesClass names. Models
 /// getReferencedVolumeAttributesClassNames.
-fn attributes_of(claim: &Value) -> Vec<&str> {
+fn attributes_class_names(claim: &Value) -> Vec<&str> {
     let status = claim.at("status");
     let classes = [
         claim.at_path(&["spec", "volumeAttributesClassName"]),
@@ -243,12 +247,13 @@ fn attributes_of(claim: &Value) -> Vec<&str> {
 
 /// Returns whether a pod's affinity or anti-affinity terms refer to other namespaces. Models
 /// usesCrossNamespacePodAffinity.
-fn reaches_out(pod: &PodSpec) -> bool {
+fn uses_cross_namespace_affinity(pod: &PodSpec) -> bool {
     let Some(affinity) = &pod.affinity else { return false };
-    let reaches =
+    let is_cross_namespace =
         |term: &PodAffinityTerm| !term.namespaces.is_empty() || term.namespace_selector.is_some();
     [&affinity.pod_affinity, &affinity.pod_anti_affinity].into_iter().flatten().any(|rules| {
-        rules.required.iter().any(reaches) || rules.preferred.iter().any(|wish| reaches(&wish.term))
+        rules.required.iter().any(is_cross_namespace)
+            || rules.preferred.iter().any(|weighted| is_cross_namespace(&weighted.term))
     })
 }
 
@@ -263,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn what_objects_use() {
+    fn usage_is_computed_per_resource() {
         let check = |resource, rest: &str, name: &str, expected: &str| {
             let now = Time::from_secs(100);
             let used = usage(&object(resource, rest), [name].into_iter(), now);
@@ -309,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn what_objects_do_not_use() {
+    fn unrelated_quota_names_do_not_match() {
         for (resource, name) in [
             (Resource::PODS, "configmaps"),
             (Resource::PODS, "limits.example.com/gpu"),
@@ -323,7 +328,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_that_should_be_gone_uses_nothing() {
+    fn pod_past_its_grace_period_is_not_charged() {
         let meta = r#"{"metadata":{"name":"x","deletionTimestamp":"1970-01-01T00:01:40Z",
             "deletionGracePeriodSeconds":30},"spec":{"containers":[{"name":"c"}]}}"#;
         let pod = Object::load(Resource::PODS, &json(meta));
@@ -332,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn scopes_select() {
+    fn scopes_match_pods_and_claims() {
         let check = |quota: &str, object: &Object, expected: bool| {
             let quota = ResourceQuotaSpec::load(&json(quota));
             assert_eq!(is_counted(&quota, object), expected, "{quota:?} {object:?}");

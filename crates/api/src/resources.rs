@@ -10,7 +10,7 @@ use super::{Codec, Quantity, Str, Value};
 /// containers, overridden by any pod-level requests, plus overhead. Models PodRequests.
 pub fn pod_requests(spec: &PodSpec) -> ResourceList {
     let mut sum = aggregate(spec, |container| &container.resources.requests);
-    replace_by(&mut sum, spec.resources.as_ref().map(|own| &own.requests));
+    override_with_pod_level(&mut sum, spec.resources.as_ref().map(|pod_level| &pod_level.requests));
     add(&mut sum, &spec.overhead);
     sum.into_iter().collect()
 }
@@ -18,7 +18,7 @@ pub fn pod_requests(spec: &PodSpec) -> ResourceList {
 /// Returns the pod's effective limits. Models PodLimits.
 pub fn pod_limits(spec: &PodSpec) -> ResourceList {
     let mut sum = aggregate(spec, |container| &container.resources.limits);
-    replace_by(&mut sum, spec.resources.as_ref().map(|own| &own.limits));
+    override_with_pod_level(&mut sum, spec.resources.as_ref().map(|pod_level| &pod_level.limits));
     for (name, quantity) in spec.overhead.iter() {
         // Overhead is not added to an unlimited resource.
         if let Some((_, limit)) = sum.iter_mut().find(|(n, limit)| n == name && !limit.is_zero()) {
@@ -42,28 +42,28 @@ pub fn is_pod_level_resource(name: &str) -> bool {
 
 type Sum = Vec<(Str, Quantity)>;
 
-fn replace_by(sum: &mut Sum, own: Option<&ResourceList>) {
-    for (name, quantity) in own.into_iter().flat_map(ResourceList::iter) {
+fn override_with_pod_level(sum: &mut Sum, pod_level: Option<&ResourceList>) {
+    for (name, quantity) in pod_level.into_iter().flat_map(ResourceList::iter) {
         if is_pod_level_resource(name) {
             *slot(sum, name) = quantity;
         }
     }
 }
 
-fn aggregate(spec: &PodSpec, of: impl Fn(&Container) -> &ResourceList) -> Sum {
+fn aggregate(spec: &PodSpec, resources_of: impl Fn(&Container) -> &ResourceList) -> Sum {
     let mut sum = Sum::new();
-    spec.containers.iter().for_each(|container| add(&mut sum, of(container)));
+    spec.containers.iter().for_each(|container| add(&mut sum, resources_of(container)));
     let (mut sidecars, mut peak) = (Sum::new(), Sum::new());
     for container in spec.init_containers.iter() {
-        let mut at_its_turn = sidecars.clone();
-        add(&mut at_its_turn, of(container));
+        let mut while_running = sidecars.clone();
+        add(&mut while_running, resources_of(container));
         if container.restart_policy.as_deref() == Some("Always") {
-            add(&mut sum, of(container));
-            sidecars.clone_from(&at_its_turn);
+            add(&mut sum, resources_of(container));
+            sidecars.clone_from(&while_running);
         }
-        raise(&mut peak, &at_its_turn);
+        raise_to_max(&mut peak, &while_running);
     }
-    raise(&mut sum, &peak);
+    raise_to_max(&mut sum, &peak);
     sum
 }
 
@@ -74,7 +74,7 @@ fn add(sum: &mut Sum, amounts: &ResourceList) {
     }
 }
 
-fn raise(sum: &mut Sum, floor: &Sum) {
+fn raise_to_max(sum: &mut Sum, floor: &Sum) {
     for (name, quantity) in floor {
         let total = slot(sum, name);
         if *total < *quantity {
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn sidecars_count_beside_containers_and_under_later_init_containers() {
+    fn sidecars_add_to_containers_and_later_init_containers() {
         let check = |init: &[Container], expected: &str| {
             let overhead = [("cpu".into(), Quantity::parse("250m").unwrap())].into_iter().collect();
             let spec = PodSpec {
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn overhead_limits_nothing_that_was_unlimited() {
+    fn overhead_is_not_added_to_missing_limits() {
         let overhead = [("memory".into(), Quantity::parse("1Mi").unwrap())].into_iter().collect();
         let settings = PodSettings { overhead, ..PodSettings::default() };
         let spec = PodSpec { rest: settings.into(), ..PodSpec::default() };

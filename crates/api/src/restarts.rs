@@ -11,11 +11,11 @@ pub const RESTART_ALL: &str = "RestartAllContainers";
 /// Returns whether a container that exited with `code` is restarted, by its rules first, then its
 /// policy, then the pod's policy. Models pkg/api/v1/pod ContainerShouldRestart.
 pub fn restarts_after(spec: &PodSpec, container: &Container, code: i32) -> bool {
-    let own = container.restart_policy.as_deref();
-    if own.is_some() && rule_after(container, code).is_some() {
+    let container_policy = container.restart_policy.as_deref();
+    if container_policy.is_some() && rule_after(container, code).is_some() {
         return true;
     }
-    match own.unwrap_or(&spec.restart_policy) {
+    match container_policy.unwrap_or(&spec.restart_policy) {
         "Never" => false,
         "OnFailure" => code != 0,
         _ => true,
@@ -48,11 +48,10 @@ mod tests {
     use crate::types::{ContainerRestartRuleOnExitCodes, PodSettings};
 
     #[test]
-    fn rules_about_codes_come_before_policies() {
-        let ended = |policy: &str, rule: Option<(&str, &str)>, code| {
-            let policy_of_pod =
-                PodSettings { restart_policy: "Never".into(), ..Default::default() };
-            let mut spec = PodSpec { rest: policy_of_pod.into(), ..PodSpec::default() };
+    fn exit_code_rules_override_policies() {
+        let restarts = |policy: &str, rule: Option<(&str, &str)>, code| {
+            let pod_settings = PodSettings { restart_policy: "Never".into(), ..Default::default() };
+            let mut spec = PodSpec { rest: pod_settings.into(), ..PodSpec::default() };
             let rule = rule.map(|(operator, action)| ContainerRestartRule {
                 action: action.into(),
                 exit_codes: Some(ContainerRestartRuleOnExitCodes {
@@ -68,12 +67,15 @@ mod tests {
             spec.containers = [container].into();
             restarts_after(&spec, &spec.containers[0], code)
         };
-        let (within, others) = (Some(("In", "Restart")), Some(("NotIn", "Restart")));
-        assert!(!ended("", None, 3) && !ended("", within, 3), "rules need a container policy");
-        assert!(ended("Always", None, 0));
-        assert!(ended("OnFailure", None, 1) && !ended("OnFailure", None, 0));
-        assert!(ended("Never", within, 3) && !ended("Never", within, 5));
-        assert!(ended("Never", others, 5) && !ended("Never", others, 4));
-        assert!(ended("Never", Some(("In", "RestartAllContainers")), 4));
+        let (in_rule, not_in_rule) = (Some(("In", "Restart")), Some(("NotIn", "Restart")));
+        assert!(
+            !restarts("", None, 3) && !restarts("", in_rule, 3),
+            "rules need a container policy"
+        );
+        assert!(restarts("Always", None, 0));
+        assert!(restarts("OnFailure", None, 1) && !restarts("OnFailure", None, 0));
+        assert!(restarts("Never", in_rule, 3) && !restarts("Never", in_rule, 5));
+        assert!(restarts("Never", not_in_rule, 5) && !restarts("Never", not_in_rule, 4));
+        assert!(restarts("Never", Some(("In", "RestartAllContainers")), 4));
     }
 }

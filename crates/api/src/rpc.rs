@@ -7,8 +7,8 @@ use std::sync::Arc;
 pub use super::access::{Access, Review, Subject};
 pub use super::connect::{FromNode, Message, NodeRequest, ToNode};
 pub use super::paging::{ListMeta, Version};
-pub use super::part::Part;
 pub use super::selection::Selection;
+pub use super::subresource::Part;
 pub use super::table::{Column, Row, Table};
 use super::types::{ObjectMeta, Uid};
 use super::{
@@ -235,14 +235,14 @@ pub enum Propagation {
 /// An API response.
 #[derive(Clone, Debug)]
 pub struct Response {
-    pub result: Result<Answer, Status>,
+    pub result: Result<ResponseBody, Status>,
     /// Warnings to show to the user.
     pub warnings: List<Str>,
 }
 
 /// The body of a successful response.
 #[derive(Clone, Debug)]
-pub enum Answer {
+pub enum ResponseBody {
     /// An object; for a delete, its last state.
     Object(Object),
     /// A subresource with a kind of its own, such as a Scale.
@@ -407,8 +407,9 @@ impl WatchEvent {
     /// Returns the event that a watch on `selection` receives for `change`, which may move the
     /// object into or out of the selection; `None` if it matches neither before nor after.
     pub fn of(change: &Arc<Change>, selection: &Selection) -> Option<Self> {
-        let seen = |object: &Option<Object>| object.as_ref().is_some_and(|o| selection.matches(o));
-        match (seen(&change.before), seen(&change.after)) {
+        let is_selected =
+            |object: &Option<Object>| object.as_ref().is_some_and(|o| selection.matches(o));
+        match (is_selected(&change.before), is_selected(&change.after)) {
             (false, true) => Some(Self::Added(change.clone())),
             (true, true) => Some(Self::Modified(change.clone())),
             (true, false) => Some(Self::Deleted(change.clone())),

@@ -11,7 +11,7 @@ const BINARY_OPERATORS: &str = "in, notin, =, ==, !=, gt, lt";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Token<'a> {
-    Word(&'a str),
+    Identifier(&'a str),
     Symbol(&'a str),
     End,
 }
@@ -19,7 +19,7 @@ enum Token<'a> {
 impl<'a> Token<'a> {
     fn text(self) -> &'a str {
         match self {
-            Self::Word(text) | Self::Symbol(text) => text,
+            Self::Identifier(text) | Self::Symbol(text) => text,
             Self::End => "",
         }
     }
@@ -32,10 +32,10 @@ impl Selector {
         let mut requirements = Vec::new();
         loop {
             match parser.peek() {
-                Token::Word(_) | Token::Symbol("!") => {
+                Token::Identifier(_) | Token::Symbol("!") => {
                     let requirement = parser.requirement();
-                    let refuse = |error| format!("unable to parse requirement: {error}");
-                    requirements.push(requirement.map_err(refuse)?);
+                    let wrap_error = |error| format!("unable to parse requirement: {error}");
+                    requirements.push(requirement.map_err(wrap_error)?);
                 }
                 Token::End => return Ok(Self::from_requirements(requirements)),
                 other => {
@@ -47,7 +47,7 @@ impl Selector {
             }
             match (parser.next(), parser.peek()) {
                 (Token::End, _) => return Ok(Self::from_requirements(requirements)),
-                (Token::Symbol(","), Token::Word(_) | Token::Symbol("!")) => {}
+                (Token::Symbol(","), Token::Identifier(_) | Token::Symbol("!")) => {}
                 (Token::Symbol(","), other) => {
                     let found = other.text();
                     return Err(format!("found '{found}', expected: identifier after ','"));
@@ -74,7 +74,7 @@ fn tokens(text: &str) -> Vec<Token<'_>> {
             None => rest.find(|c| is_symbol(c) || is_space(c)).unwrap_or(rest.len()),
         };
         let (token, after) = rest.split_at(len);
-        tokens.push(if symbol.is_some() { Token::Symbol(token) } else { Token::Word(token) });
+        tokens.push(if symbol.is_some() { Token::Symbol(token) } else { Token::Identifier(token) });
         rest = after.trim_start_matches(is_space);
     }
     tokens
@@ -102,10 +102,10 @@ impl<'a> Parser<'a> {
         if absent {
             token = self.next();
         }
-        let Token::Word(key) = token else {
+        let Token::Identifier(key) = token else {
             return Err(format!("found '{}', expected: identifier", token.text()));
         };
-        invalid("<nil>", key, &qualified_name(key))?;
+        check_messages("<nil>", key, &qualified_name(key))?;
         let ends = matches!(self.peek(), Token::End | Token::Symbol(","));
         if absent || ends {
             let operator = if absent { Operator::DoesNotExist } else { Operator::Exists };
@@ -140,7 +140,7 @@ impl<'a> Parser<'a> {
     fn exact_value(&mut self) -> Result<&'a str, String> {
         match self.peek() {
             Token::End | Token::Symbol(",") => Ok(""),
-            Token::Word(value) => {
+            Token::Identifier(value) => {
                 self.next();
                 Ok(value)
             }
@@ -155,7 +155,7 @@ impl<'a> Parser<'a> {
             return Err(format!("found '{}' expected: '('", token.text()));
         }
         let first = self.peek();
-        if !matches!(first, Token::Word(_) | Token::Symbol("," | ")")) {
+        if !matches!(first, Token::Identifier(_) | Token::Symbol("," | ")")) {
             let found = first.text();
             return Err(format!("found '{found}', expected: ',', ')' or identifier"));
         }
@@ -163,15 +163,15 @@ impl<'a> Parser<'a> {
         let mut expects_value = true;
         loop {
             match self.next() {
-                Token::Word(value) if expects_value => {
+                Token::Identifier(value) if expects_value => {
                     values.push(value);
                     expects_value = false;
                 }
-                Token::Symbol(mark @ ("," | ")")) => {
+                Token::Symbol(symbol @ ("," | ")")) => {
                     if expects_value {
                         values.push("");
                     }
-                    if mark == ")" {
+                    if symbol == ")" {
                         return Ok(values);
                     }
                     expects_value = true;
@@ -196,12 +196,12 @@ fn check_values(key: &str, operator: Operator, values: &[&str]) -> Result<(), St
         ));
     }
     for (at, value) in values.iter().enumerate() {
-        invalid(&format!("values[{at}][{key}]"), value, &label_value(value))?;
+        check_messages(&format!("values[{at}][{key}]"), value, &label_value(value))?;
     }
     Ok(())
 }
 
-fn invalid(path: &str, value: &str, messages: &[impl AsRef<str>]) -> Result<(), String> {
+fn check_messages(path: &str, value: &str, messages: &[impl AsRef<str>]) -> Result<(), String> {
     if messages.is_empty() {
         return Ok(());
     }
@@ -234,7 +234,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_are_those_of_the_server() {
+    fn errors_match_the_apiserver() {
         check("env in (dev", Err("unable to parse requirement: found '', expected: ',' or ')'"));
         check("=x", Err("found '=', expected: !, identifier, or 'end of string'"));
         check("a,", Err("found '', expected: identifier after ','"));

@@ -7,7 +7,7 @@ use super::base64;
 use super::der::{self, Element, elements, tag};
 use orrery_sim::SharedSort;
 
-const ALTERNATIVE_NAMES: &[u8] = &[0x55, 0x1d, 0x11];
+const SUBJECT_ALT_NAME_OID: &[u8] = &[0x55, 0x1d, 0x11];
 
 /// A parsed certificate signing request.
 #[derive(Clone, Debug, Default)]
@@ -46,9 +46,9 @@ impl SigningRequest {
             key: key.encoded.to_vec(),
             ..Self::default()
         };
-        request.attributes = Self::attributes_in(subject.body);
+        request.attributes = Self::parse_attributes(subject.body);
         for extension in extras.iter().flat_map(|all| extensions(all.body)) {
-            let names = Self::alternatives_in(std::slice::from_ref(&extension));
+            let names = Self::parse_alt_names(std::slice::from_ref(&extension));
             if !names.is_empty() {
                 (request.names, request.alternatives) = (names, extension.encoded.to_vec());
             }
@@ -58,7 +58,7 @@ impl SigningRequest {
 
     /// Returns the attributes of a distinguished name, a sequence of sets of pairs, with their
     /// X.520 numbers.
-    pub(super) fn attributes_in(name: &[u8]) -> Vec<(u8, String)> {
+    pub(super) fn parse_attributes(name: &[u8]) -> Vec<(u8, String)> {
         let pairs = elements(name).into_iter().flat_map(|set| elements(set.body));
         let attribute = |pair: Element<'_>| match &elements(pair.body)[..] {
             [kind, text] => match kind.body {
@@ -73,11 +73,11 @@ impl SigningRequest {
     }
 
     /// Returns the subject alternative names in `extensions`, with their tags.
-    pub(super) fn alternatives_in(extensions: &[Element<'_>]) -> Vec<(u8, Vec<u8>)> {
+    pub(super) fn parse_alt_names(extensions: &[Element<'_>]) -> Vec<(u8, Vec<u8>)> {
         let mut all = Vec::new();
         for extension in extensions {
             if let [kind, .., value] = &elements(extension.body)[..]
-                && kind.body == ALTERNATIVE_NAMES
+                && kind.body == SUBJECT_ALT_NAME_OID
             {
                 let names = elements(value.body);
                 let names = names.first().map(|names| elements(names.body)).unwrap_or_default();
@@ -94,23 +94,23 @@ impl SigningRequest {
         /// serial number.
         const ORDER: [u8; 9] = [6, 10, 11, 7, 8, 9, 17, 3, 5];
         let rank = |set: &Element<'_>| {
-            let all = Self::attributes_in(set.encoded);
+            let all = Self::parse_attributes(set.encoded);
             let number = all.first().map(|(number, _)| *number);
-            ORDER.iter().position(|known| Some(*known) == number)
+            ORDER.iter().position(|ordered| Some(*ordered) == number)
         };
         let body = elements(&self.subject).first().map_or(&[][..], |name| name.body);
         let mut sets = elements(body);
         sets.shared_sort_by_key(|set| rank(set).unwrap_or(ORDER.len()));
         let parts: Vec<u8> = sets.iter().flat_map(|set| set.encoded.iter().copied()).collect();
         // Reordering does not change the length, so the header is reused.
-        let head = self.subject.len() - parts.len().min(self.subject.len());
-        [&self.subject[..head], &parts].concat()
+        let header_len = self.subject.len() - parts.len().min(self.subject.len());
+        [&self.subject[..header_len], &parts].concat()
     }
 
     /// Returns the subject's values for the attribute `number`.
     pub fn attribute(&self, number: u8) -> Vec<&str> {
-        let own = self.attributes.iter().filter(|(own, _)| *own == number);
-        own.map(|(_, text)| text.as_str()).collect()
+        let entry = self.attributes.iter().filter(|(entry, _)| *entry == number);
+        entry.map(|(_, text)| text.as_str()).collect()
     }
 
     pub fn common_name(&self) -> &str {

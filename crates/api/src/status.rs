@@ -157,26 +157,27 @@ impl Status {
     }
 
     /// Returns a 409 for a stale object or another conflict.
-    pub fn conflict(resource: Resource, name: &str, why: &str) -> Self {
-        let (what, name_quoted) = (resource.qualified(), quote(name));
-        let message = format!("Operation cannot be fulfilled on {what} {name_quoted}: {why}");
+    pub fn conflict(resource: Resource, name: &str, detail: &str) -> Self {
+        let (resource_name, name_quoted) = (resource.qualified(), quote(name));
+        let message =
+            format!("Operation cannot be fulfilled on {resource_name} {name_quoted}: {detail}");
         Self::new(409, Reason::Conflict, message).about(resource, name)
     }
 
     /// Returns the 409 for an object that changed since it was read.
     pub fn modified(resource: Resource, name: &str) -> Self {
-        const WHY: &str = "the object has been modified; please apply your changes to the latest \
+        const DETAIL: &str = "the object has been modified; please apply your changes to the latest \
                            version and try again";
-        Self::conflict(resource, name, WHY)
+        Self::conflict(resource, name, DETAIL)
     }
 
     /// Returns a 403.
-    pub fn forbidden(resource: Resource, name: &str, why: &str) -> Self {
+    pub fn forbidden(resource: Resource, name: &str, detail: &str) -> Self {
         let resource_name = resource.qualified();
         let message = if name.is_empty() {
-            format!("{resource_name} is forbidden: {why}")
+            format!("{resource_name} is forbidden: {detail}")
         } else {
-            format!("{resource_name} {} is forbidden: {why}", quote(name))
+            format!("{resource_name} {} is forbidden: {detail}", quote(name))
         };
         Self::new(403, Reason::Forbidden, message).about(resource, name)
     }
@@ -283,7 +284,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn says_what_kubernetes_says() {
+    fn messages_match_kubernetes() {
         let check = |status: Status, text: &str| assert_eq!(status.message, text);
         check(Status::not_found(Resource::DEPLOYMENTS, "x"), r#"deployments.apps "x" not found"#);
         check(Status::already_exists(Resource::PODS, "x"), r#"pods "x" already exists"#);

@@ -35,7 +35,7 @@ impl Timestamp {
         let day = DAYS[self.0.div_euclid(86_400).rem_euclid(7) as usize];
         let Civil { year, month, day: date, .. } = civil;
         let month = MONTHS[month as usize - 1];
-        format!("{day}, {date:02} {month} {year:04} {} +0000", civil.clock())
+        format!("{day}, {date:02} {month} {year:04} {} +0000", civil.time_of_day())
     }
 
     /// Formats as `02/Jan/2006:15:04:05 +0000`, like web server access logs.
@@ -65,7 +65,7 @@ impl fmt::Display for Timestamp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let civil = Civil::from_unix(self.0);
         let Civil { year, month, day, .. } = civil;
-        write!(f, "{year:04}-{month:02}-{day:02}T{}Z", civil.clock())
+        write!(f, "{year:04}-{month:02}-{day:02}T{}Z", civil.time_of_day())
     }
 }
 
@@ -75,7 +75,7 @@ impl fmt::Display for MicroTime {
         let civil = Civil::from_unix(self.0.div_euclid(1_000_000));
         let Civil { year, month, day, .. } = civil;
         let micros = self.0.rem_euclid(1_000_000);
-        write!(f, "{year:04}-{month:02}-{day:02}T{}.{micros:06}Z", civil.clock())
+        write!(f, "{year:04}-{month:02}-{day:02}T{}.{micros:06}Z", civil.time_of_day())
     }
 }
 
@@ -114,8 +114,8 @@ pub fn parse_rfc3339(text: &str) -> Option<i64> {
         let part = text.get(range)?;
         part.bytes().all(|b| b.is_ascii_digit()).then(|| part.parse().ok())?
     };
-    let marks = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
-    if !marks.iter().all(|&(at, mark)| text.as_bytes().get(at) == Some(&mark)) {
+    let separators = [(4, b'-'), (7, b'-'), (10, b'T'), (13, b':'), (16, b':')];
+    if !separators.iter().all(|&(at, separator)| text.as_bytes().get(at) == Some(&separator)) {
         return None;
     }
     let (year, month, day) = (digits(0..4)?, digits(5..7)?, digits(8..10)?);
@@ -205,7 +205,7 @@ impl Civil {
         (days_from_civil(self.year, self.month, self.day) + 4).rem_euclid(7)
     }
 
-    fn clock(self) -> String {
+    fn time_of_day(self) -> String {
         let s = self.second_of_day;
         format!("{:02}:{:02}:{:02}", s / 3600, s / 60 % 60, s % 60)
     }
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_what_it_prints_and_offsets() {
+    fn parses_its_own_output_and_utc_offsets() {
         for secs in (-5_000_000_000..20_000_000_000).step_by(86_399 * 97) {
             let text = Timestamp(secs).to_string();
             assert_eq!(parse_rfc3339(&text), Some(secs * 1_000_000), "{text}");

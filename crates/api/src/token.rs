@@ -9,7 +9,7 @@ use orrery_sim::{Fingerprint, Time};
 pub const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
 const HEADER: &str = r#"{"alg":"RS256","kid":"orrery"}"#;
 /// The lifetime of a pod's token in seconds. Models --service-account-extend-token-expiration.
-const POD_SECS: i64 = 365 * 86_400;
+const POD_TOKEN_SECS: i64 = 365 * 86_400;
 
 /// Returns a signed token with these claims.
 pub fn signed(claims: &Value) -> String {
@@ -21,27 +21,27 @@ pub fn signed(claims: &Value) -> String {
 
 /// Returns a token's claims as JSON; `None` if it is malformed or the signature does not match.
 pub fn read(token: &str) -> Option<String> {
-    let (text, shown) = token.rsplit_once('.')?;
-    let (_, claims) = text.split_once('.').filter(|_| signature(text) == shown)?;
+    let (text, presented) = token.rsplit_once('.')?;
+    let (_, claims) = text.split_once('.').filter(|_| signature(text) == presented)?;
     String::from_utf8(base64::decode_url(claims).ok()?).ok()
 }
 
 /// Returns the service account token for a pod that starts at `now`.
 pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: Time) -> String {
-    let since = Timestamp::at(now).0;
+    let issued_at = Timestamp::at(now).0;
     let pod = Value::map([("name", Value::from(pod)), ("uid", uid.to_string().into())]);
-    let own = Value::map([
+    let private_claims = Value::map([
         ("namespace", Value::from(namespace)),
         ("pod", pod),
         ("serviceaccount", Value::map([("name", account.into())])),
     ]);
     signed(&Value::map([
         ("aud", vec![Value::from(ISSUER)].into()),
-        ("exp", (since + POD_SECS).into()),
-        ("iat", since.into()),
+        ("exp", (issued_at + POD_TOKEN_SECS).into()),
+        ("iat", issued_at.into()),
         ("iss", ISSUER.into()),
-        ("kubernetes.io", own),
-        ("nbf", since.into()),
+        ("kubernetes.io", private_claims),
+        ("nbf", issued_at.into()),
         ("sub", format!("system:serviceaccount:{namespace}:{account}").into()),
     ]))
 }

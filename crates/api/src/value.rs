@@ -32,7 +32,7 @@ impl Eq for Value {}
 
 /// The largest map that is searched linearly. Most keys differ in length, so a scan beats binary
 /// search.
-const LOOKED_THROUGH_MAX: usize = 24;
+const LINEAR_SEARCH_MAX: usize = 24;
 
 /// The entries of a map, with sorted, unique keys.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -44,7 +44,7 @@ impl Fields {
     }
 
     pub fn get(&self, key: &str) -> Option<&Value> {
-        if self.0.len() > LOOKED_THROUGH_MAX {
+        if self.0.len() > LINEAR_SEARCH_MAX {
             return self.position(key).ok().map(|at| &self.0[at].1);
         }
         self.0.iter().find(|(k, _)| k.as_str() == key).map(|(_, value)| value)
@@ -214,7 +214,7 @@ impl Value {
     }
 
     pub fn as_bool(&self) -> Option<bool> {
-        if let Self::Bool(truth) = self { Some(*truth) } else { None }
+        if let Self::Bool(flag) = self { Some(*flag) } else { None }
     }
 
     pub fn is_null(&self) -> bool {
@@ -225,7 +225,7 @@ impl Value {
     pub fn is_empty(&self) -> bool {
         match self {
             Self::Null => true,
-            Self::Bool(truth) => !truth,
+            Self::Bool(flag) => !flag,
             Self::Int(number) => *number == 0,
             Self::Float(number) => *number == 0.0,
             Self::Str(text) => text.is_empty(),
@@ -266,8 +266,8 @@ impl FromIterator<Value> for Value {
 }
 
 impl From<bool> for Value {
-    fn from(truth: bool) -> Self {
-        Self::Bool(truth)
+    fn from(flag: bool) -> Self {
+        Self::Bool(flag)
     }
 }
 
@@ -307,7 +307,7 @@ mod tests {
     use crate::Codec;
 
     #[test]
-    fn what_is_equal_can_be_shared() {
+    fn equal_parts_are_shared() {
         let pod = |name: &str| {
             let deep = Value::map([("c", vec![Value::from("d")].into())]);
             Value::map([("name", name.into()), ("b", vec![deep, name.into()].into())])
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn maps_are_sorted_and_changed_by_copy() {
+    fn maps_are_sorted_and_copy_on_write() {
         let mut value = Value::map([("b", Value::Int(1)), ("a", Value::from("x"))]);
         let before = value.clone();
         *value.entry_path(&["c", "d"]) = true.into();

@@ -49,7 +49,8 @@ pub const DEFAULT_CLASS: [&str; 2] = [
     "storageclass.beta.kubernetes.io/is-default-class",
 ];
 /// The path of the deprecated storage class annotation.
-const OLD_CLASS: [&str; 3] = ["metadata", "annotations", "volume.beta.kubernetes.io/storage-class"];
+const BETA_CLASS_ANNOTATION: [&str; 3] =
+    ["metadata", "annotations", "volume.beta.kubernetes.io/storage-class"];
 
 /// Abbreviates access modes, in a fixed order. Models GetAccessModesAsString.
 pub fn short_modes(modes: &Value) -> String {
@@ -66,7 +67,7 @@ pub fn short_modes(modes: &Value) -> String {
 
 /// Returns the StorageClass of a claim or volume; empty if it has none.
 pub fn class_of(value: &Value) -> &str {
-    match value.at_path(&OLD_CLASS) {
+    match value.at_path(&BETA_CLASS_ANNOTATION) {
         Value::Null => value.at_path(&["spec", "storageClassName"]).text(),
         old => old.text(),
     }
@@ -75,7 +76,8 @@ pub fn class_of(value: &Value) -> &str {
 /// Returns whether a claim specifies a class, even an empty one. Models
 /// PersistentVolumeClaimHasClass.
 pub fn has_class(claim: &Value) -> bool {
-    !claim.at_path(&["spec", "storageClassName"]).is_null() || !claim.at_path(&OLD_CLASS).is_null()
+    !claim.at_path(&["spec", "storageClassName"]).is_null()
+        || !claim.at_path(&BETA_CLASS_ANNOTATION).is_null()
 }
 
 /// Returns the newest class that one of `annotations` marks as the default. Models GetDefaultClass.
@@ -83,8 +85,8 @@ pub fn default_class<'a>(
     classes: impl Iterator<Item = &'a Object>,
     annotations: &[&str],
 ) -> Option<Str> {
-    let says = |key: &&str, class: &Object| class.meta().annotation(key) == Some("true");
-    let marked = classes.filter(|class| annotations.iter().any(|key| says(key, class)));
+    let is_marked = |key: &&str, class: &Object| class.meta().annotation(key) == Some("true");
+    let marked = classes.filter(|class| annotations.iter().any(|key| is_marked(key, class)));
     let first = marked
         .min_by_key(|class| (Reverse(class.meta().creation_timestamp), class.meta().name.clone()));
     first.map(|class| class.meta().name.clone())
@@ -117,21 +119,21 @@ pub fn waits_for_consumer(class: Option<&Value>) -> bool {
 
 /// Returns whether the volume's `claimRef` refers to `claim`.
 pub fn is_for(volume: &Value, claim: &Object) -> bool {
-    let to = volume.at_path(&["spec", "claimRef"]);
-    let uid = to.at("uid").text();
-    to.at("name").text() == claim.name()
-        && to.at("namespace").text() == claim.namespace()
+    let claim_ref = volume.at_path(&["spec", "claimRef"]);
+    let uid = claim_ref.at("uid").text();
+    claim_ref.at("name").text() == claim.name()
+        && claim_ref.at("namespace").text() == claim.namespace()
         && (uid.is_empty() || uid == claim.uid().to_string())
 }
 
 /// Returns the volume with its `claimRef` set to `claim`. Models GetBindVolumeToClaim.
-pub fn set_aside(claim: &Object, volume: &Value) -> Value {
+pub fn bind_volume_to_claim(claim: &Object, volume: &Value) -> Value {
     let mut volume = volume.clone();
     // A volume that a user pre-bound is not marked as bound by the controller.
     if volume.at_path(&["spec", "claimRef"]).is_null() {
         *volume.entry_path(&["metadata", "annotations", BOUND_BY_CONTROLLER]) = "yes".into();
     }
-    let to = volume.entry_path(&["spec", "claimRef"]);
+    let claim_ref = volume.entry_path(&["spec", "claimRef"]);
     for (field, text) in [
         ("apiVersion", "v1".into()),
         ("kind", "PersistentVolumeClaim".into()),
@@ -140,7 +142,7 @@ pub fn set_aside(claim: &Object, volume: &Value) -> Value {
         ("resourceVersion", Value::from(claim.revision.to_string())),
         ("uid", claim.uid().to_string().into()),
     ] {
-        *to.entry(field) = text;
+        *claim_ref.entry(field) = text;
     }
     volume
 }
@@ -148,19 +150,19 @@ pub fn set_aside(claim: &Object, volume: &Value) -> Value {
 /// Returns whether the volume's node affinity matches a node with this name and these labels.
 pub fn is_usable_on(volume: &Value, name: &str, labels: &StrMap) -> bool {
     let terms = volume.at_path(&["spec", "nodeAffinity", "required", "nodeSelectorTerms"]);
-    let holds = |term: &Value| NodeSelectorTerm::load(term).is_met(name, labels);
-    terms.is_null() || terms.items().iter().any(holds)
+    let is_match = |term: &Value| NodeSelectorTerm::load(term).is_met(name, labels);
+    terms.is_null() || terms.items().iter().any(is_match)
 }
 
 /// Returns whether the class's `allowedTopologies` match a node with these labels. Models
 /// MatchTopologySelectorTerms.
-pub fn is_made_for(class: &Value, labels: &StrMap) -> bool {
-    let holds = |rule: &Value| {
+pub fn matches_allowed_topologies(class: &Value, labels: &StrMap) -> bool {
+    let is_match = |rule: &Value| {
         let label = labels.get(rule.at("key").text()).map(Str::as_str);
         rule.at("values").items().iter().any(|value| Some(value.text()) == label)
     };
     let terms = class.at("allowedTopologies").items();
-    let is_met = |term: &Value| term.at("matchLabelExpressions").items().iter().all(holds);
+    let is_met = |term: &Value| term.at("matchLabelExpressions").items().iter().all(is_match);
     terms.is_empty() || terms.iter().any(is_met)
 }
 
@@ -173,20 +175,20 @@ pub fn mismatch(volume: &Value, claim: &Value) -> Option<&'static str> {
     if class_of(volume) != class_of(claim) {
         return Some("storageClassName does not match");
     }
-    if attributes(volume) != attributes(claim) {
+    if attributes_class(volume) != attributes_class(claim) {
         return Some("volumeAttributesClassName does not match");
     }
     if mode(volume) != mode(claim) {
         return Some("incompatible volumeMode");
     }
-    (!has_modes(volume, claim)).then_some("incompatible accessMode")
+    (!has_access_modes(volume, claim)).then_some("incompatible accessMode")
 }
 
 /// Returns whether the volume supports every access mode of the claim. Models CheckAccessModes.
-fn has_modes(volume: &Value, claim: &Value) -> bool {
+fn has_access_modes(volume: &Value, claim: &Value) -> bool {
     let modes = |value: &'_ Value| value.at_path(&["spec", "accessModes"]).items().to_vec();
-    let there = modes(volume);
-    modes(claim).iter().all(|mode| there.contains(mode))
+    let supported = modes(volume);
+    modes(claim).iter().all(|mode| supported.contains(mode))
 }
 
 /// Finds the best volume for a claim. Models findByClaim and FindMatchingVolume.
@@ -200,7 +202,7 @@ pub fn best_for(
     claim: &Object,
     volumes: impl Iterator<Item = Object>,
     node: Option<(&str, &StrMap)>,
-    is_late: bool,
+    delay_binding: bool,
 ) -> Option<Object> {
     let wanted = claim.to_value();
     let selector = wanted.at_path(&["spec", "selector"]);
@@ -208,27 +210,28 @@ pub fn best_for(
     let mut best: Option<((usize, bool, Quantity), Object)> = None;
     for object in volumes {
         let volume = object.to_value();
-        let is_for = is_for(&volume, claim);
-        let is_taken = !volume.at_path(&["spec", "claimRef"]).is_null() && !is_for;
+        let is_prebound = is_for(&volume, claim);
+        let is_taken = !volume.at_path(&["spec", "claimRef"]).is_null() && !is_prebound;
         let capacity = storage(&volume, "capacity");
-        let is_alike = mode(&volume) == mode(&wanted) && attributes(&volume) == attributes(&wanted);
+        let is_compatible = mode(&volume) == mode(&wanted)
+            && attributes_class(&volume) == attributes_class(&wanted);
         let is_of_class = class_of(&volume) == class_of(&wanted);
-        let fits = capacity >= storage(&wanted, "requests") && is_alike;
+        let fits = capacity >= storage(&wanted, "requests") && is_compatible;
         if is_taken || !fits || object.meta().is_deleting() || node.is_some() && !is_of_class {
             continue;
         }
         let is_usable = node.is_none_or(|(name, labels)| is_usable_on(&volume, name, labels));
-        if is_for && node.is_some() {
+        if is_prebound && node.is_some() {
             return is_usable.then_some(object);
         }
         let is_selected = selector.as_ref().is_none_or(|s| s.matches(&object.meta().labels));
         let is_available = volume.at_path(&["status", "phase"]).text() == "Available";
-        let is_free = !is_late && is_available && is_selected && is_of_class && is_usable;
-        if !has_modes(&volume, &wanted) || !(is_for || is_free) {
+        let is_free = !delay_binding && is_available && is_selected && is_of_class && is_usable;
+        if !has_access_modes(&volume, &wanted) || !(is_prebound || is_free) {
             continue;
         }
         let modes = volume.at_path(&["spec", "accessModes"]).items().len();
-        let rank = (if node.is_some() { 0 } else { modes }, !is_for, capacity);
+        let rank = (if node.is_some() { 0 } else { modes }, !is_prebound, capacity);
         if best.as_ref().is_none_or(|(least, _)| rank < *least) {
             best = Some((rank, object));
         }
@@ -237,7 +240,7 @@ pub fn best_for(
 }
 
 /// Returns the VolumeAttributesClass name of a volume or claim.
-fn attributes(value: &Value) -> &str {
+fn attributes_class(value: &Value) -> &str {
     value.at_path(&["spec", "volumeAttributesClassName"]).text()
 }
 
@@ -278,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_smallest_that_does_is_taken() {
+    fn smallest_matching_volume_is_chosen() {
         const ONE: &str = r#""ReadWriteOnce""#;
         const BOTH: &str = r#""ReadWriteOnce","ReadWriteMany""#;
         let all = [
@@ -289,13 +292,13 @@ mod tests {
             volume("other", "2Gi", ONE, r#","storageClassName":"fast""#),
             volume("kept", "20Gi", ONE, r#","claimRef":{"name":"mine","namespace":"ns"}"#),
         ];
-        let check = |name: &str, spec: &str, is_late: bool, expected: &str| {
+        let check = |name: &str, spec: &str, delay_binding: bool, expected: &str| {
             let text = format!(
                 r#"{{"metadata":{{"name":"{name}","namespace":"ns"}},"spec":{{
                 "resources":{{"requests":{{"storage":"2Gi"}}}},{spec}}}}}"#
             );
             let claim = Object::load(Resource::PERSISTENTVOLUMECLAIMS, &json(&text));
-            let best = best_for(&claim, all.iter().cloned(), None, is_late);
+            let best = best_for(&claim, all.iter().cloned(), None, delay_binding);
             assert_eq!(best.as_ref().map_or("", Object::name), expected, "{name} {spec}");
         };
         check("any", r#""accessModes":["ReadWriteOnce"]"#, false, "fit");
@@ -314,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn the_scheduler_takes_the_smallest_whatever_else_it_can() {
+    fn scheduler_prefers_size_over_fewest_access_modes() {
         let all = [
             volume("large", "9Gi", r#""ReadWriteOnce""#, ""),
             volume("many", "2Gi", r#""ReadWriteOnce","ReadWriteMany""#, ""),
@@ -335,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_class_may_make_volumes_for_some_nodes_only() {
+    fn allowed_topologies_restrict_nodes() {
         let class = json(
             r#"{"allowedTopologies":[{"matchLabelExpressions":[
             {"key":"zone","values":["a","b"]},{"key":"disk","values":["fast"]}]}]}"#,
@@ -343,9 +346,9 @@ mod tests {
         let labels = |pairs: &[(&'static str, &'static str)]| {
             pairs.iter().fold(StrMap::default(), |map, (key, value)| map.with(*key, *value))
         };
-        assert!(is_made_for(&class, &labels(&[("zone", "b"), ("disk", "fast")])));
-        assert!(!is_made_for(&class, &labels(&[("zone", "b")])));
-        assert!(!is_made_for(&class, &labels(&[("zone", "c"), ("disk", "fast")])));
-        assert!(is_made_for(&json("{}"), &labels(&[])));
+        assert!(matches_allowed_topologies(&class, &labels(&[("zone", "b"), ("disk", "fast")])));
+        assert!(!matches_allowed_topologies(&class, &labels(&[("zone", "b")])));
+        assert!(!matches_allowed_topologies(&class, &labels(&[("zone", "c"), ("disk", "fast")])));
+        assert!(matches_allowed_topologies(&json("{}"), &labels(&[])));
     }
 }

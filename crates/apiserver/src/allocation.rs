@@ -5,7 +5,7 @@
 //! address.
 
 use super::Range;
-use super::plan::{Ctx, Extra, Refusal};
+use super::plan::{PlanError, TxnExtras, WriteContext};
 use super::storage::{PREFIX, Stored, key_of, put};
 use orrery_api::types::{ObjectMeta, Service, Uid};
 use orrery_api::{
@@ -26,63 +26,66 @@ pub fn allocate(
     resource: Resource,
     object: &mut Value,
     old: Option<&Value>,
-    ctx: &mut Ctx<'_>,
-) -> Result<Extra, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<TxnExtras, PlanError> {
     if resource != Resource::SERVICES {
-        return Ok(Extra::default());
+        return Ok(TxnExtras::default());
     }
     let name = Str::from(object.at_path(&["metadata", "name"]).text());
     let owner: Str = format!("{}/{name}", object.at_path(&["metadata", "namespace"]).text()).into();
     let before = old.map_or(Value::Null, |old| old.at("spec").clone());
-    let taken = Taken::of(ctx, &owner);
-    let mut extra = Extra::default();
+    let in_use = Allocations::of(ctx, &owner);
+    let mut extra = TxnExtras::default();
     let spec = object.entry("spec");
-    let allocated = choose_families(spec)
-        .and_then(|()| allocate_address(spec, &before, &taken, ctx, &owner, &mut extra))
-        .and_then(|()| allocate_ports(spec, &before, &taken, ctx))
-        .map(|ports| allocate_health_check(spec, ports, &taken, ctx));
+    let allocated = init_ip_families(spec)
+        .and_then(|()| allocate_address(spec, &before, &in_use, ctx, &owner, &mut extra))
+        .and_then(|()| allocate_ports(spec, &before, &in_use, ctx))
+        .map(|ports| allocate_health_check(spec, ports, &in_use, ctx));
     let ports = allocated.map_err(|(field, message)| {
         let reason = "FieldValueInvalid".into();
         let cause = Cause { reason, message: message.into(), field: field.into() };
-        Refusal::from(Status::invalid(resource, &name, [cause].into()))
+        PlanError::from(Status::invalid(resource, &name, [cause].into()))
     })?;
-    let had = node_ports(&before);
-    for port in ports.iter().filter(|port| !had.contains(port)) {
-        claim(&mut extra, &port.to_string(), &owner);
+    let old_ports = node_ports(&before);
+    for port in ports.iter().filter(|port| !old_ports.contains(port)) {
+        claim_port(&mut extra, &port.to_string(), &owner);
     }
-    for port in had.iter().filter(|port| !ports.contains(port)) {
-        extra.ops.push(unclaim(&port.to_string()));
+    for port in old_ports.iter().filter(|port| !ports.contains(port)) {
+        extra.ops.push(release_port(&port.to_string()));
     }
     Ok(extra)
 }
 
 /// An allocation failure, as (field path, message).
-type Conflict = (String, String);
+type AllocationError = (String, String);
 
 /// Defaults and validates the IP families of a Service; the cluster is IPv4-only. Models
 /// pkg/registry/core/service/storage/alloc.go initIPFamilyFields.
-fn choose_families(spec: &mut Value) -> Result<(), Conflict> {
+fn init_ip_families(spec: &mut Value) -> Result<(), AllocationError> {
     if spec.at("type").text() == "ExternalName" {
         return Ok(());
     }
     let is_ipv6 = |family: &Value| family.text() == "IPv6";
     // No controller manages the endpoints of a headless Service without a selector, so any family
     // is allowed.
-    let is_open = spec.at("clusterIP").text() == "None" && spec.at("selector").is_empty();
+    let is_headless_selectorless =
+        spec.at("clusterIP").text() == "None" && spec.at("selector").is_empty();
     let policy = Str::from(spec.at("ipFamilyPolicy").text());
-    if !is_open && let Some(at) = spec.at("ipFamilies").items().iter().position(is_ipv6) {
-        let why = "not configured on this cluster";
+    if !is_headless_selectorless
+        && let Some(at) = spec.at("ipFamilies").items().iter().position(is_ipv6)
+    {
+        let reason = "not configured on this cluster";
         let field = format!("spec.ipFamilies[{at}]");
-        return Err((field, format!("Invalid value: \"IPv6\": {why}")));
+        return Err((field, format!("Invalid value: \"IPv6\": {reason}")));
     }
-    if !is_open && policy == "RequireDualStack" {
-        let why = "this cluster is not configured for dual-stack services";
-        let message = format!("Invalid value: \"RequireDualStack\": {why}");
+    if !is_headless_selectorless && policy == "RequireDualStack" {
+        let reason = "this cluster is not configured for dual-stack services";
+        let message = format!("Invalid value: \"RequireDualStack\": {reason}");
         return Err(("spec.ipFamilyPolicy".into(), message));
     }
-    let is_dual = is_open && policy != "SingleStack";
+    let is_dual = is_headless_selectorless && policy != "SingleStack";
     if policy.is_empty() {
-        let default = if is_open { "RequireDualStack" } else { "SingleStack" };
+        let default = if is_headless_selectorless { "RequireDualStack" } else { "SingleStack" };
         *spec.entry("ipFamilyPolicy") = default.into();
     }
     if spec.at("ipFamilies").items().is_empty() {
@@ -96,11 +99,11 @@ fn choose_families(spec: &mut Value) -> Result<(), Conflict> {
 fn allocate_address(
     spec: &mut Value,
     before: &Value,
-    taken: &Taken,
-    ctx: &mut Ctx<'_>,
+    in_use: &Allocations,
+    ctx: &mut WriteContext<'_>,
     owner: &Str,
-    extra: &mut Extra,
-) -> Result<(), Conflict> {
+    extra: &mut TxnExtras,
+) -> Result<(), AllocationError> {
     if spec.at("type").text() != "ExternalName" && spec.at("clusterIP").text().is_empty() {
         let full = || {
             (
@@ -110,20 +113,20 @@ fn allocate_address(
         };
         let address = ranges(ctx)
             .into_iter()
-            .find_map(|range| taken.free_address(range, ctx))
+            .find_map(|range| in_use.free_address(range, ctx))
             .ok_or_else(full)?;
         *spec.entry("clusterIP") = address.clone().into();
         *spec.entry("clusterIPs") = vec![address.into()].into();
     }
     let address = Str::from(spec.at("clusterIP").text());
     // An existing ClusterIP is kept; validation enforces its immutability.
-    let has_one = !matches!(before.at("clusterIP").text(), "" | "None");
-    if address.is_empty() || address == "None" || has_one {
+    let has_ip = !matches!(before.at("clusterIP").text(), "" | "None");
+    if address.is_empty() || address == "None" || has_ip {
         return Ok(());
     }
     if address.parse().is_ok_and(|ip| !ranges(ctx).iter().any(|range| range.has(ip))) {
         let list = quoted_list(&address);
-        let why = match ctx.dry_run {
+        let reason = match ctx.dry_run {
             true => format!(
                 "the provided IP ({address}) is not in the valid range. The range of valid IPs is \
                  {}",
@@ -131,22 +134,22 @@ fn allocate_address(
             ),
             false => "the provided network does not match the current range".to_owned(),
         };
-        let why = format!("failed to allocate IP {address}: {why}");
-        return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {why}")));
+        let reason = format!("failed to allocate IP {address}: {reason}");
+        return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {reason}")));
     }
-    if taken.addresses.contains(&address) {
+    if in_use.addresses.contains(&address) {
         let list = quoted_list(&address);
-        let why = format!("failed to allocate IP {address}: provided IP is already allocated");
-        return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {why}")));
+        let reason = format!("failed to allocate IP {address}: provided IP is already allocated");
+        return Err(("spec.clusterIPs".into(), format!("Invalid value: {list}: {reason}")));
     }
     let key = address_key(&address);
-    extra.unchanged.push((key.clone(), 0));
+    extra.guards.push((key.clone(), 0));
     extra.ops.push(put(key, &ip_address(&address, owner, ctx), 0));
     Ok(())
 }
 
 /// Builds the IPAddress object that records an address's owner. Models ipallocator createIPAddress.
-fn ip_address(address: &str, owner: &str, ctx: &mut Ctx<'_>) -> Object {
+fn ip_address(address: &str, owner: &str, ctx: &mut WriteContext<'_>) -> Object {
     let (namespace, name) = owner.split_once('/').unwrap_or(("", owner));
     let labels = StrMap::default()
         .with("ipaddress.kubernetes.io/ip-family", "IPv4")
@@ -174,7 +177,7 @@ fn address_key(address: &str) -> mvcc::Key {
 
 /// Returns the ServiceCIDR ranges, the default one first. Falls back to
 /// `--service-cluster-ip-range` if there is no ServiceCIDR.
-fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
+fn ranges(ctx: &WriteContext<'_>) -> Vec<Range> {
     let mut all: Vec<&Object> = ctx
         .cache
         .collection(Resource::SERVICECIDRS)
@@ -183,9 +186,9 @@ fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
         .collect();
     all.retain(|cidr| !cidr.meta().is_deleting());
     all.shared_sort_by_key(|cidr| cidr.name() != "kubernetes");
-    let texts = all.iter().flat_map(|cidr| cidr.part("spec").at("cidrs").items());
+    let cidrs = all.iter().flat_map(|cidr| cidr.part("spec").at("cidrs").items());
     let flag = all.is_empty().then_some(ctx.cache.options.services);
-    texts.filter_map(|text| Range::parse(text.text())).chain(flag).collect()
+    cidrs.filter_map(|text| Range::parse(text.text())).chain(flag).collect()
 }
 
 /// Allocates a Service's node ports and returns all of them. On create, ports with the same number
@@ -194,52 +197,55 @@ fn ranges(ctx: &Ctx<'_>) -> Vec<Range> {
 fn allocate_ports(
     spec: &mut Value,
     before: &Value,
-    taken: &Taken,
-    ctx: &mut Ctx<'_>,
-) -> Result<Vec<i64>, Conflict> {
+    in_use: &Allocations,
+    ctx: &mut WriteContext<'_>,
+) -> Result<Vec<i64>, AllocationError> {
     let wants_ports = matches!(spec.at("type").text(), "NodePort" | "LoadBalancer")
         && spec.at("allocateLoadBalancerNodePorts").as_bool() != Some(false);
     let mut ports: Vec<i64> = Vec::new();
     if spec.at("ports").items().is_empty() {
         return Ok(ports);
     }
-    let (is_new, had) = (before.is_null(), node_ports(before));
+    let (is_new, old_ports) = (before.is_null(), node_ports(before));
     let numbers =
         |port: &Value| ["port", "nodePort"].map(|name| port.at(name).as_int().unwrap_or(0));
-    let asked: Vec<[i64; 2]> = spec.at("ports").items().iter().map(numbers).collect();
+    let requested: Vec<[i64; 2]> = spec.at("ports").items().iter().map(numbers).collect();
     let mut chosen: Vec<[i64; 2]> = Vec::new();
     for (at, port) in spec.entry("ports").make_list().iter_mut().enumerate() {
-        let [number, own] = asked[at];
-        if own == 0 && !wants_ports {
+        let [number, requested_port] = requested[at];
+        if requested_port == 0 && !wants_ports {
             continue;
         }
-        let alike = |ports: &[[i64; 2]]| {
-            let is_alike = |[known, on_nodes]: &&[i64; 2]| *known == number && *on_nodes != 0;
-            ports.iter().find(|port| is_new && is_alike(port)).map_or(0, |[_, on_nodes]| *on_nodes)
+        let node_port_in = |ports: &[[i64; 2]]| {
+            let is_same_port = |[other, node_port]: &&[i64; 2]| *other == number && *node_port != 0;
+            ports
+                .iter()
+                .find(|port| is_new && is_same_port(port))
+                .map_or(0, |[_, node_port]| *node_port)
         };
-        let shared = alike(&chosen);
-        let given = match (own, shared) {
-            (0, 0) => alike(&asked),
+        let shared = node_port_in(&chosen);
+        let candidate = match (requested_port, shared) {
+            (0, 0) => node_port_in(&requested),
             (0, shared) => shared,
-            (own, _) => own,
+            (requested_port, _) => requested_port,
         };
-        let on_nodes = match given {
-            0 => taken.next_port(&ports, ctx),
-            given if given == shared || had.contains(&given) => given,
+        let node_port = match candidate {
+            0 => in_use.next_port(&ports, ctx),
+            candidate if candidate == shared || old_ports.contains(&candidate) => candidate,
             // On update, several ports may request the same node port, one per protocol.
-            given if !is_new && ports.contains(&given) => given,
-            given => {
-                taken.check(given, &ports, ctx).map_err(|why| {
-                    let text = format!("Invalid value: {given}: {why}");
+            candidate if !is_new && ports.contains(&candidate) => candidate,
+            candidate => {
+                in_use.check(candidate, &ports, ctx).map_err(|reason| {
+                    let text = format!("Invalid value: {candidate}: {reason}");
                     (format!("spec.ports[{at}].nodePort"), text)
                 })?;
-                given
+                candidate
             }
         };
-        *port.entry("nodePort") = on_nodes.into();
-        chosen.push([number, on_nodes]);
-        if !ports.contains(&on_nodes) {
-            ports.push(on_nodes);
+        *port.entry("nodePort") = node_port.into();
+        chosen.push([number, node_port]);
+        if !ports.contains(&node_port) {
+            ports.push(node_port);
         }
     }
     Ok(ports)
@@ -250,13 +256,13 @@ fn allocate_ports(
 fn allocate_health_check(
     spec: &mut Value,
     mut ports: Vec<i64>,
-    taken: &Taken,
-    ctx: &mut Ctx<'_>,
+    in_use: &Allocations,
+    ctx: &mut WriteContext<'_>,
 ) -> Vec<i64> {
     let is_needed = spec.at("type").text() == "LoadBalancer"
         && spec.at("externalTrafficPolicy").text() == "Local";
     if is_needed && spec.at("healthCheckNodePort").as_int().unwrap_or(0) == 0 {
-        *spec.entry("healthCheckNodePort") = taken.free_port(&ports, ctx).into();
+        *spec.entry("healthCheckNodePort") = in_use.free_port(&ports, ctx).into();
     }
     ports.extend(spec.at("healthCheckNodePort").as_int().filter(|port| *port != 0));
     ports
@@ -271,55 +277,55 @@ fn node_ports(spec: &Value) -> Vec<i64> {
 
 /// Returns the operations that release the allocations of `object`, for the transaction that
 /// deletes it.
-pub fn release(object: &Object) -> Extra {
-    let mut extra = Extra::default();
+pub fn release(object: &Object) -> TxnExtras {
+    let mut extra = TxnExtras::default();
     let Some(service) = object.get::<Service>() else { return extra };
     let address = &service.spec.cluster_ip;
     if !address.is_empty() && address != "None" {
         extra.ops.push(Op::Delete { range: KeyRange::one(address_key(address)) });
     }
     let ports = node_ports(object.to_value().at("spec"));
-    extra.ops.extend(ports.iter().map(|port| unclaim(&port.to_string())));
+    extra.ops.extend(ports.iter().map(|port| release_port(&port.to_string())));
     extra
 }
 
 /// The addresses and node ports allocated to other Services.
-struct Taken {
+struct Allocations {
     addresses: Vec<Str>,
     ports: Vec<i64>,
 }
 
-impl Taken {
-    fn of(ctx: &Ctx<'_>, owner: &str) -> Self {
+impl Allocations {
+    fn of(ctx: &WriteContext<'_>, owner: &str) -> Self {
         let services = ctx.cache.collection(Resource::SERVICES);
-        let mut taken = Self { addresses: Vec::new(), ports: Vec::new() };
+        let mut in_use = Self { addresses: Vec::new(), ports: Vec::new() };
         for object in services.into_iter().flat_map(|services| services.iter()) {
             let Some(service) = object.get::<Service>() else { continue };
             if object.key().as_str() == owner {
                 continue;
             }
-            taken.addresses.push(service.spec.cluster_ip.clone());
+            in_use.addresses.push(service.spec.cluster_ip.clone());
             let ports = service.spec.ports.iter().map(|port| i64::from(port.node_port));
             let check = service.spec.other("healthCheckNodePort").and_then(Value::as_int);
-            taken.ports.extend(ports.chain(check).filter(|port| *port != 0));
+            in_use.ports.extend(ports.chain(check).filter(|port| *port != 0));
         }
-        taken
+        in_use
     }
 
     /// Picks a free address. The lowest ones are reserved for explicit requests until the rest run
     /// out. Models ipallocator calculateRangeOffset.
-    fn free_address(&self, range: Range, ctx: &mut Ctx<'_>) -> Option<Str> {
-        let kept = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
+    fn free_address(&self, range: Range, ctx: &mut WriteContext<'_>) -> Option<Str> {
+        let reserved = if range.size() <= 16 { 1 } else { (range.size() / 16).clamp(16, 256) };
         // The last address is the broadcast address.
-        let dynamic = range.size() - kept - 1;
+        let dynamic = range.size() - reserved - 1;
         let start = ctx.rng.below(dynamic.into()) as u32;
-        let offsets = (0..dynamic).map(|n| kept + (start + n) % dynamic).chain(1..kept);
+        let offsets = (0..dynamic).map(|n| reserved + (start + n) % dynamic).chain(1..reserved);
         offsets.map(|offset| range.at(offset)).find(|address| !self.addresses.contains(address))
     }
 
     /// Checks that `port` is in range, unallocated and not in `pending`. A dry run skips the range
     /// check.
-    fn check(&self, port: i64, more: &[i64], ctx: &Ctx<'_>) -> Result<(), String> {
+    fn check(&self, port: i64, pending: &[i64], ctx: &WriteContext<'_>) -> Result<(), String> {
         let (first, last) = ctx.cache.options.node_ports;
         if !ctx.dry_run && !(first..=last).contains(&port) {
             return Err(format!(
@@ -327,43 +333,43 @@ impl Taken {
                  {first}-{last}"
             ));
         }
-        match self.ports.contains(&port) || more.contains(&port) {
+        match self.ports.contains(&port) || pending.contains(&port) {
             true => Err("provided port is already allocated".to_owned()),
             false => Ok(()),
         }
     }
 
     /// Picks a node port outside `pending` for a port that requests none.
-    fn next_port(&self, more: &[i64], ctx: &mut Ctx<'_>) -> i64 {
+    fn next_port(&self, pending: &[i64], ctx: &mut WriteContext<'_>) -> i64 {
         match ctx.dry_run {
             // Models PortAllocationOperation AllocateNext, which returns a placeholder in a dry
             // run.
-            true => more.iter().max().map_or(DRY_RUN_PORT, |port| port + 1),
-            false => self.free_port(more, ctx),
+            true => pending.iter().max().map_or(DRY_RUN_PORT, |port| port + 1),
+            false => self.free_port(pending, ctx),
         }
     }
 
     /// Picks a free node port, or returns 0 if none is left.
-    fn free_port(&self, more: &[i64], ctx: &mut Ctx<'_>) -> i64 {
-        let free = |port: &i64| !self.ports.contains(port) && !more.contains(port);
+    fn free_port(&self, pending: &[i64], ctx: &mut WriteContext<'_>) -> i64 {
+        let free = |port: &i64| !self.ports.contains(port) && !pending.contains(port);
         let (first, last) = ctx.cache.options.node_ports;
         // The lowest ports are reserved for explicit requests until the rest run out.
-        let kept = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
-        let dynamic = last - first + 1 - kept;
+        let reserved = if last - first < 16 { 0 } else { ((last - first + 1) / 32).clamp(16, 128) };
+        let dynamic = last - first + 1 - reserved;
         let start = ctx.rng.below(dynamic.unsigned_abs()) as i64;
-        let upper = (0..dynamic).map(|n| kept + (start + n) % dynamic);
-        let all = upper.chain(0..kept).map(|offset| first + offset);
+        let upper = (0..dynamic).map(|n| reserved + (start + n) % dynamic);
+        let all = upper.chain(0..reserved).map(|offset| first + offset);
         all.into_iter().find(free).unwrap_or(0)
     }
 }
 
-fn claim(extra: &mut Extra, port: &str, owner: &Str) {
+fn claim_port(extra: &mut TxnExtras, port: &str, owner: &Str) {
     let key = port_key(port);
-    extra.unchanged.push((key.clone(), 0));
+    extra.guards.push((key.clone(), 0));
     extra.ops.push(Op::Put { key, value: Stored::Text(owner.clone()), lease: 0 });
 }
 
-fn unclaim(port: &str) -> Op<Stored> {
+fn release_port(port: &str) -> Op<Stored> {
     Op::Delete { range: KeyRange::one(port_key(port)) }
 }
 

@@ -4,7 +4,7 @@
 //! logged, and the log holds only the last [`LINES_MAX`] lines of the running process.
 
 use super::{Apiserver, authorization};
-use orrery_api::rpc::{Access, Answer, Call, Patch, Payload, Request, Subject};
+use orrery_api::rpc::{Access, Call, Patch, Payload, Request, ResponseBody, Subject};
 use orrery_api::{MicroTime, Str, Value};
 use orrery_sim::{Log, Time};
 
@@ -13,7 +13,7 @@ const LINES_MAX: u64 = 2000;
 impl Apiserver {
     /// Returns the audit log lines.
     pub fn audit_log(&self) -> &Log<Str> {
-        &self.audited
+        &self.audit_lines
     }
 
     /// Logs a completed request at the level of the first matching policy rule.
@@ -21,20 +21,21 @@ impl Apiserver {
         &mut self,
         request: &Request,
         code: u16,
-        answer: Option<&Answer>,
+        response: Option<&ResponseBody>,
         now: Time,
     ) {
         let rules = self.settings.options.audit.at("rules").items();
         if rules.is_empty() {
             return;
         }
-        let (who, access) = (authorization::who(request), authorization::access(&request.call));
-        let rule = rules.iter().find(|rule| matches(rule, &who, &access));
+        let (subject, access) =
+            (authorization::subject(request), authorization::access(&request.call));
+        let rule = rules.iter().find(|rule| rule_matches(rule, &subject, &access));
         let Some(level) = rule.map(|rule| rule.at("level").text()).filter(|it| *it != "None")
         else {
             return;
         };
-        let groups = who.groups.iter().map(|group| Value::Str(group.clone())).collect();
+        let groups = subject.groups.iter().map(|group| Value::Str(group.clone())).collect();
         let mut event = Value::map([
             ("apiVersion", "audit.k8s.io/v1".into()),
             ("kind", "Event".into()),
@@ -42,19 +43,19 @@ impl Apiserver {
             ("responseStatus", Value::map([("code", i64::from(code).into())])),
             ("stage", "ResponseComplete".into()),
             ("stageTimestamp", MicroTime::at(now).to_string().into()),
-            ("user", Value::map([("groups", groups), ("username", who.user.into())])),
+            ("user", Value::map([("groups", groups), ("username", subject.user.into())])),
             ("userAgent", request.agent.clone().into()),
             ("verb", access.verb.into()),
         ]);
         let Access { group, name, namespace, resource, subresource, path, .. } = access;
-        let about = [
+        let object_ref = [
             ("apiGroup", group),
             ("name", name),
             ("namespace", namespace),
             ("resource", resource),
             ("subresource", subresource),
         ];
-        for (field, text) in about.into_iter().filter(|(_, text)| !text.is_empty()) {
+        for (field, text) in object_ref.into_iter().filter(|(_, text)| !text.is_empty()) {
             *event.entry_path(&["objectRef", field]) = text.into();
         }
         if !path.is_empty() {
@@ -63,11 +64,11 @@ impl Apiserver {
         if let Some(body) = level.starts_with("Request").then(|| body(&request.call)).flatten() {
             *event.entry("requestObject") = body;
         }
-        if let (Some(Answer::Object(object)), "RequestResponse") = (answer, level) {
+        if let (Some(ResponseBody::Object(object)), "RequestResponse") = (response, level) {
             *event.entry("responseObject") = object.to_value();
         }
-        let number = self.audited.push((event.to_json() + "\n").into());
-        self.audited.cut_front((number + 1).saturating_sub(LINES_MAX));
+        let number = self.audit_lines.push((event.to_json() + "\n").into());
+        self.audit_lines.cut_front((number + 1).saturating_sub(LINES_MAX));
     }
 }
 
@@ -86,28 +87,28 @@ fn body(call: &Call) -> Option<Value> {
 }
 
 /// Returns whether a policy rule matches a request. Models policy/checker.go ruleMatches.
-fn matches(rule: &Value, who: &Subject, access: &Access) -> bool {
+fn rule_matches(rule: &Value, subject: &Subject, access: &Access) -> bool {
     let allows = |list: &Value, text: &str| {
-        let fits = |it: &Value| {
-            it.text().strip_suffix('*').map_or(it.text() == text, |start| text.starts_with(start))
+        let is_match = |it: &Value| {
+            it.text().strip_suffix('*').map_or(it.text() == text, |prefix| text.starts_with(prefix))
         };
-        list.is_empty() || list.items().iter().any(fits)
+        list.is_empty() || list.items().iter().any(is_match)
     };
-    let is_asker = allows(rule.at("users"), &who.user)
-        && who.groups.iter().any(|group| allows(rule.at("userGroups"), group))
+    let matches_user_and_verb = allows(rule.at("users"), &subject.user)
+        && subject.groups.iter().any(|group| allows(rule.at("userGroups"), group))
         && allows(rule.at("verbs"), &access.verb);
     let (groups, namespaces) = (rule.at("resources"), rule.at("namespaces"));
     if groups.is_empty() && namespaces.is_empty() {
-        return is_asker && allows(rule.at("nonResourceURLs"), &access.path);
+        return matches_user_and_verb && allows(rule.at("nonResourceURLs"), &access.path);
     }
-    let whole = format!("{}/{}", access.resource, access.subresource);
-    let names = |group: &Value| {
+    let resource_path = format!("{}/{}", access.resource, access.subresource);
+    let matches_group = |group: &Value| {
         group.at("group").text() == access.group
-            && allows(group.at("resources"), whole.trim_end_matches('/'))
+            && allows(group.at("resources"), resource_path.trim_end_matches('/'))
             && allows(group.at("resourceNames"), &access.name)
     };
-    is_asker
+    matches_user_and_verb
         && access.path.is_empty()
         && allows(namespaces, &access.namespace)
-        && (groups.is_empty() || groups.items().iter().any(names))
+        && (groups.is_empty() || groups.items().iter().any(matches_group))
 }

@@ -12,7 +12,7 @@ use orrery_api::{HttpRequest, List, Reason, Status, Str, quote};
 
 /// Replaces the connection's identity in `request` with the bearer token from the `Authorization`
 /// header, if the header is set.
-pub fn shown(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
+pub fn with_header_credentials(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
     let credentials = http.header("authorization");
     if credentials.is_empty() {
         return request.clone();
@@ -24,19 +24,21 @@ pub fn shown(request: &Arc<Request>, http: &HttpRequest) -> Arc<Request> {
 
 /// Returns `request` with `subject`, the owner of its token, as the user. Self reviews are
 /// rewritten to that user too.
-pub fn proved(request: &Request, who: &Subject) -> Request {
-    let own =
-        |asked: &Subject| if asked.user == request.user { who.clone() } else { asked.clone() };
+pub fn with_subject(request: &Request, subject: &Subject) -> Request {
+    let resolve =
+        |named: &Subject| if named.user == request.user { subject.clone() } else { named.clone() };
     let call = match &request.call {
         Call::Review(review) => Call::Review(match review {
-            Review::Access(of, access) => Review::Access(own(of), access.clone()),
-            Review::Rules(of, namespace) => Review::Rules(own(of), namespace.clone()),
-            Review::Who(of) => Review::Who(own(of)),
+            Review::Access(reviewed, access) => Review::Access(resolve(reviewed), access.clone()),
+            Review::Rules(reviewed, namespace) => {
+                Review::Rules(resolve(reviewed), namespace.clone())
+            }
+            Review::Who(reviewed) => Review::Who(resolve(reviewed)),
             Review::Token(token) => Review::Token(token.clone()),
         }),
         call => call.clone(),
     };
-    let Subject { user, groups } = who.clone();
+    let Subject { user, groups } = subject.clone();
     Request { user, groups, call, ..request.clone() }
 }
 
@@ -58,13 +60,13 @@ pub fn identify(
     let groups: Vec<Str> = http.headers_named("impersonate-group").map(Str::from).collect();
     if user.is_empty() {
         if groups.is_empty() {
-            return Ok((*impersonated(cache, &Arc::new(identified))?).clone());
+            return Ok((*impersonate(cache, &Arc::new(identified))?).clone());
         }
         let text = "requested [{Group}] without impersonating a user";
         return Err(Status::internal_error(text));
     }
     identified.acts_as = Some(Subject { user: user.into(), groups: groups.into() });
-    Ok((*impersonated(cache, &Arc::new(identified))?).clone())
+    Ok((*impersonate(cache, &Arc::new(identified))?).clone())
 }
 
 fn unauthorized() -> Status {
@@ -73,27 +75,27 @@ fn unauthorized() -> Status {
 
 /// Switches `request` to the impersonated user, if the caller is authorized to impersonate. Models
 /// WithImpersonation.
-pub fn impersonated(cache: &WatchCache, request: &Arc<Request>) -> Result<Arc<Request>, Status> {
+pub fn impersonate(cache: &WatchCache, request: &Arc<Request>) -> Result<Arc<Request>, Status> {
     let Some(Subject { user, groups }) = &request.acts_as else { return Ok(request.clone()) };
     if request.user.is_empty() {
         return Err(unauthorized());
     }
     let account = user.strip_prefix("system:serviceaccount:").and_then(|it| it.split_once(':'));
-    let claim = match account {
+    let target = match account {
         Some((namespace, name)) => ("serviceaccounts", namespace, name),
         None => ("users", "", user.as_str()),
     };
-    let groups_claimed = groups.iter().map(|group| ("groups", "", group.as_str()));
-    for (resource, namespace, name) in [claim].into_iter().chain(groups_claimed) {
-        if !authorization::may_act_as(cache, request, (resource, namespace, name)) {
-            let (who, name) = (quote(&request.user), quote(name));
-            let place = match namespace {
+    let target_groups = groups.iter().map(|group| ("groups", "", group.as_str()));
+    for (resource, namespace, name) in [target].into_iter().chain(target_groups) {
+        if !authorization::can_impersonate(cache, request, (resource, namespace, name)) {
+            let (caller, name) = (quote(&request.user), quote(name));
+            let scope = match namespace {
                 "" => "at the cluster scope".to_owned(),
                 namespace => format!("in the namespace {}", quote(namespace)),
             };
             let text = format!(
-                "{resource} {name} is forbidden: User {who} cannot impersonate resource \
-                 \"{resource}\" in API group \"\" {place}"
+                "{resource} {name} is forbidden: User {caller} cannot impersonate resource \
+                 \"{resource}\" in API group \"\" {scope}"
             );
             return Err(Status::new(403, Reason::Forbidden, text));
         }

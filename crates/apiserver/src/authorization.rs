@@ -18,10 +18,10 @@ use orrery_sim::{Set, Time};
 const MASTERS: &str = "system:masters";
 /// Users that need no role: the apiserver's loopback client and the shared identity of the stand-in
 /// kubelets.
-const UNBOUND: [&str; 2] = ["system:apiserver", "system:node"];
+const PRIVILEGED_USERS: [&str; 2] = ["system:apiserver", "system:node"];
 /// Maximum number of cached decisions; more than components need, unless there are custom
 /// resources.
-const KNOWN_MAX: usize = 1024;
+const CACHED_MAX: usize = 1024;
 /// The administrator's user name and its UID in the token file.
 const ADMIN: (&str, &str) = ("kubernetes-admin", "1");
 
@@ -30,38 +30,38 @@ const ADMIN: (&str, &str) = ("kubernetes-admin", "1");
 /// The key is (user, verb, resource, subresource, lease). An entry covers all objects, except for
 /// Leases, where access is granted by name.
 #[derive(Clone, Debug, Default)]
-pub struct Known(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
+pub struct AuthzCache(Set<(Str, &'static str, Resource, &'static str, Option<Key>)>);
 
-impl Known {
+impl AuthzCache {
     /// Returns the same result as [`authorize`], using the cached decisions for components.
-    pub fn refusal(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
+    pub fn denial(&mut self, cache: &WatchCache, request: &Request) -> Option<Status> {
         let (call, user) = (&request.call, &request.user);
         let is_component = user.starts_with("system:kube-")
             || user.starts_with("system:serviceaccount:kube-system:");
         // Components send no groups; the same user name with groups has different permissions.
-        let is_itself = request.acts_as.is_none() && request.groups.is_empty();
-        if !is_component || !is_itself || matches!(call, Call::Http(_)) {
-            return refusal(cache, request);
+        let is_plain_identity = request.acts_as.is_none() && request.groups.is_empty();
+        if !is_component || !is_plain_identity || matches!(call, Call::Http(_)) {
+            return authorize(cache, request);
         }
         let is_named = call.resource() == Resource::LEASES && !call.name().is_empty();
         let lease = is_named.then(|| Key::new(call.namespace(), call.name()));
-        let right = (user.clone(), call.verb(), call.resource(), part(call), lease);
-        if self.0.contains_key(&right) {
+        let permission = (user.clone(), call.verb(), call.resource(), subresource(call), lease);
+        if self.0.contains_key(&permission) {
             return None;
         }
-        let refusal = refusal(cache, request);
-        let anything = Access { name: Str::default(), namespace: Str::default(), ..access(call) };
-        if refusal.is_none() && (is_named || is_allowed(cache, &who(request), &anything)) {
-            if self.0.len() >= KNOWN_MAX {
+        let denial = authorize(cache, request);
+        let any_object = Access { name: Str::default(), namespace: Str::default(), ..access(call) };
+        if denial.is_none() && (is_named || is_allowed(cache, &subject(request), &any_object)) {
+            if self.0.len() >= CACHED_MAX {
                 self.0 = Set::new();
             }
-            self.0.add(right);
+            self.0.add(permission);
         }
-        refusal
+        denial
     }
 
     /// Clears the cache if `changes` include a role or a binding.
-    pub fn follow(&mut self, changes: &[Arc<Change>]) {
+    pub fn invalidate(&mut self, changes: &[Arc<Change>]) {
         let mut changed = changes.iter().map(|change| change.object().resource());
         if changed.any(|resource| resource.info().group == "rbac.authorization.k8s.io") {
             self.0 = Set::new();
@@ -71,7 +71,7 @@ impl Known {
 
 /// Returns the error for an unauthenticated or unauthorized request, or `None` if it is allowed.
 /// Models WithAuthentication and WithAuthorization.
-pub fn refusal(cache: &WatchCache, request: &Request) -> Option<Status> {
+pub fn authorize(cache: &WatchCache, request: &Request) -> Option<Status> {
     if request.user.is_empty() {
         return Some(Status::new(401, Reason::Unauthorized, "Unauthorized"));
     }
@@ -80,28 +80,28 @@ pub fn refusal(cache: &WatchCache, request: &Request) -> Option<Status> {
     if is_trusted || matches!(call, Call::Discover) {
         return None;
     }
-    let who = who(request);
+    let subject = subject(request);
     if let Call::Review(review) = call {
-        return review_refusal(cache, &who, review);
+        return authorize_review(cache, &subject, review);
     }
     let access = access(call);
-    if let Err(why) = decide(cache, &who, &access, fields(call)) {
-        let measures = measures(call).is_some_and(|part| {
-            let access = Access { subresource: part.into(), ..access.clone() };
-            decide(cache, &who, &access, None).is_ok()
+    if let Err(reason) = run_authorizers(cache, &subject, &access, field_selector(call)) {
+        let is_metrics_allowed = kubelet_subresource(call).is_some_and(|subresource| {
+            let access = Access { subresource: subresource.into(), ..access.clone() };
+            run_authorizers(cache, &subject, &access, None).is_ok()
         });
-        if !measures {
-            return Some(refused(&request.user, call.resource(), &access, &why));
+        if !is_metrics_allowed {
+            return Some(forbidden(&request.user, call.resource(), &access, &reason));
         }
     }
-    let node =
-        node_authorizer::identity(&who).filter(|_| cache.options.admits_by("NodeRestriction"))?;
-    node_restriction::refusal(cache, node, call)
+    let node = node_authorizer::node_identity(&subject)
+        .filter(|_| cache.options.admits_by("NodeRestriction"))?;
+    node_restriction::check(cache, node, call)
 }
 
 /// Returns the `metrics` or `stats` subresource for a proxied kubelet request. Permission on it
 /// suffices, without `nodes/proxy`. Models pkg/kubelet/server/auth.go.
-fn measures(call: &Call) -> Option<&'static str> {
+fn kubelet_subresource(call: &Call) -> Option<&'static str> {
     let Call::Connect { resource: Resource::NODES, how, .. } = call else { return None };
     let Connect::Proxy(options) = &**how else { return None };
     let path = options.request.path.as_str();
@@ -113,28 +113,34 @@ fn measures(call: &Call) -> Option<&'static str> {
 }
 
 /// Returns the error for an unauthorized request to an aggregated API, or `None` if it is allowed.
-pub fn refusal_of(cache: &WatchCache, request: &Request, access: &Access) -> Option<Status> {
+pub fn authorize_aggregated(
+    cache: &WatchCache,
+    request: &Request,
+    access: &Access,
+) -> Option<Status> {
     if request.acts_as.is_none() && is_trusted(&request.user) {
         return None;
     }
-    let why = decide(cache, &who(request), access, None).err()?;
+    let reason = run_authorizers(cache, &subject(request), access, None).err()?;
     let text = match access.resource.as_str() {
         "" => format!("User {} cannot get path {}", quote(&request.user), quote(&access.path)),
         resource => format!(
             "{resource}.{} is forbidden: {}",
             access.group,
-            cannot(&request.user, access, &why)
+            forbidden_message(&request.user, access, &reason)
         ),
     };
     Some(Status::new(403, Reason::Forbidden, text))
 }
 
 /// Returns the error if `subject` may not create this kind of review, or `None` if allowed.
-fn review_refusal(cache: &WatchCache, who: &Subject, review: &Review) -> Option<Status> {
+fn authorize_review(cache: &WatchCache, subject: &Subject, review: &Review) -> Option<Status> {
     const AUTHENTICATION: &str = "authentication.k8s.io";
     const AUTHORIZATION: &str = "authorization.k8s.io";
     let (group, resource) = match review {
-        Review::Access(of, _) if of.user == who.user => (AUTHORIZATION, "selfsubjectaccessreviews"),
+        Review::Access(reviewed, _) if reviewed.user == subject.user => {
+            (AUTHORIZATION, "selfsubjectaccessreviews")
+        }
         Review::Access(..) => (AUTHORIZATION, "subjectaccessreviews"),
         Review::Rules(..) => (AUTHORIZATION, "selfsubjectrulesreviews"),
         Review::Token(_) => (AUTHENTICATION, "tokenreviews"),
@@ -142,20 +148,26 @@ fn review_refusal(cache: &WatchCache, who: &Subject, review: &Review) -> Option<
     };
     let (verb, group, resource) = ("create".into(), group.into(), resource.into());
     let access = Access { verb, group, resource, ..Access::default() };
-    let why = decide(cache, who, &access, None).err()?;
+    let reason = run_authorizers(cache, subject, &access, None).err()?;
     let (resource, group) = (&access.resource, &access.group);
-    let text = format!("{resource}.{group} is forbidden: {}", cannot(&who.user, &access, &why));
+    let text = format!(
+        "{resource}.{group} is forbidden: {}",
+        forbidden_message(&subject.user, &access, &reason)
+    );
     Some(Status::new(403, Reason::Forbidden, text))
 }
 
 /// Returns the user of a request, including the implied groups.
-pub fn who(request: &Request) -> Subject {
+pub fn subject(request: &Request) -> Subject {
     let (user, mut groups) = (request.user.clone(), request.groups.clone());
     // A kubelet's certificate includes the group; an impersonator must pass it explicitly.
-    if groups.is_empty() && request.acts_as.is_none() && user.starts_with(node_authorizer::USERS) {
+    if groups.is_empty()
+        && request.acts_as.is_none()
+        && user.starts_with(node_authorizer::USER_PREFIX)
+    {
         groups = [Str::new_static(node_authorizer::GROUP)].into();
     }
-    full(&Subject { user, groups })
+    with_implied_groups(&Subject { user, groups })
 }
 
 /// Returns the authorization attributes of a call. Models
@@ -171,10 +183,10 @@ pub fn access(call: &Call) -> Access {
         Resource::NAMESPACES if !matches!(call, Call::Create { .. }) => call.name(),
         _ => call.namespace(),
     };
-    let name = match (call, fields(call)) {
+    let name = match (call, field_selector(call)) {
         (Call::Create { .. }, _) => "",
         // A `metadata.name` field selector scopes the request to that object.
-        (_, Some(fields)) => fields.required("metadata.name").map_or("", Str::as_str),
+        (_, Some(selector)) => selector.required("metadata.name").map_or("", Str::as_str),
         _ => call.name(),
     };
     let info = resource.info();
@@ -182,7 +194,7 @@ pub fn access(call: &Call) -> Access {
         verb: Str::new_static(call.verb()),
         group: Str::new_static(info.group),
         resource: Str::new_static(info.plural),
-        subresource: Str::new_static(part(call)),
+        subresource: Str::new_static(subresource(call)),
         name: name.into(),
         namespace: namespace.into(),
         path: Str::default(),
@@ -190,20 +202,20 @@ pub fn access(call: &Call) -> Access {
 }
 
 /// Returns the subresource of a call, or an empty string.
-fn part(call: &Call) -> &'static str {
+fn subresource(call: &Call) -> &'static str {
     match call {
         Call::Bind { .. } => "binding",
         Call::Token { .. } => "token",
         Call::Connect { how, .. } => how.part().name(),
-        Call::Get { part, .. } | Call::Update { part, .. } | Call::Patch { part, .. } => {
-            part.name()
-        }
+        Call::Get { part: subresource, .. }
+        | Call::Update { part: subresource, .. }
+        | Call::Patch { part: subresource, .. } => subresource.name(),
         _ => "",
     }
 }
 
 /// Returns the field selector of a collection call.
-fn fields(call: &Call) -> Option<&FieldSelector> {
+fn field_selector(call: &Call) -> Option<&FieldSelector> {
     match call {
         Call::List(selection)
         | Call::Watch { selection, .. }
@@ -213,41 +225,44 @@ fn fields(call: &Call) -> Option<&FieldSelector> {
 }
 
 /// Builds the 403 status for a denied request. Models responsewriters.Forbidden.
-fn refused(user: &str, resource: Resource, access: &Access, why: &str) -> Status {
+fn forbidden(user: &str, resource: Resource, access: &Access, reason: &str) -> Status {
     if !access.path.is_empty() {
         let (user, verb) = (quote(user), &access.verb);
         let text = format!("forbidden: User {user} cannot {verb} path {}", quote(&access.path));
         return Status::new(403, Reason::Forbidden, text);
     }
-    Status::forbidden(resource, &access.name, &cannot(user, access, why))
+    Status::forbidden(resource, &access.name, &forbidden_message(user, access, reason))
 }
 
 /// Formats the `User … cannot …` message.
-fn cannot(user: &str, access: &Access, why: &str) -> String {
+fn forbidden_message(user: &str, access: &Access, reason: &str) -> String {
     let (user, verb) = (quote(user), &access.verb);
-    let part = match access.subresource.as_str() {
+    let subresource = match access.subresource.as_str() {
         "" => String::new(),
-        part => format!("/{part}"),
+        subresource => format!("/{subresource}"),
     };
-    let place = match access.namespace.as_str() {
+    let scope = match access.namespace.as_str() {
         "" => "at the cluster scope".to_owned(),
         namespace => format!("in the namespace {}", quote(namespace)),
     };
-    let why = if why.is_empty() { String::new() } else { format!(": {why}") };
+    let reason = if reason.is_empty() { String::new() } else { format!(": {reason}") };
     format!(
-        "User {user} cannot {verb} resource \"{}{part}\" in API group {} {place}{why}",
+        "User {user} cannot {verb} resource \"{}{subresource}\" in API group {} {scope}{reason}",
         access.resource,
         quote(&access.group)
     )
 }
 
 /// Returns whether the caller may impersonate a user, a group or a service account.
-pub fn may_act_as(
+pub fn can_impersonate(
     cache: &WatchCache,
     request: &Request,
     (resource, namespace, other): (&str, &str, &str),
 ) -> bool {
-    let who = full(&Subject { user: request.user.clone(), groups: request.groups.clone() });
+    let subject = with_implied_groups(&Subject {
+        user: request.user.clone(),
+        groups: request.groups.clone(),
+    });
     let access = Access {
         verb: Str::new_static("impersonate"),
         resource: resource.into(),
@@ -255,48 +270,50 @@ pub fn may_act_as(
         name: other.into(),
         ..Access::default()
     };
-    is_trusted(&request.user) || decide(cache, &who, &access, None).is_ok()
+    is_trusted(&request.user) || run_authorizers(cache, &subject, &access, None).is_ok()
 }
 
 /// Returns whether a user bypasses authorization.
 fn is_trusted(user: &str) -> bool {
-    user == ADMIN.0 || UNBOUND.contains(&user)
+    user == ADMIN.0 || PRIVILEGED_USERS.contains(&user)
 }
 
 /// Returns whether the caller is a superuser; `subject` must include the implied groups. Models
 /// EscalationAllowed.
-pub fn is_almighty(who: &Subject, request: &Request) -> bool {
+pub fn is_superuser(subject: &Subject, request: &Request) -> bool {
     request.acts_as.is_none() && is_trusted(&request.user)
-        || who.groups.iter().any(|group| group == MASTERS)
+        || subject.groups.iter().any(|group| group == MASTERS)
 }
 
 /// Returns whether `subject`, including its implied groups, is allowed `access`.
-pub fn is_allowed(cache: &WatchCache, who: &Subject, access: &Access) -> bool {
-    decide(cache, who, access, None).is_ok()
+pub fn is_allowed(cache: &WatchCache, subject: &Subject, access: &Access) -> bool {
+    run_authorizers(cache, subject, access, None).is_ok()
 }
 
 /// Evaluates an access, rules, token or self-subject review.
 pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
     match review {
-        Review::Access(who, access) => {
-            let decision = decide(cache, &full(who), access, None);
+        Review::Access(subject, access) => {
+            let decision = run_authorizers(cache, &with_implied_groups(subject), access, None);
             let mut status = Value::map([("allowed", Value::from(decision.is_ok()))]);
-            let (Ok(why) | Err(why)) = decision;
-            if !why.is_empty() {
-                *status.entry("reason") = why.into();
+            let (Ok(reason) | Err(reason)) = decision;
+            if !reason.is_empty() {
+                *status.entry("reason") = reason.into();
             }
             status
         }
-        Review::Rules(who, namespace) => {
-            let rules = rbac::rules(cache, &full(who), namespace);
+        Review::Rules(subject, namespace) => {
+            let rules = rbac::rules(cache, &with_implied_groups(subject), namespace);
             Value::map([("rules", rules.into())])
         }
         Review::Token(token) => tokens::review(cache, token, now),
-        Review::Who(who) => {
-            let who = full(who);
-            let groups: Value = who.groups.iter().map(|group| Value::Str(group.clone())).collect();
-            let mut info = Value::map([("groups", groups), ("username", who.user.clone().into())]);
-            if who.user == ADMIN.0 {
+        Review::Who(subject) => {
+            let subject = with_implied_groups(subject);
+            let groups: Value =
+                subject.groups.iter().map(|group| Value::Str(group.clone())).collect();
+            let mut info =
+                Value::map([("groups", groups), ("username", subject.user.clone().into())]);
+            if subject.user == ADMIN.0 {
                 *info.entry("uid") = ADMIN.1.into();
             }
             info
@@ -305,56 +322,56 @@ pub fn review(cache: &WatchCache, review: &Review, now: Time) -> Value {
 }
 
 /// Adds the implied groups to a subject. Models the authenticators and the impersonation filter.
-pub fn full(who: &Subject) -> Subject {
-    let mut groups: Vec<Str> = who.groups.to_vec();
+pub fn with_implied_groups(subject: &Subject) -> Subject {
+    let mut groups: Vec<Str> = subject.groups.to_vec();
     if groups.is_empty() {
-        if who.user == ADMIN.0 {
+        if subject.user == ADMIN.0 {
             groups.push(MASTERS.into());
         }
-        let account = who.user.strip_prefix("system:serviceaccount:");
+        let account = subject.user.strip_prefix("system:serviceaccount:");
         if let Some((namespace, _)) = account.and_then(|account| account.split_once(':')) {
             groups.push("system:serviceaccounts".into());
             groups.push(format!("system:serviceaccounts:{namespace}").into());
         }
     }
-    let everyone = match who.user.as_str() {
+    let base_group = match subject.user.as_str() {
         "system:anonymous" => "system:unauthenticated",
         _ => "system:authenticated",
     };
-    if !groups.iter().any(|group| group == everyone) {
-        groups.push(everyone.into());
+    if !groups.iter().any(|group| group == base_group) {
+        groups.push(base_group.into());
     }
-    Subject { user: who.user.clone(), groups: groups.into() }
+    Subject { user: subject.user.clone(), groups: groups.into() }
 }
 
 /// Runs the authorizers in order; `subject` must include the implied groups. Both results carry a
 /// reason, which may be empty. Models the union authorizer.
-fn decide(
+fn run_authorizers(
     cache: &WatchCache,
-    who: &Subject,
+    subject: &Subject,
     access: &Access,
-    fields: Option<&FieldSelector>,
+    selector: Option<&FieldSelector>,
 ) -> Result<String, String> {
     let options = &cache.options;
-    if who.groups.iter().any(|group| group == MASTERS) || options.authorizes_by("AlwaysAllow") {
+    if subject.groups.iter().any(|group| group == MASTERS) || options.authorizes_by("AlwaysAllow") {
         return Ok(String::new());
     }
-    let node = node_authorizer::identity(who).filter(|_| options.authorizes_by("Node"));
-    let mut why = Vec::new();
+    let node = node_authorizer::node_identity(subject).filter(|_| options.authorizes_by("Node"));
+    let mut reasons = Vec::new();
     if let Some(node) = node {
-        match node_authorizer::decide(cache, node, access, fields) {
+        match node_authorizer::authorize(cache, node, access, selector) {
             Ok(()) => return Ok(String::new()),
-            Err(reason) => why.push(reason),
+            Err(reason) => reasons.push(reason),
         }
     }
-    let decided = match options.authorizes_by("RBAC") {
-        true => rbac::decide(cache, who, access),
+    let decision = match options.authorizes_by("RBAC") {
+        true => rbac::authorize(cache, subject, access),
         false if options.authorizes_by("AlwaysDeny") => Err("Everything is forbidden.".to_owned()),
         false => Err(String::new()),
     };
-    decided.map_err(|reason| {
-        why.push(reason);
-        why.retain(|reason| !reason.is_empty());
-        why.join("\n")
+    decision.map_err(|reason| {
+        reasons.push(reason);
+        reasons.retain(|reason| !reason.is_empty());
+        reasons.join("\n")
     })
 }

@@ -10,16 +10,17 @@ use orrery_sim::Time;
 
 /// Authenticates a token such as `abcdef.0123456789abcdef`. Returns `None` if it is unknown,
 /// expired or not usable for authentication.
-pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let token = Token::parse(token)?;
     let key = Key::new("kube-system", &bootstrap::name_of(&token.id));
-    let kept = cache.get(Resource::SECRETS, &key)?.to_value();
-    let is_it = kept.at("type").text() == bootstrap::TYPE && Token::kept(&kept)? == token;
-    let terms = Terms::kept(&kept);
-    let own = [Str::new_static("system:bootstrappers")].into_iter();
-    (is_it && terms.allow("authentication", now)).then(|| Subject {
+    let secret = cache.get(Resource::SECRETS, &key)?.to_value();
+    let is_match =
+        secret.at("type").text() == bootstrap::TYPE && Token::from_secret(&secret)? == token;
+    let terms = Terms::from_secret(&secret);
+    let base_group = [Str::new_static("system:bootstrappers")].into_iter();
+    (is_match && terms.allow("authentication", now)).then(|| Subject {
         user: format!("system:bootstrap:{}", token.id).into(),
-        groups: own.chain(terms.groups.iter().map(Str::from)).collect(),
+        groups: base_group.chain(terms.groups.iter().map(Str::from)).collect(),
     })
 }
 
@@ -29,7 +30,7 @@ mod tests {
     use orrery_api::{Object, Value, base64};
 
     #[test]
-    fn a_token_is_good_until_it_ends() {
+    fn token_is_valid_until_it_expires() {
         let data = [
             ("auth-extra-groups", "system:bootstrappers:a,system:bootstrappers:b"),
             ("expiration", "1970-01-01T01:00:00Z"),
@@ -45,13 +46,13 @@ mod tests {
             ("data", Value::map(data)),
         ]);
         let mut cache = WatchCache::default();
-        cache.hold(Object::load(Resource::SECRETS, &secret));
-        let who = |token: &str, secs| subject(&cache, token, Time::from_secs(secs));
-        let found = who("abcdef.0123456789abcdef", 3_599).expect("the token is valid");
+        cache.insert(Object::load(Resource::SECRETS, &secret));
+        let subject_at = |token: &str, secs| authenticate(&cache, token, Time::from_secs(secs));
+        let found = subject_at("abcdef.0123456789abcdef", 3_599).expect("the token is valid");
         assert_eq!((found.user.as_str(), found.groups.len()), ("system:bootstrap:abcdef", 3));
-        assert_eq!(who("abcdef.0123456789abcdef", 3_600), None);
+        assert_eq!(subject_at("abcdef.0123456789abcdef", 3_600), None);
         for wrong in ["abcdef.0123456789abcdeg", "abcdeg.0123456789abcdef", "abcdef", ""] {
-            assert_eq!(who(wrong, 1), None, "{wrong}");
+            assert_eq!(subject_at(wrong, 1), None, "{wrong}");
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use std::sync::{Arc, OnceLock};
 
-use super::rbac::Bindings;
+use super::rbac::BindingIndex;
 use super::storage::{Stored, change_of, object_at};
 use orrery_api::types::Pod;
 use orrery_api::{Change, Collection, Key, Object, Resource, Str};
@@ -29,17 +29,17 @@ pub struct WatchCache {
     changes: Log<Arc<Change>>,
     revision: u64,
     /// The newest revision that is no longer in the history.
-    forgotten: u64,
+    trimmed_revision: u64,
     /// An index of pods by node, built on first use and maintained from then on. Most clusters
     /// never need it.
-    bound: OnceLock<Set<(Str, Key)>>,
+    pods_by_node: OnceLock<Set<(Str, Key)>>,
     /// An index of role bindings by subject, also lazy: administrators and most components need no
     /// role.
-    bindings: OnceLock<Bindings>,
+    bindings: OnceLock<BindingIndex>,
 }
 
 /// Returns a pod's entry in the by-node index, or `None` if it is not bound.
-fn place(object: &Object) -> Option<(Str, Key)> {
+fn node_index_entry(object: &Object) -> Option<(Str, Key)> {
     let node = &object.get::<Pod>()?.spec.node_name;
     (!node.is_empty()).then(|| (node.clone(), object.key()))
 }
@@ -51,7 +51,7 @@ impl WatchCache {
     }
     /// Builds the cache from the contents of etcd at `revision`.
     pub fn load(kvs: &[Arc<KeyValue<Stored>>], revision: u64) -> Self {
-        let mut cache = Self { revision, forgotten: revision, ..Self::default() };
+        let mut cache = Self { revision, trimmed_revision: revision, ..Self::default() };
         for object in kvs.iter().filter_map(|kv| object_at(kv)) {
             cache.collections.entry(object.resource()).or_default().insert(object);
         }
@@ -59,7 +59,7 @@ impl WatchCache {
     }
 
     #[cfg(test)]
-    pub fn hold(&mut self, object: Object) {
+    pub fn insert(&mut self, object: Object) {
         self.collections.entry(object.resource()).or_default().insert(object);
     }
 
@@ -80,38 +80,42 @@ impl WatchCache {
     /// Returns the pods bound to a node.
     pub fn pods_on(&self, node: &str) -> impl Iterator<Item = &Object> {
         let pods = self.collection(Resource::PODS);
-        let bound = self.bound.get_or_init(|| {
-            let places = pods.into_iter().flat_map(Collection::iter).filter_map(place);
-            places.map(|place| (place, ())).collect()
+        let pods_by_node = self.pods_by_node.get_or_init(|| {
+            let entries = pods.into_iter().flat_map(Collection::iter).filter_map(node_index_entry);
+            entries.map(|entry| (entry, ())).collect()
         });
         let node = Str::from(node);
-        let on_node = bound.range((node.clone(), Key::default())..);
-        let on_node = on_node.take_while(move |((on, _), ())| *on == node);
+        let on_node = pods_by_node.range((node.clone(), Key::default())..);
+        let on_node = on_node.take_while(move |((bound_node, _), ())| *bound_node == node);
         on_node.filter_map(move |((_, key), ())| pods?.get(key))
     }
 
     /// Returns the index of role bindings by subject.
-    pub fn bindings(&self) -> &Bindings {
-        self.bindings.get_or_init(|| Bindings::of(self))
+    pub fn bindings(&self) -> &BindingIndex {
+        self.bindings.get_or_init(|| BindingIndex::of(self))
     }
 
     /// Applies etcd events up to `revision` and returns them as object changes.
-    pub fn follow(&mut self, events: &[Arc<Event<Stored>>], revision: u64) -> Vec<Arc<Change>> {
+    pub fn apply_events(
+        &mut self,
+        events: &[Arc<Event<Stored>>],
+        revision: u64,
+    ) -> Vec<Arc<Change>> {
         let mut changes = Vec::with_capacity(events.len());
         for change in events.iter().filter_map(|event| change_of(event)) {
             let resource = change.object().resource();
-            if let Some(bound) = self.bound.get_mut()
+            if let Some(pods_by_node) = self.pods_by_node.get_mut()
                 && resource == Resource::PODS
             {
-                let place = |object: &Option<Object>| object.as_ref().and_then(place);
-                let (before, after) = (place(&change.before), place(&change.after));
+                let entry = |object: &Option<Object>| object.as_ref().and_then(node_index_entry);
+                let (before, after) = (entry(&change.before), entry(&change.after));
                 if before != after {
-                    before.into_iter().for_each(|place| _ = bound.remove(&place));
-                    after.into_iter().for_each(|place| _ = bound.add(place));
+                    before.into_iter().for_each(|entry| _ = pods_by_node.remove(&entry));
+                    after.into_iter().for_each(|entry| _ = pods_by_node.add(entry));
                 }
             }
             if let Some(bindings) = self.bindings.get_mut() {
-                bindings.follow(&change);
+                bindings.apply_change(&change);
             }
             self.collections.entry(resource).or_default().follow(&change);
             let at = self.changes.push(change.clone());
@@ -124,7 +128,8 @@ impl WatchCache {
         self.revision = self.revision.max(revision);
         if self.changes.len() > HISTORY_MAX + HISTORY_MAX / 8 {
             let cut = self.changes.end() - HISTORY_MAX as u64;
-            self.forgotten = self.changes.get(cut - 1).map_or(self.forgotten, |c| c.revision);
+            self.trimmed_revision =
+                self.changes.get(cut - 1).map_or(self.trimmed_revision, |c| c.revision);
             self.changes.cut_front(cut);
         }
         changes
@@ -133,7 +138,7 @@ impl WatchCache {
     /// Returns the changes after `revision`, oldest first, or `None` if the history no longer
     /// reaches back that far.
     pub fn since(&self, revision: u64) -> Option<impl Iterator<Item = &Arc<Change>>> {
-        if revision < self.forgotten {
+        if revision < self.trimmed_revision {
             return None;
         }
         let from = self.changes.partition_point(|change| change.revision <= revision);
@@ -142,6 +147,6 @@ impl WatchCache {
 
     /// Returns the oldest revision from which a watch can start.
     pub fn oldest(&self) -> u64 {
-        self.forgotten
+        self.trimmed_revision
     }
 }

@@ -31,13 +31,13 @@ impl Apiserver {
             success: vec![Op::Put { key: KEY.into(), value: Stored::Text(text.into()), lease: 0 }],
             failure: vec![Op::Range { range: KeyRange::one(KEY), revision: 0, limit: 0 }],
         };
-        self.ask_store(COMPACT, etcd::Request::Txn(txn), Duration::ZERO, out);
+        self.send_to_etcd(COMPACT, etcd::Request::Txn(txn), Duration::ZERO, out);
         out.timer(self.settings.compaction_interval, Timer::Compact);
     }
 
     pub(super) fn on_compacted(&mut self, response: &etcd::Response<Stored>, out: &mut Out) {
         let Ok(etcd::Reply::Txn(result)) = &response.result else { return };
-        let known = self.compactor.revision;
+        let previous = self.compactor.revision;
         self.compactor.revision = response.revision;
         if !result.succeeded {
             // Another apiserver won; the next round compares against the version it wrote.
@@ -47,9 +47,9 @@ impl Apiserver {
             return;
         }
         self.compactor.version += 1;
-        if known > 1 {
-            let request = etcd::Request::Compact { revision: known };
-            self.ask_store(COMPACT, request, Duration::ZERO, out);
+        if previous > 1 {
+            let request = etcd::Request::Compact { revision: previous };
+            self.send_to_etcd(COMPACT, request, Duration::ZERO, out);
         }
     }
 }

@@ -2,8 +2,8 @@
 //!
 //! Models apiserver/pkg/storage/etcd3/lease_manager.go.
 
-use super::answers::store_error;
-use super::jobs::{Job, Stage};
+use super::inflight::{JobState, RequestJob};
+use super::responses::store_error;
 use super::storage::Stored;
 use super::{Apiserver, LEASE, Out};
 use orrery_api::Resource;
@@ -26,16 +26,16 @@ impl Apiserver {
         {
             return Some(lease);
         }
-        let asked = self.jobs.values().any(|job| matches!(job.stage, Stage::Lease));
-        if !asked {
+        let is_requested = self.inflight.values().any(|job| matches!(job.state, JobState::Lease));
+        if !is_requested {
             let ttl_secs = (self.settings.event_ttl + EVENT_LEASE_REUSE).as_secs();
-            self.ask_store(LEASE, etcd::Request::LeaseGrant { ttl_secs }, Duration::ZERO, out);
+            self.send_to_etcd(LEASE, etcd::Request::LeaseGrant { ttl_secs }, Duration::ZERO, out);
         }
         None
     }
 
     /// Handles the lease grant response, and resumes or fails the waiting requests.
-    pub(super) fn on_leased(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
+    pub(super) fn on_lease_granted(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
         match response.result {
             Ok(etcd::Reply::Granted { id, .. }) => {
                 self.event_lease = Some((id, out.now() + EVENT_LEASE_REUSE));
@@ -53,10 +53,10 @@ impl Apiserver {
         }
     }
 
-    fn take_lease_waiters(&mut self) -> Vec<Job> {
-        let waits = |job: &Job| matches!(job.stage, Stage::Lease);
+    fn take_lease_waiters(&mut self) -> Vec<RequestJob> {
+        let is_waiting = |job: &RequestJob| matches!(job.state, JobState::Lease);
         let ids: Vec<u32> =
-            self.jobs.iter().filter(|(_, job)| waits(job)).map(|(id, _)| *id).collect();
-        ids.into_iter().filter_map(|id| self.jobs.remove(&id)).collect()
+            self.inflight.iter().filter(|(_, job)| is_waiting(job)).map(|(id, _)| *id).collect();
+        ids.into_iter().filter_map(|id| self.inflight.remove(&id)).collect()
     }
 }

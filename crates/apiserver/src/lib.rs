@@ -10,7 +10,6 @@
 mod admission;
 mod aggregation;
 mod allocation;
-mod answers;
 mod audit;
 mod authentication;
 mod authorization;
@@ -18,14 +17,14 @@ mod bootstrap;
 mod bootstrap_tokens;
 mod cache;
 mod compaction;
-mod components;
+mod component_status;
 mod connect;
 mod custom;
 mod escalation;
 mod event_lease;
 mod fairness;
 mod http;
-mod jobs;
+mod inflight;
 mod lists;
 mod node_authorizer;
 mod options;
@@ -34,6 +33,7 @@ pub mod printers;
 mod rbac;
 mod read;
 mod record;
+mod responses;
 mod stages;
 mod storage;
 #[cfg(test)]
@@ -47,16 +47,16 @@ mod write;
 
 use std::sync::Arc;
 
-use admission::webhook_calls::Pending;
-use authorization::Known;
-use bootstrap::Identity;
+use admission::webhook_calls::PendingWebhookCall;
+use authorization::AuthzCache;
+use bootstrap::ServerIdentity;
 use cache::WatchCache;
 use compaction::Compactor;
-use components::Checkup;
-use connect::Reach;
+use component_status::HealthCheck;
+use connect::ProxiedRequest;
 use fairness::Fairness;
-use http::{Counts, Form, Meant};
-use jobs::Job;
+use http::{RequestMetrics, ResponseFormat, Route};
+use inflight::RequestJob;
 use orrery_api::rpc::{
     BEARER, Call, FromNode, Request, Response, Subject, ToClient, ToNode, ToServer,
 };
@@ -66,7 +66,7 @@ use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
 
 pub use options::{Options, Range};
-pub use record::{Answered, Record, What};
+pub use record::{CompletedRequest, Record, RequestInfo};
 pub use stages::{Stage, Stages};
 pub use storage::{PREFIX, Stored, key_of, range_of};
 
@@ -217,22 +217,22 @@ pub type Out = Outbox<Message, Timer, Record>;
 pub struct Apiserver {
     settings: Arc<Settings>,
     rng: Rng,
-    phase: Phase,
+    phase: CachePhase,
     cache: WatchCache,
     watchers: Watchers,
     /// API Priority and Fairness state, including the queued requests.
     fairness: Fairness,
     /// Requests that wait for etcd, the watch cache or webhooks, by request ID.
-    jobs: VecMap<u32, Job>,
-    next: u32,
+    inflight: VecMap<u32, RequestJob>,
+    next_id: u32,
     /// Requests proxied to nodes, by request ID.
-    reaches: VecMap<u32, Reach>,
+    proxied: VecMap<u32, ProxiedRequest>,
     /// Outstanding webhook calls, by request ID.
-    asked: VecMap<u32, Pending>,
+    webhook_calls: VecMap<u32, PendingWebhookCall>,
     /// ComponentStatus requests that wait for health checks.
-    checkups: Vec<Checkup>,
+    health_checks: Vec<HealthCheck>,
     /// Requests that wait for the watch cache, as (revision, request ID).
-    waiting: Vec<(u64, u32)>,
+    revision_waiters: Vec<(u64, u32)>,
     /// The etcd lease for new Events, and the time until which it is reused.
     event_lease: Option<(i64, Time)>,
     compactor: Compactor,
@@ -240,77 +240,79 @@ pub struct Apiserver {
     /// shares the equal parts to save memory.
     last_written: VecMap<(Resource, &'static str, bool), Object>,
     /// Request metrics.
-    counts: Counts,
+    request_counts: RequestMetrics,
     /// The most recent audit log lines.
-    audited: orrery_sim::Log<Str>,
+    audit_lines: orrery_sim::Log<Str>,
     /// Whether the once-per-start bootstrap has completed.
-    has_begun: bool,
-    identity: Identity,
-    rights: Known,
-    aggregated: aggregation::Aggregated,
+    is_bootstrapped: bool,
+    identity: ServerIdentity,
+    authz_cache: AuthzCache,
+    aggregated: aggregation::AggregatedApis,
 }
 
 /// The state of the watch cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Phase {
+enum CachePhase {
     /// The initial list from etcd is in progress.
     Loading,
     /// The cache is watching etcd.
-    Following,
+    Watching,
     /// The etcd connection is lost and the cache is going stale.
-    Lost,
+    Stale,
 }
 
 /// The first of the etcd request IDs reserved for internal use.
 const LOAD: u32 = 1;
-const FOLLOW: u32 = 2;
+const WATCH: u32 = 2;
 const LEASE: u32 = 3;
 const COMPACT: u32 = 4;
 const HEALTH: u32 = 5;
-const FIRST_JOB: u32 = 16;
+const FIRST_REQUEST_ID: u32 = 16;
 
 /// The delay before reconnecting to etcd.
-const RECONNECT: Duration = Duration::from_secs(1);
+const RECONNECT_DELAY: Duration = Duration::from_secs(1);
 
 impl Apiserver {
     /// Creates an apiserver with an empty watch cache.
     pub fn new(settings: Settings, rng: Rng) -> Self {
         Self {
-            identity: Identity::new(&settings.host.0, &rng),
+            identity: ServerIdentity::new(&settings.host.0, &rng),
             settings: Arc::new(settings),
             rng,
-            phase: Phase::Loading,
+            phase: CachePhase::Loading,
             cache: WatchCache::default(),
-            audited: orrery_sim::Log::default(),
+            audit_lines: orrery_sim::Log::default(),
             watchers: Watchers::default(),
             fairness: Fairness::default(),
-            jobs: VecMap::new(),
-            next: FIRST_JOB,
-            reaches: VecMap::new(),
-            asked: VecMap::new(),
-            checkups: Vec::new(),
-            waiting: Vec::new(),
+            inflight: VecMap::new(),
+            next_id: FIRST_REQUEST_ID,
+            proxied: VecMap::new(),
+            webhook_calls: VecMap::new(),
+            health_checks: Vec::new(),
+            revision_waiters: Vec::new(),
             event_lease: None,
             compactor: Compactor::default(),
             last_written: VecMap::new(),
-            counts: Counts::default(),
-            has_begun: false,
-            rights: Known::default(),
-            aggregated: aggregation::Aggregated::default(),
+            request_counts: RequestMetrics::default(),
+            is_bootstrapped: false,
+            authz_cache: AuthzCache::default(),
+            aggregated: aggregation::AggregatedApis::default(),
         }
     }
 
     /// Returns whether etcd is responsive and bootstrap has completed. Models /readyz.
     pub fn is_ready(&self, now: Time) -> bool {
-        self.has_begun && self.is_connected(now)
+        self.is_bootstrapped && self.is_connected(now)
     }
 
     /// Returns whether the watch cache is synced and etcd is responsive.
     fn is_connected(&self, now: Time) -> bool {
         // Upstream's etcd health check times out after two seconds.
-        let patience = Duration::from_secs(2);
-        let stuck = |job: &Job| job.asked_since().is_some_and(|since| now.since(since) > patience);
-        self.phase == Phase::Following && !self.jobs.values().next().is_some_and(stuck)
+        let timeout = Duration::from_secs(2);
+        let stuck = |job: &RequestJob| {
+            job.waiting_for_etcd_since().is_some_and(|since| now.since(since) > timeout)
+        };
+        self.phase == CachePhase::Watching && !self.inflight.values().next().is_some_and(stuck)
     }
 
     /// Returns all cached objects of a resource.
@@ -325,14 +327,14 @@ impl Apiserver {
 
     /// Returns the number of open watches and of in-flight requests.
     pub fn load(&self) -> (usize, usize) {
-        (self.watchers.len(), self.jobs.len())
+        (self.watchers.len(), self.inflight.len())
     }
 
     /// Authenticates a bearer token. Returns `None` unless it is a valid service account token or
     /// bootstrap token.
     pub fn subject_of(&self, token: &str, now: Time) -> Option<Subject> {
-        let own = tokens::subject(&self.cache, token, now);
-        own.or_else(|| bootstrap_tokens::subject(&self.cache, token, now))
+        let service_account = tokens::authenticate(&self.cache, token, now);
+        service_account.or_else(|| bootstrap_tokens::authenticate(&self.cache, token, now))
     }
 
     /// Handles one input.
@@ -349,18 +351,18 @@ impl Apiserver {
             }
             Input::Client(client, ToServer::Cancel(id)) => {
                 self.watchers.remove((client, id));
-                self.let_go(|known| known == (client, id), out);
-                self.fairness.forget(|job| job.client == Some((client, id)));
+                self.cancel_proxied(|other| other == (client, id), out);
+                self.fairness.cancel_queued(|job| job.client == Some((client, id)));
             }
             Input::Client(client, ToServer::Input(id, text)) => {
-                self.pass_input((client, id), text, out);
+                self.forward_stdin((client, id), text, out);
             }
             Input::Node(message) => {
-                if let Some(message) = self.hear_webhook(message, out) {
+                if let Some(message) = self.on_webhook_response(message, out) {
                     self.on_node(message, out);
                 }
             }
-            Input::Well(component) => self.heard_of(component, None, out),
+            Input::Well(component) => self.on_health_result(component, None, out),
             Input::Probe(prober) => {
                 let ready = self.is_ready(out.now());
                 out.send_after(self.settings.costs.read, prober, Message::Probed(ready));
@@ -369,42 +371,42 @@ impl Apiserver {
             Input::Events(events) => self.on_events(events, out),
             Input::Disconnected(peer) if peer == self.settings.etcd => self.on_store_lost(out),
             Input::Disconnected(peer) => {
-                self.forget_client(peer);
-                self.let_go(|(client, _)| client == peer, out);
+                self.on_client_disconnected(peer);
+                self.cancel_proxied(|(client, _)| client == peer, out);
                 self.on_node_lost(peer, out);
-                self.lose_webhooks(peer, out);
-                self.heard_of(peer, Some("connect: connection refused"), out);
+                self.fail_webhooks_on_node(peer, out);
+                self.on_health_result(peer, Some("connect: connection refused"), out);
             }
             Input::Timer(timer) => self.on_timer(timer, out),
         }
-        if self.fairness.is_waited_on {
-            self.give_turns(out);
+        if self.fairness.has_queued {
+            self.dispatch_queued(out);
         }
     }
 
     fn on_timer(&mut self, timer: Timer, out: &mut Out) {
         match timer {
-            Timer::Reconnect if self.phase != Phase::Following => self.reconnect(out),
+            Timer::Reconnect if self.phase != CachePhase::Watching => self.reconnect(out),
             Timer::Reconnect => {}
             Timer::Retry(id) => self.retry(id, out),
-            Timer::TooLarge(id) => self.give_up_waiting(id, out),
-            Timer::GiveUpTurn(id) => self.give_up_turn(id, out),
-            Timer::Bookmarks => self.tell_bookmarks(out),
-            Timer::LastBookmark(id) => self.tell_last_bookmark(id, out),
+            Timer::TooLarge(id) => self.on_revision_timeout(id, out),
+            Timer::GiveUpTurn(id) => self.time_out_queued(id, out),
+            Timer::Bookmarks => self.send_bookmarks(out),
+            Timer::LastBookmark(id) => self.send_last_bookmark(id, out),
             Timer::EndWatch(id) => self.end_watch(id, out),
             Timer::Compact => self.compact(out),
-            Timer::Webhook(number) => self.give_up_webhook(number, out),
+            Timer::Webhook(number) => self.on_webhook_timeout(number, out),
             Timer::Bootstrap => self.bootstrap(out),
         }
     }
 
     fn on_request(&mut self, client: (Address, u32), request: Arc<Request>, out: &mut Out) {
-        let (job, is_page) = match self.read(client, request, out) {
-            Some(read) => read,
+        let (job, is_non_resource) = match self.decode_request(client, request, out) {
+            Some(decoded) => decoded,
             None => return,
         };
         // Non-resource URLs are served even while the watch cache is loading.
-        if self.phase == Phase::Loading && !is_page {
+        if self.phase == CachePhase::Loading && !is_non_resource {
             let status = Status::new(429, Reason::TooManyRequests, "storage is (re)initializing");
             return self.finish(job, Err(Status { retry_after_secs: 1, ..status }), out);
         }
@@ -412,70 +414,83 @@ impl Apiserver {
     }
 
     /// Authorizes and dispatches a request that API Priority and Fairness has let through.
-    fn proceed(&mut self, mut job: Job, out: &mut Out) {
-        if let Some(status) = self.rights.refusal(&self.cache, &job.request) {
+    fn dispatch(&mut self, mut job: RequestJob, out: &mut Out) {
+        if let Some(status) = self.authz_cache.denial(&self.cache, &job.request) {
             if status.code != 401 {
                 job.stages.reached = Stage::Authorization;
             }
             return self.finish(job, Err(status), out);
         }
         if self.is_aggregated(job.call.resource()) {
-            return self.hand_on(job, out);
+            return self.proxy_to_aggregated(job, out);
         }
-        if let Some(status) = custom::refusal(&self.cache, &job.request.call) {
+        if let Some(status) = custom::check_served(&self.cache, &job.request.call) {
             return self.finish(job, Err(status), out);
         }
-        if let Err(status) = http::selectable(&self.cache, &job.request.call) {
+        if let Err(status) = http::validate_field_selector(&self.cache, &job.request.call) {
             return self.finish(job, Err(status), out);
         }
-        custom::ask_of_stored(&self.cache, &mut job.call);
+        custom::use_storage_version(&self.cache, &mut job.call);
         if job.call.resource() == Resource::COMPONENTSTATUSES {
-            return self.check_up(job, out);
+            return self.probe_components(job, out);
         }
         self.begin(job, out);
     }
 
     /// Decodes and authenticates a request. Returns its job and whether it is for a non-resource
     /// URL, or `None` if an error response has already been sent.
-    fn read(
+    fn decode_request(
         &mut self,
         client: (Address, u32),
         request: Arc<Request>,
         out: &mut Out,
-    ) -> Option<(Job, bool)> {
+    ) -> Option<(RequestJob, bool)> {
         let Call::Http(http) = &request.call else {
-            let request = self.authenticated(request, out.now());
-            return match authentication::impersonated(&self.cache, &request) {
-                Ok(request) => Some((Job::new(Some(client), request, out.now()), false)),
+            let request = self.authenticate_token(request, out.now());
+            return match authentication::impersonate(&self.cache, &request) {
+                Ok(request) => Some((RequestJob::new(Some(client), request, out.now()), false)),
                 Err(status) => {
-                    self.finish(Job::new(Some(client), request, out.now()), Err(status), out);
+                    self.finish(
+                        RequestJob::new(Some(client), request, out.now()),
+                        Err(status),
+                        out,
+                    );
                     None
                 }
             };
         };
-        let shown = authentication::shown(&request, http);
-        let shown = self.authenticated(shown, out.now());
-        let identified = match authentication::identify(&self.cache, &shown, http) {
+        let presented = authentication::with_header_credentials(&request, http);
+        let presented = self.authenticate_token(presented, out.now());
+        let identified = match authentication::identify(&self.cache, &presented, http) {
             Ok(identified) => identified,
             Err(status) => {
-                let job = Job::over_http(client, request.clone(), Form::default(), out.now());
+                let job = RequestJob::over_http(
+                    client,
+                    request.clone(),
+                    ResponseFormat::default(),
+                    out.now(),
+                );
                 self.finish(job, Err(status), out);
                 return None;
             }
         };
-        let (form, meant) = http::read(&identified, http, || custom::served(&self.cache));
-        let (request, result) = match meant {
-            Ok(Meant::Call(call)) => (answers::heard(http.clock, &self.cache, call), Ok(false)),
-            Ok(Meant::Page) => match aggregation::handed_on(&self.cache, &identified, http) {
-                Some(Ok(handed_on)) => (Arc::new(handed_on), Ok(false)),
-                Some(Err(status)) => (Arc::new(identified), Err(status)),
-                None => (Arc::new(identified), Ok(true)),
-            },
+        let (form, route) = http::parse(&identified, http, || custom::served(&self.cache));
+        let (request, result) = match route {
+            Ok(Route::Call(call)) => {
+                (responses::from_client_clock(http.clock, &self.cache, call), Ok(false))
+            }
+            Ok(Route::NonResource) => {
+                match aggregation::proxy_request(&self.cache, &identified, http) {
+                    Some(Ok(proxied)) => (Arc::new(proxied), Ok(false)),
+                    Some(Err(status)) => (Arc::new(identified), Err(status)),
+                    None => (Arc::new(identified), Ok(true)),
+                }
+            }
             Err(status) => (Arc::new(identified), Err(status)),
         };
-        let job = Job::over_http(client, request, form, out.now());
+        let job = RequestJob::over_http(client, request, form, out.now());
         match result {
-            Ok(is_page) => Some((job, is_page)),
+            Ok(is_non_resource) => Some((job, is_non_resource)),
             Err(status) => {
                 self.finish(job, Err(status), out);
                 None
@@ -485,41 +500,47 @@ impl Apiserver {
 
     /// Resolves a request's bearer token to its user; an invalid token yields an empty user. Models
     /// WithAuthentication.
-    fn authenticated(&self, request: Arc<Request>, now: Time) -> Arc<Request> {
+    fn authenticate_token(&self, request: Arc<Request>, now: Time) -> Arc<Request> {
         let Some(token) = request.user.strip_prefix(BEARER) else { return request };
-        let who = self.subject_of(token, now).unwrap_or_default();
-        Arc::new(authentication::proved(&request, &who))
+        let subject = self.subject_of(token, now).unwrap_or_default();
+        Arc::new(authentication::with_subject(&request, &subject))
     }
 
     fn on_response(&mut self, id: u32, response: etcd::Response<Stored>, out: &mut Out) {
         match id {
             LOAD => self.on_loaded(response, out),
-            FOLLOW => {}
-            LEASE => self.on_leased(response, out),
+            WATCH => {}
+            LEASE => self.on_lease_granted(response, out),
             COMPACT => self.on_compacted(&response, out),
             HEALTH => {
                 let error = response.result.err().map(|error| error.to_string());
-                self.heard_of(self.settings.etcd, error.as_deref(), out);
+                self.on_health_result(self.settings.etcd, error.as_deref(), out);
             }
             job => {
-                if let Some(job) = self.jobs.remove(&job) {
+                if let Some(job) = self.inflight.remove(&job) {
                     self.resume(job, response, out);
                 }
             }
         }
     }
 
-    fn forget_client(&mut self, client: Address) {
-        self.watchers.disconnected(client);
-        self.fairness.forget(|job| job.is_of(client));
+    fn on_client_disconnected(&mut self, client: Address) {
+        self.watchers.remove_client(client);
+        self.fairness.cancel_queued(|job| job.is_from(client));
         // In-flight requests continue, as they do upstream once sent to etcd; only the response is
         // dropped.
-        for job in self.jobs.values_mut().filter(|job| job.is_of(client)) {
+        for job in self.inflight.values_mut().filter(|job| job.is_from(client)) {
             job.client = None;
         }
     }
 
-    fn ask_store(&self, id: u32, request: etcd::Request<Stored>, after: Duration, out: &mut Out) {
+    fn send_to_etcd(
+        &self,
+        id: u32,
+        request: etcd::Request<Stored>,
+        after: Duration,
+        out: &mut Out,
+    ) {
         out.send_after(after, self.settings.etcd, Message::Store(id, Arc::new(request)));
     }
 

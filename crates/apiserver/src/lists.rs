@@ -4,10 +4,10 @@
 //! tokens of apiserver/pkg/storage/continue.go. Invariant: all pages of a list are at one revision,
 //! or the client gets an error stating that they cannot be.
 
-use super::jobs::{Job, Stage, read_one};
+use super::inflight::{JobState, RequestJob, read_one};
 use super::storage::{Stored, key_of, object_at, range_of};
 use super::{Apiserver, Out, Timer};
-use orrery_api::rpc::{Answer, Call, ListMeta, Selection, Table, Version};
+use orrery_api::rpc::{Call, ListMeta, ResponseBody, Selection, Table, Version};
 use orrery_api::{Cause, Collection, Key, Object, Resource, Status, Str, Value, base64};
 use orrery_etcd::mvcc::{KeyRange, RangeError};
 use orrery_etcd::rpc as etcd;
@@ -15,7 +15,7 @@ use orrery_manifest as manifest;
 use orrery_sim::{Duration, Time};
 
 /// How long a list waits for a future revision. Models cacher/watch_cache.go blockTimeout.
-const PATIENCE: Duration = Duration::from_secs(3);
+const BLOCK_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The message for a list whose revision has been compacted. Models etcd3/errors.go.
 const EXPIRED: &str = "The resourceVersion for the provided list is too old.";
@@ -27,7 +27,7 @@ const CONTINUE_EXPIRED: &str = "The provided continue parameter is too old to di
 
 /// A decoded continue token.
 #[derive(Clone, PartialEq, Debug)]
-struct Token {
+struct ContinueToken {
     /// The revision of the previous pages; `None` to continue at the latest revision.
     revision: Option<u64>,
     /// The first key of the next page, relative to the namespace for a namespaced list.
@@ -36,7 +36,7 @@ struct Token {
 
 impl Apiserver {
     /// Starts a list, or a request that begins with one: a DeleteCollection or a watch.
-    pub(super) fn begin_list(&mut self, mut job: Job, out: &mut Out) {
+    pub(super) fn begin_list(&mut self, mut job: RequestJob, out: &mut Out) {
         let (Call::List(selection)
         | Call::DeleteCollection { selection, .. }
         | Call::Watch { selection, .. }) = &job.call
@@ -49,33 +49,33 @@ impl Apiserver {
         };
         let cached = self.cache.revision();
         match version {
-            Version::Any => self.go_on_fresh(job, out),
-            Version::Exact(revision) if revision == cached => self.listed_cached(job, out),
+            Version::Any => self.serve_from_cache(job, out),
+            Version::Exact(revision) if revision == cached => self.list_from_cache(job, out),
             // A consistent list reads the current revision from etcd, then waits for the cache to
             // reach it.
             Version::Newest => {
                 let range = KeyRange::one(key_of(selection.resource, &Key::default()));
-                job.stage = Stage::Revision;
-                self.ask(job, read_one(range), self.settings.costs.read, out);
+                job.state = JobState::Revision;
+                self.send_for_job(job, read_one(range), self.settings.costs.read, out);
             }
             Version::Exact(revision) if revision < cached => {
                 let range = range_of(selection.resource, &selection.namespace);
-                job.stage = Stage::Past(revision);
+                job.state = JobState::ListAtRevision(revision);
                 let request =
                     etcd::Request::Range { range, revision, limit: 0, serializable: false };
-                self.ask(job, request, self.settings.costs.read, out);
+                self.send_for_job(job, request, self.settings.costs.read, out);
             }
             Version::Exact(revision) | Version::NotOlderThan(revision) => {
-                let id = self.wait_for(revision, job, out);
-                id.into_iter().for_each(|id| out.timer(PATIENCE, Timer::TooLarge(id)));
+                let id = self.wait_for_revision(revision, job, out);
+                id.into_iter().for_each(|id| out.timer(BLOCK_TIMEOUT, Timer::TooLarge(id)));
             }
         }
     }
 
     /// Handles etcd's response to a list at a past revision.
-    pub(super) fn listed_past(
+    pub(super) fn on_past_list(
         &mut self,
-        job: Job,
+        job: RequestJob,
         revision: u64,
         result: Result<etcd::Reply<Stored>, etcd::Error>,
         out: &mut Out,
@@ -90,104 +90,121 @@ impl Apiserver {
                 let status = expired(selection);
                 return self.finish(job, Err(status), out);
             }
-            Err(error) => return self.finish(job, Err(super::answers::store_error(error)), out),
+            Err(error) => return self.finish(job, Err(super::responses::store_error(error)), out),
         };
         let objects: Vec<Object> = found.kvs.iter().filter_map(|kv| object_at(kv)).collect();
-        let listed = page(objects.iter(), selection, revision);
-        self.listed(job, listed, out);
+        let list = page(objects.iter(), selection, revision);
+        self.finish_list(job, list, out);
     }
 
     /// Resumes `job` once the cache has reached `revision`. Returns its ID if it has to wait.
-    pub(super) fn wait_for(&mut self, revision: u64, mut job: Job, out: &mut Out) -> Option<u32> {
-        job.stage = Stage::Fresh;
+    pub(super) fn wait_for_revision(
+        &mut self,
+        revision: u64,
+        mut job: RequestJob,
+        out: &mut Out,
+    ) -> Option<u32> {
+        job.state = JobState::WaitForCache;
         if self.cache.revision() >= revision {
-            self.go_on_fresh(job, out);
+            self.serve_from_cache(job, out);
             return None;
         }
-        let id = self.keep(job);
-        self.waiting.push((revision, id));
+        let id = self.park(job);
+        self.revision_waiters.push((revision, id));
         Some(id)
     }
 
     /// Resumes the requests whose revision the cache has reached.
-    pub(super) fn release_waiting(&mut self, out: &mut Out) {
+    pub(super) fn resume_revision_waiters(&mut self, out: &mut Out) {
         let revision = self.cache.revision();
-        let ready: Vec<u32> =
-            self.waiting.iter().filter(|(at, _)| *at <= revision).map(|(_, id)| *id).collect();
+        let ready: Vec<u32> = self
+            .revision_waiters
+            .iter()
+            .filter(|(at, _)| *at <= revision)
+            .map(|(_, id)| *id)
+            .collect();
         if ready.is_empty() {
             return;
         }
-        self.waiting.retain(|(at, _)| *at > revision);
-        for job in ready.into_iter().filter_map(|id| self.jobs.remove(&id)).collect::<Vec<_>>() {
-            self.go_on_fresh(job, out);
+        self.revision_waiters.retain(|(at, _)| *at > revision);
+        for job in ready.into_iter().filter_map(|id| self.inflight.remove(&id)).collect::<Vec<_>>()
+        {
+            self.serve_from_cache(job, out);
         }
     }
 
     /// Fails a request that timed out waiting for a future revision.
-    pub(super) fn give_up_waiting(&mut self, id: u32, out: &mut Out) {
-        let Some(at) = self.waiting.iter().position(|(_, waiter)| *waiter == id) else { return };
-        let (revision, _) = self.waiting.remove(at);
-        if let Some(job) = self.jobs.remove(&id) {
+    pub(super) fn on_revision_timeout(&mut self, id: u32, out: &mut Out) {
+        let Some(at) = self.revision_waiters.iter().position(|(_, waiter)| *waiter == id) else {
+            return;
+        };
+        let (revision, _) = self.revision_waiters.remove(at);
+        if let Some(job) = self.inflight.remove(&id) {
             let status = too_large(revision, self.cache.revision());
             self.finish(job, Err(status), out);
         }
     }
 
     /// Continues a request for which the cache is now fresh enough.
-    fn go_on_fresh(&mut self, job: Job, out: &mut Out) {
+    fn serve_from_cache(&mut self, job: RequestJob, out: &mut Out) {
         match &job.call {
             Call::List(selection) | Call::DeleteCollection { selection, .. } => {
                 match selection.version {
                     Version::Exact(_) => self.begin_list(job, out),
-                    _ => self.listed_cached(job, out),
+                    _ => self.list_from_cache(job, out),
                 }
             }
             _ => self.open_watch(&job, out),
         }
     }
 
-    fn listed_cached(&mut self, job: Job, out: &mut Out) {
+    fn list_from_cache(&mut self, job: RequestJob, out: &mut Out) {
         let (Call::List(selection) | Call::DeleteCollection { selection, .. }) = &job.call else {
             return;
         };
         let revision = self.cache.revision();
         let all = self.cache.collection(selection.resource).cloned().unwrap_or_default();
-        let listed = if is_paged(selection) {
+        let list = if is_paged(selection) {
             page(all.in_namespace(&selection.namespace), selection, revision)
         } else if selection.is_everything() {
             (all, ListMeta::complete(revision))
         } else {
-            let kept = all.filtered(&selection.namespace, |object| selection.matches(object));
-            (kept, ListMeta::complete(revision))
+            let selected = all.filtered(&selection.namespace, |object| selection.matches(object));
+            (selected, ListMeta::complete(revision))
         };
-        self.listed(job, listed, out);
+        self.finish_list(job, list, out);
     }
 
     /// Builds the response body: a list, or a table if one was requested.
-    fn shown(
+    fn list_body(
         &self,
-        job: &Job,
+        job: &RequestJob,
         resource: Resource,
         (objects, meta): (Collection, ListMeta),
         now: Time,
-    ) -> Answer {
+    ) -> ResponseBody {
         if !job.request.as_table {
-            return Answer::List(resource, objects, meta);
+            return ResponseBody::List(resource, objects, meta);
         }
         let table = self.table(resource, objects.iter(), now, job.clock());
-        Answer::Table(Table { meta, ..table }.into())
+        ResponseBody::Table(Table { meta, ..table }.into())
     }
 
     /// Responds with the list, or starts deleting its items for a DeleteCollection.
-    pub(super) fn listed(&mut self, mut job: Job, listed: (Collection, ListMeta), out: &mut Out) {
+    pub(super) fn finish_list(
+        &mut self,
+        mut job: RequestJob,
+        list: (Collection, ListMeta),
+        out: &mut Out,
+    ) {
         match &job.call {
             Call::List(selection) => {
-                let answer = self.shown(&job, selection.resource, listed, out.now());
-                self.finish(job, Ok(answer), out);
+                let body = self.list_body(&job, selection.resource, list, out.now());
+                self.finish(job, Ok(body), out);
             }
             _ => {
-                job.remaining = listed.0.iter().rev().map(Object::key).collect();
-                job.listed = Some(listed);
+                job.remaining = list.0.iter().rev().map(Object::key).collect();
+                job.listed = Some(list);
                 self.delete_next(job, out);
             }
         }
@@ -205,8 +222,8 @@ fn version_of(selection: &Selection) -> Result<Version, Status> {
     if selection.continuation.is_empty() {
         return Ok(selection.version);
     }
-    let refused = |why: &str| Status::bad_request(format!("invalid continue token: {why}"));
-    let token = Token::parse(&selection.continuation).map_err(|why| refused(&why))?;
+    let invalid = |reason: &str| Status::bad_request(format!("invalid continue token: {reason}"));
+    let token = ContinueToken::parse(&selection.continuation).map_err(|reason| invalid(&reason))?;
     Ok(token.revision.map_or(Version::Newest, Version::Exact))
 }
 
@@ -220,32 +237,32 @@ fn page<'a>(
     if !is_paged(selection) {
         return (objects.filter(selected).cloned().collect(), ListMeta::complete(revision));
     }
-    let token = Token::parse(&selection.continuation).ok();
+    let token = ContinueToken::parse(&selection.continuation).ok();
     let first = token.map(|token| token.start).unwrap_or_default();
-    let name = |object: &Object| name_in(selection, object);
+    let name = |object: &Object| continue_key(selection, object);
     let mut rest = objects.filter(|object| name(object) >= first).filter(selected);
     let limit = if selection.limit == 0 { u64::MAX } else { selection.limit };
-    let mut taken = Collection::default();
+    let mut items = Collection::default();
     let mut last = Str::default();
-    while (taken.len() as u64) < limit {
+    while (items.len() as u64) < limit {
         let Some(object) = rest.next() else { break };
         last = name(object);
-        taken.insert(object.clone());
+        items.insert(object.clone());
     }
-    let left = rest.count() as u64;
+    let remaining = rest.count() as u64;
     let mut meta = ListMeta::complete(revision);
-    if left > 0 {
+    if remaining > 0 {
         let start = format!("{last}\0").into();
-        meta.continuation = Token { revision: Some(revision), start }.to_string().into();
+        meta.continuation = ContinueToken { revision: Some(revision), start }.to_string().into();
         // `remainingItemCount` is not set when selectors are used.
-        let plain = selection.labels.is_everything() && selection.fields.is_everything();
-        meta.remaining = plain.then_some(left);
+        let is_unfiltered = selection.labels.is_everything() && selection.fields.is_everything();
+        meta.remaining = is_unfiltered.then_some(remaining);
     }
-    (taken, meta)
+    (items, meta)
 }
 
 /// Returns an object's key as it appears in a continue token.
-fn name_in(selection: &Selection, object: &Object) -> Str {
+fn continue_key(selection: &Selection, object: &Object) -> Str {
     match selection.namespace.as_str() {
         "" => object.key().as_str().into(),
         _ => object.meta().name.clone(),
@@ -254,9 +271,9 @@ fn name_in(selection: &Selection, object: &Object) -> Str {
 
 /// Builds the 410 status for a compacted revision. Models interpretListError.
 fn expired(selection: &Selection) -> Status {
-    match Token::parse(&selection.continuation) {
+    match ContinueToken::parse(&selection.continuation) {
         Ok(token) => {
-            let continuation = Token { revision: None, ..token }.to_string().into();
+            let continuation = ContinueToken { revision: None, ..token }.to_string().into();
             Status { continuation, ..Status::expired(CONTINUE_EXPIRED) }
         }
         Err(_) => Status::expired(EXPIRED),
@@ -264,8 +281,8 @@ fn expired(selection: &Selection) -> Status {
 }
 
 /// Builds the error for a future revision. Models NewTooLargeResourceVersionError.
-fn too_large(wanted: u64, current: u64) -> Status {
-    let text = format!("Timeout: Too large resource version: {wanted}, current: {current}");
+fn too_large(requested: u64, current: u64) -> Status {
+    let text = format!("Timeout: Too large resource version: {requested}, current: {current}");
     let cause = Cause {
         reason: "ResourceVersionTooLarge".into(),
         message: "Too large resource version".into(),
@@ -274,7 +291,7 @@ fn too_large(wanted: u64, current: u64) -> Status {
     Status { retry_after_secs: 1, causes: [cause].into(), ..Status::timeout(text) }
 }
 
-impl Token {
+impl ContinueToken {
     /// Parses the output of [`ContinueToken::to_string`]. Models DecodeContinue.
     fn parse(text: &str) -> Result<Self, String> {
         const INVALID: &str = "continue key is not valid";
@@ -284,9 +301,9 @@ impl Token {
         let text = String::from_utf8_lossy(&bytes);
         let value = manifest::parse_json(&text).map_err(|error| format!("{INVALID}: {error}"))?;
         if value.at("v").text() != "meta.k8s.io/v1" {
-            let shown = value.at("v").text();
+            let version = value.at("v").text();
             return Err(format!(
-                "{INVALID}: server does not recognize this encoded version {shown}"
+                "{INVALID}: server does not recognize this encoded version {version}"
             ));
         }
         let revision = value.at("rv").as_int().unwrap_or(0);
@@ -304,7 +321,7 @@ impl Token {
     }
 }
 
-impl std::fmt::Display for Token {
+impl std::fmt::Display for ContinueToken {
     /// Models EncodeContinue.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let revision = self.revision.and_then(|revision| i64::try_from(revision).ok());
@@ -320,32 +337,32 @@ mod tests {
     use super::*;
     use orrery_api::labels::Selector;
 
-    fn map(namespace: &str, name: &str) -> Object {
+    fn service_account(namespace: &str, name: &str) -> Object {
         let metadata = [("namespace", Value::from(namespace)), ("name", name.into())];
         let value = Value::map([("metadata", Value::map(metadata))]);
         Object::load(Resource::SERVICEACCOUNTS, &value).at_revision(3)
     }
 
     #[test]
-    fn tokens_read_as_they_are_written() {
-        let token = Token { revision: Some(42), start: "default/web\0".into() };
+    fn continue_tokens_round_trip() {
+        let token = ContinueToken { revision: Some(42), start: "default/web\0".into() };
         let text = token.to_string();
         // {"v":"meta.k8s.io/v1","rv":42,"start":"default/web\u0000"}
         assert_eq!(
             text,
             "eyJ2IjoibWV0YS5rOHMuaW8vdjEiLCJydiI6NDIsInN0YXJ0IjoiZGVmYXVsdC93ZWJcdTAwMDAifQ"
         );
-        assert_eq!(Token::parse(&text), Ok(token));
-        let newest = Token { revision: None, start: "a\0".into() };
-        assert_eq!(Token::parse(&newest.to_string()), Ok(newest));
+        assert_eq!(ContinueToken::parse(&text), Ok(token));
+        let newest = ContinueToken { revision: None, start: "a\0".into() };
+        assert_eq!(ContinueToken::parse(&newest.to_string()), Ok(newest));
     }
 
     #[test]
-    fn tokens_that_nobody_wrote_are_refused() {
+    fn malformed_continue_tokens_are_rejected() {
         let check = |json: &str, expected: &str| {
             let text = base64::encode(json.as_bytes());
-            let refused = Token::parse(text.trim_end_matches('=')).unwrap_err();
-            assert_eq!(refused, format!("continue key is not valid: {expected}"));
+            let error = ContinueToken::parse(text.trim_end_matches('=')).unwrap_err();
+            assert_eq!(error, format!("continue key is not valid: {expected}"));
         };
         check(r#"{"v":"2"}"#, "server does not recognize this encoded version 2");
         check(
@@ -357,17 +374,17 @@ mod tests {
             "encoded start key empty (version meta.k8s.io/v1)",
         );
         check(r#"{"v":"meta.k8s.io/v1","rv":1,"start":"../a"}"#, "../a");
-        assert!(Token::parse("!").is_err());
+        assert!(ContinueToken::parse("!").is_err());
     }
 
     #[test]
-    fn pages_follow_each_other() {
+    fn pagination_continues_at_the_same_revision() {
         let objects: Vec<Object> = ["a/1", "a/2", "b/1"]
             .iter()
             .map(|key| key.split_once('/').unwrap())
             .collect::<Vec<_>>()
             .into_iter()
-            .map(|(namespace, name)| map(namespace, name))
+            .map(|(namespace, name)| service_account(namespace, name))
             .collect();
         let mut selection = Selection { limit: 2, ..Selection::all(Resource::SERVICEACCOUNTS) };
         let keys = |page: &Collection| {
@@ -385,16 +402,16 @@ mod tests {
         assert_eq!(version_of(&selection), Ok(Version::Newest));
         // With a selector, the remaining items are not counted.
         let labels = Selector::parse("!x").unwrap();
-        let hidden = Selection { labels, continuation: Str::default(), ..selection };
-        let (_, meta) = page(objects.iter(), &hidden, 9);
+        let filtered = Selection { labels, continuation: Str::default(), ..selection };
+        let (_, meta) = page(objects.iter(), &filtered, 9);
         assert!(!meta.continuation.is_empty() && meta.remaining.is_none());
         // A list at any version ignores the limit.
-        let any = Selection { version: Version::Any, ..hidden };
+        let any = Selection { version: Version::Any, ..filtered };
         assert_eq!(page(objects.iter(), &any, 9).0.len(), 3);
     }
 
     #[test]
-    fn what_is_to_come_is_not_waited_for_forever() {
+    fn future_revision_error_is_a_timeout() {
         let status = too_large(9, 3);
         let text = "Timeout: Too large resource version: 9, current: 3";
         assert_eq!((status.code, status.message.as_str()), (504, text));

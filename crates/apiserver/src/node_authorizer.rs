@@ -5,7 +5,7 @@
 //! <- pod <- claim <- volume <- secret. Invariant: the cost of a decision does not grow with the
 //! size of the cluster.
 
-use super::bootstrap::of_nodes;
+use super::bootstrap::node_rules;
 use super::cache::WatchCache;
 use super::rbac;
 use orrery_api::labels::FieldSelector;
@@ -14,23 +14,23 @@ use orrery_api::volumes::claim_of;
 use orrery_api::{Key, Object, Resource, Str, Value};
 
 /// The prefix of kubelet user names.
-pub const USERS: &str = "system:node:";
+pub const USER_PREFIX: &str = "system:node:";
 /// The group of all kubelets.
 pub const GROUP: &str = "system:nodes";
 
 /// The mirror pod annotation. A kubelet creates mirror pods itself, so their references grant it no
 /// access.
 const MIRROR: &str = "kubernetes.io/config.mirror";
-const LEASES: &str = "kube-node-lease";
+const LEASE_NAMESPACE: &str = "kube-node-lease";
 
 /// Returns the node name if `subject`, including its implied groups, is a kubelet.
-pub fn identity(who: &Subject) -> Option<&str> {
-    let node = who.user.strip_prefix(USERS).filter(|node| !node.is_empty())?;
-    who.groups.iter().any(|group| group == GROUP).then_some(node)
+pub fn node_identity(subject: &Subject) -> Option<&str> {
+    let node = subject.user.strip_prefix(USER_PREFIX).filter(|node| !node.is_empty())?;
+    subject.groups.iter().any(|group| group == GROUP).then_some(node)
 }
 
 /// Authorizes a request from the kubelet of `node`. The error is a reason, which may be empty.
-pub fn decide(
+pub fn authorize(
     cache: &WatchCache,
     node: &str,
     access: &Access,
@@ -39,20 +39,22 @@ pub fn decide(
     if !access.path.is_empty() {
         return Err(String::new());
     }
-    let asks = Asks { cache, node, access };
+    let request = NodeAccess { cache, node, access };
     match (access.group.as_str(), access.resource.as_str()) {
-        ("", "secrets" | "configmaps") => asks.to_read(),
-        ("", "persistentvolumeclaims") if access.subresource == "status" => asks.to_update_status(),
+        ("", "secrets" | "configmaps") => request.authorize_read_namespaced(),
+        ("", "persistentvolumeclaims") if access.subresource == "status" => {
+            request.authorize_status_update()
+        }
         ("", "persistentvolumeclaims" | "persistentvolumes")
         | ("resource.k8s.io", "resourceclaims")
-        | ("storage.k8s.io", "volumeattachments") => asks.to_get(),
-        ("", "serviceaccounts") => asks.for_token(),
-        ("coordination.k8s.io", "leases") => asks.for_lease(),
-        ("storage.k8s.io", "csinodes") => asks.for_csi_node(),
-        ("resource.k8s.io", "resourceslices") => asks.for_slice(fields),
-        ("", "nodes") => asks.for_node(),
-        ("", "pods") => asks.for_pod(fields),
-        _ => allow(of_nodes().iter().any(|rule| rbac::allows(rule, access))),
+        | ("storage.k8s.io", "volumeattachments") => request.authorize_get(),
+        ("", "serviceaccounts") => request.authorize_create_token(),
+        ("coordination.k8s.io", "leases") => request.authorize_lease(),
+        ("storage.k8s.io", "csinodes") => request.authorize_csi_node(),
+        ("resource.k8s.io", "resourceslices") => request.authorize_resource_slice(fields),
+        ("", "nodes") => request.authorize_node(),
+        ("", "pods") => request.authorize_pod(fields),
+        _ => allow(node_rules().iter().any(|rule| rbac::rule_allows(rule, access))),
     }
 }
 
@@ -61,85 +63,91 @@ fn allow(is_allowed: bool) -> Result<(), String> {
 }
 
 /// A kubelet request being authorized.
-struct Asks<'a> {
+struct NodeAccess<'a> {
     cache: &'a WatchCache,
     node: &'a str,
     access: &'a Access,
 }
 
-impl Asks<'_> {
-    fn verb_is(&self, verbs: &[&str], otherwise: &str) -> Result<(), String> {
-        let is_known = verbs.contains(&self.access.verb.as_str());
-        if is_known { Ok(()) } else { Err(otherwise.to_owned()) }
+impl NodeAccess<'_> {
+    fn require_verb(&self, verbs: &[&str], reason: &str) -> Result<(), String> {
+        let is_allowed = verbs.contains(&self.access.verb.as_str());
+        if is_allowed { Ok(()) } else { Err(reason.to_owned()) }
     }
 
-    fn whole(&self, otherwise: &str) -> Result<(), String> {
-        if self.access.subresource.is_empty() { Ok(()) } else { Err(otherwise.to_owned()) }
+    fn require_no_subresource(&self, reason: &str) -> Result<(), String> {
+        if self.access.subresource.is_empty() { Ok(()) } else { Err(reason.to_owned()) }
     }
 
     /// Models authorizeReadNamespacedObject.
-    fn to_read(&self) -> Result<(), String> {
-        self.verb_is(&["get", "list", "watch"], "can only read resources of this type")?;
-        self.whole("cannot read subresource")?;
+    fn authorize_read_namespaced(&self) -> Result<(), String> {
+        self.require_verb(&["get", "list", "watch"], "can only read resources of this type")?;
+        self.require_no_subresource("cannot read subresource")?;
         if self.access.namespace.is_empty() {
             return Err("can only read namespaced object of this type".to_owned());
         }
-        self.to_be_related()
+        self.require_related()
     }
 
     /// Models authorizeGet.
-    fn to_get(&self) -> Result<(), String> {
-        self.verb_is(&["get"], "can only get individual resources of this type")?;
-        self.whole("cannot get subresource")?;
-        self.to_be_related()
+    fn authorize_get(&self) -> Result<(), String> {
+        self.require_verb(&["get"], "can only get individual resources of this type")?;
+        self.require_no_subresource("cannot get subresource")?;
+        self.require_related()
     }
 
     /// Models authorizeStatusUpdate.
-    fn to_update_status(&self) -> Result<(), String> {
-        self.verb_is(&["patch", "update"], "can only get/update/patch this type")?;
-        self.to_be_related()
+    fn authorize_status_update(&self) -> Result<(), String> {
+        self.require_verb(&["patch", "update"], "can only get/update/patch this type")?;
+        self.require_related()
     }
 
     /// Models authorizeCreateToken.
-    fn for_token(&self) -> Result<(), String> {
-        const ONE: &str = "can only create tokens for individual service accounts";
-        self.verb_is(&["create"], ONE)?;
+    fn authorize_create_token(&self) -> Result<(), String> {
+        const INDIVIDUAL_ONLY: &str = "can only create tokens for individual service accounts";
+        self.require_verb(&["create"], INDIVIDUAL_ONLY)?;
         match (self.access.name.is_empty(), self.access.subresource.as_str()) {
-            (true, _) => Err(ONE.to_owned()),
-            (false, "token") => self.to_be_related(),
+            (true, _) => Err(INDIVIDUAL_ONLY.to_owned()),
+            (false, "token") => self.require_related(),
             _ => Err("can only create token subresource of serviceaccount".to_owned()),
         }
     }
 
     /// Models authorizeLease.
-    fn for_lease(&self) -> Result<(), String> {
-        self.verb_is(
+    fn authorize_lease(&self) -> Result<(), String> {
+        self.require_verb(
             &["create", "delete", "get", "patch", "update"],
             "can only get, create, update, patch, or delete a node lease",
         )?;
-        if self.access.namespace != LEASES {
-            return Err(format!("can only access leases in the \"{LEASES}\" system namespace"));
+        if self.access.namespace != LEASE_NAMESPACE {
+            return Err(format!(
+                "can only access leases in the \"{LEASE_NAMESPACE}\" system namespace"
+            ));
         }
-        self.to_be_own("can only access node lease with the same name as the requesting node")
+        self.require_node_name(
+            "can only access node lease with the same name as the requesting node",
+        )
     }
 
     /// Models authorizeCSINode.
-    fn for_csi_node(&self) -> Result<(), String> {
-        self.verb_is(
+    fn authorize_csi_node(&self) -> Result<(), String> {
+        self.require_verb(
             &["create", "delete", "get", "patch", "update"],
             "can only get, create, update, patch, or delete a CSINode",
         )?;
-        self.whole("cannot authorize CSINode subresources")?;
-        self.to_be_own("can only access CSINode with the same name as the requesting node")
+        self.require_no_subresource("cannot authorize CSINode subresources")?;
+        self.require_node_name("can only access CSINode with the same name as the requesting node")
     }
 
     /// Models authorizeResourceSlice.
-    fn for_slice(&self, fields: Option<&FieldSelector>) -> Result<(), String> {
-        self.whole("cannot authorize ResourceSlice subresources")?;
+    fn authorize_resource_slice(&self, fields: Option<&FieldSelector>) -> Result<(), String> {
+        self.require_no_subresource("cannot authorize ResourceSlice subresources")?;
         match self.access.verb.as_str() {
             "create" => Ok(()),
-            "get" | "update" | "patch" | "delete" => self.to_be_related(),
-            "watch" | "list" | "deletecollection" if self.selects(fields, "nodeName") => Ok(()),
+            "get" | "update" | "patch" | "delete" => self.require_related(),
+            "watch" | "list" | "deletecollection" if self.selects_node(fields, "nodeName") => {
+                Ok(())
+            }
             "watch" | "list" | "deletecollection" => {
                 let text = "can only list/watch/deletecollection resourceslices with nodeName \
                             field selector";
@@ -154,7 +162,7 @@ impl Asks<'_> {
     }
 
     /// Models authorizeNode. NodeRestriction admission checks which node is written.
-    fn for_node(&self) -> Result<(), String> {
+    fn authorize_node(&self) -> Result<(), String> {
         let (node, name) = (self.node, self.access.name.as_str());
         match (self.access.subresource.as_str(), self.access.verb.as_str()) {
             ("", "create" | "update" | "patch") | ("status", "update" | "patch") => Ok(()),
@@ -170,33 +178,33 @@ impl Asks<'_> {
     }
 
     /// Models authorizePod. NodeRestriction admission checks which pod is written.
-    fn for_pod(&self, fields: Option<&FieldSelector>) -> Result<(), String> {
+    fn authorize_pod(&self, fields: Option<&FieldSelector>) -> Result<(), String> {
         match (self.access.subresource.as_str(), self.access.verb.as_str()) {
             ("", "create" | "delete") | ("status", "update" | "patch") | ("eviction", "create") => {
                 Ok(())
             }
-            ("", "list" | "watch") if self.selects(fields, "spec.nodeName") => Ok(()),
+            ("", "list" | "watch") if self.selects_node(fields, "spec.nodeName") => Ok(()),
             ("", "list" | "watch") if self.access.name.is_empty() => {
                 Err("can only list/watch pods with spec.nodeName field selector".to_owned())
             }
-            ("", "get" | "list" | "watch") => self.to_be_related(),
+            ("", "get" | "list" | "watch") => self.require_related(),
             _ => Err(String::new()),
         }
     }
 
-    fn selects(&self, fields: Option<&FieldSelector>, path: &str) -> bool {
-        let wanted = fields.and_then(|fields| fields.required(path));
-        wanted.is_some_and(|wanted| wanted == self.node)
+    fn selects_node(&self, fields: Option<&FieldSelector>, path: &str) -> bool {
+        let required = fields.and_then(|fields| fields.required(path));
+        required.is_some_and(|required| required == self.node)
     }
 
     /// Requires the object to be named after the node. A create passes because its name is not
     /// known yet.
-    fn to_be_own(&self, otherwise: &str) -> Result<(), String> {
+    fn require_node_name(&self, reason: &str) -> Result<(), String> {
         let is_own = self.access.verb == "create" || self.access.name == self.node;
-        if is_own { Ok(()) } else { Err(otherwise.to_owned()) }
+        if is_own { Ok(()) } else { Err(reason.to_owned()) }
     }
 
-    fn to_be_related(&self) -> Result<(), String> {
+    fn require_related(&self) -> Result<(), String> {
         if self.access.name.is_empty() {
             return Err("No Object name found".to_owned());
         }
@@ -221,29 +229,32 @@ impl Asks<'_> {
             "volumeattachments" => names_node(Resource::VOLUMEATTACHMENTS, &["spec", "nodeName"]),
             resource => cache.pods_on(self.node).any(|pod| {
                 let is_mirror = pod.meta().annotations.get(MIRROR).is_some();
-                !is_mirror && needs(cache, pod, resource, &key)
+                !is_mirror && pod_references(cache, pod, resource, &key)
             }),
         }
     }
 }
 
 /// Returns whether a pod references an object, directly or through its volumes.
-fn needs(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
+fn pod_references(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
     let (value, namespace) = (pod.to_value(), pod.namespace());
-    let is_beside = key.namespace() == namespace;
+    let is_same_namespace = key.namespace() == namespace;
     let name = key.name();
     let spec = value.at("spec");
     match resource {
-        "serviceaccounts" => is_beside && spec.at("serviceAccountName").text() == name,
-        "persistentvolumeclaims" => is_beside && claims(pod, spec).any(|claim| claim == name),
+        "serviceaccounts" => is_same_namespace && spec.at("serviceAccountName").text() == name,
+        "persistentvolumeclaims" => {
+            is_same_namespace && claims(pod, spec).any(|claim| claim == name)
+        }
         "persistentvolumes" => volumes(cache, pod, spec).any(|volume| volume.name() == name),
         "resourceclaims" => {
             let statuses = value.at_path(&["status", "resourceClaimStatuses"]).items();
             let claims = spec.at("resourceClaims").items().iter().chain(statuses);
-            is_beside && claims.into_iter().any(|it| it.at("resourceClaimName").text() == name)
+            is_same_namespace
+                && claims.into_iter().any(|it| it.at("resourceClaimName").text() == name)
         }
-        "configmaps" => is_beside && mentions(spec, &CONFIG_MAPS, name),
-        _ if is_beside && mentions(spec, &SECRETS, name) => true,
+        "configmaps" => is_same_namespace && references(spec, &CONFIG_MAPS, name),
+        _ if is_same_namespace && references(spec, &SECRETS, name) => true,
         _ => volumes(cache, pod, spec).any(|volume| {
             // A volume's secret reference defaults to the namespace of the claim.
             let volume = volume.to_value();
@@ -251,9 +262,10 @@ fn needs(cache: &WatchCache, pod: &Object, resource: &str, key: &Key) -> bool {
             let fields = sources.filter_map(|(_, source)| source.as_map()).flat_map(|s| s.iter());
             fields.filter(|(field, _)| field.to_lowercase().ends_with("secretref")).any(
                 |(_, it)| {
-                    let own = it.at("namespace").text();
-                    let own = if own.is_empty() { namespace } else { own };
-                    own == key.namespace() && it.at("name").text() == name
+                    let secret_namespace = it.at("namespace").text();
+                    let secret_namespace =
+                        if secret_namespace.is_empty() { namespace } else { secret_namespace };
+                    secret_namespace == key.namespace() && it.at("name").text() == name
                 },
             )
         }),
@@ -280,7 +292,7 @@ fn volumes<'a>(
 }
 
 /// The pod spec fields that reference one resource, as (field, subfield holding the name).
-type Mentions = [(&'static str, &'static str)];
+type ReferenceFields = [(&'static str, &'static str)];
 
 /// Models podutil.VisitPodConfigmapNames.
 const CONFIG_MAPS: [(&str, &str); 3] =
@@ -298,15 +310,16 @@ const SECRETS: [(&str, &str); 7] = [
 
 /// Returns whether one of `fields`, at any depth of a pod spec, references `name`. In a validated
 /// pod these fields occur only as references, and the depth is bounded.
-fn mentions(value: &Value, fields: &Mentions, name: &str) -> bool {
+fn references(value: &Value, fields: &ReferenceFields, name: &str) -> bool {
     match value {
-        Value::List(items) => items.iter().any(|item| mentions(item, fields, name)),
+        Value::List(items) => items.iter().any(|item| references(item, fields, name)),
         Value::Map(map) => map.iter().any(|(field, inner)| {
-            let named = fields.iter().filter(|(known, _)| field == known);
+            let named = fields.iter().filter(|(candidate, _)| field == candidate);
             let mut names = named.map(|(_, field)| *field);
-            let is_it = |it: &Value, at: &str| it.at(at).text() == name;
-            names.any(|at| is_it(inner, at) || inner.items().iter().any(|item| is_it(item, at)))
-                || mentions(inner, fields, name)
+            let is_match = |it: &Value, at: &str| it.at(at).text() == name;
+            names.any(|at| {
+                is_match(inner, at) || inner.items().iter().any(|item| is_match(item, at))
+            }) || references(inner, fields, name)
         }),
         _ => false,
     }
@@ -320,8 +333,9 @@ mod tests {
     /// Returns a cache with pods on nodes `a` and `b`, a claim and a volume.
     fn cache() -> WatchCache {
         let mut cache = WatchCache::default();
-        let mut hold = |resource, text: &str| cache.hold(Object::load(resource, &document(text)));
-        hold(
+        let mut insert =
+            |resource, text: &str| cache.insert(Object::load(resource, &document(text)));
+        insert(
             Resource::PODS,
             "metadata: {name: web, namespace: default}
 spec:
@@ -339,28 +353,28 @@ spec:
   - {name: e, ephemeral: {}}
 ",
         );
-        hold(
+        insert(
             Resource::PODS,
             "metadata: {name: other, namespace: default}
 spec: {nodeName: b, volumes: [{name: v, secret: {secretName: others}}]}",
         );
-        hold(
+        insert(
             Resource::PODS,
             "metadata: {name: m, namespace: default, annotations: {kubernetes.io/config.mirror: x}}
 spec: {nodeName: a, volumes: [{name: v, secret: {secretName: others}}]}",
         );
         let claim = "metadata: {name: data, namespace: default}\nspec: {volumeName: disk}";
-        hold(Resource::PERSISTENTVOLUMECLAIMS, claim);
+        insert(Resource::PERSISTENTVOLUMECLAIMS, claim);
         let volume = "metadata: {name: disk}\nspec: {csi: {nodeStageSecretRef: {name: key, \
                       namespace: vault}}}";
-        hold(Resource::PERSISTENTVOLUMES, volume);
+        insert(Resource::PERSISTENTVOLUMES, volume);
         cache
     }
 
     #[track_caller]
-    fn check(verb: &str, what: &str, expected: Result<(), &str>) {
-        let parts: Vec<&str> = what.split('/').collect();
-        let [group, resource, namespace, name, part] = parts[..] else { panic!("{what}") };
+    fn check(verb: &str, target: &str, expected: Result<(), &str>) {
+        let parts: Vec<&str> = target.split('/').collect();
+        let [group, resource, namespace, name, part] = parts[..] else { panic!("{target}") };
         let access = Access {
             verb: verb.into(),
             group: group.into(),
@@ -370,15 +384,15 @@ spec: {nodeName: a, volumes: [{name: v, secret: {secretName: others}}]}",
             namespace: namespace.into(),
             ..Access::default()
         };
-        let found = decide(&cache(), "a", &access, None);
-        assert_eq!(found, expected.map_err(str::to_owned), "{verb} {what}");
+        let found = authorize(&cache(), "a", &access, None);
+        assert_eq!(found, expected.map_err(str::to_owned), "{verb} {target}");
     }
 
     const UNRELATED: Result<(), &str> =
         Err("no relationship found between node 'a' and this object");
 
     #[test]
-    fn a_node_reads_what_its_pods_need() {
+    fn node_can_read_objects_its_pods_reference() {
         for name in ["pull", "env", "mounted"] {
             check("get", &format!("/secrets/default/{name}/"), Ok(()));
         }
@@ -399,7 +413,7 @@ spec: {nodeName: a, volumes: [{name: v, secret: {secretName: others}}]}",
     }
 
     #[test]
-    fn a_node_does_nothing_else() {
+    fn node_access_is_otherwise_restricted() {
         check("list", "/secrets/default//", Err("No Object name found"));
         check("delete", "/secrets/default/env/", Err("can only read resources of this type"));
         check("get", "/nodes//b/", Err("node 'a' cannot read 'b', only its own Node object"));

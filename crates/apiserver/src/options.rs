@@ -8,7 +8,7 @@ use orrery_api::gates::Gates;
 use orrery_api::{Str, Value};
 
 /// The admission plugins that are off unless explicitly enabled.
-const OPTIONAL: [&str; 4] =
+const DEFAULT_OFF_PLUGINS: [&str; 4] =
     ["AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "NodeRestriction"];
 
 /// The parsed flags.
@@ -58,7 +58,8 @@ impl Options {
     /// Returns whether an admission plugin is enabled.
     pub fn admits_by(&self, plugin: &str) -> bool {
         self.enabled.iter().any(|name| name == plugin)
-            || !OPTIONAL.contains(&plugin) && self.disabled.iter().all(|name| name != plugin)
+            || !DEFAULT_OFF_PLUGINS.contains(&plugin)
+                && self.disabled.iter().all(|name| name != plugin)
     }
 
     /// Returns whether an authorization mode is enabled.

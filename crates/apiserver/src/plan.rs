@@ -10,36 +10,36 @@ use orrery_sim::{Duration, Rng, Time};
 
 /// The planned storage operation for an object.
 #[derive(Clone, Debug)]
-pub enum Plan {
+pub enum WritePlan {
     /// Write this object.
-    Store(Object, Extra),
+    Store(Object, TxnExtras),
     /// Delete the object; holds its final state.
-    Remove(Object, Extra),
+    Remove(Object, TxnExtras),
     /// No-op: the object is unchanged.
-    Keep(Object),
+    Unchanged(Object),
 }
 
 /// Additional guards and operations for the transaction that writes an object.
 #[derive(Clone, Debug, Default)]
-pub struct Extra {
+pub struct TxnExtras {
     /// Keys and their expected mod revisions; 0 means that the key must not exist.
-    pub unchanged: Vec<(mvcc::Key, u64)>,
+    pub guards: Vec<(mvcc::Key, u64)>,
     /// Operations in addition to the object's write.
     pub ops: Vec<Op<Stored>>,
 }
 
 /// The reason that planning stopped.
 #[derive(Clone, Debug)]
-pub enum Refusal {
+pub enum PlanError {
     /// The request is rejected.
     Status(Status),
     /// An object must be read from etcd first.
-    Lookup(Resource, Key),
+    NeedsLookup(Resource, Key),
     /// Webhooks must be called first.
-    Ask(Vec<Question>),
+    NeedsWebhooks(Vec<WebhookCall>),
 }
 
-impl From<Status> for Refusal {
+impl From<Status> for PlanError {
     fn from(status: Status) -> Self {
         Self::Status(status)
     }
@@ -47,7 +47,7 @@ impl From<Status> for Refusal {
 
 /// The result of reading an object from etcd.
 #[derive(Clone, Debug)]
-pub struct Found {
+pub struct LookupResult {
     pub resource: Resource,
     pub key: Key,
     /// `None` if the object does not exist.
@@ -55,17 +55,17 @@ pub struct Found {
 }
 
 /// The context for planning a write.
-pub struct Ctx<'a> {
+pub struct WriteContext<'a> {
     pub now: Time,
     /// The source of generated names and UIDs.
     pub rng: &'a mut Rng,
     pub cache: &'a WatchCache,
     /// Objects read from etcd because the cache missed or was stale.
-    pub found: &'a [Found],
+    pub lookups: &'a [LookupResult],
     /// The results of the webhooks called so far.
-    pub answered: &'a [Answered],
+    pub webhook_results: &'a [WebhookResult],
     /// Whether an earlier attempt failed on a conflict, so the cache is known to be stale.
-    pub overtaken: bool,
+    pub conflicted: bool,
     /// Whether this is a dry run, which stores and allocates nothing.
     pub dry_run: bool,
     /// Warnings to return to the client.
@@ -74,25 +74,30 @@ pub struct Ctx<'a> {
     pub stages: Stages,
 }
 
-impl Ctx<'_> {
+impl WriteContext<'_> {
     /// Returns an object that the plan depends on. A cache miss requests an etcd lookup, because
     /// the object may have just been created.
-    pub fn find(&self, resource: Resource, key: &Key) -> Result<Option<Object>, Refusal> {
-        if let Some(found) = self.found.iter().find(|f| f.resource == resource && f.key == *key) {
-            return Ok(found.object.clone());
+    pub fn find(&self, resource: Resource, key: &Key) -> Result<Option<Object>, PlanError> {
+        if let Some(lookup) = self.lookups.iter().find(|f| f.resource == resource && f.key == *key)
+        {
+            return Ok(lookup.object.clone());
         }
         match self.cache.get(resource, key) {
             Some(object) => Ok(Some(object.clone())),
-            None => Err(Refusal::Lookup(resource, key.clone())),
+            None => Err(PlanError::NeedsLookup(resource, key.clone())),
         }
     }
 
     /// Returns an object that the same transaction will update: from the cache at first, and from
     /// etcd after a conflict.
-    pub fn find_again(&self, resource: Resource, key: &Key) -> Result<Option<Object>, Refusal> {
-        let is_known = self.found.iter().any(|f| f.resource == resource && f.key == *key);
-        match self.overtaken && !is_known {
-            true => Err(Refusal::Lookup(resource, key.clone())),
+    pub fn find_for_update(
+        &self,
+        resource: Resource,
+        key: &Key,
+    ) -> Result<Option<Object>, PlanError> {
+        let is_fetched = self.lookups.iter().any(|f| f.resource == resource && f.key == *key);
+        match self.conflicted && !is_fetched {
+            true => Err(PlanError::NeedsLookup(resource, key.clone())),
             false => self.find(resource, key),
         }
     }
@@ -100,10 +105,10 @@ impl Ctx<'_> {
 
 /// A webhook call that must complete before a request can continue.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Question {
+pub struct WebhookCall {
     /// The webhook's ID: `resource/configuration/name`.
     pub webhook: Str,
-    pub callee: Callee,
+    pub backend: WebhookBackend,
     /// The dialed address, as shown in errors.
     pub host: String,
     /// The URL path.
@@ -113,7 +118,7 @@ pub struct Question {
 
 /// The backend of a webhook.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Callee {
+pub enum WebhookBackend {
     /// Any endpoint of a Service, at the named port.
     Service(Key, Str),
     /// A pod, at the given port.
@@ -121,4 +126,4 @@ pub enum Callee {
 }
 
 /// A webhook's ID and outcome: allowed, or the reason that the call failed.
-pub type Answered = (Str, Result<(), String>);
+pub type WebhookResult = (Str, Result<(), String>);

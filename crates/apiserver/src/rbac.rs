@@ -10,9 +10,9 @@ use orrery_sim::{Set, SharedSort};
 
 /// An index of bindings by subject: (subject, binding namespace, binding name).
 #[derive(Clone, Debug, Default)]
-pub struct Bindings(Set<(Str, Str, Str)>);
+pub struct BindingIndex(Set<(Str, Str, Str)>);
 
-impl Bindings {
+impl BindingIndex {
     /// Builds the index from all bindings in the cache.
     pub fn of(cache: &WatchCache) -> Self {
         let mut bindings = Self::default();
@@ -24,7 +24,7 @@ impl Bindings {
     }
 
     /// Applies a change to the index, ignoring other resources.
-    pub fn follow(&mut self, change: &Change) {
+    pub fn apply_change(&mut self, change: &Change) {
         let resource = change.object().resource();
         if matches!(resource, Resource::CLUSTERROLEBINDINGS | Resource::ROLEBINDINGS) {
             for entry in change.before.iter().flat_map(entries) {
@@ -40,12 +40,14 @@ impl Bindings {
 
     /// Returns the names of the bindings in `namespace` (empty for ClusterRoleBindings) that
     /// include one of `subjects`.
-    fn naming(&self, subjects: &[Str], namespace: &str) -> Vec<Str> {
+    fn names_for(&self, subjects: &[Str], namespace: &str) -> Vec<Str> {
         let mut names: Vec<Str> = Vec::new();
         for subject in subjects {
             let first = (subject.clone(), Str::from(namespace), Str::default());
             let found = self.0.range(first..).map(|(entry, ())| entry);
-            let found = found.take_while(|(who, place, _)| who == subject && place == namespace);
+            let found = found.take_while(|(entry_subject, entry_namespace, _)| {
+                entry_subject == subject && entry_namespace == namespace
+            });
             names.extend(found.map(|(_, _, name)| name.clone()));
         }
         names.shared_sort();
@@ -58,22 +60,23 @@ impl Bindings {
 fn entries(binding: &Object) -> impl Iterator<Item = (Str, Str, Str)> {
     let meta = binding.meta();
     binding.part("subjects").items().iter().filter_map(|subject| {
-        let who = subject_of(subject, &meta.namespace)?;
-        Some((who, meta.namespace.clone(), meta.name.clone()))
+        let key = subject_key(subject, &meta.namespace)?;
+        Some((key, meta.namespace.clone(), meta.name.clone()))
     })
 }
 
 /// Returns the index key of a subject in a binding in `namespace`: the user name for users and
 /// service accounts, and for groups the name behind a prefix that no user has. Models
 /// appliesToUser.
-fn subject_of(subject: &Value, namespace: &str) -> Option<Str> {
+fn subject_key(subject: &Value, namespace: &str) -> Option<Str> {
     let name = subject.at("name").text();
     match subject.at("kind").text() {
         "User" => Some(name.into()),
         "Group" => Some(group(name)),
         "ServiceAccount" => {
-            let own = subject.at("namespace").text();
-            let namespace = if own.is_empty() { namespace } else { own };
+            let subject_namespace = subject.at("namespace").text();
+            let namespace =
+                if subject_namespace.is_empty() { namespace } else { subject_namespace };
             let is_complete = !namespace.is_empty();
             is_complete.then(|| ["system:serviceaccount:", namespace, ":", name].concat().into())
         }
@@ -92,9 +95,9 @@ struct Grant<'a> {
 }
 
 /// Returns a user's grants in a namespace, ClusterRoleBindings first. Models VisitRulesFor.
-fn grants<'a>(cache: &'a WatchCache, who: &Subject, namespace: &str) -> Vec<Grant<'a>> {
-    let mut subjects = vec![who.user.clone()];
-    subjects.extend(who.groups.iter().map(|name| group(name)));
+fn grants<'a>(cache: &'a WatchCache, user: &Subject, namespace: &str) -> Vec<Grant<'a>> {
+    let mut subjects = vec![user.user.clone()];
+    subjects.extend(user.groups.iter().map(|name| group(name)));
     let mut grants = Vec::new();
     for (resource, namespace) in
         [(Resource::CLUSTERROLEBINDINGS, ""), (Resource::ROLEBINDINGS, namespace)]
@@ -102,7 +105,7 @@ fn grants<'a>(cache: &'a WatchCache, who: &Subject, namespace: &str) -> Vec<Gran
         if resource == Resource::ROLEBINDINGS && namespace.is_empty() {
             continue;
         }
-        for name in cache.bindings().naming(&subjects, namespace) {
+        for name in cache.bindings().names_for(&subjects, namespace) {
             let binding = cache.get(resource, &Key::new(namespace, &name));
             grants.extend(binding.map(|binding| Grant { binding, role: role(cache, binding) }));
         }
@@ -112,14 +115,14 @@ fn grants<'a>(cache: &'a WatchCache, who: &Subject, namespace: &str) -> Vec<Gran
 
 /// Returns the role that a binding references. Models GetRoleReferenceRules.
 fn role<'a>(cache: &'a WatchCache, binding: &Object) -> Result<&'a Object, String> {
-    let (resource, key) = role_named(binding.part("roleRef"), binding.namespace());
+    let (resource, key) = resolve_role_ref(binding.part("roleRef"), binding.namespace());
     let info = resource.info();
     let missing = || format!("{}.{} {} not found", info.singular, info.group, quote(key.name()));
     cache.get(resource, &key).ok_or_else(missing)
 }
 
 /// Resolves the `roleRef` of a binding in `namespace` to a resource and key.
-pub fn role_named(reference: &Value, namespace: &str) -> (Resource, Key) {
+pub fn resolve_role_ref(reference: &Value, namespace: &str) -> (Resource, Key) {
     let name = reference.at("name").text();
     match reference.at("kind").text() {
         "Role" => (Resource::ROLES, Key::new(namespace, name)),
@@ -128,53 +131,53 @@ pub fn role_named(reference: &Value, namespace: &str) -> (Resource, Key) {
 }
 
 /// Returns the rules that apply to a user in a namespace.
-pub fn rules(cache: &WatchCache, who: &Subject, namespace: &str) -> Vec<Value> {
-    let roles = grants(cache, who, namespace).into_iter().filter_map(|grant| grant.role.ok());
+pub fn rules(cache: &WatchCache, user: &Subject, namespace: &str) -> Vec<Value> {
+    let roles = grants(cache, user, namespace).into_iter().filter_map(|grant| grant.role.ok());
     roles.flat_map(|role| role.part("rules").items()).cloned().collect()
 }
 
 /// Authorizes a request. `Ok` names the allowing binding; `Err` lists the missing roles, if any.
 /// Models RBACAuthorizer Authorize.
-pub fn decide(cache: &WatchCache, who: &Subject, access: &Access) -> Result<String, String> {
+pub fn authorize(cache: &WatchCache, user: &Subject, access: &Access) -> Result<String, String> {
     let mut missing = Vec::new();
-    for grant in grants(cache, who, &access.namespace) {
+    for grant in grants(cache, user, &access.namespace) {
         match grant.role {
-            Ok(role) if role.part("rules").items().iter().any(|rule| allows(rule, access)) => {
-                return Ok(format!("RBAC: allowed by {}", describe(grant.binding, who)));
+            Ok(role) if role.part("rules").items().iter().any(|rule| rule_allows(rule, access)) => {
+                return Ok(format!("RBAC: allowed by {}", describe(grant.binding, user)));
             }
             Ok(_) => {}
-            Err(why) if missing.contains(&why) => {}
-            Err(why) => missing.push(why),
+            Err(reason) if missing.contains(&reason) => {}
+            Err(reason) => missing.push(reason),
         }
     }
     Err(match &missing[..] {
         [] => String::new(),
-        [why] => format!("RBAC: {why}"),
+        [reason] => format!("RBAC: {reason}"),
         all => format!("RBAC: [{}]", all.join(", ")),
     })
 }
 
 /// Describes the binding that allowed a request. Models clusterRoleBindingDescriber and
 /// roleBindingDescriber.
-fn describe(binding: &Object, who: &Subject) -> String {
+fn describe(binding: &Object, user: &Subject) -> String {
     let (name, namespace) = (binding.name(), binding.namespace());
-    let place = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
+    let suffix = if namespace.is_empty() { String::new() } else { format!("/{namespace}") };
     let role = binding.part("roleRef");
-    let is_meant = |subject: &&Value| {
-        let named = subject_of(subject, namespace);
+    let applies = |subject: &&Value| {
+        let named = subject_key(subject, namespace);
         named.is_some_and(|named| match named.strip_prefix('\n') {
-            Some(group) => who.groups.iter().any(|own| own == group),
-            None => who.user == named,
+            Some(group) => user.groups.iter().any(|value| value == group),
+            None => user.user == named,
         })
     };
-    let subject = binding.part("subjects").items().iter().find(is_meant);
+    let subject = binding.part("subjects").items().iter().find(applies);
     let subject = subject.map_or_else(String::new, |subject| {
         let (kind, name) = (subject.at("kind").text(), subject.at("name").text());
-        let own = subject.at("namespace").text();
+        let value = subject.at("namespace").text();
         match kind {
             "ServiceAccount" => {
-                let home = if own.is_empty() { namespace } else { own };
-                format!("{kind} {}", quote(&format!("{name}/{home}")))
+                let account_namespace = if value.is_empty() { namespace } else { value };
+                format!("{kind} {}", quote(&format!("{name}/{account_namespace}")))
             }
             _ => format!("{kind} {}", quote(name)),
         }
@@ -182,43 +185,47 @@ fn describe(binding: &Object, who: &Subject) -> String {
     format!(
         "{} {} of {} {} to {subject}",
         binding.resource().info().kind,
-        quote(&format!("{name}{place}")),
+        quote(&format!("{name}{suffix}")),
         role.at("kind").text(),
         quote(role.at("name").text())
     )
 }
 
 /// Returns whether a rule allows `access`. Models RuleAllows.
-pub fn allows(rule: &Value, access: &Access) -> bool {
-    let holds = |field: &str, wanted: &str| {
-        rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == wanted)
+pub fn rule_allows(rule: &Value, access: &Access) -> bool {
+    let contains = |field: &str, value: &str| {
+        rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == value)
     };
-    if !holds("verbs", &access.verb) {
+    if !contains("verbs", &access.verb) {
         return false;
     }
     if !access.path.is_empty() {
         return rule.at("nonResourceURLs").items().iter().any(|path| match path.text() {
             "*" => true,
             path => match path.strip_suffix('*') {
-                Some(start) => access.path.starts_with(start),
+                Some(prefix) => access.path.starts_with(prefix),
                 None => access.path == path,
             },
         });
     }
-    holds("apiGroups", &access.group) && names_resource(rule, access) && names_object(rule, access)
+    contains("apiGroups", &access.group)
+        && resource_matches(rule, access)
+        && resource_name_matches(rule, access)
 }
 
 /// Models ResourceMatches.
-fn names_resource(rule: &Value, access: &Access) -> bool {
-    let (resource, part) = (access.resource.as_str(), access.subresource.as_str());
+fn resource_matches(rule: &Value, access: &Access) -> bool {
+    let (resource, subresource) = (access.resource.as_str(), access.subresource.as_str());
     rule.at("resources").items().iter().any(|item| match item.text().split_once('/') {
-        None => item.text() == "*" || part.is_empty() && item.text() == resource,
-        Some((of, named)) => !part.is_empty() && named == part && (of == "*" || of == resource),
+        None => item.text() == "*" || subresource.is_empty() && item.text() == resource,
+        Some((parent, named)) => {
+            !subresource.is_empty() && named == subresource && (parent == "*" || parent == resource)
+        }
     })
 }
 
 /// Models ResourceNameMatches.
-fn names_object(rule: &Value, access: &Access) -> bool {
+fn resource_name_matches(rule: &Value, access: &Access) -> bool {
     let names = rule.at("resourceNames").items();
     names.is_empty() || names.iter().any(|name| name.text() == access.name)
 }
@@ -229,9 +236,9 @@ mod tests {
     use orrery_testkit::json;
 
     #[test]
-    fn rules_allow_what_they_name() {
+    fn rules_match_verbs_resources_names_and_urls() {
         let check = |rule: &str, access: &Access, expected: bool| {
-            assert_eq!(allows(&json(rule), access), expected, "{rule} {access:?}");
+            assert_eq!(rule_allows(&json(rule), access), expected, "{rule} {access:?}");
         };
         let pods = Access { verb: "get".into(), resource: "pods".into(), ..Access::default() };
         let log = Access { subresource: "log".into(), ..pods.clone() };
@@ -263,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_and_bindings_count_as_they_are_now() {
+    fn decisions_track_role_and_binding_changes() {
         let mut cache = WatchCache::default();
         let jane = Subject { user: "jane".into(), ..Subject::default() };
         let robot = "system:serviceaccount:dev:robot";
@@ -274,24 +281,24 @@ mod tests {
             ..Access::default()
         };
         let before = binding(r#"{"kind":"User","name":"jane"}"#);
-        cache.hold(before.clone());
+        cache.insert(before.clone());
         let missing = r#"RBAC: clusterrole.rbac.authorization.k8s.io "look" not found"#;
-        assert_eq!(decide(&cache, &jane, &in_dev("get")), Err(missing.into()));
+        assert_eq!(authorize(&cache, &jane, &in_dev("get")), Err(missing.into()));
         let role = r#"{"metadata":{"name":"look"},
             "rules":[{"verbs":["get"],"apiGroups":[""],"resources":["pods"]}]}"#;
-        cache.hold(Object::load(Resource::CLUSTERROLES, &json(role)));
-        let why =
+        cache.insert(Object::load(Resource::CLUSTERROLES, &json(role)));
+        let reason =
             r#"RBAC: allowed by RoleBinding "users/dev" of ClusterRole "look" to User "jane""#;
-        assert_eq!(decide(&cache, &jane, &in_dev("get")), Ok(why.into()));
-        assert_eq!(decide(&cache, &jane, &in_dev("list")), Err(String::new()));
+        assert_eq!(authorize(&cache, &jane, &in_dev("get")), Ok(reason.into()));
+        assert_eq!(authorize(&cache, &jane, &in_dev("list")), Err(String::new()));
 
-        let mut known = cache.bindings().clone();
+        let mut index = cache.bindings().clone();
         let after = binding(r#"{"kind":"ServiceAccount","name":"robot"}"#);
-        known.follow(&Change::new(2, Some(before), Some(after.clone())));
-        assert!(known.naming(&["jane".into()], "dev").is_empty());
-        assert_eq!(known.naming(&[robot.into()], "dev"), ["users"]);
-        assert!(known.naming(&[robot.into()], "de").is_empty());
-        known.follow(&Change::new(3, Some(after), None));
-        assert!(known.0.is_empty());
+        index.apply_change(&Change::new(2, Some(before), Some(after.clone())));
+        assert!(index.names_for(&["jane".into()], "dev").is_empty());
+        assert_eq!(index.names_for(&[robot.into()], "dev"), ["users"]);
+        assert!(index.names_for(&[robot.into()], "de").is_empty());
+        index.apply_change(&Change::new(3, Some(after), None));
+        assert!(index.0.is_empty());
     }
 }

@@ -2,10 +2,10 @@
 
 use super::cache::WatchCache;
 use super::custom::{Definition, ScalePaths};
-use super::jobs::Job;
+use super::inflight::RequestJob;
 use super::{Apiserver, printers};
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Answer, Part, Selection, Table};
+use orrery_api::rpc::{Part, ResponseBody, Selection, Table};
 use orrery_api::types::LabelSelector;
 use orrery_api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Timestamp, Value};
 use orrery_sim::Time;
@@ -23,25 +23,25 @@ impl Apiserver {
     }
 
     /// Builds the response body for an object or its subresource, as a table if one was requested.
-    pub(super) fn show(
+    pub(super) fn object_body(
         &self,
-        job: &Job,
+        job: &RequestJob,
         object: &Object,
         part: Part,
         now: Time,
-    ) -> Result<Answer, Status> {
+    ) -> Result<ResponseBody, Status> {
         if part == Part::Scale {
-            let scale = scale_of(&self.cache, object).ok_or_else(no_such_part)?;
+            let scale = scale_of(&self.cache, object).ok_or_else(resource_not_found)?;
             return Ok(match job.request.as_table {
-                true => Answer::Table(printers::scale(object, &scale, now).into()),
-                false => Answer::Value(scale),
+                true => ResponseBody::Table(printers::scale(object, &scale, now).into()),
+                false => ResponseBody::Value(scale),
             });
         }
         if job.request.as_table {
             let table = self.table(object.resource(), [object], now, job.clock());
-            return Ok(Answer::Table(table.into()));
+            return Ok(ResponseBody::Table(table.into()));
         }
-        Ok(part_of(&self.cache, object, part))
+        Ok(subresource_body(&self.cache, object, part))
     }
 
     /// Renders `objects` of `resource` as a table at `now`, with times in the client's `clock`.
@@ -53,8 +53,8 @@ impl Apiserver {
         clock: Clock,
     ) -> Table {
         if !clock.is_same() {
-            let seen: Vec<Object> = objects.into_iter().map(|it| clock.object(it)).collect();
-            return self.table(resource, &seen, clock.at(now), Clock::default());
+            let converted: Vec<Object> = objects.into_iter().map(|it| clock.object(it)).collect();
+            return self.table(resource, &converted, clock.at(now), Clock::default());
         }
         match Definition::of(&self.cache, resource) {
             Some(definition) => definition.table(resource, objects, now),
@@ -64,15 +64,15 @@ impl Apiserver {
 }
 
 /// Returns the object, or its `Scale` for the `scale` subresource.
-pub fn part_of(cache: &WatchCache, object: &Object, part: Part) -> Answer {
+pub fn subresource_body(cache: &WatchCache, object: &Object, part: Part) -> ResponseBody {
     match part {
-        Part::Scale => scale_of(cache, object).map_or(Answer::Done, Answer::Value),
-        _ => Answer::Object(object.clone()),
+        Part::Scale => scale_of(cache, object).map_or(ResponseBody::Done, ResponseBody::Value),
+        _ => ResponseBody::Object(object.clone()),
     }
 }
 
 /// Returns the 404 status for an unknown resource or subresource.
-pub fn no_such_part() -> Status {
+pub fn resource_not_found() -> Status {
     Status::new(404, Reason::NotFound, "the server could not find the requested resource")
 }
 
@@ -82,10 +82,10 @@ pub fn scale_paths(cache: &WatchCache, resource: Resource) -> Option<ScalePaths>
         return Definition::of(cache, resource)?.scale();
     }
     let path =
-        |above: &'static str, name: &'static str| [above, name].map(Str::new_static).to_vec();
+        |parent: &'static str, name: &'static str| [parent, name].map(Str::new_static).to_vec();
     resource.info().subresources.contains(&"scale").then(|| ScalePaths {
-        wanted: path("spec", "replicas"),
-        actual: path("status", "replicas"),
+        spec_replicas: path("spec", "replicas"),
+        status_replicas: path("status", "replicas"),
         selector: path("spec", "selector"),
     })
 }
@@ -95,7 +95,7 @@ fn at_path<'a>(value: &'a Value, path: &[Str]) -> &'a Value {
 }
 
 /// Formats a selector for `Scale.status.selector`; empty if it selects everything.
-fn told(selector: &Selector) -> Str {
+fn selector_string(selector: &Selector) -> Str {
     if selector.is_everything() { Str::default() } else { selector.to_string().into() }
 }
 
@@ -105,12 +105,15 @@ pub fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
     let paths = scale_paths(cache, object.resource())?;
     let value = object.to_value();
     let number = |path: &[Str]| at_path(&value, path).as_int();
-    let (wanted, actual) = (number(&paths.wanted), number(&paths.actual).unwrap_or(0));
+    let (desired, actual) =
+        (number(&paths.spec_replicas), number(&paths.status_replicas).unwrap_or(0));
     let selector = at_path(&value, &paths.selector);
     let selector = match object.resource() {
         custom if custom.is_custom() => selector.text().into(),
-        Resource::REPLICATIONCONTROLLERS => told(&Selector::from_map(&StrMap::load(selector))),
-        _ => told(&Selector::from(&LabelSelector::load(selector))),
+        Resource::REPLICATIONCONTROLLERS => {
+            selector_string(&Selector::from_map(&StrMap::load(selector)))
+        }
+        _ => selector_string(&Selector::from(&LabelSelector::load(selector))),
     };
     let meta = object.meta();
     let created = meta.creation_timestamp.unwrap_or(Timestamp(0)).to_string();
@@ -119,8 +122,8 @@ pub fn scale_of(cache: &WatchCache, object: &Object) -> Option<Value> {
         *status.entry("selector") = selector.into();
     }
     let mut spec = Value::map::<&str, 0>([]);
-    if let Some(wanted) = wanted.filter(|&wanted| wanted != 0) {
-        *spec.entry("replicas") = wanted.into();
+    if let Some(desired) = desired.filter(|&desired| desired != 0) {
+        *spec.entry("replicas") = desired.into();
     }
     Some(Value::map([
         ("apiVersion", "autoscaling/v1".into()),

@@ -12,7 +12,7 @@ use orrery_sim::Fingerprint;
 #[derive(Clone, PartialEq, Debug)]
 pub enum Record {
     /// A request completed.
-    Answered(Arc<Answered>),
+    Answered(Arc<CompletedRequest>),
     /// The watch cache finished loading.
     CacheReady {
         /// The revision that it was loaded at.
@@ -24,11 +24,11 @@ pub enum Record {
 
 /// A completed request.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Answered {
+pub struct CompletedRequest {
     /// The requesting user.
     pub user: Str,
     /// The verb and target of the request.
-    pub what: What,
+    pub what: RequestInfo,
     /// The HTTP status code of the response.
     pub code: u16,
     /// The error message, if the request failed.
@@ -39,7 +39,7 @@ pub struct Answered {
 
 /// The verb and target of a request.
 #[derive(Clone, PartialEq, Debug)]
-pub struct What {
+pub struct RequestInfo {
     pub verb: &'static str,
     pub resource: Resource,
     /// The subresource.
@@ -50,7 +50,7 @@ pub struct What {
     pub path: Option<Arc<str>>,
 }
 
-impl What {
+impl RequestInfo {
     /// Extracts the verb and target of `call`.
     pub fn of(call: &Call) -> Self {
         let part = match call {
@@ -71,8 +71,8 @@ impl Record {
     /// Feeds the record into a fingerprint.
     pub fn hash_into(&self, hash: &mut Fingerprint) {
         match self {
-            Self::Answered(answered) => {
-                let Answered { user, what, code, .. } = &**answered;
+            Self::Answered(completed) => {
+                let CompletedRequest { user, what, code, .. } = &**completed;
                 hash.str(user);
                 hash.str(what.verb);
                 hash.str(what.key.as_str());
@@ -92,15 +92,15 @@ impl Record {
     /// Returns the object that the record is about, if any.
     pub fn subject(&self) -> Option<(Resource, Key)> {
         match self {
-            Self::Answered(answered) if !answered.what.key.name().is_empty() => {
-                Some((answered.what.resource, answered.what.key.clone()))
+            Self::Answered(completed) if !completed.what.key.name().is_empty() => {
+                Some((completed.what.resource, completed.what.key.clone()))
             }
             _ => None,
         }
     }
 }
 
-impl fmt::Display for What {
+impl fmt::Display for RequestInfo {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let slash = if self.part == Part::Main { "" } else { "/" };
         let part = self.part.name();
@@ -114,8 +114,8 @@ impl fmt::Display for What {
 impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Answered(answered) => {
-                let Answered { user, what, code, refusal, .. } = &**answered;
+            Self::Answered(completed) => {
+                let CompletedRequest { user, what, code, refusal, .. } = &**completed;
                 write!(f, "{what} by {user}: {code}")?;
                 refusal.iter().try_for_each(|refusal| write!(f, " {refusal}"))
             }

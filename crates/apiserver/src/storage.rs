@@ -41,17 +41,17 @@ pub fn change_of(event: &Event<Stored>) -> Option<Arc<Change>> {
     event.derived.follow(0, APISERVERS, || {
         let before = event.before.as_deref().and_then(object_at);
         let after = event.now.as_deref().and_then(object_at);
-        let there = before.is_some() || after.is_some();
-        there.then(|| Change::new(event.revision, before, after))
+        let is_object = before.is_some() || after.is_some();
+        is_object.then(|| Change::new(event.revision, before, after))
     })
 }
 
 /// Builds a transaction that runs `ops` if `key` has mod revision `revision` (0: does not exist)
 /// and all `guards` hold, and otherwise reads `key`.
-pub fn guarded(
+pub fn guarded_txn(
     key: mvcc::Key,
     revision: u64,
-    unchanged: Vec<(mvcc::Key, u64)>,
+    guards: Vec<(mvcc::Key, u64)>,
     ops: Vec<Op<Stored>>,
 ) -> Txn<Stored> {
     let range = KeyRange::one(key.clone());
@@ -59,9 +59,9 @@ pub fn guarded(
         let target = CompareTarget::ModRevision(revision);
         Compare { key, op: CompareOp::Equal, target }
     };
-    let unchanged = unchanged.into_iter().map(|(key, revision)| written_at(key, revision));
+    let guards = guards.into_iter().map(|(key, revision)| written_at(key, revision));
     Txn {
-        compare: std::iter::once(written_at(key, revision)).chain(unchanged).collect(),
+        compare: std::iter::once(written_at(key, revision)).chain(guards).collect(),
         success: ops,
         failure: vec![Op::Range { range, revision: 0, limit: 0 }],
     }
@@ -77,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_are_where_kubernetes_has_them() {
+    fn keys_match_the_upstream_layout() {
         let key = |resource, namespace, name| key_of(resource, &Key::new(namespace, name));
         assert_eq!(key(Resource::PODS, "default", "web"), "/registry/pods/default/web");
         assert_eq!(key(Resource::NODES, "", "a"), "/registry/minions/a");

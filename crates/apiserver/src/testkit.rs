@@ -13,18 +13,18 @@ const ETCD: Address = Address::new(HostId(0), 2379);
 const CLIENT: Address = Address::new(HostId(1), 4000);
 
 /// An apiserver and a store that responds immediately.
-pub struct Server {
+pub struct TestServer {
     pub apiserver: Apiserver,
     store: Store<Stored>,
     now: Time,
-    asked: u32,
-    told: Vec<ToClient>,
+    last_id: u32,
+    received: Vec<ToClient>,
     timers: VecMap<(Time, usize), Timer>,
     inputs: Vec<Input>,
     timers_set: usize,
 }
 
-impl Server {
+impl TestServer {
     /// Creates a bootstrapped server with a `default` service account in namespace `default`.
     pub fn new() -> Self {
         let settings = Settings::new(ETCD, Arc::from([Str::new_static("192.168.1.1")]));
@@ -32,14 +32,14 @@ impl Server {
             apiserver: Apiserver::new(settings, Rng::new(7)),
             store: Store::new(),
             now: Time::from_micros(0),
-            asked: 0,
-            told: Vec::new(),
+            last_id: 0,
+            received: Vec::new(),
             timers: VecMap::new(),
             inputs: vec![Input::Start],
             timers_set: 0,
         };
         server.run();
-        server.pass(2);
+        server.advance(2);
         let account = "{apiVersion: v1, kind: ServiceAccount, metadata: {name: default}}";
         server.create(account).expect("the default namespace exists");
         server
@@ -55,7 +55,7 @@ impl Server {
     }
 
     /// Advances time by `secs` seconds, firing timers.
-    pub fn pass(&mut self, secs: u64) {
+    pub fn advance(&mut self, secs: u64) {
         let end = self.now + Duration::from_secs(secs);
         while let Some((&(at, number), _)) = self.timers.iter().next()
             && at <= end
@@ -69,49 +69,49 @@ impl Server {
     }
 
     /// Sends a call as the administrator.
-    pub fn ask(&mut self, call: Call) -> Result<Answer, Status> {
+    pub fn call(&mut self, call: Call) -> Result<ResponseBody, Status> {
         self.request(request(call)).result
     }
 
     /// Sends a request and waits up to ten seconds for the response.
     pub fn request(&mut self, request: Request) -> Response {
-        self.asked += 1;
-        let asked = ToServer::Request(self.asked, Arc::new(request));
-        self.inputs.push(Input::Client(CLIENT, asked));
+        self.last_id += 1;
+        let outgoing = ToServer::Request(self.last_id, Arc::new(request));
+        self.inputs.push(Input::Client(CLIENT, outgoing));
         self.run();
         for _ in 0..100 {
-            let answer = self.told.iter().find_map(|told| match told {
-                ToClient::Response(id, response) if *id == self.asked => Some(response.clone()),
+            let received = self.received.iter().find_map(|message| match message {
+                ToClient::Response(id, response) if *id == self.last_id => Some(response.clone()),
                 _ => None,
             });
-            if let Some(response) = answer {
+            if let Some(response) = received {
                 return (*response).clone();
             }
             self.now += Duration::from_millis(100);
-            self.pass(0);
+            self.advance(0);
         }
         panic!("no response within ten seconds");
     }
 
     /// Sends all requests at once and returns the status codes received within ten seconds.
     pub fn flood(&mut self, requests: Vec<Request>) -> Vec<u16> {
-        let first = self.asked + 1;
+        let first = self.last_id + 1;
         for request in requests {
-            self.asked += 1;
-            let asked = ToServer::Request(self.asked, Arc::new(request));
-            self.inputs.push(Input::Client(CLIENT, asked));
+            self.last_id += 1;
+            let outgoing = ToServer::Request(self.last_id, Arc::new(request));
+            self.inputs.push(Input::Client(CLIENT, outgoing));
         }
         self.run();
-        self.pass(10);
-        let code = |told: &ToClient| match told {
+        self.advance(10);
+        let code = |message: &ToClient| match message {
             ToClient::Response(id, response) if *id >= first => Some(match &response.result {
-                Ok(Answer::Http(page)) => page.code,
+                Ok(ResponseBody::Http(page)) => page.code,
                 Ok(_) => 200,
                 Err(status) => status.code,
             }),
             _ => None,
         };
-        self.told.iter().filter_map(code).collect()
+        self.received.iter().filter_map(code).collect()
     }
 
     /// Sends an HTTP GET with the given `Accept` header. Returns the status code and the body,
@@ -120,26 +120,26 @@ impl Server {
         let headers = vec![("accept".into(), accept.into())];
         let http = HttpRequest { headers, ..HttpRequest::get(target) };
         let response = self.request(request(Call::Http(http.into())));
-        let Ok(Answer::Http(answer)) = response.result else { panic!("{response:?}") };
-        self.pass(secs);
-        let frames = self.told.iter().filter_map(|told| match told {
-            ToClient::Frames(id, _, text) if *id == self.asked => Some(text.as_str()),
+        let Ok(ResponseBody::Http(body)) = response.result else { panic!("{response:?}") };
+        self.advance(secs);
+        let frames = self.received.iter().filter_map(|message| match message {
+            ToClient::Frames(id, _, text) if *id == self.last_id => Some(text.as_str()),
             _ => None,
         });
-        (answer.code, answer.body.to_string() + &frames.collect::<String>())
+        (body.code, body.body.to_string() + &frames.collect::<String>())
     }
 
     /// Creates the object in a YAML manifest; the namespace defaults to `default`.
     pub fn create(&mut self, text: &str) -> Result<Object, Status> {
-        self.request(self.creation(text)).result.map(object)
+        self.request(self.create_request(text)).result.map(object)
     }
 
     /// Builds the create request for a YAML manifest.
-    pub fn creation(&self, text: &str) -> Request {
+    pub fn create_request(&self, text: &str) -> Request {
         let value = orrery_testkit::document(text);
         let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
-        let known = Resource::of_kind(version, kind);
-        let resource = known.or_else(|| self.served(version, kind)).expect("the kind is served");
+        let built_in = Resource::of_kind(version, kind);
+        let resource = built_in.or_else(|| self.served(version, kind)).expect("the kind is served");
         let namespace = match value.at_path(&["metadata", "namespace"]).text() {
             _ if !resource.info().namespaced => "",
             "" => "default",
@@ -159,7 +159,7 @@ impl Server {
     /// Gets an object, or returns `None` on any error.
     pub fn get(&mut self, resource: Resource, namespace: &str, name: &str) -> Option<Object> {
         let key = Key::new(namespace, name);
-        self.ask(Call::Get { resource, key, part: Part::Main }).ok().map(object)
+        self.call(Call::Get { resource, key, part: Part::Main }).ok().map(object)
     }
 
     /// Compacts the store to its current revision.
@@ -178,7 +178,9 @@ impl Server {
                     Effect::Send { message: Message::Store(id, request), .. } => {
                         self.serve(id, &request);
                     }
-                    Effect::Send { message: Message::Client(told), .. } => self.told.push(told),
+                    Effect::Send { message: Message::Client(message), .. } => {
+                        self.received.push(message)
+                    }
                     Effect::Timer { at, token, .. } => {
                         self.timers_set += 1;
                         self.timers.insert((at, self.timers_set), token);
@@ -222,9 +224,9 @@ pub fn request(call: Call) -> Request {
 }
 
 /// Unwraps the object in a response body.
-pub fn object(answer: Answer) -> Object {
-    match answer {
-        Answer::Object(object) => object,
+pub fn object(body: ResponseBody) -> Object {
+    match body {
+        ResponseBody::Object(object) => object,
         other => panic!("{other:?} is not an object"),
     }
 }

@@ -12,28 +12,28 @@ use orrery_api::{
 use orrery_manifest as manifest;
 use orrery_sim::{Duration, Rng, Time};
 
-const LIVES_SECS: i64 = 3600;
-const LIVES_SECS_MIN: i64 = 600;
-const LIVES_SECS_MAX: i64 = 1 << 32;
+const EXPIRATION_SECS: i64 = 3600;
+const EXPIRATION_SECS_MIN: i64 = 600;
+const EXPIRATION_SECS_MAX: i64 = 1 << 32;
 
 /// Handles a TokenRequest for the service account `key`.
-pub fn answer(
+pub fn create_token(
     cache: &WatchCache,
     key: &Key,
-    asked: &Value,
+    request: &Value,
     now: Time,
     rng: &mut Rng,
 ) -> Result<Value, Status> {
     let account = cache.get(Resource::SERVICEACCOUNTS, key);
     let account =
         account.ok_or_else(|| Status::not_found(Resource::SERVICEACCOUNTS, key.name()))?;
-    check_bound(cache, account, asked)?;
-    issue(account, asked, now, rng)
+    check_bound(cache, account, request)?;
+    issue(account, request, now, rng)
 }
 
 /// Rejects a `boundObjectRef` whose object is missing or has another UID. Models TokenREST Create.
-fn check_bound(cache: &WatchCache, account: &Object, asked: &Value) -> Result<(), Status> {
-    let bound = asked.at_path(&["spec", "boundObjectRef"]);
+fn check_bound(cache: &WatchCache, account: &Object, request: &Value) -> Result<(), Status> {
+    let bound = request.at_path(&["spec", "boundObjectRef"]);
     let (resource, namespace) = match bound.at("kind").text() {
         "Node" => (Resource::NODES, ""),
         "Pod" => (Resource::PODS, account.namespace()),
@@ -56,18 +56,18 @@ fn check_bound(cache: &WatchCache, account: &Object, asked: &Value) -> Result<()
 }
 
 /// Issues a token for a service account and returns the TokenRequest with its status.
-fn issue(account: &Object, asked: &Value, now: Time, rng: &mut Rng) -> Result<Value, Status> {
-    let spec = asked.at("spec");
-    let secs = spec.at("expirationSeconds").as_int().unwrap_or(LIVES_SECS);
-    let why = match secs {
-        ..LIVES_SECS_MIN => "may not specify a duration less than 10 minutes",
-        LIVES_SECS_MAX.. => "may not specify a duration larger than 2^32 seconds",
+fn issue(account: &Object, request: &Value, now: Time, rng: &mut Rng) -> Result<Value, Status> {
+    let spec = request.at("spec");
+    let secs = spec.at("expirationSeconds").as_int().unwrap_or(EXPIRATION_SECS);
+    let detail = match secs {
+        ..EXPIRATION_SECS_MIN => "may not specify a duration less than 10 minutes",
+        EXPIRATION_SECS_MAX.. => "may not specify a duration larger than 2^32 seconds",
         _ => "",
     };
-    if !why.is_empty() {
+    if !detail.is_empty() {
         let cause = Cause {
             reason: "FieldValueInvalid".into(),
-            message: format!("Invalid value: {secs}: {why}").into(),
+            message: format!("Invalid value: {secs}: {detail}").into(),
             field: "spec.expirationSeconds".into(),
         };
         let text = format!("TokenRequest.authentication.k8s.io \"\" is invalid: {cause}");
@@ -75,9 +75,12 @@ fn issue(account: &Object, asked: &Value, now: Time, rng: &mut Rng) -> Result<Va
         let kind = Str::new_static("TokenRequest");
         return Err(Status { kind, causes: [cause].into(), ..status });
     }
-    let given = spec.at("audiences").items();
-    let audiences: Value =
-        if given.is_empty() { vec![ISSUER.into()].into() } else { given.iter().cloned().collect() };
+    let requested = spec.at("audiences").items();
+    let audiences: Value = if requested.is_empty() {
+        vec![ISSUER.into()].into()
+    } else {
+        requested.iter().cloned().collect()
+    };
     let issued = Timestamp::at(now);
     let expires = Timestamp::at(now + Duration::from_secs(secs.unsigned_abs()));
     let id = Uid::random(rng.next_u64(), rng.next_u64());
@@ -117,7 +120,7 @@ fn claims(
     (issued, expires): (Timestamp, Timestamp),
     id: Uid,
 ) -> Value {
-    let who = Value::map([
+    let account_ref = Value::map([
         ("name", Value::from(account.name())),
         ("uid", account.uid().to_string().into()),
     ]);
@@ -130,7 +133,7 @@ fn claims(
         ("jti", id.to_string().into()),
         (
             "kubernetes.io",
-            Value::map([("namespace", Value::from(namespace)), ("serviceaccount", who)]),
+            Value::map([("namespace", Value::from(namespace)), ("serviceaccount", account_ref)]),
         ),
         ("nbf", issued.0.into()),
         ("sub", format!("system:serviceaccount:{namespace}:{name}").into()),
@@ -139,18 +142,19 @@ fn claims(
 
 /// Authenticates a token. Returns `None` if it is invalid or expired, or its account is gone.
 /// Models the service account authenticator.
-pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
     let claims = manifest::parse_json(&token::read(token)?).ok()?;
     if claims.at("exp").as_int()? <= Timestamp::at(now).0 {
         return None;
     }
-    let own = claims.at("kubernetes.io");
-    let (namespace, who) = (own.at("namespace").text(), own.at("serviceaccount"));
-    let key = Key::new(namespace, who.at("name").text());
+    let private_claims = claims.at("kubernetes.io");
+    let (namespace, account_ref) =
+        (private_claims.at("namespace").text(), private_claims.at("serviceaccount"));
+    let key = Key::new(namespace, account_ref.at("name").text());
     let account = cache.get(Resource::SERVICEACCOUNTS, &key)?;
     // A pod-bound token is valid only while that pod exists.
-    let bound = match own.at("pod") {
-        Value::Null => (account, who),
+    let bound = match private_claims.at("pod") {
+        Value::Null => (account, account_ref),
         pod => (cache.get(Resource::PODS, &Key::new(namespace, pod.at("name").text()))?, pod),
     };
     if bound.0.uid().to_string() != bound.1.at("uid").text() {
@@ -163,16 +167,16 @@ pub fn subject(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
 
 /// Handles a TokenReview. Models pkg/registry/authentication/tokenreview.
 pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
-    let Some(who) = subject(cache, token, now) else {
+    let Some(user) = authenticate(cache, token, now) else {
         let error = "[invalid bearer token, Token has been invalidated]";
         return Value::map([("error", error.into()), ("user", Value::map::<&str, 0>([]))]);
     };
-    let groups = who.groups.iter().cloned().chain([Str::new_static("system:authenticated")]);
+    let groups = user.groups.iter().cloned().chain([Str::new_static("system:authenticated")]);
     let groups: Value = groups.map(Value::Str).collect();
     Value::map([
         ("audiences", vec![ISSUER.into()].into()),
         ("authenticated", true.into()),
-        ("user", Value::map([("groups", groups), ("username", who.user.into())])),
+        ("user", Value::map([("groups", groups), ("username", user.user.into())])),
     ])
 }
 
@@ -191,32 +195,33 @@ mod tests {
     }
 
     #[test]
-    fn a_token_says_who_shows_it_until_it_expires() {
+    fn token_authenticates_its_account_until_it_expires() {
         let (account, now) = (account(), Time::from_secs(1_000));
         let mut cache = WatchCache::default();
-        cache.hold(account.clone());
-        let asked = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(600))]))]);
-        let answer = issue(&account, &asked, now, &mut Rng::new(1)).unwrap();
-        let token = answer.at_path(&["status", "token"]).text();
+        cache.insert(account.clone());
+        let request = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(600))]))]);
+        let response = issue(&account, &request, now, &mut Rng::new(1)).unwrap();
+        let token = response.at_path(&["status", "token"]).text();
         assert_eq!(token.split('.').count(), 3);
-        let expires = answer.at_path(&["status", "expirationTimestamp"]).text();
+        let expires = response.at_path(&["status", "expirationTimestamp"]).text();
         let secs = orrery_api::parse_rfc3339(expires).unwrap() / 1_000_000;
         assert_eq!(secs, Timestamp::at(now).0 + 600);
-        let who = |token: &str, secs| subject(&cache, token, Time::from_secs(secs)).map(|s| s.user);
-        assert_eq!(who(token, 1_001).as_deref(), Some("system:serviceaccount:default:bot"));
-        assert_eq!(who(token, 1_600), None);
-        assert_eq!(who(&token.replace('a', "b"), 1_001), None);
-        assert_eq!(who("jane", 1_001), None);
+        let user_at =
+            |token: &str, secs| authenticate(&cache, token, Time::from_secs(secs)).map(|s| s.user);
+        assert_eq!(user_at(token, 1_001).as_deref(), Some("system:serviceaccount:default:bot"));
+        assert_eq!(user_at(token, 1_600), None);
+        assert_eq!(user_at(&token.replace('a', "b"), 1_001), None);
+        assert_eq!(user_at("jane", 1_001), None);
         let review = review(&cache, token, Time::from_secs(1_001));
         assert_eq!(review.at("authenticated").as_bool(), Some(true));
     }
 
     #[test]
-    fn a_token_lives_neither_too_short_nor_too_long() {
-        let asked = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(60))]))]);
-        let refused = issue(&account(), &asked, Time::from_secs(0), &mut Rng::new(1)).unwrap_err();
+    fn too_short_expiration_is_rejected() {
+        let request = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(60))]))]);
+        let error = issue(&account(), &request, Time::from_secs(0), &mut Rng::new(1)).unwrap_err();
         assert_eq!(
-            refused.message,
+            error.message,
             "TokenRequest.authentication.k8s.io \"\" is invalid: spec.expirationSeconds: Invalid \
              value: 60: may not specify a duration less than 10 minutes"
         );

@@ -2,14 +2,16 @@
 
 use std::sync::Arc;
 
-use super::answers::in_form;
-use super::authorization::Known;
-use super::http::Form;
-use super::jobs::{Job, Stage};
+use super::authorization::AuthzCache;
+use super::http::ResponseFormat;
+use super::inflight::{JobState, RequestJob};
+use super::responses::encode_response;
 use super::storage::{PREFIX, Stored};
 use super::watchers::{Watch, WatchId};
-use super::{Apiserver, FOLLOW, LOAD, Message, Out, Phase, RECONNECT, Record, Timer, WatchCache};
-use orrery_api::rpc::{Answer, Call, Response, ToClient, WatchEvent};
+use super::{
+    Apiserver, CachePhase, LOAD, Message, Out, RECONNECT_DELAY, Record, Timer, WATCH, WatchCache,
+};
+use orrery_api::rpc::{Call, Response, ResponseBody, ToClient, WatchEvent};
 use orrery_api::{Change, List, Object, Resource, Status, Value};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
@@ -20,49 +22,49 @@ use orrery_sim::{Causes, Duration};
 pub const BOOKMARK_INTERVAL: Duration = Duration::from_secs(60);
 /// How long before a watch times out the final bookmark is sent. Models cache_watcher.go
 /// nextBookmarkTime.
-const LAST_BOOKMARK: Duration = Duration::from_secs(2);
+const LAST_BOOKMARK_LEAD: Duration = Duration::from_secs(2);
 /// The minimum default watch timeout; the actual one is random, up to twice this. Models
 /// --min-request-timeout.
-const WATCH_TIME: Duration = Duration::from_secs(30 * 60);
+const MIN_WATCH_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 
 impl Apiserver {
     /// Lists all objects from etcd to fill the cache.
     pub(super) fn load_cache(&mut self, out: &mut Out) {
-        self.phase = Phase::Loading;
+        self.phase = CachePhase::Loading;
         let range = KeyRange::prefix(PREFIX);
         let request = etcd::Request::Range { range, revision: 0, limit: 0, serializable: false };
-        self.ask_store(LOAD, request, Duration::ZERO, out);
+        self.send_to_etcd(LOAD, request, Duration::ZERO, out);
     }
 
     pub(super) fn on_loaded(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
         let Ok(etcd::Reply::Ranged(found)) = response.result else {
-            return out.timer(RECONNECT, Timer::Reconnect);
+            return out.timer(RECONNECT_DELAY, Timer::Reconnect);
         };
         self.cache = WatchCache::load(&found.kvs, response.revision);
         self.cache.options = self.settings.options.clone();
-        self.rights = Known::default();
+        self.authz_cache = AuthzCache::default();
         out.record(Record::CacheReady { revision: response.revision });
-        self.sort_flows(out);
-        self.follow_store(out);
-        self.tend_all_definitions(out);
+        self.reset_flow_control(out);
+        self.watch_etcd(out);
+        self.sync_all_crds(out);
     }
 
     pub(super) fn on_store_lost(&mut self, out: &mut Out) {
-        if self.phase == Phase::Following {
-            self.phase = Phase::Lost;
+        if self.phase == CachePhase::Watching {
+            self.phase = CachePhase::Stale;
         }
         let cause = Causes::one(out.current());
         let before = out.record_now(cause, Record::StoreLost);
-        self.fail_jobs(out);
-        out.timer(RECONNECT, Timer::Reconnect);
+        self.fail_inflight(out);
+        out.timer(RECONNECT_DELAY, Timer::Reconnect);
         out.resume(before);
     }
 
     /// Reconnects to etcd: resumes the watch, or restarts the initial list.
     pub(super) fn reconnect(&mut self, out: &mut Out) {
         match self.phase {
-            Phase::Loading => self.load_cache(out),
-            Phase::Lost | Phase::Following => self.follow_store(out),
+            CachePhase::Loading => self.load_cache(out),
+            CachePhase::Stale | CachePhase::Watching => self.watch_etcd(out),
         }
     }
 
@@ -76,67 +78,69 @@ impl Apiserver {
             self.close_watches(out);
             return self.load_cache(out);
         };
-        let changes = self.cache.follow(&events.events, events.revision);
-        self.rights.follow(&changes);
-        self.tell(&changes, out);
-        self.tend_definitions(&changes, out);
-        self.tend_api_services(&changes, out);
-        self.tend_flow_schemas(&changes, out);
-        self.follow_flows(&changes, out);
-        self.release_waiting(out);
+        let changes = self.cache.apply_events(&events.events, events.revision);
+        self.authz_cache.invalidate(&changes);
+        self.dispatch_changes(&changes, out);
+        self.sync_crds(&changes, out);
+        self.sync_api_services(&changes, out);
+        self.sync_flow_schemas(&changes, out);
+        self.handle_flow_control_changes(&changes, out);
+        self.resume_revision_waiters(out);
     }
 
     /// Opens a watch, once the cache is fresh enough for its initial state.
-    pub(super) fn open_watch(&mut self, job: &Job, out: &mut Out) {
+    pub(super) fn open_watch(&mut self, job: &RequestJob, out: &mut Out) {
         let Call::Watch { selection, from, bookmarks } = &job.call else { return };
         let Some(id) = job.client else { return };
         let form = job.form().cloned();
         let (now, resource) = (self.cache.revision(), selection.resource);
-        let all = form.as_ref().map_or(*from == 0, |form| form.begins_with_all());
+        let sends_initial_events =
+            form.as_ref().map_or(*from == 0, |form| form.sends_initial_events());
         let after = if *from == 0 { now } else { *from };
         if self.settings.is_restored && after > now {
             let text = format!("Too large resource version: {after}, current: {now}");
-            return self.refuse_watch(job, Status::expired(text), out);
+            return self.fail_watch(job, Status::expired(text), out);
         }
-        let events: Vec<WatchEvent> = if all {
+        let events: Vec<WatchEvent> = if sends_initial_events {
             let added = |object| WatchEvent::Added(Change::new(now, None, Some(object)));
             self.selected(selection).into_iter().map(added).collect()
         } else {
             let Some(changes) = self.cache.since(after) else {
                 let oldest = self.cache.oldest();
                 let text = format!("too old resource version: {after} ({oldest})");
-                return self.refuse_watch(job, Status::expired(text), out);
+                return self.fail_watch(job, Status::expired(text), out);
             };
-            let ours = changes.filter(|change| change.object().resource() == resource);
-            ours.filter_map(|change| WatchEvent::of(change, selection)).collect()
+            let relevant = changes.filter(|change| change.object().resource() == resource);
+            relevant.filter_map(|change| WatchEvent::of(change, selection)).collect()
         };
-        self.reply(id, in_form(form.as_deref(), watching()), out);
+        self.reply(id, encode_response(form.as_deref(), watch_opened()), out);
         let (selection, bookmarks) = (selection.clone(), *bookmarks);
         self.watchers.add(id, Watch { selection, bookmarks, after, form: form.clone() });
         self.send_events(id, events, out);
-        if let Some(form) = form.as_ref().filter(|form| form.marks_initial()) {
+        if let Some(form) = form.as_ref().filter(|form| form.sends_initial_bookmark()) {
             let frame = self.frame(form, "BOOKMARK", &bookmark(resource, now, true), out);
             self.send_frames(id, [WatchEvent::Bookmark(now)].into(), frame, out);
         }
-        let wanted = form.as_ref().and_then(|form| form.watch_time());
-        let time = wanted.unwrap_or_else(|| WATCH_TIME + self.rng.up_to(WATCH_TIME));
-        out.timer(time, Timer::EndWatch(id));
-        if bookmarks && time >= LAST_BOOKMARK {
-            out.timer(time - LAST_BOOKMARK, Timer::LastBookmark(id));
+        let requested = form.as_ref().and_then(|form| form.watch_timeout());
+        let timeout =
+            requested.unwrap_or_else(|| MIN_WATCH_TIMEOUT + self.rng.up_to(MIN_WATCH_TIMEOUT));
+        out.timer(timeout, Timer::EndWatch(id));
+        if bookmarks && timeout >= LAST_BOOKMARK_LEAD {
+            out.timer(timeout - LAST_BOOKMARK_LEAD, Timer::LastBookmark(id));
         }
     }
 
     /// Fails a watch that cannot start. Over HTTP the response succeeds and the error is the only
     /// event. Models newErrWatcher.
-    pub(super) fn refuse_watch(&mut self, job: &Job, why: Status, out: &mut Out) {
+    pub(super) fn fail_watch(&mut self, job: &RequestJob, error: Status, out: &mut Out) {
         let (Some(client), Some(form)) = (job.client, job.form()) else {
             let mut job = job.clone();
-            job.stage = Stage::New;
-            return self.finish(job, Err(why), out);
+            job.state = JobState::New;
+            return self.finish(job, Err(error), out);
         };
-        self.reply(client, in_form(Some(form), watching()), out);
-        self.send_frames(client, List::default(), form.error(&why), out);
-        let closed = ToClient::WatchClosed(client.1, Some(Arc::new(why)));
+        self.reply(client, encode_response(Some(form), watch_opened()), out);
+        self.send_frames(client, List::default(), form.watch_error(&error), out);
+        let closed = ToClient::WatchClosed(client.1, Some(Arc::new(error)));
         out.send_after(self.settings.costs.notify, client.0, Message::Client(closed));
     }
 
@@ -147,43 +151,45 @@ impl Apiserver {
         }
     }
 
-    pub(super) fn tell_bookmarks(&mut self, out: &mut Out) {
-        if self.phase == Phase::Following {
-            self.watchers.iter().for_each(|(id, watch)| self.tell_bookmark(*id, watch, out));
+    pub(super) fn send_bookmarks(&mut self, out: &mut Out) {
+        if self.phase == CachePhase::Watching {
+            self.watchers.iter().for_each(|(id, watch)| self.send_bookmark(*id, watch, out));
         }
         out.timer(BOOKMARK_INTERVAL, Timer::Bookmarks);
     }
 
     /// Sends a bookmark just before a watch times out, so that the client can resume from it.
-    pub(super) fn tell_last_bookmark(&mut self, id: WatchId, out: &mut Out) {
-        if let (Phase::Following, Some(watch)) = (self.phase, self.watchers.get(id)) {
-            self.tell_bookmark(id, watch, out);
+    pub(super) fn send_last_bookmark(&mut self, id: WatchId, out: &mut Out) {
+        if let (CachePhase::Watching, Some(watch)) = (self.phase, self.watchers.get(id)) {
+            self.send_bookmark(id, watch, out);
         }
     }
 
-    fn tell_bookmark(&self, id: WatchId, watch: &Watch, out: &mut Out) {
+    fn send_bookmark(&self, id: WatchId, watch: &Watch, out: &mut Out) {
         let revision = self.cache.revision();
         if watch.bookmarks && revision > watch.after {
             self.send_events(id, vec![WatchEvent::Bookmark(revision)], out);
         }
     }
 
-    fn follow_store(&mut self, out: &mut Out) {
-        self.phase = Phase::Following;
+    fn watch_etcd(&mut self, out: &mut Out) {
+        self.phase = CachePhase::Watching;
         // Watching all keys, not only `/registry/`, lets the cache see every revision and track
         // etcd's progress.
         let (from, options) = (self.cache.revision() + 1, etcd::WatchOptions::default());
         let request = etcd::Request::Watch { range: KeyRange::prefix(""), from, options };
-        self.ask_store(FOLLOW, request, Duration::ZERO, out);
+        self.send_to_etcd(WATCH, request, Duration::ZERO, out);
     }
 
-    fn tell(&self, changes: &[Arc<Change>], out: &mut Out) {
+    fn dispatch_changes(&self, changes: &[Arc<Change>], out: &mut Out) {
         if let [change] = changes {
-            return self.watchers.tell(change, |id, event| self.send_events(id, vec![event], out));
+            return self
+                .watchers
+                .dispatch(change, |id, event| self.send_events(id, vec![event], out));
         }
         let mut events: Vec<(WatchId, Vec<WatchEvent>)> = Vec::new();
         for change in changes {
-            self.watchers.tell(change, |id, event| {
+            self.watchers.dispatch(change, |id, event| {
                 match events.iter_mut().find(|(other, _)| *other == id) {
                     Some((_, events)) => events.push(event),
                     None => events.push((id, vec![event])),
@@ -204,8 +210,8 @@ impl Apiserver {
             && let Some(form) = &watch.form
         {
             let frame = |event: &WatchEvent| {
-                let marked = || bookmark(watch.selection.resource, event.revision(), false);
-                let object = event.object().unwrap_or_else(marked);
+                let as_bookmark = || bookmark(watch.selection.resource, event.revision(), false);
+                let object = event.object().unwrap_or_else(as_bookmark);
                 self.frame(form, event.name(), &object, out)
             };
             let frames: String = events.iter().map(frame).collect();
@@ -216,10 +222,10 @@ impl Apiserver {
     }
 
     /// Encodes a watch event in the client's format.
-    fn frame(&self, form: &Form, name: &str, object: &Object, out: &Out) -> String {
+    fn frame(&self, form: &ResponseFormat, name: &str, object: &Object, out: &Out) -> String {
         let (now, clock) = (out.now(), form.clock);
         let table = form.is_table().then(|| self.table(object.resource(), [object], now, clock));
-        form.frame(name, &clock.object(object), table)
+        form.watch_event(name, &clock.object(object), table)
     }
 
     fn send_frames(
@@ -241,7 +247,7 @@ impl Apiserver {
             let status =
                 Arc::new(Status::expired("The resourceVersion for the provided watch is too old."));
             if let Some(form) = form {
-                let (none, frame) = (List::default(), form.error(&status));
+                let (none, frame) = (List::default(), form.watch_error(&status));
                 self.send_frames(id, none, frame, out);
             }
             out.send(id.0, Message::Client(ToClient::WatchClosed(id.1, Some(status))));
@@ -250,8 +256,8 @@ impl Apiserver {
 }
 
 /// Returns the response that confirms an open watch.
-fn watching() -> Response {
-    Response { result: Ok(Answer::Watching), warnings: List::default() }
+fn watch_opened() -> Response {
+    Response { result: Ok(ResponseBody::Watching), warnings: List::default() }
 }
 
 /// Builds a bookmark: an object with only a resourceVersion. `ends_initial` marks the end of the

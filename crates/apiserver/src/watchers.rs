@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::http::Form;
+use super::http::ResponseFormat;
 use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::types::Pod;
 use orrery_api::{Change, Object, Resource, Str};
@@ -16,7 +16,7 @@ pub type WatchId = (Address, u32);
 #[derive(Clone, Debug, Default)]
 pub struct Watchers {
     watches: Map<WatchId, Arc<Watch>>,
-    index: Map<Narrow, Set<WatchId>>,
+    index: Map<IndexKey, Set<WatchId>>,
 }
 
 /// An open watch.
@@ -29,12 +29,12 @@ pub struct Watch {
     /// Only changes after this revision are sent; it may be in the future.
     pub after: u64,
     /// The event format, for a watch over HTTP.
-    pub form: Option<Arc<Form>>,
+    pub form: Option<Arc<ResponseFormat>>,
 }
 
 /// An index key: a property shared by all objects that a watch can match.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-enum Narrow {
+enum IndexKey {
     Resource(Resource),
     Named(Resource, Str),
     OnNode(Str),
@@ -43,25 +43,25 @@ enum Narrow {
 impl Watchers {
     /// Registers a watch.
     pub fn add(&mut self, id: WatchId, watch: Watch) {
-        let narrow = Narrow::of(&watch.selection);
-        self.index.entry_or(narrow, Set::new).add(id);
+        let key = IndexKey::of(&watch.selection);
+        self.index.entry_or(key, Set::new).add(id);
         self.watches.insert(id, Arc::new(watch));
     }
 
     /// Unregisters a watch.
     pub fn remove(&mut self, id: WatchId) {
         let Some(watch) = self.watches.remove(&id) else { return };
-        let narrow = Narrow::of(&watch.selection);
-        if let Some(ids) = self.index.get_mut(&narrow) {
+        let key = IndexKey::of(&watch.selection);
+        if let Some(ids) = self.index.get_mut(&key) {
             ids.remove(&id);
             if ids.is_empty() {
-                self.index.remove(&narrow);
+                self.index.remove(&key);
             }
         }
     }
 
     /// Unregisters all watches of a client.
-    pub fn disconnected(&mut self, client: Address) {
+    pub fn remove_client(&mut self, client: Address) {
         for (id, _) in self.of(client) {
             self.remove(id);
         }
@@ -87,22 +87,22 @@ impl Watchers {
     }
 
     /// Calls `send` for each watch that matches `change`, with the event for that watch.
-    pub fn tell(&self, change: &Arc<Change>, mut tell: impl FnMut(WatchId, WatchEvent)) {
-        for narrow in Narrow::all_of(change).into_iter().flatten() {
-            let ids = self.index.get(&narrow).into_iter().flat_map(|ids| ids.keys());
+    pub fn dispatch(&self, change: &Arc<Change>, mut send: impl FnMut(WatchId, WatchEvent)) {
+        for key in IndexKey::all_of(change).into_iter().flatten() {
+            let ids = self.index.get(&key).into_iter().flat_map(|ids| ids.keys());
             for id in ids {
                 let watch = &self.watches.get(id).expect("indexed watches are open");
                 if change.revision > watch.after
                     && let Some(event) = WatchEvent::of(change, &watch.selection)
                 {
-                    tell(*id, event);
+                    send(*id, event);
                 }
             }
         }
     }
 }
 
-impl Narrow {
+impl IndexKey {
     fn of(selection: &Selection) -> Self {
         let resource = selection.resource;
         if let Some(node) = selection.fields.required("spec.nodeName")
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_hears_of_its_own_pods_only() {
+    fn node_watch_receives_only_its_own_pods() {
         let mut watchers = Watchers::default();
         let id = |n| (Address::new(HostId(n), 1), 1);
         let on = |node: &str| Selection {
@@ -160,18 +160,19 @@ mod tests {
         watchers.add(id(0), watch(Selection::all(Resource::PODS)));
         watchers.add(id(1), watch(on("a")));
         watchers.add(id(2), watch(on("b")));
-        let told = |watchers: &Watchers, before, after| {
-            let mut told = Vec::new();
+        let events = |watchers: &Watchers, before, after| {
+            let mut events = Vec::new();
             let change = Change::new(1, before, after);
-            watchers.tell(&change, |(client, _), event| told.push((client.host.0, event.name())));
-            told
+            watchers
+                .dispatch(&change, |(client, _), event| events.push((client.host.0, event.name())));
+            events
         };
-        assert_eq!(told(&watchers, None, pod("")), [(0, "ADDED")]);
-        assert_eq!(told(&watchers, pod(""), pod("a")), [(0, "MODIFIED"), (1, "ADDED")]);
-        assert_eq!(told(&watchers, pod("a"), pod("a")), [(0, "MODIFIED"), (1, "MODIFIED")]);
-        assert_eq!(told(&watchers, pod("a"), None), [(0, "DELETED"), (1, "DELETED")]);
-        watchers.disconnected(id(1).0);
-        assert_eq!(told(&watchers, pod("a"), None), [(0, "DELETED")]);
+        assert_eq!(events(&watchers, None, pod("")), [(0, "ADDED")]);
+        assert_eq!(events(&watchers, pod(""), pod("a")), [(0, "MODIFIED"), (1, "ADDED")]);
+        assert_eq!(events(&watchers, pod("a"), pod("a")), [(0, "MODIFIED"), (1, "MODIFIED")]);
+        assert_eq!(events(&watchers, pod("a"), None), [(0, "DELETED"), (1, "DELETED")]);
+        watchers.remove_client(id(1).0);
+        assert_eq!(events(&watchers, pod("a"), None), [(0, "DELETED")]);
         assert_eq!(watchers.len(), 2);
     }
 }

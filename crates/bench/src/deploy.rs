@@ -23,7 +23,9 @@ impl Deployed {
         play(&mut session, Duration::from_secs(60));
         let ((), seconds) = meter.time(|| {
             apply(&mut session, "web", &deployment("web", REPLICAS, "nginx:1.28"));
-            play_until(&mut session, Duration::from_secs(600), |cluster| runs(cluster, REPLICAS));
+            play_until(&mut session, Duration::from_secs(600), |cluster| {
+                all_pods_running(cluster, REPLICAS)
+            });
         });
         Self { session, seconds }
     }
@@ -40,7 +42,7 @@ impl Deployed {
 
 /// Returns a bare cluster configuration for creating many pods. As in upstream's scalability tests,
 /// client rate limits are raised; the defaults would take hours.
-pub fn busy(workers: usize) -> Config {
+pub fn high_qps_config(workers: usize) -> Config {
     let mut config = Config { masters: 3, ..Config::bare(1, workers) };
     config.costs.controllers.rate_factor = 50;
     config.costs.scheduler.rate = (5000, 5000);
@@ -54,9 +56,9 @@ pub fn play(session: &mut Session, span: Duration) {
 
 /// Advances simulated time until `condition` holds. Panics after `limit`, since the measurement
 /// would be meaningless.
-pub fn play_until(session: &mut Session, limit: Duration, is_so: impl Fn(&Cluster) -> bool) {
+pub fn play_until(session: &mut Session, limit: Duration, condition: impl Fn(&Cluster) -> bool) {
     let end = session.cluster().now() + limit;
-    while !is_so(session.cluster()) {
+    while !condition(session.cluster()) {
         assert!(session.cluster().now() < end, "timed out waiting for the condition");
         play(session, Duration::from_millis(100));
     }
@@ -72,7 +74,7 @@ pub fn apply(session: &mut Session, name: &str, manifest: &str) {
 
 /// Returns whether the `default` namespace has exactly `count` pods, all running. It is polled
 /// during measurements, so it stops at the first pod that is not running.
-pub fn runs(cluster: &Cluster, count: usize) -> bool {
+pub fn all_pods_running(cluster: &Cluster, count: usize) -> bool {
     let Some(pods) = cluster.collection(Resource::PODS) else { return false };
     let mut phases = pods.in_namespace("default").map(|pod| pod.field("status.phase"));
     phases.all(|phase| phase.is_some_and(|phase| phase == "Running"))

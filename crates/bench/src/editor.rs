@@ -7,7 +7,7 @@ const LINES: usize = 5000;
 /// The number of lines per application in the manifest.
 const LINES_EACH: usize = 36;
 /// An invalid line inserted in the middle of the manifest.
-const MISTAKE: &str = "owner: shop\n";
+const INVALID_LINE: &str = "owner: shop\n";
 /// The text typed in front of the invalid line, which stays invalid.
 pub const TYPED: &str = "the_name_of_the_department_that_is_to_be_asked_about_the_shop_and_of_its_";
 
@@ -30,8 +30,9 @@ pub fn keystroke_ms(meter: Meter) -> f64 {
 pub fn keystrokes() -> impl Iterator<Item = String> {
     let text = manifest();
     let middle = text.match_indices("\nspec:").nth(LINES / LINES_EACH).expect("a middle").0 + 1;
-    (0..=TYPED.len())
-        .map(move |count| [&text[..middle], &TYPED[..count], MISTAKE, &text[middle..]].concat())
+    (0..=TYPED.len()).map(move |count| {
+        [&text[..middle], &TYPED[..count], INVALID_LINE, &text[middle..]].concat()
+    })
 }
 
 /// Builds one manifest of many Deployments and Services, like a course's whole directory.
@@ -88,14 +89,14 @@ mod tests {
     use orrery_manifest::diagnose;
 
     #[test]
-    fn the_manifest_is_long_enough_and_without_fault() {
+    fn the_manifest_is_long_enough_and_valid() {
         assert_eq!(application(0).lines().count(), LINES_EACH);
         assert!(manifest().lines().count() >= LINES);
         assert_eq!(diagnose(&manifest()), []);
     }
 
     #[test]
-    fn what_is_typed_is_wrong_all_the_while() {
+    fn every_keystroke_leaves_an_error() {
         assert!(keystrokes().all(|text| !diagnose(&text).is_empty()));
     }
 }

@@ -21,7 +21,7 @@ impl History {
     pub fn new(meter: Meter) -> Self {
         let mut session = Session::new(Config::teaching(1));
         let start = session.cluster().now();
-        let ((), seconds) = meter.time(|| live(&mut session, start));
+        let ((), seconds) = meter.time(|| run_workload(&mut session, start));
         let events = session.cluster().moment().position;
         Self { session, start, events_per_second: events as f64 / seconds }
     }
@@ -46,7 +46,7 @@ impl History {
 }
 
 /// Runs five rollouts, one node outage and recovery, and one etcd leader change.
-fn live(session: &mut Session, start: Time) {
+fn run_workload(session: &mut Session, start: Time) {
     let at = |session: &mut Session, second: u64| {
         session.play(start + Duration::from_secs(second), u64::MAX);
     };

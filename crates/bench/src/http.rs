@@ -6,29 +6,29 @@
 use std::sync::Arc;
 
 use super::Meter;
-use orrery_cluster::{Cluster, Command, Config, HttpRequest, Style, Word};
+use orrery_cluster::{Cluster, Command, Config, ExternalPayload, HttpRequest, Style};
 use orrery_sim::Duration;
 
 /// A cluster with 10,000 objects.
 #[derive(Clone, Debug)]
-pub struct Http {
+pub struct HttpBench {
     cluster: Cluster,
-    heard: u64,
+    next_message: u64,
     objects: usize,
 }
 
 const OBJECTS: usize = 10_000;
 /// The number of concurrent requests, each on its own connection.
-const AT_ONCE: usize = 64;
+const CONCURRENCY: usize = 64;
 const CONFIG_MAPS: &str = "/api/v1/namespaces/default/configmaps";
 
-impl Http {
+impl HttpBench {
     /// Boots a cluster and fills it.
     pub fn new() -> Self {
         let mut cluster = Cluster::new(Config::new(1, 1, Style::Bare), &mut ());
         let ready = cluster.now() + Duration::from_secs(30);
         cluster.run_until(ready, u64::MAX, &mut ());
-        let mut http = Self { cluster, heard: 0, objects: 0 };
+        let mut http = Self { cluster, next_message: 0, objects: 0 };
         http.create(OBJECTS);
         http
     }
@@ -54,7 +54,7 @@ impl Http {
 
     fn per_second(&mut self, meter: Meter, requests: Vec<HttpRequest>) -> f64 {
         let count = requests.len() as f64;
-        count / meter.time(|| self.ask(requests, 200)).1
+        count / meter.time(|| self.send_all(requests, 200)).1
     }
 
     fn create(&mut self, count: usize) {
@@ -63,30 +63,32 @@ impl Http {
         let numbers = self.objects..self.objects + count;
         let creates = numbers.map(|n| HttpRequest::post(CONFIG_MAPS, body(n))).collect();
         self.objects += count;
-        self.ask(creates, 201);
+        self.send_all(creates, 201);
     }
 
     /// Sends all requests and asserts that each response has status `code`.
-    fn ask(&mut self, requests: Vec<HttpRequest>, code: u16) {
-        for some in requests.chunks(AT_ONCE) {
-            for (line, request) in (0..).zip(some) {
+    fn send_all(&mut self, requests: Vec<HttpRequest>, code: u16) {
+        for batch in requests.chunks(CONCURRENCY) {
+            for (line, request) in (0..).zip(batch) {
                 let request = Arc::new(request.clone());
                 let (number, user) = (1, "kubernetes-admin".to_owned());
                 let command = Command::Http { line, number, user, request };
                 self.cluster.execute(&Arc::new(command), &mut ());
             }
-            let mut left = some.len();
+            let mut left = batch.len();
             while left > 0 {
                 let until = self.cluster.now() + Duration::from_millis(1);
                 self.cluster.run_until(until, u64::MAX, &mut ());
-                for heard in self.cluster.outside().since(self.heard) {
-                    match &heard.what {
-                        Word::Answer(_, answer) => assert_eq!(answer.code, code, "{}", answer.body),
+                for message in self.cluster.outside().since(self.next_message) {
+                    match &message.what {
+                        ExternalPayload::Answer(_, response) => {
+                            assert_eq!(response.code, code, "{}", response.body)
+                        }
                         other => panic!("not a response: {other:?}"),
                     }
                     left -= 1;
                 }
-                self.heard = self.cluster.outside().kept().end;
+                self.next_message = self.cluster.outside().kept().end;
             }
         }
     }

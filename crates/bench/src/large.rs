@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::deploy::{apply, busy, deployment, play, play_until, runs};
+use super::deploy::{all_pods_running, apply, deployment, high_qps_config, play, play_until};
 use super::{Meter, percentile};
 use orrery_cluster::{Cluster, Session};
 
@@ -14,22 +14,22 @@ const CLONES: usize = 101;
 
 /// The cluster five minutes after all its pods are running.
 #[derive(Clone, Debug)]
-pub struct Large {
+pub struct LargeCluster {
     session: Session,
     bytes: u64,
 }
 
-impl Large {
+impl LargeCluster {
     pub fn new(meter: Meter) -> Self {
         let before = (meter.memory)();
-        let mut session = Session::new(busy(WORKERS));
+        let mut session = Session::new(high_qps_config(WORKERS));
         play(&mut session, Duration::from_secs(60));
         for n in 1..=DEPLOYMENTS {
             let name = format!("web-{n}");
             apply(&mut session, &name, &deployment(&name, REPLICAS, "nginx:1.28"));
             play(&mut session, Duration::from_secs(1));
         }
-        let all_run = |cluster: &Cluster| runs(cluster, PODS);
+        let all_run = |cluster: &Cluster| all_pods_running(cluster, PODS);
         play_until(&mut session, Duration::from_secs(7200), all_run);
         play(&mut session, Duration::from_secs(300));
         Self { session, bytes: (meter.memory)().saturating_sub(before) }

@@ -72,10 +72,10 @@ pub struct Suite {
     meter: Meter,
     deployed: Option<deploy::Deployed>,
     history: Option<history::History>,
-    large: Option<large::Large>,
-    busy: Option<requests::Busy>,
-    http: Option<http::Http>,
-    talking: Option<traffic::Talking>,
+    large: Option<large::LargeCluster>,
+    kubectl: Option<requests::KubectlBench>,
+    http: Option<http::HttpBench>,
+    traffic: Option<traffic::TrafficBench>,
 }
 
 impl Meter {
@@ -94,9 +94,9 @@ impl Suite {
             deployed: None,
             history: None,
             large: None,
-            busy: None,
+            kubectl: None,
             http: None,
-            talking: None,
+            traffic: None,
         }
     }
 
@@ -113,15 +113,15 @@ impl Suite {
             "memory-150000-pods" => (self.large().bytes_per_pod(), "B"),
             "propose-3" => (members::proposals_per_second(meter, 3), "1/s"),
             "propose-5" => (members::proposals_per_second(meter, 5), "1/s"),
-            "table-10000-pods" => (self.busy().table_ms(meter), "ms"),
-            "apply-1000-objects" => (self.busy().apply_seconds(meter), "s"),
+            "table-10000-pods" => (self.kubectl().table_ms(meter), "ms"),
+            "apply-1000-objects" => (self.kubectl().apply_seconds(meter), "s"),
             "keystroke-5000-lines" => (editor::keystroke_ms(meter), "ms"),
             "http-get" => (self.http().gets_per_second(meter), "1/s"),
             "http-list" => (self.http().lists_per_second(meter), "1/s"),
             "http-create" => (self.http().creates_per_second(meter), "1/s"),
             "idle-5-members" => (members::idle(meter, 5), "x"),
-            "requests-per-second" => (self.talking().requests_per_second(meter), "1/s"),
-            "dns-lookups" => (self.talking().lookups_per_second(meter), "1/s"),
+            "requests-per-second" => (self.traffic().requests_per_second(meter), "1/s"),
+            "dns-lookups" => (self.traffic().lookups_per_second(meter), "1/s"),
             "scheduling-basic-5000" => (scheduling::pods_per_second(meter), "1/s"),
             "endpoint-change-5000" => (services::change_ms(meter), "ms"),
             "install-3-machines" => (machines::install_seconds(meter), "s"),
@@ -141,25 +141,25 @@ impl Suite {
         self.history.get_or_insert_with(|| history::History::new(meter))
     }
 
-    fn http(&mut self) -> &mut http::Http {
-        self.http.get_or_insert_with(http::Http::new)
+    fn http(&mut self) -> &mut http::HttpBench {
+        self.http.get_or_insert_with(http::HttpBench::new)
     }
 
-    fn talking(&mut self) -> &mut traffic::Talking {
-        self.talking.get_or_insert_with(traffic::Talking::new)
+    fn traffic(&mut self) -> &mut traffic::TrafficBench {
+        self.traffic.get_or_insert_with(traffic::TrafficBench::new)
     }
 
-    fn large(&mut self) -> &mut large::Large {
+    fn large(&mut self) -> &mut large::LargeCluster {
         let meter = self.meter;
         // Memory is measured for the whole process, so other benchmarks' clusters are dropped
         // first.
         (self.deployed, self.history) = (None, None);
-        (self.busy, self.http, self.talking) = (None, None, None);
-        self.large.get_or_insert_with(|| large::Large::new(meter))
+        (self.kubectl, self.http, self.traffic) = (None, None, None);
+        self.large.get_or_insert_with(|| large::LargeCluster::new(meter))
     }
 
-    fn busy(&mut self) -> &mut requests::Busy {
-        self.busy.get_or_insert_with(requests::Busy::new)
+    fn kubectl(&mut self) -> &mut requests::KubectlBench {
+        self.kubectl.get_or_insert_with(requests::KubectlBench::new)
     }
 }
 

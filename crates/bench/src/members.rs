@@ -10,7 +10,7 @@ use orrery_etcd::mvcc::{Op, Txn};
 use orrery_etcd::raft::Role;
 use orrery_etcd::rpc::Request;
 use orrery_etcd::{
-    Disk, Identity, Input, Member, MemberInfo, Message, Record, Settings, Timer, Told,
+    Disk, Identity, Input, Member, MemberInfo, Message, Record, RecordWatermark, Settings, Timer,
 };
 use orrery_sim::{Address, Effect, HostId, Outbox, Queue, RecordId, Rng};
 
@@ -18,32 +18,32 @@ use orrery_sim::{Address, Effect, HostId, Outbox, Queue, RecordId, Rng};
 const LATENCY: Duration = Duration::from_micros(250);
 /// The total number of proposals; `CONCURRENCY` of them are in flight at once.
 const PROPOSALS: u32 = 20_000;
-const AT_ONCE: u32 = 64;
+const CONCURRENCY: u32 = 64;
 /// The number of distinct keys written.
 const KEYS: u32 = 1_000;
 const CLIENT: Address = Address::new(HostId(u16::MAX), 1);
 const PEER_PORT: u16 = 2380;
 
 /// An etcd cluster and its event queue.
-struct Members {
+struct EtcdCluster {
     now: Time,
     members: Vec<Member<Stored>>,
     queue: Queue<(usize, Input<Stored>)>,
     out: Outbox<Message<Stored>, Timer, Record>,
-    told: Told,
-    answered: u32,
+    watermark: RecordWatermark,
+    completed: u32,
 }
 
 /// Returns the proposals that `count` members commit per wall-clock second.
 pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
-    let mut members = Members::new(count);
+    let mut members = EtcdCluster::new(count);
     let leader = members.elect();
     let ((), seconds) = meter.time(|| {
-        let mut asked = 0;
-        while members.answered < PROPOSALS {
-            while asked < PROPOSALS && asked - members.answered < AT_ONCE {
-                members.put(leader, asked);
-                asked += 1;
+        let mut sent = 0;
+        while members.completed < PROPOSALS {
+            while sent < PROPOSALS && sent - members.completed < CONCURRENCY {
+                members.put(leader, sent);
+                sent += 1;
             }
             assert!(members.step(), "ran out of events with proposals pending");
         }
@@ -53,7 +53,7 @@ pub fn proposals_per_second(meter: Meter, count: u16) -> f64 {
 
 /// Returns simulated seconds per wall-clock second while `count` members only exchange heartbeats.
 pub fn idle(meter: Meter, count: u16) -> f64 {
-    let mut members = Members::new(count);
+    let mut members = EtcdCluster::new(count);
     members.elect();
     let span = Duration::from_secs(3600);
     let until = members.now + span;
@@ -61,9 +61,9 @@ pub fn idle(meter: Meter, count: u16) -> f64 {
     span.as_secs_f64() / seconds
 }
 
-impl Members {
+impl EtcdCluster {
     fn new(count: u16) -> Self {
-        let founder = |host: u16| {
+        let member_info = |host: u16| {
             Arc::new(MemberInfo {
                 id: u64::from(host) + 1,
                 name: format!("master-{host}").into(),
@@ -73,19 +73,19 @@ impl Members {
                 is_learner: false,
             })
         };
-        let founders: Arc<[_]> = (0..count).map(founder).collect();
+        let initial_members: Arc<[_]> = (0..count).map(member_info).collect();
         let member = |info: &Arc<MemberInfo>| {
-            let own = Identity { name: info.name.clone(), client_urls: Vec::new() };
+            let identity = Identity { name: info.name.clone(), client_urls: Vec::new() };
             let (settings, rng) = (Settings::default(), Rng::new(info.id));
-            Member::new((info.id, own), settings, founders.clone(), Disk::new(), rng)
+            Member::new((info.id, identity), settings, initial_members.clone(), Disk::new(), rng)
         };
         let mut members = Self {
             now: Time::from_secs(1),
-            members: founders.iter().map(member).collect(),
+            members: initial_members.iter().map(member).collect(),
             queue: Queue::new(),
             out: Outbox::new(),
-            told: Told::default(),
-            answered: 0,
+            watermark: RecordWatermark::default(),
+            completed: 0,
         };
         for at in 0..usize::from(count) {
             members.queue.push(members.now, (at, Input::Start));
@@ -95,9 +95,9 @@ impl Members {
 
     /// Runs until a leader is elected and returns its index.
     fn elect(&mut self) -> usize {
-        let leads = |member: &Member<Stored>| member.node().role() == Role::Leader;
+        let is_leader = |member: &Member<Stored>| member.node().role() == Role::Leader;
         loop {
-            if let Some(leader) = self.members.iter().position(leads) {
+            if let Some(leader) = self.members.iter().position(is_leader) {
                 return leader;
             }
             assert!(self.step(), "ran out of events before an election");
@@ -116,14 +116,14 @@ impl Members {
         let Some((now, _, (at, input))) = self.queue.pop() else { return false };
         self.now = now;
         self.out.open(now, RecordId(1));
-        self.members[at].handle(input, &mut self.told, &mut self.out);
+        self.members[at].handle(input, &mut self.watermark, &mut self.out);
         for effect in self.out.drain() {
             match effect {
                 Effect::Send { to, after, message: Message::Peer(peer), .. } => {
                     let arrival = now + after + LATENCY;
                     self.queue.push(arrival, (to.host.0.into(), Input::Peer(peer)));
                 }
-                Effect::Send { message: Message::Response(..), .. } => self.answered += 1,
+                Effect::Send { message: Message::Response(..), .. } => self.completed += 1,
                 Effect::Timer { at: time, token, .. } => {
                     self.queue.push(time, (at, Input::Timer(token)));
                 }

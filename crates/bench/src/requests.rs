@@ -3,7 +3,7 @@
 use std::fmt::Write;
 use std::time::Duration;
 
-use super::deploy::{apply, busy, deployment, play, play_until, runs};
+use super::deploy::{all_pods_running, apply, deployment, high_qps_config, play, play_until};
 use super::{Meter, percentile};
 use orrery_cluster::{Cluster, Command, Session};
 
@@ -17,21 +17,21 @@ const LISTS: usize = 10;
 
 /// The cluster after all its pods are running.
 #[derive(Clone, Debug)]
-pub struct Busy {
+pub struct KubectlBench {
     session: Session,
     /// The number of manifests written so far.
     manifests: usize,
 }
 
-impl Busy {
+impl KubectlBench {
     pub fn new() -> Self {
-        let mut session = Session::new(busy(WORKERS));
+        let mut session = Session::new(high_qps_config(WORKERS));
         play(&mut session, Duration::from_secs(60));
         for n in 1..=DEPLOYMENTS {
             let name = format!("web-{n}");
             apply(&mut session, &name, &deployment(&name, REPLICAS, "nginx:1.28"));
         }
-        let all_run = |cluster: &Cluster| runs(cluster, PODS);
+        let all_run = |cluster: &Cluster| all_pods_running(cluster, PODS);
         play_until(&mut session, Duration::from_secs(3600), all_run);
         play(&mut session, Duration::from_secs(60));
         Self { session, manifests: 0 }

@@ -8,13 +8,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::Meter;
-use super::deploy::{busy, play, play_until};
+use super::deploy::{high_qps_config, play, play_until};
 use orrery_cluster::{Cluster, Command, Config, HttpRequest, Resource, Session};
 
 const WORKERS: usize = 5000;
 const PODS: usize = 10_000;
 /// The number of pods created per [`PAUSE`], which is more than the scheduler can bind.
-const AT_ONCE: u16 = 50;
+const BATCH_SIZE: u16 = 50;
 const PAUSE: Duration = Duration::from_millis(50);
 const SPEC: &str = r#"{"containers": [{"name": "pause", "image": "registry.k8s.io/pause:3.10",
     "ports": [{"containerPort": 80}], "resources": {"limits": {"cpu": "100m", "memory": "500Mi"},
@@ -22,15 +22,15 @@ const SPEC: &str = r#"{"containers": [{"name": "pause", "image": "registry.k8s.i
 
 /// Returns the pods scheduled per wall-clock second.
 pub fn pods_per_second(meter: Meter) -> f64 {
-    let mut session = Session::new(Config { masters: 1, ..busy(WORKERS) });
+    let mut session = Session::new(Config { masters: 1, ..high_qps_config(WORKERS) });
     play(&mut session, Duration::from_secs(60));
     let ((), seconds) = meter.time(|| {
-        for (n, line) in (0..PODS).zip((0..AT_ONCE).cycle()) {
+        for (n, line) in (0..PODS).zip((0..BATCH_SIZE).cycle()) {
             let pod = format!(r#"{{"metadata": {{"name": "pod-{n:05}"}}, "spec": {SPEC}}}"#);
             let request = Arc::new(HttpRequest::post("/api/v1/namespaces/default/pods", pod));
             let (number, user) = (n as u32, "kubernetes-admin".to_owned());
             session.execute(Command::Http { line, number, user, request });
-            if line + 1 == AT_ONCE {
+            if line + 1 == BATCH_SIZE {
                 play(&mut session, PAUSE);
             }
         }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::Meter;
-use super::deploy::{apply, deployment, play, play_until, runs};
+use super::deploy::{all_pods_running, apply, deployment, play, play_until};
 use orrery_cluster::{Command, Config, Session};
 
 const PODS: usize = 10;
@@ -11,9 +11,9 @@ const REQUESTS: u32 = 20_000;
 
 /// A small cluster with client pods.
 #[derive(Clone, Debug)]
-pub struct Talking(Session);
+pub struct TrafficBench(Session);
 
-impl Talking {
+impl TrafficBench {
     pub fn new() -> Self {
         let mut session = Session::new(Config::teaching(1));
         play(&mut session, Duration::from_secs(30));
@@ -26,7 +26,9 @@ impl Talking {
             session.execute(Command::Type { line: line.to_owned() });
             play(&mut session, Duration::from_secs(1));
         }
-        play_until(&mut session, Duration::from_secs(60), |cluster| runs(cluster, PODS + 2));
+        play_until(&mut session, Duration::from_secs(60), |cluster| {
+            all_pods_running(cluster, PODS + 2)
+        });
         play(&mut session, Duration::from_secs(10));
         Self(session)
     }
@@ -46,8 +48,8 @@ impl Talking {
 
     /// Runs `kubectl exec` of a program that makes [`REQUESTS`] requests; returns requests per
     /// second.
-    fn run(&mut self, meter: Meter, there: &str) -> f64 {
-        let line = format!("kubectl exec {there}");
+    fn run(&mut self, meter: Meter, exec_args: &str) -> f64 {
+        let line = format!("kubectl exec {exec_args}");
         let session = &mut self.0;
         let ((), seconds) = meter.time(|| {
             session.execute(Command::Type { line });

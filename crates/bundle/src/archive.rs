@@ -61,7 +61,7 @@ mod tests {
 
     #[test]
     fn files_come_back_unchanged() {
-        let files = [("a.yaml", "a: 1\n---\nb: 한\n"), ("empty", ""), ("told/b c.md", "no end")];
+        let files = [("a.yaml", "a: 1\n---\nb: 한\n"), ("empty", ""), ("lessons/b c.md", "no end")];
         assert_eq!(unpack(&pack(files)).collect::<Vec<_>>(), files);
         assert_eq!(unpack("").count(), 0);
     }

@@ -7,7 +7,7 @@
 const END: &str = "EOF";
 
 /// Escapes a name so that it forms a single token.
-pub fn word(name: &str) -> String {
+pub fn escape_token(name: &str) -> String {
     if name.is_empty() {
         // A lone trailing `%` decodes to the empty string.
         return "%".to_owned();
@@ -23,10 +23,10 @@ pub fn line(text: &str) -> String {
 
 /// Decodes percent escapes. A lone trailing `%` is dropped; any other `%` without two hex digits is
 /// kept.
-pub fn plain(written: &str) -> String {
-    let written = written.strip_suffix('%').unwrap_or(written);
-    let mut bytes = Vec::with_capacity(written.len());
-    let mut rest = written.as_bytes();
+pub fn unescape(encoded: &str) -> String {
+    let encoded = encoded.strip_suffix('%').unwrap_or(encoded);
+    let mut bytes = Vec::with_capacity(encoded.len());
+    let mut rest = encoded.as_bytes();
     while let Some((first, others)) = rest.split_first() {
         let digits = others.get(..2).filter(|_| *first == b'%');
         let digits = digits.filter(|digits| digits.iter().all(u8::is_ascii_hexdigit));
@@ -47,25 +47,26 @@ pub fn plain(written: &str) -> String {
 
 /// Formats a text as a heredoc, from `<<EOF` to the terminating line.
 pub fn text(text: &str) -> String {
-    let is_plain = |line: &str| line != END && !line.contains(|c: char| c != '\t' && is_odd(c));
+    let is_plain =
+        |line: &str| line != END && !line.contains(|c: char| c != '\t' && needs_escape(c));
     if text.ends_with('\n') && text.split('\n').all(is_plain) {
         return format!("<<{END}\n{text}{END}");
     }
-    let mut written = format!("<<{END} %\n");
+    let mut heredoc = format!("<<{END} %\n");
     for line in text.split_inclusive('\n') {
         let (line, end) = line.strip_suffix('\n').map_or((line, "%\n"), |line| (line, "\n"));
         let line = match line {
             END => "%45OF".to_owned(),
             _ => escaped(line, |_, _| false),
         };
-        written.extend([line.as_str(), end]);
+        heredoc.extend([line.as_str(), end]);
     }
-    written + END
+    heredoc + END
 }
 
 /// Decodes one line of an escaped heredoc and appends it to `text`.
 pub fn add_line(text: &mut String, line: &str) {
-    text.push_str(&plain(line));
+    text.push_str(&unescape(line));
     if !line.ends_with('%') {
         text.push('\n');
     }
@@ -81,14 +82,14 @@ pub fn time(micros: u64) -> String {
 }
 
 /// Returns whether a character could be lost in transit or end a line.
-fn is_odd(c: char) -> bool {
+fn needs_escape(c: char) -> bool {
     c.is_control()
 }
 
 fn escaped(text: &str, is_special: impl Fn(usize, char) -> bool) -> String {
     let mut out = String::with_capacity(text.len());
     for (at, c) in text.char_indices() {
-        if c == '%' || (c != '\t' && is_odd(c)) || is_special(at, c) {
+        if c == '%' || (c != '\t' && needs_escape(c)) || is_special(at, c) {
             out.extend(c.encode_utf8(&mut [0; 4]).bytes().map(|byte| format!("%{byte:02X}")));
         } else {
             out.push(c);
@@ -102,17 +103,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn odd_characters_survive() {
-        for odd in ["", " ", "a b", "100%", "%41", "a\nb\r\0", " 한\u{3000}", "\u{85}", "%", "a%"]
+    fn special_characters_round_trip() {
+        for input in ["", " ", "a b", "100%", "%41", "a\nb\r\0", " 한\u{3000}", "\u{85}", "%", "a%"]
         {
-            assert_eq!(plain(&word(odd)), odd);
-            assert!(!word(odd).contains(char::is_whitespace) && !word(odd).is_empty());
-            assert_eq!(plain(line(odd).trim()), odd);
-            assert!(!line(odd).contains('\n'));
+            assert_eq!(unescape(&escape_token(input)), input);
+            assert!(
+                !escape_token(input).contains(char::is_whitespace)
+                    && !escape_token(input).is_empty()
+            );
+            assert_eq!(unescape(line(input).trim()), input);
+            assert!(!line(input).contains('\n'));
         }
-        assert_eq!(plain("date +%s %zz %"), "date +%s %zz ");
-        assert_eq!(plain("%ff"), "\u{fffd}");
-        assert_eq!(word("web.yaml"), "web.yaml");
+        assert_eq!(unescape("date +%s %zz %"), "date +%s %zz ");
+        assert_eq!(unescape("%ff"), "\u{fffd}");
+        assert_eq!(escape_token("web.yaml"), "web.yaml");
         assert_eq!(line("kubectl get po "), "kubectl get po%20");
     }
 

@@ -7,4 +7,4 @@ pub mod escape;
 mod translations;
 
 pub use archive::{pack, pack_directory, unpack};
-pub use translations::{LANGUAGES, with_words};
+pub use translations::{LANGUAGES, with_translations};

@@ -8,22 +8,26 @@ pub const LANGUAGES: [&str; 2] = ["en", "ko"];
 /// Appends to a script the lesson text from its sibling files: for `a/spread.case`,
 /// `a/spread.en.md` or `a/en.md`, and likewise for Korean. `read` returns a file's text, or `None`
 /// if it does not exist.
-pub fn with_words(path: &str, script: &str, read: impl Fn(&str) -> Option<String>) -> String {
-    let folder = path.rfind('/').map_or(0, |slash| slash + 1);
-    let stem = path.rfind('.').filter(|dot| *dot > folder).unwrap_or(path.len());
+pub fn with_translations(
+    path: &str,
+    script: &str,
+    read: impl Fn(&str) -> Option<String>,
+) -> String {
+    let dir_len = path.rfind('/').map_or(0, |slash| slash + 1);
+    let stem = path.rfind('.').filter(|dot| *dot > dir_len).unwrap_or(path.len());
     let mut out = script.to_owned();
     if !script.lines().any(|line| line.split_whitespace().next() == Some("beat")) {
         return out;
     }
     for language in LANGUAGES {
-        let names = [format!("{}.", &path[..stem]), path[..folder].to_owned()];
+        let names = [format!("{}.", &path[..stem]), path[..dir_len].to_owned()];
         let found = names.into_iter().find_map(|name| {
             let name = format!("{name}{language}.md");
             read(&name).map(|text| (name, text))
         });
         if let Some((name, text)) = found {
             let break_before = if out.ends_with('\n') { "" } else { "\n" };
-            let (name, text) = (escape::word(&name[folder..]), escape::text(&text));
+            let (name, text) = (escape::escape_token(&name[dir_len..]), escape::text(&text));
             out += &format!("{break_before}words {language} {name} {text}\n");
         }
     }

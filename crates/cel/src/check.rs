@@ -18,7 +18,7 @@ pub enum Type<'a> {
     /// CEL's `dyn`: any type.
     Dyn,
     /// A type without parameters, such as `int` or `timestamp`.
-    Plain(&'static str),
+    Simple(&'static str),
     /// A list, with its item type.
     List(Box<Type<'a>>),
     /// A map with string keys, with its value type.
@@ -27,22 +27,22 @@ pub enum Type<'a> {
     Object(Vec<(&'a str, Type<'a>)>),
 }
 
-use Type::{Dyn, List, Map, Object, Plain, Unknown};
+use Type::{Dyn, List, Map, Object, Simple, Unknown};
 
 /// The byte offset and message of a type error.
-type Mistake = (usize, String);
-type Checked<'a> = Result<Type<'a>, Mistake>;
+type TypeError = (usize, String);
+type CheckResult<'a> = Result<Type<'a>, TypeError>;
 /// Declared variables with their types. Later entries shadow earlier ones.
 pub type Variables<'a> = Vec<(&'a str, Type<'a>)>;
 
 const NUMBERS: [&str; 3] = ["int", "uint", "double"];
-const BOOL: Type = Plain("bool");
+const BOOL: Type = Simple("bool");
 
 impl fmt::Display for Type<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Unknown | Dyn => f.write_str("dyn"),
-            Plain(name) => f.write_str(name),
+            Simple(name) => f.write_str(name),
             List(item) => write!(f, "list({item})"),
             Map(value) => write!(f, "map(string, {value})"),
             Object(_) => f.write_str("object"),
@@ -54,23 +54,23 @@ impl<'a> Type<'a> {
     /// Returns the type of a schema's values. Objects have only the fields that the schema
     /// declares.
     pub fn of(schema: &'a Value) -> Self {
-        let is_on = |name: &str| schema.at(name).as_bool() == Some(true);
-        if is_on("x-kubernetes-int-or-string") {
+        let is_set = |name: &str| schema.at(name).as_bool() == Some(true);
+        if is_set("x-kubernetes-int-or-string") {
             return Dyn;
         }
         match (schema.at("type").text(), schema.at("format").text()) {
-            ("string", "date" | "date-time") => Plain("timestamp"),
-            ("string", "duration") => Plain("duration"),
-            ("string", "byte") => Plain("bytes"),
-            ("string", _) => Plain("string"),
-            ("integer", _) => Plain("int"),
-            ("number", _) => Plain("double"),
+            ("string", "date" | "date-time") => Simple("timestamp"),
+            ("string", "duration") => Simple("duration"),
+            ("string", "byte") => Simple("bytes"),
+            ("string", _) => Simple("string"),
+            ("integer", _) => Simple("int"),
+            ("number", _) => Simple("double"),
             ("boolean", _) => BOOL,
             ("array", _) => List(Box::new(Self::of(schema.at("items")))),
             ("object", _) if schema.at("additionalProperties").as_map().is_some() => {
                 Map(Box::new(Self::of(schema.at("additionalProperties"))))
             }
-            ("object", _) if is_on("x-kubernetes-embedded-resource") => Self::of_root(schema),
+            ("object", _) if is_set("x-kubernetes-embedded-resource") => Self::of_root(schema),
             ("object", _) => Object(properties(schema)),
             _ => Unknown,
         }
@@ -79,7 +79,7 @@ impl<'a> Type<'a> {
     /// Returns the type of a resource root, which always has `apiVersion`, `kind`, `metadata.name`
     /// and `metadata.generateName`.
     pub fn of_root(schema: &'a Value) -> Self {
-        let text = || Plain("string");
+        let text = || Simple("string");
         let metadata = Object(vec![("name", text()), ("generateName", text())]);
         let mut fields = properties(schema);
         fields.retain(|(name, _)| !matches!(*name, "apiVersion" | "kind" | "metadata"));
@@ -90,8 +90,8 @@ impl<'a> Type<'a> {
     /// Returns the primitive or `dyn` type called `name`, or `Unknown` for any other name.
     pub fn named(name: &str) -> Self {
         const ALL: [&str; 6] = ["bool", "int", "uint", "double", "string", "bytes"];
-        match ALL.into_iter().find(|own| *own == name) {
-            Some(name) => Plain(name),
+        match ALL.into_iter().find(|candidate| *candidate == name) {
+            Some(name) => Simple(name),
             None if name == "dyn" => Dyn,
             None => Unknown,
         }
@@ -101,24 +101,24 @@ impl<'a> Type<'a> {
     pub fn may_be(&self, name: &str) -> bool {
         match self {
             Unknown => true,
-            Plain(own) => *own == name,
+            Simple(actual) => *actual == name,
             _ => false,
         }
     }
 
-    fn is_open(&self) -> bool {
+    fn is_dynamic(&self) -> bool {
         matches!(self, Unknown | Dyn)
     }
 
     /// Returns whether values of the two types can be compared.
-    fn fits(&self, other: &Self) -> bool {
+    fn is_compatible(&self, other: &Self) -> bool {
         match (self, other) {
-            (Plain("null"), Plain(name)) | (Plain(name), Plain("null")) => {
+            (Simple("null"), Simple(name)) | (Simple(name), Simple("null")) => {
                 !matches!(*name, "bool" | "string" | "bytes") && !NUMBERS.contains(name)
             }
-            (Plain(a), Plain(b)) => a == b,
-            (List(a), List(b)) | (Map(a), Map(b)) => a.fits(b),
-            (List(_) | Map(_), Plain(name)) | (Plain(name), List(_) | Map(_)) => *name == "null",
+            (Simple(a), Simple(b)) => a == b,
+            (List(a), List(b)) | (Map(a), Map(b)) => a.is_compatible(b),
+            (List(_) | Map(_), Simple(name)) | (Simple(name), List(_) | Map(_)) => *name == "null",
             _ => true,
         }
     }
@@ -131,105 +131,110 @@ fn properties(schema: &Value) -> Vec<(&str, Type<'_>)> {
 
 /// Infers the type of an expression.
 // long: one arm per kind of expression.
-pub fn check<'a>(expr: &'a Expr, known: &mut Variables<'a>) -> Checked<'a> {
+pub fn check<'a>(expr: &'a Expr, env: &mut Variables<'a>) -> CheckResult<'a> {
     match &expr.node {
-        Node::Literal(kind) => Ok(Plain(match kind {
+        Node::Literal(kind) => Ok(Simple(match kind {
             Kind::Int(_) => "int",
             Kind::Uint(_) => "uint",
             Kind::Double(_) => "double",
             Kind::Bytes(_) => "bytes",
             _ => "string",
         })),
-        Node::Name(name) => Ok(match (name.as_str(), known.iter().rev().find(|v| v.0 == *name)) {
-            (_, Some((_, own))) => own.clone(),
+        Node::Name(name) => Ok(match (name.as_str(), env.iter().rev().find(|v| v.0 == *name)) {
+            (_, Some((_, ty))) => ty.clone(),
             ("true" | "false", _) => BOOL,
-            ("null", _) => Plain("null"),
+            ("null", _) => Simple("null"),
             _ => Unknown,
         }),
-        Node::Field(inner, name, may_miss) => {
-            let found = member(check(inner, known)?, name, expr.at)?;
-            Ok(if *may_miss { Unknown } else { found })
+        Node::Field(inner, name, is_optional) => {
+            let found = check_select(check(inner, env)?, name, expr.at)?;
+            Ok(if *is_optional { Unknown } else { found })
         }
-        Node::Index(list, index, may_miss) => {
-            let (list, index) = (check(list, known)?, check(index, known)?);
+        Node::Index(list, index, is_optional) => {
+            let (list, index) = (check(list, env)?, check(index, env)?);
             match list {
-                _ if *may_miss => Ok(Unknown),
+                _ if *is_optional => Ok(Unknown),
                 List(item) | Map(item) => Ok(*item),
-                Plain(_) => Err(overload(expr.at, "_[_]", &[list, index])),
+                Simple(_) => Err(no_matching_overload(expr.at, "_[_]", &[list, index])),
                 Dyn => Ok(Dyn),
                 Object(_) | Unknown => Ok(Unknown),
             }
         }
-        Node::Unary(sign, inner) => {
-            let inner = check(inner, known)?;
-            let is_right = match (*sign, &inner) {
+        Node::Unary(operator, inner) => {
+            let inner = check(inner, env)?;
+            let is_valid = match (*operator, &inner) {
                 (_, Unknown | Dyn) => true,
-                ("!", own) => *own == BOOL,
-                (_, own) => matches!(own, Plain("int" | "double")),
+                ("!", ty) => *ty == BOOL,
+                (_, ty) => matches!(ty, Simple("int" | "double")),
             };
-            match (is_right, *sign) {
+            match (is_valid, *operator) {
                 (true, "!") => Ok(BOOL),
                 (true, _) => Ok(inner),
-                (false, _) => Err(overload(expr.at, &format!("{sign}_"), &[inner])),
+                (false, _) => Err(no_matching_overload(expr.at, &format!("{operator}_"), &[inner])),
             }
         }
         Node::Binary("&&" | "||", a, b) => {
-            truth(a, known)?;
-            truth(b, known)?;
+            check_bool(a, env)?;
+            check_bool(b, env)?;
             Ok(BOOL)
         }
-        Node::Binary(sign, a, b) => binary(expr.at, sign, check(a, known)?, check(b, known)?),
-        Node::Choice(parts) => {
-            let [condition, yes, no] = &**parts;
-            let types = [check(condition, known)?, check(yes, known)?, check(no, known)?];
-            match types[1].fits(&types[2]) && (types[0].is_open() || types[0] == BOOL) {
+        Node::Binary(operator, a, b) => {
+            check_binary(expr.at, operator, check(a, env)?, check(b, env)?)
+        }
+        Node::Conditional(parts) => {
+            let [condition, if_true, if_false] = &**parts;
+            let types = [check(condition, env)?, check(if_true, env)?, check(if_false, env)?];
+            match types[1].is_compatible(&types[2]) && (types[0].is_dynamic() || types[0] == BOOL) {
                 true => Ok(types[1].clone()),
-                false => Err(overload(expr.at, "_?_:_", &types)),
+                false => Err(no_matching_overload(expr.at, "_?_:_", &types)),
             }
         }
-        Node::List(items) => Ok(List(Box::new(alike(items.iter(), known)?))),
+        Node::List(items) => Ok(List(Box::new(check_homogeneous(items.iter(), env)?))),
         Node::Struct(name, fields) => {
-            fields.iter().try_for_each(|(_, field)| check(field, known).map(drop))?;
+            fields.iter().try_for_each(|(_, field)| check(field, env).map(drop))?;
             Ok(match name.as_str() {
-                "Object" => Plain("Object"),
-                "JSONPatch" => Plain("JSONPatch"),
+                "Object" => Simple("Object"),
+                "JSONPatch" => Simple("JSONPatch"),
                 _ => Unknown,
             })
         }
         Node::Map(entries) => {
-            alike(entries.iter().map(|(key, _)| key), known)?;
-            Ok(Map(Box::new(alike(entries.iter().map(|(_, value)| value), known)?)))
+            check_homogeneous(entries.iter().map(|(key, _)| key), env)?;
+            Ok(Map(Box::new(check_homogeneous(entries.iter().map(|(_, value)| value), env)?)))
         }
         Node::Call(target, name, arguments) => {
-            call(expr, target.as_deref(), name, arguments, known)
+            check_call(expr, target.as_deref(), name, arguments, env)
         }
     }
 }
 
-fn overload(at: usize, name: &str, types: &[Type]) -> Mistake {
+fn no_matching_overload(at: usize, name: &str, types: &[Type]) -> TypeError {
     let types: Vec<String> = types.iter().map(ToString::to_string).collect();
     let types = types.join(", ");
     (at, format!("found no matching overload for '{name}' applied to '({types})'"))
 }
 
 /// Checks that an expression is boolean.
-fn truth<'a>(expr: &'a Expr, known: &mut Variables<'a>) -> Result<(), Mistake> {
-    let found = check(expr, known)?;
-    match found.is_open() || found == BOOL {
+fn check_bool<'a>(expr: &'a Expr, env: &mut Variables<'a>) -> Result<(), TypeError> {
+    let found = check(expr, env)?;
+    match found.is_dynamic() || found == BOOL {
         true => Ok(()),
         false => Err((expr.at, format!("expected type 'bool' but found '{found}'"))),
     }
 }
 
 /// Returns the element type of a list or map literal, which must be homogeneous.
-fn alike<'a>(parts: impl Iterator<Item = &'a Expr>, known: &mut Variables<'a>) -> Checked<'a> {
+fn check_homogeneous<'a>(
+    parts: impl Iterator<Item = &'a Expr>,
+    env: &mut Variables<'a>,
+) -> CheckResult<'a> {
     let mut first = None;
     for part in parts {
-        let own = check(part, known)?;
+        let ty = check(part, env)?;
         match &first {
-            None => first = Some(own),
-            Some(first) if !first.fits(&own) => {
-                return Err((part.at, format!("expected type '{first}' but found '{own}'")));
+            None => first = Some(ty),
+            Some(first) if !first.is_compatible(&ty) => {
+                return Err((part.at, format!("expected type '{first}' but found '{ty}'")));
             }
             Some(_) => {}
         }
@@ -237,84 +242,87 @@ fn alike<'a>(parts: impl Iterator<Item = &'a Expr>, known: &mut Variables<'a>) -
     Ok(first.unwrap_or(Dyn))
 }
 
-fn member<'a>(owner: Type<'a>, name: &str, at: usize) -> Checked<'a> {
-    match owner {
-        Object(fields) => match fields.into_iter().find(|(own, _)| *own == name) {
+fn check_select<'a>(receiver: Type<'a>, name: &str, at: usize) -> CheckResult<'a> {
+    match receiver {
+        Object(fields) => match fields.into_iter().find(|(declared, _)| *declared == name) {
             Some((_, found)) => Ok(found),
             None => Err((at, format!("undefined field '{name}'"))),
         },
         Map(value) => Ok(*value),
-        Plain(own) => Err((at, format!("type '{own}' does not support field selection"))),
+        Simple(declared) => {
+            Err((at, format!("type '{declared}' does not support field selection")))
+        }
         Dyn => Ok(Dyn),
         List(_) | Unknown => Ok(Unknown),
     }
 }
 
-fn binary<'a>(at: usize, sign: &str, a: Type<'a>, b: Type<'a>) -> Checked<'a> {
-    let is_number = |own: &Type| matches!(own, Plain(name) if NUMBERS.contains(name));
-    let is_right = match (sign, &b) {
-        ("in", List(item)) => a.fits(item),
+fn check_binary<'a>(at: usize, operator: &str, a: Type<'a>, b: Type<'a>) -> CheckResult<'a> {
+    let is_number = |ty: &Type| matches!(ty, Simple(name) if NUMBERS.contains(name));
+    let is_valid = match (operator, &b) {
+        ("in", List(item)) => a.is_compatible(item),
         ("in", _) => true,
-        ("==" | "!=", _) => a.fits(&b),
-        ("<" | ">" | "<=" | ">=", _) => a.fits(&b) || is_number(&a) && is_number(&b),
+        ("==" | "!=", _) => a.is_compatible(&b),
+        ("<" | ">" | "<=" | ">=", _) => a.is_compatible(&b) || is_number(&a) && is_number(&b),
         // Timestamps can be combined with durations, so the operand types may differ.
-        _ => a.fits(&b) || [&a, &b].iter().any(|own| own.may_be("timestamp")),
+        _ => a.is_compatible(&b) || [&a, &b].iter().any(|ty| ty.may_be("timestamp")),
     };
-    if !is_right {
-        let name = if sign == "in" { "@in".to_owned() } else { format!("_{sign}_") };
-        return Err(overload(at, &name, &[a, b]));
+    if !is_valid {
+        let name = if operator == "in" { "@in".to_owned() } else { format!("_{operator}_") };
+        return Err(no_matching_overload(at, &name, &[a, b]));
     }
-    Ok(match (sign, a, b) {
+    Ok(match (operator, a, b) {
         ("+" | "-" | "*" | "/" | "%", Dyn, other) | ("+" | "-" | "*" | "/" | "%", other, Dyn) => {
             other
         }
-        ("+" | "-" | "*" | "/" | "%", own, other) if own == other => own,
+        ("+" | "-" | "*" | "/" | "%", ty, other) if ty == other => ty,
         ("+" | "-" | "*" | "/" | "%", ..) => Unknown,
         _ => BOOL,
     })
 }
 
-fn call<'a>(
+fn check_call<'a>(
     expr: &'a Expr,
     target: Option<&'a Expr>,
     name: &str,
     arguments: &'a [Expr],
-    known: &mut Variables<'a>,
-) -> Checked<'a> {
-    let owner = target.map(|target| check(target, known)).transpose()?;
-    let bound = eval::bound(name, arguments);
+    env: &mut Variables<'a>,
+) -> CheckResult<'a> {
+    let receiver = target.map(|target| check(target, env)).transpose()?;
+    let bound = eval::bound_variables(name, arguments);
     if !bound.is_empty() {
-        let item = match (&owner, bound.len()) {
+        let item = match (&receiver, bound.len()) {
             (Some(List(item)), 1) => (**item).clone(),
-            (Some(Map(_)), 1) => Plain("string"),
+            (Some(Map(_)), 1) => Simple("string"),
             (Some(Dyn), _) => Dyn,
             _ => Unknown,
         };
-        let count = known.len();
-        known.extend(bound.iter().map(|name| (name.as_str(), item.clone())));
-        let result = over_items(name, owner, &arguments[bound.len()..], known);
-        known.truncate(count);
+        let count = env.len();
+        env.extend(bound.iter().map(|name| (name.as_str(), item.clone())));
+        let result = check_comprehension(name, receiver, &arguments[bound.len()..], env);
+        env.truncate(count);
         return result;
     }
-    let types: Result<Vec<_>, _> = arguments.iter().map(|own| check(own, known)).collect();
+    let types: Result<Vec<_>, _> = arguments.iter().map(|arg| check(arg, env)).collect();
     // An error inside `has()` is reported at the call, not at the field.
-    let types = types.map_err(|(at, why)| (if name == "has" { expr.at } else { at }, why))?;
-    if let Some(at) = wrong_literal(name, arguments) {
+    let types =
+        types.map_err(|(at, message)| (if name == "has" { expr.at } else { at }, message))?;
+    if let Some(at) = find_invalid_literal(name, arguments) {
         return Err((at, format!("invalid {name} argument")));
     }
-    let text = Plain("string");
-    if let ("startsWith" | "endsWith" | "contains" | "matches", Some(owner), [argument]) =
-        (name, &owner, &types[..])
-        && !(text.fits(owner) && text.fits(argument))
+    let text = Simple("string");
+    if let ("startsWith" | "endsWith" | "contains" | "matches", Some(receiver), [argument]) =
+        (name, &receiver, &types[..])
+        && !(text.is_compatible(receiver) && text.is_compatible(argument))
     {
-        let what = format!("'{name}' applied to '{owner}.({argument})'");
-        return Err((expr.at, format!("found no matching overload for {what}")));
+        let signature = format!("'{name}' applied to '{receiver}.({argument})'");
+        return Err((expr.at, format!("found no matching overload for {signature}")));
     }
     Ok(match name {
         "has" | "startsWith" | "endsWith" | "contains" | "matches" | "bool" => BOOL,
-        "size" | "int" | "indexOf" | "lastIndexOf" => Plain("int"),
-        "uint" => Plain("uint"),
-        "double" => Plain("double"),
+        "size" | "int" | "indexOf" | "lastIndexOf" => Simple("int"),
+        "uint" => Simple("uint"),
+        "double" => Simple("double"),
         "string" | "lowerAscii" | "upperAscii" | "replace" | "trim" | "substring" | "join"
         | "format" | "charAt" => text,
         _ => Unknown,
@@ -323,46 +331,46 @@ fn call<'a>(
 
 /// Returns the offset of an invalid regex, duration or timestamp literal argument. Models
 /// cel/validator.go.
-fn wrong_literal(name: &str, arguments: &[Expr]) -> Option<usize> {
+fn find_invalid_literal(name: &str, arguments: &[Expr]) -> Option<usize> {
     let last = arguments.last()?;
     let Node::Literal(Kind::Text(text)) = &last.node else { return None };
-    let is_right = match (name, arguments.len()) {
+    let is_valid = match (name, arguments.len()) {
         ("matches", _) => regex_lite::Regex::new(text).is_ok(),
-        ("duration", 1) => functions::duration(text).is_some(),
+        ("duration", 1) => functions::parse_duration(text).is_some(),
         ("timestamp", 1) => parse_rfc3339(text).is_some(),
         _ => true,
     };
-    (!is_right).then_some(last.at)
+    (!is_valid).then_some(last.at)
 }
 
 /// Infers the result type of a comprehension macro over `receiver`.
-fn over_items<'a>(
+fn check_comprehension<'a>(
     name: &str,
-    owner: Option<Type<'a>>,
+    receiver: Option<Type<'a>>,
     body: &'a [Expr],
-    known: &mut Variables<'a>,
-) -> Checked<'a> {
+    env: &mut Variables<'a>,
+) -> CheckResult<'a> {
     match (name, body) {
         ("all" | "exists" | "exists_one" | "existsOne", [condition]) => {
-            truth(condition, known).map(|()| BOOL)
+            check_bool(condition, env).map(|()| BOOL)
         }
         ("filter", [condition]) => {
-            truth(condition, known)?;
-            Ok(owner.filter(|owner| !owner.is_open()).unwrap_or(List(Box::new(Dyn))))
+            check_bool(condition, env)?;
+            Ok(receiver.filter(|receiver| !receiver.is_dynamic()).unwrap_or(List(Box::new(Dyn))))
         }
-        ("map", [.., made]) => Ok(List(Box::new(check(made, known)?))),
-        _ => body.iter().try_for_each(|part| check(part, known).map(drop)).map(|()| Unknown),
+        ("map", [.., transform]) => Ok(List(Box::new(check(transform, env)?))),
+        _ => body.iter().try_for_each(|part| check(part, env).map(drop)).map(|()| Unknown),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::typed;
+    use super::super::type_check;
     use super::*;
     use orrery_testkit::document;
 
     #[test]
-    fn knows_what_is_wrong_before_it_happens() {
+    fn infers_types_and_reports_type_errors() {
         let schema = document(
             "{type: object, properties: {s: {type: string}, n: {type: integer}, f: {type: number}, \
              l: {type: array, items: {type: object, properties: {x: {type: integer}}}}, \
@@ -398,10 +406,10 @@ mod tests {
             ),
         ];
         for (text, expected) in cases {
-            let found = match typed(text, vec![("self", Type::of(&schema)), ("object", Dyn)]) {
+            let found = match type_check(text, vec![("self", Type::of(&schema)), ("object", Dyn)]) {
                 Ok(found) => found,
-                Err(why) => {
-                    let line = why.lines().next().unwrap_or_default();
+                Err(message) => {
+                    let line = message.lines().next().unwrap_or_default();
                     line.trim_start_matches("ERROR: <input>:").to_owned()
                 }
             };

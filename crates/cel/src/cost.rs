@@ -4,47 +4,45 @@
 //! Models cel-go's checker/cost.go with apiserver/pkg/cel/library/cost.go. A macro costs as much as
 //! its expansion.
 
-use super::bounds::{Bounds, Kind};
+use super::bounds::{Bounds, ValueKind};
 use super::parse::{self, Expr, Node};
 use super::token::Kind as Token;
 use super::{eval, functions};
 
 /// The cost of traversing a string, per character.
-const TRAVERSAL: f64 = 0.1;
+const STRING_TRAVERSAL_COST_FACTOR: f64 = 0.1;
 /// The cost of a regular expression, per character of the pattern.
-const PATTERN: f64 = 0.25;
-const LIST: u64 = 10;
-const MAP: u64 = 30;
-const STRUCT: u64 = 40;
+const REGEX_COST_FACTOR: f64 = 0.25;
+const LIST_CREATE_COST: u64 = 10;
+const MAP_CREATE_COST: u64 = 30;
+const STRUCT_CREATE_COST: u64 = 40;
 
 /// The minimum and maximum size of a value.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Size {
-    least: u64,
-    most: u64,
+struct SizeEstimate {
+    min: u64,
+    max: u64,
 }
 
-const UNKNOWN: Size = Size { least: 0, most: u64::MAX };
+const UNKNOWN_SIZE: SizeEstimate = SizeEstimate { min: 0, max: u64::MAX };
 
-impl Size {
+impl SizeEstimate {
     const fn exactly(size: u64) -> Self {
-        Self { least: size, most: size }
+        Self { min: size, max: size }
     }
 
     fn plus(self, other: Self) -> Self {
-        let (least, most) =
-            (self.least.saturating_add(other.least), self.most.saturating_add(other.most));
-        Self { least, most }
+        let (min, max) = (self.min.saturating_add(other.min), self.max.saturating_add(other.max));
+        Self { min, max }
     }
 
     fn times(self, other: Self) -> Self {
-        let (least, most) =
-            (self.least.saturating_mul(other.least), self.most.saturating_mul(other.most));
-        Self { least, most }
+        let (min, max) = (self.min.saturating_mul(other.min), self.max.saturating_mul(other.max));
+        Self { min, max }
     }
 
-    fn or(self, other: Self) -> Self {
-        Self { least: self.least.min(other.least), most: self.most.max(other.most) }
+    fn union(self, other: Self) -> Self {
+        Self { min: self.min.min(other.min), max: self.max.max(other.max) }
     }
 }
 
@@ -55,148 +53,174 @@ fn factor(size: u64, factor: f64) -> u64 {
 
 /// Estimates the worst-case cost of `text` on a value within `bounds`. Returns 0 if it does not
 /// parse.
-pub fn worst(text: &str, bounds: &Bounds) -> u64 {
+pub fn estimate_max_cost(text: &str, bounds: &Bounds) -> u64 {
     let Ok(expr) = parse::parse(text) else { return 0 };
     Coster { root: bounds, locals: Vec::new() }.cost(&expr).0
 }
 
 /// The position of a value in the schema.
 #[derive(Clone, Copy)]
-enum Place<'a> {
+enum SchemaPath<'a> {
     /// A value computed by the expression, which has no field path.
-    Nowhere,
+    Computed,
     /// A field path that the schema does not describe.
-    Lost,
-    At(&'a Bounds),
+    Unresolved,
+    Resolved(&'a Bounds),
 }
 
 /// The static information about a value.
 #[derive(Clone, Copy)]
-struct Known<'a> {
-    place: Place<'a>,
-    kind: Kind,
+struct ValueInfo<'a> {
+    path: SchemaPath<'a>,
+    kind: ValueKind,
     /// The size, if it was computed; otherwise it is derived from `path` or `kind`.
-    size: Option<Size>,
+    size: Option<SizeEstimate>,
     /// The size of the items, if it was computed.
-    item: Option<Size>,
-    item_kind: Kind,
+    item_size: Option<SizeEstimate>,
+    item_kind: ValueKind,
 }
 
-impl Known<'_> {
-    const fn made(kind: Kind, size: Option<Size>) -> Self {
-        Self { place: Place::Nowhere, kind, size, item: None, item_kind: Kind::Other }
+impl ValueInfo<'_> {
+    const fn computed(kind: ValueKind, size: Option<SizeEstimate>) -> Self {
+        Self {
+            path: SchemaPath::Computed,
+            kind,
+            size,
+            item_size: None,
+            item_kind: ValueKind::Other,
+        }
     }
 
-    fn size(&self) -> Size {
-        match (self.size, self.place) {
+    fn size(&self) -> SizeEstimate {
+        match (self.size, self.path) {
             (Some(size), _) => size,
-            (None, Place::At(bounds)) => Size { least: 0, most: bounds.most },
-            (None, _) if self.kind == Kind::Scalar => Size::exactly(1),
-            (None, _) => UNKNOWN,
+            (None, SchemaPath::Resolved(bounds)) => SizeEstimate { min: 0, max: bounds.max_size },
+            (None, _) if self.kind == ValueKind::Scalar => SizeEstimate::exactly(1),
+            (None, _) => UNKNOWN_SIZE,
         }
     }
 }
 
 struct Coster<'a> {
     root: &'a Bounds,
-    locals: Vec<(String, Known<'a>)>,
+    locals: Vec<(String, ValueInfo<'a>)>,
 }
 
 /// The cost of an expression and the information about its result.
-type Cost<'a> = (u64, Known<'a>);
+type Cost<'a> = (u64, ValueInfo<'a>);
 
 impl<'a> Coster<'a> {
     /// Returns the information about field `name` of `parent`, or about its items. For a computed
     /// value, upstream's path has a single element, which resolves to the schema root.
-    fn below(&self, known: &Known<'a>, name: Option<&str>) -> Known<'a> {
-        let place = match known.place {
-            Place::Nowhere => Place::At(self.root),
-            Place::Lost => Place::Lost,
-            Place::At(bounds) => {
-                let field = |name: &str| bounds.fields.iter().find(|(own, _)| own == name);
+    fn child(&self, parent: &ValueInfo<'a>, name: Option<&str>) -> ValueInfo<'a> {
+        let path = match parent.path {
+            SchemaPath::Computed => SchemaPath::Resolved(self.root),
+            SchemaPath::Unresolved => SchemaPath::Unresolved,
+            SchemaPath::Resolved(bounds) => {
+                let field = |name: &str| bounds.fields.iter().find(|(key, _)| key == name);
                 let found = match name {
                     Some(name) => field(name).map(|(_, found)| found).or(bounds.item.as_deref()),
                     None => bounds.item.as_deref(),
                 };
-                found.map_or(Place::Lost, Place::At)
+                found.map_or(SchemaPath::Unresolved, SchemaPath::Resolved)
             }
         };
-        let kind = match (known.place, place) {
-            (Place::At(_), Place::At(found)) => found.kind,
-            _ => known.item_kind,
+        let kind = match (parent.path, path) {
+            (SchemaPath::Resolved(_), SchemaPath::Resolved(found)) => found.kind,
+            _ => parent.item_kind,
         };
-        Known { place, kind, size: None, item: None, item_kind: Kind::Other }
+        ValueInfo { path, kind, size: None, item_size: None, item_kind: ValueKind::Other }
     }
 
     fn cost(&mut self, expr: &Expr) -> Cost<'a> {
         match &expr.node {
             Node::Literal(kind) => (0, literal(kind)),
             Node::Name(name) => self.name(name),
-            Node::Field(inner, name, may_miss) => {
+            Node::Field(inner, name, is_optional) => {
                 let (cost, inner) = self.cost(inner);
                 // `a.?b` is a function call, so it costs 1 whatever the type of `a`.
-                let own = u64::from(*may_miss || inner.kind == Kind::Map);
-                (cost.saturating_add(own), self.below(&inner, Some(name)))
+                let current = u64::from(*is_optional || inner.kind == ValueKind::Map);
+                (cost.saturating_add(current), self.child(&inner, Some(name)))
             }
             Node::Index(inner, index, _) => {
                 let ((a, inner), (b, _)) = (self.cost(inner), self.cost(index));
-                let found = Known { size: inner.item, ..self.below(&inner, None) };
+                let found = ValueInfo { size: inner.item_size, ..self.child(&inner, None) };
                 (a.saturating_add(b).saturating_add(1), found)
             }
             Node::Unary("-", inner) if matches!(inner.node, Node::Literal(_)) => self.cost(inner),
             Node::Unary(_, inner) => {
-                (self.cost(inner).0.saturating_add(1), Known::made(Kind::Scalar, None))
+                (self.cost(inner).0.saturating_add(1), ValueInfo::computed(ValueKind::Scalar, None))
             }
-            Node::Binary(sign, a, b) => {
+            Node::Binary(operator, a, b) => {
                 let (a, b) = (self.cost(a), self.cost(b));
-                binary(sign, a, b)
+                binary(operator, a, b)
             }
-            Node::Choice(parts) => {
-                let [(condition, _), (yes, a), (no, b)] = [0, 1, 2].map(|at| self.cost(&parts[at]));
-                let size = Some(a.size().or(b.size()));
-                (condition.saturating_add(yes.max(no)), Known { place: Place::Nowhere, size, ..a })
+            Node::Conditional(parts) => {
+                let [(condition, _), (true_cost, a), (false_cost, b)] =
+                    [0, 1, 2].map(|at| self.cost(&parts[at]));
+                let size = Some(a.size().union(b.size()));
+                (
+                    condition.saturating_add(true_cost.max(false_cost)),
+                    ValueInfo { path: SchemaPath::Computed, size, ..a },
+                )
             }
             Node::List(items) => {
-                let mut total = LIST;
-                let mut known = Known::made(Kind::List, Some(Size::exactly(items.len() as u64)));
+                let mut total = LIST_CREATE_COST;
+                let mut info = ValueInfo::computed(
+                    ValueKind::List,
+                    Some(SizeEstimate::exactly(items.len() as u64)),
+                );
                 for item in items {
                     let (cost, item) = self.cost(item);
                     total = total.saturating_add(cost);
                     let size = item.size();
-                    known.item = Some(known.item.map_or(size, |own: Size| own.or(size)));
-                    known.item_kind = item.kind;
+                    info.item_size = Some(
+                        info.item_size.map_or(size, |current: SizeEstimate| current.union(size)),
+                    );
+                    info.item_kind = item.kind;
                 }
-                (total, known)
+                (total, info)
             }
             Node::Map(entries) => {
                 let costs = entries
                     .iter()
                     .map(|(key, value)| self.cost(key).0.saturating_add(self.cost(value).0));
-                let total = costs.fold(MAP, u64::saturating_add);
-                (total, Known::made(Kind::Map, Some(Size::exactly(entries.len() as u64))))
+                let total = costs.fold(MAP_CREATE_COST, u64::saturating_add);
+                (
+                    total,
+                    ValueInfo::computed(
+                        ValueKind::Map,
+                        Some(SizeEstimate::exactly(entries.len() as u64)),
+                    ),
+                )
             }
             Node::Struct(_, fields) => {
                 let costs = fields.iter().map(|(_, field)| self.cost(field).0);
-                (costs.fold(STRUCT, u64::saturating_add), Known::made(Kind::Map, None))
+                (
+                    costs.fold(STRUCT_CREATE_COST, u64::saturating_add),
+                    ValueInfo::computed(ValueKind::Map, None),
+                )
             }
             Node::Call(target, name, arguments) => self.call(target.as_deref(), name, arguments),
         }
     }
 
     fn name(&self, name: &str) -> Cost<'a> {
-        if let Some((_, known)) = self.locals.iter().rev().find(|(own, _)| own == name) {
-            return (1, *known);
+        if let Some((_, info)) = self.locals.iter().rev().find(|(key, _)| key == name) {
+            return (1, *info);
         }
         match name {
-            "true" | "false" | "null" => (0, Known::made(Kind::Scalar, Some(Size::exactly(1)))),
+            "true" | "false" | "null" => {
+                (0, ValueInfo::computed(ValueKind::Scalar, Some(SizeEstimate::exactly(1))))
+            }
             _ => (
                 1,
-                Known {
-                    place: Place::At(self.root),
+                ValueInfo {
+                    path: SchemaPath::Resolved(self.root),
                     kind: self.root.kind,
                     size: None,
-                    item: None,
-                    item_kind: Kind::Other,
+                    item_size: None,
+                    item_kind: ValueKind::Other,
                 },
             ),
         }
@@ -204,39 +228,44 @@ impl<'a> Coster<'a> {
 
     fn call(&mut self, target: Option<&Expr>, name: &str, arguments: &[Expr]) -> Cost<'a> {
         if let ("has", [Expr { node: Node::Field(inner, ..), .. }]) = (name, arguments) {
-            return (self.cost(inner).0, Known::made(Kind::Scalar, None));
+            return (self.cost(inner).0, ValueInfo::computed(ValueKind::Scalar, None));
         }
-        let library =
-            |expr: &&Expr| !matches!(&expr.node, Node::Name(name) if functions::is_library(name));
-        let bound = eval::bound(name, arguments);
+        let is_receiver =
+            |expr: &&Expr| !matches!(&expr.node, Node::Name(name) if functions::is_namespace(name));
+        let bound = eval::bound_variables(name, arguments);
         if name == "bind" && bound.len() == 1 {
-            let (made, known) = self.cost(&arguments[1]);
-            let (body, known) = self.with(vec![(bound[0].to_string(), known)], &arguments[2]);
-            return (made.saturating_add(body).saturating_add(LIST), known);
+            let (init_cost, info) = self.cost(&arguments[1]);
+            let (body, info) =
+                self.cost_with_locals(vec![(bound[0].to_string(), info)], &arguments[2]);
+            return (init_cost.saturating_add(body).saturating_add(LIST_CREATE_COST), info);
         }
         let is_sets =
             target.is_some_and(|target| matches!(&target.node, Node::Name(name) if name == "sets"));
-        let target = target.filter(library).map(|target| self.cost(target));
+        let target = target.filter(is_receiver).map(|target| self.cost(target));
         if let (Some(target), false) = (target, bound.is_empty()) {
             let names: Vec<String> = bound.iter().map(ToString::to_string).collect();
             return self.comprehension(target, name, names, &arguments[bound.len()..]);
         }
-        let arguments: Vec<Cost<'a>> = arguments.iter().map(|own| self.cost(own)).collect();
+        let arguments: Vec<Cost<'a>> = arguments.iter().map(|current| self.cost(current)).collect();
         let all = target.iter().chain(&arguments).map(|(cost, _)| *cost);
         let all = all.fold(0, u64::saturating_add);
-        let arguments: Vec<Known<'a>> = arguments.into_iter().map(|(_, known)| known).collect();
+        let arguments: Vec<ValueInfo<'a>> = arguments.into_iter().map(|(_, info)| info).collect();
         if let (true, [a, b]) = (is_sets, &arguments[..]) {
             // Set functions compare every pair of items; `equivalent` does so in both directions.
-            let rounds = a.size().most.saturating_mul(b.size().most);
+            let iterations = a.size().max.saturating_mul(b.size().max);
             let times = if name == "equivalent" { 2 } else { 1 };
-            let own = rounds.saturating_mul(times).saturating_add(1);
-            return (all.saturating_add(own), Known::made(Kind::Scalar, None));
+            let current = iterations.saturating_mul(times).saturating_add(1);
+            return (all.saturating_add(current), ValueInfo::computed(ValueKind::Scalar, None));
         }
-        let (own, known) = function(name, target.map(|(_, known)| known), &arguments);
-        (all.saturating_add(own), known)
+        let (current, info) = function(name, target.map(|(_, info)| info), &arguments);
+        (all.saturating_add(current), info)
     }
 
-    fn with(&mut self, variables: Vec<(String, Known<'a>)>, expr: &Expr) -> Cost<'a> {
+    fn cost_with_locals(
+        &mut self,
+        variables: Vec<(String, ValueInfo<'a>)>,
+        expr: &Expr,
+    ) -> Cost<'a> {
         let count = self.locals.len();
         self.locals.extend(variables);
         let cost = self.cost(expr);
@@ -252,169 +281,211 @@ impl<'a> Coster<'a> {
         names: Vec<String>,
         rest: &[Expr],
     ) -> Cost<'a> {
-        let item = Known { size: None, ..self.below(&target, None) };
-        let key = Known { kind: Kind::Text, ..Known::made(Kind::Text, Some(Size::exactly(0))) };
-        let index = Known::made(Kind::Scalar, Some(Size::exactly(0)));
-        let is_list = target.kind != Kind::Map;
+        let item = ValueInfo { size: None, ..self.child(&target, None) };
+        let key = ValueInfo {
+            kind: ValueKind::Text,
+            ..ValueInfo::computed(ValueKind::Text, Some(SizeEstimate::exactly(0)))
+        };
+        let index = ValueInfo::computed(ValueKind::Scalar, Some(SizeEstimate::exactly(0)));
+        let is_list = target.kind != ValueKind::Map;
         let values = match names.len() {
             1 => vec![if is_list { item } else { key }],
             _ => vec![if is_list { index } else { key }, item],
         };
         let variables: Vec<_> = names.into_iter().zip(values).collect();
         let mut costs = [0; 2];
-        let mut made = Known::made(Kind::Scalar, None);
+        let mut result = ValueInfo::computed(ValueKind::Scalar, None);
         for (at, part) in rest.iter().enumerate().take(2) {
-            (costs[at], made) = self.with(variables.clone(), part);
+            (costs[at], result) = self.cost_with_locals(variables.clone(), part);
         }
         let [first, second] = costs;
         // These are the costs of the accumulator's initial value, one iteration, and the result.
-        let (begin, round, end) = match (name, rest.len()) {
+        let (init_cost, step_cost, result_cost) = match (name, rest.len()) {
             ("all", _) => (0, first.saturating_add(3), 1),
             ("exists", _) => (0, first.saturating_add(4), 1),
             ("exists_one" | "existsOne", _) => (0, first.saturating_add(2), 2),
-            ("filter", _) => (LIST, first.saturating_add(LIST + 3), 1),
-            _ => (LIST, first.saturating_add(second).saturating_add(LIST + 2), 1),
+            ("filter", _) => (LIST_CREATE_COST, first.saturating_add(LIST_CREATE_COST + 3), 1),
+            _ => (
+                LIST_CREATE_COST,
+                first.saturating_add(second).saturating_add(LIST_CREATE_COST + 2),
+                1,
+            ),
         };
-        let rounds = target.size();
-        let total = range.saturating_add(rounds.most.saturating_mul(round));
-        let known = match name {
-            "filter" => {
-                Known { place: Place::Nowhere, size: Some(rounds), item_kind: item.kind, ..target }
-            }
-            "map" | "transformList" | "transformMap" => Known {
-                item: Some(made.size()),
-                item_kind: made.kind,
-                ..Known::made(Kind::List, Some(rounds))
+        let iterations = target.size();
+        let total = range.saturating_add(iterations.max.saturating_mul(step_cost));
+        let info = match name {
+            "filter" => ValueInfo {
+                path: SchemaPath::Computed,
+                size: Some(iterations),
+                item_kind: item.kind,
+                ..target
             },
-            _ => Known::made(Kind::Scalar, Some(Size::exactly(1))),
+            "map" | "transformList" | "transformMap" => ValueInfo {
+                item_size: Some(result.size()),
+                item_kind: result.kind,
+                ..ValueInfo::computed(ValueKind::List, Some(iterations))
+            },
+            _ => ValueInfo::computed(ValueKind::Scalar, Some(SizeEstimate::exactly(1))),
         };
-        (total.saturating_add(begin + end), known)
+        (total.saturating_add(init_cost + result_cost), info)
     }
 }
 
-fn literal(kind: &Token) -> Known<'static> {
+fn literal(kind: &Token) -> ValueInfo<'static> {
     match kind {
-        Token::Text(text) => {
-            Known::made(Kind::Text, Some(Size::exactly(text.chars().count() as u64)))
+        Token::Text(text) => ValueInfo::computed(
+            ValueKind::Text,
+            Some(SizeEstimate::exactly(text.chars().count() as u64)),
+        ),
+        Token::Bytes(bytes) => {
+            ValueInfo::computed(ValueKind::Text, Some(SizeEstimate::exactly(bytes.len() as u64)))
         }
-        Token::Bytes(bytes) => Known::made(Kind::Text, Some(Size::exactly(bytes.len() as u64))),
-        _ => Known::made(Kind::Scalar, Some(Size::exactly(1))),
+        _ => ValueInfo::computed(ValueKind::Scalar, Some(SizeEstimate::exactly(1))),
     }
 }
 
-fn binary<'a>(sign: &str, (a, left): Cost<'a>, (b, right): Cost<'a>) -> Cost<'a> {
-    let (both, truth) = (a.saturating_add(b), Known::made(Kind::Scalar, None));
-    let is_text = left.kind == Kind::Text || right.kind == Kind::Text;
-    let smaller = left.size().most.min(right.size().most);
-    match sign {
-        "&&" | "||" => (both, truth),
-        "in" if right.kind == Kind::List => (both.saturating_add(right.size().most), truth),
-        "==" | "!=" => (both.saturating_add(factor(smaller, TRAVERSAL)), truth),
+fn binary<'a>(operator: &str, (a, left): Cost<'a>, (b, right): Cost<'a>) -> Cost<'a> {
+    let (both, scalar) = (a.saturating_add(b), ValueInfo::computed(ValueKind::Scalar, None));
+    let is_text = left.kind == ValueKind::Text || right.kind == ValueKind::Text;
+    let smaller = left.size().max.min(right.size().max);
+    match operator {
+        "&&" | "||" => (both, scalar),
+        "in" if right.kind == ValueKind::List => (both.saturating_add(right.size().max), scalar),
+        "==" | "!=" => (both.saturating_add(factor(smaller, STRING_TRAVERSAL_COST_FACTOR)), scalar),
         "<" | ">" | "<=" | ">=" if is_text => {
-            (both.saturating_add(factor(smaller, TRAVERSAL)), truth)
+            (both.saturating_add(factor(smaller, STRING_TRAVERSAL_COST_FACTOR)), scalar)
         }
-        "+" if is_text || left.kind == Kind::List => {
+        "+" if is_text || left.kind == ValueKind::List => {
             let size = left.size().plus(right.size());
-            let own = if is_text { factor(size.most, TRAVERSAL) } else { 1 };
-            let known = Known { place: Place::Nowhere, size: Some(size), ..left };
-            (both.saturating_add(own), known)
+            let concat_cost =
+                if is_text { factor(size.max, STRING_TRAVERSAL_COST_FACTOR) } else { 1 };
+            let info = ValueInfo { path: SchemaPath::Computed, size: Some(size), ..left };
+            (both.saturating_add(concat_cost), info)
         }
-        _ => (both.saturating_add(1), truth),
+        _ => (both.saturating_add(1), scalar),
     }
 }
 
 /// Estimates the cost of a call, excluding its arguments, and describes its result. Models
 /// EstimateCallCost and functionCost.
 // long: one arm per group of functions with the same cost.
-fn function<'a>(name: &str, target: Option<Known<'a>>, arguments: &[Known<'a>]) -> Cost<'a> {
-    let first = arguments.first().map_or(UNKNOWN, Known::size);
-    let own = target.map_or(first, |target| target.size());
-    let through = |size: Size, times: f64| factor(size.most, times * TRAVERSAL);
-    let text = |size| Known::made(Kind::Text, size);
-    let truth = Known::made(Kind::Scalar, None);
-    let is_list = target.is_some_and(|target| target.kind == Kind::List);
+fn function<'a>(
+    name: &str,
+    target: Option<ValueInfo<'a>>,
+    arguments: &[ValueInfo<'a>],
+) -> Cost<'a> {
+    let first = arguments.first().map_or(UNKNOWN_SIZE, ValueInfo::size);
+    let target_size = target.map_or(first, |target| target.size());
+    let traversal_cost =
+        |size: SizeEstimate, times: f64| factor(size.max, times * STRING_TRAVERSAL_COST_FACTOR);
+    let text = |size| ValueInfo::computed(ValueKind::Text, size);
+    let scalar = ValueInfo::computed(ValueKind::Scalar, None);
+    let is_list = target.is_some_and(|target| target.kind == ValueKind::List);
     match name {
-        "check" => (350_000, Known::made(Kind::Other, None)),
+        "check" => (350_000, ValueInfo::computed(ValueKind::Other, None)),
         "isSorted" | "sum" | "max" | "min" | "indexOf" | "lastIndexOf" if is_list => {
-            let item = target.and_then(|target| match target.place {
-                Place::At(bounds) => bounds.item.as_deref().map(|item| (item.kind, item.most)),
+            let item = target.and_then(|target| match target.path {
+                SchemaPath::Resolved(bounds) => {
+                    bounds.item.as_deref().map(|item| (item.kind, item.max_size))
+                }
                 _ => Some((target.item_kind, u64::MAX)),
             });
-            let each = match item {
-                Some((Kind::Text, most)) => factor(most, TRAVERSAL).saturating_add(1),
+            let item_cost = match item {
+                Some((ValueKind::Text, max)) => {
+                    factor(max, STRING_TRAVERSAL_COST_FACTOR).saturating_add(1)
+                }
                 _ => 1,
             };
-            (own.most.saturating_mul(each), truth)
+            (target_size.max.saturating_mul(item_cost), scalar)
         }
-        "indexOf" | "lastIndexOf" => (through(own, 1.0), truth),
+        "indexOf" | "lastIndexOf" => (traversal_cost(target_size, 1.0), scalar),
         "url" | "lowerAscii" | "upperAscii" | "substring" | "trim" => {
-            (through(own, 1.0), text(Some(own)))
+            (traversal_cost(target_size, 1.0), text(Some(target_size)))
         }
         "replace" => {
-            let with = arguments.get(1).map_or(UNKNOWN, Known::size);
-            (through(own, 2.0), text(Some(replaced(own, first, with))))
+            let replacement = arguments.get(1).map_or(UNKNOWN_SIZE, ValueInfo::size);
+            (
+                traversal_cost(target_size, 2.0),
+                text(Some(replace_result_size(target_size, first, replacement))),
+            )
         }
         "split" => {
-            let size = Some(Size { least: 0, most: own.most });
-            let known = Known { item_kind: Kind::Text, ..Known::made(Kind::List, size) };
-            (through(own, 2.0), known)
+            let size = Some(SizeEstimate { min: 0, max: target_size.max });
+            let info = ValueInfo {
+                item_kind: ValueKind::Text,
+                ..ValueInfo::computed(ValueKind::List, size)
+            };
+            (traversal_cost(target_size, 2.0), info)
         }
         "join" => {
-            let item = target.and_then(|target| match target.place {
-                Place::At(bounds) => {
-                    bounds.item.as_deref().map(|item| Size { least: 0, most: item.most })
+            let item = target.and_then(|target| match target.path {
+                SchemaPath::Resolved(bounds) => {
+                    bounds.item.as_deref().map(|item| SizeEstimate { min: 0, max: item.max_size })
                 }
                 _ => None,
             });
-            let joined = own.times(item.unwrap_or(UNKNOWN));
-            let gaps =
-                Size { least: own.least.saturating_sub(1), most: own.most.saturating_sub(1) };
+            let joined = target_size.times(item.unwrap_or(UNKNOWN_SIZE));
+            let separators = SizeEstimate {
+                min: target_size.min.saturating_sub(1),
+                max: target_size.max.saturating_sub(1),
+            };
             let size = match arguments {
                 [] => joined,
-                _ => joined.plus(first.times(gaps)),
+                _ => joined.plus(first.times(separators)),
             };
-            (through(size, 1.0), text(Some(size)))
+            (traversal_cost(size, 1.0), text(Some(size)))
         }
         "matches" | "find" | "findAll" => {
             let pattern = if target.is_some() { arguments.first() } else { arguments.get(1) };
-            let pattern = factor(pattern.map_or(UNKNOWN, Known::size).most, PATTERN);
-            let cost = through(own.plus(Size::exactly(1)), 1.0).saturating_mul(pattern);
-            let size = Some(Size { least: 0, most: own.most });
+            let pattern =
+                factor(pattern.map_or(UNKNOWN_SIZE, ValueInfo::size).max, REGEX_COST_FACTOR);
+            let cost = traversal_cost(target_size.plus(SizeEstimate::exactly(1)), 1.0)
+                .saturating_mul(pattern);
+            let size = Some(SizeEstimate { min: 0, max: target_size.max });
             match name {
-                "matches" => (cost, truth),
+                "matches" => (cost, scalar),
                 "find" => (cost, text(size)),
-                _ => (cost, Known { item_kind: Kind::Text, ..Known::made(Kind::List, size) }),
+                _ => (
+                    cost,
+                    ValueInfo {
+                        item_kind: ValueKind::Text,
+                        ..ValueInfo::computed(ValueKind::List, size)
+                    },
+                ),
             }
         }
-        "contains" if !is_list => (through(own, 1.0).saturating_mul(through(first, 1.0)), truth),
-        "startsWith" | "endsWith" => (through(first, 1.0), truth),
-        "isIP" | "isCIDR" | "isQuantity" | "isSemver" => (through(first, 1.0), truth),
-        "ip" | "cidr" | "quantity" | "semver" => {
-            (through(first, 1.0), Known::made(Kind::Other, Some(Size::exactly(1))))
+        "contains" if !is_list => {
+            (traversal_cost(target_size, 1.0).saturating_mul(traversal_cost(first, 1.0)), scalar)
         }
-        "format" => (through(own, 1.0), text(None)),
+        "startsWith" | "endsWith" => (traversal_cost(first, 1.0), scalar),
+        "isIP" | "isCIDR" | "isQuantity" | "isSemver" => (traversal_cost(first, 1.0), scalar),
+        "ip" | "cidr" | "quantity" | "semver" => (
+            traversal_cost(first, 1.0),
+            ValueInfo::computed(ValueKind::Other, Some(SizeEstimate::exactly(1))),
+        ),
+        "format" => (traversal_cost(target_size, 1.0), text(None)),
         "string" | "charAt" | "quote" => (1, text(None)),
-        "dyn" => (1, arguments.first().copied().unwrap_or(truth)),
+        "dyn" => (1, arguments.first().copied().unwrap_or(scalar)),
         "resource" | "group" | "path" | "orValue" | "value" | "optional" => {
-            (1, target.unwrap_or(Known::made(Kind::Other, None)))
+            (1, target.unwrap_or(ValueInfo::computed(ValueKind::Other, None)))
         }
-        _ => (1, truth),
+        _ => (1, scalar),
     }
 }
 
 /// Returns the size bounds of a string after `replace(from, to)`.
-fn replaced(text: Size, from: Size, to: Size) -> Size {
-    let most = match from.least {
-        0 => text.most.saturating_add(1).saturating_mul(to.most).saturating_add(text.most),
-        least if to.most <= least => text.most,
-        least => text.most.div_ceil(least).saturating_mul(to.most),
+fn replace_result_size(text: SizeEstimate, from: SizeEstimate, to: SizeEstimate) -> SizeEstimate {
+    let max = match from.min {
+        0 => text.max.saturating_add(1).saturating_mul(to.max).saturating_add(text.max),
+        min if to.max <= min => text.max,
+        min => text.max.div_ceil(min).saturating_mul(to.max),
     };
-    let least = match from.most {
-        0 => text.least.saturating_add(1).saturating_mul(to.least).saturating_add(text.least),
-        most if most <= to.least => text.least,
-        most => text.least.div_ceil(most).saturating_mul(to.least),
+    let min = match from.max {
+        0 => text.min.saturating_add(1).saturating_mul(to.min).saturating_add(text.min),
+        max if max <= to.min => text.min,
+        max => text.min.div_ceil(max).saturating_mul(to.min),
     };
-    Size { least, most }
+    SizeEstimate { min, max }
 }
 
 #[cfg(test)]
@@ -424,7 +495,7 @@ mod tests {
 
     // long: one line per expression.
     #[test]
-    fn costs_what_the_real_server_says() {
+    fn estimates_match_the_real_apiserver() {
         let schema = document(
             "{type: object, properties: {s: {type: string, maxLength: 10}, t: {type: string, \
              maxLength: 20}, u: {type: string}, n: {type: integer}, b: {type: boolean}, e: {type: \
@@ -511,7 +582,7 @@ mod tests {
             ("sets.contains(self.l, ['a'])", 18),
         ];
         for (text, expected) in cases {
-            assert_eq!(worst(text, &bounds), expected, "{text}");
+            assert_eq!(estimate_max_cost(text, &bounds), expected, "{text}");
         }
     }
 }

@@ -5,23 +5,23 @@
 use orrery_api::formats::RESERVED_IN_CEL;
 
 /// Escape sequences and the characters they stand for.
-const PARTS: [(&str, &str); 4] =
+const ESCAPES: [(&str, &str); 4] =
     [("__underscores__", "__"), ("__dot__", "."), ("__dash__", "-"), ("__slash__", "/")];
 /// Returns the field name that an escaped identifier refers to.
-pub fn unescaped(name: &str) -> String {
+pub fn unescape(name: &str) -> String {
     let inner = name.strip_prefix("__").and_then(|rest| rest.strip_suffix("__"));
-    if let Some(word) = inner.filter(|word| RESERVED_IN_CEL.contains(word)) {
-        return word.to_owned();
+    if let Some(keyword) = inner.filter(|keyword| RESERVED_IN_CEL.contains(keyword)) {
+        return keyword.to_owned();
     }
     // A single left-to-right pass ensures that unescaped output is not unescaped again.
     let (mut out, mut rest) = (String::new(), name);
     while let Some(at) = rest.find("__") {
         out.push_str(&rest[..at]);
         rest = &rest[at..];
-        let part = PARTS.iter().find(|(written, _)| rest.starts_with(written));
-        let (written, meant) = part.copied().unwrap_or(("__", "__"));
-        out.push_str(meant);
-        rest = &rest[written.len()..];
+        let escape = ESCAPES.iter().find(|(sequence, _)| rest.starts_with(sequence));
+        let (sequence, replacement) = escape.copied().unwrap_or(("__", "__"));
+        out.push_str(replacement);
+        rest = &rest[sequence.len()..];
     }
     out + rest
 }
@@ -31,8 +31,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_have_any_name() {
-        let check = |name: &str, field: &str| assert_eq!(unescaped(name), field, "{name}");
+    fn unescapes_field_names() {
+        let check = |name: &str, field: &str| assert_eq!(unescape(name), field, "{name}");
         check("name", "name");
         check("__namespace__", "namespace");
         check("__while__", "while");

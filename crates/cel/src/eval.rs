@@ -13,15 +13,15 @@ use super::{Scope, functions};
 use orrery_api::{Str, Value};
 
 /// The state of one evaluation.
-pub struct Machine<'m, 'a> {
+pub struct Evaluator<'m, 'a> {
     pub scope: &'m mut Scope<'a>,
     /// The variables bound by macros, innermost last.
     pub locals: Vec<(Str, Val)>,
 }
 
-type Outcome = Result<Val, String>;
+type EvalResult = Result<Val, String>;
 
-const OUT_OF_STEPS: &str = "operation cancelled: actual cost limit exceeded";
+const COST_LIMIT_EXCEEDED: &str = "operation cancelled: actual cost limit exceeded";
 
 /// Returns the error for an operation on unsupported operand types.
 pub fn no_overload() -> String {
@@ -30,8 +30,8 @@ pub fn no_overload() -> String {
 
 /// Returns the variables that a macro's leading arguments bind; empty if `name` is not such a
 /// macro.
-pub fn bound<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
-    let takes = match (name, arguments.len()) {
+pub fn bound_variables<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
+    let count = match (name, arguments.len()) {
         ("all" | "exists" | "exists_one" | "existsOne" | "filter" | "map", 2) | ("map", 3) => 1,
         ("bind", 3) => 1,
         ("all" | "exists" | "existsOne" | "transformList" | "transformMap", 3) => 2,
@@ -41,45 +41,46 @@ pub fn bound<'e>(name: &str, arguments: &'e [Expr]) -> Vec<&'e Str> {
         Node::Name(name) => Some(name),
         _ => None,
     };
-    arguments.iter().take(takes).filter_map(name).collect()
+    arguments.iter().take(count).filter_map(name).collect()
 }
 
-impl Machine<'_, '_> {
+impl Evaluator<'_, '_> {
     /// Evaluates an expression.
-    pub fn eval(&mut self, expr: &Expr) -> Outcome {
-        self.take_steps(1)?;
+    pub fn eval(&mut self, expr: &Expr) -> EvalResult {
+        self.charge(1)?;
         match &expr.node {
             Node::Literal(kind) => Ok(literal(kind)),
             Node::Name(name) => self.name(name),
-            Node::Field(inner, name, may_miss) => {
+            Node::Field(inner, name, is_optional) => {
                 let inner = self.eval(inner)?;
-                field(&inner, name, *may_miss)
+                field(&inner, name, *is_optional)
             }
-            Node::Index(inner, index, may_miss) => {
+            Node::Index(inner, index, is_optional) => {
                 let (inner, index) = (self.eval(inner)?, self.eval(index)?);
-                indexed(&inner, &index, *may_miss)
+                select_index(&inner, &index, *is_optional)
             }
-            Node::Unary(sign, inner) => match (*sign, self.eval(inner)?) {
-                ("!", Val::Bool(truth)) => Ok(Val::Bool(!truth)),
+            Node::Unary(operator, inner) => match (*operator, self.eval(inner)?) {
+                ("!", Val::Bool(boolean)) => Ok(Val::Bool(!boolean)),
                 ("-", Val::Int(number)) => {
                     // The lexer reads the literal 9223372036854775808 as `i64::MIN`, already
                     // negated.
-                    let least = number == i64::MIN && matches!(inner.node, Node::Literal(_));
-                    let negative = if least { Some(number) } else { number.checked_neg() };
+                    let is_min_literal =
+                        number == i64::MIN && matches!(inner.node, Node::Literal(_));
+                    let negative = if is_min_literal { Some(number) } else { number.checked_neg() };
                     negative.map(Val::Int).ok_or_else(overflow)
                 }
                 ("-", Val::Double(number)) => Ok(Val::Double(-number)),
                 _ => Err(no_overload()),
             },
-            Node::Binary("&&", a, b) => self.decide(false, a, b),
-            Node::Binary("||", a, b) => self.decide(true, a, b),
-            Node::Binary(sign, a, b) => {
+            Node::Binary("&&", a, b) => self.eval_logical(false, a, b),
+            Node::Binary("||", a, b) => self.eval_logical(true, a, b),
+            Node::Binary(operator, a, b) => {
                 let (a, b) = (self.eval(a)?, self.eval(b)?);
-                self.take_size(&a)?;
-                self.take_size(&b)?;
-                binary(sign, &a, &b)
+                self.charge_for_size(&a)?;
+                self.charge_for_size(&b)?;
+                binary(operator, &a, &b)
             }
-            Node::Choice(parts) => match self.eval(&parts[0])? {
+            Node::Conditional(parts) => match self.eval(&parts[0])? {
                 Val::Bool(true) => self.eval(&parts[1]),
                 Val::Bool(false) => self.eval(&parts[2]),
                 _ => Err(no_overload()),
@@ -89,61 +90,61 @@ impl Machine<'_, '_> {
                 Ok(Val::List(Arc::new(items?)))
             }
             Node::Map(entries) => {
-                let mut made = Vec::with_capacity(entries.len());
+                let mut pairs = Vec::with_capacity(entries.len());
                 for (key, value) in entries {
-                    made.push((self.eval(key)?, self.eval(value)?));
+                    pairs.push((self.eval(key)?, self.eval(value)?));
                 }
-                Ok(Val::Made(Arc::new(made)))
+                Ok(Val::Entries(Arc::new(pairs)))
             }
             Node::Struct(_, fields) => {
-                let mut made = Vec::with_capacity(fields.len());
+                let mut pairs = Vec::with_capacity(fields.len());
                 for (name, value) in fields {
-                    made.push((Val::Text(name.clone()), self.eval(value)?));
+                    pairs.push((Val::Text(name.clone()), self.eval(value)?));
                 }
-                Ok(Val::Made(Arc::new(made)))
+                Ok(Val::Entries(Arc::new(pairs)))
             }
             Node::Call(target, name, arguments) => self.call(target.as_deref(), name, arguments),
         }
     }
 
-    fn take_steps(&mut self, count: u64) -> Result<(), String> {
+    fn charge(&mut self, count: u64) -> Result<(), String> {
         match self.scope.steps_left.checked_sub(count) {
             Some(left) => {
                 self.scope.steps_left = left;
                 Ok(())
             }
-            None => Err(OUT_OF_STEPS.into()),
+            None => Err(COST_LIMIT_EXCEEDED.into()),
         }
     }
 
     /// Charges steps in proportion to the deep size of a value and returns their number. Shared
     /// parts count once per occurrence, because an operation visits each occurrence.
-    fn take_size(&mut self, value: &Val) -> Result<u64, String> {
+    fn charge_for_size(&mut self, value: &Val) -> Result<u64, String> {
         let before = self.scope.steps_left;
         match value {
-            Val::Text(text) => self.take_steps(text.len() as u64 / 10)?,
+            Val::Text(text) => self.charge(text.len() as u64 / 10)?,
             Val::List(items) => {
-                self.take_steps(1 + items.len() as u64 / 4)?;
+                self.charge(1 + items.len() as u64 / 4)?;
                 for item in items.iter() {
-                    self.take_size(item)?;
+                    self.charge_for_size(item)?;
                 }
             }
-            Val::Made(entries) => {
-                self.take_steps(1 + entries.len() as u64 / 4)?;
+            Val::Entries(entries) => {
+                self.charge(1 + entries.len() as u64 / 4)?;
                 for (key, value) in entries.iter() {
-                    self.take_size(key)?;
-                    self.take_size(value)?;
+                    self.charge_for_size(key)?;
+                    self.charge_for_size(value)?;
                 }
             }
-            Val::Map(value) => self.take_steps(size(value))?,
-            Val::Optional(Some(inner)) => _ = self.take_size(inner)?,
+            Val::Map(value) => self.charge(traversal_steps(value))?,
+            Val::Optional(Some(inner)) => _ = self.charge_for_size(inner)?,
             _ => {}
         }
         Ok(before - self.scope.steps_left)
     }
 
-    fn name(&self, name: &str) -> Outcome {
-        if let Some((_, value)) = self.locals.iter().rev().find(|(own, _)| own == name) {
+    fn name(&self, name: &str) -> EvalResult {
+        if let Some((_, value)) = self.locals.iter().rev().find(|(key, _)| key == name) {
             return Ok(value.clone());
         }
         if let Some(value) = self.scope.get(name) {
@@ -169,7 +170,7 @@ impl Machine<'_, '_> {
 
     /// Evaluates `&&` or `||`. If either operand equals `decisive`, that is the result, even if the
     /// other is an error.
-    fn decide(&mut self, decisive: bool, a: &Expr, b: &Expr) -> Outcome {
+    fn eval_logical(&mut self, decisive: bool, a: &Expr, b: &Expr) -> EvalResult {
         let first = self.eval(a);
         if first == Ok(Val::Bool(decisive)) {
             return first;
@@ -184,7 +185,7 @@ impl Machine<'_, '_> {
         }
     }
 
-    fn call(&mut self, target: Option<&Expr>, name: &str, arguments: &[Expr]) -> Outcome {
+    fn call(&mut self, target: Option<&Expr>, name: &str, arguments: &[Expr]) -> EvalResult {
         if let (None, "has", [Expr { node: Node::Field(inner, field, _), .. }]) =
             (target, name, arguments)
         {
@@ -193,7 +194,7 @@ impl Machine<'_, '_> {
         }
         let library = match target.map(|target| &target.node) {
             Some(Node::Name(name))
-                if functions::is_library(name) && self.scope.get(name).is_none() =>
+                if functions::is_namespace(name) && self.scope.get(name).is_none() =>
             {
                 Some(name.clone())
             }
@@ -201,15 +202,16 @@ impl Machine<'_, '_> {
         };
         if library.as_deref() == Some("cel") && name == "bind" && arguments.len() == 3 {
             let value = self.eval(&arguments[1])?;
-            return match bound(name, arguments).first() {
-                Some(variable) => self.with(variable, value, &arguments[2]),
+            return match bound_variables(name, arguments).first() {
+                Some(variable) => self.eval_with_local(variable, value, &arguments[2]),
                 None => Err(no_overload()),
             };
         }
-        let is_macro = target.is_some() && library.is_none() && !bound(name, arguments).is_empty();
+        let is_macro =
+            target.is_some() && library.is_none() && !bound_variables(name, arguments).is_empty();
         if let (true, Some(target)) = (is_macro, target) {
             let target = self.eval(target)?;
-            return self.comprehend(&target, name, arguments);
+            return self.eval_comprehension(&target, name, arguments);
         }
         let mut values = Vec::with_capacity(arguments.len() + 1);
         if let (Some(target), None) = (target, &library) {
@@ -220,29 +222,29 @@ impl Machine<'_, '_> {
         }
         let mut sizes = Vec::with_capacity(values.len());
         for value in &values {
-            sizes.push(self.take_size(value)?);
+            sizes.push(self.charge_for_size(value)?);
         }
         // These functions compare every pair of items.
         if library.as_deref() == Some("sets") || name == "distinct" {
             let (a, b) = (sizes.first().copied().unwrap_or(0), sizes.last().copied().unwrap_or(0));
-            self.take_steps(a.saturating_mul(b))?;
+            self.charge(a.saturating_mul(b))?;
         }
         functions::call(library.as_deref(), target.is_some() && library.is_none(), name, &values)
     }
 
-    fn with(&mut self, name: &Str, value: Val, expr: &Expr) -> Outcome {
+    fn eval_with_local(&mut self, name: &Str, value: Val, expr: &Expr) -> EvalResult {
         self.locals.push((name.clone(), value));
-        let outcome = self.eval(expr);
+        let result = self.eval(expr);
         self.locals.pop();
-        outcome
+        result
     }
 
     /// Evaluates a macro that iterates over the items of a list or the keys of a map.
-    fn comprehend(&mut self, target: &Val, name: &str, arguments: &[Expr]) -> Outcome {
-        let variables: Vec<Str> = bound(name, arguments).into_iter().cloned().collect();
+    fn eval_comprehension(&mut self, target: &Val, name: &str, arguments: &[Expr]) -> EvalResult {
+        let variables: Vec<Str> = bound_variables(name, arguments).into_iter().cloned().collect();
         let members = target.members().ok_or_else(no_overload)?;
         let rest = &arguments[variables.len()..];
-        let mut gathered = Vec::new();
+        let mut results = Vec::new();
         let mut failure = None;
         let mut count = 0;
         for (at, member) in members.into_iter().enumerate() {
@@ -257,15 +259,17 @@ impl Machine<'_, '_> {
             } else {
                 self.locals.push((variables[0].clone(), member.clone()));
             }
-            let outcome = self.one_of(name, rest, &member, &mut gathered);
+            let result = self.eval_macro_body(name, rest, &member, &mut results);
             self.locals.truncate(depth);
-            match (name, outcome) {
+            match (name, result) {
                 ("all", Ok(Some(false))) => return Ok(Val::Bool(false)),
                 ("exists", Ok(Some(true))) => return Ok(Val::Bool(true)),
                 (_, Ok(Some(true))) => count += 1,
                 (_, Ok(_)) => {}
                 // A later item may still determine the result, so the error is deferred.
-                ("all" | "exists", Err(error)) if error != OUT_OF_STEPS => failure = Some(error),
+                ("all" | "exists", Err(error)) if error != COST_LIMIT_EXCEEDED => {
+                    failure = Some(error)
+                }
                 (_, Err(error)) => return Err(error),
             }
         }
@@ -274,36 +278,36 @@ impl Machine<'_, '_> {
             ("all", None) => Ok(Val::Bool(true)),
             ("exists", None) => Ok(Val::Bool(false)),
             ("exists_one" | "existsOne", None) => Ok(Val::Bool(count == 1)),
-            _ => Ok(Val::List(Arc::new(gathered))),
+            _ => Ok(Val::List(Arc::new(results))),
         }
     }
 
     /// Evaluates a macro's body for one member. Returns the predicate's result, or `None` for
     /// macros that append to `results`.
-    fn one_of(
+    fn eval_macro_body(
         &mut self,
         name: &str,
         rest: &[Expr],
         member: &Val,
-        gathered: &mut Vec<Val>,
+        results: &mut Vec<Val>,
     ) -> Result<Option<bool>, String> {
-        let truth = |value: Val| match value {
-            Val::Bool(truth) => Ok(truth),
+        let as_bool = |value: Val| match value {
+            Val::Bool(as_bool) => Ok(as_bool),
             _ => Err(no_overload()),
         };
         match (name, rest) {
-            ("map" | "transformList", [make]) => gathered.push(self.eval(make)?),
-            ("map" | "transformList", [keep, make]) => {
-                if truth(self.eval(keep)?)? {
-                    gathered.push(self.eval(make)?);
+            ("map" | "transformList", [transform]) => results.push(self.eval(transform)?),
+            ("map" | "transformList", [filter, transform]) => {
+                if as_bool(self.eval(filter)?)? {
+                    results.push(self.eval(transform)?);
                 }
             }
-            ("filter", [keep]) => {
-                if truth(self.eval(keep)?)? {
-                    gathered.push(member.clone());
+            ("filter", [filter]) => {
+                if as_bool(self.eval(filter)?)? {
+                    results.push(member.clone());
                 }
             }
-            (_, [predicate]) => return truth(self.eval(predicate)?).map(Some),
+            (_, [predicate]) => return as_bool(self.eval(predicate)?).map(Some),
             _ => return Err(no_overload()),
         }
         Ok(None)
@@ -317,25 +321,30 @@ fn literal(kind: &Kind) -> Val {
         Kind::Double(number) => Val::Double(*number),
         Kind::Text(text) => Val::Text(text.clone()),
         Kind::Bytes(bytes) => Val::Bytes(bytes.clone()),
-        Kind::Name(_) | Kind::Sign(_) | Kind::End => Val::Null,
+        Kind::Name(_) | Kind::Symbol(_) | Kind::End => Val::Null,
     }
 }
 
 /// Returns the approximate number of steps needed to traverse `value`.
-fn size(value: &Value) -> u64 {
+fn traversal_steps(value: &Value) -> u64 {
     match value {
         Value::Str(text) => text.len() as u64 / 10,
-        Value::List(items) => 1 + items.len() as u64 / 4 + items.iter().map(size).sum::<u64>(),
+        Value::List(items) => {
+            1 + items.len() as u64 / 4 + items.iter().map(traversal_steps).sum::<u64>()
+        }
         Value::Map(fields) => {
-            1 + fields.len() as u64 / 4 + fields.iter().map(|(_, value)| size(value)).sum::<u64>()
+            1 + fields.len() as u64 / 4
+                + fields.iter().map(|(_, value)| traversal_steps(value)).sum::<u64>()
         }
         _ => 0,
     }
 }
 
-fn has(inner: &Val, name: &Str) -> Outcome {
+fn has(inner: &Val, name: &Str) -> EvalResult {
     match inner {
-        Val::Map(_) | Val::Made(_) => Ok(Val::Bool(inner.at(&Val::Text(name.clone())).is_some())),
+        Val::Map(_) | Val::Entries(_) => {
+            Ok(Val::Bool(inner.at(&Val::Text(name.clone())).is_some()))
+        }
         Val::Optional(Some(inner)) => has(inner, name),
         Val::Optional(None) => Ok(Val::Bool(false)),
         _ => Err(no_overload()),
@@ -346,12 +355,12 @@ fn optional(found: Option<Val>) -> Val {
     Val::Optional(found.map(Box::new))
 }
 
-fn field(inner: &Val, name: &Str, may_miss: bool) -> Outcome {
+fn field(inner: &Val, name: &Str, is_optional: bool) -> EvalResult {
     let key = Val::Text(name.clone());
     match inner {
         Val::Optional(inner) => Ok(optional(inner.as_ref().and_then(|inner| inner.at(&key)))),
-        Val::Map(_) | Val::Made(_) => match (inner.at(&key), may_miss) {
-            (Some(Val::Failed(why)), _) => Err(why.to_string()),
+        Val::Map(_) | Val::Entries(_) => match (inner.at(&key), is_optional) {
+            (Some(Val::Error(error)), _) => Err(error.to_string()),
             (found, true) => Ok(optional(found)),
             (Some(found), false) => Ok(found),
             (None, false) => Err(format!("no such key: {name}")),
@@ -360,19 +369,19 @@ fn field(inner: &Val, name: &Str, may_miss: bool) -> Outcome {
     }
 }
 
-fn indexed(inner: &Val, index: &Val, may_miss: bool) -> Outcome {
+fn select_index(inner: &Val, index: &Val, is_optional: bool) -> EvalResult {
     let found = match (inner, index) {
         (Val::Optional(inner), index) => {
-            let found = inner.as_ref().map(|inner| indexed(inner, index, true));
+            let found = inner.as_ref().map(|inner| select_index(inner, index, true));
             return found.unwrap_or(Ok(Val::Optional(None)));
         }
         (Val::List(items), Val::Int(at)) => {
             usize::try_from(*at).ok().and_then(|at| items.get(at)).cloned()
         }
-        (Val::Map(_) | Val::Made(_), key) => inner.at(key),
+        (Val::Map(_) | Val::Entries(_), key) => inner.at(key),
         _ => return Err(no_overload()),
     };
-    if may_miss {
+    if is_optional {
         return Ok(optional(found));
     }
     found.ok_or_else(|| match (inner, index) {
@@ -387,12 +396,12 @@ fn overflow() -> String {
     "integer overflow".into()
 }
 
-fn binary(sign: &str, a: &Val, b: &Val) -> Outcome {
+fn binary(operator: &str, a: &Val, b: &Val) -> EvalResult {
     let ordered = |is: fn(Ordering) -> bool| match a.compare(b) {
         Some(order) => Ok(Val::Bool(is(order))),
         None => Err(no_overload()),
     };
-    match sign {
+    match operator {
         "==" => Ok(Val::Bool(a.equals(b))),
         "!=" => Ok(Val::Bool(!a.equals(b))),
         "<" => ordered(Ordering::is_lt),
@@ -401,30 +410,30 @@ fn binary(sign: &str, a: &Val, b: &Val) -> Outcome {
         ">=" => ordered(Ordering::is_ge),
         "in" => match b {
             Val::List(items) => Ok(Val::Bool(items.iter().any(|item| item.equals(a)))),
-            Val::Map(_) | Val::Made(_) => Ok(Val::Bool(b.at(a).is_some())),
+            Val::Map(_) | Val::Entries(_) => Ok(Val::Bool(b.at(a).is_some())),
             _ => Err(no_overload()),
         },
-        sign => arithmetic(sign, a, b),
+        operator => arithmetic(operator, a, b),
     }
 }
 
-fn arithmetic(sign: &str, a: &Val, b: &Val) -> Outcome {
-    let whole = |number: Option<i64>| number.ok_or_else(overflow);
-    Ok(match (sign, a, b) {
+fn arithmetic(operator: &str, a: &Val, b: &Val) -> EvalResult {
+    let checked = |number: Option<i64>| number.ok_or_else(overflow);
+    Ok(match (operator, a, b) {
         ("+", Val::Text(a), Val::Text(b)) => Val::text([a.as_str(), b].concat()),
         ("+", Val::Bytes(a), Val::Bytes(b)) => Val::Bytes([&a[..], b].concat()),
         ("+", Val::List(a), Val::List(b)) => Val::list(a.iter().chain(b.iter()).cloned()),
         ("/" | "%", Val::Int(_), Val::Int(0)) | ("/" | "%", Val::Uint(_), Val::Uint(0)) => {
-            let what = if sign == "/" { "division by zero" } else { "modulus by zero" };
-            return Err(what.into());
+            let message = if operator == "/" { "division by zero" } else { "modulus by zero" };
+            return Err(message.into());
         }
-        ("+", Val::Int(a), Val::Int(b)) => Val::Int(whole(a.checked_add(*b))?),
-        ("-", Val::Int(a), Val::Int(b)) => Val::Int(whole(a.checked_sub(*b))?),
-        ("*", Val::Int(a), Val::Int(b)) => Val::Int(whole(a.checked_mul(*b))?),
-        ("/", Val::Int(a), Val::Int(b)) => Val::Int(whole(a.checked_div(*b))?),
-        ("%", Val::Int(a), Val::Int(b)) => Val::Int(whole(a.checked_rem(*b))?),
+        ("+", Val::Int(a), Val::Int(b)) => Val::Int(checked(a.checked_add(*b))?),
+        ("-", Val::Int(a), Val::Int(b)) => Val::Int(checked(a.checked_sub(*b))?),
+        ("*", Val::Int(a), Val::Int(b)) => Val::Int(checked(a.checked_mul(*b))?),
+        ("/", Val::Int(a), Val::Int(b)) => Val::Int(checked(a.checked_div(*b))?),
+        ("%", Val::Int(a), Val::Int(b)) => Val::Int(checked(a.checked_rem(*b))?),
         (_, Val::Uint(a), Val::Uint(b)) => {
-            let number = match sign {
+            let number = match operator {
                 "+" => a.checked_add(*b),
                 "-" => a.checked_sub(*b),
                 "*" => a.checked_mul(*b),
@@ -437,15 +446,17 @@ fn arithmetic(sign: &str, a: &Val, b: &Val) -> Outcome {
         ("-", Val::Double(a), Val::Double(b)) => Val::Double(a - b),
         ("*", Val::Double(a), Val::Double(b)) => Val::Double(a * b),
         ("/", Val::Double(a), Val::Double(b)) => Val::Double(a / b),
-        ("+", Val::Duration(a), Val::Duration(b)) => Val::Duration(whole(a.checked_add(*b))?),
-        ("-", Val::Duration(a), Val::Duration(b)) => Val::Duration(whole(a.checked_sub(*b))?),
-        ("-", Val::Moment(a), Val::Moment(b)) => {
-            Val::Duration(whole(a.checked_sub(*b).and_then(|span| span.checked_mul(1000)))?)
+        ("+", Val::Duration(a), Val::Duration(b)) => Val::Duration(checked(a.checked_add(*b))?),
+        ("-", Val::Duration(a), Val::Duration(b)) => Val::Duration(checked(a.checked_sub(*b))?),
+        ("-", Val::Timestamp(a), Val::Timestamp(b)) => {
+            Val::Duration(checked(a.checked_sub(*b).and_then(|span| span.checked_mul(1000)))?)
         }
-        ("+", Val::Moment(a), Val::Duration(b)) | ("+", Val::Duration(b), Val::Moment(a)) => {
-            Val::Moment(whole(a.checked_add(b / 1000))?)
+        ("+", Val::Timestamp(a), Val::Duration(b)) | ("+", Val::Duration(b), Val::Timestamp(a)) => {
+            Val::Timestamp(checked(a.checked_add(b / 1000))?)
         }
-        ("-", Val::Moment(a), Val::Duration(b)) => Val::Moment(whole(a.checked_sub(b / 1000))?),
+        ("-", Val::Timestamp(a), Val::Duration(b)) => {
+            Val::Timestamp(checked(a.checked_sub(b / 1000))?)
+        }
         _ => return Err(no_overload()),
     })
 }

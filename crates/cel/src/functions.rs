@@ -10,10 +10,10 @@ use super::strings;
 use super::value::Val;
 use orrery_api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
 
-type Outcome = Result<Val, String>;
+type EvalResult = Result<Val, String>;
 
 /// The declared function names, for all receiver types.
-const KNOWN: [&str; 63] = [
+const FUNCTIONS: [&str; 63] = [
     "add",
     "asApproximateFloat",
     "asInteger",
@@ -79,7 +79,7 @@ const KNOWN: [&str; 63] = [
     "uint",
 ];
 /// The continuation of `FUNCTIONS`.
-const KNOWN_TOO: [&str; 10] = [
+const MORE_FUNCTIONS: [&str; 10] = [
     "escapeKey",
     "upperAscii",
     "value",
@@ -93,18 +93,18 @@ const KNOWN_TOO: [&str; 10] = [
 ];
 
 /// Returns whether `name` is a function namespace, such as `math` in `math.abs(x)`.
-pub fn is_library(name: &str) -> bool {
+pub fn is_namespace(name: &str) -> bool {
     matches!(name, "cel" | "jsonpatch" | "math" | "optional" | "sets" | "strings")
 }
 
 /// Returns whether a function called `name` is declared.
-pub fn is_known(name: &str) -> bool {
-    KNOWN.contains(&name) || KNOWN_TOO.contains(&name)
+pub fn is_declared(name: &str) -> bool {
+    FUNCTIONS.contains(&name) || MORE_FUNCTIONS.contains(&name)
 }
 
 /// Calls a function. For a method, the first of `values` is the receiver.
-pub fn call(library: Option<&str>, is_method: bool, name: &str, values: &[Val]) -> Outcome {
-    match library {
+pub fn call(namespace: Option<&str>, is_method: bool, name: &str, values: &[Val]) -> EvalResult {
+    match namespace {
         Some("math") => math(name, values),
         Some("sets") => sets(name, values),
         Some("optional") => match (name, values) {
@@ -126,7 +126,7 @@ pub fn call(library: Option<&str>, is_method: bool, name: &str, values: &[Val]) 
     }
 }
 
-fn function(name: &str, values: &[Val]) -> Outcome {
+fn function(name: &str, values: &[Val]) -> EvalResult {
     let [value] = values else {
         return if name == "matches" { strings::call(name, values) } else { Err(no_overload()) };
     };
@@ -137,26 +137,26 @@ fn function(name: &str, values: &[Val]) -> Outcome {
         ("string", value) => text(value),
         ("bool", Val::Bool(_)) => Ok(value.clone()),
         ("bool", Val::Text(text)) => {
-            parse_bool(text).map(Val::Bool).map_err(|_| conversion("string", "bool"))
+            parse_bool(text).map(Val::Bool).map_err(|_| conversion_error("string", "bool"))
         }
         ("bytes", Val::Bytes(_)) => Ok(value.clone()),
         ("bytes", Val::Text(text)) => Ok(Val::Bytes(text.as_bytes().to_vec())),
         ("int", value) => int(value),
         ("uint", value) => uint(value),
         ("double", Val::Text(text)) => {
-            text.parse().map(Val::Double).map_err(|_| conversion("string", "double"))
+            text.parse().map(Val::Double).map_err(|_| conversion_error("string", "double"))
         }
         ("double", value) => value.number().map(Val::Double).ok_or_else(no_overload),
-        ("duration", Val::Text(text)) => {
-            duration(text).map(Val::Duration).ok_or_else(|| conversion("string", "duration"))
-        }
-        ("timestamp", Val::Text(text)) => {
-            parse_rfc3339(text).map(Val::Moment).ok_or_else(|| conversion("string", "timestamp"))
-        }
+        ("duration", Val::Text(text)) => parse_duration(text)
+            .map(Val::Duration)
+            .ok_or_else(|| conversion_error("string", "duration")),
+        ("timestamp", Val::Text(text)) => parse_rfc3339(text)
+            .map(Val::Timestamp)
+            .ok_or_else(|| conversion_error("string", "timestamp")),
         ("quantity", Val::Text(text)) => {
-            const WRONG: &str = "quantities must match the regular expression \
+            const INVALID_QUANTITY: &str = "quantities must match the regular expression \
                                  '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'";
-            Quantity::parse(text).map(Val::Quantity).ok_or_else(|| WRONG.into())
+            Quantity::parse(text).map(Val::Quantity).ok_or_else(|| INVALID_QUANTITY.into())
         }
         ("isQuantity", Val::Text(text)) => Ok(Val::Bool(Quantity::parse(text).is_some())),
         ("isIP", Val::Text(text)) => Ok(Val::Bool(text.parse::<std::net::IpAddr>().is_ok())),
@@ -164,12 +164,12 @@ fn function(name: &str, values: &[Val]) -> Outcome {
     }
 }
 
-fn conversion(from: &str, to: &str) -> String {
+fn conversion_error(from: &str, to: &str) -> String {
     format!("type conversion error from '{from}' to '{to}'")
 }
 
 /// Returns the length of a string, bytes, list or map.
-fn size(value: &Val) -> Outcome {
+fn size(value: &Val) -> EvalResult {
     let size = match value {
         Val::Text(text) => text.chars().count(),
         Val::Bytes(bytes) => bytes.len(),
@@ -179,10 +179,10 @@ fn size(value: &Val) -> Outcome {
 }
 
 /// Converts a value to a string, as CEL's `string()` does.
-pub fn text(value: &Val) -> Outcome {
+pub fn text(value: &Val) -> EvalResult {
     Ok(match value {
         Val::Text(_) => value.clone(),
-        Val::Bool(truth) => Val::text(truth.to_string()),
+        Val::Bool(boolean) => Val::text(boolean.to_string()),
         Val::Int(number) => Val::text(number.to_string()),
         Val::Uint(number) => Val::text(number.to_string()),
         Val::Double(number) => Val::text(number.to_string()),
@@ -191,40 +191,44 @@ pub fn text(value: &Val) -> Outcome {
             Err(_) => return Err("invalid UTF-8 in bytes, cannot convert to string".into()),
         },
         Val::Duration(nanos) => Val::text(format!("{}s", *nanos as f64 / 1e9)),
-        Val::Moment(micros) => Val::text(MicroTime(*micros).to_string()),
+        Val::Timestamp(micros) => Val::text(MicroTime(*micros).to_string()),
         _ => return Err(no_overload()),
     })
 }
 
-fn int(value: &Val) -> Outcome {
-    let range = || "integer overflow".to_owned();
+fn int(value: &Val) -> EvalResult {
+    let overflow = || "integer overflow".to_owned();
     match value {
         Val::Int(_) => Ok(value.clone()),
-        Val::Uint(number) => i64::try_from(*number).map(Val::Int).map_err(|_| range()),
+        Val::Uint(number) => i64::try_from(*number).map(Val::Int).map_err(|_| overflow()),
         Val::Double(number) if number.abs() < i64::MAX as f64 => Ok(Val::Int(*number as i64)),
-        Val::Double(_) => Err(range()),
-        Val::Text(text) => text.parse().map(Val::Int).map_err(|_| conversion("string", "int")),
-        Val::Moment(micros) => Ok(Val::Int(micros.div_euclid(1_000_000))),
+        Val::Double(_) => Err(overflow()),
+        Val::Text(text) => {
+            text.parse().map(Val::Int).map_err(|_| conversion_error("string", "int"))
+        }
+        Val::Timestamp(micros) => Ok(Val::Int(micros.div_euclid(1_000_000))),
         _ => Err(no_overload()),
     }
 }
 
-fn uint(value: &Val) -> Outcome {
-    let range = || "unsigned integer overflow".to_owned();
+fn uint(value: &Val) -> EvalResult {
+    let overflow = || "unsigned integer overflow".to_owned();
     match value {
         Val::Uint(_) => Ok(value.clone()),
-        Val::Int(number) => u64::try_from(*number).map(Val::Uint).map_err(|_| range()),
+        Val::Int(number) => u64::try_from(*number).map(Val::Uint).map_err(|_| overflow()),
         Val::Double(number) if (0.0..u64::MAX as f64).contains(number) => {
             Ok(Val::Uint(*number as u64))
         }
-        Val::Double(_) => Err(range()),
-        Val::Text(text) => text.parse().map(Val::Uint).map_err(|_| conversion("string", "uint")),
+        Val::Double(_) => Err(overflow()),
+        Val::Text(text) => {
+            text.parse().map(Val::Uint).map_err(|_| conversion_error("string", "uint"))
+        }
         _ => Err(no_overload()),
     }
 }
 
 /// Parses a duration such as `1h30m` into nanoseconds. Models Go's time.ParseDuration.
-pub fn duration(text: &str) -> Option<i64> {
+pub fn parse_duration(text: &str) -> Option<i64> {
     let (negative, mut rest) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
         None => (false, text.strip_prefix('+').unwrap_or(text)),
@@ -251,17 +255,17 @@ pub fn duration(text: &str) -> Option<i64> {
         nanos += number * factor;
         rest = &rest[unit.len()..];
     }
-    let whole = !text.is_empty() && nanos.is_finite() && nanos < i64::MAX as f64;
-    whole.then_some(if negative { -nanos as i64 } else { nanos as i64 })
+    let is_valid = !text.is_empty() && nanos.is_finite() && nanos < i64::MAX as f64;
+    is_valid.then_some(if negative { -nanos as i64 } else { nanos as i64 })
 }
 
-fn method(name: &str, values: &[Val]) -> Outcome {
+fn method(name: &str, values: &[Val]) -> EvalResult {
     let Some((target, arguments)) = values.split_first() else { return Err(no_overload()) };
     match target {
         Val::Text(_) if name != "size" => strings::call(name, values),
-        Val::List(items) => list(name, items, arguments),
-        Val::Quantity(own) => amount(name, *own, arguments),
-        Val::Optional(own) => option(name, own.as_deref(), arguments),
+        Val::List(items) => list_method(name, items, arguments),
+        Val::Quantity(receiver) => quantity_method(name, *receiver, arguments),
+        Val::Optional(receiver) => optional_method(name, receiver.as_deref(), arguments),
         Val::Duration(nanos) => match name {
             "getHours" => Ok(Val::Int(nanos / 3_600_000_000_000)),
             "getMinutes" => Ok(Val::Int(nanos / 60_000_000_000)),
@@ -275,7 +279,7 @@ fn method(name: &str, values: &[Val]) -> Outcome {
 }
 
 /// Returns the maximum or minimum of `items`, depending on `wanted`.
-fn extreme(items: &[Val], wanted: Ordering) -> Outcome {
+fn extremum(items: &[Val], wanted: Ordering) -> EvalResult {
     let mut best = items.first().ok_or("min/max called on empty list")?;
     for item in &items[1..] {
         if item.compare(best).ok_or_else(no_overload)? == wanted {
@@ -285,15 +289,15 @@ fn extreme(items: &[Val], wanted: Ordering) -> Outcome {
     Ok(best.clone())
 }
 
-fn list(name: &str, items: &Arc<Vec<Val>>, arguments: &[Val]) -> Outcome {
+fn list_method(name: &str, items: &Arc<Vec<Val>>, arguments: &[Val]) -> EvalResult {
     let position = |at: Option<usize>| Val::Int(at.map_or(-1, |at| at as i64));
     Ok(match (name, arguments) {
         ("size", []) => Val::Int(items.len() as i64),
         ("isSorted", []) => Val::Bool(
             items.windows(2).all(|pair| pair[0].compare(&pair[1]).is_some_and(Ordering::is_le)),
         ),
-        ("min", []) => return extreme(items, Ordering::Less),
-        ("max", []) => return extreme(items, Ordering::Greater),
+        ("min", []) => return extremum(items, Ordering::Less),
+        ("max", []) => return extremum(items, Ordering::Greater),
         ("sum", []) => {
             let mut sum = Val::Int(0);
             for (at, item) in items.iter().enumerate() {
@@ -336,54 +340,54 @@ fn list(name: &str, items: &Arc<Vec<Val>>, arguments: &[Val]) -> Outcome {
     })
 }
 
-fn amount(name: &str, own: Quantity, arguments: &[Val]) -> Outcome {
+fn quantity_method(name: &str, receiver: Quantity, arguments: &[Val]) -> EvalResult {
     let other = match arguments {
         [Val::Quantity(other)] => Some(*other),
         [Val::Int(number)] => Quantity::parse(&number.to_string()),
         _ => None,
     };
     Ok(match (name, other) {
-        ("isGreaterThan", Some(other)) => Val::Bool(own > other),
-        ("isLessThan", Some(other)) => Val::Bool(own < other),
-        ("compareTo", Some(other)) => Val::Int(own.cmp(&other) as i64),
-        ("add", Some(other)) => Val::Quantity(own.plus(other)),
-        ("sub", Some(other)) => Val::Quantity(own.minus(other)),
-        ("sign", None) => Val::Int(if own.is_zero() {
+        ("isGreaterThan", Some(other)) => Val::Bool(receiver > other),
+        ("isLessThan", Some(other)) => Val::Bool(receiver < other),
+        ("compareTo", Some(other)) => Val::Int(receiver.cmp(&other) as i64),
+        ("add", Some(other)) => Val::Quantity(receiver.plus(other)),
+        ("sub", Some(other)) => Val::Quantity(receiver.minus(other)),
+        ("sign", None) => Val::Int(if receiver.is_zero() {
             0
-        } else if own.is_negative() {
+        } else if receiver.is_negative() {
             -1
         } else {
             1
         }),
-        ("isInteger", None) => Val::Bool(own.is_whole()),
-        ("asInteger", None) if own.is_whole() => Val::Int(own.value()),
+        ("isInteger", None) => Val::Bool(receiver.is_whole()),
+        ("asInteger", None) if receiver.is_whole() => Val::Int(receiver.value()),
         ("asInteger", None) => return Err("cannot convert value to integer".into()),
-        ("asApproximateFloat", None) => Val::Double(own.milli_value() as f64 / 1000.0),
+        ("asApproximateFloat", None) => Val::Double(receiver.milli_value() as f64 / 1000.0),
         _ => return Err(no_overload()),
     })
 }
 
-fn option(name: &str, own: Option<&Val>, arguments: &[Val]) -> Outcome {
-    Ok(match (name, own, arguments) {
-        ("hasValue", own, []) => Val::Bool(own.is_some()),
-        ("orValue", Some(own), [_]) => own.clone(),
+fn optional_method(name: &str, receiver: Option<&Val>, arguments: &[Val]) -> EvalResult {
+    Ok(match (name, receiver, arguments) {
+        ("hasValue", receiver, []) => Val::Bool(receiver.is_some()),
+        ("orValue", Some(receiver), [_]) => receiver.clone(),
         ("orValue", None, [other]) => other.clone(),
-        ("or", Some(own), [_]) => Val::Optional(Some(Box::new(own.clone()))),
+        ("or", Some(receiver), [_]) => Val::Optional(Some(Box::new(receiver.clone()))),
         ("or", None, [other]) => other.clone(),
-        ("value", Some(own), []) => own.clone(),
+        ("value", Some(receiver), []) => receiver.clone(),
         ("value", None, []) => return Err("optional.none() dereference".into()),
         _ => return Err(no_overload()),
     })
 }
 
-fn math(name: &str, values: &[Val]) -> Outcome {
+fn math(name: &str, values: &[Val]) -> EvalResult {
     let values = match values {
         [Val::List(items)] => items,
         values => values,
     };
     match (name, values) {
-        ("greatest", values) => extreme(values, Ordering::Greater),
-        ("least", values) => extreme(values, Ordering::Less),
+        ("greatest", values) => extremum(values, Ordering::Greater),
+        ("least", values) => extremum(values, Ordering::Less),
         ("abs", [Val::Int(number)]) => {
             number.checked_abs().map(Val::Int).ok_or_else(|| "integer overflow".into())
         }
@@ -394,7 +398,7 @@ fn math(name: &str, values: &[Val]) -> Outcome {
     }
 }
 
-fn sets(name: &str, values: &[Val]) -> Outcome {
+fn sets(name: &str, values: &[Val]) -> EvalResult {
     let [Val::List(a), Val::List(b)] = values else { return Err(no_overload()) };
     let all_in = |a: &[Val], b: &[Val]| a.iter().all(|x| b.iter().any(|y| x.equals(y)));
     match name {

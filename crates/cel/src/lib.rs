@@ -23,7 +23,7 @@ use parse::{Expr, Node};
 
 pub use bounds::Bounds;
 pub use check::{Type, Variables};
-pub use cost::worst;
+pub use cost::estimate_max_cost;
 pub use value::Val;
 
 /// A compiled expression.
@@ -48,7 +48,7 @@ impl<'a> Scope<'a> {
 
     /// Binds `name` to `value`, replacing an existing binding.
     pub fn set(&mut self, name: &'a str, value: Val) {
-        match self.variables.iter_mut().find(|(own, _)| *own == name) {
+        match self.variables.iter_mut().find(|(key, _)| *key == name) {
             Some(variable) => variable.1 = value,
             None => self.variables.push((name, value)),
         }
@@ -56,7 +56,7 @@ impl<'a> Scope<'a> {
 
     /// Returns the value bound to `name`.
     pub fn get(&self, name: &str) -> Option<&Val> {
-        self.variables.iter().rev().find(|(own, _)| *own == name).map(|(_, value)| value)
+        self.variables.iter().rev().find(|(key, _)| *key == name).map(|(_, value)| value)
     }
 }
 
@@ -67,17 +67,17 @@ impl Program {
     ///
     /// Returns the syntax error or undeclared reference as the API server formats it, with a caret
     /// under the position.
-    pub fn compile(text: &str, known: &[&str]) -> Result<Self, String> {
-        let expr = parse::parse(text).map_err(|mistake| shown(text, mistake))?;
-        match undeclared(&expr, &mut known.to_vec()) {
-            Some(mistake) => Err(shown(text, mistake)),
+    pub fn compile(text: &str, declared: &[&str]) -> Result<Self, String> {
+        let expr = parse::parse(text).map_err(|error| format_error(text, error))?;
+        match find_undeclared(&expr, &mut declared.to_vec()) {
+            Some(error) => Err(format_error(text, error)),
             None => Ok(Self(expr)),
         }
     }
 
     /// Returns an error message if an object initializer's type name does not match its field path.
-    pub fn misnamed(&self) -> Option<String> {
-        misnamed(&self.0, "Object")
+    pub fn find_type_name_mismatch(&self) -> Option<String> {
+        find_type_name_mismatch(&self.0, "Object")
     }
 
     /// Evaluates the expression.
@@ -86,19 +86,19 @@ impl Program {
     ///
     /// Returns the runtime error, with cel-go's message.
     pub fn evaluate(&self, scope: &mut Scope<'_>) -> Result<Val, String> {
-        let mut machine = eval::Machine { scope, locals: Vec::new() };
-        machine.eval(&self.0)
+        let mut evaluator = eval::Evaluator { scope, locals: Vec::new() };
+        evaluator.eval(&self.0)
     }
 }
 
 /// Checks that the type name of each object initializer equals its field path, such as
 /// `Object.spec`. Models CheckTypeNamesMatchFieldPathNames.
-fn misnamed(expr: &Expr, path: &str) -> Option<String> {
+fn find_type_name_mismatch(expr: &Expr, path: &str) -> Option<String> {
     match &expr.node {
         // A JSONPatch value can be any part of an object, so its type name is the root path.
         Node::Struct(name, fields) if name.as_str() == "JSONPatch" => {
             fields.iter().find_map(|(_, value)| match &value.node {
-                Node::Struct(own, _) => misnamed(value, own),
+                Node::Struct(type_name, _) => find_type_name_mismatch(value, type_name),
                 _ => None,
             })
         }
@@ -108,12 +108,16 @@ fn misnamed(expr: &Expr, path: &str) -> Option<String> {
             quote(name),
             quote(path)
         )),
-        Node::Struct(_, fields) => {
-            fields.iter().find_map(|(name, field)| misnamed(field, &format!("{path}.{name}")))
+        Node::Struct(_, fields) => fields
+            .iter()
+            .find_map(|(name, field)| find_type_name_mismatch(field, &format!("{path}.{name}"))),
+        Node::List(items) => items.iter().find_map(|item| find_type_name_mismatch(item, path)),
+        Node::Map(entries) => {
+            entries.iter().find_map(|(_, value)| find_type_name_mismatch(value, path))
         }
-        Node::List(items) => items.iter().find_map(|item| misnamed(item, path)),
-        Node::Map(entries) => entries.iter().find_map(|(_, value)| misnamed(value, path)),
-        Node::Choice(parts) => parts[1..].iter().find_map(|part| misnamed(part, path)),
+        Node::Conditional(parts) => {
+            parts[1..].iter().find_map(|part| find_type_name_mismatch(part, path))
+        }
         _ => None,
     }
 }
@@ -124,23 +128,23 @@ fn misnamed(expr: &Expr, path: &str) -> Option<String> {
 /// # Errors
 ///
 /// Returns the formatted compile or type error.
-pub fn typed(text: &str, variables: Variables<'_>) -> Result<String, String> {
+pub fn type_check(text: &str, variables: Variables<'_>) -> Result<String, String> {
     let names: Vec<&str> = variables.iter().map(|(name, _)| *name).collect();
     let Program(expr) = Program::compile(text, &names)?;
-    let mut known: Variables<'_> = variables;
-    let found = check::check(&expr, &mut known).map_err(|mistake| shown(text, mistake))?;
+    let mut env: Variables<'_> = variables;
+    let found = check::check(&expr, &mut env).map_err(|error| format_error(text, error))?;
     Ok(if found == Type::Unknown { String::new() } else { found.to_string() })
 }
 
 /// Formats an error as cel-go does: line and column, the source line, and a caret under the
 /// position.
-fn shown(text: &str, (at, why): (usize, String)) -> String {
+fn format_error(text: &str, (at, message): (usize, String)) -> String {
     let before = text.get(..at).unwrap_or(text);
     let line = before.matches('\n').count() + 1;
     let column = before.rsplit('\n').next().unwrap_or_default().chars().count() + 1;
-    let shown = text.lines().nth(line - 1).unwrap_or_default();
+    let source_line = text.lines().nth(line - 1).unwrap_or_default();
     let dots = ".".repeat(column - 1);
-    format!("ERROR: <input>:{line}:{column}: {why}\n | {shown}\n | {dots}^")
+    format!("ERROR: <input>:{line}:{column}: {message}\n | {source_line}\n | {dots}^")
 }
 
 /// Predeclared identifiers: type names and keyword literals.
@@ -162,37 +166,40 @@ const BUILT_IN: [&str; 14] = [
 ];
 
 /// Returns the byte offset and error message of the first undeclared reference.
-fn undeclared<'e>(expr: &'e Expr, known: &mut Vec<&'e str>) -> Option<(usize, String)> {
+fn find_undeclared<'e>(expr: &'e Expr, declared: &mut Vec<&'e str>) -> Option<(usize, String)> {
     match &expr.node {
         Node::Literal(_) => None,
         Node::Name(name) => {
-            let is_known = known.contains(&name.as_str()) || BUILT_IN.contains(&name.as_str());
-            let text = || format!("undeclared reference to '{name}' (in container '')");
-            (!is_known).then(|| (expr.at, text()))
+            let is_declared =
+                declared.contains(&name.as_str()) || BUILT_IN.contains(&name.as_str());
+            let message = || format!("undeclared reference to '{name}' (in container '')");
+            (!is_declared).then(|| (expr.at, message()))
         }
-        Node::Field(inner, ..) | Node::Unary(_, inner) => undeclared(inner, known),
+        Node::Field(inner, ..) | Node::Unary(_, inner) => find_undeclared(inner, declared),
         Node::Index(a, b, _) | Node::Binary(_, a, b) => {
-            undeclared(a, known).or_else(|| undeclared(b, known))
+            find_undeclared(a, declared).or_else(|| find_undeclared(b, declared))
         }
-        Node::Choice(parts) => parts.iter().find_map(|part| undeclared(part, known)),
-        Node::List(items) => items.iter().find_map(|item| undeclared(item, known)),
-        Node::Struct(_, fields) => fields.iter().find_map(|(_, field)| undeclared(field, known)),
-        Node::Map(entries) => entries
-            .iter()
-            .find_map(|(key, value)| undeclared(key, known).or_else(|| undeclared(value, known))),
+        Node::Conditional(parts) => parts.iter().find_map(|part| find_undeclared(part, declared)),
+        Node::List(items) => items.iter().find_map(|item| find_undeclared(item, declared)),
+        Node::Struct(_, fields) => {
+            fields.iter().find_map(|(_, field)| find_undeclared(field, declared))
+        }
+        Node::Map(entries) => entries.iter().find_map(|(key, value)| {
+            find_undeclared(key, declared).or_else(|| find_undeclared(value, declared))
+        }),
         Node::Call(target, name, arguments) => {
-            let is_library =
-                |expr: &Expr| matches!(&expr.node, Node::Name(name) if functions::is_library(name));
+            let is_library = |expr: &Expr| matches!(&expr.node, Node::Name(name) if functions::is_namespace(name));
             let target = target.as_deref().filter(|target| !is_library(target));
-            if let Some(found) = target.and_then(|target| undeclared(target, known)) {
+            if let Some(found) = target.and_then(|target| find_undeclared(target, declared)) {
                 return Some(found);
             }
-            let bound = eval::bound(name, arguments);
-            let count = known.len();
-            known.extend(bound.iter().map(|name| name.as_str()));
-            let found = arguments.iter().skip(bound.len()).find_map(|a| undeclared(a, known));
-            known.truncate(count);
-            if found.is_some() || !bound.is_empty() || functions::is_known(name) {
+            let bound = eval::bound_variables(name, arguments);
+            let count = declared.len();
+            declared.extend(bound.iter().map(|name| name.as_str()));
+            let found =
+                arguments.iter().skip(bound.len()).find_map(|a| find_undeclared(a, declared));
+            declared.truncate(count);
+            if found.is_some() || !bound.is_empty() || functions::is_declared(name) {
                 return found;
             }
             Some((expr.at, format!("undeclared reference to '{name}' (in container '')")))

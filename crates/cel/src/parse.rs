@@ -3,7 +3,7 @@
 //! Models the grammar of cel-spec/doc/langdef.md. Macros are not expanded: they stay calls, whose
 //! arguments the evaluator receives unevaluated.
 
-use super::escape::unescaped;
+use super::escape::unescape;
 use super::token::{Kind, Token, tokens};
 use orrery_api::Str;
 
@@ -34,7 +34,7 @@ pub enum Node {
     /// `!a` or `-a`.
     Unary(&'static str, Box<Expr>),
     /// `a ? b : c`.
-    Choice(Box<[Expr; 3]>),
+    Conditional(Box<[Expr; 3]>),
     /// `[a, b]`.
     List(Vec<Expr>),
     /// `{a: b}`.
@@ -44,7 +44,7 @@ pub enum Node {
 }
 
 /// The byte offset and message of a syntax error.
-pub type Mistake = (usize, String);
+pub type ParseError = (usize, String);
 
 /// The maximum nesting depth in the source.
 const DEPTH_MAX: usize = 60;
@@ -52,14 +52,14 @@ const DEPTH_MAX: usize = 60;
 /// nesting in the source, so `DEPTH_MAX` does not limit it.
 const HEIGHT_MAX: usize = 500;
 
-const RECURSION: &str = "expression recursion limit exceeded";
+const RECURSION_LIMIT_EXCEEDED: &str = "expression recursion limit exceeded";
 
 /// Binary operators by precedence, lowest first.
-const LEVELS: [&[&str]; 5] =
+const PRECEDENCE: [&[&str]; 5] =
     [&["||"], &["&&"], &["<=", ">=", "==", "!=", "<", ">", "in"], &["+", "-"], &["*", "/", "%"]];
 
 /// Parses an expression.
-pub fn parse(text: &str) -> Result<Expr, Mistake> {
+pub fn parse(text: &str) -> Result<Expr, ParseError> {
     let tokens = tokens(text)?;
     let mut parser = Parser { text, tokens: &tokens, next: 0, depth: 0 };
     let expr = parser.expr()?;
@@ -67,8 +67,8 @@ pub fn parse(text: &str) -> Result<Expr, Mistake> {
         Kind::End => Ok(expr),
         // A single surplus token is reported as "extraneous input".
         _ if parser.tokens.len() - parser.next == 2 => {
-            let (at, why) = parser.unexpected("<EOF>");
-            Err((at, why.replacen("mismatched", "extraneous", 1)))
+            let (at, message) = parser.unexpected("<EOF>");
+            Err((at, message.replacen("mismatched", "extraneous", 1)))
         }
         _ => Err(parser.unexpected("<EOF>")),
     }
@@ -91,10 +91,10 @@ struct Parser<'a> {
 }
 
 impl Expr {
-    fn new(node: Node, at: usize) -> Result<Self, Mistake> {
+    fn new(node: Node, at: usize) -> Result<Self, ParseError> {
         let height = 1 + node.height();
         match height > HEIGHT_MAX {
-            true => Err((at, RECURSION.into())),
+            true => Err((at, RECURSION_LIMIT_EXCEEDED.into())),
             false => Ok(Self { node, at, height }),
         }
     }
@@ -111,7 +111,7 @@ impl Node {
             Self::Call(target, _, arguments) => {
                 highest(arguments).max(target.as_ref().map_or(0, |target| target.height))
             }
-            Self::Choice(parts) => highest(&parts[..]),
+            Self::Conditional(parts) => highest(&parts[..]),
             Self::List(items) => highest(items),
             Self::Struct(_, fields) => {
                 fields.iter().map(|(_, field)| field.height).max().unwrap_or(0)
@@ -129,49 +129,49 @@ impl Parser<'_> {
         &self.tokens[self.next.min(self.tokens.len() - 1)]
     }
 
-    fn is(&self, sign: &str) -> bool {
+    fn next_is(&self, symbol: &str) -> bool {
         match &self.peek().kind {
-            Kind::Sign(own) => *own == sign,
-            Kind::Name(name) => sign == "in" && name == "in",
+            Kind::Symbol(actual) => *actual == symbol,
+            Kind::Name(name) => symbol == "in" && name == "in",
             _ => false,
         }
     }
 
-    fn take(&mut self, sign: &str) -> bool {
-        let is = self.is(sign);
-        self.next += usize::from(is);
-        is
+    fn accept(&mut self, symbol: &str) -> bool {
+        let matched = self.next_is(symbol);
+        self.next += usize::from(matched);
+        matched
     }
 
-    fn need(&mut self, sign: &str) -> Result<(), Mistake> {
-        if self.take(sign) { Ok(()) } else { Err(self.unexpected(&format!("'{sign}'"))) }
+    fn expect(&mut self, symbol: &str) -> Result<(), ParseError> {
+        if self.accept(symbol) { Ok(()) } else { Err(self.unexpected(&format!("'{symbol}'"))) }
     }
 
-    fn unexpected(&self, expected: &str) -> Mistake {
+    fn unexpected(&self, expected: &str) -> ParseError {
         let token = self.peek();
         let end = self.tokens.get(self.next + 1).map_or(self.text.len(), |next| next.at);
-        let shown = match &token.kind {
+        let input = match &token.kind {
             Kind::End if expected == "')'" => {
                 return (token.at, format!("Syntax error: missing {expected} at '<EOF>'"));
             }
             Kind::End => "<EOF>",
             _ => self.text[token.at..end].trim_end(),
         };
-        (token.at, format!("Syntax error: mismatched input '{shown}' expecting {expected}"))
+        (token.at, format!("Syntax error: mismatched input '{input}' expecting {expected}"))
     }
 
-    fn expr(&mut self) -> Result<Expr, Mistake> {
+    fn expr(&mut self) -> Result<Expr, ParseError> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err((self.peek().at, RECURSION.into()));
+            return Err((self.peek().at, RECURSION_LIMIT_EXCEEDED.into()));
         }
         let condition = self.binary(0)?;
         let at = self.peek().at;
-        let expr = if self.take("?") {
-            let yes = self.binary(0)?;
-            self.need(":")?;
-            let no = self.expr()?;
-            Expr::new(Node::Choice(Box::new([condition, yes, no])), at)?
+        let expr = if self.accept("?") {
+            let if_true = self.binary(0)?;
+            self.expect(":")?;
+            let if_false = self.expr()?;
+            Expr::new(Node::Conditional(Box::new([condition, if_true, if_false])), at)?
         } else {
             condition
         };
@@ -179,57 +179,57 @@ impl Parser<'_> {
         Ok(expr)
     }
 
-    fn binary(&mut self, level: usize) -> Result<Expr, Mistake> {
-        let Some(signs) = LEVELS.get(level) else { return self.unary() };
+    fn binary(&mut self, level: usize) -> Result<Expr, ParseError> {
+        let Some(operators) = PRECEDENCE.get(level) else { return self.unary() };
         let mut left = self.binary(level + 1)?;
-        while let Some(sign) = signs.iter().find(|sign| self.is(sign)) {
+        while let Some(operator) = operators.iter().find(|operator| self.next_is(operator)) {
             let at = self.peek().at;
             self.next += 1;
             let right = self.binary(level + 1)?;
-            left = Expr::new(Node::Binary(sign, Box::new(left), Box::new(right)), at)?;
+            left = Expr::new(Node::Binary(operator, Box::new(left), Box::new(right)), at)?;
         }
         Ok(left)
     }
 
-    fn unary(&mut self) -> Result<Expr, Mistake> {
+    fn unary(&mut self) -> Result<Expr, ParseError> {
         let at = self.peek().at;
-        for sign in ["!", "-"] {
-            if self.take(sign) {
+        for operator in ["!", "-"] {
+            if self.accept(operator) {
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
-                    return Err((at, RECURSION.into()));
+                    return Err((at, RECURSION_LIMIT_EXCEEDED.into()));
                 }
                 let inner = self.unary()?;
                 self.depth -= 1;
-                return Expr::new(Node::Unary(sign, Box::new(inner)), at);
+                return Expr::new(Node::Unary(operator, Box::new(inner)), at);
             }
         }
         self.member()
     }
 
-    fn member(&mut self) -> Result<Expr, Mistake> {
+    fn member(&mut self) -> Result<Expr, ParseError> {
         let mut expr = self.primary()?;
         loop {
             let mut at = self.peek().at;
-            let node = if self.take(".") {
-                let may_miss = self.take("?");
+            let node = if self.accept(".") {
+                let is_optional = self.accept("?");
                 let Kind::Name(name) = self.peek().kind.clone() else {
                     return Err(self.unexpected("IDENTIFIER"));
                 };
                 self.next += 1;
-                if self.is("(") {
+                if self.next_is("(") {
                     at = self.peek().at;
                 }
-                match self.take("(") {
+                match self.accept("(") {
                     true => Node::Call(Some(Box::new(expr)), name, self.list(")")?),
-                    false => Node::Field(Box::new(expr), unescaped(&name).into(), may_miss),
+                    false => Node::Field(Box::new(expr), unescape(&name).into(), is_optional),
                 }
-            } else if self.take("[") {
-                let may_miss = self.take("?");
+            } else if self.accept("[") {
+                let is_optional = self.accept("?");
                 let index = self.expr()?;
-                self.need("]")?;
-                Node::Index(Box::new(expr), Box::new(index), may_miss)
-            } else if let (true, Some(name)) = (self.is("{"), type_name(&expr)) {
+                self.expect("]")?;
+                Node::Index(Box::new(expr), Box::new(index), is_optional)
+            } else if let (true, Some(name)) = (self.next_is("{"), type_name(&expr)) {
                 self.next += 1;
                 Node::Struct(name.into(), self.fields()?)
             } else {
@@ -239,49 +239,49 @@ impl Parser<'_> {
         }
     }
 
-    fn primary(&mut self) -> Result<Expr, Mistake> {
+    fn primary(&mut self) -> Result<Expr, ParseError> {
         // A leading dot selects the root scope; it is skipped.
-        while self.take(".") {}
+        while self.accept(".") {}
         let Token { kind, mut at } = self.peek().clone();
         self.next += 1;
-        if self.is("(") && matches!(kind, Kind::Name(_)) {
+        if self.next_is("(") && matches!(kind, Kind::Name(_)) {
             at = self.peek().at;
         }
         let node = match kind {
-            Kind::Sign("(") => {
+            Kind::Symbol("(") => {
                 let inner = self.expr()?;
-                self.need(")")?;
+                self.expect(")")?;
                 return Ok(inner);
             }
-            Kind::Sign("[") => Node::List(self.list("]")?),
-            Kind::Sign("{") => Node::Map(self.entries()?),
-            Kind::Name(name) if self.take("(") => Node::Call(None, name, self.list(")")?),
+            Kind::Symbol("[") => Node::List(self.list("]")?),
+            Kind::Symbol("{") => Node::Map(self.entries()?),
+            Kind::Name(name) if self.accept("(") => Node::Call(None, name, self.list(")")?),
             Kind::Name(name) if name != "in" => Node::Name(name),
             Kind::Int(_) | Kind::Uint(_) | Kind::Double(_) | Kind::Text(_) | Kind::Bytes(_) => {
                 Node::Literal(kind)
             }
             _ => {
-                let would_do = !matches!(self.peek().kind, Kind::End | Kind::Sign(_));
+                let is_extraneous = !matches!(self.peek().kind, Kind::End | Kind::Symbol(_));
                 self.next -= 1;
-                let (at, why) = self.unexpected(
+                let (at, message) = self.unexpected(
                     "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, \
                      NUM_UINT, STRING, BYTES, IDENTIFIER}",
                 );
                 // The next token could start an expression, so this one is extraneous.
-                let kind = if would_do { "extraneous" } else { "mismatched" };
-                return Err((at, why.replacen("mismatched", kind, 1)));
+                let kind = if is_extraneous { "extraneous" } else { "mismatched" };
+                return Err((at, message.replacen("mismatched", kind, 1)));
             }
         };
         Expr::new(node, at)
     }
 
     /// Parses comma-separated expressions up to `end`.
-    fn list(&mut self, end: &str) -> Result<Vec<Expr>, Mistake> {
+    fn list(&mut self, end: &str) -> Result<Vec<Expr>, ParseError> {
         let mut items = Vec::new();
-        while !self.take(end) {
+        while !self.accept(end) {
             if !items.is_empty() {
-                self.need(",")?;
-                if self.take(end) {
+                self.expect(",")?;
+                if self.accept(end) {
                     break;
                 }
             }
@@ -291,12 +291,12 @@ impl Parser<'_> {
     }
 
     /// Parses the fields of an object initializer.
-    fn fields(&mut self) -> Result<Vec<(Str, Expr)>, Mistake> {
+    fn fields(&mut self) -> Result<Vec<(Str, Expr)>, ParseError> {
         let mut fields = Vec::new();
-        while !self.take("}") {
+        while !self.accept("}") {
             if !fields.is_empty() {
-                self.need(",")?;
-                if self.take("}") {
+                self.expect(",")?;
+                if self.accept("}") {
                     break;
                 }
             }
@@ -304,23 +304,23 @@ impl Parser<'_> {
                 return Err(self.unexpected("IDENTIFIER"));
             };
             self.next += 1;
-            self.need(":")?;
+            self.expect(":")?;
             fields.push((name, self.expr()?));
         }
         Ok(fields)
     }
 
-    fn entries(&mut self) -> Result<Vec<(Expr, Expr)>, Mistake> {
+    fn entries(&mut self) -> Result<Vec<(Expr, Expr)>, ParseError> {
         let mut entries = Vec::new();
-        while !self.take("}") {
+        while !self.accept("}") {
             if !entries.is_empty() {
-                self.need(",")?;
-                if self.take("}") {
+                self.expect(",")?;
+                if self.accept("}") {
                     break;
                 }
             }
             let key = self.expr()?;
-            self.need(":")?;
+            self.expect(":")?;
             entries.push((key, self.expr()?));
         }
         Ok(entries)

@@ -7,18 +7,18 @@ use super::functions;
 use super::value::Val;
 use orrery_api::quote;
 
-type Outcome = Result<Val, String>;
+type EvalResult = Result<Val, String>;
 
 /// The maximum size of a compiled regex, in bytes. The next constant limits result strings.
 const PATTERN_BYTES_MAX: usize = 256 * 1024;
 const TEXT_BYTES_MAX: usize = 1024 * 1024;
 
-fn pattern(text: &str) -> Result<regex_lite::Regex, String> {
+fn compile_regex(text: &str) -> Result<regex_lite::Regex, String> {
     let built = regex_lite::RegexBuilder::new(text).size_limit(PATTERN_BYTES_MAX).build();
     built.map_err(|error| format!("error parsing regexp: {error}"))
 }
 
-fn bounded(text: String) -> Outcome {
+fn bounded(text: String) -> EvalResult {
     if text.len() > TEXT_BYTES_MAX {
         Err("the string is too long".into())
     } else {
@@ -26,12 +26,12 @@ fn bounded(text: String) -> Outcome {
     }
 }
 
-fn place(text: &str, at: Option<usize>) -> Val {
+fn char_index(text: &str, at: Option<usize>) -> Val {
     Val::Int(at.map_or(-1, |at| text[..at].chars().count() as i64))
 }
 
 /// Calls a string function on the first of `values`.
-pub fn call(name: &str, values: &[Val]) -> Outcome {
+pub fn call(name: &str, values: &[Val]) -> EvalResult {
     let Some((Val::Text(text), arguments)) = values.split_first() else {
         return Err(no_overload());
     };
@@ -39,13 +39,13 @@ pub fn call(name: &str, values: &[Val]) -> Outcome {
         ("contains", [Val::Text(part)]) => Val::Bool(text.contains(part.as_str())),
         ("startsWith", [Val::Text(part)]) => Val::Bool(text.starts_with(part.as_str())),
         ("endsWith", [Val::Text(part)]) => Val::Bool(text.ends_with(part.as_str())),
-        ("matches", [Val::Text(wanted)]) => Val::Bool(pattern(wanted)?.is_match(text)),
-        ("find", [Val::Text(wanted)]) => {
-            let found = pattern(wanted)?;
+        ("matches", [Val::Text(pattern)]) => Val::Bool(compile_regex(pattern)?.is_match(text)),
+        ("find", [Val::Text(pattern)]) => {
+            let found = compile_regex(pattern)?;
             Val::text(found.find(text).map_or("", |found| found.as_str()))
         }
-        ("findAll", [Val::Text(wanted)]) => {
-            let found = pattern(wanted)?;
+        ("findAll", [Val::Text(pattern)]) => {
+            let found = compile_regex(pattern)?;
             Val::list(found.find_iter(text).map(|found| Val::text(found.as_str())))
         }
         ("size", []) => Val::Int(text.chars().count() as i64),
@@ -61,11 +61,11 @@ pub fn call(name: &str, values: &[Val]) -> Outcome {
             }
             Val::text(text.chars().skip(*at as usize).take(1).collect::<String>())
         }
-        ("indexOf", [Val::Text(part)]) => place(text, text.find(part.as_str())),
-        ("lastIndexOf", [Val::Text(part)]) => place(text, text.rfind(part.as_str())),
+        ("indexOf", [Val::Text(part)]) => char_index(text, text.find(part.as_str())),
+        ("lastIndexOf", [Val::Text(part)]) => char_index(text, text.rfind(part.as_str())),
         ("replace", [Val::Text(from), Val::Text(to), rest @ ..]) => {
-            let grows = text.len().saturating_mul(to.len().max(1));
-            if grows > TEXT_BYTES_MAX * 64 {
+            let max_len = text.len().saturating_mul(to.len().max(1));
+            if max_len > TEXT_BYTES_MAX * 64 {
                 return Err("the string is too long".into());
             }
             bounded(match rest {
@@ -76,13 +76,15 @@ pub fn call(name: &str, values: &[Val]) -> Outcome {
                 _ => return Err(no_overload()),
             })?
         }
-        ("split", [Val::Text(by)]) if by.is_empty() => {
+        ("split", [Val::Text(separator)]) if separator.is_empty() => {
             Val::list(text.chars().map(|c| Val::text(c.to_string())))
         }
-        ("split", [Val::Text(by)]) => Val::list(text.split(by.as_str()).map(Val::text)),
-        ("split", [Val::Text(by), Val::Int(count)]) => match usize::try_from(*count) {
-            Ok(count) => Val::list(text.splitn(count, by.as_str()).map(Val::text)),
-            Err(_) => Val::list(text.split(by.as_str()).map(Val::text)),
+        ("split", [Val::Text(separator)]) => {
+            Val::list(text.split(separator.as_str()).map(Val::text))
+        }
+        ("split", [Val::Text(separator), Val::Int(count)]) => match usize::try_from(*count) {
+            Ok(count) => Val::list(text.splitn(count, separator.as_str()).map(Val::text)),
+            Err(_) => Val::list(text.split(separator.as_str()).map(Val::text)),
         },
         ("substring", [Val::Int(from)]) => substring(text, *from, text.chars().count() as i64)?,
         ("substring", [Val::Int(from), Val::Int(to)]) => substring(text, *from, *to)?,
@@ -91,7 +93,7 @@ pub fn call(name: &str, values: &[Val]) -> Outcome {
     })
 }
 
-fn substring(text: &str, from: i64, to: i64) -> Outcome {
+fn substring(text: &str, from: i64, to: i64) -> EvalResult {
     let count = text.chars().count() as i64;
     if from < 0 || to > count || from > to {
         return Err(format!("index out of range: {}", if to > count { to } else { from }));
@@ -101,10 +103,10 @@ fn substring(text: &str, from: i64, to: i64) -> Outcome {
 }
 
 /// Joins a list of strings with an optional separator.
-pub fn join(items: &[Val], arguments: &[Val]) -> Outcome {
-    let between = match arguments {
+pub fn join(items: &[Val], arguments: &[Val]) -> EvalResult {
+    let separator = match arguments {
         [] => "",
-        [Val::Text(between)] => between,
+        [Val::Text(separator)] => separator,
         _ => return Err(no_overload()),
     };
     let text = |item: &Val| match item {
@@ -112,11 +114,11 @@ pub fn join(items: &[Val], arguments: &[Val]) -> Outcome {
         _ => Err(no_overload()),
     };
     let texts: Vec<String> = items.iter().map(text).collect::<Result<_, _>>()?;
-    bounded(texts.join(between))
+    bounded(texts.join(separator))
 }
 
 /// Implements `"%s has %d".format([a, b])`.
-fn format(text: &str, arguments: &[Val]) -> Outcome {
+fn format(text: &str, arguments: &[Val]) -> EvalResult {
     let mut out = String::new();
     let mut arguments = arguments.iter();
     let mut characters = text.chars();
@@ -132,8 +134,8 @@ fn format(text: &str, arguments: &[Val]) -> Outcome {
         }
         let value = arguments.next().ok_or("index 0 out of range")?;
         match (verb.chars().last(), value) {
-            (Some('s'), value) => out += &shown(value),
-            (Some('d'), Val::Int(_) | Val::Uint(_)) => out += &shown(value),
+            (Some('s'), value) => out += &format_value(value),
+            (Some('d'), Val::Int(_) | Val::Uint(_)) => out += &format_value(value),
             (Some('x'), Val::Int(number)) => out += &format!("{number:x}"),
             (Some('f'), value) => match value.number() {
                 Some(number) => {
@@ -168,20 +170,24 @@ impl<I: Iterator<Item = char>> TakeClause for I {
 }
 
 /// Formats a value as `%s` does.
-fn shown(value: &Val) -> String {
+fn format_value(value: &Val) -> String {
     match (functions::text(value), value) {
         (Ok(Val::Text(text)), _) => text.to_string(),
         (_, Val::List(items)) => {
-            format!("[{}]", items.iter().map(shown).collect::<Vec<_>>().join(", "))
+            format!("[{}]", items.iter().map(format_value).collect::<Vec<_>>().join(", "))
         }
         (_, Val::Null) => "null".into(),
         (_, Val::Quantity(quantity)) => quantity.to_string(),
         (_, value) => {
-            let one = |key: &Val| {
-                format!("{}: {}", shown(key), value.at(key).as_ref().map(shown).unwrap_or_default())
+            let format_entry = |key: &Val| {
+                format!(
+                    "{}: {}",
+                    format_value(key),
+                    value.at(key).as_ref().map(format_value).unwrap_or_default()
+                )
             };
             let entries: Vec<String> =
-                value.members().unwrap_or_default().iter().map(one).collect();
+                value.members().unwrap_or_default().iter().map(format_entry).collect();
             format!("{{{}}}", entries.join(", "))
         }
     }

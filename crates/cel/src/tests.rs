@@ -13,9 +13,9 @@ fn run(text: &str) -> Result<Val, String> {
 }
 
 #[test]
-fn comes_to_what_cel_says() {
+fn evaluates_as_cel_specifies() {
     let check = |text: &str, expected: Val| assert_eq!(run(text), Ok(expected), "{text}");
-    let is = |text: &str| check(text, Val::Bool(true));
+    let check_true = |text: &str| check(text, Val::Bool(true));
     check("1 + 2 * 3 - 4 / 2 % 3", Val::Int(5));
     check("-object.spec.replicas", Val::Int(-3));
     check("'a' + \"b\"", Val::text("ab"));
@@ -71,12 +71,12 @@ fn comes_to_what_cel_says() {
         "'x'.charAt(0) == 'x' && 'abc'.indexOf('c') == 2 && ' a '.trim() == 'a'",
         "-9223372036854775808 < 0",
     ] {
-        is(text);
+        check_true(text);
     }
 }
 
 #[test]
-fn goes_wrong_in_the_words_of_cel() {
+fn runtime_errors_match_cel_go() {
     let check = |text: &str, expected: &str| assert_eq!(run(text), Err(expected.into()), "{text}");
     check("object.spec.missing == 1", "no such key: missing");
     check("[1][3] == 1", "index out of bounds: 3");
@@ -89,7 +89,7 @@ fn goes_wrong_in_the_words_of_cel() {
 }
 
 #[test]
-fn mistakes_are_found_before() {
+fn syntax_errors_and_undeclared_names_fail_compilation() {
     let check = |text: &str, expected: &str| assert_eq!(run(text), Err(expected.into()), "{text}");
     check(
         "1 == foo",
@@ -107,13 +107,13 @@ fn mistakes_are_found_before() {
          | ...........^",
     );
     for text in ["1 +", "(", "a.", "[1", "'x", "1 2", "", "a ? b", "in", "{1}", "!"] {
-        let refused = run(text).unwrap_err();
-        assert!(refused.starts_with("ERROR: <input>:1:"), "{text}: {refused}");
+        let error = run(text).unwrap_err();
+        assert!(error.starts_with("ERROR: <input>:1:"), "{text}: {error}");
     }
 }
 
 #[test]
-fn nothing_takes_for_ever() {
+fn cost_and_recursion_are_limited() {
     let list = format!("[{}]", vec!["1"; 60].join(","));
     let loops = (0..6).fold("true".to_owned(), |inner, n| format!("{list}.all(x{n}, {inner})"));
     assert_eq!(run(&loops), Err("operation cancelled: actual cost limit exceeded".into()));
@@ -124,7 +124,7 @@ fn nothing_takes_for_ever() {
 }
 
 #[test]
-fn no_chain_is_too_long() {
+fn long_chains_do_not_overflow_the_stack() {
     assert_eq!(run(&format!("1{} > 0", " + 1".repeat(400))), Ok(Val::Bool(true)));
     for chain in [" + 1", ".a", "[0]", ".size()"] {
         let text = format!("object{}", chain.repeat(100_000));
@@ -136,7 +136,7 @@ fn no_chain_is_too_long() {
 }
 
 #[test]
-fn what_holds_the_same_often_is_as_large() {
+fn shared_values_are_charged_per_occurrence() {
     let cancelled = "operation cancelled: actual cost limit exceeded";
     let check = |text: &str| assert_eq!(run(text), Err(cancelled.into()), "{text}");
     let doubled = format!("[1]{}", ".map(x, [x, x])".repeat(60));
@@ -151,8 +151,8 @@ fn what_holds_the_same_often_is_as_large() {
     check(&format!("{longer}.distinct() == []"));
     check(&format!("{longer}.map(x, {longer}).flatten() == []"));
     let text = format!("'{}'", "a".repeat(50_000));
-    let refused = run(&format!("{text}.replace('a', {text}, 50000) == ''"));
-    assert_eq!(refused, Err("the string is too long".into()));
+    let error = run(&format!("{text}.replace('a', {text}, 50000) == ''"));
+    assert_eq!(error, Err("the string is too long".into()));
 }
 
 proptest::proptest! {

@@ -28,12 +28,12 @@ pub enum Kind {
     /// A bytes literal.
     Bytes(Vec<u8>),
     /// An operator or punctuation, such as `&&`.
-    Sign(&'static str),
+    Symbol(&'static str),
     /// The end of input.
     End,
 }
 
-const SIGNS: [&str; 27] = [
+const SYMBOLS: [&str; 27] = [
     "&&", "||", "<=", ">=", "==", "!=", "<", ">", "+", "-", "*", "/", "%", "!", "?", ":", ".", ",",
     "(", ")", "[", "]", "{", "}", "=", "&", "|",
 ];
@@ -54,15 +54,15 @@ pub fn tokens(text: &str) -> Result<Vec<Token>, (usize, String)> {
             return Ok(tokens);
         };
         let (kind, length) = match first {
-            c if c.is_ascii_digit() => number(rest).map_err(|why| (at, why))?,
-            _ if prefix(rest).is_some() => quoted(rest).map_err(|why| (at, why))?,
+            c if c.is_ascii_digit() => number(rest).map_err(|message| (at, message))?,
+            _ if prefix(rest).is_some() => quoted(rest).map_err(|message| (at, message))?,
             c if c.is_ascii_alphabetic() || c == '_' => {
                 let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
                 let length = rest.find(|c| !is_part(c)).unwrap_or(rest.len());
                 (Kind::Name(rest[..length].into()), length)
             }
-            c => match SIGNS.iter().find(|sign| rest.starts_with(**sign)) {
-                Some(sign) => (Kind::Sign(sign), sign.len()),
+            c => match SYMBOLS.iter().find(|symbol| rest.starts_with(**symbol)) {
+                Some(symbol) => (Kind::Symbol(symbol), symbol.len()),
                 None => {
                     return Err((at, format!("Syntax error: token recognition error at: '{c}'")));
                 }
@@ -80,8 +80,8 @@ fn number(text: &str) -> Result<(Kind, usize), String> {
         return Ok((Kind::Int(value.map_err(|_| "invalid int literal")?), length + 2));
     }
     let digits = |text: &str| text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
-    let whole = digits(text);
-    let mut length = whole;
+    let integer_len = digits(text);
+    let mut length = integer_len;
     let after = |length: usize| text[length..].chars().next();
     if after(length) == Some('.') && text[length + 1..].starts_with(|c: char| c.is_ascii_digit()) {
         length += 1 + digits(&text[length + 1..]);
@@ -91,7 +91,7 @@ fn number(text: &str) -> Result<(Kind, usize), String> {
         let exponent = digits(&text[length + 1 + sign..]);
         length += if exponent > 0 { 1 + sign + exponent } else { 0 };
     }
-    if length > whole {
+    if length > integer_len {
         let value = text[..length].parse().map_err(|_| "invalid double literal")?;
         return Ok((Kind::Double(value), length));
     }
@@ -101,9 +101,9 @@ fn number(text: &str) -> Result<(Kind, usize), String> {
     }
     // `i64::MIN` is written as the negation of 2^63, which does not fit in an `i64`.
     let value: u64 = text[..length].parse().map_err(|_| "invalid int literal")?;
-    let least = value == 1 << 63;
+    let is_min = value == 1 << 63;
     let value =
-        if least { i64::MIN } else { value.try_into().map_err(|_| "invalid int literal")? };
+        if is_min { i64::MIN } else { value.try_into().map_err(|_| "invalid int literal")? };
     Ok((Kind::Int(value), length))
 }
 
@@ -134,7 +134,7 @@ fn quoted(text: &str) -> Result<(Kind, usize), String> {
         }
         match c {
             '\n' if quote.len() == 1 => break,
-            '\\' if !is_raw => out.push(escaped(&mut characters).ok_or("invalid escape")?),
+            '\\' if !is_raw => out.push(decode_escape(&mut characters).ok_or("invalid escape")?),
             c => out.push(c),
         }
     }
@@ -142,13 +142,13 @@ fn quoted(text: &str) -> Result<(Kind, usize), String> {
 }
 
 /// Decodes the escape sequence after a backslash.
-fn escaped(characters: &mut std::str::CharIndices<'_>) -> Option<char> {
+fn decode_escape(characters: &mut std::str::CharIndices<'_>) -> Option<char> {
     let (_, c) = characters.next()?;
     Some(match c {
-        'x' | 'X' => return coded(characters, None, (2, 16)),
-        'u' => return coded(characters, None, (4, 16)),
-        'U' => return coded(characters, None, (8, 16)),
-        '0'..='3' => return coded(characters, Some(c), (2, 8)),
+        'x' | 'X' => return decode_code_point(characters, None, (2, 16)),
+        'u' => return decode_code_point(characters, None, (4, 16)),
+        'U' => return decode_code_point(characters, None, (8, 16)),
+        '0'..='3' => return decode_code_point(characters, Some(c), (2, 8)),
         'n' => '\n',
         't' => '\t',
         'r' => '\r',
@@ -161,7 +161,7 @@ fn escaped(characters: &mut std::str::CharIndices<'_>) -> Option<char> {
     })
 }
 
-fn coded(
+fn decode_code_point(
     characters: &mut std::str::CharIndices<'_>,
     first: Option<char>,
     (count, radix): (usize, u32),
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_every_kind_of_word() {
+    fn lexes_every_kind_of_token() {
         let check = |text: &str, expected: &[Kind]| {
             let kinds: Vec<Kind> = tokens(text).unwrap().into_iter().map(|t| t.kind).collect();
             assert_eq!(kinds[..kinds.len() - 1], *expected, "{text}");
@@ -194,7 +194,12 @@ mod tests {
         check("b'a'", &[Kind::Bytes(vec![97])]);
         check(
             "a&&!b",
-            &[Kind::Name("a".into()), Kind::Sign("&&"), Kind::Sign("!"), Kind::Name("b".into())],
+            &[
+                Kind::Name("a".into()),
+                Kind::Symbol("&&"),
+                Kind::Symbol("!"),
+                Kind::Name("b".into()),
+            ],
         );
         for text in ["'a", "#", "'\\q'", "99999999999999999999", "'\\xg'"] {
             assert!(tokens(text).is_err(), "{text}");

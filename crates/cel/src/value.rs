@@ -23,17 +23,17 @@ pub enum Val {
     /// A map with string keys, shared with an API object.
     Map(Value),
     /// A map built from key-value pairs, such as a map literal or an object initializer.
-    Made(Arc<Vec<(Val, Val)>>),
+    Entries(Arc<Vec<(Val, Val)>>),
     /// A type value, by name.
     Type(&'static str),
     /// A duration, in nanoseconds.
     Duration(i64),
     /// A timestamp, in microseconds since the epoch.
-    Moment(i64),
+    Timestamp(i64),
     /// A Kubernetes resource quantity.
     Quantity(Quantity),
     /// A deferred evaluation error, raised only when the field that holds it is selected.
-    Failed(Str),
+    Error(Str),
     /// A CEL optional.
     Optional(Option<Box<Val>>),
 }
@@ -43,7 +43,7 @@ impl Val {
     pub fn of(value: &Value) -> Self {
         match value {
             Value::Null => Self::Null,
-            Value::Bool(truth) => Self::Bool(*truth),
+            Value::Bool(boolean) => Self::Bool(*boolean),
             Value::Int(number) => Self::Int(*number),
             Value::Float(number) => Self::Double(*number),
             Value::Str(text) => Self::Text(text.clone()),
@@ -56,27 +56,27 @@ impl Val {
     pub fn to_value(&self) -> Option<Value> {
         Some(match self {
             Self::Null => Value::Null,
-            Self::Bool(truth) => (*truth).into(),
+            Self::Bool(boolean) => (*boolean).into(),
             Self::Int(number) => (*number).into(),
             Self::Uint(number) => i64::try_from(*number).ok()?.into(),
             Self::Double(number) => Value::Float(*number),
             Self::Text(text) => text.clone().into(),
             Self::List(items) => items.iter().map(Self::to_value).collect::<Option<Value>>()?,
             Self::Map(value) => value.clone(),
-            Self::Made(entries) => {
+            Self::Entries(entries) => {
                 let entry = |(key, value): &(Self, Self)| match key {
                     Self::Text(key) => Some((key.clone(), value.to_value()?)),
                     _ => None,
                 };
                 entries.iter().map(entry).collect::<Option<Fields>>()?.into()
             }
-            Self::Quantity(amount) => amount.to_string().into(),
+            Self::Quantity(quantity) => quantity.to_string().into(),
             Self::Optional(inner) => inner.as_ref()?.to_value()?,
             Self::Bytes(_)
             | Self::Type(_)
             | Self::Duration(_)
-            | Self::Moment(_)
-            | Self::Failed(_) => return None,
+            | Self::Timestamp(_)
+            | Self::Error(_) => return None,
         })
     }
 
@@ -101,12 +101,12 @@ impl Val {
             Self::Text(_) => "string",
             Self::Bytes(_) => "bytes",
             Self::List(_) => "list",
-            Self::Map(_) | Self::Made(_) => "map",
+            Self::Map(_) | Self::Entries(_) => "map",
             Self::Type(_) => "type",
             Self::Duration(_) => "google.protobuf.Duration",
-            Self::Moment(_) => "google.protobuf.Timestamp",
+            Self::Timestamp(_) => "google.protobuf.Timestamp",
             Self::Quantity(_) => "kubernetes.Quantity",
-            Self::Failed(_) => "error",
+            Self::Error(_) => "error",
             Self::Optional(_) => "optional_type",
         }
     }
@@ -115,8 +115,8 @@ impl Val {
     pub fn at(&self, key: &Self) -> Option<Self> {
         match (self, key) {
             (Self::Map(value), Self::Text(key)) => value.as_map()?.get(key).map(Self::of),
-            (Self::Made(entries), key) => {
-                let found = entries.iter().find(|(own, _)| own.equals(key));
+            (Self::Entries(entries), key) => {
+                let found = entries.iter().find(|(candidate, _)| candidate.equals(key));
                 found.map(|(_, value)| value.clone())
             }
             _ => None,
@@ -131,7 +131,7 @@ impl Val {
                 let fields = value.as_map().into_iter().flat_map(|fields| fields.iter());
                 Some(fields.map(|(key, _)| Self::Text(key.clone())).collect())
             }
-            Self::Made(entries) => Some(entries.iter().map(|(key, _)| key.clone()).collect()),
+            Self::Entries(entries) => Some(entries.iter().map(|(key, _)| key.clone()).collect()),
             _ => None,
         }
     }
@@ -143,15 +143,15 @@ impl Val {
                 a.len() == b.len() && a.iter().zip(b.iter()).all(|(a, b)| a.equals(b))
             }
             (Self::Map(a), Self::Map(b)) => a == b,
-            (Self::Map(_) | Self::Made(_), Self::Map(_) | Self::Made(_)) => {
-                let (Some(own), Some(others)) = (self.members(), other.members()) else {
+            (Self::Map(_) | Self::Entries(_), Self::Map(_) | Self::Entries(_)) => {
+                let (Some(keys), Some(other_keys)) = (self.members(), other.members()) else {
                     return false;
                 };
                 let same = |key: &Self| match (self.at(key), other.at(key)) {
                     (Some(a), Some(b)) => a.equals(&b),
                     _ => false,
                 };
-                own.len() == others.len() && own.iter().all(same)
+                keys.len() == other_keys.len() && keys.iter().all(same)
             }
             (Self::Optional(Some(a)), Self::Optional(Some(b))) => a.equals(b),
             _ => match self.compare(other) {
@@ -171,7 +171,7 @@ impl Val {
             (Self::Text(a), Self::Text(b)) => Some(a.cmp(b)),
             (Self::Bool(a), Self::Bool(b)) => Some(a.cmp(b)),
             (Self::Bytes(a), Self::Bytes(b)) => Some(a.cmp(b)),
-            (Self::Duration(a), Self::Duration(b)) | (Self::Moment(a), Self::Moment(b)) => {
+            (Self::Duration(a), Self::Duration(b)) | (Self::Timestamp(a), Self::Timestamp(b)) => {
                 Some(a.cmp(b))
             }
             (Self::Quantity(a), Self::Quantity(b)) => Some(a.cmp(b)),

@@ -9,7 +9,9 @@ use std::sync::Arc;
 
 use orrery_api::Str;
 use orrery_programs::Files as _;
-use orrery_programs::files::{Entry, Fault, Kind, Shown, folder_of, followed, walk, whole};
+use orrery_programs::files::{
+    Entry, FileKind, FsError, VirtualFiles, absolute_path, parent_dir, resolve_symlinks, walk,
+};
 use orrery_sim::{Map, Time};
 
 /// The user's home and initial working directory.
@@ -20,7 +22,7 @@ pub const USER: u32 = 1000;
 pub const ROOT: u32 = 0;
 
 /// Directories that only [`ROOT`] may remove.
-const KEPT: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
+const PROTECTED_DIRS: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
 
 /// Maximum number of files and directories.
 const FILES_MAX: usize = 2000;
@@ -29,12 +31,12 @@ const BYTES_MAX: u64 = 64 << 20;
 /// Maximum path length, in bytes.
 const PATH_MAX: usize = 4096;
 
-static NOTHING: Str = Str::new_static("");
+static EMPTY: Str = Str::new_static("");
 
 /// Returns the number of content bytes stored for an entry. A file that records only its length
 /// stores none.
-fn held(entry: &Entry) -> u64 {
-    if let Kind::Text(text) = &entry.kind { text.len() as u64 } else { 0 }
+fn stored_bytes(entry: &Entry) -> u64 {
+    if let FileKind::Text(text) = &entry.kind { text.len() as u64 } else { 0 }
 }
 
 /// A machine's file system.
@@ -43,16 +45,16 @@ pub struct Files {
     /// Stored entries, by absolute path.
     entries: Map<Str, Entry>,
     /// Generated entries that appear alongside the stored ones.
-    pub shown: Option<Arc<dyn Shown>>,
+    pub virtual_files: Option<Arc<dyn VirtualFiles>>,
     /// The working directory.
-    pub here: Str,
+    pub cwd: Str,
     /// The current time, used as the modification time of writes.
     pub now: Time,
     /// The UID of the current user, who owns new files.
     owner: u32,
     bytes: u64,
     /// Disk capacity, in bytes.
-    pub room: u64,
+    pub capacity: u64,
     /// Total size of all files, in bytes.
     used: u64,
     version: u64,
@@ -60,7 +62,7 @@ pub struct Files {
 
 impl Default for Files {
     fn default() -> Self {
-        let folders = ["/", "/etc", "/home", HOME, "/tmp"];
+        let dirs = ["/", "/etc", "/home", HOME, "/tmp"];
         let texts = [
             ("/etc/group", "root:x:0:\nuser:x:1000:\n"),
             (
@@ -68,32 +70,45 @@ impl Default for Files {
                 "root:x:0:0:root:/root:/bin/bash\nuser:x:1000:1000::/home/user:/bin/bash\n",
             ),
         ];
-        let folders = folders.into_iter().map(|path| (path, Entry::folder()));
+        let dirs = dirs.into_iter().map(|path| (path, Entry::dir()));
         let texts = texts.into_iter().map(|(path, text)| (path, Entry::text(text)));
-        let all = folders.chain(texts).map(|(path, entry)| (Str::new_static(path), entry));
-        Self::of(all, HOME, USER)
+        let all = dirs.chain(texts).map(|(path, entry)| (Str::new_static(path), entry));
+        Self::with_entries(all, HOME, USER)
     }
 }
 
 impl Files {
     /// Creates a file system with the given entries, working directory and current user.
-    pub fn of(all: impl Iterator<Item = (Str, Entry)>, here: &'static str, owner: u32) -> Self {
-        let (here, now) = (Str::new_static(here), Time::default());
-        let (entries, room) = (Map::new(), u64::MAX);
-        let mut files =
-            Self { entries, shown: None, here, now, owner, bytes: 0, room, used: 0, version: 0 };
+    pub fn with_entries(
+        all: impl Iterator<Item = (Str, Entry)>,
+        cwd: &'static str,
+        owner: u32,
+    ) -> Self {
+        let (cwd, now) = (Str::new_static(cwd), Time::default());
+        let (entries, capacity) = (Map::new(), u64::MAX);
+        let mut files = Self {
+            entries,
+            virtual_files: None,
+            cwd,
+            now,
+            owner,
+            bytes: 0,
+            capacity,
+            used: 0,
+            version: 0,
+        };
         files.replace(all.collect());
         Self { version: 0, ..files }
     }
 
     /// Returns the disk space in use, in bytes.
     pub fn used(&self) -> u64 {
-        self.used.min(self.room)
+        self.used.min(self.capacity)
     }
 
     /// Returns whether the disk is full.
     pub fn is_full(&self) -> bool {
-        self.used >= self.room
+        self.used >= self.capacity
     }
 
     /// Returns all stored entries with their absolute paths.
@@ -104,69 +119,69 @@ impl Files {
     /// Replaces all stored entries after an external change.
     pub fn replace(&mut self, all: Vec<(Str, Entry)>) {
         self.entries = all.into_iter().collect();
-        self.bytes = self.entries.values().map(held).sum();
+        self.bytes = self.entries.values().map(stored_bytes).sum();
         self.used = self.entries.values().map(Entry::size).fold(0, u64::saturating_add);
         self.version += 1;
     }
 
     /// Returns the entry at `path` without following symlinks.
-    fn itself(&self, path: &str) -> Option<Entry> {
-        let shown = || self.shown.as_ref()?.entry(path);
-        self.entries.get(path).cloned().or_else(shown)
+    fn entry_no_follow(&self, path: &str) -> Option<Entry> {
+        let generated = || self.virtual_files.as_ref()?.entry(path);
+        self.entries.get(path).cloned().or_else(generated)
     }
 
     /// Resolves `name` to an absolute path.
     pub fn path(&self, name: &str) -> String {
-        whole(&self.here, name)
+        absolute_path(&self.cwd, name)
     }
 
     /// Resolves the symlinks in `path`.
-    fn follow(&self, path: &str) -> Result<String, Fault> {
-        followed(path, |path| match self.itself(path)?.kind {
-            Kind::Link(target) => Some(target),
+    fn resolve_links(&self, path: &str) -> Result<String, FsError> {
+        resolve_symlinks(path, |path| match self.entry_no_follow(path)?.kind {
+            FileKind::Link(target) => Some(target),
             _ => None,
         })
     }
 
     /// Returns the stored entry at `path`, following symlinks.
-    fn at(&self, path: &str) -> Option<&Entry> {
-        self.entries.get(self.follow(path).ok()?.as_str())
+    fn stored_entry(&self, path: &str) -> Option<&Entry> {
+        self.entries.get(self.resolve_links(path).ok()?.as_str())
     }
 
     /// Returns the contents of a text file.
     pub fn get(&self, name: &str) -> Option<&Str> {
         if name == "/dev/null" {
-            return Some(&NOTHING);
+            return Some(&EMPTY);
         }
-        match &self.at(&self.path(name)).filter(|_| !name.ends_with('/'))?.kind {
-            Kind::Text(text) => Some(text),
+        match &self.stored_entry(&self.path(name)).filter(|_| !name.ends_with('/'))?.kind {
+            FileKind::Text(text) => Some(text),
             _ => None,
         }
     }
 
     /// Returns whether `name` is a directory.
-    pub fn is_folder(&self, name: &str) -> bool {
-        !name.is_empty() && self.at(&self.path(name)).is_some_and(Entry::is_folder)
+    pub fn is_dir(&self, name: &str) -> bool {
+        !name.is_empty() && self.stored_entry(&self.path(name)).is_some_and(Entry::is_dir)
     }
 
     /// Returns whether `name` is a text file or a directory.
     pub fn has(&self, name: &str) -> bool {
-        self.get(name).is_some() || self.is_folder(name)
+        self.get(name).is_some() || self.is_dir(name)
     }
 
     /// Returns the contents of all text files.
     pub fn texts(&self) -> impl Iterator<Item = &Str> {
         self.entries.values().filter_map(|entry| match &entry.kind {
-            Kind::Text(text) => Some(text),
+            FileKind::Text(text) => Some(text),
             _ => None,
         })
     }
 
     /// Returns the text files under a directory, recursively, with paths relative to it.
-    pub fn below(&self, name: &str) -> Vec<(String, Str)> {
+    pub fn read_recursive(&self, name: &str) -> Vec<(String, Str)> {
         let all = walk(self, &self.path(name)).into_iter();
         let text = |(path, entry): (String, Entry)| match entry.kind {
-            Kind::Text(text) => Some((path, text)),
+            FileKind::Text(text) => Some((path, text)),
             _ => None,
         };
         all.filter_map(text).collect()
@@ -177,15 +192,15 @@ impl Files {
     /// # Errors
     ///
     /// Fails if a parent directory cannot be created or the file cannot be written.
-    pub fn put(&mut self, name: &str, text: Str) -> Result<(), Fault> {
+    pub fn put(&mut self, name: &str, text: Str) -> Result<(), FsError> {
         let path = self.path(name);
-        for (at, _) in path.match_indices('/').skip(1) {
-            match self.make_folder(&path[..at]) {
-                Ok(()) | Err(Fault::Exists) => {}
-                Err(fault) => return Err(fault),
+        for (stored_entry, _) in path.match_indices('/').skip(1) {
+            match self.create_dir(&path[..stored_entry]) {
+                Ok(()) | Err(FsError::Exists) => {}
+                Err(error) => return Err(error),
             }
         }
-        self.write(&path, Kind::Text(text))
+        self.write(&path, FileKind::Text(text))
     }
 
     /// Inserts an entry at an absolute path, creating missing parent directories.
@@ -193,25 +208,26 @@ impl Files {
     /// # Errors
     ///
     /// Fails if a parent directory cannot be created or the entry cannot be stored.
-    pub fn place(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
-        for (at, _) in path.match_indices('/').skip(1) {
-            match self.make_folder(&path[..at]) {
-                Ok(()) | Err(Fault::Exists) => {}
-                Err(fault) => return Err(fault),
+    pub fn insert_with_parents(&mut self, path: &str, entry: Entry) -> Result<(), FsError> {
+        for (stored_entry, _) in path.match_indices('/').skip(1) {
+            match self.create_dir(&path[..stored_entry]) {
+                Ok(()) | Err(FsError::Exists) => {}
+                Err(error) => return Err(error),
             }
         }
         // An existing directory is left unchanged.
-        match entry.is_folder() && self.entries.contains_key(path) {
+        match entry.is_dir() && self.entries.contains_key(path) {
             true => Ok(()),
             false => self.insert(path, entry),
         }
     }
 
     /// Recursively removes an absolute path, ignoring errors.
-    pub fn clear(&mut self, path: &str) {
+    pub fn remove_all(&mut self, path: &str) {
         let start = format!("{path}/");
-        let below = self.entries.range::<_, Str>(Str::from(start.as_str())..);
-        let inside = below.map(|(path, _)| path.clone()).take_while(|it| it.starts_with(&start));
+        let read_recursive = self.entries.range::<_, Str>(Str::from(start.as_str())..);
+        let inside =
+            read_recursive.map(|(path, _)| path.clone()).take_while(|it| it.starts_with(&start));
         for path in inside.collect::<Vec<_>>().iter().rev() {
             _ = self.remove(path);
         }
@@ -220,123 +236,131 @@ impl Files {
 
     /// Returns completion candidates: all entries in the directory part of `typed`. Directories end
     /// with a slash.
-    pub fn begun(&self, typed: &str) -> Vec<String> {
-        let start = &typed[..typed.rfind('/').map_or(0, |at| at + 1)];
+    pub fn completions(&self, typed: &str) -> Vec<String> {
+        let start = &typed[..typed.rfind('/').map_or(0, |stored_entry| stored_entry + 1)];
         let inside = self.list(&self.path(start)).unwrap_or_default().into_iter();
-        let slash = |entry: &Entry| if entry.is_folder() { "/" } else { "" };
+        let slash = |entry: &Entry| if entry.is_dir() { "/" } else { "" };
         inside.map(|(name, entry)| format!("{start}{name}{}", slash(&entry))).collect()
     }
 
     /// Inserts an entry whose parent directory exists.
-    fn insert(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
-        let folder = self.entry(folder_of(path))?;
+    fn insert(&mut self, path: &str, entry: Entry) -> Result<(), FsError> {
+        let dir = self.entry(parent_dir(path))?;
         let before = self.entries.get(path);
-        let bytes = (self.bytes - before.map_or(0, held)).saturating_add(held(&entry));
-        let has_room = before.is_some() || self.entries.len() < FILES_MAX;
+        let bytes =
+            (self.bytes - before.map_or(0, stored_bytes)).saturating_add(stored_bytes(&entry));
+        let has_slot = before.is_some() || self.entries.len() < FILES_MAX;
         match () {
-            () if !folder.is_folder() => return Err(Fault::NotFolder),
-            () if !has_room || bytes > BYTES_MAX || path.len() > PATH_MAX => {
-                return Err(Fault::Full);
+            () if !dir.is_dir() => return Err(FsError::NotDir),
+            () if !has_slot || bytes > BYTES_MAX || path.len() > PATH_MAX => {
+                return Err(FsError::NoSpace);
             }
             () => {}
         }
         let others = self.used.saturating_sub(before.map_or(0, Entry::size));
-        let free = self.room.saturating_sub(others);
+        let free = self.capacity.saturating_sub(others);
         let (owner, group) = before.map_or((self.owner, self.owner), |it| (it.owner, it.group));
-        let mut entry = Entry { owner, group, changed: self.now, ..entry };
+        let mut entry = Entry { owner, group, modified: self.now, ..entry };
         let fits = entry.size() <= free;
         match entry.kind {
             _ if fits => {}
             // The write is truncated to the free space.
-            Kind::Bytes(_) => entry.kind = Kind::Bytes(free),
-            _ => return Err(Fault::Full),
+            FileKind::Bytes(_) => entry.kind = FileKind::Bytes(free),
+            _ => return Err(FsError::NoSpace),
         }
         self.version += 1;
         (self.bytes, self.used) = (bytes, others + entry.size());
         self.entries.insert(path.into(), entry);
-        if fits { Ok(()) } else { Err(Fault::Full) }
+        if fits { Ok(()) } else { Err(FsError::NoSpace) }
     }
 }
 
 impl orrery_programs::Files for Files {
-    fn entry(&self, path: &str) -> Result<Entry, Fault> {
+    fn entry(&self, path: &str) -> Result<Entry, FsError> {
         if path == "/dev/null" {
-            return Ok(Entry::text(NOTHING.clone()).with_mode(0o666));
+            return Ok(Entry::text(EMPTY.clone()).with_mode(0o666));
         }
-        let path = self.follow(path)?;
-        let is_file = || self.at(folder_of(&path)).is_some_and(|above| !above.is_folder());
-        let missing = || if is_file() { Fault::NotFolder } else { Fault::Missing };
-        self.itself(&path).ok_or_else(missing)
+        let path = self.resolve_links(path)?;
+        let is_file =
+            || self.stored_entry(parent_dir(&path)).is_some_and(|parent| !parent.is_dir());
+        let missing = || if is_file() { FsError::NotDir } else { FsError::NotFound };
+        self.entry_no_follow(&path).ok_or_else(missing)
     }
 
-    fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, Fault> {
-        if !self.entry(path)?.is_folder() {
-            return Err(Fault::NotFolder);
+    fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, FsError> {
+        if !self.entry(path)?.is_dir() {
+            return Err(FsError::NotDir);
         }
-        let folder = self.follow(path)?;
-        let start = format!("{}/", folder.trim_end_matches('/'));
-        let below = self.entries.range::<_, Str>(Str::from(start.as_str())..);
-        let inside = below.take_while(|(path, _)| path.starts_with(&start));
+        let dir = self.resolve_links(path)?;
+        let start = format!("{}/", dir.trim_end_matches('/'));
+        let read_recursive = self.entries.range::<_, Str>(Str::from(start.as_str())..);
+        let inside = read_recursive.take_while(|(path, _)| path.starts_with(&start));
         let inside = inside.map(|(path, entry)| (&path[start.len()..], entry));
         let direct = inside.filter(|(name, _)| !name.is_empty() && !name.contains('/'));
         let mut all: Map<Str, Entry> =
-            self.shown.iter().flat_map(|shown| shown.list(&folder)).collect();
+            self.virtual_files.iter().flat_map(|files| files.list(&dir)).collect();
         direct.for_each(|(name, entry)| _ = all.insert(name.into(), entry.clone()));
         Ok(all.iter().map(|(name, entry)| (name.clone(), entry.clone())).collect())
     }
 
-    fn write(&mut self, path: &str, kind: Kind) -> Result<(), Fault> {
-        let path = &self.follow(path)?;
+    fn write(&mut self, path: &str, kind: FileKind) -> Result<(), FsError> {
+        let path = &self.resolve_links(path)?;
         match self.entry(path) {
             _ if path == "/dev/null" => Ok(()),
-            Ok(entry) if entry.is_folder() => Err(Fault::IsFolder),
+            Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
             Ok(entry) => self.insert(path, Entry { kind, ..entry }),
-            Err(Fault::Missing) => self.insert(path, Entry { kind, ..Entry::text("") }),
-            Err(fault) => Err(fault),
+            Err(FsError::NotFound) => self.insert(path, Entry { kind, ..Entry::text("") }),
+            Err(error) => Err(error),
         }
     }
 
-    fn make_folder(&mut self, path: &str) -> Result<(), Fault> {
-        let path = &self.follow(path)?;
+    fn create_dir(&mut self, path: &str) -> Result<(), FsError> {
+        let path = &self.resolve_links(path)?;
         match self.entry(path) {
-            Ok(_) => Err(Fault::Exists),
-            Err(Fault::Missing) => self.insert(path, Entry::folder()),
-            Err(fault) => Err(fault),
+            Ok(_) => Err(FsError::Exists),
+            Err(FsError::NotFound) => self.insert(path, Entry::dir()),
+            Err(error) => Err(error),
         }
     }
 
-    fn remove(&mut self, path: &str) -> Result<(), Fault> {
+    fn remove(&mut self, path: &str) -> Result<(), FsError> {
         // A symlink is removed itself; its target stays.
-        let path = &whole(&self.follow(folder_of(path))?, path.rsplit('/').next().unwrap_or(""));
+        let path = &absolute_path(
+            &self.resolve_links(parent_dir(path))?,
+            path.rsplit('/').next().unwrap_or(""),
+        );
         let Some(entry) = self.entries.get(path.as_str()) else {
             // Generated entries cannot be removed.
-            return Err(self.itself(path).map_or(Fault::Missing, |_| Fault::Busy));
+            return Err(self.entry_no_follow(path).map_or(FsError::NotFound, |_| FsError::Busy));
         };
-        let is_folder = entry.is_folder();
-        if path == "/" || self.owner != ROOT && KEPT.contains(&path.as_str()) {
-            return Err(Fault::Denied);
+        let is_dir = entry.is_dir();
+        if path == "/" || self.owner != ROOT && PROTECTED_DIRS.contains(&path.as_str()) {
+            return Err(FsError::PermissionDenied);
         }
-        if is_folder && !self.list(path)?.is_empty() {
-            return Err(Fault::NotEmpty);
+        if is_dir && !self.list(path)?.is_empty() {
+            return Err(FsError::NotEmpty);
         }
-        self.bytes -= held(entry);
+        self.bytes -= stored_bytes(entry);
         self.used = self.used.saturating_sub(entry.size());
         self.version += 1;
         self.entries.remove(path.as_str());
         Ok(())
     }
 
-    fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault> {
+    fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), FsError> {
         let entry = self.entry(path)?;
-        self.insert(&self.follow(path)?, entry.with_mode(mode))
+        self.insert(&self.resolve_links(path)?, entry.with_mode(mode))
     }
 
-    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault> {
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), FsError> {
         self.entry(path)?;
-        let path = self.follow(path)?;
-        let may = self.owner == ROOT || owner == self.owner;
-        let entry =
-            self.entries.get_mut(path.as_str()).filter(|_| may).ok_or(Fault::NotPermitted)?;
+        let path = self.resolve_links(path)?;
+        let is_allowed = self.owner == ROOT || owner == self.owner;
+        let entry = self
+            .entries
+            .get_mut(path.as_str())
+            .filter(|_| is_allowed)
+            .ok_or(FsError::NotPermitted)?;
         (entry.owner, entry.group) = (owner, group);
         self.version += 1;
         Ok(())
@@ -350,7 +374,7 @@ impl orrery_programs::Files for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_programs::shell::matching;
+    use orrery_programs::shell::expand_glob;
 
     fn files(names: &[&str]) -> Files {
         let mut files = Files::default();
@@ -359,10 +383,10 @@ mod tests {
     }
 
     #[test]
-    fn names_are_read_from_here() {
+    fn relative_paths_resolve_against_cwd() {
         let mut files = files(&["a", "base/b", "/tmp/c", "base/deep/d"]);
-        files.here = files.path("base/deep/..").into();
-        assert_eq!(files.here, "/home/user/base");
+        files.cwd = files.path("base/deep/..").into();
+        assert_eq!(files.cwd, "/home/user/base");
         let check = |name: &str, text: Option<&str>| {
             assert_eq!(files.get(name).map(Str::as_str), text, "{name}");
         };
@@ -375,7 +399,10 @@ mod tests {
         check("b/", None);
         check("/dev/null", Some(""));
         let write = |name: &str| {
-            files.clone().write(&files.path(name), Kind::Text("".into())).map_err(Fault::text)
+            files
+                .clone()
+                .write(&files.path(name), FileKind::Text("".into()))
+                .map_err(FsError::message)
         };
         assert_eq!(write("x/y"), Err("No such file or directory"));
         assert_eq!(write("b/y"), Err("Not a directory"));
@@ -384,10 +411,10 @@ mod tests {
     }
 
     #[test]
-    fn folders_list_what_is_in_them() {
+    fn directories_are_listed_walked_and_globbed() {
         let files = files(&["b.yaml", "a-b", "a/x.yaml", "a/y/z.yaml", ".hidden"]);
-        let names = |folder: &str| {
-            let all = files.list(&files.path(folder)).unwrap().into_iter();
+        let names = |dir: &str| {
+            let all = files.list(&files.path(dir)).unwrap().into_iter();
             all.map(|(name, _)| name.to_string()).collect::<Vec<_>>().join(" ")
         };
         assert_eq!(names("."), ".hidden a a-b b.yaml");
@@ -397,7 +424,7 @@ mod tests {
         let walked: Vec<String> = walk(&files, HOME).into_iter().map(|(path, _)| path).collect();
         assert_eq!(walked.join(" "), ".hidden a a/x.yaml a/y a/y/z.yaml a-b b.yaml");
         let check = |pattern: &str, found: &str| {
-            assert_eq!(matching(&files, HOME, pattern).join(" "), found, "{pattern}");
+            assert_eq!(expand_glob(&files, HOME, pattern).join(" "), found, "{pattern}");
         };
         check("*", "a a-b b.yaml");
         check("*/*.yaml", "a/x.yaml");
@@ -407,18 +434,19 @@ mod tests {
     }
 
     #[test]
-    fn files_and_folders_do_not_grow_without_bound() {
+    fn entry_count_and_total_size_are_bounded() {
         let mut files = Files::default();
-        assert_eq!(files.clone().put(&"a/".repeat(PATH_MAX), "".into()), Err(Fault::Full));
+        assert_eq!(files.clone().put(&"a/".repeat(PATH_MAX), "".into()), Err(FsError::NoSpace));
         (0..2 * FILES_MAX).for_each(|at| _ = files.put(&format!("/tmp/{at}"), "".into()));
         assert!(files.entries.len() <= FILES_MAX);
         let large = Str::from("x".repeat(4 << 20));
-        (0..100).for_each(|at| _ = files.write(&format!("/tmp/{at}"), Kind::Text(large.clone())));
+        (0..100)
+            .for_each(|at| _ = files.write(&format!("/tmp/{at}"), FileKind::Text(large.clone())));
         assert!(files.bytes <= BYTES_MAX);
         assert_eq!(files.remove("/tmp/7"), Ok(()));
         assert!(files.get("/tmp/7").is_none() && files.get("/tmp/8").is_some());
         assert_eq!((files.remove("/tmp/7"), files.remove(HOME)), {
-            (Err(Fault::Missing), Err(Fault::Denied))
+            (Err(FsError::NotFound), Err(FsError::PermissionDenied))
         });
     }
 }

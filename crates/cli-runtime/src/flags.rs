@@ -14,7 +14,7 @@ pub struct Flag {
     /// The shorthand letter.
     pub short: Option<char>,
     /// The value type.
-    pub kind: Kind,
+    pub kind: FlagKind,
     /// The default value.
     pub default: &'static str,
     /// One-sentence help text.
@@ -26,7 +26,7 @@ pub struct Flag {
 
 /// The type of a flag's value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum FlagKind {
     /// A boolean: no value, `=true` or `=false`.
     Bool,
     /// A string.
@@ -45,12 +45,12 @@ pub enum Kind {
 }
 
 /// The flag tables of one command.
-pub type Tables = &'static [&'static [Flag]];
+pub type FlagTables = &'static [&'static [Flag]];
 
 /// Parsed flag values.
 #[derive(Clone, Debug)]
 pub struct Flags {
-    tables: Tables,
+    tables: FlagTables,
     /// The flags shared by all commands of the program.
     globals: &'static [Flag],
     given: VecMap<&'static str, Vec<String>>,
@@ -62,7 +62,7 @@ pub struct Flags {
 
 /// A parsed command line.
 #[derive(Clone, Debug)]
-pub struct Parsed {
+pub struct ParsedArgs {
     pub flags: Flags,
     /// Positional arguments.
     pub args: Vec<String>,
@@ -73,17 +73,17 @@ pub struct Parsed {
 impl Flag {
     /// Defines a boolean flag that defaults to false.
     pub const fn switch(name: &'static str, about: &'static str) -> Self {
-        Self { name, short: None, kind: Kind::Bool, default: "false", about, deprecated: None }
+        Self { name, short: None, kind: FlagKind::Bool, default: "false", about, deprecated: None }
     }
 
     /// Defines a string flag that defaults to empty.
     pub const fn text(name: &'static str, about: &'static str) -> Self {
-        Self { name, short: None, kind: Kind::Text, default: "", about, deprecated: None }
+        Self { name, short: None, kind: FlagKind::Text, default: "", about, deprecated: None }
     }
 
     /// Defines an integer flag.
     pub const fn int(name: &'static str, default: &'static str, about: &'static str) -> Self {
-        Self { name, short: None, kind: Kind::Int, default, about, deprecated: None }
+        Self { name, short: None, kind: FlagKind::Int, default, about, deprecated: None }
     }
 
     /// Sets the shorthand letter.
@@ -94,7 +94,7 @@ impl Flag {
 
     /// Sets the value type.
     #[must_use]
-    pub const fn kind(self, kind: Kind) -> Self {
+    pub const fn kind(self, kind: FlagKind) -> Self {
         Self { kind, ..self }
     }
 
@@ -106,21 +106,21 @@ impl Flag {
 
     /// Marks the flag as deprecated.
     #[must_use]
-    pub const fn deprecated(self, why: &'static str) -> Self {
-        Self { deprecated: Some(why), ..self }
+    pub const fn deprecated(self, reason: &'static str) -> Self {
+        Self { deprecated: Some(reason), ..self }
     }
 
     /// Returns the value of the bare flag, or `None` if it requires a value.
     pub fn without_value(&self) -> Option<&'static str> {
         match self.kind {
-            Kind::Bool => Some("true"),
-            Kind::Optional(value) => Some(value),
+            FlagKind::Bool => Some("true"),
+            FlagKind::Optional(value) => Some(value),
             _ => None,
         }
     }
 
     /// Returns the flag's name as it appears in error messages.
-    fn named(&self) -> String {
+    fn display_name(&self) -> String {
         match self.short {
             Some(letter) => format!("-{letter}, --{}", self.name),
             None => format!("--{}", self.name),
@@ -130,13 +130,17 @@ impl Flag {
     /// Checks that `value` parses as this flag's type.
     fn check(&self, value: &str) -> Result<(), String> {
         match self.kind {
-            Kind::Bool => parse_bool(value).map(drop),
-            Kind::Int => parse_int(value).map(drop),
-            Kind::Duration => parse_duration(value).map(drop),
-            Kind::Text | Kind::Optional(_) | Kind::List | Kind::Repeated => Ok(()),
+            FlagKind::Bool => parse_bool(value).map(drop),
+            FlagKind::Int => parse_int(value).map(drop),
+            FlagKind::Duration => parse_duration(value).map(drop),
+            FlagKind::Text | FlagKind::Optional(_) | FlagKind::List | FlagKind::Repeated => Ok(()),
         }
-        .map_err(|why| {
-            format!("invalid argument {} for \"{}\" flag: {why}", quote(value), self.named())
+        .map_err(|reason| {
+            format!(
+                "invalid argument {} for \"{}\" flag: {reason}",
+                quote(value),
+                self.display_name()
+            )
         })
     }
 }
@@ -144,10 +148,10 @@ impl Flag {
 /// Parses a command line against a command's `tables` and the program's `globals`.
 pub fn parse_for(
     args: &[String],
-    tables: Tables,
+    tables: FlagTables,
     globals: &'static [Flag],
-) -> Result<Parsed, String> {
-    let mut parsed = Parsed {
+) -> Result<ParsedArgs, String> {
+    let mut parsed = ParsedArgs {
         flags: Flags {
             tables,
             globals,
@@ -164,9 +168,9 @@ pub fn parse_for(
             parsed.args_before_dash = Some(parsed.args.len());
             parsed.args.extend(rest.by_ref().cloned());
         } else if let Some(long) = arg.strip_prefix("--") {
-            parsed.flags.long(long, arg, &mut rest)?;
+            parsed.flags.parse_long(long, arg, &mut rest)?;
         } else if arg.len() > 1 && arg.starts_with('-') {
-            parsed.flags.letters(arg, &mut rest)?;
+            parsed.flags.parse_shorthands(arg, &mut rest)?;
         } else {
             parsed.args.push(arg.clone());
         }
@@ -177,7 +181,7 @@ pub fn parse_for(
 type Rest<'a> = std::slice::Iter<'a, String>;
 
 impl Flags {
-    fn long(&mut self, text: &str, arg: &str, rest: &mut Rest<'_>) -> Result<(), String> {
+    fn parse_long(&mut self, text: &str, arg: &str, rest: &mut Rest<'_>) -> Result<(), String> {
         if text.starts_with(['-', '=']) {
             return Err(format!("bad flag syntax: {arg}"));
         }
@@ -193,31 +197,30 @@ impl Flags {
                 rest.next().ok_or_else(|| format!("flag needs an argument: --{name}"))?
             }
         };
-        self.give(flag, value)
+        self.set_value(flag, value)
     }
 
-    fn letters(&mut self, arg: &str, rest: &mut Rest<'_>) -> Result<(), String> {
-        let mut letters = &arg[1..];
-        while let Some(letter) = letters.chars().next() {
-            let behind = &letters[letter.len_utf8()..];
+    fn parse_shorthands(&mut self, arg: &str, rest: &mut Rest<'_>) -> Result<(), String> {
+        let mut parse_shorthands = &arg[1..];
+        while let Some(letter) = parse_shorthands.chars().next() {
+            let suffix = &parse_shorthands[letter.len_utf8()..];
             let with_letter = |flag: &&Flag| flag.short == Some(letter);
-            let flag = self
-                .all()
-                .find(with_letter)
-                .ok_or_else(|| format!("unknown shorthand flag: '{letter}' in -{letters}"))?;
-            if let Some(value) = behind.strip_prefix('=').filter(|value| !value.is_empty()) {
-                return self.give(flag, value);
+            let flag = self.all().find(with_letter).ok_or_else(|| {
+                format!("unknown shorthand flag: '{letter}' in -{parse_shorthands}")
+            })?;
+            if let Some(value) = suffix.strip_prefix('=').filter(|value| !value.is_empty()) {
+                return self.set_value(flag, value);
             }
             if let Some(value) = flag.without_value() {
-                self.give(flag, value)?;
-                letters = behind;
+                self.set_value(flag, value)?;
+                parse_shorthands = suffix;
                 continue;
             }
-            if !behind.is_empty() {
-                return self.give(flag, behind);
+            if !suffix.is_empty() {
+                return self.set_value(flag, suffix);
             }
-            let missing = || format!("flag needs an argument: '{letter}' in -{letters}");
-            return self.give(flag, rest.next().ok_or_else(missing)?);
+            let missing = || format!("flag needs an argument: '{letter}' in -{parse_shorthands}");
+            return self.set_value(flag, rest.next().ok_or_else(missing)?);
         }
         Ok(())
     }
@@ -230,17 +233,17 @@ impl Flags {
         self.all().find(|flag| flag.name == name)
     }
 
-    fn give(&mut self, flag: &'static Flag, value: &str) -> Result<(), String> {
+    fn set_value(&mut self, flag: &'static Flag, value: &str) -> Result<(), String> {
         flag.check(value)?;
-        if let Some(why) = flag.deprecated {
-            self.deprecations.push(format!("Flag --{} has been deprecated, {why}", flag.name));
+        if let Some(reason) = flag.deprecated {
+            self.deprecations.push(format!("Flag --{} has been deprecated, {reason}", flag.name));
         }
         self.typed += &format!(" --{}={value}", flag.name);
         let values = self.given.entry(flag.name).or_default();
         match flag.kind {
-            Kind::List if value.is_empty() => {}
-            Kind::List => values.extend(value.split(',').map(str::to_owned)),
-            Kind::Repeated => values.push(value.to_owned()),
+            FlagKind::List if value.is_empty() => {}
+            FlagKind::List => values.extend(value.split(',').map(str::to_owned)),
+            FlagKind::Repeated => values.push(value.to_owned()),
             _ => *values = vec![value.to_owned()],
         }
         Ok(())
@@ -262,7 +265,7 @@ impl Flags {
     }
 
     /// Returns whether the command itself defines this flag, shadowing any global one.
-    pub fn is_own(&self, name: &str) -> bool {
+    pub fn is_local(&self, name: &str) -> bool {
         self.tables.iter().flat_map(|table| table.iter()).any(|flag| flag.name == name)
     }
 
@@ -304,50 +307,50 @@ impl Flags {
 /// Returns the indices of the positional arguments, as far as they can be determined before the
 /// command is known. `takes_next` receives a flag and the number of positional arguments before it,
 /// and returns whether the flag consumes the next argument. Models cobra's stripFlags.
-pub fn words(args: &[String], takes_next: impl Fn(&str, usize) -> bool) -> Vec<usize> {
-    let mut words = Vec::new();
+pub fn positional_indices(args: &[String], takes_next: impl Fn(&str, usize) -> bool) -> Vec<usize> {
+    let mut indices = Vec::new();
     let mut at = 0;
     while let Some(arg) = args.get(at).filter(|arg| *arg != "--") {
         if !arg.starts_with('-') || arg == "-" {
-            words.push(at);
-        } else if takes_next(arg, words.len()) {
+            indices.push(at);
+        } else if takes_next(arg, indices.len()) {
             at += 1;
         }
         at += 1;
     }
-    words
+    indices
 }
 
 fn parse_int(text: &str) -> Result<i64, String> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let is_number = !digits.is_empty() && digits.bytes().all(|b| b.is_ascii_digit());
-    let why = if is_number { "value out of range" } else { "invalid syntax" };
+    let reason = if is_number { "value out of range" } else { "invalid syntax" };
     let parsed = text.parse().ok().filter(|_| is_number);
-    parsed.ok_or_else(|| format!("strconv.ParseInt: parsing {}: {why}", quote(text)))
+    parsed.ok_or_else(|| format!("strconv.ParseInt: parsing {}: {reason}", quote(text)))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const TABLES: Tables = &[&[
+    const TABLES: FlagTables = &[&[
         Flag::text("namespace", "").short('n'),
         Flag::switch("all-namespaces", "").short('A'),
         Flag::switch("watch", "").short('w'),
-        Flag::text("filename", "").short('f').kind(Kind::List),
-        Flag::text("dry-run", "").kind(Kind::Optional("unchanged")).default("none"),
+        Flag::text("filename", "").short('f').kind(FlagKind::List),
+        Flag::text("dry-run", "").kind(FlagKind::Optional("unchanged")).default("none"),
         Flag::int("replicas", "-1", ""),
-        Flag::text("timeout", "").kind(Kind::Duration).default("0s"),
+        Flag::text("timeout", "").kind(FlagKind::Duration).default("0s"),
     ]];
 
-    fn words(line: &str) -> Vec<String> {
-        line.split(' ').filter(|word| !word.is_empty()).map(str::to_owned).collect()
+    fn split_args(line: &str) -> Vec<String> {
+        line.split(' ').filter(|arg| !arg.is_empty()).map(str::to_owned).collect()
     }
 
     #[track_caller]
     fn check(line: &str, given: &[(&str, &[&str])], args: &[&str]) {
-        let parsed =
-            parse_for(&words(line), TABLES, &[]).unwrap_or_else(|error| panic!("{line}: {error}"));
+        let parsed = parse_for(&split_args(line), TABLES, &[])
+            .unwrap_or_else(|error| panic!("{line}: {error}"));
         let found: Vec<_> =
             parsed.flags.given.iter().map(|(name, values)| (*name, values.clone())).collect();
         let given: Vec<_> = given
@@ -360,11 +363,11 @@ mod tests {
 
     #[track_caller]
     fn check_error(line: &str, error: &str) {
-        assert_eq!(parse_for(&words(line), TABLES, &[]).unwrap_err(), error, "{line}");
+        assert_eq!(parse_for(&split_args(line), TABLES, &[]).unwrap_err(), error, "{line}");
     }
 
     #[test]
-    fn every_way_to_give_a_flag() {
+    fn all_flag_syntaxes_parse() {
         check("a --namespace x b", &[("namespace", &["x"])], &["a", "b"]);
         check("--namespace=x=y", &[("namespace", &["x=y"])], &[]);
         check("-n=x -nx -n x", &[("namespace", &["x"])], &[]);
@@ -382,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn errors_are_those_of_pflag() {
+    fn errors_match_pflag() {
         check_error("--namepsace=x", "unknown flag: --namepsace");
         check_error("-all-namespaces", "unknown shorthand flag: 'a' in -all-namespaces");
         check_error("-Ax", "unknown shorthand flag: 'x' in -x");
@@ -408,7 +411,7 @@ mod tests {
     #[test]
     fn values_and_defaults() {
         let flags =
-            parse_for(&words("--replicas=3 --timeout=1m1.5s -w"), TABLES, &[]).unwrap().flags;
+            parse_for(&split_args("--replicas=3 --timeout=1m1.5s -w"), TABLES, &[]).unwrap().flags;
         assert_eq!((flags.int("replicas"), flags.text("dry-run")), (3, "none"));
         assert_eq!(flags.duration("timeout"), Duration::from_millis(61_500));
         assert!(flags.is_on("watch") && !flags.is_on("all-namespaces") && !flags.is_on("other"));

@@ -11,4 +11,4 @@ pub mod record;
 pub mod screen;
 pub mod text;
 
-pub use process::{Event, Exec, Message, Out, Saved, Step, Timer};
+pub use process::{Exec, Message, Out, ProcessEvent, ProcessStep, SnapshotFile, Timer};

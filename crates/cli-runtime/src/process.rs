@@ -9,7 +9,7 @@ use orrery_etcd::rpc::{self as store, Cancelled, Events, Response};
 use orrery_sim::{Address, Outbox};
 
 use crate::record::Record;
-use crate::screen::Piece;
+use crate::screen::OutputChunk;
 
 /// The outbox for a client process's messages, timers and records.
 pub type Out = Outbox<Message, Timer, Record>;
@@ -38,17 +38,17 @@ pub struct Timer(pub u64);
 
 /// An input to a running program.
 #[derive(Clone, Debug)]
-pub enum Event {
+pub enum ProcessEvent {
     /// A message from the API server.
     Message(ToClient),
     /// The connection to the API server was lost.
     Disconnected,
     /// An etcd member's response to the request with this ID.
-    Answer(u32, Box<Response<Stored>>),
+    StoreResponse(u32, Box<Response<Stored>>),
     /// Events or a cancellation for the etcd watch with this ID.
-    Changes(u32, Result<Events<Stored>, Cancelled>),
+    StoreWatch(u32, Result<Events<Stored>, Cancelled>),
     /// The connection to an etcd member was lost.
-    StoreGone(Address),
+    StoreDisconnected(Address),
     /// The user closed the editor with this text.
     Edited(Str),
     /// The editor failed with this message.
@@ -58,13 +58,13 @@ pub enum Event {
 }
 
 /// An etcd snapshot file written by a program: its name and contents.
-pub type Saved = (Str, Arc<Backup<Stored>>);
+pub type SnapshotFile = (Str, Arc<Backup<Stored>>);
 
 /// The result of running a program for one step.
 #[derive(Clone, Debug, Default)]
-pub struct Step {
+pub struct ProcessStep {
     /// Output to stdout and stderr.
-    pub printed: Vec<Piece>,
+    pub printed: Vec<OutputChunk>,
     /// The exit code; `None` while the program is still running.
     pub exit: Option<i32>,
     /// A command that takes over from this program, as in `kubectl exec`.
@@ -72,7 +72,7 @@ pub struct Step {
     /// A file to open in the user's editor: its name and contents.
     pub edits: Option<(Str, Str)>,
     /// The etcd snapshot files written.
-    pub saved: Vec<Saved>,
+    pub saved: Vec<SnapshotFile>,
 }
 
 /// A command to run in a container or on the user's machine.
@@ -81,7 +81,7 @@ pub struct Exec {
     /// The container's host; `None` for the user's machine.
     pub host: Option<Str>,
     /// The program and its arguments.
-    pub words: Vec<String>,
+    pub args: Vec<String>,
     /// Whether kubectl's stdin is forwarded.
     pub stdin: bool,
 }

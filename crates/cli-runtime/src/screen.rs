@@ -27,12 +27,12 @@ pub enum Stream {
 
 /// A chunk of program output; may hold several lines or a partial line.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Piece {
+pub struct OutputChunk {
     pub stream: Stream,
     pub text: Text,
 }
 
-impl Piece {
+impl OutputChunk {
     /// Creates a stdout chunk.
     pub fn out(text: impl Into<Text>) -> Self {
         Self { stream: Stream::Out, text: text.into() }
@@ -71,22 +71,22 @@ pub struct Screen {
     lines: Log<Arc<Line>>,
     commands: Log<Command>,
     /// The last line, if its newline has not been printed yet.
-    open: Option<Line>,
+    partial_line: Option<Line>,
 }
 
 impl Screen {
     /// Returns the retained lines with their stable line numbers. The last line may be incomplete.
     pub fn lines(&self) -> impl Iterator<Item = (u64, &Line)> {
         let numbered = (self.lines.start()..).zip(self.lines.iter().map(Arc::as_ref));
-        numbered.chain(self.open.iter().map(|line| (self.lines.end(), line)))
+        numbered.chain(self.partial_line.iter().map(|line| (self.lines.end(), line)))
     }
 
     /// Returns the lines numbered `from` and later.
     pub fn lines_since(&self, from: u64) -> impl Iterator<Item = (u64, &Line)> {
         let from = from.max(self.lines.start());
         let numbered = (from..).zip(self.lines.range(from..self.lines.end()).map(Arc::as_ref));
-        let open = self.open.iter().map(|line| (self.lines.end(), line));
-        numbered.chain(open.filter(move |(number, _)| *number >= from))
+        let partial_line = self.partial_line.iter().map(|line| (self.lines.end(), line));
+        numbered.chain(partial_line.filter(move |(number, _)| *number >= from))
     }
 
     /// Returns the number of the next line to be printed.
@@ -117,7 +117,7 @@ impl Screen {
 
     /// Discards all lines.
     pub fn clear(&mut self) {
-        self.open = None;
+        self.partial_line = None;
         self.lines.cut_front(self.lines.end());
     }
 
@@ -136,12 +136,12 @@ impl Screen {
 
     /// Echoes `^C` for an interrupted command.
     pub fn interrupted(&mut self) {
-        self.print(&Piece { stream: Stream::Typed, text: "^C\n".into() });
+        self.print(&OutputChunk { stream: Stream::Typed, text: "^C\n".into() });
     }
 
     /// Records the end time and exit code of the last command.
     pub fn end(&mut self, now: Time, code: i32) {
-        if let Some(line) = self.open.take() {
+        if let Some(line) = self.partial_line.take() {
             self.push(line);
         }
         let Some(mut command) = self.commands.last().cloned() else { return };
@@ -151,27 +151,27 @@ impl Screen {
     }
 
     /// Appends output of the last command.
-    pub fn print(&mut self, piece: &Piece) {
+    pub fn print(&mut self, chunk: &OutputChunk) {
         let command = self.commands.end().saturating_sub(1);
-        let text = piece.text.as_str();
+        let text = chunk.text.as_str();
         let is_ended = text.is_empty() || text.ends_with('\n');
         let count = text.bytes().filter(|byte| *byte == b'\n').count() + usize::from(!is_ended);
         // Only the last lines of a long text are retained, so the earlier ones are never built.
         let skipped = count.saturating_sub(LINES_MAX + 1);
         if skipped > 0 {
-            self.open = None;
+            self.partial_line = None;
             self.lines = Log::starting_at(self.lines.end() + skipped as u64);
         }
-        for (at, line) in piece.text.lines().enumerate().skip(skipped) {
-            let text = piece.text.slice(line);
-            let line = match self.open.take() {
-                Some(open) => Line { text: open.text.with(text), ..open },
-                None => Line { command, stream: piece.stream, text },
+        for (at, line) in chunk.text.lines().enumerate().skip(skipped) {
+            let text = chunk.text.slice(line);
+            let line = match self.partial_line.take() {
+                Some(partial_line) => Line { text: partial_line.text.with(text), ..partial_line },
+                None => Line { command, stream: chunk.stream, text },
             };
             if at + 1 < count || is_ended {
                 self.push(line);
             } else {
-                self.open = Some(line);
+                self.partial_line = Some(line);
             }
         }
     }
@@ -182,7 +182,7 @@ impl Screen {
     }
 }
 
-impl From<Text> for Piece {
+impl From<Text> for OutputChunk {
     fn from(text: Text) -> Self {
         Self::out(text)
     }
@@ -193,14 +193,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pieces_become_lines() {
+    fn chunks_are_split_into_lines() {
         let mut screen = Screen::default();
         let now = Time::from_secs(1);
         let first = screen.begin(now, "$ ", "cat <<EOF\nx\nEOF");
         for text in ["a", "b\nc\n\nd"] {
-            screen.print(&Piece::out(text));
+            screen.print(&OutputChunk::out(text));
         }
-        screen.print(&Piece::err("e\n"));
+        screen.print(&OutputChunk::err("e\n"));
         screen.end(now, 1);
         let lines: Vec<_> = screen.lines().map(|(n, line)| (n, line.text.to_string())).collect();
         let expected = ["$ cat <<EOF", "> x", "> EOF", "ab", "c", "", "de"];
@@ -210,10 +210,10 @@ mod tests {
     }
 
     #[test]
-    fn only_so_much_is_kept() {
+    fn scrollback_is_bounded() {
         let mut screen = Screen::default();
         screen.begin(Time::from_secs(1), "$ ", "yes");
-        screen.print(&Piece::out("y\n".repeat(LINES_MAX + 4000)));
+        screen.print(&OutputChunk::out("y\n".repeat(LINES_MAX + 4000)));
         assert_eq!(screen.lines().count(), LINES_MAX);
         assert_eq!(screen.lines().next().map(|(number, _)| number), Some(4001));
         screen.clear();

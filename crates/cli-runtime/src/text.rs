@@ -106,7 +106,7 @@ impl Text {
     }
 
     /// Joins `lines`, ending each with a newline.
-    pub fn of_lines<'a>(lines: impl IntoIterator<Item = &'a Self>) -> Self {
+    pub fn from_lines<'a>(lines: impl IntoIterator<Item = &'a Self>) -> Self {
         let mut all = Self::new();
         for line in lines {
             all.push(line);
@@ -131,26 +131,26 @@ impl Text {
 
 /// A cursor that moves a [`Text`] into another one in consecutive pieces.
 #[derive(Debug)]
-pub struct Pieces {
+pub struct TextCursor {
     text: String,
     links: Peekable<vec::IntoIter<Link>>,
     start: usize,
 }
 
-impl Pieces {
+impl TextCursor {
     /// Appends the remaining text up to byte `end`, with its links, to `out`.
     pub fn move_to(&mut self, end: usize, out: &mut Text) {
         let (start, at) = (std::mem::replace(&mut self.start, end), out.text.len());
         out.text.push_str(&self.text[start..end]);
         while let Some(mut link) = self.links.next_if(|link| link.end as usize <= end) {
-            let moved = |place: u32| (place as usize - start + at) as u32;
+            let moved = |offset: u32| (offset as usize - start + at) as u32;
             (link.start, link.end) = (moved(link.start), moved(link.end));
             out.links.push(link);
         }
     }
 }
 
-impl From<Text> for Pieces {
+impl From<Text> for TextCursor {
     fn from(Text { text, links }: Text) -> Self {
         Self { text, links: links.into_iter().peekable(), start: 0 }
     }
@@ -203,7 +203,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_follow_their_words() {
+    fn links_survive_appending_and_slicing() {
         let link = |name: &str| Text::link(format!("pod/{name}"), Resource::PODS, "default");
         let text = Text::from("a ").with(link("파드")).with("\n").with(link("b")).with(" c");
         assert_eq!(text.to_string(), "a pod/파드\npod/b c");
@@ -214,6 +214,6 @@ mod tests {
         };
         assert_eq!(links(&lines[0]), [(2, 12, "default/파드".to_owned())]);
         assert_eq!(links(&lines[1]), [(0, 5, "default/b".to_owned())]);
-        assert_eq!(Text::of_lines(&lines).to_string(), "a pod/파드\npod/b c\n");
+        assert_eq!(Text::from_lines(&lines).to_string(), "a pod/파드\npod/b c\n");
     }
 }

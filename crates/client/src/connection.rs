@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use super::Limiter;
 use orrery_api::rpc::WatchEvent;
-use orrery_api::rpc::{Answer, Call, Request, Response, ToClient, ToServer};
+use orrery_api::rpc::{Call, Request, Response, ResponseBody, ToClient, ToServer};
 use orrery_api::{List, Status, Str};
 use orrery_sim::{Address, Duration, Outbox, Time, VecMap};
 
@@ -25,17 +25,17 @@ pub struct Client<T> {
     identity: Arc<Identity>,
     limiter: Limiter,
     next: u32,
-    open: VecMap<u32, Open<T>>,
+    open: VecMap<u32, OpenRequest<T>>,
     /// Requests lost with a connection, kept for resending; `None` if resending is off.
     lost: Option<Vec<(T, Arc<Request>)>>,
 }
 
 #[derive(Clone, Debug)]
-struct Open<T> {
+struct OpenRequest<T> {
     token: T,
     watching: bool,
     /// The time at which the request is or was sent.
-    leaves: Time,
+    send_at: Time,
     /// The request, kept only if resending is on.
     kept: Option<Arc<Request>>,
 }
@@ -68,8 +68,14 @@ impl<T: Clone> Client<T> {
 
     /// Keeps each request until its response arrives, for [`Client::send_lost`].
     #[must_use]
-    pub fn keeping(self) -> Self {
+    pub fn with_resend(self) -> Self {
         Self { lost: Some(Vec::new()), ..self }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `with_resend`")]
+    pub fn keeping(self) -> Self {
+        self.with_resend()
     }
 
     /// Returns the request number space that `message` belongs to.
@@ -133,10 +139,10 @@ impl<T: Clone> Client<T> {
             matches!(request.call, Call::Watch { .. } | Call::Connect { .. } | Call::Http(_));
         let wait = self.limiter.reserve(out.now() + work);
         let is_throttled = wait > Duration::ZERO;
-        let leaves = if is_throttled { out.now() + work + wait } else { out.now() };
+        let send_at = if is_throttled { out.now() + work + wait } else { out.now() };
         let request = Arc::new(request);
         let kept = self.lost.is_some().then(|| request.clone());
-        let id = self.number(Open { token, watching, leaves, kept });
+        let id = self.register(OpenRequest { token, watching, send_at, kept });
         let message = ToServer::Request(id, request).into();
         match is_throttled {
             true => out.send_throttled(work + wait, self.server, message),
@@ -149,14 +155,14 @@ impl<T: Clone> Client<T> {
         match message {
             ToClient::Response(id, response) => {
                 let open = self.open.get(&id)?;
-                let goes_on = match &response.result {
-                    Ok(Answer::Watching) => true,
-                    Ok(Answer::Http(answer)) => answer.streams,
+                let is_streaming = match &response.result {
+                    Ok(ResponseBody::Watching) => true,
+                    Ok(ResponseBody::Http(http)) => http.streams,
                     _ => false,
                 };
-                let stays = open.watching && goes_on;
+                let stays_open = open.watching && is_streaming;
                 let token = open.token.clone();
-                if !stays {
+                if !stays_open {
                     self.open.remove(&id);
                 }
                 Some(Inbound::Response(token, response))
@@ -178,14 +184,14 @@ impl<T: Clone> Client<T> {
     pub fn disconnected(&mut self, now: Time) -> Vec<T> {
         let (mut lost, kept) = (Vec::new(), &mut self.lost);
         self.open.retain(|_, open| {
-            let waits = open.leaves > now;
-            if !waits {
+            let is_throttled = open.send_at > now;
+            if !is_throttled {
                 lost.push(open.token.clone());
                 if let (Some(kept), Some(request)) = (kept.as_mut(), open.kept.take()) {
                     kept.push((open.token.clone(), request));
                 }
             }
-            waits
+            is_throttled
         });
         lost
     }
@@ -204,29 +210,40 @@ impl<T: Clone> Client<T> {
     pub fn abandon<M: From<ToServer>, Tm, R>(
         &mut self,
         out: &mut Outbox<M, Tm, R>,
-        is_it: impl Fn(&T) -> bool,
+        predicate: impl Fn(&T) -> bool,
     ) {
         let (server, now, open) = (self.server, out.now(), &mut self.open);
         open.retain(|&id, open| {
-            let gone = is_it(&open.token);
-            if gone && (open.watching || open.leaves > now) {
+            let is_abandoned = predicate(&open.token);
+            if is_abandoned && (open.watching || open.send_at > now) {
                 out.send(server, ToServer::Cancel(id).into());
             }
-            !gone
+            !is_abandoned
         });
     }
 
     /// Sends stdin to the container process of the first open request whose token matches
     /// `predicate`.
+    pub fn send_stdin<M: From<ToServer>, Tm, R>(
+        &self,
+        out: &mut Outbox<M, Tm, R>,
+        predicate: impl Fn(&T) -> bool,
+        text: &str,
+    ) {
+        if let Some((&id, _)) = self.open.iter().find(|(_, open)| predicate(&open.token)) {
+            out.send(self.server, ToServer::Input(id, text.into()).into());
+        }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `send_stdin`")]
     pub fn say<M: From<ToServer>, Tm, R>(
         &self,
         out: &mut Outbox<M, Tm, R>,
-        is_it: impl Fn(&T) -> bool,
+        predicate: impl Fn(&T) -> bool,
         text: &str,
     ) {
-        if let Some((&id, _)) = self.open.iter().find(|(_, open)| is_it(&open.token)) {
-            out.send(self.server, ToServer::Input(id, text.into()).into());
-        }
+        self.send_stdin(out, predicate, text)
     }
 
     /// Returns the number of open requests and watches.
@@ -234,7 +251,7 @@ impl<T: Clone> Client<T> {
         self.open.len()
     }
 
-    fn number(&mut self, open: Open<T>) -> u32 {
+    fn register(&mut self, open: OpenRequest<T>) -> u32 {
         let id = self.next;
         // The counter wraps within its space.
         self.next = (id & 0xff00_0000) | (id.wrapping_add(1) & 0x00ff_ffff);
@@ -258,7 +275,7 @@ mod tests {
 
     /// Drains the outbox into (message kind, request number, throttling delay in ms).
     fn sent(out: &mut Out) -> Vec<(&'static str, u32, Option<u128>)> {
-        let told = out.drain().map(|effect| match effect {
+        let messages = out.drain().map(|effect| match effect {
             Effect::Send { message, after, throttled, .. } => match message {
                 ToServer::Request(id, _) => ("ask", id, throttled.then_some(after.as_millis())),
                 ToServer::Cancel(id) => ("cancel", id, None),
@@ -266,13 +283,13 @@ mod tests {
             },
             _ => panic!("a client only sends"),
         });
-        told.collect()
+        messages.collect()
     }
 
     #[test]
-    fn what_was_lost_is_sent_again_by_who_keeps_it() {
+    fn lost_requests_are_resent_when_enabled() {
         let identity = Identity::component("c");
-        let mut client = Client::new(Address::default(), identity, (10, 9), 0).keeping();
+        let mut client = Client::new(Address::default(), identity, (10, 9), 0).with_resend();
         let (mut out, list) = (Out::new(), || Call::List(Selection::all(Resource::PODS)));
         open(&mut out, 0);
         ["a", "b", "c"].into_iter().for_each(|token| client.call(&mut out, list(), token));
@@ -286,7 +303,7 @@ mod tests {
     }
 
     #[test]
-    fn what_waits_for_the_rate_limit_survives_its_connection_but_not_its_owner() {
+    fn throttled_requests_survive_a_disconnect_but_not_abandon() {
         let mut client = Client::new(Address::default(), Identity::component("c"), (10, 2), 0);
         let (mut out, list) = (Out::new(), || Call::List(Selection::all(Resource::PODS)));
         open(&mut out, 0);

@@ -3,7 +3,7 @@
 //! Models client-go/tools/leaderelection/leaderelection.go.
 
 use super::{Client, Identity};
-use orrery_api::rpc::{Answer, Call, Part, Payload, Response, ToServer};
+use orrery_api::rpc::{Call, Part, Payload, Response, ResponseBody, ToServer};
 use orrery_api::types::{Lease, LeaseSpec, ObjectMeta};
 use orrery_api::{Key, MicroTime, Object, Resource, Str, Typed};
 use orrery_sim::{Duration, Outbox, Rng, Time};
@@ -42,7 +42,7 @@ pub struct Elector {
     renewed: Time,
     /// The `renewTime` last written. A response that carries it confirms that write, regardless of
     /// other in-flight requests.
-    written: Option<MicroTime>,
+    written_renew_time: Option<MicroTime>,
 }
 
 /// The outcome of an attempt to acquire or renew.
@@ -66,7 +66,7 @@ impl Elector {
             observed: None,
             leading: false,
             renewed: Time::default(),
-            written: None,
+            written_renew_time: None,
         }
     }
 
@@ -89,10 +89,10 @@ impl Elector {
         rng: &mut Rng,
     ) -> (ElectorStep, Duration) {
         let now = out.now();
-        let pause = self.pause(rng);
+        let delay = self.retry_delay(rng);
         if self.leading && now.since(self.renewed) >= self.election.renew_deadline {
             self.leading = false;
-            return (ElectorStep::Lost, pause);
+            return (ElectorStep::Lost, delay);
         }
         match &self.observed {
             // A leader optimistically updates its cached Lease without reading it first.
@@ -100,9 +100,9 @@ impl Elector {
                 let lease = self.claim(lease, now);
                 self.update(client, out, lease, token);
             }
-            _ => self.look(client, out, token),
+            _ => self.get_lease(client, out, token),
         }
-        (ElectorStep::Unchanged, pause)
+        (ElectorStep::Unchanged, delay)
     }
 
     /// Handles the response to a get, create or update of the Lease.
@@ -115,14 +115,14 @@ impl Elector {
     ) -> ElectorStep {
         let now = out.now();
         let lease = match &response.result {
-            Ok(Answer::Object(object)) => object.typed::<Lease>(),
+            Ok(ResponseBody::Object(object)) => object.typed::<Lease>(),
             Err(status) if status.is_not_found() => {
                 self.create(client, out, token);
                 return ElectorStep::Unchanged;
             }
             // The cached Lease is stale and must be read again before the next write.
             Err(status) if status.is_conflict() && self.leading => {
-                self.look(client, out, token);
+                self.get_lease(client, out, token);
                 return ElectorStep::Unchanged;
             }
             _ => return ElectorStep::Unchanged,
@@ -130,8 +130,8 @@ impl Elector {
         let Some(lease) = lease else { return ElectorStep::Unchanged };
         self.observe(&lease, now);
         let ours = lease.spec.holder_identity.as_ref() == Some(&self.holder);
-        if ours && lease.spec.renew_time == self.written {
-            self.written = None;
+        if ours && lease.spec.renew_time == self.written_renew_time {
+            self.written_renew_time = None;
             self.renewed = now;
             let was_leading = std::mem::replace(&mut self.leading, true);
             return if was_leading { ElectorStep::Unchanged } else { ElectorStep::Won };
@@ -210,11 +210,11 @@ impl Elector {
         let (namespace, name) = (Str::from(self.key.namespace()), Str::from(self.key.name()));
         let meta = ObjectMeta { name, namespace: namespace.clone(), ..ObjectMeta::default() };
         let body = Payload::Object(Object::new(meta, Lease { spec: spec.into() }));
-        self.written = Some(now);
+        self.written_renew_time = Some(now);
         client.call(out, Call::Create { resource: Resource::LEASES, namespace, body }, token);
     }
 
-    fn look<T: Clone, Tm, R>(
+    fn get_lease<T: Clone, Tm, R>(
         &self,
         client: &mut Client<T>,
         out: &mut Outbox<ToServer, Tm, R>,
@@ -231,14 +231,14 @@ impl Elector {
         lease: Typed<Lease>,
         token: T,
     ) {
-        self.written = lease.spec.renew_time;
+        self.written_renew_time = lease.spec.renew_time;
         let (resource, key) = (Resource::LEASES, self.key.clone());
         let body = Payload::Object(lease.into());
         client.call(out, Call::Update { resource, key, part: Part::Main, body }, token);
     }
 
     /// Returns the retry period, plus a jitter of up to 1.2 periods for non-leaders.
-    fn pause(&self, rng: &mut Rng) -> Duration {
+    fn retry_delay(&self, rng: &mut Rng) -> Duration {
         let period = self.election.retry_period;
         if self.leading { period } else { period + rng.up_to(period * 6 / 5) }
     }

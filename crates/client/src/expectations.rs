@@ -81,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn waits_for_what_was_asked_for_and_not_for_ever() {
+    fn expectations_are_satisfied_when_observed_or_expired() {
         let (owner, pod) = (Key::new("d", "rs"), Key::new("d", "pod"));
         let now = Time::from_secs(1000);
         let mut expectations = Expectations::default();

@@ -3,15 +3,15 @@
 //! Models client-go/tools/cache reflector.go and shared_informer.go.
 
 use super::Client;
-use orrery_api::rpc::{Answer, Call, Response, Selection, ToServer, Version, WatchEvent};
+use orrery_api::rpc::{Call, Response, ResponseBody, Selection, ToServer, Version, WatchEvent};
 use orrery_api::types::{OwnerReference, Pod};
 use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Str, Uid};
 use orrery_sim::{Duration, Map, Outbox, Rng, Set};
 
 /// The initial retry backoff, which doubles with each failure. Models reflector.go.
-const FIRST_RETRY: Duration = Duration::from_millis(800);
+const INITIAL_BACKOFF: Duration = Duration::from_millis(800);
 /// The maximum retry backoff, before jitter.
-const LAST_RETRY: Duration = Duration::from_secs(30);
+const MAX_BACKOFF: Duration = Duration::from_secs(30);
 
 /// An indexed cache of one resource's objects.
 #[derive(Clone, Debug)]
@@ -20,13 +20,13 @@ pub struct Informer {
     objects: Collection,
     indexes: Vec<Index>,
     revision: u64,
-    state: State,
+    state: ReflectorState,
     synced: bool,
     failures: u32,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum State {
+enum ReflectorState {
     /// Not started yet, or waiting to restart.
     Waiting,
     Listing,
@@ -98,7 +98,7 @@ impl Informer {
             objects: Collection::default(),
             indexes: indexes.iter().map(index).collect(),
             revision: 0,
-            state: State::Waiting,
+            state: ReflectorState::Waiting,
             synced: false,
             failures: 0,
         }
@@ -113,8 +113,8 @@ impl Informer {
         self.synced
     }
 
-    pub fn is_following(&self) -> bool {
-        self.state == State::Watching
+    pub fn is_watching(&self) -> bool {
+        self.state == ReflectorState::Watching
     }
 
     /// Returns the cached objects.
@@ -168,11 +168,11 @@ impl Informer {
         out: &mut Outbox<M, Tm, R>,
         token: T,
     ) {
-        if self.state != State::Waiting {
+        if self.state != ReflectorState::Waiting {
             return;
         }
         if self.revision == 0 {
-            self.state = State::Listing;
+            self.state = ReflectorState::Listing;
             let selection = Selection { version: Version::Any, ..self.selection.clone() };
             client.call(out, Call::List(selection), token);
         } else {
@@ -182,11 +182,11 @@ impl Informer {
 
     /// Returns whether the informer is waiting for [`Informer::start`].
     pub fn is_waiting(&self) -> bool {
-        self.state == State::Waiting
+        self.state == ReflectorState::Waiting
     }
 
     /// Makes the next start relist. The cache is kept until then.
-    pub fn begin_anew(&mut self) {
+    pub fn force_relist(&mut self) {
         self.revision = 0;
     }
 
@@ -200,7 +200,7 @@ impl Informer {
         rng: &mut Rng,
     ) -> Progress {
         match &response.result {
-            Ok(Answer::List(_, objects, meta)) => {
+            Ok(ResponseBody::List(_, objects, meta)) => {
                 let deltas = self.replace(objects.clone());
                 (self.revision, self.synced, self.failures) = (meta.revision, true, 0);
                 self.watch(client, out, token);
@@ -224,12 +224,12 @@ impl Informer {
 
     /// Handles a failed list or watch, or a broken connection, by backing off.
     pub fn on_failure(&mut self, status: Option<&Status>, rng: &mut Rng) -> Progress {
-        self.state = State::Waiting;
+        self.state = ReflectorState::Waiting;
         if status.is_some_and(|s| matches!(s.reason, Reason::Expired | Reason::Gone)) {
             // The resource version is too old to resume from, so the informer must relist.
             self.revision = 0;
         }
-        let delay = FIRST_RETRY.saturating_mul(1 << self.failures.min(6)).min(LAST_RETRY);
+        let delay = INITIAL_BACKOFF.saturating_mul(1 << self.failures.min(6)).min(MAX_BACKOFF);
         self.failures += 1;
         Progress::Retry(delay + rng.up_to(delay))
     }
@@ -239,7 +239,7 @@ impl Informer {
     pub fn on_watch_closed(&mut self, status: Option<&Status>, rng: &mut Rng) -> Progress {
         match status {
             None => {
-                self.state = State::Waiting;
+                self.state = ReflectorState::Waiting;
                 Progress::Retry(Duration::ZERO)
             }
             Some(_) => self.on_failure(status, rng),
@@ -253,7 +253,7 @@ impl Informer {
     ) -> impl Iterator<Item = &'a Object> + use<'a> {
         let index = self.indexes.iter().find(|index| index.by == by);
         let keys = index.expect("the index is registered").entries.get(value);
-        keys.into_iter().flat_map(|keys| side_by_side(keys, &self.objects))
+        keys.into_iter().flat_map(|keys| lookup_sorted(keys, &self.objects))
     }
 
     fn watch<T: Clone, M: From<ToServer>, Tm, R>(
@@ -262,7 +262,7 @@ impl Informer {
         out: &mut Outbox<M, Tm, R>,
         token: T,
     ) {
-        self.state = State::Watching;
+        self.state = ReflectorState::Watching;
         let (selection, from) = (self.selection.clone(), self.revision);
         client.call(out, Call::Watch { selection, from, bookmarks: true }, token);
     }
@@ -330,7 +330,7 @@ impl Informer {
 
 /// Returns the objects at `keys`. One owner's objects are usually adjacent, so advancing a cursor
 /// is much faster than a lookup per key; after a few misses this falls back to lookups.
-fn side_by_side<'a>(
+fn lookup_sorted<'a>(
     keys: &'a Set<Key>,
     objects: &'a Collection,
 ) -> impl Iterator<Item = &'a Object> {

@@ -19,4 +19,4 @@ pub use expectations::Expectations;
 pub use informer::{Delta, IndexBy, Informer, Progress};
 pub use limiter::Limiter;
 pub use queue::{DELAYS, WorkQueue};
-pub use recorder::{Recorder, Source, Told};
+pub use recorder::{EventSpec, Recorder, Source};

@@ -33,11 +33,11 @@ impl Limiter {
     /// Takes a token if one is available now, and returns whether it did.
     pub fn take(&mut self, now: Time) -> bool {
         let full_at = self.full_at.max(now) + self.interval;
-        let there = full_at - self.interval * self.burst <= now;
-        if there {
+        let is_available = full_at - self.interval * self.burst <= now;
+        if is_available {
             self.full_at = full_at;
         }
-        there
+        is_available
     }
 }
 
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lets_a_burst_through_and_then_a_steady_flow() {
+    fn allows_a_burst_then_a_steady_rate() {
         let mut limiter = Limiter::new(20, 30);
         let now = Time::from_secs(100);
         let waits: Vec<_> = (0..33).map(|_| limiter.reserve(now).as_millis()).collect();
@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn takes_only_what_is_there() {
+    fn take_fails_on_an_empty_bucket() {
         let mut limiter = Limiter::new(1, 2);
         let now = Time::from_secs(100);
         assert_eq!([limiter.take(now), limiter.take(now), limiter.take(now)], [true, true, false]);

@@ -22,7 +22,7 @@ pub struct WorkQueue<K> {
     /// Keys that need processing, with the records that enqueued them.
     dirty: VecMap<K, Reasons>,
     processing: VecSet<K>,
-    later: VecMap<K, (Time, Reasons)>,
+    delayed: VecMap<K, (Time, Reasons)>,
     /// The keys of `delayed`, ordered by due time.
     due: VecSet<(Time, K)>,
     failures: VecMap<K, u32>,
@@ -59,7 +59,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
             ready: VecDeque::new(),
             dirty: VecMap::new(),
             processing: VecSet::new(),
-            later: VecMap::new(),
+            delayed: VecMap::new(),
             due: VecSet::new(),
             failures: VecMap::new(),
             delays,
@@ -81,7 +81,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
 
     /// Enqueues `key` at `at` because of `reason`, unless it is already due earlier (AddAfter).
     pub fn add_at(&mut self, key: K, at: Time, reason: RecordId) {
-        let (due, reasons) = self.later.entry(key.clone()).or_insert((at, Reasons::default()));
+        let (due, reasons) = self.delayed.entry(key.clone()).or_insert((at, Reasons::default()));
         reasons.add(reason);
         let before = std::mem::replace(due, at.min(*due));
         let due = *due;
@@ -133,7 +133,7 @@ impl<K: Ord + Clone> WorkQueue<K> {
         while self.due.first().is_some_and(|(at, _)| *at <= now)
             && let Some((_, key)) = self.due.pop_first()
         {
-            let (_, reasons) = self.later.remove(&key).unwrap_or_default();
+            let (_, reasons) = self.delayed.remove(&key).unwrap_or_default();
             for reason in reasons.0 {
                 self.add(key.clone(), reason);
             }
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn merges_reasons_and_never_works_twice_at_once() {
+    fn merges_reasons_and_never_processes_a_key_concurrently() {
         let mut queue = queue(2);
         queue.add("a", RecordId(1));
         queue.add("a", RecordId(2));
@@ -187,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn has_only_so_many_workers() {
+    fn concurrency_is_limited_to_the_worker_count() {
         let mut queue = queue(1);
         queue.add("a", RecordId(1));
         queue.add("b", RecordId(1));
@@ -195,13 +195,13 @@ mod tests {
     }
 
     #[test]
-    fn failures_wait_longer_each_time() {
+    fn retries_back_off_exponentially() {
         let mut queue = queue(1);
         let mut now = Time::from_secs(1);
         let mut waits = Vec::new();
         for _ in 0..4 {
             queue.retry("a", now, RecordId(1));
-            let due = queue.later["a"].0;
+            let due = queue.delayed["a"].0;
             waits.push(due.since(now).as_millis());
             now = due;
             queue.wake(now);
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn asks_to_be_woken_once_for_the_earliest() {
+    fn arms_one_timer_for_the_earliest_key() {
         let mut queue = queue(1);
         let mut out: Outbox<(), u8, ()> = Outbox::new();
         out.open(Time::from_secs(1), RecordId(1));

@@ -19,7 +19,7 @@ const SPAM_BURST: u32 = 25;
 /// The spam filter's refill interval.
 const SPAM_INTERVAL: Duration = Duration::from_secs(300);
 /// Maximum number of entries in each cache.
-const REMEMBERED_MAX: usize = 4096;
+const CACHE_SIZE_MAX: usize = 4096;
 
 /// The source of events.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,31 +37,31 @@ pub struct Source {
 pub struct Recorder {
     source: Arc<Source>,
     /// The Events already created, by deduplication key.
-    stored: Map<u64, Stored>,
+    stored: Map<u64, StoredEvent>,
     /// The keys of `stored` in insertion order.
     order: Log<u64>,
     /// Recent messages, by aggregation key (object, type and reason).
-    similar: Map<u64, Similar>,
+    similar: Map<u64, AggregateRecord>,
     /// The spam filter's token buckets, by object.
     spam: Map<u64, Limiter>,
 }
 
 #[derive(Clone, Debug)]
-struct Stored {
+struct StoredEvent {
     key: Key,
     count: i32,
     last: Time,
 }
 
 #[derive(Clone, Debug)]
-struct Similar {
+struct AggregateRecord {
     messages: Vec<u64>,
     last: Time,
 }
 
 /// An event that a component wants recorded.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Told {
+pub struct EventSpec {
     /// The involved object.
     pub object: ObjectReference,
     /// True for type `Warning`, false for `Normal`.
@@ -72,7 +72,7 @@ pub struct Told {
 
 /// An event being recorded.
 #[derive(Clone, PartialEq, Debug)]
-struct Entry<'a> {
+struct EventEntry<'a> {
     object: &'a ObjectReference,
     kind: &'static str,
     reason: &'static str,
@@ -100,8 +100,9 @@ impl Recorder {
         (reason, message): (&'static str, impl Into<Str>),
         token: T,
     ) {
-        let told = Entry { object, kind: "Normal", reason, action: "", message: message.into() };
-        self.tell(client, out, told, token);
+        let entry =
+            EventEntry { object, kind: "Normal", reason, action: "", message: message.into() };
+        self.emit(client, out, entry, token);
     }
 
     /// Records a `Warning` event for `object`.
@@ -113,8 +114,9 @@ impl Recorder {
         (reason, message): (&'static str, impl Into<Str>),
         token: T,
     ) {
-        let told = Entry { object, kind: "Warning", reason, action: "", message: message.into() };
-        self.tell(client, out, told, token);
+        let entry =
+            EventEntry { object, kind: "Warning", reason, action: "", message: message.into() };
+        self.emit(client, out, entry, token);
     }
 
     /// Records a prebuilt event.
@@ -122,13 +124,13 @@ impl Recorder {
         &mut self,
         client: &mut Client<T>,
         out: &mut Outbox<M, Tm, R>,
-        told: &Told,
+        spec: &EventSpec,
         token: T,
     ) {
-        let what = (told.reason, told.message.clone());
-        match told.is_warning {
-            true => self.warning(client, out, &told.object, what, token),
-            false => self.normal(client, out, &told.object, what, token),
+        let details = (spec.reason, spec.message.clone());
+        match spec.is_warning {
+            true => self.warning(client, out, &spec.object, details, token),
+            false => self.normal(client, out, &spec.object, details, token),
         }
     }
 
@@ -142,8 +144,8 @@ impl Recorder {
         message: impl Into<Str>,
         token: T,
     ) {
-        let told = Entry { object, kind, reason, action, message: message.into() };
-        self.tell(client, out, told, token);
+        let entry = EventEntry { object, kind, reason, action, message: message.into() };
+        self.emit(client, out, entry, token);
     }
 
     /// Handles the response to an Event write. An Event that has expired is forgotten, so that its
@@ -152,71 +154,71 @@ impl Recorder {
         if let Err(status) = response.result.as_ref().map(drop)
             && status.is_not_found()
         {
-            let gone = self.stored.iter().find(|(_, stored)| stored.key.name() == status.name);
-            if let Some(gone) = gone.map(|(same, _)| *same) {
-                self.stored.remove(&gone);
+            let expired = self.stored.iter().find(|(_, stored)| stored.key.name() == status.name);
+            if let Some(expired) = expired.map(|(event_key, _)| *event_key) {
+                self.stored.remove(&expired);
             }
         }
     }
 
-    fn tell<T: Clone, M: From<ToServer>, Tm, R>(
+    fn emit<T: Clone, M: From<ToServer>, Tm, R>(
         &mut self,
         client: &mut Client<T>,
         out: &mut Outbox<M, Tm, R>,
-        mut told: Entry<'_>,
+        mut entry: EventEntry<'_>,
         token: T,
     ) {
         let now = out.now();
         if !self.source.series {
-            if !self.lets_through(told.object, now) {
+            if !self.passes_spam_filter(entry.object, now) {
                 return;
             }
-            self.merge_similar(&mut told, now);
+            self.aggregate(&mut entry, now);
         }
-        let same = self.same_key(&told);
+        let event_key = self.dedup_key(&entry);
         let window = SIMILAR_INTERVAL;
-        match self.stored.get_mut(&same).filter(|stored| now.since(stored.last) < window) {
+        match self.stored.get_mut(&event_key).filter(|stored| now.since(stored.last) < window) {
             Some(stored) => {
                 (stored.count, stored.last) = (stored.count + 1, now);
                 // Only the start of a series is written; later repeats are counted locally.
                 if self.source.series && stored.count > 2 {
                     return;
                 }
-                let patch = count_patch(&self.source, stored, &told);
+                let patch = count_patch(&self.source, stored, &entry);
                 let (resource, key) = (Resource::EVENTS, stored.key.clone());
                 let patch = Patch::Merge(patch);
                 client.call(out, Call::Patch { resource, key, part: Part::Main, patch }, token);
             }
             None => {
-                let event = self.event(&told, now);
+                let event = self.event(&entry, now);
                 let namespace = event.meta().namespace.clone();
-                let stored = Stored { key: event.key(), count: 1, last: now };
-                self.stored.insert(same, stored);
-                self.order.push(same);
+                let stored = StoredEvent { key: event.key(), count: 1, last: now };
+                self.stored.insert(event_key, stored);
+                self.order.push(event_key);
                 let body = Payload::Object(event);
                 let resource = Resource::EVENTS;
                 client.call(out, Call::Create { resource, namespace, body }, token);
             }
         }
-        self.forget_oldest();
+        self.evict_excess();
     }
 
-    fn event(&self, told: &Entry<'_>, now: Time) -> Object {
-        let namespace = match told.object.namespace.as_str() {
+    fn event(&self, entry: &EventEntry<'_>, now: Time) -> Object {
+        let namespace = match entry.object.namespace.as_str() {
             "" => Str::new_static("default"),
-            _ => told.object.namespace.clone(),
+            _ => entry.object.namespace.clone(),
         };
         // Upstream appends the time in nanoseconds, in hex. The simulated clock has microseconds,
         // so the event's hash supplies the last digits.
-        let nanos = now.as_micros() * 1000 + self.same_key(told) % 1000;
-        let name = format!("{}.{nanos:x}", told.object.name).into();
+        let nanos = now.as_micros() * 1000 + self.dedup_key(entry) % 1000;
+        let name = format!("{}.{nanos:x}", entry.object.name).into();
         let source = &*self.source;
         let series = source.series;
         let second = (!series).then(|| Timestamp::at(now));
         let class = EventClass {
-            action: told.action.into(),
-            reason: told.reason.into(),
-            kind: told.kind.into(),
+            action: entry.action.into(),
+            reason: entry.reason.into(),
+            kind: entry.kind.into(),
             reporting_component: source.component.clone(),
             reporting_instance: source.host.clone(),
             source: if series {
@@ -233,8 +235,8 @@ impl Recorder {
         let body = EventBody {
             event_time: series.then(|| MicroTime::at(now)),
             last_timestamp: second,
-            involved_object: told.object.clone(),
-            message: told.message.clone(),
+            involved_object: entry.object.clone(),
+            message: entry.message.clone(),
             rest: EventClass { count: i32::from(!series), first_timestamp: second, ..class }.into(),
         };
         let meta = ObjectMeta { name, namespace, ..ObjectMeta::default() };
@@ -243,7 +245,7 @@ impl Recorder {
 
     /// Returns whether the spam filter allows an event for `object`. Models
     /// EventSourceObjectSpamFilter.
-    fn lets_through(&mut self, object: &ObjectReference, now: Time) -> bool {
+    fn passes_spam_filter(&mut self, object: &ObjectReference, now: Time) -> bool {
         let mut hash = Fingerprint::new();
         hash_object(&mut hash, object);
         let full = || Limiter::every(SPAM_INTERVAL, SPAM_BURST);
@@ -251,50 +253,50 @@ impl Recorder {
     }
 
     /// Combines events that differ only in their message. Models EventAggregator.
-    fn merge_similar(&mut self, told: &mut Entry<'_>, now: Time) {
+    fn aggregate(&mut self, entry: &mut EventEntry<'_>, now: Time) {
         let mut hash = Fingerprint::new();
-        hash_object(&mut hash, told.object);
-        hash.str(told.kind);
-        hash.str(told.reason);
-        let new = || Similar { messages: Vec::new(), last: now };
+        hash_object(&mut hash, entry.object);
+        hash.str(entry.kind);
+        hash.str(entry.reason);
+        let new = || AggregateRecord { messages: Vec::new(), last: now };
         let similar = self.similar.entry_or(hash.finish(), new);
         if now.since(similar.last) > SIMILAR_INTERVAL {
             similar.messages.clear();
         }
         similar.last = now;
-        let message = Fingerprint::of_str(&told.message);
+        let message = Fingerprint::of_str(&entry.message);
         if !similar.messages.contains(&message) {
             similar.messages.push(message);
         }
         if similar.messages.len() >= SIMILAR_MAX {
             similar.messages.remove(0);
-            told.message = format!("(combined from similar events): {}", told.message).into();
+            entry.message = format!("(combined from similar events): {}", entry.message).into();
         }
     }
 
-    fn same_key(&self, told: &Entry<'_>) -> u64 {
+    fn dedup_key(&self, entry: &EventEntry<'_>) -> u64 {
         let mut hash = Fingerprint::new();
-        hash_object(&mut hash, told.object);
-        hash.str(told.kind);
-        hash.str(told.reason);
-        hash.str(told.action);
+        hash_object(&mut hash, entry.object);
+        hash.str(entry.kind);
+        hash.str(entry.reason);
+        hash.str(entry.action);
         if self.source.series {
             // Models client-go/tools/events getKey: the message is ignored, and another resource
             // version of the object is a different event.
-            hash.str(&told.object.resource_version);
+            hash.str(&entry.object.resource_version);
             return hash.finish();
         }
         // Aggregated events share one key although their messages differ.
-        let combined = told.message.starts_with("(combined from similar events)");
-        hash.str(if combined { "(combined)" } else { &told.message });
+        let combined = entry.message.starts_with("(combined from similar events)");
+        hash.str(if combined { "(combined)" } else { &entry.message });
         hash.finish()
     }
 
-    fn forget_oldest(&mut self) {
-        while self.order.len() > REMEMBERED_MAX {
+    fn evict_excess(&mut self) {
+        while self.order.len() > CACHE_SIZE_MAX {
             let oldest = self.order.start();
-            if let Some(same) = self.order.get(oldest) {
-                self.stored.remove(same);
+            if let Some(event_key) = self.order.get(oldest) {
+                self.stored.remove(event_key);
             }
             self.order.cut_front(oldest + 1);
         }
@@ -308,7 +310,7 @@ impl Recorder {
 }
 
 fn is_full<V: Clone>(map: &Map<u64, V>) -> bool {
-    map.len() > REMEMBERED_MAX
+    map.len() > CACHE_SIZE_MAX
 }
 
 fn hash_object(hash: &mut Fingerprint, object: &ObjectReference) {
@@ -319,7 +321,7 @@ fn hash_object(hash: &mut Fingerprint, object: &ObjectReference) {
     hash.str(&object.field_path);
 }
 
-fn count_patch(source: &Source, stored: &Stored, told: &Entry<'_>) -> Value {
+fn count_patch(source: &Source, stored: &StoredEvent, entry: &EventEntry<'_>) -> Value {
     if source.series {
         let time = MicroTime::at(stored.last).to_string();
         let series =
@@ -329,6 +331,6 @@ fn count_patch(source: &Source, stored: &Stored, told: &Entry<'_>) -> Value {
     Value::map([
         ("count", Value::Int(stored.count.into())),
         ("lastTimestamp", Timestamp::at(stored.last).to_string().into()),
-        ("message", told.message.clone().into()),
+        ("message", entry.message.clone().into()),
     ])
 }

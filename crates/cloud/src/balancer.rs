@@ -20,7 +20,7 @@ pub struct Port {
 
 /// The desired configuration of a load balancer.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Wanted {
+pub struct BalancerSpec {
     /// The Service, as `namespace/name`.
     pub service: Str,
     pub ports: Vec<Port>,
@@ -34,7 +34,7 @@ pub struct Wanted {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Balancer {
     pub ip: Ipv4Addr,
-    pub wanted: Wanted,
+    pub spec: BalancerSpec,
     /// The creation time.
     pub(super) since: Time,
 }
@@ -56,8 +56,9 @@ const ADDRESSES: (Ipv4Addr, u32) = (Ipv4Addr::new(203, 0, 113, 10), 100);
 pub fn free_address(is_taken: impl Fn(Ipv4Addr) -> bool) -> Result<Ipv4Addr, Str> {
     let (first, count) = ADDRESSES;
     let mut all = (0..count).map(|n| Ipv4Addr::from(u32::from(first) + n));
-    let refusal = || format!("quota exceeded: {count} of {count} load balancers are in use").into();
-    all.find(|ip| !is_taken(*ip)).ok_or_else(refusal)
+    let quota_error =
+        || format!("quota exceeded: {count} of {count} load balancers are in use").into();
+    all.find(|ip| !is_taken(*ip)).ok_or_else(quota_error)
 }
 
 impl fmt::Display for Port {
@@ -71,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn addresses_end() {
+    fn address_pool_is_finite() {
         assert_eq!(free_address(|_| false).unwrap(), Ipv4Addr::new(203, 0, 113, 10));
         assert_eq!(free_address(|ip| ip.octets()[3] < 12).unwrap().octets()[3], 12);
         assert!(free_address(|_| true).unwrap_err().starts_with("quota exceeded: 100 of 100"));

@@ -63,12 +63,12 @@ impl Cloud {
             .map(|(name, it)| (format!("instance {name}"), it.price(), it.cost(now)));
         let balancers = self.balancers().into_iter().map(|it| {
             let cost = Balancer::PRICE.over(now.since(it.since));
-            (format!("balancer {}", it.wanted.service), Balancer::PRICE, cost)
+            (format!("balancer {}", it.spec.service), Balancer::PRICE, cost)
         });
         let disks =
             self.disks.iter().map(|(name, it)| (format!("disk {name}"), it.price(), it.cost(now)));
-        let gone = ("deleted".to_owned(), Money::default(), self.spent);
-        instances.chain(balancers).chain(disks).chain([gone]).collect()
+        let deleted = ("deleted".to_owned(), Money::default(), self.spent);
+        instances.chain(balancers).chain(disks).chain([deleted]).collect()
     }
 
     /// Returns the total hourly price and the total cost so far.

@@ -11,7 +11,7 @@ const PER_GIB: Money = Money::hundredths_of_a_cent(1);
 
 /// A storage driver's request to create or expand a disk.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Blank {
+pub struct DiskSpec {
     /// The name of the volume or snapshot that the disk holds.
     pub name: Str,
     pub bytes: u64,

@@ -7,36 +7,36 @@ use orrery_sim::{Duration, Time};
 /// The region of all instances.
 pub const REGION: &str = "region-1";
 /// The base and the step of instance IDs.
-const NUMBERS: (u32, u32) = (7100, 38);
+const ID_SEQUENCE: (u32, u32) = (7100, 38);
 /// The price per CPU and hour, memory included.
 const PER_CPU: Money = Money::cents(4);
 
 /// The specification of an instance.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Rented {
+pub struct InstanceSpec {
     pub cpus: u32,
     /// Memory in bytes.
     pub memory: i64,
     pub zone: Str,
-    pub internal: Str,
-    pub external: Str,
+    pub internal_ip: Str,
+    pub external_ip: Str,
 }
 
-impl Rented {
+impl InstanceSpec {
     /// Returns the instance type, such as `standard-2`.
-    pub fn kind(&self) -> Str {
+    pub fn instance_type(&self) -> Str {
         format!("standard-{}", self.cpus).into()
     }
 }
 
 /// The node group of a cluster's workers, which the autoscaler resizes.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Group {
+pub struct NodeGroup {
     /// The provisioned workers.
-    pub members: Vec<(Str, Rented)>,
-    pub least: usize,
+    pub members: Vec<(Str, InstanceSpec)>,
+    pub min_size: usize,
     /// The further workers that the quota allows, in provisioning order.
-    pub offers: Vec<(Str, Rented)>,
+    pub available: Vec<(Str, InstanceSpec)>,
 }
 
 /// A provisioned instance.
@@ -44,19 +44,19 @@ pub struct Group {
 pub struct Instance {
     /// The instance ID, such as `i-7138`.
     pub id: Str,
-    pub rented: Rented,
+    pub spec: InstanceSpec,
     /// The time it was last started; `None` while it is stopped.
-    running: Option<Time>,
+    running_since: Option<Time>,
     /// The total run time before the last start.
-    ran: Duration,
+    past_uptime: Duration,
 }
 
 impl Instance {
     /// Creates the `number`th instance of the cloud, counted from 1, in the running state.
-    pub fn new(number: u32, rented: Rented, now: Time) -> Self {
-        let (first, step) = NUMBERS;
+    pub fn new(number: u32, spec: InstanceSpec, now: Time) -> Self {
+        let (first, step) = ID_SEQUENCE;
         let id = format!("i-{}", first + step * number).into();
-        Self { id, rented, running: Some(now), ran: Duration::ZERO }
+        Self { id, spec, running_since: Some(now), past_uptime: Duration::ZERO }
     }
 
     /// Returns the Node's `spec.providerID`.
@@ -65,16 +65,16 @@ impl Instance {
     }
 
     pub fn is_running(&self) -> bool {
-        self.running.is_some()
+        self.running_since.is_some()
     }
 
     /// Starts or stops the instance. Returns whether its state changed.
-    pub(super) fn switch(&mut self, on: bool, now: Time) -> bool {
-        match self.running {
-            None if on => self.running = Some(now),
+    pub(super) fn set_running(&mut self, on: bool, now: Time) -> bool {
+        match self.running_since {
+            None if on => self.running_since = Some(now),
             Some(since) if !on => {
-                self.ran += now.since(since);
-                self.running = None;
+                self.past_uptime += now.since(since);
+                self.running_since = None;
             }
             _ => return false,
         }
@@ -83,12 +83,12 @@ impl Instance {
 
     /// Returns the current price per hour; zero while it is stopped.
     pub fn price(&self) -> Money {
-        PER_CPU * u64::from(self.rented.cpus) * u64::from(self.is_running())
+        PER_CPU * u64::from(self.spec.cpus) * u64::from(self.is_running())
     }
 
     /// Returns the cost so far. Time spent stopped is free.
     pub(super) fn cost(&self, now: Time) -> Money {
-        let runs = self.running.map_or(Duration::ZERO, |since| now.since(since));
-        (PER_CPU * u64::from(self.rented.cpus)).over(self.ran + runs)
+        let uptime = self.running_since.map_or(Duration::ZERO, |since| now.since(since));
+        (PER_CPU * u64::from(self.spec.cpus)).over(self.past_uptime + uptime)
     }
 }

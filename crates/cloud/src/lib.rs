@@ -12,7 +12,7 @@ mod balancer;
 mod bill;
 mod disk;
 mod instance;
-mod order;
+mod request;
 pub mod tool;
 
 use std::net::Ipv4Addr;
@@ -20,11 +20,11 @@ use std::net::Ipv4Addr;
 use orrery_api::{Str, Uid};
 use orrery_sim::{SharedSort, Time, VecMap};
 
-pub use balancer::{Balancer, Port, Wanted};
+pub use balancer::{Balancer, BalancerSpec, Port};
 pub use bill::Money;
-pub use disk::{Blank, Disk};
-pub use instance::{Group, Instance, REGION, Rented};
-pub use order::{Calls, Delivery, Order};
+pub use disk::{Disk, DiskSpec};
+pub use instance::{Instance, InstanceSpec, NodeGroup, REGION};
+pub use request::{CallKind, CloudReply, CloudRequest};
 
 /// One cloud account and its resources.
 #[derive(Clone, Debug, Default)]
@@ -32,13 +32,13 @@ pub struct Cloud {
     /// Instances by name.
     instances: VecMap<Str, Instance>,
     /// The workers that the quota allows, provisioned or not, in provisioning order.
-    workers: Vec<(Str, Rented)>,
+    workers: Vec<(Str, InstanceSpec)>,
     /// The minimum size of the node group.
-    least: usize,
+    min_size: usize,
     /// Disks by volume name.
     disks: VecMap<Str, Disk>,
     /// The number of instances ever provisioned.
-    rented: u32,
+    provisioned_count: u32,
     /// Load balancers by Service UID.
     balancers: VecMap<Uid, Balancer>,
     /// Pod CIDRs by instance name.
@@ -46,30 +46,30 @@ pub struct Cloud {
     /// True once a route has been created. Until then the pod network works without routes.
     is_routed: bool,
     /// Injected faults: the error that each kind of call returns.
-    failing: VecMap<Calls, Str>,
+    failing: VecMap<CallKind, Str>,
     /// The total cost of deleted resources.
     spent: bill::Money,
 }
 
 impl Cloud {
     /// Creates a cloud whose node group may have these workers, and at least `min_size` of them.
-    pub fn new(workers: Vec<(Str, Rented)>, least: usize) -> Self {
-        Self { workers, least, ..Self::default() }
+    pub fn new(workers: Vec<(Str, InstanceSpec)>, min_size: usize) -> Self {
+        Self { workers, min_size, ..Self::default() }
     }
 
     /// Removes a name from the node group because an unmanaged node uses it.
-    pub fn disown(&mut self, name: &str) {
+    pub fn exclude_worker(&mut self, name: &str) {
         self.workers.retain(|(worker, _)| worker != name);
     }
 
     /// Returns the workers that can still be provisioned.
-    pub fn offers(&self) -> impl Iterator<Item = &(Str, Rented)> {
+    pub fn available_workers(&self) -> impl Iterator<Item = &(Str, InstanceSpec)> {
         self.workers.iter().filter(|(name, _)| !self.instances.contains_key(name))
     }
 
     /// Returns the error injected for this kind of call, if any.
-    pub fn failure(&self, calls: Calls) -> Option<&Str> {
-        self.failing.get(&calls)
+    pub fn failure(&self, kind: CallKind) -> Option<&Str> {
+        self.failing.get(&kind)
     }
 
     /// Returns the instances, ordered by name.
@@ -99,10 +99,10 @@ impl Cloud {
     }
 
     /// Provisions an instance. An existing instance of that name is left unchanged.
-    pub fn rent(&mut self, name: &Str, rented: Rented, now: Time) {
+    pub fn provision(&mut self, name: &Str, spec: InstanceSpec, now: Time) {
         if !self.instances.contains_key(name) {
-            self.rented += 1;
-            let instance = Instance::new(self.rented, rented, now);
+            self.provisioned_count += 1;
+            let instance = Instance::new(self.provisioned_count, spec, now);
             self.instances.insert(name.clone(), instance);
         }
     }
@@ -112,12 +112,12 @@ impl Cloud {
     }
 
     /// Starts or stops an instance. Returns whether its state changed.
-    pub fn switch(&mut self, name: &str, on: bool, now: Time) -> bool {
-        self.instances.get_mut(name).is_some_and(|instance| instance.switch(on, now))
+    pub fn set_running(&mut self, name: &str, on: bool, now: Time) -> bool {
+        self.instances.get_mut(name).is_some_and(|instance| instance.set_running(on, now))
     }
 
     /// Terminates an instance, with its boot disk.
-    pub fn give_back(&mut self, name: &str, now: Time) {
+    pub fn terminate(&mut self, name: &str, now: Time) {
         if let Some(instance) = self.instances.remove(name) {
             self.spent += instance.cost(now);
         }

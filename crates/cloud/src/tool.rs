@@ -2,13 +2,13 @@
 //!
 //! Scripts use the same syntax: their `cloud` lines are lines of this command.
 
-use super::{Calls, Cloud, bill};
+use super::{CallKind, Cloud, bill};
 use orrery_api::Str;
 use orrery_sim::{SharedSort, Time};
 
 /// The result of the `cloud` command.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Said {
+pub enum CommandResult {
     /// A table whose first row is the heading.
     Table(Vec<Vec<String>>),
     /// Success without output.
@@ -16,16 +16,16 @@ pub enum Said {
     /// Failure with this message.
     Failed(String),
     /// An effect that the owner of the machines must apply.
-    Deed(Deed),
+    Effect(MachineEffect),
 }
 
 /// A change to the cluster's machines.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Deed {
+pub enum MachineEffect {
     /// Provisions an instance, which boots and joins the cluster.
     Add(Str),
     /// Joins a node that the cloud does not manage.
-    AddStranger(Str),
+    AddUnmanaged(Str),
     /// Starts an instance.
     Start(Str),
     /// Stops an instance and keeps its disk.
@@ -61,50 +61,55 @@ Lists and changes your cloud resources.
 ";
 
 /// Runs the command with its arguments.
-pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> Said {
-    let words: Vec<&str> = args.iter().map(Str::as_str).collect();
-    let deed = |deed: fn(Str) -> Deed, name: &str| Said::Deed(deed(name.into()));
-    match words[..] {
-        ["instances"] => Said::Table(instances(cloud)),
-        ["balancers"] => Said::Table(balancers(cloud)),
-        ["routes"] => Said::Table(routes(cloud)),
-        ["disks"] => Said::Table(disks(cloud)),
-        ["bill"] => Said::Table(bill::rows(cloud, now)),
-        ["add", name] => deed(Deed::Add, name),
-        ["unmanaged" | "stranger", name] => deed(Deed::AddStranger, name),
-        ["start", name] => deed(Deed::Start, name),
-        ["stop", name] => deed(Deed::Stop, name),
-        ["delete", name] => deed(Deed::Delete, name),
+pub fn run(args: &[Str], cloud: &mut Cloud, now: Time) -> CommandResult {
+    let tokens: Vec<&str> = args.iter().map(Str::as_str).collect();
+    let effect =
+        |effect: fn(Str) -> MachineEffect, name: &str| CommandResult::Effect(effect(name.into()));
+    match tokens[..] {
+        ["instances"] => CommandResult::Table(instances(cloud)),
+        ["balancers"] => CommandResult::Table(balancers(cloud)),
+        ["routes"] => CommandResult::Table(routes(cloud)),
+        ["disks"] => CommandResult::Table(disks(cloud)),
+        ["bill"] => CommandResult::Table(bill::rows(cloud, now)),
+        ["add", name] => effect(MachineEffect::Add, name),
+        ["unmanaged" | "stranger", name] => effect(MachineEffect::AddUnmanaged, name),
+        ["start", name] => effect(MachineEffect::Start, name),
+        ["stop", name] => effect(MachineEffect::Stop, name),
+        ["delete", name] => effect(MachineEffect::Delete, name),
         ["unroute", name] => match cloud.routes.remove(name) {
-            Some(_) => Said::Done,
-            None => Said::Failed(format!("no route leads to \"{name}\"")),
+            Some(_) => CommandResult::Done,
+            None => CommandResult::Failed(format!("no route leads to \"{name}\"")),
         },
-        ["manager", what @ ("start" | "stop")] => {
-            Said::Deed(Deed::Manage(MANAGER, what == "start"))
+        ["manager", verb @ ("start" | "stop")] => {
+            CommandResult::Effect(MachineEffect::Manage(MANAGER, verb == "start"))
         }
-        ["autoscaler", what @ ("start" | "stop")] => {
-            Said::Deed(Deed::Manage(AUTOSCALER, what == "start"))
+        ["autoscaler", verb @ ("start" | "stop")] => {
+            CommandResult::Effect(MachineEffect::Manage(AUTOSCALER, verb == "start"))
         }
-        ["fail", calls, ref error @ ..] if !error.is_empty() => {
-            let Some((_, calls)) = Calls::ALL.into_iter().find(|(name, _)| *name == calls) else {
-                return Said::Failed(format!("unknown kind of call \"{calls}\"\n\n{USAGE}"));
+        ["fail", kind, ref error @ ..] if !error.is_empty() => {
+            let Some((_, kind)) = CallKind::ALL.into_iter().find(|(name, _)| *name == kind) else {
+                return CommandResult::Failed(format!(
+                    "unknown kind of call \"{kind}\"\n\n{USAGE}"
+                ));
             };
-            cloud.failing.insert(calls, error.join(" ").into());
-            Said::Done
+            cloud.failing.insert(kind, error.join(" ").into());
+            CommandResult::Done
         }
         ["ok"] => {
             cloud.failing.clear();
-            Said::Done
+            CommandResult::Done
         }
-        [] | ["help" | "--help" | "-h"] => Said::Table(vec![vec![USAGE.trim_end().to_owned()]]),
-        _ => Said::Failed(format!("unknown command \"{}\"\n\n{USAGE}", words.join(" "))),
+        [] | ["help" | "--help" | "-h"] => {
+            CommandResult::Table(vec![vec![USAGE.trim_end().to_owned()]])
+        }
+        _ => CommandResult::Failed(format!("unknown command \"{}\"\n\n{USAGE}", tokens.join(" "))),
     }
 }
 
 fn instances(cloud: &Cloud) -> Vec<Vec<String>> {
     let row = |(name, it): (&Str, &super::Instance)| {
         let state = if it.is_running() { "running" } else { "stopped" };
-        [name, &it.id, &it.rented.kind(), &it.rented.zone, state].map(str::to_owned).to_vec()
+        [name, &it.id, &it.spec.instance_type(), &it.spec.zone, state].map(str::to_owned).to_vec()
     };
     table(["NAME", "ID", "TYPE", "ZONE", "STATE"], cloud.instances.iter().map(row).collect())
 }
@@ -112,9 +117,9 @@ fn instances(cloud: &Cloud) -> Vec<Vec<String>> {
 fn balancers(cloud: &Cloud) -> Vec<Vec<String>> {
     let all = cloud.balancers();
     let row = |it: &super::Balancer| {
-        let ports: Vec<_> = it.wanted.ports.iter().map(ToString::to_string).collect();
-        let nodes = it.wanted.nodes.join(",");
-        vec![it.ip.to_string(), it.wanted.service.to_string(), ports.join(","), nodes]
+        let ports: Vec<_> = it.spec.ports.iter().map(ToString::to_string).collect();
+        let nodes = it.spec.nodes.join(",");
+        vec![it.ip.to_string(), it.spec.service.to_string(), ports.join(","), nodes]
     };
     table(["ADDRESS", "SERVICE", "PORTS", "NODES"], all.into_iter().map(row).collect())
 }
@@ -140,12 +145,12 @@ fn table<const N: usize>(heading: [&str; N], mut rows: Vec<Vec<String>>) -> Vec<
 
 #[cfg(test)]
 mod tests {
-    use super::super::{Delivery, Order, Port, Rented, Wanted};
+    use super::super::{BalancerSpec, CloudReply, CloudRequest, InstanceSpec, Port};
     use super::*;
     use orrery_api::Uid;
     use orrery_sim::Duration;
 
-    fn said(line: &str, cloud: &mut Cloud, secs: u64) -> Said {
+    fn run_line(line: &str, cloud: &mut Cloud, secs: u64) -> CommandResult {
         let args: Vec<Str> = line.split(' ').map(Str::from).collect();
         run(&args, cloud, Time::from_secs(0) + Duration::from_secs(secs))
     }
@@ -155,25 +160,33 @@ mod tests {
         let now = Time::from_secs(0);
         let mut cloud = Cloud::default();
         let [zone, internal, external] = ["zone-a", "192.168.1.101", "198.51.100.1"].map(Str::from);
-        cloud.rent(
+        cloud.provision(
             &"node-1".into(),
-            Rented { cpus: 2, memory: 4 << 30, zone, internal, external },
+            InstanceSpec {
+                cpus: 2,
+                memory: 4 << 30,
+                zone,
+                internal_ip: internal,
+                external_ip: external,
+            },
             now,
         );
         let port = Port { protocol: "TCP".into(), port: 80, node_port: 30080 };
         let (service, nodes) = ("default/shop".into(), vec!["node-1".into(), "node-2".into()]);
-        let wanted = Wanted { service, ports: vec![port], nodes, health_port: None };
-        let made = cloud.deliver(Order::Balance(Uid(1), wanted), now).unwrap();
-        assert_eq!(made, Delivery::Balancer(Some([203, 0, 113, 10].into())));
+        let spec = BalancerSpec { service, ports: vec![port], nodes, health_port: None };
+        let response = cloud.handle(CloudRequest::EnsureLoadBalancer(Uid(1), spec), now).unwrap();
+        assert_eq!(response, CloudReply::Balancer(Some([203, 0, 113, 10].into())));
         cloud
     }
 
     #[test]
-    fn what_there_is_is_shown() {
+    fn resources_are_listed() {
         let mut cloud = cloud();
-        let mut check = |line: &str, expected: &[&str]| match said(line, &mut cloud, 3600) {
-            Said::Table(rows) => assert_eq!(rows.last().unwrap()[..], expected[..], "{line}"),
-            other => assert_eq!(other, Said::Done, "{line}"),
+        let mut check = |line: &str, expected: &[&str]| match run_line(line, &mut cloud, 3600) {
+            CommandResult::Table(rows) => {
+                assert_eq!(rows.last().unwrap()[..], expected[..], "{line}")
+            }
+            other => assert_eq!(other, CommandResult::Done, "{line}"),
         };
         check("instances", &["node-1", "i-7138", "standard-2", "zone-a", "running"]);
         let balancer = ["203.0.113.10", "default/shop", "TCP 80 -> 30080", "node-1,node-2"];
@@ -183,30 +196,35 @@ mod tests {
     }
 
     #[test]
-    fn calls_fail_until_they_do_not() {
+    fn injected_failures_last_until_cleared() {
         let mut cloud = cloud();
-        assert_eq!(said("fail deletes out of order", &mut cloud, 0), Said::Done);
-        let order = Order::Unbalance(Uid(1));
-        let refused = cloud.deliver(order.clone(), Time::from_secs(1));
-        assert_eq!(refused, Err("out of order".into()));
-        assert_eq!(said("ok", &mut cloud, 1), Said::Done);
-        assert_eq!(cloud.deliver(order, Time::from_secs(2)), Ok(Delivery::Done));
+        assert_eq!(run_line("fail deletes out of order", &mut cloud, 0), CommandResult::Done);
+        let request = CloudRequest::DeleteLoadBalancer(Uid(1));
+        let result = cloud.handle(request.clone(), Time::from_secs(1));
+        assert_eq!(result, Err("out of order".into()));
+        assert_eq!(run_line("ok", &mut cloud, 1), CommandResult::Done);
+        assert_eq!(cloud.handle(request, Time::from_secs(2)), Ok(CloudReply::Done));
         assert!(cloud.balancer_at([203, 0, 113, 10].into()).is_none());
-        assert!(matches!(said("fail all x", &mut cloud, 2), Said::Failed(_)));
-        assert!(matches!(said("add", &mut cloud, 2), Said::Failed(_)));
+        assert!(matches!(run_line("fail all x", &mut cloud, 2), CommandResult::Failed(_)));
+        assert!(matches!(run_line("add", &mut cloud, 2), CommandResult::Failed(_)));
     }
 
     #[test]
-    fn machines_cost_while_they_run() {
+    fn instances_are_billed_only_while_running() {
         let mut cloud = cloud();
         let at = |secs| Time::from_secs(secs);
         assert!(
-            cloud.switch("node-1", false, at(1800)) && !cloud.switch("node-1", false, at(1900))
+            cloud.set_running("node-1", false, at(1800))
+                && !cloud.set_running("node-1", false, at(1900))
         );
-        let Said::Table(rows) = said("bill", &mut cloud, 7200) else { panic!("a table") };
+        let CommandResult::Table(rows) = run_line("bill", &mut cloud, 7200) else {
+            panic!("a table")
+        };
         assert_eq!(rows[1], ["instance node-1", "$0.0000", "$0.0400"]);
-        cloud.give_back("node-1", at(7200));
-        let Said::Table(rows) = said("bill", &mut cloud, 7200) else { panic!("a table") };
+        cloud.terminate("node-1", at(7200));
+        let CommandResult::Table(rows) = run_line("bill", &mut cloud, 7200) else {
+            panic!("a table")
+        };
         assert_eq!(rows[2], ["deleted", "$0.0000", "$0.0400"]);
     }
 }

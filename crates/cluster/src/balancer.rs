@@ -44,7 +44,7 @@ pub enum Attempt {
     /// The host is reachable, but the port is closed.
     Refused,
     /// No response.
-    Silent,
+    TimedOut,
 }
 
 /// A change in a backend's health.
@@ -68,15 +68,15 @@ struct Backend {
     address: Address,
     up: bool,
     /// Consecutive check results that contradict `up`.
-    against: u8,
+    streak: u8,
     /// Whether the last check still awaits a response.
-    asked: bool,
+    check_pending: bool,
 }
 
 impl LoadBalancer {
     /// Creates a load balancer with all `backends` marked down.
     pub fn new(backends: impl IntoIterator<Item = Address>) -> Self {
-        let backend = |address| Backend { address, up: false, against: 0, asked: false };
+        let backend = |address| Backend { address, up: false, streak: 0, check_pending: false };
         let backends = backends.into_iter().map(backend).collect();
         Self { backends, connections: VecMap::new(), next: 0 }
     }
@@ -84,8 +84,8 @@ impl LoadBalancer {
     pub fn handle(&mut self, input: &Input, out: &mut Outbox<Probe, Check, Record>) {
         match input {
             Input::Start | Input::Check => self.check(out),
-            Input::Probed(backend, ready) => self.judge(*backend, *ready, out),
-            Input::Unreachable(backend) => self.judge(*backend, false, out),
+            Input::Probed(backend, ready) => self.apply_check_result(*backend, *ready, out),
+            Input::Unreachable(backend) => self.apply_check_result(*backend, false, out),
         }
     }
 
@@ -101,9 +101,10 @@ impl LoadBalancer {
             return Ok((self.backends[at].address, waited));
         }
         let count = self.backends.len();
-        let round = (0..count).map(|n| (self.next + n) % count);
-        let well: Vec<usize> = round.filter(|&at| self.backends[at].up).take(TRIES).collect();
-        for at in well {
+        let round_robin = (0..count).map(|n| (self.next + n) % count);
+        let healthy: Vec<usize> =
+            round_robin.filter(|&at| self.backends[at].up).take(TRIES).collect();
+        for at in healthy {
             self.next = at + 1;
             let address = self.backends[at].address;
             match attempt(address) {
@@ -112,7 +113,7 @@ impl LoadBalancer {
                     return Ok((address, waited));
                 }
                 Attempt::Refused => {}
-                Attempt::Silent => waited += CONNECT_TIMEOUT,
+                Attempt::TimedOut => waited += CONNECT_TIMEOUT,
             }
         }
         Err(waited)
@@ -129,29 +130,34 @@ impl LoadBalancer {
     }
 
     fn check(&mut self, out: &mut Outbox<Probe, Check, Record>) {
-        let silent: Vec<Address> =
-            self.backends.iter().filter(|b| b.asked).map(|b| b.address).collect();
-        for backend in silent {
-            self.judge(backend, false, out);
+        let timed_out: Vec<Address> =
+            self.backends.iter().filter(|b| b.check_pending).map(|b| b.address).collect();
+        for backend in timed_out {
+            self.apply_check_result(backend, false, out);
         }
         for backend in &mut self.backends {
-            backend.asked = true;
+            backend.check_pending = true;
             out.send(backend.address, Probe);
         }
         out.timer(INTERVAL, Check);
     }
 
-    fn judge(&mut self, address: Address, well: bool, out: &mut Outbox<Probe, Check, Record>) {
+    fn apply_check_result(
+        &mut self,
+        address: Address,
+        healthy: bool,
+        out: &mut Outbox<Probe, Check, Record>,
+    ) {
         let Some(backend) = self.backends.iter_mut().find(|b| b.address == address) else { return };
-        backend.asked = false;
-        if backend.up == well {
-            backend.against = 0;
+        backend.check_pending = false;
+        if backend.up == healthy {
+            backend.streak = 0;
             return;
         }
-        backend.against += 1;
-        if backend.against >= if well { RISE } else { FALL } {
-            (backend.up, backend.against) = (well, 0);
-            out.record(Record { backend: address, up: well });
+        backend.streak += 1;
+        if backend.streak >= if healthy { RISE } else { FALL } {
+            (backend.up, backend.streak) = (healthy, 0);
+            out.record(Record { backend: address, up: healthy });
         }
     }
 }
@@ -168,22 +174,22 @@ mod tests {
     use orrery_sim::{HostId, RecordId, Time};
 
     #[test]
-    fn backends_come_and_go_by_their_checks_and_connections_stay() {
+    fn health_checks_mark_backends_and_open_connections_stay() {
         let [a, b] = [0, 1].map(|n| Address::new(HostId(n), 6443));
         let client = |n| Address::new(HostId(n), 1);
         let mut balancer = LoadBalancer::new([a, b]);
         let mut out = Outbox::new();
         out.open(Time::from_secs(1), RecordId(1));
-        let mut judge = |balancer: &mut LoadBalancer, backend, well| {
+        let mut report = |balancer: &mut LoadBalancer, backend, healthy| {
             balancer.handle(&Input::Check, &mut out);
-            balancer.handle(&Input::Probed(backend, well), &mut out);
+            balancer.handle(&Input::Probed(backend, healthy), &mut out);
         };
         let route = |balancer: &mut LoadBalancer, n| {
             balancer.route(client(n), |_| Attempt::Connected).ok().map(|(backend, _)| backend)
         };
         assert_eq!(route(&mut balancer, 9), None);
         for backend in [a, b, a, b] {
-            judge(&mut balancer, backend, true);
+            report(&mut balancer, backend, true);
         }
         assert_eq!(route(&mut balancer, 9), None, "unanswered checks count as failures");
         for _ in 0..2 {
@@ -200,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_connection_that_cannot_be_made_is_tried_elsewhere() {
+    fn failed_connection_is_retried_on_another_backend() {
         let backends = [0, 1, 2].map(|n| Address::new(HostId(n), 6443));
         let client = Address::new(HostId(9), 1);
         let mut balancer = LoadBalancer::new(backends);
@@ -212,8 +218,8 @@ mod tests {
             })
         };
         assert_eq!(route(Attempt::Refused), Ok((backends[1], Duration::default())));
-        assert_eq!(route(Attempt::Silent), Ok((backends[1], CONNECT_TIMEOUT)));
-        let nobody = balancer.clone().route(client, |_| Attempt::Silent);
-        assert_eq!(nobody, Err(CONNECT_TIMEOUT + CONNECT_TIMEOUT));
+        assert_eq!(route(Attempt::TimedOut), Ok((backends[1], CONNECT_TIMEOUT)));
+        let unreachable = balancer.clone().route(client, |_| Attempt::TimedOut);
+        assert_eq!(unreachable, Err(CONNECT_TIMEOUT + CONNECT_TIMEOUT));
     }
 }

@@ -6,15 +6,15 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::balancer::LoadBalancer;
-use super::cloud::Tenancy;
+use super::cloud::CloudState;
 use super::config::{Config, Ground, Machine, Style};
-use super::etcd_hosts::StoreHost;
+use super::etcd_hosts::EtcdHost;
 use super::event::Event;
-use super::outside::Outside;
-use super::place::{Component, Places, port};
+use super::external_clients::Outside;
 use super::process::Slot;
 use super::run::Outboxes;
 use super::throttled::Throttled;
+use super::topology::{Component, Topology, port};
 use super::{Cluster, Engine, Installer, Sink, addons, static_pods};
 use orrery_api::types::{HostIp, ResourceList, Taint};
 use orrery_api::{Format, List, Quantity, Str, StrMap};
@@ -24,7 +24,7 @@ use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
 use orrery_kubelet::cri::{Plugins, Runtime};
 use orrery_kubelet::standin::Profile;
-use orrery_machines::{self as machines, About};
+use orrery_machines::{self as machines, MachineInfo};
 use orrery_network::{Cidr, Network};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
@@ -37,18 +37,18 @@ const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 impl Cluster {
     /// Creates the machines of `config` and powers them on.
     pub fn new(config: Config, sink: &mut impl Sink) -> Self {
-        let places = Places::new(&config);
+        let topology = Topology::new(&config);
         let rng = Rng::new(config.seed);
         let mut network = Network::new(config.costs.network.clone());
-        for host in places.hosts() {
-            network.add_host(rng.split(&format!("wires of {}", places.name(host))));
+        for host in topology.hosts() {
+            network.add_host(rng.split(&format!("wires of {}", topology.name(host))));
         }
         let masters = usize::from(config.masters);
-        let hosts = places.hosts().count();
-        let backends = (0..config.masters).map(|at| places.address(Component::Apiserver(at)));
+        let hosts = topology.hosts().count();
+        let backends = (0..config.masters).map(|at| topology.address(Component::Apiserver(at)));
         let balancer = LoadBalancer::new(backends.collect::<Vec<_>>());
-        let balancer_address = Address::new(places.balancer(), port::APISERVER);
-        let terminal = Terminal::new(balancer_address, hosts_file(&places));
+        let balancer_address = Address::new(topology.balancer(), port::APISERVER);
+        let terminal = Terminal::new(balancer_address, hosts_file(&topology));
         let mut cluster = Self {
             now: config.start,
             rng,
@@ -58,13 +58,13 @@ impl Cluster {
             queue: Queue::new(),
             network,
             throttled: Throttled::new(),
-            told: etcd::Told::default(),
-            breaking: Vec::new(),
+            last_recorded: etcd::RecordWatermark::default(),
+            pending_breaks: Vec::new(),
             held: VecMap::new(),
             etcd: vec![Slot::empty(); masters],
             disks: vec![None; masters],
-            stores: stores(&config),
-            left_data: VecMap::new(),
+            etcd_hosts: etcd_hosts(&config),
+            inactive_databases: VecMap::new(),
             tuning: etcd::Tuning::default(),
             apiservers: vec![Slot::empty(); masters],
             schedulers: vec![Slot::empty(); masters],
@@ -72,14 +72,14 @@ impl Cluster {
             kubelets: vec![Slot::empty(); hosts],
             proxies: vec![Slot::empty(); hosts],
             proxy_pods: VecMap::new(),
-            left_rules: vec![None; hosts],
+            stale_rules: vec![None; hosts],
             addons: vec![Slot::empty(); hosts],
-            claimed: VecMap::new(),
-            tenancy: Tenancy::begin(&config, &places),
-            waiting: Default::default(),
-            rested: vec![None; hosts],
+            announced_ips: VecMap::new(),
+            cloud_state: CloudState::new(&config, &topology),
+            pending_requests: Default::default(),
+            stopped_kubelets: vec![None; hosts],
             volumes: Map::new(),
-            heeded: VecMap::new(),
+            host_states: VecMap::new(),
             exercise: None,
             logs: super::LogStore::default(),
             stand_ins: Slot::empty(),
@@ -88,48 +88,50 @@ impl Cluster {
             terminal: Arc::new(terminal),
             outside: Outside::default(),
             outboxes: Outboxes::default(),
-            places: Arc::new(places),
+            topology: Arc::new(topology),
             config: Arc::new(config),
         };
-        cluster.switch_on(sink);
+        cluster.schedule_startup(sink);
         cluster
     }
 
     /// Schedules every component's start, with jitter because machines do not boot simultaneously.
-    fn switch_on(&mut self, sink: &mut impl Sink) {
-        let mut luck = self.rng.split("switching on");
-        let mut later =
-            |millis: u64| Duration::from_millis(millis) + luck.up_to(Duration::from_millis(300));
-        let (places, config) = (self.places.clone(), self.config.clone());
+    fn schedule_startup(&mut self, sink: &mut impl Sink) {
+        let mut rng = self.rng.split("switching on");
+        let mut jittered =
+            |millis: u64| Duration::from_millis(millis) + rng.up_to(Duration::from_millis(300));
+        let (topology, config) = (self.topology.clone(), self.config.clone());
         let start = self.now;
-        let mut at = |component, after| _ = self.queue.push(start + after, Event::Start(component));
+        let mut schedule =
+            |component, after| _ = self.queue.push(start + after, Event::Start(component));
         if config.style == Style::Etcd {
-            (0..config.founders()).for_each(|master| at(Component::Etcd(master), later(0)));
+            (0..config.founders())
+                .for_each(|master| schedule(Component::Etcd(master), jittered(0)));
             return self.start(Component::Terminal, RecordId::NONE, sink);
         }
-        for master in (0..config.masters).filter(|_| config.installer != Installer::Nobody) {
-            at(Component::Etcd(master), later(0));
-            at(Component::Apiserver(master), later(600));
-            at(Component::Scheduler(master), later(1000));
-            at(Component::ControllerManager(master), later(1000));
+        for master in (0..config.masters).filter(|_| config.installer != Installer::NotInstalled) {
+            schedule(Component::Etcd(master), jittered(0));
+            schedule(Component::Apiserver(master), jittered(600));
+            schedule(Component::Scheduler(master), jittered(1000));
+            schedule(Component::ControllerManager(master), jittered(1000));
         }
         let is_node = |host: &HostId| {
-            has_kubelet(&config, &places, *host)
-                && has_joined(&config, &places, *host)
-                && !is_spare(&config, &places, *host)
+            has_kubelet(&config, &topology, *host)
+                && has_joined(&config, &topology, *host)
+                && !is_spare(&config, &topology, *host)
         };
-        for host in places.hosts().filter(is_node) {
+        for host in topology.hosts().filter(is_node) {
             // The kubelet starts after the control plane, so it finds those processes running and
             // does not start them itself.
-            at(Component::Kubelet(host), later(1400));
+            schedule(Component::Kubelet(host), jittered(1400));
         }
         if config.style == Style::Bare {
-            at(Component::StandIns, later(500));
+            schedule(Component::StandIns, jittered(500));
         }
         if config.ground == Ground::Managed {
-            at(Component::Addons(places.master(0)), later(1600));
+            schedule(Component::Addons(topology.master(0)), jittered(1600));
         }
-        for host in places.hosts().filter(|host| is_spare(&config, &places, *host)) {
+        for host in topology.hosts().filter(|host| is_spare(&config, &topology, *host)) {
             self.network.set_up(host, false);
         }
         self.start(Component::LoadBalancer, RecordId::NONE, sink);
@@ -139,91 +141,92 @@ impl Cluster {
 
 /// Returns the initial host state of each etcd member. Members on spare machines join the existing
 /// cluster.
-fn stores(config: &Config) -> Vec<StoreHost> {
-    let store = |at| StoreHost { joins: at >= config.founders(), ..StoreHost::default() };
-    (0..config.masters).map(store).collect()
+fn etcd_hosts(config: &Config) -> Vec<EtcdHost> {
+    let etcd_host =
+        |at| EtcdHost { joins_existing: at >= config.founders(), ..EtcdHost::default() };
+    (0..config.masters).map(etcd_host).collect()
 }
 
 /// Returns the host names and addresses known to the user's machine.
-fn hosts_file(places: &Places) -> terminal::Hosts {
-    let host = |host| (places.name(host).clone(), places.ip(host).clone(), host);
-    let members = (0..places.masters()).map(|at| places.ip(places.master(at)).clone());
+fn hosts_file(topology: &Topology) -> terminal::Hosts {
+    let host = |host| (topology.name(host).clone(), topology.ip(host).clone(), host);
+    let members = (0..topology.masters()).map(|at| topology.ip(topology.master(at)).clone());
     terminal::Hosts {
-        own: places.person(),
-        all: places.hosts().map(host).collect(),
+        own: topology.user_host(),
+        all: topology.hosts().map(host).collect(),
         members: members.collect(),
     }
 }
 
 /// Returns whether a host has a full kubelet, as opposed to a stand-in or none.
-pub fn has_kubelet(config: &Config, places: &Places, host: HostId) -> bool {
-    let worker = !places.is_master(host) && host.0 < places.balancer().0;
+pub fn has_kubelet(config: &Config, topology: &Topology, host: HostId) -> bool {
+    let worker = !topology.is_master(host) && host.0 < topology.balancer().0;
     match config.style {
-        Style::Kubeadm => worker || places.is_master(host),
+        Style::Kubeadm => worker || topology.is_master(host),
         Style::BareControlPlane => worker,
         Style::Bare | Style::Etcd => false,
     }
 }
 
 /// Returns whether a host starts out joined, without needing `kubeadm join`.
-pub fn has_joined(config: &Config, places: &Places, host: HostId) -> bool {
-    config.installer != Installer::Nobody
-        && worker(config, places, host)
+pub fn has_joined(config: &Config, topology: &Topology, host: HostId) -> bool {
+    config.installer != Installer::NotInstalled
+        && worker(config, topology, host)
             .is_none_or(|worker| worker.has_joined || config.style != Style::Kubeadm)
 }
 
 /// Returns whether a host is a cloud instance that is not provisioned initially.
-pub fn is_spare(config: &Config, places: &Places, host: HostId) -> bool {
+pub fn is_spare(config: &Config, topology: &Topology, host: HostId) -> bool {
     config.ground != Ground::Own
-        && worker(config, places, host).is_some_and(|worker| worker.is_spare)
+        && worker(config, topology, host).is_some_and(|worker| worker.is_spare)
 }
 
 /// Returns the size of a host's disk in bytes.
-pub fn disk(config: &Config, places: &Places, host: HostId) -> u64 {
+pub fn disk_size(config: &Config, topology: &Topology, host: HostId) -> u64 {
     let size =
-        worker(config, places, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
+        worker(config, topology, host).map_or(Machine::new("").disk, |worker| worker.disk.clone());
     Quantity::parse(&size).map_or(0, |size| size.value().unsigned_abs())
 }
 
 /// Returns a host's container runtime.
-pub fn engine(config: &Config, places: &Places, host: HostId) -> Engine {
-    worker(config, places, host).map(|worker| worker.runtime).unwrap_or_default()
+pub fn engine(config: &Config, topology: &Topology, host: HostId) -> Engine {
+    worker(config, topology, host).map(|worker| worker.runtime).unwrap_or_default()
 }
 
 /// Returns the worker configuration of a host, if it is a worker.
-fn worker<'a>(config: &'a Config, places: &Places, host: HostId) -> Option<&'a Machine> {
-    let at = usize::from(host.0).checked_sub(usize::from(places.masters()))?;
+fn worker<'a>(config: &'a Config, topology: &Topology, host: HostId) -> Option<&'a Machine> {
+    let at = usize::from(host.0).checked_sub(usize::from(topology.masters()))?;
     config.workers.get(at)
 }
 
 /// Returns the control-plane endpoint URL. With several masters this is the load balancer, as
 /// configured for kubeadm.
-fn server(places: &Places) -> String {
-    let host = if places.masters() > 1 { places.balancer() } else { places.master(0) };
-    format!("https://{}:{}", places.ip(host), port::APISERVER)
+fn control_plane_endpoint(topology: &Topology) -> String {
+    let host = if topology.masters() > 1 { topology.balancer() } else { topology.master(0) };
+    format!("https://{}:{}", topology.ip(host), port::APISERVER)
 }
 
 /// Returns the description from which a machine's files are generated.
-pub fn about(config: &Config, places: &Places, host: HostId) -> About {
-    let masters: Vec<HostId> = (0..places.masters()).map(|at| places.master(at)).collect();
-    About {
-        name: places.name(host).clone(),
-        ip: places.ip(host).clone(),
-        master: masters.iter().position(|master| *master == host),
+pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> MachineInfo {
+    let masters: Vec<HostId> = (0..topology.masters()).map(|at| topology.master(at)).collect();
+    MachineInfo {
+        name: topology.name(host).clone(),
+        ip: topology.ip(host).clone(),
+        master_index: masters.iter().position(|master| *master == host),
         masters: masters
             .iter()
-            .map(|it| (places.name(*it).clone(), places.ip(*it).clone()))
+            .map(|it| (topology.name(*it).clone(), topology.ip(*it).clone()))
             .collect(),
-        server: server(places).into(),
-        pods: [10, 244, host.0 as u8],
-        installed: config.start,
+        server_url: control_plane_endpoint(topology).into(),
+        pod_prefix: [10, 244, host.0 as u8],
+        installed_at: config.start,
         version: config.version.clone(),
-        has_joined: has_joined(config, places, host),
+        has_joined: has_joined(config, topology, host),
         has_network: config.has_network,
-        is_rented: config.ground != Ground::Own,
+        is_cloud_instance: config.ground != Ground::Own,
         installer: config.installer,
-        runtime: engine(config, places, host),
-        luck: Rng::new(config.seed).split("keys"),
+        runtime: engine(config, topology, host),
+        rng: Rng::new(config.seed).split("keys"),
     }
 }
 
@@ -236,32 +239,33 @@ pub fn etcd(config: &Config) -> etcd::Settings {
 }
 
 /// Returns the settings of a master's apiserver.
-pub fn apiserver(config: &Config, places: &Places, at: u8) -> apiserver::Settings {
-    let advertised = (0..config.masters).map(|at| places.ip(places.master(at)).clone()).collect();
+pub fn apiserver(config: &Config, topology: &Topology, at: u8) -> apiserver::Settings {
+    let advertised =
+        (0..config.masters).map(|at| topology.ip(topology.master(at)).clone()).collect();
     let costs = config.costs.apiserver.clone();
-    let etcd = places.address(Component::Etcd(at));
+    let etcd = topology.address(Component::Etcd(at));
     let kubelet = |host| {
         let address = Address::new(host, port::KUBELET_API);
-        (places.ip(host).clone(), address)
+        (topology.ip(host).clone(), address)
     };
-    let nodes = places.hosts().filter(|host| *host < places.balancer()).map(kubelet).collect();
-    let own = places.master(at);
-    let host = (places.name(own).clone(), places.ip(own).clone());
-    let neighbours = [
+    let nodes = topology.hosts().filter(|host| *host < topology.balancer()).map(kubelet).collect();
+    let own = topology.master(at);
+    let host = (topology.name(own).clone(), topology.ip(own).clone());
+    let neighbors = [
         ("controller-manager", Component::ControllerManager(at)),
         ("scheduler", Component::Scheduler(at)),
     ];
-    let neighbours =
-        neighbours.map(|(name, component)| (Str::new_static(name), places.address(component)));
+    let neighbors =
+        neighbors.map(|(name, component)| (Str::new_static(name), topology.address(component)));
     let own = apiserver::Settings::new(etcd, advertised);
-    let master = || about(config, places, places.master(0));
+    let master = || machine_info(config, topology, topology.master(0));
     let addons = if config.has_dns { addons::all(&master()) } else { List::default() };
-    apiserver::Settings { host, costs, nodes, neighbours: neighbours.into(), addons, ..own }
+    apiserver::Settings { host, costs, nodes, neighbours: neighbors.into(), addons, ..own }
 }
 
 /// Returns the configuration of a master's scheduler.
-pub fn scheduler(config: &Config, places: &Places, at: u8) -> scheduler::Config {
-    let host = places.name(places.master(at)).clone();
+pub fn scheduler(config: &Config, topology: &Topology, at: u8) -> scheduler::Config {
+    let host = topology.name(topology.master(at)).clone();
     let costs = config.costs.scheduler.clone();
     scheduler::Config { costs, ..scheduler::Config::on(host) }
 }
@@ -278,8 +282,8 @@ pub fn controllers(config: &Config) -> controllers::Config {
 }
 
 /// Returns the configuration of a host's kubelet.
-pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Config {
-    let master = places.is_master(host);
+pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::Config {
+    let master = topology.is_master(host);
     let machine = match master {
         true => Machine { cpu: "2".into(), memory: "4Gi".into(), ..Machine::new("") },
         false => config.workers[usize::from(host.0) - usize::from(config.masters)].clone(),
@@ -297,14 +301,18 @@ pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Confi
         });
     }
     kubelet::Config {
-        name: places.name(host).clone(),
-        address: places.ip(host).clone(),
+        name: topology.name(host).clone(),
+        address: topology.ip(host).clone(),
         pod_network: [10, 244, host.0 as u8],
         labels,
         annotations: StrMap::default(),
         taints: taints.into(),
         capacity: capacity(&machine),
-        static_pods: if master { static_pods::on(config, places, host) } else { List::default() },
+        static_pods: if master {
+            static_pods::for_master(config, topology, host)
+        } else {
+            List::default()
+        },
         processes: if master { &static_pods::PROCESSES } else { &[] },
         is_external: config.ground != Ground::Own,
         restarts: kubelet::Waits::USUAL,
@@ -314,10 +322,10 @@ pub fn kubelet(config: &Config, places: &Places, host: HostId) -> kubelet::Confi
 }
 
 /// Returns the node information for a host's kube-proxy.
-pub fn proxied(places: &Places, host: HostId) -> proxy::Node {
+pub fn proxy_node(topology: &Topology, host: HostId) -> proxy::Node {
     proxy::Node {
-        name: places.name(host).clone(),
-        ip: places.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED),
+        name: topology.name(host).clone(),
+        ip: topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED),
         zone: Str::default(),
         pods: Some(Cidr::new([10, 244, 0, 0].into(), 16)),
         services: Cidr::new([10, 96, 0, 0].into(), 12),
@@ -342,12 +350,12 @@ pub fn runtime(config: &kubelet::Config, cluster: &Config) -> Runtime {
 }
 
 /// Returns the node profiles of a bare cluster.
-pub fn profiles(config: &Config, places: &Places) -> Vec<Profile> {
-    let workers = config.workers.iter().zip(places.workers()).zip(1..);
+pub fn profiles(config: &Config, topology: &Topology) -> Vec<Profile> {
+    let workers = config.workers.iter().zip(topology.workers()).zip(1..);
     let profile = |((machine, host), number): ((&Machine, HostId), u32)| Profile {
         name: machine.name.clone(),
         number,
-        host_ips: [HostIp { ip: places.ip(host).clone(), ..HostIp::default() }].into(),
+        host_ips: [HostIp { ip: topology.ip(host).clone(), ..HostIp::default() }].into(),
         labels: machine.labels.iter().cloned().collect(),
         taints: taints(machine).into(),
         allocatable: capacity(machine),

@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-pub use super::deed::{MemberDeed, MessageDeed};
-use super::place::Component;
+pub use super::etcd_actions::{MemberAction, MessageAction};
+use super::topology::Component;
 use orrery_api::HttpRequest;
 use orrery_etcd::Tuning;
 
@@ -90,7 +90,7 @@ pub enum Command {
         /// The master's name.
         host: String,
         /// The action to apply.
-        deed: MemberDeed,
+        deed: MemberAction,
     },
     /// Sets the election timers of all running members, either to fire together, which splits the
     /// vote, or staggered.
@@ -115,12 +115,12 @@ pub enum Command {
         /// The message's queue sequence number.
         number: u64,
         /// The action to apply.
-        deed: MessageDeed,
+        deed: MessageAction,
     },
     /// Starts, reveals or ends a troubleshooting drill.
     Drill {
         /// The action to apply.
-        deed: super::DrillDeed,
+        deed: super::DrillAction,
     },
     /// Terminates the containers of running pods.
     Finish {
@@ -177,15 +177,15 @@ impl fmt::Display for Command {
                 let groups: Vec<String> = groups.iter().map(|group| group.join(",")).collect();
                 write!(f, "partition {}", groups.join(" "))
             }
-            Self::Member { host, deed } => write!(f, "etcd {host} {deed}"),
+            Self::Member { host, deed: action } => write!(f, "etcd {host} {action}"),
             Self::Timers { aligned: true } => f.write_str("timers align"),
             Self::Timers { aligned: false } => f.write_str("timers spread"),
             Self::Tune { tuning } => write!(f, "etcd-flags{tuning}"),
             Self::Restore { directory } => write!(f, "restore {directory}"),
-            Self::Message { number, deed } => write!(f, "message {number} {deed}"),
+            Self::Message { number, deed: action } => write!(f, "message {number} {action}"),
             Self::Mend { a, b } => write!(f, "mend {a} {b}"),
             Self::Isolate { host } => write!(f, "isolate {host}"),
-            Self::Drill { deed } => write!(f, "drill {deed}"),
+            Self::Drill { deed: action } => write!(f, "drill {action}"),
             Self::MendAll => f.write_str("mend all"),
             Self::Finish { prefix, code } => write!(f, "finish {prefix} exit={code}"),
             Self::Http { request, .. } => {

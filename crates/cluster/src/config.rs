@@ -48,7 +48,7 @@ pub struct Config {
 }
 
 /// The images on the machines where the drills were recorded.
-const DRILLED: [&str; 3] = [
+const DRILL_IMAGES: [&str; 3] = [
     "busybox:1.37",
     "registry.k8s.io/coredns/coredns:v1.14.2",
     "registry.k8s.io/kube-proxy:v1.36.2",
@@ -168,13 +168,17 @@ impl Config {
     pub fn empty(seed: u64) -> Self {
         let mut config = Self::teaching(seed);
         config.workers.truncate(2);
-        Self { masters: 1, has_network: false, installer: Installer::Nobody, ..config }
+        Self { masters: 1, has_network: false, installer: Installer::NotInstalled, ..config }
     }
 
     /// Returns a manually installed cluster: the control plane runs as systemd services on machines
     /// that are not nodes.
     pub fn hard_way(seed: u64) -> Self {
-        Self { style: Style::BareControlPlane, installer: Installer::Hand, ..Self::teaching(seed) }
+        Self {
+            style: Style::BareControlPlane,
+            installer: Installer::Manual,
+            ..Self::teaching(seed)
+        }
     }
 
     /// Returns the cluster on which the troubleshooting drills were recorded.
@@ -185,7 +189,7 @@ impl Config {
             named: vec!["master-1".into()],
             workers: vec![worker],
             // The recorded machines already had every image they needed.
-            images: DRILLED.map(Str::new_static).into(),
+            images: DRILL_IMAGES.map(Str::new_static).into(),
             // The recorded machines were installed at 2026-12-23T17:02:20Z.
             start: Time::from_secs(1_798_045_340),
             ..Self::new(seed, 1, Style::Kubeadm)
@@ -234,7 +238,7 @@ impl Config {
 
     /// Returns the number of masters that have an etcd member from the start.
     pub fn founders(&self) -> u8 {
-        if self.installer == Installer::Nobody {
+        if self.installer == Installer::NotInstalled {
             return 1;
         }
         self.masters.saturating_sub(self.spares).max(1)
@@ -244,7 +248,7 @@ impl Config {
         if self.named.len() == usize::from(self.masters) {
             return self.named.clone().into();
         }
-        if self.installer == Installer::Hand {
+        if self.installer == Installer::Manual {
             return (0..self.masters).map(|n| format!("controller-{n}").into()).collect();
         }
         let name = match self.style {

@@ -1,9 +1,9 @@
 //! The event loop: dispatches one event at a time to its component.
 
 use super::event::{Event, Payload, Process, Timer};
-use super::place::{Component, port};
 use super::record::Record;
-use super::summary::{Said, Summary};
+use super::summary::{PayloadSummary, Summary};
+use super::topology::{Component, port};
 use super::{Cluster, Sink, balancer};
 use orrery_addons as addons;
 use orrery_apiserver as apiserver;
@@ -28,21 +28,24 @@ impl Cluster {
             Event::Packet(packet) => self.on_packet(*packet, sink),
             Event::Timer(process, timer, cause) => self.on_timer(process, timer, cause, sink),
             Event::Broken(broken, cause) => self.on_broken(broken, cause, sink),
-            Event::Turn(from, number) => self.on_turn(from, number, sink),
-            Event::GiveUp(from, to) => {
+            Event::ThrottleElapsed(from, number) => self.send_throttled(from, number, sink),
+            Event::StreamTimeout(from, to) => {
                 for broken in self.network.give_up(from, to) {
                     self.break_stream(now, broken, RecordId::NONE);
                 }
             }
             Event::Start(component) => self.start_service(component, RecordId::NONE, sink),
-            Event::Retry(host, unit, cause) => self.retry(host, unit, cause, sink),
+            Event::RestartService(host, unit, cause) => {
+                self.restart_failed_service(host, unit, cause, sink)
+            }
         }
         self.position += 1;
         true
     }
 
     fn on_packet(&mut self, packet: Packet<Payload>, sink: &mut impl Sink) {
-        let summary = Summary { from: packet.from, to: packet.to, said: Said::of(&packet.payload) };
+        let summary =
+            Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
         let cause = Causes::one(packet.cause);
         match self.network.arrive(self.now, &packet) {
             Arrival::Accepted => {
@@ -51,7 +54,7 @@ impl Cluster {
                     self.on_broken(broken, packet.cause, sink);
                 }
                 let record = self.record(cause, Record::Message(summary), sink);
-                if !self.answer_metrics(&packet, record, sink) {
+                if !self.serve_metrics(&packet, record, sink) {
                     self.receive(packet, record, sink);
                 }
             }
@@ -60,22 +63,28 @@ impl Cluster {
                 self.break_stream(self.now, Broken { end: packet.from, peer: packet.to }, record);
             }
             Arrival::Lost => _ = self.record(cause, Record::Lost(summary), sink),
-            Arrival::Stuck(give_up) => self.hold(packet, give_up),
+            Arrival::Stuck(give_up) => self.buffer_stalled(packet, give_up),
         }
     }
 
     /// Responds to a health probe for the process at `from`, which counts as healthy whenever it
     /// can respond.
-    fn tell_health(&mut self, from: Address, to: Address, cause: RecordId, sink: &mut impl Sink) {
+    fn respond_to_probe(
+        &mut self,
+        from: Address,
+        to: Address,
+        cause: RecordId,
+        sink: &mut impl Sink,
+    ) {
         let (sent, via, payload) = (self.now, Transport::Stream, Payload::Probed(true));
-        let answer = Packet { from, to, via, through: None, sent, cause, payload };
-        self.transmit(sent, answer, sink);
+        let response = Packet { from, to, via, through: None, sent, cause, payload };
+        self.transmit(sent, response, sink);
     }
 
     /// Delivers a packet to the component listening at its destination.
     // long: one arm per payload kind and receiver.
     fn receive(&mut self, packet: Packet<Payload>, record: RecordId, sink: &mut impl Sink) {
-        let Some(component) = self.places.component(packet.to) else { return };
+        let Some(component) = self.topology.component(packet.to) else { return };
         let from = packet.from;
         match (component, packet.payload) {
             (Component::Etcd(at), Payload::Peer(peer)) => {
@@ -100,7 +109,7 @@ impl Cluster {
                 self.run_apiserver(at, apiserver::Input::Well(from), record, sink);
             }
             (Component::Scheduler(_) | Component::ControllerManager(_), Payload::Probe(_)) => {
-                self.tell_health(packet.to, from, record, sink);
+                self.respond_to_probe(packet.to, from, record, sink);
             }
             (Component::Apiserver(at), Payload::StoreResponse(id, response)) => {
                 self.run_apiserver(at, apiserver::Input::Response(id, response), record, sink);
@@ -123,18 +132,18 @@ impl Cluster {
             (Component::Kubelet(host), Payload::ToNode(message))
                 if self.is_for_addons(host, &message) =>
             {
-                self.run_addons(host, addons::Input::Asked(from, message), record, sink);
+                self.run_addons(host, addons::Input::Request(from, message), record, sink);
             }
             (Component::Kubelet(host), Payload::ToNode(message)) => {
                 self.run_kubelet(host, kubelet::Input::Asked(from, message), record, sink);
             }
             (Component::Kubelet(host), Payload::FromNode(message)) => {
-                self.on_answer(host, message, record, sink);
+                self.on_node_response(host, message, record, sink);
             }
             (Component::Kubelet(host), Payload::ToClient(message))
                 if packet.to.port == port::KUBELET_API =>
             {
-                self.on_api_answer(host, &message, record, sink);
+                self.on_apiserver_response(host, &message, record, sink);
             }
             (Component::Kubelet(host), Payload::ToClient(message)) => {
                 self.run_kubelet(host, kubelet::Input::Message(message), record, sink);
@@ -158,7 +167,7 @@ impl Cluster {
                 self.run_terminal(terminal::Input::Changes(id, events), record, sink);
             }
             (Component::Outside, Payload::ToClient(message)) => {
-                self.hear_outside(packet.to, message);
+                self.receive_external(packet.to, message);
             }
             // No component sends any other combination.
             _ => {}
@@ -179,14 +188,14 @@ impl Cluster {
                 self.run_apiserver(at, apiserver::Input::Timer(timer), record, sink);
             }
             (Component::Scheduler(at), Timer::Scheduler(timer)) => {
-                let life = self.life(component);
+                let exits_before = self.exit_count(component);
                 self.run_scheduler(at, scheduler::Input::Timer(timer), record, sink);
-                self.follow_life(component, life, record, sink);
+                self.handle_self_exit(component, exits_before, record, sink);
             }
             (Component::ControllerManager(at), Timer::Controllers(timer)) => {
-                let life = self.life(component);
+                let exits_before = self.exit_count(component);
                 self.run_controllers(at, controllers::Input::Timer(timer), record, sink);
-                self.follow_life(component, life, record, sink);
+                self.handle_self_exit(component, exits_before, record, sink);
             }
             (Component::Kubelet(host), Timer::Kubelet(timer)) => {
                 self.run_kubelet(host, kubelet::Input::Timer(timer), record, sink);
@@ -212,8 +221,8 @@ impl Cluster {
 
     /// Schedules a broken-stream notification for one end at `at`, unless one is already pending.
     pub(super) fn break_stream(&mut self, at: Time, broken: Broken, cause: RecordId) {
-        if !self.breaking.contains(&broken) {
-            self.breaking.push(broken);
+        if !self.pending_breaks.contains(&broken) {
+            self.pending_breaks.push(broken);
             self.queue.push(at, Event::Broken(broken, cause));
         }
     }
@@ -221,8 +230,8 @@ impl Cluster {
     /// Notifies one end of a stream that it broke.
     fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut impl Sink) {
         let Broken { end, peer } = broken;
-        self.breaking.retain(|pending| *pending != broken);
-        let Some(component) = self.places.component(end) else { return };
+        self.pending_breaks.retain(|pending| *pending != broken);
+        let Some(component) = self.topology.component(end) else { return };
         let record = self.record(Causes::one(cause), Record::Broken { end, peer }, sink);
         self.balancer_mut().disconnected(end);
         match component {
@@ -265,7 +274,7 @@ impl Cluster {
                 };
                 self.run_terminal(input, record, sink);
             }
-            Component::Outside => self.cut_outside(end, record),
+            Component::Outside => self.disconnect_external(end, record),
         }
     }
 }

@@ -13,14 +13,14 @@ use serde::{Deserialize, Serialize};
 use super::{Cluster, Installer, Sink};
 use orrery_api::types::Node;
 use orrery_api::{Key, Resource};
-use orrery_machines::diagnosis::{self, Ailment, Finding};
+use orrery_machines::diagnosis::{self, Finding, ProblemKind};
 use orrery_machines::drills::{DRILLS, Drill};
-use orrery_machines::tools::{Deed, Outcome};
+use orrery_machines::tools::{Effect, ToolResult};
 use orrery_sim::{HostId, RecordId};
 
 /// A user action on a drill.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum DrillDeed {
+pub enum DrillAction {
     /// Injects a random fault.
     Any,
     /// Injects the named fault into the first eligible machine.
@@ -39,7 +39,7 @@ pub struct Exercise {
 
     /// Whether the user has revealed the fault.
     pub is_revealed: bool,
-    undoing: Vec<Deed>,
+    undo_effects: Vec<Effect>,
 }
 
 impl Cluster {
@@ -50,73 +50,86 @@ impl Cluster {
 
     /// Diagnoses a machine. An untouched machine has no findings.
     pub fn findings(&self, host: HostId) -> Vec<Finding> {
-        self.look_into(host, diagnosis::examine).unwrap_or_default()
+        self.inspect_machine(host, diagnosis::diagnose).unwrap_or_default()
     }
 
     /// Returns whether a machine has no faults, runs all its processes, and its node is ready.
     pub fn is_well(&self, host: HostId) -> bool {
         let node = || {
             self.collection(Resource::NODES)?
-                .get(&Key::new("", self.places.name(host)))?
+                .get(&Key::new("", self.topology.name(host)))?
                 .get::<Node>()
         };
         self.processes_on(host).into_iter().all(|component| self.is_running(component))
             && self
                 .kubelet(host)
                 .is_none_or(|it| it.cut_off().is_none() && node().is_some_and(Node::is_ready))
-            && self.findings(host).iter().all(|it| it.ailment == Ailment::NoEffect)
+            && self.findings(host).iter().all(|it| it.kind == ProblemKind::IgnoredFlag)
     }
 
-    pub(super) fn drill(&mut self, deed: &DrillDeed, record: RecordId, sink: &mut impl Sink) {
-        if *deed == DrillDeed::Reveal {
+    pub(super) fn drill(&mut self, action: &DrillAction, record: RecordId, sink: &mut impl Sink) {
+        if *action == DrillAction::Reveal {
             return self.exercise.iter_mut().for_each(|it| Arc::make_mut(it).is_revealed = true);
         }
         if let Some(last) = self.exercise.take().filter(|it| !self.is_well(it.host)) {
-            self.befall(last.host, last.undoing.clone(), record, sink);
+            self.apply_drill_effects(last.host, last.undo_effects.clone(), record, sink);
         }
-        let mut luck = self.rng.split(&format!("drill at {}", record.0));
-        let (first, lot) = match deed {
-            DrillDeed::Any => {
-                (luck.below(DRILLS.len() as u64) as usize, luck.below(1 << 16) as usize)
+        let mut rng = self.rng.split(&format!("drill at {}", record.0));
+        let (first, host_pick) = match action {
+            DrillAction::Any => {
+                (rng.below(DRILLS.len() as u64) as usize, rng.below(1 << 16) as usize)
             }
             _ => (0, 0),
         };
-        let is_meant = |drill: &&Drill| {
-            *deed == DrillDeed::Any || *deed == DrillDeed::Named(drill.name.to_owned())
+        let is_selected = |drill: &&Drill| {
+            *action == DrillAction::Any || *action == DrillAction::Named(drill.name.to_owned())
         };
-        for drill in DRILLS.iter().cycle().skip(first).take(DRILLS.len()).filter(is_meant) {
-            let Some(host) = self.victim(drill, lot) else { continue };
-            self.introduce(host);
-            if let Some([harm, undoing]) = self.look_into(host, |look| drill.deeds(look)).flatten()
+        for drill in DRILLS.iter().cycle().skip(first).take(DRILLS.len()).filter(is_selected) {
+            let Some(host) = self.pick_target(drill, host_pick) else { continue };
+            self.init_host_files(host);
+            if let Some([fault_effects, undo_effects]) =
+                self.inspect_machine(host, |ctx| drill.effects(ctx)).flatten()
             {
-                self.exercise = Some(Exercise { host, is_revealed: false, undoing }.into());
-                return self.befall(host, harm, record, sink);
+                self.exercise = Some(Exercise { host, is_revealed: false, undo_effects }.into());
+                return self.apply_drill_effects(host, fault_effects, record, sink);
             }
         }
     }
 
     /// Picks a machine that is eligible for a fault.
-    fn victim(&self, drill: &Drill, lot: usize) -> Option<HostId> {
-        let is_by_hand = drill.is_for_masters() && self.config.installer == Installer::Hand;
-        let fits = |host: &HostId| {
-            self.places.is_master(*host) == drill.is_for_masters()
+    fn pick_target(&self, drill: &Drill, host_pick: usize) -> Option<HostId> {
+        let is_manual_install =
+            drill.is_for_masters() && self.config.installer == Installer::Manual;
+        let is_eligible = |host: &HostId| {
+            self.topology.is_master(*host) == drill.is_for_masters()
                 && self.network.is_up(*host)
-                && (is_by_hand || self.kubelet(*host).is_some())
+                && (is_manual_install || self.kubelet(*host).is_some())
         };
-        let all: Vec<HostId> = self.places.hosts().filter(fits).collect();
-        all.get(lot.checked_rem(all.len())?).copied()
+        let all: Vec<HostId> = self.topology.hosts().filter(is_eligible).collect();
+        all.get(host_pick.checked_rem(all.len())?).copied()
     }
 
-    fn befall(&mut self, host: HostId, deeds: Vec<Deed>, record: RecordId, sink: &mut impl Sink) {
-        if let Some(files) = Arc::make_mut(&mut self.terminal).files_of(host) {
+    fn apply_drill_effects(
+        &mut self,
+        host: HostId,
+        effects: Vec<Effect>,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        if let Some(files) = Arc::make_mut(&mut self.terminal).host_files_mut(host) {
             files.now = self.now;
         }
-        self.carry_out_deeds(Outcome { deeds, ..Outcome::default() }, host, record, sink);
-        self.heed_files(record, sink);
+        self.apply_tool_effects(
+            ToolResult { effects, ..ToolResult::default() },
+            host,
+            record,
+            sink,
+        );
+        self.sync_host_files(record, sink);
     }
 }
 
-impl fmt::Display for DrillDeed {
+impl fmt::Display for DrillAction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Any => "any",
@@ -127,16 +140,16 @@ impl fmt::Display for DrillDeed {
     }
 }
 
-impl FromStr for DrillDeed {
+impl FromStr for DrillAction {
     type Err = String;
 
-    fn from_str(word: &str) -> Result<Self, String> {
+    fn from_str(token: &str) -> Result<Self, String> {
         let names = DRILLS.map(|drill| drill.name);
-        match word {
+        match token {
             "any" => Ok(Self::Any),
             "reveal" => Ok(Self::Reveal),
             "undo" => Ok(Self::Undo),
-            _ if names.contains(&word) => Ok(Self::Named(word.to_owned())),
+            _ if names.contains(&token) => Ok(Self::Named(token.to_owned())),
             _ => Err(format!("a drill is any, reveal, undo or one of {}", names.join(", "))),
         }
     }

@@ -7,8 +7,8 @@
 use std::sync::Arc;
 
 use super::config::Style;
-use super::deed::MemberDeed;
-use super::place::{Component, port};
+use super::etcd_actions::MemberAction;
+use super::topology::{Component, port};
 use super::{Cluster, Sink, bootstrap};
 use orrery_apiserver::Stored;
 use orrery_etcd::{self as etcd, Disk, Identity, Member, MemberInfo};
@@ -16,12 +16,12 @@ use orrery_sim::{Address, Duration, Fingerprint, HostId, RecordId, Rng};
 
 /// The state of an etcd member's host and disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct StoreHost {
+pub struct EtcdHost {
     /// Whether the member starts with `--initial-cluster-state=existing`, because its data
     /// directory was emptied after the cluster was bootstrapped.
-    pub joins: bool,
+    pub joins_existing: bool,
     /// The added latency of a disk sync.
-    pub sync_more: Duration,
+    pub extra_sync_latency: Duration,
     /// Whether the disk is full.
     pub is_full: bool,
     /// The number of the active database among those on the machine.
@@ -31,31 +31,32 @@ pub struct StoreHost {
 }
 
 /// The member list that a member starts with (`--initial-cluster`).
-type Known = Arc<[Arc<MemberInfo>]>;
+type MemberList = Arc<[Arc<MemberInfo>]>;
 
 impl Cluster {
     /// Starts the etcd member on a master, unless it has to join and no member was added for it.
     pub(super) fn start_etcd(&mut self, at: u8, rng: Rng, record: RecordId, sink: &mut impl Sink) {
         let n = usize::from(at);
-        let (disk, known) = match self.disks[n].take() {
-            None if self.stores[n].joins => match self.joining(at) {
-                Some(joining) => joining,
+        let (disk, members) = match self.disks[n].take() {
+            None if self.etcd_hosts[n].joins_existing => match self.join_state(at) {
+                Some(join_state) => join_state,
                 None => return,
             },
-            disk => (*disk.unwrap_or_default(), self.founders()),
+            disk => (*disk.unwrap_or_default(), self.initial_members()),
         };
         let id = if disk.id() == 0 { self.member_id(at) } else { disk.id() };
-        let own = Identity {
-            name: self.places.name(self.places.master(at)).clone(),
+        let identity = Identity {
+            name: self.topology.name(self.topology.master(at)).clone(),
             client_urls: vec![self.url(at, port::ETCD_CLIENT)],
         };
         let mut settings = bootstrap::etcd(&self.config).tuned(&self.tuning);
         settings.quota_bytes = self.etcd_quota(at).unwrap_or(settings.quota_bytes);
-        let member = Member::new((id, own), settings, known, disk, rng);
+        let member = Member::new((id, identity), settings, members, disk, rng);
         self.etcd[n].start(member);
         self.run_etcd(at, etcd::Input::Start, record, sink);
-        let StoreHost { sync_more, is_full, .. } = self.stores[n];
-        let slow = (sync_more > Duration::ZERO).then_some(etcd::Fault::SlowDisk(sync_more));
+        let EtcdHost { extra_sync_latency, is_full, .. } = self.etcd_hosts[n];
+        let slow = (extra_sync_latency > Duration::ZERO)
+            .then_some(etcd::Fault::SlowDisk(extra_sync_latency));
         let full = is_full.then_some(etcd::Fault::FullDisk(true));
         for fault in [slow, full].into_iter().flatten() {
             self.run_etcd(at, etcd::Input::Fault(fault), record, sink);
@@ -64,10 +65,12 @@ impl Cluster {
 
     /// Returns whether a master's data directory was emptied and no member was added for it. etcd
     /// then does not find itself in the member list and exits immediately.
-    pub(super) fn is_nobody(&self, component: Component) -> bool {
+    pub(super) fn is_unregistered_member(&self, component: Component) -> bool {
         let Component::Etcd(at) = component else { return false };
         let n = usize::from(at);
-        self.stores[n].joins && self.disks[n].is_none() && self.joining(at).is_none()
+        self.etcd_hosts[n].joins_existing
+            && self.disks[n].is_none()
+            && self.join_state(at).is_none()
     }
 
     /// Stops a member's process and keeps its data directory.
@@ -89,35 +92,35 @@ impl Cluster {
     }
 
     /// Returns the initial members: one on each master that is not a spare.
-    pub(super) fn founders(&self) -> Known {
-        let founder = |at| {
+    pub(super) fn initial_members(&self) -> MemberList {
+        let member = |at| {
             Arc::new(MemberInfo {
                 id: self.member_id(at),
-                name: self.places.name(self.places.master(at)).clone(),
+                name: self.topology.name(self.topology.master(at)).clone(),
                 peer_urls: vec![self.url(at, port::ETCD_PEER)],
                 client_urls: Vec::new(),
-                address: Some(Address::new(self.places.master(at), port::ETCD_PEER)),
+                address: Some(Address::new(self.topology.master(at), port::ETCD_PEER)),
                 is_learner: false,
             })
         };
-        (0..self.config.founders()).map(founder).collect()
+        (0..self.config.founders()).map(member).collect()
     }
 
     /// Returns the initial disk and member list of a joining member, if one was added for this
     /// master. Replaces the request that a starting etcd sends to its peers.
-    fn joining(&self, at: u8) -> Option<(Disk<Stored>, Known)> {
-        let own = Address::new(self.places.master(at), port::ETCD_PEER);
+    fn join_state(&self, at: u8) -> Option<(Disk<Stored>, MemberList)> {
+        let peer_address = Address::new(self.topology.master(at), port::ETCD_PEER);
         let running = self.etcd.iter().filter_map(|slot| slot.get());
         let newest = running.max_by_key(|member| member.state().applied)?;
         let membership = &newest.state().membership;
         let mut unstarted = membership.iter().filter(|member| !member.is_started());
-        let added = unstarted.find(|member| member.address == Some(own))?;
-        let known = membership.iter().cloned().collect();
-        Some((Disk::joining(added.id, newest.cluster()), known))
+        let added = unstarted.find(|member| member.address == Some(peer_address))?;
+        let members = membership.iter().cloned().collect();
+        Some((Disk::joining(added.id, newest.cluster()), members))
     }
 
     fn url(&self, at: u8, port: u16) -> etcd::rpc::Text {
-        format!("https://{}:{port}", self.places.ip(self.places.master(at))).into()
+        format!("https://{}:{port}", self.topology.ip(self.topology.master(at))).into()
     }
 
     /// Returns the master whose etcd member, running or stopped, has this ID.
@@ -130,17 +133,23 @@ impl Cluster {
 
     /// Returns, per host, the actions that would undo the faults injected into etcd members and
     /// their disks.
-    pub fn troubled(&self) -> impl Iterator<Item = (HostId, MemberDeed)> {
-        (0..self.places.masters()).flat_map(move |at| {
-            let StoreHost { sync_more, is_full, .. } = self.stores[usize::from(at)];
-            let cures = [
-                (self.is_paused(Component::Etcd(at)), MemberDeed::Resume),
-                (sync_more > Duration::ZERO, MemberDeed::SlowDisk { micros: 0 }),
-                (is_full, MemberDeed::FullDisk { is_full: false }),
+    pub fn member_fault_fixes(&self) -> impl Iterator<Item = (HostId, MemberAction)> {
+        (0..self.topology.masters()).flat_map(move |at| {
+            let EtcdHost { extra_sync_latency, is_full, .. } = self.etcd_hosts[usize::from(at)];
+            let fixes = [
+                (self.is_paused(Component::Etcd(at)), MemberAction::Resume),
+                (extra_sync_latency > Duration::ZERO, MemberAction::SlowDisk { micros: 0 }),
+                (is_full, MemberAction::FullDisk { is_full: false }),
             ];
-            let needed = cures.into_iter().filter(|(is_needed, _)| *is_needed);
-            needed.map(move |(_, cure)| (self.places.master(at), cure))
+            let needed = fixes.into_iter().filter(|(is_needed, _)| *is_needed);
+            needed.map(move |(_, fix)| (self.topology.master(at), fix))
         })
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `member_fault_fixes`")]
+    pub fn troubled(&self) -> impl Iterator<Item = (HostId, MemberAction)> {
+        self.member_fault_fixes()
     }
 
     /// Returns whether a component is a paused etcd member.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::balancer;
-use super::place::Component;
+use super::topology::Component;
 use orrery_addons as addons;
 use orrery_api::rpc::{FromNode, ToClient, ToNode, ToServer};
 use orrery_apiserver::{self as apiserver, Stored};
@@ -27,13 +27,13 @@ pub enum Event {
     /// One end of a stream is notified that it broke; the record ID is the cause.
     Broken(Broken, RecordId),
     /// A throttled request, identified by sender and request ID, may be sent.
-    Turn(Address, u32),
+    ThrottleElapsed(Address, u32),
     /// A stalled stream times out at both ends, if it is still stalled.
-    GiveUp(Address, Address),
+    StreamTimeout(Address, Address),
     /// A process starts.
     Start(Component),
     /// systemd restarts a failed service, if it should still run.
-    Retry(HostId, Unit, RecordId),
+    RestartService(HostId, Unit, RecordId),
 }
 
 /// One run of a component, from start to stop. Timers from an earlier run are ignored.

@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::place::Component;
+use super::topology::Component;
 use super::{Cluster, Sink};
 use orrery_api::Str;
 use orrery_kubelet as kubelet;
@@ -16,11 +16,11 @@ use orrery_sim::{HostId, RecordId, Time};
 
 impl Cluster {
     /// Returns the number of times a process has exited on its own.
-    pub(super) fn life(&self, component: Component) -> u32 {
+    pub(super) fn exit_count(&self, component: Component) -> u32 {
         match component {
-            Component::Scheduler(at) => {
-                self.schedulers[usize::from(at)].get().map_or(0, orrery_scheduler::Scheduler::life)
-            }
+            Component::Scheduler(at) => self.schedulers[usize::from(at)]
+                .get()
+                .map_or(0, orrery_scheduler::Scheduler::incarnation),
             Component::ControllerManager(at) => {
                 self.managers[usize::from(at)].get().map_or(0, orrery_controllers::Manager::life)
             }
@@ -29,24 +29,25 @@ impl Cluster {
     }
 
     /// Fails a process's container if its exit count differs from `before`.
-    pub(super) fn follow_life(
+    pub(super) fn handle_self_exit(
         &mut self,
         component: Component,
         before: u32,
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let Some(name) = component.static_pod().filter(|_| self.life(component) != before) else {
+        let Some(name) = component.static_pod().filter(|_| self.exit_count(component) != before)
+        else {
             return;
         };
-        let Some(started) = self.container_since(component, name) else { return };
+        let Some(started) = self.container_start_time(component, name) else { return };
         let failure = components::lease_lost(name, started, self.now);
         self.fail_container(component, failure, record, sink);
         debug_assert!(!self.is_running(component), "{name} has exited");
     }
 
     /// Terminates the etcd member on a machine whose disk is full, because it cannot write its log.
-    pub(super) fn end_etcd_without_room(
+    pub(super) fn fail_etcd_on_full_disk(
         &mut self,
         host: HostId,
         record: RecordId,
@@ -60,9 +61,10 @@ impl Cluster {
                 self.start_service(member, record, sink);
             }
             Some((member, None)) => {
-                let ran = self.container_since(member, "etcd").map(|since| self.now.since(since));
+                let ran =
+                    self.container_start_time(member, "etcd").map(|since| self.now.since(since));
                 let flags = self.launch(host, "etcd").map(|(launch, _)| launch.flags());
-                let failure = components::no_room(&flags.unwrap_or_default());
+                let failure = components::etcd_disk_full(&flags.unwrap_or_default());
                 let failure = Failure { after: ran.unwrap_or_default(), ..failure };
                 self.fail_container(member, failure, record, sink);
             }
@@ -79,17 +81,17 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let Some(name) = component.static_pod() else { return };
-        let host = self.places.address(component).host;
+        let host = self.topology.address(component).host;
         let (name, failure) = (Str::new_static(name), Arc::new(failure));
         self.run_kubelet(host, kubelet::Input::Failure { name, failure }, record, sink);
         self.stop(component, record, sink);
     }
 
     /// Returns the start time of a process's running container, if a kubelet knows of one.
-    pub(super) fn container_since(&self, component: Component, name: &str) -> Option<Time> {
-        let host = self.places.address(component).host;
+    pub(super) fn container_start_time(&self, component: Component, name: &str) -> Option<Time> {
+        let host = self.topology.address(component).host;
         let kubelet = self.kubelets[usize::from(host.0)].get()?;
-        let mut all = kubelet.seen().flat_map(|seen| seen.containers());
+        let mut all = kubelet.seen().flat_map(|pod| pod.containers());
         let run = all.find(|run| run.name == name && run.is_running())?;
         run.times().map(|(started, _)| started)
     }

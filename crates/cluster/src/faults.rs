@@ -5,18 +5,18 @@
 
 use std::sync::Arc;
 
-use super::deed::{MemberDeed, MessageDeed};
+use super::etcd_actions::{MemberAction, MessageAction};
 use super::event::{Event, Payload};
-use super::place::Component;
 use super::record::Record;
-use super::summary::{Said, Summary};
+use super::summary::{PayloadSummary, Summary};
+use super::topology::Component;
 use super::{Cluster, Sink};
 use orrery_etcd::{self as etcd, Disk, Tuning};
 use orrery_network::{Action, Ends, Packet, Rule};
 use orrery_sim::{Causes, Duration, HostId, RecordId, Time, VecSet};
 
 /// The downtime of a crashed machine.
-const CRASH: Duration = Duration::from_secs(1);
+const CRASH_DOWNTIME: Duration = Duration::from_secs(1);
 /// The offset between staggered election timers, in ticks.
 const SPREAD_TICKS: u64 = 3;
 
@@ -27,49 +27,49 @@ impl Cluster {
     }
 
     /// Applies an action to the etcd member on a host.
-    pub(super) fn befall_member(
+    pub(super) fn apply_member_action(
         &mut self,
         host: HostId,
-        deed: MemberDeed,
+        action: MemberAction,
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let Some(at) = u8::try_from(host.0).ok().filter(|_| self.places.is_master(host)) else {
+        let Some(at) = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host)) else {
             return;
         };
         let (n, component) = (usize::from(at), Component::Etcd(at));
-        let fault = match deed {
-            MemberDeed::Pause => etcd::Fault::Pause,
-            MemberDeed::Resume => etcd::Fault::Resume,
-            MemberDeed::TimeOut => etcd::Fault::TimeOut,
-            MemberDeed::CorruptData => etcd::Fault::CorruptData,
-            MemberDeed::SlowDisk { micros } => {
-                self.stores[n].sync_more = Duration::from_micros(micros);
-                etcd::Fault::SlowDisk(self.stores[n].sync_more)
+        let fault = match action {
+            MemberAction::Pause => etcd::Fault::Pause,
+            MemberAction::Resume => etcd::Fault::Resume,
+            MemberAction::TimeOut => etcd::Fault::TimeOut,
+            MemberAction::CorruptData => etcd::Fault::CorruptData,
+            MemberAction::SlowDisk { micros } => {
+                self.etcd_hosts[n].extra_sync_latency = Duration::from_micros(micros);
+                etcd::Fault::SlowDisk(self.etcd_hosts[n].extra_sync_latency)
             }
-            MemberDeed::FullDisk { is_full } => {
-                self.stores[n].is_full = is_full;
+            MemberAction::FullDisk { is_full } => {
+                self.etcd_hosts[n].is_full = is_full;
                 etcd::Fault::FullDisk(is_full)
             }
-            MemberDeed::Crash => {
+            MemberAction::Crash => {
                 if self.is_running(component) {
-                    self.stores[n].loses_unsynced = true;
+                    self.etcd_hosts[n].loses_unsynced = true;
                     self.stop(component, record, sink);
-                    self.queue.push(self.now + CRASH, Event::Start(component));
+                    self.queue.push(self.now + CRASH_DOWNTIME, Event::Start(component));
                 }
                 return;
             }
-            MemberDeed::CorruptSnapshot => {
+            MemberAction::CorruptSnapshot => {
                 self.stop(component, record, sink);
                 if let Some(disk) = &mut self.disks[n] {
                     disk.corrupt();
                 }
                 return;
             }
-            MemberDeed::Wipe => {
+            MemberAction::Wipe => {
                 self.stop(component, record, sink);
                 self.disks[n] = None;
-                self.stores[n].joins = true;
+                self.etcd_hosts[n].joins_existing = true;
                 return;
             }
         };
@@ -83,7 +83,7 @@ impl Cluster {
         // All members get the same time for their next tick.
         let at = self.now + Duration::from_millis(10);
         let ticks = self.tuning.election_ticks();
-        for master in 0..self.places.masters() {
+        for master in 0..self.topology.masters() {
             let spread = if aligned { 0 } else { SPREAD_TICKS * u64::from(master) };
             let fault = etcd::Fault::Timers(at, ticks + spread);
             if self.is_running(Component::Etcd(master)) {
@@ -96,25 +96,28 @@ impl Cluster {
     /// plane is restarted because its caches belong to the old history.
     pub(super) fn restore_etcd(&mut self, directory: &str, record: RecordId, sink: &mut impl Sink) {
         let Some(backup) = self.terminal.backup(directory) else { return };
-        let founders = self.founders();
-        let disk = |member: &Arc<etcd::MemberInfo>| Disk::restored(member.id, &founders, &backup);
-        let Ok(disks) = founders.iter().map(disk).collect::<Result<Vec<_>, _>>() else { return };
-        let masters = 0..self.places.masters();
-        let of_master = |at| self.processes_on(self.places.master(at));
-        let is_of_node = |component: &Component| matches!(component, Component::Kubelet(_));
-        let all: Vec<Component> = masters.flat_map(of_master).filter(|c| !is_of_node(c)).collect();
+        let initial_members = self.initial_members();
+        let disk =
+            |member: &Arc<etcd::MemberInfo>| Disk::restored(member.id, &initial_members, &backup);
+        let Ok(disks) = initial_members.iter().map(disk).collect::<Result<Vec<_>, _>>() else {
+            return;
+        };
+        let masters = 0..self.topology.masters();
+        let of_master = |at| self.processes_on(self.topology.master(at));
+        let is_kubelet = |component: &Component| matches!(component, Component::Kubelet(_));
+        let all: Vec<Component> = masters.flat_map(of_master).filter(|c| !is_kubelet(c)).collect();
         for component in &all {
             self.stop(*component, record, sink);
         }
-        self.told = etcd::Told { revision: backup.status().revision, index: 0 };
+        self.last_recorded = etcd::RecordWatermark { revision: backup.status().revision, index: 0 };
         // Members that were added later belonged to the old cluster.
         for at in usize::from(self.config.founders())..self.disks.len() {
             self.disks[at] = None;
-            self.stores[at].joins = true;
+            self.etcd_hosts[at].joins_existing = true;
         }
         for (at, disk) in disks.into_iter().enumerate() {
             self.disks[at] = Some(Box::new(disk));
-            self.stores[at].joins = false;
+            self.etcd_hosts[at].joins_existing = false;
         }
         for component in all {
             let wait = if matches!(component, Component::Etcd(_)) { 0 } else { 3 };
@@ -123,7 +126,7 @@ impl Cluster {
     }
 
     /// Adds packet loss and delay to a link.
-    pub(super) fn worsen(
+    pub(super) fn degrade_link(
         &mut self,
         (a, b): (HostId, HostId),
         loss_per_million: u32,
@@ -146,7 +149,7 @@ impl Cluster {
             return;
         }
         self.tuning = tuning;
-        for master in 0..self.places.masters() {
+        for master in 0..self.topology.masters() {
             if self.is_running(Component::Etcd(master)) {
                 let fault = etcd::Fault::Tune(tuning);
                 self.run_etcd(master, etcd::Input::Fault(fault), record, sink);
@@ -157,7 +160,7 @@ impl Cluster {
     /// Cuts every link between hosts of different groups and restores cut links within a group.
     pub(super) fn partition(&mut self, groups: &[Vec<String>], sink: &mut impl Sink) {
         let hosts = |group: &Vec<String>| -> VecSet<HostId> {
-            group.iter().filter_map(|name| self.places.host(name)).collect()
+            group.iter().filter_map(|name| self.topology.host(name)).collect()
         };
         let groups: Vec<VecSet<HostId>> = groups.iter().map(hosts).collect();
         let within = |rule: &Rule| {
@@ -166,7 +169,7 @@ impl Cluster {
             });
             pairs.any(|(a, b)| a != b && rule.ends.covers(a, b))
         };
-        self.mend(|rule| rule.action == Action::Cut && within(rule), sink);
+        self.restore_links(|rule| rule.action == Action::Cut && within(rule), sink);
         for (n, group) in groups.iter().enumerate() {
             for (a, other) in group.iter().flat_map(|a| groups[n + 1..].iter().map(move |g| (a, g)))
             {
@@ -179,34 +182,34 @@ impl Cluster {
     }
 
     /// Applies an action to a message between members.
-    pub(super) fn befall_message(
+    pub(super) fn apply_message_action(
         &mut self,
         number: u64,
-        deed: MessageDeed,
+        action: MessageAction,
         record: RecordId,
         sink: &mut impl Sink,
     ) {
         let Some((at, packet)) = self.take_message(number) else { return };
-        match deed {
-            MessageDeed::Deliver => self.send_on(self.now, packet),
-            MessageDeed::Hold => _ = self.held.insert(number, packet),
-            MessageDeed::Drop => {
-                let said = Said::of(&packet.payload);
-                let summary = Summary { from: packet.from, to: packet.to, said };
+        match action {
+            MessageAction::Deliver => self.requeue_packet(self.now, packet),
+            MessageAction::Hold => _ = self.held.insert(number, packet),
+            MessageAction::Drop => {
+                let content = PayloadSummary::of(&packet.payload);
+                let summary = Summary { from: packet.from, to: packet.to, said: content };
                 let causes = Causes::with(packet.cause, &[record]);
                 self.record(causes, Record::Lost(summary), sink);
             }
-            MessageDeed::Duplicate => {
-                self.send_on(at, packet.clone());
-                self.send_on(at, packet);
+            MessageAction::Duplicate => {
+                self.requeue_packet(at, packet.clone());
+                self.requeue_packet(at, packet);
             }
-            MessageDeed::Delay { micros } => {
-                self.send_on(at + Duration::from_micros(micros), packet);
+            MessageAction::Delay { micros } => {
+                self.requeue_packet(at + Duration::from_micros(micros), packet);
             }
         }
     }
 
-    fn send_on(&mut self, at: Time, packet: Box<Packet<Payload>>) {
+    fn requeue_packet(&mut self, at: Time, packet: Box<Packet<Payload>>) {
         self.queue.push(at.max(self.now), Event::Packet(packet));
     }
 
@@ -215,11 +218,11 @@ impl Cluster {
         if let Some(packet) = self.held.remove(&number) {
             return Some((self.now, packet));
         }
-        let is_it = |event: &Event| match event {
+        let is_peer_message = |event: &Event| match event {
             Event::Packet(packet) => matches!(packet.payload, Payload::Peer(_)),
             _ => false,
         };
-        self.queue.iter().find(|(_, seq, event)| *seq == number && is_it(event))?;
+        self.queue.iter().find(|(_, seq, event)| *seq == number && is_peer_message(event))?;
         match self.queue.take(number)? {
             (at, Event::Packet(packet)) => Some((at, packet)),
             _ => None,

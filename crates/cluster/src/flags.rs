@@ -13,9 +13,9 @@ use orrery_controllers as controllers;
 use orrery_etcd::Tuning;
 use orrery_kubelet as kubelet;
 use orrery_machines::components::{Flag, values};
-use orrery_machines::kubelet::Settings;
-use orrery_machines::launch::Launch;
-use orrery_machines::manifest::Visible;
+use orrery_machines::kubelet::KubeletSettings;
+use orrery_machines::launch::LaunchConfig;
+use orrery_machines::manifest::ContainerFs;
 use orrery_sim::{Duration, HostId, RecordId};
 use orrery_terminal::Files;
 
@@ -23,25 +23,25 @@ use orrery_terminal::Files;
 const PERIOD_MIN: Duration = Duration::from_millis(100);
 
 /// Overwrites `target` if the value was parsed successfully.
-fn set<T>(place: &mut T, value: Option<T>) {
+fn set<T>(target: &mut T, value: Option<T>) {
     if let Some(value) = value {
-        *place = value;
+        *target = value;
     }
 }
 
 impl Cluster {
     /// Returns a control-plane program's launch specification from its machine's possibly edited
     /// files, along with those files.
-    pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(Launch, &Files)> {
-        let (files, heeded) = (&self.terminal.host(host)?.files, self.heeded.get(&host)?);
-        Some((Launch::of(name, heeded.folder(), &heeded.units, files)?, files))
+    pub(super) fn launch(&self, host: HostId, name: &str) -> Option<(LaunchConfig, &Files)> {
+        let (files, state) = (&self.terminal.host(host)?.files, self.host_states.get(&host)?);
+        Some((LaunchConfig::find(name, state.manifest_dir(), &state.units, files)?, files))
     }
 
     /// Applies the flags of a master's apiserver to `settings`.
     pub(super) fn configure_apiserver(&mut self, at: u8, settings: &mut apiserver::Settings) {
-        let host = self.places.master(at);
+        let host = self.topology.master(at);
         let Some((launch, files)) = self.launch(host, "kube-apiserver") else { return };
-        let visible = Visible { pod: &launch.pod, files };
+        let visible = ContainerFs { pod: &launch.pod, files };
         let (authorizers, mut log) = (vec!["AlwaysAllow".into()], None);
         let mut options = Options { authorizers, enabled: Vec::new(), ..Options::default() };
         for Flag { name, value } in launch.flags() {
@@ -53,7 +53,9 @@ impl Cluster {
                 "service-cluster-ip-range" => {
                     set(&mut options.services, value.split(',').find_map(Range::parse))
                 }
-                "service-node-port-range" => set(&mut options.node_ports, values::ports(&value)),
+                "service-node-port-range" => {
+                    set(&mut options.node_ports, values::parse_port_range(&value))
+                }
                 "default-not-ready-toleration-seconds" => {
                     set(&mut options.tolerations[0], value.parse().ok())
                 }
@@ -73,14 +75,14 @@ impl Cluster {
             }
         }
         settings.options = options.into();
-        self.heeded.entry(host).or_default().audit_log = log.map(Str::from);
+        self.host_states.entry(host).or_default().audit_log = log.map(Str::from);
     }
 
     /// Applies the flags of a master's controller manager to `config`.
     pub(super) fn configure_controllers(&self, at: u8, config: &mut controllers::Config) {
-        let launch = self.launch(self.places.master(at), "kube-controller-manager");
+        let launch = self.launch(self.topology.master(at), "kube-controller-manager");
         for Flag { name, value } in launch.iter().flat_map(|(launch, _)| launch.flags()) {
-            let time = parse_duration(&value).ok();
+            let duration = parse_duration(&value).ok();
             match name.as_str() {
                 "controllers" => {
                     let all = controllers::Name::all();
@@ -89,10 +91,10 @@ impl Cluster {
                 }
                 "allocate-node-cidrs" if value == "false" => config.node_cidrs = None,
                 "node-monitor-period" => {
-                    set(&mut config.node_monitor_period, time.map(|it| it.max(PERIOD_MIN)))
+                    set(&mut config.node_monitor_period, duration.map(|it| it.max(PERIOD_MIN)))
                 }
-                "node-monitor-grace-period" => set(&mut config.node_monitor_grace_period, time),
-                "node-startup-grace-period" => set(&mut config.node_startup_grace_period, time),
+                "node-monitor-grace-period" => set(&mut config.node_monitor_grace_period, duration),
+                "node-startup-grace-period" => set(&mut config.node_startup_grace_period, duration),
                 "large-cluster-size-threshold" => set(&mut config.large_zone, value.parse().ok()),
                 "terminated-pod-gc-threshold" => {
                     config.finished_pods_max =
@@ -107,42 +109,43 @@ impl Cluster {
     pub(super) fn configure_kubelet(
         &self,
         host: HostId,
-        settings: Settings,
+        settings: KubeletSettings,
         config: &mut kubelet::Config,
     ) {
-        (config.static_pods, config.is_external) = (self.manifests(host), settings.is_external);
-        config.restarts = settings.restarts;
+        (config.static_pods, config.is_external) =
+            (self.manifests(host), settings.has_external_cloud_provider);
+        config.restarts = settings.backoff;
         for (key, value) in settings.labels {
             config.labels = config.labels.clone().with(key, value);
         }
-        let most = settings.pods_max.map(|most| Quantity::new(most, Format::DecimalSi));
-        let amount = |(name, usual): (&Str, Quantity)| {
-            (name.clone(), most.filter(|_| name == "pods").unwrap_or(usual))
+        let max_pods = settings.pods_max.map(|max_pods| Quantity::new(max_pods, Format::DecimalSi));
+        let amount = |(name, default): (&Str, Quantity)| {
+            (name.clone(), max_pods.filter(|_| name == "pods").unwrap_or(default))
         };
         config.capacity = config.capacity.iter().map(amount).collect();
     }
 
     /// Returns `--quota-backend-bytes` of a master's etcd, if set.
     pub(super) fn etcd_quota(&self, at: u8) -> Option<u64> {
-        let flags = self.launch(self.places.master(at), "etcd")?.0.flags();
+        let flags = self.launch(self.topology.master(at), "etcd")?.0.flags();
         let flag = flags.iter().rfind(|flag| flag.name == "quota-backend-bytes")?;
         flag.value.parse().ok().filter(|bytes| *bytes > 0)
     }
 
     /// Applies the user's etcd tuning to the running members and writes it to their files.
-    pub(super) fn turn_dials(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn set_tuning(&mut self, tuning: Tuning, record: RecordId, sink: &mut impl Sink) {
         let before = self.tuning;
         self.tune(tuning, record, sink);
-        for at in 0..self.places.masters() {
-            self.write_tuning(self.places.master(at), before);
-            self.reload_units(self.places.master(at));
+        for at in 0..self.topology.masters() {
+            self.write_tuning(self.topology.master(at), before);
+            self.reload_units(self.topology.master(at));
         }
-        self.heed_files(record, sink);
+        self.sync_host_files(record, sink);
     }
 
     /// Returns the Raft tuning in a master's etcd flags, if it differs from the current one. Tuning
     /// set on one member applies to all.
-    pub(super) fn tuned(&self, host: HostId) -> Option<Tuning> {
+    pub(super) fn tuning_from_flags(&self, host: HostId) -> Option<Tuning> {
         let mut tuning = self.tuning;
         for Flag { name, value } in self.launch(host, "etcd")?.0.flags() {
             match name.as_str() {
@@ -174,7 +177,7 @@ impl Cluster {
         {
             let Some((launch, files)) = self.launch(host, "etcd") else { return };
             let text = launch.with_flag(name, &value, files);
-            let files = Arc::make_mut(&mut self.terminal).files_of(host);
+            let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
             _ = files.map(|files| files.put(&launch.file, text.into()));
         }
     }

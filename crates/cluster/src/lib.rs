@@ -15,25 +15,24 @@ mod bootstrap;
 mod cloud;
 mod command;
 mod config;
-mod configuration;
-mod deed;
 mod dispatch;
 mod drill;
+mod etcd_actions;
 mod etcd_data;
 mod etcd_hosts;
 mod event;
 mod exits;
+mod external_clients;
 mod faults;
 mod flags;
-mod folders;
-mod leaving;
-mod life;
+mod host_config;
+mod host_path;
+mod kubeadm_reset;
+mod lifecycle;
 mod logins;
 mod logs;
 mod metrics;
 mod origin;
-mod outside;
-mod place;
 pub mod portable;
 mod process;
 mod record;
@@ -43,16 +42,17 @@ mod session;
 mod static_pods;
 mod summary;
 mod throttled;
+mod topology;
 mod traffic;
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use balancer::LoadBalancer;
-use cloud::Tenancy;
-use configuration::Heeded;
-use etcd_hosts::StoreHost;
+use cloud::CloudState;
+use etcd_hosts::EtcdHost;
 use event::Event;
+use host_config::HostState;
 use orrery_addons::Addons;
 use orrery_api::types::Uid;
 use orrery_api::{Collection, Str};
@@ -72,25 +72,25 @@ use process::Slot;
 use run::Outboxes;
 use throttled::Throttled;
 
-pub use command::{Command, MemberDeed, MessageDeed};
+pub use command::{Command, MemberAction, MessageAction};
 pub use config::{Config, Costs, Ground, Machine, Style};
-pub use drill::{DrillDeed, Exercise};
+pub use drill::{DrillAction, Exercise};
 pub use event::{Payload, Timer};
+pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
 pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
-pub use outside::{Heard, LINES_MAX, Outside, Word};
-pub use place::{Component, Places, port};
 pub use record::Record;
-pub use session::{Branch, BranchId, Given, Limit, Session, Stepped};
-pub use summary::{Said, StoreVerb, Summary};
-pub use traffic::{Hop, Trouble};
+pub use session::{Branch, BranchId, IssuedCommand, Limit, Session, Stepped};
+pub use summary::{PayloadSummary, StoreVerb, Summary};
+pub use topology::{Component, Topology, port};
+pub use traffic::{CallError, Hop};
 
 pub use orrery_api::{HttpRequest, Resource};
 pub use orrery_etcd::Tuning;
 pub use orrery_kubelet::cri::Engine;
 pub use orrery_machines::{Installer, is_release};
 pub use orrery_sim::Time;
-pub use orrery_timeline::{Grain, Moment};
+pub use orrery_timeline::{Moment, StepSize};
 
 /// A destination for records as they are produced.
 pub trait Sink {
@@ -111,7 +111,7 @@ impl Sink for Timeline<Record> {
             let pushed = Timeline::push(self, record);
             debug_assert_eq!(pushed, id, "records come in order");
         } else {
-            self.push_again(id, record);
+            self.push_replayed(id, record);
         }
     }
 }
@@ -120,7 +120,7 @@ impl Sink for Timeline<Record> {
 #[derive(Clone, Debug)]
 pub struct Cluster {
     config: Arc<Config>,
-    places: Arc<Places>,
+    topology: Arc<Topology>,
     rng: Rng,
     now: Time,
     /// The number of events handled.
@@ -130,18 +130,18 @@ pub struct Cluster {
     queue: Queue<Event>,
     network: Network<Payload>,
     throttled: Throttled,
-    told: etcd::Told,
+    last_recorded: etcd::RecordWatermark,
     /// Broken streams whose ends have not been notified yet.
-    breaking: Vec<Broken>,
+    pending_breaks: Vec<Broken>,
     /// Messages held by the user, keyed by queue sequence number.
     held: VecMap<u64, Box<Packet<Payload>>>,
     etcd: Vec<Slot<Member<Stored>>>,
     /// Per master: the data directory of a stopped etcd member.
     disks: Vec<Option<Box<Disk<Stored>>>>,
     /// Per master: the host state of its etcd member.
-    stores: Vec<StoreHost>,
+    etcd_hosts: Vec<EtcdHost>,
     /// Databases that etcd members left on disk when they switched data directories.
-    left_data: etcd_data::Left,
+    inactive_databases: etcd_data::InactiveDatabases,
     /// The flags that all etcd members run with.
     tuning: etcd::Tuning,
     apiservers: Vec<Slot<Apiserver>>,
@@ -154,22 +154,22 @@ pub struct Cluster {
     /// The kube-proxy pod on each host.
     proxy_pods: VecMap<HostId, Uid>,
     /// Per host: the rules that a stopped kube-proxy left in the kernel.
-    left_rules: Vec<Option<Box<proxy::Agent>>>,
+    stale_rules: Vec<Option<Box<proxy::Agent>>>,
     /// Per host: the programs in its pods that are API clients.
     addons: Vec<Slot<Addons>>,
     /// Node-network IPs that add-ons announce, and from which hosts. Several hosts may briefly
     /// announce the same IP; the latest wins.
-    claimed: VecMap<Ipv4Addr, Vec<HostId>>,
+    announced_ips: VecMap<Ipv4Addr, Vec<HostId>>,
     /// The cloud that hosts the machines, if any.
-    tenancy: Option<Arc<Tenancy>>,
+    cloud_state: Option<Arc<CloudState>>,
     /// Requests from pods that await a response.
-    waiting: traffic::Waiting,
+    pending_requests: traffic::PendingRequests,
     /// Per host: a stopped kubelet, with the containers it left running, and the time it stopped.
-    rested: Vec<Option<(Arc<Kubelet>, Time)>>,
+    stopped_kubelets: Vec<Option<(Arc<Kubelet>, Time)>>,
     /// The contents of volumes that outlive their pods.
     volumes: Map<Str, kubelet::Disk>,
     /// The state loaded from the files of each machine whose file system has been created.
-    heeded: VecMap<HostId, Heeded>,
+    host_states: VecMap<HostId, HostState>,
     /// The troubleshooting drill in progress, if any.
     exercise: Option<Arc<Exercise>>,
     logs: LogStore,
@@ -187,8 +187,14 @@ impl Cluster {
     }
 
     /// Returns the hosts and their roles.
-    pub fn places(&self) -> &Places {
-        &self.places
+    pub fn topology(&self) -> &Topology {
+        &self.topology
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `topology`")]
+    pub fn places(&self) -> &Topology {
+        self.topology()
     }
 
     /// Returns the current simulated time.
@@ -290,7 +296,7 @@ impl Cluster {
 
     /// Returns whether a host has a kubelet, running or not.
     pub fn has_kubelet(&self, host: HostId) -> bool {
-        bootstrap::has_kubelet(&self.config, &self.places, host)
+        bootstrap::has_kubelet(&self.config, &self.topology, host)
     }
 
     /// Returns the store with the highest revision among all etcd members, running or stopped.
@@ -346,13 +352,13 @@ impl Cluster {
             handled += 1;
         }
         if handled < events_max {
-            self.pass_until(until);
+            self.advance_clock(until);
         }
         handled
     }
 
     /// Advances the clock over an interval that has no events.
-    fn pass_until(&mut self, until: Time) {
+    fn advance_clock(&mut self, until: Time) {
         debug_assert!(self.queue.next_time().is_none_or(|next| next >= until), "an event is due");
         self.now = self.now.max(until);
     }

@@ -8,56 +8,58 @@
 use std::sync::Arc;
 
 use super::config::Style;
-use super::configuration::Heeded;
 use super::event::{Event, Process};
-use super::place::{Component, port};
+use super::host_config::HostState;
+use super::topology::{Component, port};
 use super::{Cluster, Sink, Timer, bootstrap};
 use orrery_api::{Collection, Quantity, Resource, Str};
 use orrery_kubelet as kubelet;
-use orrery_machines::tools::{self, Deed, Look, Outcome, Unit};
-use orrery_machines::{self as machines, About, Logs, ssh};
-use orrery_programs::{Flavour, Place, Stream};
+use orrery_machines::tools::{self, Effect, MachineContext, ToolResult, Unit};
+use orrery_machines::{self as machines, LogFiles, MachineInfo, ssh};
+use orrery_programs::{Flavour, ProcessEnv, Stream};
 use orrery_sim::{Address, Duration, HostId, RecordId, Time};
-use orrery_terminal::{self as terminal, Errand, Files, Host, Upshot};
+use orrery_terminal::{self as terminal, Files, Host, HostRequest, HostResult};
 
-const LOGIN: Duration = Duration::from_millis(120);
+const LOGIN_DURATION: Duration = Duration::from_millis(120);
 /// The minimum run time of a tool.
-const TOOL: Duration = Duration::from_millis(5);
+const TOOL_DURATION_MIN: Duration = Duration::from_millis(5);
 /// The time until ssh fails for a powered-off machine; `CONNECT_TIMEOUT` applies if the link is
 /// cut.
-const UNREACHABLE: Duration = Duration::from_secs(3);
-const SILENT: Duration = Duration::from_secs(130);
+const NO_ROUTE_DELAY: Duration = Duration::from_secs(3);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(130);
 
 impl Cluster {
     /// Attaches or detaches the logs of the machines that a user is logged in to.
-    pub(super) fn show_logs(&mut self, is_shown: bool) {
+    pub(super) fn set_logs_attached(&mut self, attached: bool) {
         let now = self.now;
-        for host in self.terminal.visited() {
+        for host in self.terminal.hosts_in_use() {
             let at = usize::from(host.0);
             let kubelet = self.kubelets.get(at).and_then(|slot| slot.share());
-            let rested = || self.rested.get(at)?.as_ref().map(|(kubelet, _)| kubelet.clone());
-            let kubelet = kubelet.or_else(rested);
-            let path = self.heeded.get(&host).and_then(|heeded| heeded.audit_log.clone());
+            let stopped =
+                || self.stopped_kubelets.get(at)?.as_ref().map(|(kubelet, _)| kubelet.clone());
+            let kubelet = kubelet.or_else(stopped);
+            let path = self.host_states.get(&host).and_then(|state| state.audit_log.clone());
             let audit = path
                 .and_then(|path| Some((path, self.apiservers.get(at)?.get()?.audit_log().clone())));
-            let logs = is_shown.then_some(Logs { kubelet, audit, now });
-            Arc::make_mut(&mut self.terminal).show(host, logs.map(|logs| Arc::new(logs) as _));
+            let logs = attached.then_some(LogFiles { kubelet, audit, now });
+            Arc::make_mut(&mut self.terminal)
+                .set_virtual_files(host, logs.map(|logs| Arc::new(logs) as _));
         }
     }
 
     /// Handles the pending host requests of terminal programs.
-    pub(super) fn run_errands(&mut self, record: RecordId, sink: &mut impl Sink) {
-        while self.terminal.has_errands() {
-            for errand in Arc::make_mut(&mut self.terminal).take_errands() {
-                let Errand { id, place, words, here, input } = errand;
-                let from = terminal::host_at(place).unwrap_or(self.places.person());
-                let (upshot, takes) = match words.first().map_or("", |name| name.as_str()) {
-                    "cloud" => self.use_cloud(&words[1..], record, sink),
-                    name if name.ends_with("ssh") => self.log_in(&words[1..], from),
-                    _ => self.use_tool((&words, &here, input), from, record, sink),
+    pub(super) fn run_host_requests(&mut self, record: RecordId, sink: &mut impl Sink) {
+        while self.terminal.has_host_requests() {
+            for request in Arc::make_mut(&mut self.terminal).take_host_requests() {
+                let HostRequest { id, env_id: machine_id, argv: args, cwd, stdin: input } = request;
+                let from = terminal::host_at(machine_id).unwrap_or(self.topology.user_host());
+                let (result, duration) = match args.first().map_or("", |name| name.as_str()) {
+                    "cloud" => self.run_cloud_command(&args[1..], record, sink),
+                    name if name.ends_with("ssh") => self.log_in(&args[1..], from),
+                    _ => self.run_tool((&args, &cwd, input), from, record, sink),
                 };
-                let at = self.now + takes;
-                Arc::make_mut(&mut self.terminal).report(id, at, upshot);
+                let at = self.now + duration;
+                Arc::make_mut(&mut self.terminal).complete_host_request(id, at, result);
                 self.wake_terminal(at, record);
             }
         }
@@ -72,101 +74,107 @@ impl Cluster {
     }
 
     /// Runs `ssh [USER@]HOST [COMMAND]`.
-    fn log_in(&mut self, args: &[Str], from: HostId) -> (Upshot, Duration) {
-        let failed = |text: String, takes| (Upshot::Done(vec![(Stream::Err, text)], 255), takes);
-        let (name, text) = match ssh::read(args) {
-            Ok(read) => read,
-            Err(why) => return failed(why, TOOL),
+    fn log_in(&mut self, args: &[Str], from: HostId) -> (HostResult, Duration) {
+        let failed =
+            |text: String, duration| (HostResult::Done(vec![(Stream::Err, text)], 255), duration);
+        let (name, text) = match ssh::parse_args(args) {
+            Ok(parsed) => parsed,
+            Err(reason) => return failed(reason, TOOL_DURATION_MIN),
         };
-        let is_address = |host: &HostId| *self.places.ip(*host) == *name;
-        let host = self.places.host(&name).or_else(|| self.places.hosts().find(is_address));
-        let Some(host) = host.filter(|host| *host != self.places.person()) else {
+        let is_address = |host: &HostId| *self.topology.ip(*host) == *name;
+        let host = self.topology.host(&name).or_else(|| self.topology.hosts().find(is_address));
+        let Some(host) = host.filter(|host| *host != self.topology.user_host()) else {
             let text =
                 format!("ssh: Could not resolve hostname {name}: Name or service not known\n");
-            return failed(text, TOOL);
+            return failed(text, TOOL_DURATION_MIN);
         };
-        let refused = |why: &str, takes| {
-            failed(format!("ssh: connect to host {name} port 22: {why}\n"), takes)
+        let refused = |reason: &str, duration| {
+            failed(format!("ssh: connect to host {name} port 22: {reason}\n"), duration)
         };
         if !self.network.is_up(host) {
-            return refused("No route to host", UNREACHABLE);
+            return refused("No route to host", NO_ROUTE_DELAY);
         }
-        if host != from && !self.network.is_open_way(from, None, host) {
-            return refused("Connection timed out", SILENT);
+        if host != from && !self.network.is_reachable(from, None, host) {
+            return refused("Connection timed out", CONNECT_TIMEOUT);
         }
-        if host == self.places.balancer() || self.config.style == Style::Etcd {
-            return refused("Connection refused", TOOL);
+        if host == self.topology.balancer() || self.config.style == Style::Etcd {
+            return refused("Connection refused", TOOL_DURATION_MIN);
         }
-        self.introduce(host);
-        (Upshot::Visit(terminal::place_of(host), text), LOGIN)
+        self.init_host_files(host);
+        (HostResult::Login(terminal::env_id_of(host), text), LOGIN_DURATION)
     }
 
     /// Creates a machine's files and registers it with the terminal, unless that is already done.
-    pub(super) fn introduce(&mut self, host: HostId) {
+    pub(super) fn init_host_files(&mut self, host: HostId) {
         if self.terminal.host(host).is_some() {
             return;
         }
-        let (name, ip) = (self.places.name(host).clone(), self.places.ip(host).clone());
-        let about = self.about(host);
-        let place = Place {
+        let (name, ip) = (self.topology.name(host).clone(), self.topology.ip(host).clone());
+        let machine_info = self.machine_info(host);
+        let env = ProcessEnv {
             hostname: name.clone(),
-            full_name: name,
+            fqdn: name,
             address: ip,
             flavour: Flavour::Gnu,
-            ..Place::default()
+            ..ProcessEnv::default()
         };
-        let mut files = Files::of(machines::files(&about), terminal::ROOT_HOME, terminal::ROOT);
-        files.room = bootstrap::disk(&self.config, &self.places, host);
-        let servers = self.servers_from(host);
-        self.heeded.insert(host, Heeded::new(&files));
-        let known = Host { id: host, place, files, servers };
-        Arc::make_mut(&mut self.terminal).introduce(known);
+        let mut files = Files::with_entries(
+            machines::files(&machine_info),
+            terminal::ROOT_HOME,
+            terminal::ROOT,
+        );
+        files.capacity = bootstrap::disk_size(&self.config, &self.topology, host);
+        let servers = self.server_urls(host);
+        self.host_states.insert(host, HostState::new(&files));
+        let machine = Host { id: host, env, files, servers };
+        Arc::make_mut(&mut self.terminal).add_host(machine);
         self.write_tuning(host, orrery_etcd::Tuning::default());
-        if !about.has_joined && self.network.is_up(host) {
+        if !machine_info.has_joined && self.network.is_up(host) {
             // An unjoined machine's kubelet has been crash-looping for lack of a configuration.
-            _ = self.read_configuration(host, RecordId::NONE);
-            let tries = self.now.since(about.installed).as_secs() / 10;
-            let trouble = self
-                .heeded
+            _ = self.load_kubelet_settings(host, RecordId::NONE);
+            let restarts = self.now.since(machine_info.installed_at).as_secs() / 10;
+            let failure = self
+                .host_states
                 .get_mut(&host)
-                .and_then(|heeded| heeded.troubles.get_mut(&Unit::Kubelet));
-            trouble.into_iter().for_each(|trouble| trouble.count = tries as u32);
+                .and_then(|state| state.failures.get_mut(&Unit::Kubelet));
+            failure.into_iter().for_each(|failure| failure.restart_count = restarts as u32);
         }
     }
 
     /// Maps the server URLs that a machine's kubeconfigs may contain to addresses.
-    fn servers_from(&self, host: HostId) -> Arc<[(Str, Address)]> {
+    fn server_urls(&self, host: HostId) -> Arc<[(Str, Address)]> {
         let url = |ip: &str| Str::from(format!("https://{ip}:{}", port::APISERVER));
-        let masters = (0..self.places.masters()).map(|at| {
-            let own = self.places.master(at);
+        let masters = (0..self.topology.masters()).map(|at| {
+            let own = self.topology.master(at);
             (own, Address::new(own, port::APISERVER))
         });
         let own = masters.clone().filter(|(own, _)| *own == host);
         let own =
             own.flat_map(|(_, server)| [(url("127.0.0.1"), server), (url("localhost"), server)]);
-        let all = masters.clone().map(|(own, server)| (url(self.places.ip(own)), server));
-        let balancer = self.places.balancer();
-        all.chain(own).chain([(url(self.places.ip(balancer)), self.balancer_address)]).collect()
+        let all = masters.clone().map(|(own, server)| (url(self.topology.ip(own)), server));
+        let balancer = self.topology.balancer();
+        all.chain(own).chain([(url(self.topology.ip(balancer)), self.balancer_address)]).collect()
     }
 
-    pub(super) fn about(&self, host: HostId) -> About {
-        bootstrap::about(&self.config, &self.places, host)
+    pub(super) fn machine_info(&self, host: HostId) -> MachineInfo {
+        bootstrap::machine_info(&self.config, &self.topology, host)
     }
 
     /// Runs a tool on a machine.
-    fn use_tool(
+    fn run_tool(
         &mut self,
-        (words, here, input): (&[Str], &str, Option<Str>),
+        (args, cwd, input): (&[Str], &str, Option<Str>),
         host: HostId,
         record: RecordId,
         sink: &mut impl Sink,
-    ) -> (Upshot, Duration) {
-        let containers = self.heeded.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
+    ) -> (HostResult, Duration) {
+        let containers =
+            self.host_states.get_mut(&host).into_iter().flat_map(|it| &mut it.containers);
         containers.for_each(|container| container.advance(self.now));
         let outcome =
-            self.look_from((here, input.as_deref()), host, |look| tools::run(words, look));
-        self.carry_out_deeds(
-            outcome.unwrap_or(Outcome { code: 1, ..Outcome::default() }),
+            self.with_machine_context((cwd, input.as_deref()), host, |ctx| tools::run(args, ctx));
+        self.apply_tool_effects(
+            outcome.unwrap_or(ToolResult { code: 1, ..ToolResult::default() }),
             host,
             record,
             sink,
@@ -174,126 +182,135 @@ impl Cluster {
     }
 
     /// Calls `inspect` with a machine as its tools see it; `None` if its files were never accessed.
-    pub fn look_into<T>(&self, host: HostId, see: impl FnOnce(&Look<'_>) -> T) -> Option<T> {
-        self.look_from(("/", None), host, see)
+    pub fn inspect_machine<T>(
+        &self,
+        host: HostId,
+        inspect: impl FnOnce(&MachineContext<'_>) -> T,
+    ) -> Option<T> {
+        self.with_machine_context(("/", None), host, inspect)
     }
 
     /// Does the same as `inspect_machine`, for a tool with a working directory and stdin.
-    fn look_from<T>(
+    fn with_machine_context<T>(
         &self,
-        (here, input): (&str, Option<&str>),
+        (cwd, input): (&str, Option<&str>),
         host: HostId,
-        see: impl FnOnce(&Look<'_>) -> T,
+        inspect: impl FnOnce(&MachineContext<'_>) -> T,
     ) -> Option<T> {
-        let (known, heeded) = (self.terminal.host(host)?, self.heeded.get(&host)?);
-        let (about, at) = (self.about(host), usize::from(host.0));
-        let (kubelet, services, installed) =
-            (self.last_kubelet(host), self.services(host, &about), about.installed);
+        let (machine, state) = (self.terminal.host(host)?, self.host_states.get(&host)?);
+        let (machine_info, at) = (self.machine_info(host), usize::from(host.0));
+        let (kubelet, services, installed) = (
+            self.last_kubelet(host),
+            self.services(host, &machine_info),
+            machine_info.installed_at,
+        );
         let proxy = self.proxies[at].get().filter(|proxy| proxy.is_ready());
         let memory =
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
-        let objects = |resource| self.answered(host, resource);
-        let look = Look {
+        let objects = |resource| self.list_from_host(host, resource);
+        let ctx = MachineContext {
             now: self.now,
-            installed,
-            hostname: &about.name,
-            ip: &about.ip,
-            luck: &about.luck,
-            pods: about.pods,
+            installed_at: installed,
+            hostname: &machine_info.name,
+            ip: &machine_info.ip,
+            rng: &machine_info.rng,
+            pod_prefix: machine_info.pod_prefix,
             memory: memory.and_then(|bytes| bytes.try_into().ok()).unwrap_or(4 << 30),
             services: &services,
-            lacks_cri: heeded.lacks_cri,
-            containers: &heeded.containers,
+            lacks_cri: state.lacks_cri,
+            containers: &state.containers,
             kubelet,
-            proxy: proxy.or(self.left_rules[at].as_deref()),
-            files: &known.files,
-            folder: heeded.folder(),
-            units: &heeded.units,
-            here,
-            about: &about,
+            proxy: proxy.or(self.stale_rules[at].as_deref()),
+            files: &machine.files,
+            static_pod_dir: state.manifest_dir(),
+            units: &state.units,
+            cwd,
+            info: &machine_info,
             objects: &objects,
-            input,
+            stdin: input,
         };
-        Some(see(&look))
+        Some(inspect(&ctx))
     }
 
     /// Returns all objects of a resource, if a ready apiserver is reachable from `host`.
-    fn answered(&self, host: HostId, resource: Resource) -> Option<&Collection> {
-        let answers = |at: &u8| {
-            let master = self.places.master(*at);
-            let is_open = host == master || self.network.is_open_way(host, None, master);
+    fn list_from_host(&self, host: HostId, resource: Resource) -> Option<&Collection> {
+        let is_available = |at: &u8| {
+            let master = self.topology.master(*at);
+            let is_open = host == master || self.network.is_reachable(host, None, master);
             is_open && self.apiserver(*at).is_some_and(|it| it.is_ready(self.now))
         };
-        (0..self.places.masters()).find(answers)?;
+        (0..self.topology.masters()).find(is_available)?;
         self.collection(resource)
     }
 
     /// Removes a container that the user created outside Kubernetes.
-    fn discard(&mut self, host: HostId, namespace: &str, id: &str) {
-        let all = &mut self.heeded.entry(host).or_default().containers;
+    fn remove_foreign_container(&mut self, host: HostId, namespace: &str, id: &str) {
+        let all = &mut self.host_states.entry(host).or_default().containers;
         all.retain(|it| it.namespace != namespace || it.id != id);
     }
 
     /// Applies a tool's effects to its machine.
-    pub(super) fn carry_out_deeds(
+    pub(super) fn apply_tool_effects(
         &mut self,
-        Outcome { mut said, mut code, takes, deeds, script }: Outcome,
+        ToolResult { mut output, mut code, duration, effects, script }: ToolResult,
         host: HostId,
         record: RecordId,
         sink: &mut impl Sink,
-    ) -> (Upshot, Duration) {
-        for deed in deeds {
-            match deed {
-                Deed::PowerOff => self.power_off(host, record, sink),
-                Deed::Reboot => {
+    ) -> (HostResult, Duration) {
+        for effect in effects {
+            match effect {
+                Effect::PowerOff => self.power_off(host, record, sink),
+                Effect::Reboot => {
                     self.power_off(host, record, sink);
                     self.power_on(host, record, sink);
                 }
-                Deed::Reload => self.reload_units(host),
-                Deed::Pull(image) => {
+                Effect::DaemonReload => self.reload_units(host),
+                Effect::PullImage(image) => {
                     let kubelet = self.kubelets[usize::from(host.0)].get_mut();
                     kubelet.into_iter().for_each(|kubelet| kubelet.add_image(&image));
                 }
-                Deed::Start(unit) => self.switch(host, unit, true, record, sink),
-                Deed::Stop(unit) => self.switch(host, unit, false, record, sink),
-                Deed::Exec(pod, container, words) => {
+                Effect::Start(unit) => self.set_service_running(host, unit, true, record, sink),
+                Effect::Stop(unit) => self.set_service_running(host, unit, false, record, sink),
+                Effect::Exec(pod, container, args) => {
                     let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else {
                         continue;
                     };
-                    let (text, ended) = kubelet.run_in(pod, &container, &words, self.now);
-                    said.push((Stream::Out, text));
-                    code = ended;
+                    let (text, exit_code) = kubelet.run_in(pod, &container, &args, self.now);
+                    output.push((Stream::Out, text));
+                    code = exit_code;
                     let timer = kubelet::Input::Timer(kubelet::Timer::Pod(pod));
                     self.run_kubelet(host, timer, record, sink);
                 }
-                Deed::Write(path, text) => {
-                    let files = Arc::make_mut(&mut self.terminal).files_of(host);
+                Effect::Write(path, text) => {
+                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
                     _ = files.map(|files| files.put(&path, text));
                 }
-                Deed::Put(path, entry) => {
-                    let files = Arc::make_mut(&mut self.terminal).files_of(host);
-                    _ = files.map(|files| files.place(&path, entry));
+                Effect::Put(path, entry) => {
+                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
+                    _ = files.map(|files| files.insert_with_parents(&path, entry));
                 }
-                Deed::Remove(path) => {
-                    let files = Arc::make_mut(&mut self.terminal).files_of(host);
-                    files.into_iter().for_each(|files| files.clear(&path));
+                Effect::Remove(path) => {
+                    let files = Arc::make_mut(&mut self.terminal).host_files_mut(host);
+                    files.into_iter().for_each(|files| files.remove_all(&path));
                 }
-                Deed::Keep(container) => {
-                    self.discard(host, &container.namespace, &container.id);
-                    self.heeded.entry(host).or_default().containers.push(container);
+                Effect::SaveContainer(container) => {
+                    self.remove_foreign_container(host, &container.namespace, &container.id);
+                    self.host_states.entry(host).or_default().containers.push(container);
                 }
-                Deed::Discard(namespace, id) => self.discard(host, &namespace, &id),
-                Deed::Clear => self.clear(host, record, sink),
-                Deed::StopContainer(pod, container) => {
+                Effect::RemoveContainer(namespace, id) => {
+                    self.remove_foreign_container(host, &namespace, &id)
+                }
+                Effect::ResetNode => self.reset_host(host, record, sink),
+                Effect::StopContainer(pod, container) => {
                     let input = kubelet::Input::Killed { pod, container };
                     self.run_kubelet(host, input, record, sink);
                 }
             }
         }
-        let upshot = match script {
-            Some(script) => Upshot::Visit(terminal::place_of(host), Some(script)),
-            None => Upshot::Done(said, code),
+        let result = match script {
+            Some(script) => HostResult::Login(terminal::env_id_of(host), Some(script)),
+            None => HostResult::Done(output, code),
         };
-        (upshot, takes.max(TOOL))
+        (result, duration.max(TOOL_DURATION_MIN))
     }
 }

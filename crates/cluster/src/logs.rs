@@ -32,23 +32,23 @@ pub struct LogStore {
     lines: Log<(u128, LogLine)>,
     bytes: usize,
     /// The time up to which each host's logs have been collected.
-    read: Map<HostId, Time>,
+    collected_until: Map<HostId, Time>,
 }
 
 /// A case-insensitive query whose terms must all match.
 #[derive(Clone, Debug)]
 pub struct Search {
-    words: Vec<String>,
+    terms: Vec<String>,
     scratch: String,
 }
 
 /// Returns a bitmask with one hashed bit per trigram of `texts`. A line that lacks a bit of the
 /// query's mask cannot match, so a search skips most lines without reading them.
-fn marks<'a>(texts: impl IntoIterator<Item = &'a str>) -> u128 {
-    let triples = texts.into_iter().flat_map(|text| text.as_bytes().windows(3));
-    triples.fold(0, |marks, triple| {
-        let bytes = triple.iter().fold(0, |all, it| all << 8 | u32::from(it.to_ascii_lowercase()));
-        marks | 1 << (bytes.wrapping_mul(0x9e37_79b1) >> 25)
+fn trigram_mask<'a>(texts: impl IntoIterator<Item = &'a str>) -> u128 {
+    let trigrams = texts.into_iter().flat_map(|text| text.as_bytes().windows(3));
+    trigrams.fold(0, |trigram_mask, trigram| {
+        let bytes = trigram.iter().fold(0, |all, it| all << 8 | u32::from(it.to_ascii_lowercase()));
+        trigram_mask | 1 << (bytes.wrapping_mul(0x9e37_79b1) >> 25)
     })
 }
 
@@ -56,14 +56,14 @@ impl Search {
     /// Creates a query from whitespace-separated terms.
     pub fn new(text: &str) -> Self {
         Self {
-            words: text.split_whitespace().map(str::to_ascii_lowercase).collect(),
+            terms: text.split_whitespace().map(str::to_ascii_lowercase).collect(),
             scratch: String::new(),
         }
     }
 
     /// Returns whether the query has no terms and so matches everything.
     pub fn is_empty(&self) -> bool {
-        self.words.is_empty()
+        self.terms.is_empty()
     }
 
     /// Returns whether every term occurs in one of `parts`.
@@ -71,7 +71,7 @@ impl Search {
         self.scratch.clear();
         parts.iter().for_each(|part| self.scratch.extend([part, " "]));
         self.scratch.make_ascii_lowercase();
-        self.words.iter().all(|word| self.scratch.contains(word.as_str()))
+        self.terms.iter().all(|term| self.scratch.contains(term.as_str()))
     }
 }
 
@@ -80,7 +80,7 @@ impl LogStore {
     pub fn push(&mut self, time: Time, pod: &str, text: &str) {
         self.bytes += text.len();
         let line = LogLine { time, pod: Key::parse(pod), text: text.into() };
-        self.lines.push((marks([pod, text]), line));
+        self.lines.push((trigram_mask([pod, text]), line));
         while self.lines.len() > LINES_MAX || self.bytes > BYTES_MAX {
             let first = self.lines.start();
             self.bytes -= self.lines.get(first).map_or(0, |(_, line)| line.text.len());
@@ -89,27 +89,27 @@ impl LogStore {
     }
 
     /// Returns up to `limit` matching lines, newest first.
-    pub fn search(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
-        let wanted = marks(search.words.iter().map(String::as_str));
-        let likely = self.lines.iter().rev().filter(|(marks, _)| marks & wanted == wanted);
-        let found = likely
+    pub fn search(&self, search: &mut Search, limit: usize) -> Vec<LogLine> {
+        let wanted = trigram_mask(search.terms.iter().map(String::as_str));
+        let candidates = self.lines.iter().rev().filter(|(mask, _)| mask & wanted == wanted);
+        let found = candidates
             .map(|(_, line)| line)
             .filter(|line| search.finds(&[line.pod.as_str(), &line.text]));
-        found.take(most).cloned().collect()
+        found.take(limit).cloned().collect()
     }
 }
 
 /// Returns the lines that a node's containers logged after `since`, one list per container.
-fn printed(kubelet: &Kubelet, read: Time, now: Time) -> impl Iterator<Item = Vec<LogLine>> {
+fn lines_since(kubelet: &Kubelet, since: Time, now: Time) -> impl Iterator<Item = Vec<LogLine>> {
     let runs = kubelet
         .containers_called("")
-        .filter(move |(_, run)| run.exited().is_none_or(|end| end.at > read));
-    runs.map(move |(seen, run)| {
+        .filter(move |(_, run)| run.exited().is_none_or(|end| end.at > since));
+    runs.map(move |(pod, run)| {
         let new =
-            kubelet.lines_of(seen.uid(), run, now).into_iter().filter(|line| line.time > read);
+            kubelet.lines_of(pod.uid(), run, now).into_iter().filter(|line| line.time > since);
         new.map(|line| LogLine {
             time: line.time,
-            pod: seen.key().clone(),
+            pod: pod.key().clone(),
             text: line.text.trim_end().into(),
         })
         .collect()
@@ -123,42 +123,42 @@ impl Cluster {
     }
 
     /// Returns up to `limit` matching lines from the store and the nodes, newest first.
-    pub fn search_logs(&self, search: &mut Search, most: usize) -> Vec<LogLine> {
-        let mut found = self.logs.search(search, most);
+    pub fn search_logs(&self, search: &mut Search, limit: usize) -> Vec<LogLine> {
+        let mut found = self.logs.search(search, limit);
         let on_node = |host| {
-            Some(printed(
+            Some(lines_since(
                 self.kubelet(host)?,
-                self.logs.read.get(&host).copied().unwrap_or_default(),
+                self.logs.collected_until.get(&host).copied().unwrap_or_default(),
                 self.now,
             ))
         };
-        for lines in self.places.hosts().filter_map(on_node).flatten().take(CONTAINERS_MAX) {
+        for lines in self.topology.hosts().filter_map(on_node).flatten().take(CONTAINERS_MAX) {
             found.extend(
                 lines
                     .into_iter()
                     .rev()
                     .filter(|line| search.finds(&[line.pod.as_str(), &line.text]))
-                    .take(most),
+                    .take(limit),
             );
         }
         found.shared_sort_by_key(|line| Reverse(line.time));
-        found.truncate(most);
+        found.truncate(limit);
         found
     }
 
     /// Ships a host's new log lines to the store on node `store`, if that node is reachable.
     pub(super) fn collect_logs(&mut self, host: HostId, store: &str) {
-        let is_reached = |store: HostId| {
+        let is_reachable = |store: HostId| {
             self.network.is_up(store)
-                && (store == host || self.network.is_open_way(host, None, store))
+                && (store == host || self.network.is_reachable(host, None, store))
         };
-        if !self.places.host(store).is_some_and(is_reached) {
+        if !self.topology.host(store).is_some_and(is_reachable) {
             return;
         }
         let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
         kubelet.catch_up(self.now);
-        let read = self.logs.read.insert(host, self.now).unwrap_or_default();
-        let mut lines: Vec<LogLine> = printed(kubelet, read, self.now).flatten().collect();
+        let since = self.logs.collected_until.insert(host, self.now).unwrap_or_default();
+        let mut lines: Vec<LogLine> = lines_since(kubelet, since, self.now).flatten().collect();
         lines.shared_sort_by_key(|line| line.time);
         lines.iter().for_each(|line| self.logs.push(line.time, line.pod.as_str(), &line.text));
     }
@@ -169,14 +169,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_found_in_pods_and_texts_in_capitals_or_not() {
+    fn search_matches_pod_and_text_case_insensitively() {
         let mut store = LogStore::default();
         store.push(Time::default(), "default/web-0", "GET /Items 오류");
         store.push(Time::default(), "default/db-0", "get ready");
-        for (words, expected) in
+        for (terms, expected) in
             [("", 2), ("G", 2), ("gEt", 2), ("WEB items", 1), ("오류", 1), ("db items", 0)]
         {
-            assert_eq!(store.search(&mut Search::new(words), 9).len(), expected, "{words}");
+            assert_eq!(store.search(&mut Search::new(terms), 9).len(), expected, "{terms}");
         }
     }
 }

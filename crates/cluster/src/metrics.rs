@@ -4,7 +4,7 @@
 //! metrics that the component does not track are omitted.
 
 use super::event::Payload;
-use super::place::port;
+use super::topology::port;
 use super::{Cluster, Sink};
 use orrery_api::prometheus::Page;
 use orrery_api::rpc::{FromNode, ToNode};
@@ -13,17 +13,17 @@ use orrery_network::{Packet, Transport};
 use orrery_sim::{HostId, RecordId};
 
 /// The metrics port of etcd.
-const ETCD: u16 = 2381;
-const PROXY: u16 = 10_249;
+const ETCD_METRICS_PORT: u16 = 2381;
+const PROXY_METRICS_PORT: u16 = 10_249;
 
-fn leader(lease: &str, is_leading: bool, page: &mut Page) {
+fn add_leader_gauge(lease: &str, is_leading: bool, page: &mut Page) {
     page.gauge("leader_election_master_status", "").add(&[("name", lease)], u8::from(is_leading));
 }
 
 impl Cluster {
     /// Responds to a packet if it is a metrics request for one of a node's components. Returns
     /// whether it was.
-    pub(super) fn answer_metrics(
+    pub(super) fn serve_metrics(
         &mut self,
         packet: &Packet<Payload>,
         cause: RecordId,
@@ -31,11 +31,11 @@ impl Cluster {
     ) -> bool {
         let Payload::ToNode(ToNode::Ask(id, request)) = &packet.payload else { return false };
         let Connect::Proxy(options) = &*request.how else { return false };
-        let is_of_machine =
+        let is_node_component =
             request.pod.name().is_empty() || request.pod.namespace() == "kube-system";
         let port =
             options.port.parse().ok().or(request.pod.name().is_empty().then_some(port::KUBELET));
-        let port = port.filter(|_| is_of_machine && options.request.path == "/metrics");
+        let port = port.filter(|_| is_node_component && options.request.path == "/metrics");
         let Some(page) = port.and_then(|port| self.metrics(packet.to.host, port)) else {
             return false;
         };
@@ -52,12 +52,12 @@ impl Cluster {
     /// Returns the metrics of the component on a host's port, if it is running.
     fn metrics(&self, host: HostId, port: u16) -> Option<HttpResponse> {
         let (master, mut page) =
-            (u8::try_from(host.0).ok().filter(|_| self.places.is_master(host)), Page::default());
+            (u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host)), Page::default());
         match port {
-            ETCD => {
+            ETCD_METRICS_PORT => {
                 let member = self.etcd(master?)?;
                 let node = member.node();
-                let figures = [
+                let values = [
                     ("etcd_debugging_mvcc_current_revision", member.state().store.revision()),
                     ("etcd_debugging_mvcc_keys_total", member.state().store.len() as u64),
                     ("etcd_mvcc_db_total_size_in_use_in_bytes", member.state().store.bytes()),
@@ -66,22 +66,23 @@ impl Cluster {
                     ("etcd_server_proposals_applied_total", node.applied_index()),
                     ("etcd_server_proposals_committed_total", node.commit_index()),
                 ];
-                figures.into_iter().for_each(|(name, value)| page.gauge(name, "").add(&[], value));
+                values.into_iter().for_each(|(name, value)| page.gauge(name, "").add(&[], value));
             }
             port::SCHEDULER => {
                 let scheduler = self.scheduler(master?)?;
-                leader("kube-scheduler", scheduler.is_leading(), &mut page);
+                add_leader_gauge("kube-scheduler", scheduler.is_leading(), &mut page);
                 let mut pending = page.gauge("scheduler_pending_pods", "");
                 for queue in ["active", "backoff", "unschedulable"] {
                     let all = scheduler.work().into_iter().flat_map(|work| work.waiting());
-                    let there = all.filter(|pod| pod.place().name().eq_ignore_ascii_case(queue));
-                    pending.add(&[("queue", queue)], there.count());
+                    let queued =
+                        all.filter(|pod| pod.sub_queue().name().eq_ignore_ascii_case(queue));
+                    pending.add(&[("queue", queue)], queued.count());
                 }
                 scheduler.work().into_iter().for_each(|work| work.counts.write(&mut page));
             }
             port::CONTROLLER_MANAGER => {
                 let manager = self.controller_manager(master?)?;
-                leader("kube-controller-manager", manager.is_leading(), &mut page);
+                add_leader_gauge("kube-controller-manager", manager.is_leading(), &mut page);
                 let mut depth = page.gauge("workqueue_depth", "");
                 for (name, waiting, _) in manager.queues() {
                     depth.add(&[("name", name.as_str().trim_end_matches("-controller"))], waiting);
@@ -89,7 +90,7 @@ impl Cluster {
             }
             port::KUBELET => {
                 let kubelet = self.kubelet(host)?;
-                page.gauge("kubelet_node_name", "").add(&[("node", self.places.name(host))], 1);
+                page.gauge("kubelet_node_name", "").add(&[("node", self.topology.name(host))], 1);
                 let runs = || kubelet.containers_called("").map(|(_, run)| run);
                 let mut containers = page.gauge("kubelet_running_containers", "");
                 containers.add(
@@ -100,13 +101,13 @@ impl Cluster {
                     &[("container_state", "running")],
                     runs().filter(|run| run.is_running()).count(),
                 );
-                let pods = kubelet.seen().filter(|seen| seen.sandbox().is_some_and(|it| it.ready));
+                let pods = kubelet.seen().filter(|pod| pod.sandbox().is_some_and(|it| it.ready));
                 page.gauge("kubelet_running_pods", "").add(&[], pods.count());
             }
-            PROXY => {
-                let deserted = self.proxy(host)?.without_local_endpoints();
+            PROXY_METRICS_PORT => {
+                let without_endpoints = self.proxy(host)?.without_local_endpoints();
                 page.gauge("kubeproxy_sync_proxy_rules_no_local_endpoints_total", "")
-                    .add(&[("traffic_policy", "external")], deserted);
+                    .add(&[("traffic_policy", "external")], without_endpoints);
             }
             _ => return None,
         }

@@ -5,7 +5,7 @@
 
 use super::event::Timer;
 use super::record::Record;
-use super::summary::{Said, Summary};
+use super::summary::{PayloadSummary, Summary};
 use orrery_api::{Key, Resource};
 use orrery_apiserver as apiserver;
 use orrery_controllers as controllers;
@@ -20,7 +20,7 @@ type Records = Timeline<Record>;
 /// Maximum number of records traced back from a write to its request and that request's cause.
 const HOPS_MAX: usize = 40;
 /// Maximum number of records searched for the request behind an etcd response.
-const QUESTION_MAX: usize = 400;
+const REQUEST_SEARCH_MAX: usize = 400;
 /// Maximum number of writes searched for an object's last write.
 const WRITES_MAX: usize = 2000;
 
@@ -33,7 +33,7 @@ pub struct Origin {
     /// if unknown.
     pub after: RecordId,
     /// A short hash of the written key, which rules out most other keys cheaply.
-    about: u16,
+    key_hash: u16,
 }
 
 /// The client behind a write.
@@ -48,28 +48,32 @@ pub enum Writer {
 impl Origin {
     /// Computes the origin of the `write` record.
     pub(super) fn of(write: &Entry, records: &Records) -> Self {
-        let about = match &write.payload {
+        let key_hash = match &write.payload {
             Record::Etcd(_, etcd::Record::Written { key, .. }) => short_hash(key),
             _ => 0,
         };
-        let mut origin = Self { writer: None, after: RecordId::NONE, about };
-        for (at, record, is_asked) in way_back(write, records) {
+        let mut origin = Self { writer: None, after: RecordId::NONE, key_hash };
+        for (at, record, past_request) in trace_back(write, records) {
             if record.payload.is_of_story() {
                 origin.after = at;
                 break;
             }
-            if !is_asked && is_own_accord(&record.payload) {
+            if !past_request && is_self_initiated(&record.payload) {
                 break;
             }
-            let Record::Message(Summary { from, said, .. }) = &record.payload else { continue };
-            match said {
-                Said::Request(_) if !is_asked => {
+            let Record::Message(Summary { from, said: content, .. }) = &record.payload else {
+                continue;
+            };
+            match content {
+                PayloadSummary::Request(_) if !past_request => {
                     origin.writer = Some(writer(*from, led_to(record, records), records));
                     if !write.payload.is_of_story() {
                         break;
                     }
                 }
-                Said::Store(..) if !is_asked => origin.writer = Some(Writer::At(*from)),
+                PayloadSummary::Store(..) if !past_request => {
+                    origin.writer = Some(Writer::At(*from))
+                }
                 _ => {}
             }
         }
@@ -80,14 +84,14 @@ impl Origin {
 /// Returns the request that caused a write, if it has not been evicted.
 pub fn request_for(write: &Entry, records: &Records) -> Option<RecordId> {
     let is_request = |record: &Entry| {
-        matches!(&record.payload, Record::Message(Summary { said: Said::Request(_), .. }))
+        matches!(&record.payload, Record::Message(Summary { said: PayloadSummary::Request(_), .. }))
     };
-    way_back(write, records).find(|(_, record, _)| is_request(record)).map(|(id, ..)| id)
+    trace_back(write, records).find(|(_, record, _)| is_request(record)).map(|(id, ..)| id)
 }
 
 /// Walks from a write back to its request and on to that request's causes. Yields each record and
 /// whether the walk has passed the request.
-fn way_back<'a>(
+fn trace_back<'a>(
     write: &Entry,
     records: &'a Records,
 ) -> impl Iterator<Item = (RecordId, &'a Entry, bool)> {
@@ -99,11 +103,11 @@ fn way_back<'a>(
     let mut last = None;
     // Causes are resolved lazily because most writes need only a few.
     let back = move || {
-        let (at, is_asked) = match last {
+        let (at, past_request) = match last {
             None => (trigger, false),
-            Some(told) => further_back(told, &key, records),
+            Some(current) => previous_cause(current, &key, records),
         };
-        last = Some((at, records.get(at)?, is_asked));
+        last = Some((at, records.get(at)?, past_request));
         last
     };
     std::iter::from_fn(back).take(HOPS_MAX)
@@ -111,23 +115,23 @@ fn way_back<'a>(
 
 /// Returns the next record when tracing back from a write of `key`, and whether the walk has passed
 /// the request.
-fn further_back(
-    (id, record, is_asked): (RecordId, &Entry, bool),
+fn previous_cause(
+    (id, record, past_request): (RecordId, &Entry, bool),
     key: &str,
     records: &Records,
 ) -> (RecordId, bool) {
     let at = led_to(record, records);
     match &record.payload {
-        Record::Message(Summary { said: Said::Request(_), .. }) => (at, true),
-        Record::Message(Summary { to, said: Said::Stored(..), .. }) if !is_asked => {
-            (question(id, *to, key, records).unwrap_or(at), false)
+        Record::Message(Summary { said: PayloadSummary::Request(_), .. }) => (at, true),
+        Record::Message(Summary { to, said: PayloadSummary::Stored(..), .. }) if !past_request => {
+            (find_request(id, *to, key, records).unwrap_or(at), false)
         }
-        _ => (at, is_asked),
+        _ => (at, past_request),
     }
 }
 
 /// Returns whether an etcd member or apiserver initiated whatever follows from `record`.
-fn is_own_accord(record: &Record) -> bool {
+fn is_self_initiated(record: &Record) -> bool {
     match record {
         Record::Timer(_, Timer::Apiserver(timer)) => !matches!(timer, apiserver::Timer::Retry(_)),
         Record::Timer(..) | Record::Started(_) => true,
@@ -147,18 +151,18 @@ fn writer(from: Address, cause: RecordId, records: &Records) -> Writer {
 
 /// Finds the last request about `key` that an apiserver sent or received before etcd response `id`.
 /// etcd batches its work, so the response's direct trigger may be unrelated.
-fn question(id: RecordId, server: Address, key: &str, records: &Records) -> Option<RecordId> {
-    let is_it = |record: &Entry| match &record.payload {
-        Record::Message(Summary { from, said: Said::Store(_, asked), .. }) => {
-            *from == server && asked == key
-        }
-        Record::Message(Summary { to, said: Said::Request(what), .. }) => {
-            *to == server && apiserver::key_of(what.resource, &what.key) == key
+fn find_request(id: RecordId, server: Address, key: &str, records: &Records) -> Option<RecordId> {
+    let is_match = |record: &Entry| match &record.payload {
+        Record::Message(Summary {
+            from, said: PayloadSummary::Store(_, requested_key), ..
+        }) => *from == server && requested_key == key,
+        Record::Message(Summary { to, said: PayloadSummary::Request(request), .. }) => {
+            *to == server && apiserver::key_of(request.resource, &request.key) == key
         }
         _ => false,
     };
-    let mut earlier = records.back_from(id).take(QUESTION_MAX);
-    earlier.find(|(_, record)| is_it(record)).map(|(id, _)| id)
+    let mut earlier = records.back_from(id).take(REQUEST_SEARCH_MAX);
+    earlier.find(|(_, record)| is_match(record)).map(|(id, _)| id)
 }
 
 /// Returns the record that caused `record`, usually its trigger.
@@ -166,23 +170,25 @@ pub fn led_to(record: &Entry, records: &Records) -> RecordId {
     let found = match &record.payload {
         // etcd commits many writes at once, so the real cause of a watch event is the write it
         // reports.
-        Record::Message(Summary { said: Said::Events(_, resource, key, revision), .. }) => {
-            written(*revision, *resource, key, records)
-        }
+        Record::Message(Summary {
+            said: PayloadSummary::Events(_, resource, key, revision),
+            ..
+        }) => written(*revision, *resource, key, records),
         // A worker that resumes when its responses arrive continues the sync it started earlier.
         Record::Controllers(_, controllers::Record::Synced { controller, resource, key }) => {
             let first = record.causes.also.as_ref().and_then(|also| also.first().copied());
-            let begun = first.filter(|first| match records.get(*first).map(|it| &it.payload) {
-                Some(Record::Controllers(
-                    _,
-                    controllers::Record::Synced { controller: of, key: about, .. },
-                )) => (of, about) == (controller, key),
-                _ => false,
-            });
-            begun.or_else(|| told_with_others(record, *resource, key, records))
+            let earlier_sync =
+                first.filter(|first| match records.get(*first).map(|it| &it.payload) {
+                    Some(Record::Controllers(
+                        _,
+                        controllers::Record::Synced { controller: of, key: other_key, .. },
+                    )) => (of, other_key) == (controller, key),
+                    _ => false,
+                });
+            earlier_sync.or_else(|| write_in_batch(record, *resource, key, records))
         }
         Record::Scheduler(_, scheduler::Record::Decided(decision)) => {
-            told_with_others(record, Resource::PODS, &decision.pod, records)
+            write_in_batch(record, Resource::PODS, &decision.pod, records)
         }
         _ => None,
     };
@@ -191,14 +197,15 @@ pub fn led_to(record: &Entry, records: &Records) -> RecordId {
 
 /// Returns an object's last write if `record` was triggered by a batch of watch events, whose
 /// summary names only its first object.
-fn told_with_others(
+fn write_in_batch(
     record: &Entry,
     resource: Resource,
     key: &Key,
     records: &Records,
 ) -> Option<RecordId> {
     let message = records.get(record.causes.trigger)?;
-    let Record::Message(Summary { said: Said::Events(2.., of, first, _), .. }) = &message.payload
+    let Record::Message(Summary { said: PayloadSummary::Events(2.., of, first, _), .. }) =
+        &message.payload
     else {
         return None;
     };
@@ -206,10 +213,11 @@ fn told_with_others(
         return None;
     }
     let key = apiserver::key_of(resource, key);
-    let about = short_hash(&key);
+    let key_hash = short_hash(&key);
     let writes = records.writes_before(record.causes.trigger).take(WRITES_MAX);
-    let mut alike = writes.filter(|write| write.origin.about == about).map(|write| write.record);
-    alike.find(|id| is_write_of(*id, &key, records))
+    let mut candidates =
+        writes.filter(|write| write.origin.key_hash == key_hash).map(|write| write.record);
+    candidates.find(|id| is_write_of(*id, &key, records))
 }
 
 fn short_hash(key: &str) -> u16 {

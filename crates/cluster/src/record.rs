@@ -7,8 +7,8 @@ use super::balancer;
 use super::command::Command;
 use super::event::Timer;
 use super::origin::Origin;
-use super::place::Component;
-use super::summary::{Said, Summary};
+use super::summary::{PayloadSummary, Summary};
+use super::topology::Component;
 use super::traffic::Hop;
 use orrery_addons as addons;
 use orrery_api::{Key, Resource};
@@ -22,7 +22,7 @@ use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
 use orrery_sim::{Address, Fingerprint, HostId};
 use orrery_terminal as terminal;
-use orrery_timeline::{self as timeline, Grain, Payload, Timeline};
+use orrery_timeline::{self as timeline, Payload, StepSize, Timeline};
 
 /// One entry in a cluster's timeline.
 #[derive(Clone, Debug)]
@@ -125,7 +125,7 @@ impl Record {
                     | ContainerRecord::Started
                     | ContainerRecord::Exited(_)
             ),
-            Self::Etcd(_, etcd::Record::Written { key, .. }) => !is_chatter(key),
+            Self::Etcd(_, etcd::Record::Written { key, .. }) => !is_high_churn(key),
             _ => self.is_marker(),
         }
     }
@@ -135,7 +135,7 @@ impl Record {
             Self::Timer(_, Timer::Etcd(timer)) => *timer != etcd::Timer::Tick,
             Self::Message(summary) => matches!(
                 summary.said,
-                Said::Raft { kind, .. }
+                PayloadSummary::Raft { kind, .. }
                     if !matches!(kind, MessageType::MsgHeartbeat | MessageType::MsgHeartbeatResp)
             ),
             _ => false,
@@ -145,7 +145,7 @@ impl Record {
 
 /// Returns whether an etcd key holds high-churn data that is not worth keeping: leases, renewed
 /// every few seconds, and events, deleted after an hour.
-fn is_chatter(key: &str) -> bool {
+fn is_high_churn(key: &str) -> bool {
     let kind = key.strip_prefix(apiserver::PREFIX).and_then(|rest| rest.split('/').next());
     matches!(kind, Some("leases" | "events" | "masterleases"))
 }
@@ -212,21 +212,21 @@ impl Payload for Record {
         }
     }
 
-    fn grains(&self) -> &'static [Grain] {
+    fn grains(&self) -> &'static [StepSize] {
         if matches!(self, Self::Etcd(_, etcd::Record::Role { .. })) {
-            if self.is_marker() { &[Grain::Term, Grain::Marker] } else { &[Grain::Term] }
+            if self.is_marker() { &[StepSize::Term, StepSize::Marker] } else { &[StepSize::Term] }
         } else if self.is_marker() {
-            &[Grain::Marker]
+            &[StepSize::Marker]
         } else if self.written_revision().is_some() {
-            &[Grain::Write, Grain::Commit]
+            &[StepSize::Write, StepSize::Commit]
         } else if matches!(self, Self::Etcd(_, etcd::Record::Committed { .. })) {
-            &[Grain::Commit]
+            &[StepSize::Commit]
         } else if matches!(self, Self::Timer(_, Timer::Etcd(etcd::Timer::Tick))) {
-            &[Grain::Tick]
+            &[StepSize::Tick]
         } else if self.is_phase() {
-            &[Grain::Phase]
+            &[StepSize::Phase]
         } else if self.is_action() {
-            &[Grain::Action]
+            &[StepSize::Action]
         } else {
             &[]
         }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use super::balancer::{self, Attempt};
 use super::event::{Event, Payload, Process, Timer};
-use super::place::{Component, port};
 use super::record::Record;
-use super::summary::{Said, Summary};
+use super::summary::{PayloadSummary, Summary};
+use super::topology::{Component, port};
 use super::{Cluster, Sink};
 use orrery_addons as addons;
 use orrery_api::rpc::{Message, ToServer};
@@ -21,7 +21,7 @@ use orrery_sim::{Address, Causes, Duration, Effect, HostId, Outbox, RecordId, Ti
 use orrery_terminal as terminal;
 
 /// Converts the effects of one kind of component to cluster-level types.
-struct Wrap<M, T, R> {
+struct EffectAdapter<M, T, R> {
     /// Maps a message to its payload, transport and source port.
     packet: fn(M) -> (Payload, Transport, u16),
     timer: fn(T) -> Timer,
@@ -30,9 +30,9 @@ struct Wrap<M, T, R> {
 
 /// Maps a node process's message to the wire: requests leave from `client_port`, and responses from
 /// the kubelet API port.
-fn from_node(message: Message, own: u16) -> (Payload, Transport, u16) {
+fn from_node(message: Message, client_port: u16) -> (Payload, Transport, u16) {
     match message {
-        Message::Server(message) => (Payload::ToServer(message), Transport::Stream, own),
+        Message::Server(message) => (Payload::ToServer(message), Transport::Stream, client_port),
         Message::Answer(message) => {
             (Payload::FromNode(message), Transport::Stream, port::KUBELET_API)
         }
@@ -57,7 +57,7 @@ macro_rules! run {
                 let ($cluster, $out) = (&mut *self, &mut out);
                 $handle;
             }
-            self.carry_out($component, &mut out, &$wrap, sink);
+            self.apply_effects($component, &mut out, &$wrap, sink);
             self.outboxes.$outbox = out;
         }
     };
@@ -96,12 +96,12 @@ impl std::fmt::Debug for Outboxes {
 impl Cluster {
     run!(run_etcd_at, etcd, at: u8, etcd::Input<Stored>, Component::Etcd(at),
     |cluster, input, out| {
-        let told = &mut cluster.told;
+        let last_recorded = &mut cluster.last_recorded;
         if let Some(member) = cluster.etcd[usize::from(at)].get_mut() {
-            member.handle(input, told, out);
+            member.handle(input, last_recorded, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| match message {
             etcd::Message::Peer(peer) => {
                 (Payload::Peer(peer), Transport::Messages, port::ETCD_PEER)
@@ -129,7 +129,7 @@ impl Cluster {
             apiserver.handle(input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| {
             let payload = match message {
                 apiserver::Message::Store(id, request) => Payload::StoreRequest(id, request),
@@ -154,7 +154,7 @@ impl Cluster {
             scheduler.handle(now, input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| (Payload::ToServer(message), Transport::Stream, port::SCHEDULER),
         timer: Timer::Scheduler,
         record: |component, record| match component {
@@ -171,7 +171,7 @@ impl Cluster {
             manager.handle(now, input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| {
             (Payload::ToServer(message), Transport::Stream, port::CONTROLLER_MANAGER)
         },
@@ -189,7 +189,7 @@ impl Cluster {
             kubelet.handle(now, input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| from_node(message, port::KUBELET),
         timer: Timer::Kubelet,
         record: |component, record| match component {
@@ -204,7 +204,7 @@ impl Cluster {
             proxy.handle(input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| (Payload::ToServer(message), Transport::Stream, port::PROXY),
         timer: Timer::Proxy,
         record: |component, record| match component {
@@ -219,7 +219,7 @@ impl Cluster {
             addons.handle(input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| from_node(message, port::ADDONS),
         timer: Timer::Addons,
         record: |component, record| match component {
@@ -235,7 +235,7 @@ impl Cluster {
             stand_ins.handle(now, input, out);
         }
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| (Payload::ToServer(message), Transport::Stream, port::STAND_INS),
         timer: Timer::StandIns,
         record: |_, record| Record::Kubelet(HostId::default(), record),
@@ -243,7 +243,7 @@ impl Cluster {
 
     run!(run_balancer_at, balancer, _: (), &balancer::Input, Component::LoadBalancer,
     |cluster, input, out| cluster.balancer_mut().handle(input, out),
-    Wrap {
+    EffectAdapter {
         packet: |_| (Payload::Probe("readyz"), Transport::Stream, port::CHECKS),
         timer: Timer::LoadBalancer,
         record: |_, record| Record::LoadBalancer(record),
@@ -254,7 +254,7 @@ impl Cluster {
         let now = cluster.now;
         Arc::make_mut(&mut cluster.terminal).handle(now, input, out);
     },
-    Wrap {
+    EffectAdapter {
         packet: |message| {
             let payload = match message {
                 terminal::Message::Server(message) => Payload::ToServer(message),
@@ -276,10 +276,10 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         self.run_kubelet_at(host, input, record, sink);
-        self.carry_calls(host, record, sink);
-        self.follow_containers(host, record, sink);
-        self.carry_processes(host, record, sink);
-        self.carry_files(host, record, sink);
+        self.route_pod_calls(host, record, sink);
+        self.sync_addons(host, record, sink);
+        self.sync_control_plane(host, record, sink);
+        self.sync_files_from_pods(host, record, sink);
     }
 
     /// Runs an etcd member and stops its process if it exited.
@@ -322,48 +322,48 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let processes = self.terminal.processes();
-        self.show_logs(true);
+        self.set_logs_attached(true);
         self.run_terminal_at((), input, record, sink);
-        self.show_logs(false);
+        self.set_logs_attached(false);
         if self.terminal.processes() != processes && !self.terminal.runs_beside() {
             // A new process opens its own connection. Concurrent processes share one, because
             // reconnecting would drop the others' connection.
-            let address = self.places.address(Component::Terminal);
+            let address = self.topology.address(Component::Terminal);
             self.balancer_mut().disconnected(address);
         }
-        self.carry_own_calls(record, sink);
-        self.run_errands(record, sink);
-        self.heed_files(record, sink);
+        self.route_terminal_calls(record, sink);
+        self.run_host_requests(record, sink);
+        self.sync_host_files(record, sink);
     }
 
     /// Applies the effects in a component's outbox.
-    fn carry_out<M, T, R>(
+    fn apply_effects<M, T, R>(
         &mut self,
         component: Component,
         out: &mut Outbox<M, T, R>,
-        wrap: &Wrap<M, T, R>,
+        adapter: &EffectAdapter<M, T, R>,
         sink: &mut impl Sink,
     ) {
         let process = self.process(component);
-        let host = self.places.address(component).host;
+        let host = self.topology.address(component).host;
         let mut packets = std::mem::take(&mut self.outboxes.packets);
         for effect in out.drain() {
             match effect {
                 Effect::Record { causes, payload } => {
-                    self.record(causes, (wrap.record)(component, payload), sink);
+                    self.record(causes, (adapter.record)(component, payload), sink);
                 }
                 Effect::Timer { at, token, cause } => {
-                    let event = Event::Timer(process, (wrap.timer)(token), cause);
+                    let event = Event::Timer(process, (adapter.timer)(token), cause);
                     self.queue.push(at, event);
                 }
                 Effect::Send { to, after, throttled, message, cause } => {
-                    let (payload, via, port) = (wrap.packet)(message);
+                    let (payload, via, port) = (adapter.packet)(message);
                     let (from, sent) = (Address::new(host, port), self.now + after);
-                    let gives_up = self.gives_up_throttled(from, &payload);
+                    let cancels_throttled_request = self.cancel_throttled(from, &payload);
                     let packet = Packet { from, to, via, through: None, sent, cause, payload };
                     match throttled {
                         true => self.throttle(packet),
-                        false if gives_up => {}
+                        false if cancels_throttled_request => {}
                         false => packets.push(packet),
                     }
                 }
@@ -396,7 +396,7 @@ impl Cluster {
             let broken = Broken { end: packet.from, peer: packet.to };
             return self.break_stream(sent, broken, packet.cause);
         }
-        packet.through = self.places.between(packet.from, packet.to);
+        packet.through = self.topology.between(packet.from, packet.to);
         match self.network.send(sent, &packet) {
             Verdict::Deliver(at) => _ = self.queue.push(at, Event::Packet(Box::new(packet))),
             Verdict::Refused(at) => {
@@ -404,11 +404,11 @@ impl Cluster {
                 self.break_stream(at, broken, packet.cause);
             }
             Verdict::Lost => {
-                let said = Said::of(&packet.payload);
-                let summary = Summary { from: packet.from, to: packet.to, said };
+                let content = PayloadSummary::of(&packet.payload);
+                let summary = Summary { from: packet.from, to: packet.to, said: content };
                 self.record(Causes::one(packet.cause), Record::Lost(summary), sink);
             }
-            Verdict::Stuck(give_up) => self.hold(packet, give_up),
+            Verdict::Stuck(timeout_at) => self.buffer_stalled(packet, timeout_at),
         }
     }
 
@@ -416,20 +416,20 @@ impl Cluster {
     /// rejects. Open connections are unaffected, and the user's clients verify certificates
     /// themselves.
     fn fails_handshake(&self, packet: &Packet<Payload>) -> bool {
-        let is_person = |it| matches!(it, Component::Terminal | Component::Outside);
+        let is_user_client = |it| matches!(it, Component::Terminal | Component::Outside);
         matches!(packet.payload, Payload::ToServer(_))
-            && self.is_distrusted(packet.to.host)
-            && !self.places.component(packet.from).is_some_and(is_person)
+            && self.has_invalid_certificate(packet.to.host)
+            && !self.topology.component(packet.from).is_some_and(is_user_client)
             && !self.network.is_connected(packet.from, packet.to)
     }
 
     /// Returns the load balancer backend for a client's packets; see
     /// [`balancer::LoadBalancer::route`].
     fn route(&mut self, client: Address) -> Result<(Address, Duration), Duration> {
-        let (network, middle) = (&self.network, self.places.balancer());
+        let (network, balancer_host) = (&self.network, self.topology.balancer());
         Arc::make_mut(&mut self.balancer).route(client, |backend| {
-            if !network.is_open_way(middle, None, backend.host) {
-                Attempt::Silent
+            if !network.is_reachable(balancer_host, None, backend.host) {
+                Attempt::TimedOut
             } else if network.is_open(backend) {
                 Attempt::Connected
             } else {
@@ -439,9 +439,9 @@ impl Cluster {
     }
 
     /// Buffers a packet whose stream is stalled.
-    pub(super) fn hold(&mut self, packet: Packet<Payload>, give_up: Option<Time>) {
-        if let Some(at) = give_up {
-            self.queue.push(at, Event::GiveUp(packet.from, packet.to));
+    pub(super) fn buffer_stalled(&mut self, packet: Packet<Payload>, timeout_at: Option<Time>) {
+        if let Some(at) = timeout_at {
+            self.queue.push(at, Event::StreamTimeout(packet.from, packet.to));
         }
         self.network.keep(packet);
     }

@@ -3,14 +3,14 @@
 //! The manifests are kubeadm's ([`machines::manifests`]). The kubelet reads them like any other
 //! manifest, but their containers run the simulated control plane itself.
 
-use super::place::{Component, Places};
+use super::topology::{Component, Topology};
 use super::{Config, bootstrap};
 use orrery_api::types::Pod;
 use orrery_api::{List, Typed};
 use orrery_machines::{self as machines, manifest};
 use orrery_sim::HostId;
 
-pub use machines::launch::PROGRAMS as PROCESSES;
+pub use machines::launch::COMPONENTS as PROCESSES;
 
 impl Component {
     /// Returns the name of the component's static pod on a master.
@@ -26,8 +26,8 @@ impl Component {
 }
 
 /// Returns the static pods on `master` after `kubeadm init`.
-pub fn on(config: &Config, places: &Places, master: HostId) -> List<Typed<Pod>> {
-    let texts = machines::manifests(&bootstrap::about(config, places, master)).into_iter();
-    let pods = texts.map(|(_, text)| manifest::read(&text).expect("every manifest is a pod"));
+pub fn for_master(config: &Config, topology: &Topology, master: HostId) -> List<Typed<Pod>> {
+    let texts = machines::manifests(&bootstrap::machine_info(config, topology, master)).into_iter();
+    let pods = texts.map(|(_, text)| manifest::parse(&text).expect("every manifest is a pod"));
     pods.collect()
 }

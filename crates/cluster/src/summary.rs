@@ -4,9 +4,9 @@ use std::fmt;
 use std::sync::Arc;
 
 use super::event::Payload;
-use orrery_api::rpc::{Answer, FromNode, ToClient, ToNode, ToServer};
+use orrery_api::rpc::{FromNode, ResponseBody, ToClient, ToNode, ToServer};
 use orrery_api::{Key, Resource};
-use orrery_apiserver::{Stored, What};
+use orrery_apiserver::{RequestInfo, Stored};
 use orrery_etcd::mvcc::{self, Op, Txn};
 use orrery_etcd::raft::MessageType;
 use orrery_etcd::rpc;
@@ -20,12 +20,12 @@ pub struct Summary {
     /// The receiver.
     pub to: Address,
     /// The summarized payload.
-    pub said: Said,
+    pub said: PayloadSummary,
 }
 
 /// A summary of a packet's payload.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Said {
+pub enum PayloadSummary {
     /// A Raft message between etcd members.
     Raft {
         kind: MessageType,
@@ -45,7 +45,7 @@ pub enum Said {
     /// etcd watch events: their count and the revision they reach.
     Changes(u32, u64),
     /// A request to an apiserver or a kubelet.
-    Request(Arc<What>),
+    Request(Arc<RequestInfo>),
     /// A client's cancellation of a watch.
     Cancel,
     /// A response with its HTTP status code.
@@ -80,7 +80,7 @@ pub enum StoreVerb {
     Members,
 }
 
-impl Said {
+impl PayloadSummary {
     /// Summarizes `payload`.
     pub fn of(payload: &Payload) -> Self {
         match payload {
@@ -103,16 +103,16 @@ impl Said {
             }
             Payload::StoreEvents(_, Err(_)) => Self::Changes(0, 0),
             Payload::ToServer(ToServer::Request(_, request)) => {
-                Self::Request(What::of(&request.call).into())
+                Self::Request(RequestInfo::of(&request.call).into())
             }
             Payload::ToServer(ToServer::Cancel(_)) | Payload::StoreCancel(_) => Self::Cancel,
             Payload::ToClient(ToClient::Response(_, response)) => match &response.result {
-                Ok(Answer::Http(response)) => Self::Response(response.code),
+                Ok(ResponseBody::Http(response)) => Self::Response(response.code),
                 Ok(_) => Self::Response(200),
                 Err(status) => Self::Response(status.code),
             },
             Payload::ToNode(ToNode::Ask(_, request)) => {
-                let what = What {
+                let what = RequestInfo {
                     verb: request.how.verb(),
                     resource: Resource::PODS,
                     part: request.how.part(),
@@ -122,7 +122,7 @@ impl Said {
                 Self::Request(what.into())
             }
             Payload::ToNode(ToNode::Cancel(_)) => Self::Cancel,
-            Payload::FromNode(FromNode::Answer(_, answer)) => Self::Response(answer.code),
+            Payload::FromNode(FromNode::Answer(_, http)) => Self::Response(http.code),
             Payload::FromNode(FromNode::Refused(_)) => Self::Response(503),
             Payload::FromNode(FromNode::End(_)) => Self::WatchClosed,
             Payload::ToServer(ToServer::Input(..))
@@ -133,7 +133,7 @@ impl Said {
                 Self::of_events(events)
             }
             Payload::ToClient(ToClient::WatchClosed(..)) => Self::WatchClosed,
-            Payload::Probe(page) => Self::Probe(page),
+            Payload::Probe(path) => Self::Probe(path),
             Payload::Probed(ready) => Self::Probed(*ready),
         }
     }
@@ -247,7 +247,7 @@ impl Summary {
 }
 
 /// Formats the summary briefly enough to label a link.
-impl fmt::Display for Said {
+impl fmt::Display for PayloadSummary {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Raft { kind, entries: 0, reject, .. } => {
@@ -269,7 +269,7 @@ impl fmt::Display for Said {
             Self::Bookmark(revision) => write!(f, "bookmark {revision}"),
             Self::WatchClosed => f.write_str("watch closed"),
             Self::More => f.write_str("stream"),
-            Self::Probe(page) => write!(f, "GET /{page}"),
+            Self::Probe(path) => write!(f, "GET /{path}"),
             Self::Probed(true) => f.write_str("ok"),
             Self::Probed(false) => f.write_str("not ready"),
         }

@@ -19,12 +19,12 @@ impl Cluster {
         let Payload::ToServer(ToServer::Request(number, _)) = packet.payload else {
             unreachable!("only requests are throttled")
         };
-        self.queue.push(packet.sent, Event::Turn(packet.from, number));
+        self.queue.push(packet.sent, Event::ThrottleElapsed(packet.from, number));
         self.throttled.insert((packet.from, number), packet);
     }
 
     /// Sends a throttled request, unless it was canceled.
-    pub(super) fn on_turn(&mut self, from: Address, number: u32, sink: &mut impl Sink) {
+    pub(super) fn send_throttled(&mut self, from: Address, number: u32, sink: &mut impl Sink) {
         let key = (from, number);
         // A restarted process may have reused the request ID, so the send time must match too.
         if self.throttled.get(&key).is_some_and(|packet| packet.sent == self.now)
@@ -36,13 +36,13 @@ impl Cluster {
 
     /// Drops the throttled request that `payload` cancels. Returns whether there was one, in which
     /// case nothing needs to be sent.
-    pub(super) fn gives_up_throttled(&mut self, from: Address, payload: &Payload) -> bool {
+    pub(super) fn cancel_throttled(&mut self, from: Address, payload: &Payload) -> bool {
         let Payload::ToServer(ToServer::Cancel(number)) = payload else { return false };
         self.throttled.remove(&(from, *number)).is_some()
     }
 
     /// Drops the throttled requests of the stopped process at `address`.
-    pub(super) fn forget_throttled(&mut self, address: Address) {
+    pub(super) fn drop_throttled(&mut self, address: Address) {
         let of_process = self.throttled.range((address, 0)..=(address, u32::MAX));
         for key in of_process.map(|(key, _)| *key).collect::<Vec<_>>() {
             self.throttled.remove(&key);
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn a_thousand_requests_that_wait_keep_no_lease_from_being_renewed() {
+    fn throttled_requests_do_not_block_lease_renewal() {
         // By now every slow start has reached its last batch.
         let mut session = busy(500, 64);
         for _ in 0..3 {
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn what_waits_is_gone_with_its_process_and_comes_again_with_a_replay() {
+    fn throttled_requests_are_dropped_on_stop_and_restored_on_replay() {
         let mut session = busy(60, 3);
         let (start, waiting) = (session.cluster().now(), session.cluster().throttled.len());
         assert!(waiting > 20, "{waiting}");

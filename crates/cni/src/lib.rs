@@ -6,7 +6,7 @@
 //!
 //! Invariant: a verdict depends only on the policies, the pods and the namespaces.
 
-mod rule;
+mod network_policy;
 
 use std::fmt;
 use std::net::Ipv4Addr;
@@ -56,7 +56,7 @@ pub struct Refusal {
 impl View<'_> {
     /// Checks a connection against egress and ingress policies. A pod can always reach itself, and
     /// ingress from the pod's own node (`is_from_own_node`) is always allowed.
-    pub fn judge(
+    pub fn evaluate(
         &self,
         flow: Flow,
         (from, to): (End, End),
@@ -72,25 +72,51 @@ impl View<'_> {
         self.check(Way::Into, flow, to, from)
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `evaluate`")]
+    pub fn judge(
+        &self,
+        flow: Flow,
+        (from, to): (End, End),
+        is_from_own_node: bool,
+    ) -> Result<(), Refusal> {
+        self.evaluate(flow, (from, to), is_from_own_node)
+    }
+
     /// Returns the policies that isolate `pod` in the given direction.
-    pub fn closing<'a>(
+    pub fn isolating_policies<'a>(
         &'a self,
         way: Way,
         pod: &'a Object,
     ) -> impl Iterator<Item = &'a Object> + 'a {
         let all = self.policies.in_namespace(pod.namespace());
-        all.filter(move |policy| way.is_closed_by(policy) && selects(policy, pod))
+        all.filter(move |policy| way.is_isolated_by(policy) && selects(policy, pod))
     }
 
-    fn check(&self, way: Way, flow: Flow, own: End, other: End) -> Result<(), Refusal> {
-        let Some(pod) = own.pod else { return Ok(()) };
-        let listener = if way == Way::Into { own.pod } else { other.pod };
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `isolating_policies`")]
+    pub fn closing<'a>(
+        &'a self,
+        way: Way,
+        pod: &'a Object,
+    ) -> impl Iterator<Item = &'a Object> + 'a {
+        self.isolating_policies(way, pod)
+    }
+
+    fn check(&self, way: Way, flow: Flow, subject: End, peer: End) -> Result<(), Refusal> {
+        let Some(pod) = subject.pod else { return Ok(()) };
+        let destination = if way == Way::Into { subject.pod } else { peer.pod };
         let (mut policies, mut is_closed) = (Vec::new(), true);
-        for policy in self.closing(way, pod) {
-            let rules = policy.part("spec").at(way.rules()).items();
+        for policy in self.isolating_policies(way, pod) {
+            let rules = policy.part("spec").at(way.rules_field()).items();
             let allows = |rule| {
-                rule::fits_port(rule, flow, listener)
-                    && rule::fits_peer(rule, way, (policy.namespace(), other), self.namespaces)
+                network_policy::matches_port(rule, flow, destination)
+                    && network_policy::matches_peer(
+                        rule,
+                        way,
+                        (policy.namespace(), peer),
+                        self.namespaces,
+                    )
             };
             if rules.iter().any(allows) {
                 return Ok(());
@@ -107,41 +133,41 @@ impl View<'_> {
 
 impl Way {
     /// Returns the spec field that holds the rules for this direction.
-    fn rules(self) -> &'static str {
+    fn rules_field(self) -> &'static str {
         if self == Self::Into { "ingress" } else { "egress" }
     }
 
     /// Returns whether a policy applies to this direction, by its `policyTypes` or their default.
-    fn is_closed_by(self, policy: &Object) -> bool {
+    fn is_isolated_by(self, policy: &Object) -> bool {
         let spec = policy.part("spec");
-        let own = if self == Self::Into { "Ingress" } else { "Egress" };
+        let policy_type = if self == Self::Into { "Ingress" } else { "Egress" };
         match spec.at("policyTypes").items() {
             [] => self == Self::Into || !spec.at("egress").items().is_empty(),
-            types => types.iter().any(|kind| kind.text() == own),
+            types => types.iter().any(|kind| kind.text() == policy_type),
         }
     }
 }
 
 fn selects(policy: &Object, pod: &Object) -> bool {
     let selector = LabelSelector::load(policy.part("spec").at("podSelector"));
-    let is_own_network = pod.get::<Pod>().is_some_and(|pod| !pod.spec.host_network);
-    is_own_network && Selector::from(&selector).matches(&pod.meta().labels)
+    let uses_pod_network = pod.get::<Pod>().is_some_and(|pod| !pod.spec.host_network);
+    uses_pod_network && Selector::from(&selector).matches(&pod.meta().labels)
 }
 
 /// Formats the denial as one sentence.
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.policies.iter().map(Key::name).collect();
-        let (what, verb) = match names.len() {
+        let (noun, verb) = match names.len() {
             1 => ("policy", "lets"),
             _ => ("policies", "let"),
         };
         let (names, pod) = (names.join(" and "), self.pod.name());
         match (self.way, self.is_closed) {
-            (Way::Into, true) => write!(f, "{what} {names} {verb} nobody into {pod}"),
-            (Way::Into, false) => write!(f, "{what} {names} {verb} only others into {pod}"),
-            (Way::OutOf, true) => write!(f, "{what} {names} {verb} nothing out of {pod}"),
-            (Way::OutOf, false) => write!(f, "{what} {names} {verb} {pod} talk only to others"),
+            (Way::Into, true) => write!(f, "{noun} {names} {verb} nobody into {pod}"),
+            (Way::Into, false) => write!(f, "{noun} {names} {verb} only others into {pod}"),
+            (Way::OutOf, true) => write!(f, "{noun} {names} {verb} nothing out of {pod}"),
+            (Way::OutOf, false) => write!(f, "{noun} {names} {verb} {pod} talk only to others"),
         }
     }
 }

@@ -51,19 +51,19 @@ fn check(policies: &str, cases: &[(&str, &str, u16, &str)]) {
     for (from, to, port, expected) in cases {
         let (from_end, to_end) = (end(from), end(to));
         let flow = Flow { from: from_end.ip, to: to_end.ip, protocol: Protocol::Tcp, port: *port };
-        let verdict = view.judge(flow, (from_end, to_end), false);
-        let told = verdict.map_or_else(|refusal| refusal.to_string(), |()| String::new());
-        assert_eq!(told, *expected, "{from} to {to}:{port}");
+        let verdict = view.evaluate(flow, (from_end, to_end), false);
+        let message = verdict.map_or_else(|denial| denial.to_string(), |()| String::new());
+        assert_eq!(message, *expected, "{from} to {to}:{port}");
     }
 }
 
 #[test]
-fn without_policies_everybody_talks() {
+fn all_traffic_is_allowed_without_policies() {
     check("", &[("other/web", "shop/db", 5432, ""), ("shop/db", "203.0.113.9", 443, "")]);
 }
 
 #[test]
-fn a_policy_without_rules_closes() {
+fn a_policy_without_rules_denies_all() {
     check(
         "apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -116,7 +116,7 @@ spec:
 }
 
 #[test]
-fn namespaces_and_blocks_are_peers() {
+fn peers_match_by_namespace_and_ip_block() {
     check(
         "apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -12,9 +12,9 @@ use orrery_api::{Key, Object, Resource, Timestamp, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
-const SERVICES: Resource = Resource::APISERVICES;
+const API_SERVICES: Resource = Resource::APISERVICES;
 /// Requeue interval for an unavailable APIService.
-const PERIOD: Duration = Duration::from_secs(5);
+const RETRY_PERIOD: Duration = Duration::from_secs(5);
 
 /// The APIService availability controller (stateless).
 #[derive(Clone, Debug)]
@@ -31,15 +31,15 @@ impl Controller for ApiServices {
     }
 
     fn watches() -> Vec<Resource> {
-        vec![SERVICES, Resource::SERVICES, Resource::ENDPOINTSLICES]
+        vec![API_SERVICES, Resource::SERVICES, Resource::ENDPOINTSLICES]
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
-        if object.resource() == SERVICES {
+        if object.resource() == API_SERVICES {
             return queue.add(object.key());
         }
-        for service in caches.of(SERVICES).objects().iter() {
+        for service in caches.of(API_SERVICES).objects().iter() {
             let value = service.to_value();
             if value.at_path(&["spec", "service", "namespace"]).text() == object.namespace() {
                 queue.add(service.key());
@@ -56,39 +56,45 @@ impl Controller for ApiServices {
         if resume.is_some() {
             return Next::Done;
         }
-        let Some(object) = ctx.caches.of(SERVICES).get(key) else { return Next::Done };
+        let Some(object) = ctx.caches.of(API_SERVICES).get(key) else { return Next::Done };
         let value = object.to_value();
-        let (truth, reason, message) = judge(ctx.caches, value.at_path(&["spec", "service"]));
-        let known = value.at_path(&["status", "conditions"]).items();
-        let known = known.iter().find(|it| it.at("type").text() == "Available");
+        let (condition_status, reason, message) =
+            availability(ctx.caches, value.at_path(&["spec", "service"]));
+        let existing = value.at_path(&["status", "conditions"]).items();
+        let existing = existing.iter().find(|it| it.at("type").text() == "Available");
         let is_same = |it: &&Value| {
-            it.at("status").text() == truth
+            it.at("status").text() == condition_status
                 && it.at("reason").text() == reason
                 && it.at("message").text() == message
         };
-        if known.filter(is_same).is_some() {
-            return if truth == "True" { Next::Done } else { Next::Requeue(PERIOD) };
+        if existing.filter(is_same).is_some() {
+            return if condition_status == "True" {
+                Next::Done
+            } else {
+                Next::Requeue(RETRY_PERIOD)
+            };
         }
         let condition = Value::map([
             ("lastTransitionTime", Timestamp::at(ctx.now).to_string().into()),
             ("message", message.into()),
             ("reason", reason.into()),
-            ("status", truth.into()),
+            ("status", condition_status.into()),
             ("type", "Available".into()),
         ]);
         let status = Value::map([("conditions", vec![condition].into())]);
         let patch = Patch::Merge(Value::map([("status", status)]));
-        let call = Call::Patch { resource: SERVICES, key: key.clone(), part: Part::Status, patch };
+        let call =
+            Call::Patch { resource: API_SERVICES, key: key.clone(), part: Part::Status, patch };
         Next::Call(vec![call], ())
     }
 
     fn subject(&self, key: &Key) -> Subject {
-        Subject(SERVICES, key.clone())
+        Subject(API_SERVICES, key.clone())
     }
 }
 
 /// Returns the status, reason and message of the `Available` condition for a backing Service.
-fn judge(caches: &Caches, service: &Value) -> (&'static str, &'static str, String) {
+fn availability(caches: &Caches, service: &Value) -> (&'static str, &'static str, String) {
     if service.is_null() {
         return ("True", "Local", "Local APIServices are always available".to_owned());
     }
@@ -98,16 +104,18 @@ fn judge(caches: &Caches, service: &Value) -> (&'static str, &'static str, Strin
         let message = format!("service/{name} in \"{namespace}\" is not present");
         return ("False", "ServiceNotFound", message);
     };
-    let number = service.at("port").as_int().unwrap_or(443);
+    let port_number = service.at("port").as_int().unwrap_or(443);
     let ports = found.at_path(&["spec", "ports"]).items();
-    let port = ports.iter().find(|port| port.at("port").as_int() == Some(number));
+    let port = ports.iter().find(|port| port.at("port").as_int() == Some(port_number));
     let port = port.map_or("", |port| port.at("name").text());
     let slices = caches.of(Resource::ENDPOINTSLICES).objects().in_namespace(namespace);
-    let is_its = |slice: &&Object| {
+    let belongs_to_service = |slice: &&Object| {
         slice.meta().labels.get("kubernetes.io/service-name").is_some_and(|it| it == name)
     };
-    let mut ready =
-        slices.filter(is_its).filter_map(Object::get::<EndpointSlice>).flat_map(|slice| {
+    let mut ready = slices
+        .filter(belongs_to_service)
+        .filter_map(Object::get::<EndpointSlice>)
+        .flat_map(|slice| {
             slice.body.endpoints.iter().filter(|endpoint| endpoint.conditions.ready != Some(false))
         });
     if ready.next().is_none() {

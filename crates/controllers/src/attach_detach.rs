@@ -19,9 +19,9 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 /// Time to wait for a node to unmount a volume before force-detaching it. Models
 /// maxWaitForUnmountDuration.
-const LOST: Duration = Duration::from_secs(360);
+const MAX_WAIT_FOR_UNMOUNT: Duration = Duration::from_secs(360);
 /// Time a driver may take to attach a volume before `FailedAttachVolume` is emitted.
-const SLOW: Duration = Duration::from_secs(120);
+const ATTACH_TIMEOUT: Duration = Duration::from_secs(120);
 /// The taint with which an administrator marks a node as shut down.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 
@@ -29,16 +29,16 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 #[derive(Clone, Debug)]
 pub struct AttachDetach {
     /// VolumeAttachments whose attach operation is in progress.
-    begun: Set<Key>,
+    attaching: Set<Key>,
     /// The time at which each VolumeAttachment was first found to be unneeded.
-    idle: Map<Key, Time>,
+    detach_requested_at: Map<Key, Time>,
     /// Per volume, the UID of the pod for which a Multi-Attach error was last reported.
-    refused: Map<Key, Str>,
+    multi_attach_reported: Map<Key, Str>,
 }
 
 /// A VolumeAttachment create or delete is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Asked;
+pub struct WritingAttachment;
 
 /// The fields of a VolumeAttachment that the controller reads.
 struct Attachment {
@@ -46,7 +46,7 @@ struct Attachment {
     node: Str,
     is_attached: bool,
     is_deleting: bool,
-    since: Time,
+    created_at: Time,
 }
 
 impl Attachment {
@@ -57,7 +57,7 @@ impl Attachment {
             node: value.at_path(&["spec", "nodeName"]).text().into(),
             is_attached: value.at_path(&["status", "attached"]).as_bool() == Some(true),
             is_deleting: object.meta().is_deleting(),
-            since: object.meta().creation_timestamp.map(|at| at.time()).unwrap_or_default(),
+            created_at: object.meta().creation_timestamp.map(|at| at.time()).unwrap_or_default(),
         }
     }
 }
@@ -69,7 +69,7 @@ fn volume_of(attachment: &Object) -> Key {
 }
 
 /// Returns the key of the PersistentVolume that a claim is bound to.
-fn bound(claim: &Object) -> Option<Key> {
+fn bound_volume(claim: &Object) -> Option<Key> {
     let value = claim.to_value();
     let volume = value.at_path(&["spec", "volumeName"]).text();
     (!volume.is_empty()).then(|| Key::new("", volume))
@@ -77,7 +77,7 @@ fn bound(claim: &Object) -> Option<Key> {
 
 impl Controller for AttachDetach {
     type Key = Key;
-    type Progress = Asked;
+    type Progress = WritingAttachment;
 
     const PROFILE: Profile = Profile {
         source: "attachdetach-controller",
@@ -85,7 +85,11 @@ impl Controller for AttachDetach {
     };
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { begun: Set::new(), idle: Map::new(), refused: Map::new() }
+        Self {
+            attaching: Set::new(),
+            detach_requested_at: Map::new(),
+            multi_attach_reported: Map::new(),
+        }
     }
 
     fn watches() -> Vec<Resource> {
@@ -97,13 +101,16 @@ impl Controller for AttachDetach {
         match object.resource() {
             VOLUMES => queue.add(object.key()),
             ATTACHMENTS => queue.add(volume_of(object)),
-            CLAIMS => bound(object).into_iter().for_each(|volume| queue.add(volume)),
+            CLAIMS => bound_volume(object).into_iter().for_each(|volume| queue.add(volume)),
             Resource::PODS => {
                 let pod = object.get::<Pod>().into_iter();
                 let all = pod.flat_map(|pod| pod.spec.volumes.iter());
                 let claims = all.filter_map(|volume| volumes::claim_of(object.name(), volume));
                 let claim = |name: Str| caches.of(CLAIMS).get(&Key::new(object.namespace(), &name));
-                claims.filter_map(claim).filter_map(bound).for_each(|volume| queue.add(volume));
+                claims
+                    .filter_map(claim)
+                    .filter_map(bound_volume)
+                    .for_each(|volume| queue.add(volume));
             }
             Resource::NODES => {
                 for attachment in caches.of(ATTACHMENTS).objects().iter() {
@@ -120,36 +127,36 @@ impl Controller for AttachDetach {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Asked, Replies)>,
-    ) -> Next<Asked> {
-        if let Some((Asked, replies)) = resume {
-            let matters =
+        resume: Option<(WritingAttachment, Replies)>,
+    ) -> Next<WritingAttachment> {
+        if let Some((WritingAttachment, replies)) = resume {
+            let is_failure =
                 |status: &orrery_api::Status| !status.is_not_found() && !status.is_already_exists();
-            return match replies.refusal(matters) {
+            return match replies.first_error(is_failure) {
                 Some(status) => Next::refused(status),
                 None => Next::Done,
             };
         }
         let all = ctx.caches.of(ATTACHMENTS).objects().iter();
-        let there: Vec<Attachment> =
+        let attachments: Vec<Attachment> =
             all.filter(|it| volume_of(it) == *key).map(Attachment::of).collect();
         let volume = ctx.caches.of(VOLUMES).get(key).cloned();
         let value = volume.as_ref().map(Object::to_value).unwrap_or_default();
         let csi = value.at_path(&["spec", "csi"]).clone();
-        if csi.is_null() && there.is_empty() {
+        if csi.is_null() && attachments.is_empty() {
             return Next::Done;
         }
-        let wanted = users(ctx.caches, &value);
-        let held = match self.detach(ctx, &there, &wanted, &csi) {
-            Ok(held) => held,
+        let desired = pods_by_node(ctx.caches, &value);
+        let force_detach_in = match self.detach(ctx, &attachments, &desired, &csi) {
+            Ok(force_detach_in) => force_detach_in,
             Err(key) => {
                 let options = DeleteOptions::default();
                 let call = Call::Delete { resource: ATTACHMENTS, key, options };
-                return Next::Call(vec![call], Asked);
+                return Next::Call(vec![call], WritingAttachment);
             }
         };
-        self.tell_attached(ctx, key, &there, &wanted);
-        match (self.attach(ctx, key, (&there, &wanted), &value), held) {
+        self.report_attached(ctx, key, &attachments, &desired);
+        match (self.attach(ctx, key, (&attachments, &desired), &value), force_detach_in) {
             (Next::Done, Some(after)) => Next::Requeue(after),
             (next, _) => next,
         }
@@ -161,7 +168,7 @@ impl Controller for AttachDetach {
 }
 
 /// Returns the scheduled, non-terminal pods that use a volume, grouped by node.
-fn users(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
+fn pods_by_node(caches: &Caches, volume: &Value) -> VecMap<Str, Vec<Object>> {
     let claim = volume.at_path(&["spec", "claimRef"]);
     let (namespace, name) = (claim.at("namespace").text(), claim.at("name").text());
     let mut all: VecMap<Str, Vec<Object>> = VecMap::new();
@@ -184,45 +191,47 @@ impl AttachDetach {
     fn detach(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
-        there: &[Attachment],
-        wanted: &VecMap<Str, Vec<Object>>,
+        attachments: &[Attachment],
+        desired: &VecMap<Str, Vec<Object>>,
         csi: &Value,
     ) -> Result<Option<Duration>, Key> {
-        let mut held = None;
-        for attachment in there.iter().filter(|it| !it.is_deleting) {
-            if wanted.contains_key(&attachment.node) {
-                self.idle.remove(&attachment.key);
+        let mut force_detach_in = None;
+        for attachment in attachments.iter().filter(|it| !it.is_deleting) {
+            if desired.contains_key(&attachment.node) {
+                self.detach_requested_at.remove(&attachment.key);
                 continue;
             }
-            let since = *self.idle.entry_or(attachment.key.clone(), || ctx.now);
+            let since = *self.detach_requested_at.entry_or(attachment.key.clone(), || ctx.now);
             let node = ctx.caches.of(Resource::NODES).get(&Key::new("", &attachment.node));
-            if node.is_some_and(|node| holds(node, csi)) && ctx.now < since + LOST {
+            if node.is_some_and(|node| is_in_use(node, csi))
+                && ctx.now < since + MAX_WAIT_FOR_UNMOUNT
+            {
                 // A node reports an unmount in its status, but an unreachable node never does.
-                held = Some((since + LOST).since(ctx.now));
+                force_detach_in = Some((since + MAX_WAIT_FOR_UNMOUNT).since(ctx.now));
                 continue;
             }
-            self.idle.remove(&attachment.key);
-            self.begun.remove(&attachment.key);
+            self.detach_requested_at.remove(&attachment.key);
+            self.attaching.remove(&attachment.key);
             return Err(attachment.key.clone());
         }
-        Ok(held)
+        Ok(force_detach_in)
     }
 
     /// Emits `SuccessfulAttachVolume` for the pods whose attach operation has completed.
-    fn tell_attached(
+    fn report_attached(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
-        there: &[Attachment],
-        wanted: &VecMap<Str, Vec<Object>>,
+        attachments: &[Attachment],
+        desired: &VecMap<Str, Vec<Object>>,
     ) {
-        for attachment in there.iter().filter(|it| it.is_attached) {
-            if !self.begun.contains_key(&attachment.key) {
+        for attachment in attachments.iter().filter(|it| it.is_attached) {
+            if !self.attaching.contains_key(&attachment.key) {
                 continue;
             }
-            self.begun.remove(&attachment.key);
+            self.attaching.remove(&attachment.key);
             let name = volume.name();
-            for pod in wanted.get(&attachment.node).into_iter().flatten() {
+            for pod in desired.get(&attachment.node).into_iter().flatten() {
                 let message = format!("AttachVolume.Attach succeeded for volume \"{name}\"");
                 ctx.normal(pod, "SuccessfulAttachVolume", message);
             }
@@ -234,9 +243,9 @@ impl AttachDetach {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
-        (there, wanted): (&[Attachment], &VecMap<Str, Vec<Object>>),
+        (attachments, desired): (&[Attachment], &VecMap<Str, Vec<Object>>),
         value: &Value,
-    ) -> Next<Asked> {
+    ) -> Next<WritingAttachment> {
         let csi = value.at_path(&["spec", "csi"]);
         let driver =
             ctx.caches.of(Resource::CSIDRIVERS).get(&Key::new("", csi.at("driver").text()));
@@ -247,21 +256,22 @@ impl AttachDetach {
         let modes = value.at_path(&["spec", "accessModes"]).items();
         let is_exclusive =
             modes.iter().all(|mode| matches!(mode.text(), "ReadWriteOnce" | "ReadWriteOncePod"));
-        let mut again = None;
-        for (node, pods) in wanted {
-            if let Some(known) = there.iter().find(|it| it.node == *node) {
-                if !known.is_attached && !known.is_deleting {
-                    again = Some(self.complain(ctx, (volume, csi), known, pods));
+        let mut requeue_after = None;
+        for (node, pods) in desired {
+            if let Some(existing) = attachments.iter().find(|it| it.node == *node) {
+                if !existing.is_attached && !existing.is_deleting {
+                    requeue_after =
+                        Some(self.report_attach_timeout(ctx, (volume, csi), existing, pods));
                 }
                 continue;
             }
-            if is_exclusive && !there.is_empty() {
-                self.refuse(ctx, volume, pods, wanted);
+            if is_exclusive && !attachments.is_empty() {
+                self.report_multi_attach(ctx, volume, pods, desired);
                 continue;
             }
-            self.refused.remove(volume);
+            self.multi_attach_reported.remove(volume);
             let name = volumes::attachment_name(csi, node);
-            self.begun.add(Key::new("", &name));
+            self.attaching.add(Key::new("", &name));
             let source = Value::map([("persistentVolumeName", volume.name().into())]);
             let spec = Value::map([
                 ("attacher", csi.at("driver").clone()),
@@ -272,23 +282,25 @@ impl AttachDetach {
             let object = Value::map([("metadata", meta), ("spec", spec)]);
             let body = Payload::Object(Object::load(ATTACHMENTS, &object));
             let call = Call::Create { resource: ATTACHMENTS, namespace: Str::default(), body };
-            return Next::Call(vec![call], Asked);
+            return Next::Call(vec![call], WritingAttachment);
         }
-        again.map_or(Next::Done, Next::Requeue)
+        requeue_after.map_or(Next::Done, Next::Requeue)
     }
 
     /// Handles an attach that may be taking too long: emits `FailedAttachVolume` once it has timed
     /// out. Returns the requeue delay.
-    fn complain(
+    fn report_attach_timeout(
         &self,
         ctx: &mut Ctx<'_, Key>,
         (volume, csi): (&Key, &Value),
         attachment: &Attachment,
         pods: &[Object],
     ) -> Duration {
-        let waited = ctx.now.since(attachment.since);
-        if waited < SLOW {
-            return (attachment.since + SLOW).since(ctx.now).max(Duration::from_secs(1));
+        let waited = ctx.now.since(attachment.created_at);
+        if waited < ATTACH_TIMEOUT {
+            return (attachment.created_at + ATTACH_TIMEOUT)
+                .since(ctx.now)
+                .max(Duration::from_secs(1));
         }
         let (name, driver) = (volume.name(), csi.at("driver").text());
         let handle = csi.at("volumeHandle").text();
@@ -299,26 +311,26 @@ impl AttachDetach {
             );
             ctx.warning(pod, "FailedAttachVolume", message);
         }
-        SLOW
+        ATTACH_TIMEOUT
     }
 
     /// Emits a Multi-Attach error, once, for pods whose volume is exclusively attached elsewhere.
-    fn refuse(
+    fn report_multi_attach(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         volume: &Key,
         pods: &[Object],
-        wanted: &VecMap<Str, Vec<Object>>,
+        desired: &VecMap<Str, Vec<Object>>,
     ) {
         let Some(first) = pods.first() else { return };
         let uid = Str::from(first.uid().to_string());
-        if self.refused.insert(volume.clone(), uid.clone()) == Some(uid) {
+        if self.multi_attach_reported.insert(volume.clone(), uid.clone()) == Some(uid) {
             return;
         }
-        let is_other = |pod: &&Object| pods.iter().all(|own| own.uid() != pod.uid());
-        let others = wanted.values().flatten().filter(is_other).map(Object::name);
+        let is_other = |pod: &&Object| pods.iter().all(|blocked| blocked.uid() != pod.uid());
+        let others = desired.values().flatten().filter(is_other).map(Object::name);
         let others = others.collect::<Vec<_>>().join(", ");
-        let why = match others.is_empty() {
+        let reason = match others.is_empty() {
             true => {
                 "Volume is already exclusively attached to one node and can't be attached to another"
                     .to_owned()
@@ -326,19 +338,19 @@ impl AttachDetach {
             false => format!("Volume is already used by pod(s) {others}"),
         };
         for pod in pods {
-            let message = format!("Multi-Attach error for volume \"{}\" {why}", volume.name());
+            let message = format!("Multi-Attach error for volume \"{}\" {reason}", volume.name());
             ctx.warning(pod, "FailedAttachVolume", message);
         }
     }
 }
 
 /// Returns whether a node reports the volume as in use and is not tainted out of service.
-fn holds(node: &Object, csi: &Value) -> bool {
-    let is_off = node
+fn is_in_use(node: &Object, csi: &Value) -> bool {
+    let is_out_of_service = node
         .get::<Node>()
         .is_some_and(|node| node.spec.taints.iter().any(|taint| taint.key == OUT_OF_SERVICE));
     let value = node.to_value();
     let name = volumes::unique_name(csi);
-    !is_off
+    !is_out_of_service
         && value.at_path(&["status", "volumesInUse"]).items().iter().any(|it| name == *it.text())
 }

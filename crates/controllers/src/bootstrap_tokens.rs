@@ -15,26 +15,26 @@ use orrery_api::{Key, Object, Resource, base64};
 use orrery_client::Delta;
 use orrery_sim::{Rng, Time};
 
-const MAPS: Resource = Resource::CONFIGMAPS;
+const CONFIG_MAPS: Resource = Resource::CONFIGMAPS;
 const SECRETS: Resource = Resource::SECRETS;
 /// Namespace, name and data key of the kubeconfig that joining nodes read.
-const INFO: (&str, &str, &str) = ("kube-public", "cluster-info", "kubeconfig");
+const CLUSTER_INFO: (&str, &str, &str) = ("kube-public", "cluster-info", "kubeconfig");
 /// Prefix of a signature's data key; the token ID follows.
-const SIGNATURE: &str = "jws-kubeconfig-";
+const SIGNATURE_PREFIX: &str = "jws-kubeconfig-";
 /// SHA-256 block size, in bytes.
-const BLOCK: usize = 64;
+const BLOCK_SIZE: usize = 64;
 
 /// The bootstrap signer (stateless).
 #[derive(Clone, Debug)]
-pub struct Signer;
+pub struct BootstrapSigner;
 
 /// The token cleaner (stateless).
 #[derive(Clone, Debug)]
-pub struct Cleaner;
+pub struct TokenCleaner;
 
 /// A ConfigMap update or Secret deletion is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct WriteInFlight;
 
 /// Returns whether a Secret's namespace and name are those of a bootstrap token.
 fn is_token(secret: &Object) -> bool {
@@ -42,14 +42,14 @@ fn is_token(secret: &Object) -> bool {
 }
 
 /// Returns the expiration of a bootstrap token; `None` for other Secrets and non-expiring tokens.
-fn ends(secret: &Object) -> Option<Time> {
-    is_token(secret).then(|| Terms::kept(&secret.to_value()).expires).flatten()
+fn expiration(secret: &Object) -> Option<Time> {
+    is_token(secret).then(|| Terms::from_secret(&secret.to_value()).expires).flatten()
 }
 
 /// Computes HMAC-SHA-256 (RFC 2104). The key must not be longer than one block.
 fn hmac(key: &[u8], text: &[u8]) -> Vec<u8> {
-    let padded = |with: u8| {
-        let mut block = [with; BLOCK];
+    let padded = |pad: u8| {
+        let mut block = [pad; BLOCK_SIZE];
         block.iter_mut().zip(key).for_each(|(byte, key)| *byte ^= key);
         block
     };
@@ -59,16 +59,16 @@ fn hmac(key: &[u8], text: &[u8]) -> Vec<u8> {
 
 /// Returns a JSON Web Signature of `text` with a detached payload.
 fn signature(text: &str, token: &Token) -> String {
-    let head = format!("{{\"alg\":\"HS256\",\"kid\":\"{}\"}}", token.id);
-    let head = base64::encode_url(head.as_bytes());
-    let signed = format!("{head}.{}", base64::encode_url(text.as_bytes()));
-    let key = &token.secret.as_bytes()[..token.secret.len().min(BLOCK)];
-    format!("{head}..{}", base64::encode_url(&hmac(key, signed.as_bytes())))
+    let header = format!("{{\"alg\":\"HS256\",\"kid\":\"{}\"}}", token.id);
+    let header = base64::encode_url(header.as_bytes());
+    let signed = format!("{header}.{}", base64::encode_url(text.as_bytes()));
+    let key = &token.secret.as_bytes()[..token.secret.len().min(BLOCK_SIZE)];
+    format!("{header}..{}", base64::encode_url(&hmac(key, signed.as_bytes())))
 }
 
-impl Controller for Signer {
+impl Controller for BootstrapSigner {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = WriteInFlight;
 
     const PROFILE: Profile =
         Profile { workers: 1, ..Profile::named("bootstrap-signer-controller") };
@@ -78,12 +78,12 @@ impl Controller for Signer {
     }
 
     fn watches() -> Vec<Resource> {
-        vec![MAPS, SECRETS]
+        vec![CONFIG_MAPS, SECRETS]
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        let (object, info) = (delta.object(), Key::new(INFO.0, INFO.1));
-        let is_info = object.resource() == MAPS && object.key() == info;
+        let (object, info) = (delta.object(), Key::new(CLUSTER_INFO.0, CLUSTER_INFO.1));
+        let is_info = object.resource() == CONFIG_MAPS && object.key() == info;
         if is_info || object.resource() == SECRETS && is_token(object) {
             queue.add(info);
         }
@@ -93,43 +93,44 @@ impl Controller for Signer {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
-            return ended(&replies);
+        resume: Option<(WriteInFlight, Replies)>,
+    ) -> Next<WriteInFlight> {
+        if let Some((WriteInFlight, replies)) = resume {
+            return on_written(&replies);
         }
-        let Some(map) = ctx.caches.of(MAPS).get(key) else { return Next::Done };
+        let Some(map) = ctx.caches.of(CONFIG_MAPS).get(key) else { return Next::Done };
         let mut value = map.to_value();
-        let text = value.at_path(&["data", INFO.2]).text().to_owned();
+        let text = value.at_path(&["data", CLUSTER_INFO.2]).text().to_owned();
         if text.is_empty() {
             return Next::Done;
         }
         let secrets = ctx.caches.of(SECRETS).objects().in_namespace("kube-system");
         let secrets = secrets.filter(|secret| is_token(secret)).map(Object::to_value);
-        let secrets = secrets.filter(|it| Terms::kept(it).allow("signing", ctx.now));
-        let tokens = secrets.filter_map(|secret| Token::kept(&secret));
-        let signed = tokens.map(|it| (format!("{SIGNATURE}{}", it.id), signature(&text, &it)));
+        let secrets = secrets.filter(|it| Terms::from_secret(it).allow("signing", ctx.now));
+        let tokens = secrets.filter_map(|secret| Token::from_secret(&secret));
+        let signed =
+            tokens.map(|it| (format!("{SIGNATURE_PREFIX}{}", it.id), signature(&text, &it)));
         let signed: Vec<(String, String)> = signed.collect();
         let before = value.at("data").clone();
         let data = value.entry("data");
-        data.make_map().retain(|key, _| !key.starts_with(SIGNATURE));
+        data.make_map().retain(|key, _| !key.starts_with(SIGNATURE_PREFIX));
         signed.into_iter().for_each(|(key, text)| *data.entry(&key) = text.into());
         if *data == before {
             return Next::Done;
         }
-        let body = Payload::Object(Object::load(MAPS, &value).at_revision(map.revision));
-        let (resource, key, part) = (MAPS, key.clone(), Part::Main);
-        Next::Call(vec![Call::Update { resource, key, part, body }], Writing)
+        let body = Payload::Object(Object::load(CONFIG_MAPS, &value).at_revision(map.revision));
+        let (resource, key, part) = (CONFIG_MAPS, key.clone(), Part::Main);
+        Next::Call(vec![Call::Update { resource, key, part, body }], WriteInFlight)
     }
 
     fn subject(&self, key: &Key) -> Subject {
-        Subject(MAPS, key.clone())
+        Subject(CONFIG_MAPS, key.clone())
     }
 }
 
-impl Controller for Cleaner {
+impl Controller for TokenCleaner {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = WriteInFlight;
 
     const PROFILE: Profile = Profile { workers: 1, ..Profile::named("token-cleaner-controller") };
 
@@ -142,7 +143,7 @@ impl Controller for Cleaner {
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        if ends(delta.object()).is_some() {
+        if expiration(delta.object()).is_some() {
             queue.add(delta.object().key());
         }
     }
@@ -151,19 +152,19 @@ impl Controller for Cleaner {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
-            return ended(&replies);
+        resume: Option<(WriteInFlight, Replies)>,
+    ) -> Next<WriteInFlight> {
+        if let Some((WriteInFlight, replies)) = resume {
+            return on_written(&replies);
         }
-        let Some(ends) = ctx.caches.of(SECRETS).get(key).and_then(ends) else {
+        let Some(expiration) = ctx.caches.of(SECRETS).get(key).and_then(expiration) else {
             return Next::Done;
         };
-        if ends > ctx.now {
-            return Next::Requeue(ends.since(ctx.now));
+        if expiration > ctx.now {
+            return Next::Requeue(expiration.since(ctx.now));
         }
         let (resource, key, options) = (SECRETS, key.clone(), DeleteOptions::default());
-        Next::Call(vec![Call::Delete { resource, key, options }], Writing)
+        Next::Call(vec![Call::Delete { resource, key, options }], WriteInFlight)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -171,7 +172,7 @@ impl Controller for Cleaner {
     }
 }
 
-fn ended(replies: &Replies) -> Next<Writing> {
+fn on_written(replies: &Replies) -> Next<WriteInFlight> {
     match replies.object() {
         Err(status) if !status.is_not_found() => Next::refused(status),
         _ => Next::Done,
@@ -184,7 +185,7 @@ mod tests {
     use orrery_api::Value;
 
     #[test]
-    fn texts_are_signed_as_others_do_it() {
+    fn signatures_match_reference_vectors() {
         // Test case 2 of RFC 4231.
         let digits: String = hmac(b"Jefe", b"what do ya want for nothing?")
             .iter()

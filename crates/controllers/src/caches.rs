@@ -18,19 +18,19 @@ use orrery_sim::{Address, Rng};
 pub struct Caches {
     client: Client<Resource>,
     /// The informers, sorted by resource.
-    shared: Vec<Shared>,
+    shared: Vec<SharedInformer>,
     rng: Rng,
 }
 
 #[derive(Clone, Debug)]
-struct Shared {
+struct SharedInformer {
     resource: Resource,
     informer: Informer,
     watchers: Arc<[Name]>,
 }
 
 /// The result of applying a list response or watch events to a cache.
-pub(super) struct Heard {
+pub(super) struct CacheUpdate {
     /// The changes, in the order they were applied.
     pub(super) deltas: Vec<Delta>,
     /// The controllers to notify.
@@ -48,13 +48,13 @@ impl Caches {
         rng: Rng,
     ) -> Self {
         let identity = Identity::component("kube-controller-manager");
-        let share = |(resource, watchers): &(Resource, Vec<Name>)| Shared {
+        let new_informer = |(resource, watchers): &(Resource, Vec<Name>)| SharedInformer {
             resource: *resource,
             informer: Informer::new(Selection::all(*resource), indexes(*resource)),
             watchers: watchers.as_slice().into(),
         };
         let client = Client::new(server, identity, (20, 30), space);
-        Self { client, shared: watches.iter().map(share).collect(), rng }
+        Self { client, shared: watches.iter().map(new_informer).collect(), rng }
     }
 
     /// Returns the informer for `resource`. Panics if no controller watches it.
@@ -100,9 +100,9 @@ impl Caches {
 
     /// Returns the objects of `resource` whose controller is `uid`, sorted by key.
     pub fn controlled_by(&self, resource: Resource, uid: Uid) -> impl Iterator<Item = &Object> {
-        let managed =
+        let is_controlled =
             move |object: &&Object| object.meta().controller().is_some_and(|o| o.uid == uid);
-        self.of(resource).owned_by(uid).filter(managed)
+        self.of(resource).owned_by(uid).filter(is_controlled)
     }
 
     /// Returns every object with an owner reference to `uid`.
@@ -113,7 +113,7 @@ impl Caches {
     /// Returns whether the informers for all `resources` have completed their initial list.
     pub fn are_synced(&self, resources: &[Resource]) -> bool {
         resources.iter().all(|resource| self.of(*resource).is_synced())
-            && (!resources.contains(&custom::DEFINITIONS) || self.custom().all(Informer::is_synced))
+            && (!resources.contains(&custom::CRDS) || self.custom().all(Informer::is_synced))
     }
 
     /// Starts all informers.
@@ -132,7 +132,12 @@ impl Caches {
     }
 
     /// Routes a message from the apiserver to its informer.
-    pub(super) fn receive(&mut self, message: ToClient, life: u32, out: &mut Out) -> Option<Heard> {
+    pub(super) fn receive(
+        &mut self,
+        message: ToClient,
+        life: u32,
+        out: &mut Out,
+    ) -> Option<CacheUpdate> {
         let inbound = self.client.receive(message)?;
         let (Inbound::Response(resource, _)
         | Inbound::Events(resource, _)
@@ -141,7 +146,7 @@ impl Caches {
         let resource = *resource;
         let at = self.shared.binary_search_by_key(&resource, |shared| shared.resource).ok()?;
         let Self { client, shared, rng } = self;
-        let Shared { informer, watchers, .. } = &mut shared[at];
+        let SharedInformer { informer, watchers, .. } = &mut shared[at];
         let was_synced = informer.is_synced();
         let progress = match inbound {
             Inbound::Response(_, response) => {
@@ -161,8 +166,8 @@ impl Caches {
         };
         let synced = !was_synced && informer.is_synced();
         let watchers = watchers.clone();
-        let follows = resource == custom::DEFINITIONS && self.follow(&deltas, out);
-        Some(Heard { deltas, watchers, synced: synced || follows })
+        let removed_any = resource == custom::CRDS && self.sync_custom_informers(&deltas, out);
+        Some(CacheUpdate { deltas, watchers, synced: synced || removed_any })
     }
 
     /// Handles a lost connection: informers with an open request retry after a backoff.
@@ -179,13 +184,13 @@ impl Caches {
 
     /// Cancels all watches on process exit. Returns the client, so that the next process continues
     /// its request IDs and ignores late responses.
-    pub(super) fn end(&mut self, out: &mut Out) -> Client<Resource> {
+    pub(super) fn shut_down(&mut self, out: &mut Out) -> Client<Resource> {
         self.client.abandon(out, |_| true);
         self.client.clone()
     }
 
     /// Takes over the previous process's client.
-    pub(super) fn adopt(&mut self, client: Client<Resource>) {
+    pub(super) fn reuse_client(&mut self, client: Client<Resource>) {
         self.client = client;
     }
 }

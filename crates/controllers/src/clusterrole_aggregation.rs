@@ -21,11 +21,11 @@ pub struct RoleAggregation;
 
 /// The ClusterRole update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct UpdatingRules;
 
 impl Controller for RoleAggregation {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = UpdatingRules;
 
     const PROFILE: Profile = Profile::named("clusterrole-aggregation-controller");
 
@@ -38,8 +38,8 @@ impl Controller for RoleAggregation {
     }
 
     fn on_change(&mut self, _delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
-        let made_of_others = |role: &&Object| !role.part("aggregationRule").is_null();
-        let all = caches.of(ROLES).objects().iter().filter(made_of_others);
+        let is_aggregated = |role: &&Object| !role.part("aggregationRule").is_null();
+        let all = caches.of(ROLES).objects().iter().filter(is_aggregated);
         all.for_each(|role| queue.add(role.key()));
     }
 
@@ -47,24 +47,24 @@ impl Controller for RoleAggregation {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(UpdatingRules, Replies)>,
+    ) -> Next<UpdatingRules> {
+        if let Some((UpdatingRules, replies)) = resume {
             return match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
             };
         }
         let Some(role) = ctx.caches.of(ROLES).get(key).cloned() else { return Next::Done };
-        let rules = rules(ctx.caches, &role);
-        if role.part("rules").items() == rules {
+        let aggregated_rules = aggregated_rules(ctx.caches, &role);
+        if role.part("rules").items() == aggregated_rules {
             return Next::Done;
         }
         let mut value = role.to_value();
-        *value.entry("rules") = rules.into();
+        *value.entry("rules") = aggregated_rules.into();
         let body = Payload::Object(Object::load(ROLES, &value).at_revision(role.revision));
         let (key, part) = (key.clone(), Part::Main);
-        Next::Call(vec![Call::Update { resource: ROLES, key, part, body }], Writing)
+        Next::Call(vec![Call::Update { resource: ROLES, key, part, body }], UpdatingRules)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -73,20 +73,20 @@ impl Controller for RoleAggregation {
 }
 
 /// Returns the deduplicated rules of all roles that `role` selects.
-fn rules(caches: &Caches, role: &Object) -> Vec<Value> {
-    let mut rules = Vec::new();
+fn aggregated_rules(caches: &Caches, role: &Object) -> Vec<Value> {
+    let mut aggregated_rules = Vec::new();
     for selector in role.part("aggregationRule").at("clusterRoleSelectors").items() {
         let selector = Selector::from(&LabelSelector::load(selector));
         let others = caches.of(ROLES).objects().iter().filter(|other| other.name() != role.name());
         for other in others.filter(|other| selector.matches(&other.meta().labels)) {
             for rule in other.part("rules").items() {
-                if !rules.contains(rule) {
-                    rules.push(rule.clone());
+                if !aggregated_rules.contains(rule) {
+                    aggregated_rules.push(rule.clone());
                 }
             }
         }
     }
-    rules
+    aggregated_rules
 }
 
 #[cfg(test)]
@@ -101,21 +101,21 @@ mod tests {
     }
 
     #[test]
-    fn a_role_has_the_rules_of_those_it_selects() {
+    fn aggregates_the_rules_of_selected_roles() {
         let mut world = World::new();
         world.run(5000);
-        let sum = r#""x":"y"}},"aggregationRule":{"clusterRoleSelectors":
+        let aggregated = r#""x":"y"}},"aggregationRule":{"clusterRoleSelectors":
             [{"matchLabels":{"to":"sum"}}]}}"#;
-        world.create(role("sum", sum));
+        world.create(role("sum", aggregated));
         let part = |verb: &str| format!(r#""to":"sum"}}}},"rules":[{{"verbs":["{verb}"]}}]}}"#);
         for (name, verb) in [("b", "get"), ("a", "list"), ("c", "get")] {
             world.create(role(name, &part(verb)));
         }
         world.create(role("other", r#""to":"else"}},"rules":[{"verbs":["delete"]}]}"#));
         world.run(2000);
-        let sum = world.stored(ROLES, &Key::new("", "sum")).expect("the role").to_value();
+        let aggregated = world.stored(ROLES, &Key::new("", "sum")).expect("the role").to_value();
         let verbs = |rule: &Value| rule.at("verbs").items()[0].text().to_owned();
-        let found: Vec<String> = sum.at("rules").items().iter().map(verbs).collect();
+        let found: Vec<String> = aggregated.at("rules").items().iter().map(verbs).collect();
         assert_eq!(found, ["list", "get"]);
     }
 }

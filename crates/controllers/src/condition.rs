@@ -36,7 +36,7 @@ mod tests {
     use orrery_api::Timestamp;
 
     #[test]
-    fn times_change_with_the_status_alone() {
+    fn transition_time_changes_only_with_status() {
         let condition = |status: &str, reason: &str, at| Condition {
             kind: "Available".into(),
             status: status.into(),

@@ -11,10 +11,10 @@ use std::sync::Arc;
 use super::caches::Caches;
 use super::config::Config;
 use super::record::{Line, Subject};
-use orrery_api::rpc::{Answer, Call, Response};
+use orrery_api::rpc::{Call, Response, ResponseBody};
 use orrery_api::types::ObjectReference;
 use orrery_api::{Object, Resource, Status, Str};
-use orrery_client::{DELAYS, Delta, Told, WorkQueue};
+use orrery_client::{DELAYS, Delta, EventSpec, WorkQueue};
 use orrery_sim::{Duration, RecordId, Rng, Time};
 
 /// A control loop of kube-controller-manager. The value holds the controller's state; any state
@@ -111,15 +111,16 @@ impl Replies {
     }
 
     /// Returns the result of each request.
-    pub fn iter(&self) -> impl Iterator<Item = Result<&Answer, &Status>> {
+    pub fn iter(&self) -> impl Iterator<Item = Result<&ResponseBody, &Status>> {
         self.0.iter().map(|response| response.result.as_ref())
     }
 
     /// Returns the object in each response; `None` for a response without one.
     pub fn objects(&self) -> impl Iterator<Item = Result<Option<&Object>, &Status>> {
         self.iter().map(|result| {
-            result
-                .map(|answer| if let Answer::Object(object) = answer { Some(object) } else { None })
+            result.map(
+                |body| if let ResponseBody::Object(object) = body { Some(object) } else { None },
+            )
         })
     }
 
@@ -129,8 +130,8 @@ impl Replies {
     }
 
     /// Returns the first error for which `is_failure` holds.
-    pub fn refusal(&self, matters: impl Fn(&Status) -> bool) -> Option<&Status> {
-        self.iter().filter_map(Result::err).find(|status| matters(status))
+    pub fn first_error(&self, is_failure: impl Fn(&Status) -> bool) -> Option<&Status> {
+        self.iter().filter_map(Result::err).find(|status| is_failure(status))
     }
 }
 
@@ -173,44 +174,55 @@ pub struct Ctx<'a, K> {
     /// The process's flags.
     pub config: &'a Config,
     /// Log lines and events, in the order emitted.
-    pub(super) said: Vec<Said>,
+    pub(super) emitted: Vec<Emitted>,
     /// Other keys to enqueue, each with its due time.
     pub(super) keys: Vec<(K, Time)>,
 }
 
 /// A log line or event emitted during a reconcile step.
 #[derive(Clone, Debug)]
-pub(super) enum Said {
+pub(super) enum Emitted {
     /// A log line that records a decision.
     Line(Line),
     /// An event to send to the apiserver.
-    Event(Told),
+    Event(EventSpec),
 }
 
 impl<'a, K> Ctx<'a, K> {
     /// Creates a context with no output.
     pub fn new(now: Time, caches: &'a Caches, config: &'a Config) -> Self {
-        Self { now, caches, config, said: Vec::new(), keys: Vec::new() }
+        Self { now, caches, config, emitted: Vec::new(), keys: Vec::new() }
     }
 
     /// Emits a Normal event for `object`.
     pub fn normal(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
-        self.tell(object.reference(), (false, reason), message.into());
+        self.emit_event(object.reference(), (false, reason), message.into());
     }
 
     /// Emits a Warning event for `object`.
     pub fn warning(&mut self, object: &Object, reason: &'static str, message: impl Into<Str>) {
-        self.tell(object.reference(), (true, reason), message.into());
+        self.emit_event(object.reference(), (true, reason), message.into());
     }
 
     /// Emits an event for an object reference.
+    pub fn emit_event(
+        &mut self,
+        object: ObjectReference,
+        (is_warning, reason): (bool, &'static str),
+        message: Str,
+    ) {
+        self.emitted.push(Emitted::Event(EventSpec { object, is_warning, reason, message }));
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `emit_event`")]
     pub fn tell(
         &mut self,
         object: ObjectReference,
         (is_warning, reason): (bool, &'static str),
         message: Str,
     ) {
-        self.said.push(Said::Event(Told { object, is_warning, reason, message }));
+        self.emit_event(object, (is_warning, reason), message)
     }
 
     /// Logs `message` with named numeric values.
@@ -221,7 +233,7 @@ impl<'a, K> Ctx<'a, K> {
         numbers: &[(&'static str, i64)],
     ) {
         let line = Line { about: about.into(), message, numbers: numbers.into() };
-        self.said.push(Said::Line(line));
+        self.emitted.push(Emitted::Line(line));
     }
 
     /// Enqueues another key.

@@ -19,22 +19,22 @@ pub struct Disruption;
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Item {
+pub enum DisruptionKey {
     /// A PodDisruptionBudget.
     Budget(Key),
     /// A pod that matches several budgets.
-    Contested(Key),
+    MultipleBudgets(Key),
     /// A pod whose `DisruptionTarget` condition may be stale.
-    Spared(Key),
+    StaleCondition(Key),
 }
 
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
 /// Time after an approved eviction, or after `DisruptionTarget` was set, at which a pod that still
 /// exists is assumed to stay. Models DeletionTimeout and stalePodDisruptionTimeout.
-const PATIENCE: Duration = Duration::from_secs(120);
+const DELETION_TIMEOUT: Duration = Duration::from_secs(120);
 
 impl Controller for Disruption {
-    type Key = Item;
+    type Key = DisruptionKey;
     /// A status write is in flight; holds the requeue delay to apply afterwards.
     type Progress = Option<Duration>;
 
@@ -59,18 +59,18 @@ impl Controller for Disruption {
         ]
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Item>) {
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, DisruptionKey>) {
         let object = delta.object();
         match object.resource() {
-            BUDGETS => queue.add(Item::Budget(object.key())),
+            BUDGETS => queue.add(DisruptionKey::Budget(object.key())),
             Resource::PODS => {
                 let budgets = budgets_of(caches, object);
                 if delta.after.is_some() && budgets.len() > 1 {
-                    queue.add(Item::Contested(object.key()));
+                    queue.add(DisruptionKey::MultipleBudgets(object.key()));
                 }
-                budgets.into_iter().for_each(|budget| queue.add(Item::Budget(budget)));
-                if let Some(at) = delta.after.as_ref().and_then(spared_at) {
-                    queue.add_at(Item::Spared(object.key()), at);
+                budgets.into_iter().for_each(|budget| queue.add(DisruptionKey::Budget(budget)));
+                if let Some(at) = delta.after.as_ref().and_then(stale_at) {
+                    queue.add_at(DisruptionKey::StaleCondition(object.key()), at);
                 }
             }
             // Workloads are watched only so that their scale can be read during a sync.
@@ -80,22 +80,22 @@ impl Controller for Disruption {
 
     fn reconcile(
         &mut self,
-        ctx: &mut Ctx<'_, Item>,
-        item: &Item,
+        ctx: &mut Ctx<'_, DisruptionKey>,
+        item: &DisruptionKey,
         resume: Option<(Option<Duration>, Replies)>,
     ) -> Next<Option<Duration>> {
-        if let Some((again, replies)) = resume {
+        if let Some((requeue_after, replies)) = resume {
             return match replies.object() {
-                Ok(_) => again.map_or(Next::Done, Next::Requeue),
+                Ok(_) => requeue_after.map_or(Next::Done, Next::Requeue),
                 Err(status) => Next::refused(status),
             };
         }
         match item {
-            Item::Budget(key) => match ctx.caches.of(BUDGETS).get(key).cloned() {
+            DisruptionKey::Budget(key) => match ctx.caches.of(BUDGETS).get(key).cloned() {
                 Some(budget) => sync(ctx, &budget),
                 None => Next::Done,
             },
-            Item::Contested(key) => {
+            DisruptionKey::MultipleBudgets(key) => {
                 let Some(pod) = ctx.caches.of(Resource::PODS).get(key) else { return Next::Done };
                 if let [chosen, _, ..] = budgets_of(ctx.caches, pod).as_slice() {
                     let (namespace, name, chosen) = (key.namespace(), key.name(), chosen.name());
@@ -107,17 +107,19 @@ impl Controller for Disruption {
                 }
                 Next::Done
             }
-            Item::Spared(key) => match ctx.caches.of(Resource::PODS).get(key) {
-                Some(pod) => spare(pod, ctx.now),
+            DisruptionKey::StaleCondition(key) => match ctx.caches.of(Resource::PODS).get(key) {
+                Some(pod) => sync_stale_condition(pod, ctx.now),
                 None => Next::Done,
             },
         }
     }
 
-    fn subject(&self, item: &Item) -> Subject {
+    fn subject(&self, item: &DisruptionKey) -> Subject {
         match item {
-            Item::Budget(key) => Subject(BUDGETS, key.clone()),
-            Item::Contested(key) | Item::Spared(key) => Subject(Resource::PODS, key.clone()),
+            DisruptionKey::Budget(key) => Subject(BUDGETS, key.clone()),
+            DisruptionKey::MultipleBudgets(key) | DisruptionKey::StaleCondition(key) => {
+                Subject(Resource::PODS, key.clone())
+            }
         }
     }
 }
@@ -126,24 +128,25 @@ impl Controller for Disruption {
 /// each is eventually synced.
 fn budgets_of(caches: &Caches, pod: &Object) -> Vec<Key> {
     let budgets = caches.of(BUDGETS).objects().in_namespace(pod.namespace());
-    let about = |other: &&Object| budget::selector(&other.to_value()).matches(&pod.meta().labels);
-    budgets.filter(about).map(Object::key).collect()
+    let selects_pod =
+        |other: &&Object| budget::selector(&other.to_value()).matches(&pod.meta().labels);
+    budgets.filter(selects_pod).map(Object::key).collect()
 }
 
 /// Returns when a pod's `DisruptionTarget` condition becomes stale. A condition set by the kubelet
 /// never does, as that termination may take longer. Models
 /// nonTerminatingPodHasStaleDisruptionCondition.
-fn spared_at(object: &Object) -> Option<Time> {
+fn stale_at(object: &Object) -> Option<Time> {
     let pod =
         object.get::<Pod>().filter(|pod| !object.meta().is_deleting() && !pod.is_terminal())?;
     let target = pod.condition("DisruptionTarget")?;
     let is_stale = target.status == "True" && target.reason != "TerminationByKubelet";
-    is_stale.then(|| target.last_transition_time.unwrap_or_default().time() + PATIENCE)
+    is_stale.then(|| target.last_transition_time.unwrap_or_default().time() + DELETION_TIMEOUT)
 }
 
 /// Sets a stale `DisruptionTarget` condition to False. Models syncStalePodDisruption.
-fn spare(pod: &Object, now: Time) -> Next<Option<Duration>> {
-    match spared_at(pod) {
+fn sync_stale_condition(pod: &Object, now: Time) -> Next<Option<Duration>> {
+    match stale_at(pod) {
         Some(at) if at > now => Next::Requeue(at.since(now)),
         Some(_) => match disruption_target(pod, ("False", "", ""), now) {
             Some(pod) => Next::Call(vec![status_patch(&pod)], None),
@@ -153,32 +156,34 @@ fn spare(pod: &Object, now: Time) -> Next<Option<Duration>> {
     }
 }
 
-fn sync(ctx: &mut Ctx<'_, Item>, budget: &Object) -> Next<Option<Duration>> {
+fn sync(ctx: &mut Ctx<'_, DisruptionKey>, budget: &Object) -> Next<Option<Duration>> {
     let mut value = budget.to_value();
-    let (status, again) = status(ctx, budget, &value);
+    let (status, requeue_after) = status(ctx, budget, &value);
     if *value.at("status") == status {
-        return again.map_or(Next::Done, Next::Requeue);
+        return requeue_after.map_or(Next::Done, Next::Requeue);
     }
     *value.entry("status") = status;
     let body = Payload::Object(Object::load(BUDGETS, &value).at_revision(budget.revision));
     let call = Call::Update { resource: BUDGETS, key: budget.key(), part: Part::Status, body };
-    Next::Call(vec![call], again)
+    Next::Call(vec![call], requeue_after)
 }
 
 /// Returns the pods with an approved eviction that are not yet being deleted (they do not count as
 /// healthy), and the earliest deletion deadline among them. Models buildDisruptedPodMap.
-fn evicted(
-    ctx: &mut Ctx<'_, Item>,
+fn disrupted_pods(
+    ctx: &mut Ctx<'_, DisruptionKey>,
     budget: (&Object, &Value),
     pods: &[&Object],
 ) -> (Fields, Option<Time>) {
     let (budget, value) = budget;
-    let known = value.at_path(&["status", "disruptedPods"]);
-    let (mut evicted, mut first) = (Fields::default(), None);
+    let recorded = value.at_path(&["status", "disruptedPods"]);
+    let (mut disrupted_pods, mut recheck_at) = (Fields::default(), None);
     for pod in pods.iter().filter(|pod| !pod.meta().is_deleting()) {
-        let Some(since) = known.as_map().and_then(|known| known.get(pod.name())) else { continue };
-        let end = Timestamp::load(since).time() + PATIENCE;
-        if end < ctx.now {
+        let Some(since) = recorded.as_map().and_then(|recorded| recorded.get(pod.name())) else {
+            continue;
+        };
+        let deadline = Timestamp::load(since).time() + DELETION_TIMEOUT;
+        if deadline < ctx.now {
             let namespace = budget.namespace();
             let message = format!(
                 "Pod was expected by PDB {namespace}/{namespace} to be deleted but it wasn't"
@@ -186,14 +191,18 @@ fn evicted(
             ctx.warning(pod, "NotDeleted", message);
             continue;
         }
-        first = first.into_iter().chain([end]).min();
-        evicted.insert(pod.name(), since.clone());
+        recheck_at = recheck_at.into_iter().chain([deadline]).min();
+        disrupted_pods.insert(pod.name(), since.clone());
     }
-    (evicted, first)
+    (disrupted_pods, recheck_at)
 }
 
 /// Computes a budget's status and requeue delay. Models trySync, updatePdbStatus and failSafe.
-fn status(ctx: &mut Ctx<'_, Item>, budget: &Object, value: &Value) -> (Value, Option<Duration>) {
+fn status(
+    ctx: &mut Ctx<'_, DisruptionKey>,
+    budget: &Object,
+    value: &Value,
+) -> (Value, Option<Duration>) {
     let (selector, caches) = (budget::selector(value), ctx.caches);
     let pods = caches.of(Resource::PODS).objects().in_namespace(budget.namespace());
     let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
@@ -201,26 +210,26 @@ fn status(ctx: &mut Ctx<'_, Item>, budget: &Object, value: &Value) -> (Value, Op
         ctx.normal(budget, "NoPods", "No matching pods found");
     }
     let mut status = value.at("status").clone();
-    let wanted = match wanted(caches, value.at("spec"), &pods) {
-        Ok(wanted) => wanted,
-        Err(why) => {
-            let text = format!("Failed to calculate the number of expected pods: {why}");
+    let pod_counts = match pod_counts(caches, value.at("spec"), &pods) {
+        Ok(pod_counts) => pod_counts,
+        Err(error) => {
+            let text = format!("Failed to calculate the number of expected pods: {error}");
             ctx.warning(budget, "CalculateExpectedPodCountFailed", text);
             *status.entry("disruptionsAllowed") = 0.into();
-            budget::note(&mut status, ("False", "SyncFailed", &why), ctx.now);
+            budget::set_condition(&mut status, ("False", "SyncFailed", &error), ctx.now);
             return (status, None);
         }
     };
-    if wanted.unmanaged {
+    if pod_counts.unmanaged {
         ctx.warning(budget, "UnmanagedPods", unmanaged(value.at_path(&["spec", "selector"])));
     }
-    let (evicted, first) = evicted(ctx, (budget, value), &pods);
+    let (disrupted_pods, recheck_at) = disrupted_pods(ctx, (budget, value), &pods);
     let is_healthy = |pod: &&&Object| {
         let is_ready = pod.get::<Pod>().is_some_and(Pod::is_ready);
-        is_ready && !pod.meta().is_deleting() && !evicted.contains_key(pod.name())
+        is_ready && !pod.meta().is_deleting() && !disrupted_pods.contains_key(pod.name())
     };
     let healthy = pods.iter().filter(is_healthy).count() as i64;
-    let Wanted { expected, healthy: desired, .. } = wanted;
+    let PodCounts { expected, desired_healthy: desired, .. } = pod_counts;
     let allowed = if expected > 0 { (healthy - desired).max(0) } else { 0 };
     let counts = [
         ("currentHealthy", healthy),
@@ -232,13 +241,13 @@ fn status(ctx: &mut Ctx<'_, Item>, budget: &Object, value: &Value) -> (Value, Op
     for (field, count) in counts {
         *status.entry(field) = count.into();
     }
-    match evicted.is_empty() {
+    match disrupted_pods.is_empty() {
         true => _ = status.make_map().remove("disruptedPods"),
-        false => *status.entry("disruptedPods") = evicted.into(),
+        false => *status.entry("disruptedPods") = disrupted_pods.into(),
     }
-    budget::note_allowed(&mut status, ctx.now);
+    budget::update_disruption_allowed_condition(&mut status, ctx.now);
     // The extra 5 ms puts the recheck just after the deadline.
-    (status, first.map(|at| at.since(ctx.now) + Duration::from_millis(5)))
+    (status, recheck_at.map(|at| at.since(ctx.now) + Duration::from_millis(5)))
 }
 
 /// Returns the warning for pods without a controller, whose expected count is unknown.
@@ -259,13 +268,14 @@ pub(super) fn go_selector(selector: &Value) -> String {
     }
     let labels = selector.at("matchLabels").as_map().into_iter().flat_map(Fields::iter);
     let labels: String = labels.map(|(key, value)| format!("{key}: {},", value.text())).collect();
-    let one = |rule: &Value| {
+    let format_requirement = |rule: &Value| {
         let values: Vec<&str> = rule.at("values").items().iter().map(Value::text).collect();
         let (key, operator) = (rule.at("key").text(), rule.at("operator").text());
         let values = values.join(" ");
         format!("LabelSelectorRequirement{{Key:{key},Operator:{operator},Values:[{values}],}},")
     };
-    let rules: String = selector.at("matchExpressions").items().iter().map(one).collect();
+    let rules: String =
+        selector.at("matchExpressions").items().iter().map(format_requirement).collect();
     format!(
         "&LabelSelector{{MatchLabels:map[string]string{{{labels}}},\
          MatchExpressions:[]LabelSelectorRequirement{{{rules}}},}}"
@@ -274,33 +284,33 @@ pub(super) fn go_selector(selector: &Value) -> String {
 
 /// The pod counts that a budget expects.
 #[derive(Default)]
-struct Wanted {
+struct PodCounts {
     expected: i64,
     /// Minimum number of healthy pods.
-    healthy: i64,
+    desired_healthy: i64,
     /// True if some pods have no controller.
     unmanaged: bool,
 }
 
 /// Computes the expected and desired healthy pod counts. Models getExpectedPodCount.
-fn wanted(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<Wanted, String> {
+fn pod_counts(caches: &Caches, spec: &Value, pods: &[&Object]) -> Result<PodCounts, String> {
     let scaled = |value: &Value, of: i64| {
         let amount = IntOrString::load(value).scaled(of as i32, true);
         i64::from(amount.unwrap_or(0))
     };
     let (min, max) = (spec.at("minAvailable"), spec.at("maxUnavailable"));
-    if let Some(healthy) = min.as_int() {
-        return Ok(Wanted { expected: pods.len() as i64, healthy, unmanaged: false });
+    if let Some(desired_healthy) = min.as_int() {
+        return Ok(PodCounts { expected: pods.len() as i64, desired_healthy, unmanaged: false });
     }
     if min.is_null() && max.is_null() {
-        return Ok(Wanted::default());
+        return Ok(PodCounts::default());
     }
     let (expected, unmanaged) = expected_scale(caches, pods)?;
-    let healthy = match max {
+    let desired_healthy = match max {
         Value::Null => scaled(min, expected),
         max => (expected - scaled(max, expected)).max(0),
     };
-    Ok(Wanted { expected, healthy, unmanaged })
+    Ok(PodCounts { expected, desired_healthy, unmanaged })
 }
 
 /// Returns the summed scale of the pods' workloads, and whether any pod is unmanaged. Models
@@ -329,30 +339,30 @@ fn expected_scale(caches: &Caches, pods: &[&Object]) -> Result<(i64, bool), Stri
                 }
             });
         };
-        if let Some(above) = found.meta().controller()
-            && let Some(deployment) = caches.owner(Resource::DEPLOYMENTS, pod.namespace(), above)
+        if let Some(parent) = found.meta().controller()
+            && let Some(deployment) = caches.owner(Resource::DEPLOYMENTS, pod.namespace(), parent)
         {
             found = deployment.clone();
         }
         if !owners.iter().any(|(uid, _)| *uid == found.uid()) {
-            owners.push((found.uid(), size(&found)));
+            owners.push((found.uid(), desired_scale(&found)));
         }
     }
-    Ok((owners.iter().map(|(_, size)| size).sum(), unmanaged))
+    Ok((owners.iter().map(|(_, desired_scale)| desired_scale).sum(), unmanaged))
 }
 
 /// Returns a workload's `spec.replicas` (default 1).
-pub(super) fn size(workload: &Object) -> i64 {
+pub(super) fn desired_scale(workload: &Object) -> i64 {
     let typed = workload
         .get::<Deployment>()
         .map(|deployment| deployment.spec.replicas)
         .or_else(|| workload.get::<ReplicaSet>().map(|set| set.spec.replicas))
         .or_else(|| workload.get::<ReplicationController>().map(|set| set.spec.replicas));
-    let size = match typed {
+    let desired_scale = match typed {
         Some(replicas) => replicas.map(i64::from),
         None => workload.to_value().at_path(&["spec", "replicas"]).as_int(),
     };
-    size.unwrap_or(1)
+    desired_scale.unwrap_or(1)
 }
 
 #[cfg(test)]
@@ -391,29 +401,29 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_that_was_not_evicted_after_all_counts_again() {
+    fn undeleted_pod_counts_as_healthy_after_the_timeout() {
         let mut world = world(&["b"]);
         assert_eq!(status(&world, "disruptionsAllowed"), 1.into());
         let budget = world.stored(BUDGETS, &Key::new("default", "b")).unwrap();
         let mut value = budget.to_value();
-        let moment = Timestamp::at(world.now).to_string();
-        *value.entry_path(&["status", "disruptedPods", "a"]) = moment.into();
+        let now = Timestamp::at(world.now).to_string();
+        *value.entry_path(&["status", "disruptedPods", "a"]) = now.into();
         world.replace(Object::load(BUDGETS, &value));
         world.run(118_000);
         assert_eq!(status(&world, "disruptionsAllowed"), 0.into());
         world.run(3000);
         assert_eq!(status(&world, "disruptionsAllowed"), 1.into());
         assert!(status(&world, "disruptedPods").is_null());
-        let told = "Pod was expected by PDB default/default to be deleted but it wasn't";
-        assert_eq!(world.events("NotDeleted"), [Str::from(told)]);
+        let message = "Pod was expected by PDB default/default to be deleted but it wasn't";
+        assert_eq!(world.events("NotDeleted"), [Str::from(message)]);
     }
 
     #[test]
-    fn a_pod_that_is_spared_says_so() {
+    fn stale_disruption_condition_is_reset() {
         let mut world = world(&[]);
         let pod: Typed<Pod> = world.get("a").unwrap();
-        let why = ("True", "PreemptionByScheduler", "");
-        let marked = disruption_target(pod.object(), why, world.now).unwrap();
+        let condition_fields = ("True", "PreemptionByScheduler", "");
+        let marked = disruption_target(pod.object(), condition_fields, world.now).unwrap();
         world.replace(marked.into());
         let target = |world: &World| {
             let pod: Typed<Pod> = world.get("a").unwrap();
@@ -426,8 +436,8 @@ mod tests {
     }
 
     #[test]
-    fn a_pod_with_two_budgets_is_told_of() {
-        let told = "Pod \"default\"/\"a\" matches multiple PodDisruptionBudgets.  Chose \"b\" \
+    fn pod_matching_two_budgets_gets_a_warning() {
+        let message = "Pod \"default\"/\"a\" matches multiple PodDisruptionBudgets.  Chose \"b\" \
                     arbitrarily.";
         let mut world = world(&["b", "c"]);
         assert!(world.events("MultiplePodDisruptionBudgets").is_empty());
@@ -437,6 +447,6 @@ mod tests {
             pod.status = status.into();
         });
         world.run(1000);
-        assert_eq!(world.events("MultiplePodDisruptionBudgets"), [Str::from(told)]);
+        assert_eq!(world.events("MultiplePodDisruptionBudgets"), [Str::from(message)]);
     }
 }

@@ -27,12 +27,12 @@ const MANAGED_BY: &str = "endpoints.kubernetes.io/managed-by";
 /// The Endpoints controller.
 #[derive(Clone, Debug)]
 pub struct EndpointsController {
-    told: TriggerTimes,
+    trigger_times: TriggerTimes,
 }
 
 /// The Endpoints request in flight.
 #[derive(Clone, Copy, Debug)]
-pub enum Writing {
+pub enum EndpointsWrite {
     Creating,
     Updating,
     /// The Service no longer exists.
@@ -41,7 +41,7 @@ pub enum Writing {
 
 impl Controller for EndpointsController {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = EndpointsWrite;
 
     const PROFILE: Profile = Profile {
         source: "endpoint-controller",
@@ -50,7 +50,7 @@ impl Controller for EndpointsController {
     };
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { told: TriggerTimes::default() }
+        Self { trigger_times: TriggerTimes::default() }
     }
 
     fn watches() -> Vec<Resource> {
@@ -70,19 +70,19 @@ impl Controller for EndpointsController {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((writing, replies)) = resume {
-            return on_written(ctx, key, writing, &replies);
+        resume: Option<(EndpointsWrite, Replies)>,
+    ) -> Next<EndpointsWrite> {
+        if let Some((operation, replies)) = resume {
+            return on_written(ctx, key, operation, &replies);
         }
-        let known = ctx.caches.of(Resource::ENDPOINTS).get(key);
+        let existing = ctx.caches.of(Resource::ENDPOINTS).get(key);
         let Some(service) = ctx.caches.get::<Service>(key) else {
-            self.told.forget(key);
-            return known.map_or(Next::Done, |_| {
+            self.trigger_times.forget(key);
+            return existing.map_or(Next::Done, |_| {
                 let (resource, key) = (Resource::ENDPOINTS, key.clone());
                 let options = DeleteOptions::default();
                 let call = Call::Delete { resource, key, options };
-                Next::Call(vec![call], Writing::Deleting)
+                Next::Call(vec![call], EndpointsWrite::Deleting)
             });
         };
         if service.spec.kind == "ExternalName" || service.spec.selector.is_empty() {
@@ -91,33 +91,34 @@ impl Controller for EndpointsController {
         let selector = Selector::from_map(&service.spec.selector);
         let pods = ctx.caches.objects::<Pod>().in_namespace(service.namespace());
         let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
-        let since = self.told.next(&service, &pods);
-        let (subsets, is_over) = subsets(&service, &pods);
+        let trigger_time = self.trigger_times.compute(&service, &pods);
+        let (subsets, is_over_capacity) = subsets(&service, &pods);
         let labels = labels(&service);
-        let same = |known: &&Object| {
-            let held = match known.body() {
+        let same = |existing: &&Object| {
+            let current_subsets = match existing.body() {
                 Body::Other(_, fields) => fields.get("subsets").cloned().unwrap_or_default(),
                 _ => Value::Null,
             };
-            held.items() == subsets.items()
-                && known.meta().labels == labels
-                && known.meta().annotations.contains_key(OVER_CAPACITY) == is_over
+            current_subsets.items() == subsets.items()
+                && existing.meta().labels == labels
+                && existing.meta().annotations.contains_key(OVER_CAPACITY) == is_over_capacity
         };
-        if known.filter(same).is_some() {
+        if existing.filter(same).is_some() {
             return Next::Done;
         }
-        let mut meta = known.map_or_else(ObjectMeta::default, |known| known.meta().clone());
+        let mut meta =
+            existing.map_or_else(ObjectMeta::default, |existing| existing.meta().clone());
         (meta.name, meta.namespace) = (key.name().into(), key.namespace().into());
         meta.labels = labels;
-        meta.annotations = match since {
-            Some(since) => meta.annotations.with(TRIGGER_TIME, since.to_string()),
+        meta.annotations = match trigger_time {
+            Some(trigger_time) => meta.annotations.with(TRIGGER_TIME, trigger_time.to_string()),
             None => meta.annotations.without(TRIGGER_TIME),
         };
-        meta.annotations = match is_over {
+        meta.annotations = match is_over_capacity {
             true => meta.annotations.with(OVER_CAPACITY, "truncated"),
             false => meta.annotations.without(OVER_CAPACITY),
         };
-        write(key, known, meta, subsets)
+        write(key, existing, meta, subsets)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -125,7 +126,12 @@ impl Controller for EndpointsController {
     }
 }
 
-fn write(key: &Key, known: Option<&Object>, meta: ObjectMeta, subsets: Value) -> Next<Writing> {
+fn write(
+    key: &Key,
+    existing: Option<&Object>,
+    meta: ObjectMeta,
+    subsets: Value,
+) -> Next<EndpointsWrite> {
     let mut fields = Fields::new();
     if !subsets.items().is_empty() {
         fields.insert("subsets", subsets);
@@ -133,15 +139,15 @@ fn write(key: &Key, known: Option<&Object>, meta: ObjectMeta, subsets: Value) ->
     let resource = Resource::ENDPOINTS;
     let endpoints = Object::new(meta, Body::Other(resource, fields.into()));
     let key = key.clone();
-    match known {
+    match existing {
         None => {
             let (namespace, body) = (key.namespace().into(), Payload::Object(endpoints));
-            Next::Call(vec![Call::Create { resource, namespace, body }], Writing::Creating)
+            Next::Call(vec![Call::Create { resource, namespace, body }], EndpointsWrite::Creating)
         }
-        Some(known) => {
-            let body = Payload::Object(endpoints.at_revision(known.revision));
+        Some(existing) => {
+            let body = Payload::Object(endpoints.at_revision(existing.revision));
             let call = Call::Update { resource, key, part: Part::Main, body };
-            Next::Call(vec![call], Writing::Updating)
+            Next::Call(vec![call], EndpointsWrite::Updating)
         }
     }
 }
@@ -149,23 +155,23 @@ fn write(key: &Key, known: Option<&Object>, meta: ObjectMeta, subsets: Value) ->
 fn on_written(
     ctx: &mut Ctx<'_, Key>,
     key: &Key,
-    writing: Writing,
+    operation: EndpointsWrite,
     replies: &Replies,
-) -> Next<Writing> {
-    let is_going =
+) -> Next<EndpointsWrite> {
+    let is_namespace_terminating =
         |status: &Status| status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
     let Err(status) = replies.object() else { return Next::Done };
-    let (reason, verb) = match writing {
+    let (reason, verb) = match operation {
         // A terminating namespace needs no Endpoints.
-        Writing::Creating if is_going(status) => return Next::Done,
-        Writing::Deleting if status.is_not_found() => return Next::Done,
-        Writing::Deleting => return Next::refused(status),
-        Writing::Creating => ("FailedToCreateEndpoint", "create"),
-        Writing::Updating => ("FailedToUpdateEndpoint", "update"),
+        EndpointsWrite::Creating if is_namespace_terminating(status) => return Next::Done,
+        EndpointsWrite::Deleting if status.is_not_found() => return Next::Done,
+        EndpointsWrite::Deleting => return Next::refused(status),
+        EndpointsWrite::Creating => ("FailedToCreateEndpoint", "create"),
+        EndpointsWrite::Updating => ("FailedToUpdateEndpoint", "update"),
     };
     // The event refers to the Endpoints object, which has no UID if it does not exist.
-    let known = ctx.caches.of(Resource::ENDPOINTS).get(key).map(Object::reference);
-    let about = known.unwrap_or_else(|| ObjectReference {
+    let existing = ctx.caches.of(Resource::ENDPOINTS).get(key).map(Object::reference);
+    let about = existing.unwrap_or_else(|| ObjectReference {
         api_version: "v1".into(),
         kind: "Endpoints".into(),
         name: key.name().into(),
@@ -173,7 +179,7 @@ fn on_written(
         ..ObjectReference::default()
     });
     let text = format!("Failed to {verb} endpoint for service {key}: {}", status.message);
-    ctx.tell(about, (true, reason), text.into());
+    ctx.emit_event(about, (true, reason), text.into());
     Next::refused(status)
 }
 
@@ -189,49 +195,53 @@ fn labels(service: &Typed<Service>) -> StrMap {
 /// Returns a Service's addresses grouped by port set, and whether they were truncated. Models
 /// syncService, RepackSubsets and truncateEndpoints.
 fn subsets(service: &Typed<Service>, pods: &[&Object]) -> (Value, bool) {
-    let all = service.spec.publish_not_ready_addresses;
-    let mut groups: VecMap<String, Group> = VecMap::new();
-    let mut left = ADDRESSES_MAX;
-    let mut is_over = false;
+    let publish_not_ready = service.spec.publish_not_ready_addresses;
+    let mut groups: VecMap<String, SubsetBuilder> = VecMap::new();
+    let mut remaining = ADDRESSES_MAX;
+    let mut is_over_capacity = false;
     for object in pods {
         let Some(pod) = object.get::<Pod>() else { continue };
         let has_address = !pod.status.pod_ip.is_empty() && !pod.is_terminal();
-        if !has_address || (object.meta().is_deleting() && !all) {
+        if !has_address || (object.meta().is_deleting() && !publish_not_ready) {
             continue;
         }
         let mut ports = ports(service, pod);
         if ports.is_empty() && !(service.spec.ports.is_empty() && is_headless(service)) {
             continue;
         }
-        if left == 0 {
-            is_over = true;
+        if remaining == 0 {
+            is_over_capacity = true;
             continue;
         }
-        left -= 1;
-        sort_by_hash(&mut ports, |[name, port, protocol, above]| {
+        remaining -= 1;
+        sort_by_hash(&mut ports, |[name, port, protocol, app_protocol]| {
             format!(
                 "(v1.EndpointPort){{Name:(string){name} Port:(int32){port} \
-                 Protocol:(v1.Protocol){protocol} AppProtocol:(*string){above}}}"
+                 Protocol:(v1.Protocol){protocol} AppProtocol:(*string){app_protocol}}}"
             )
         });
         let ports: Vec<Value> = ports.iter().map(port).collect();
         let group = groups.entry(Value::from(ports.clone()).to_json()).or_default();
         group.ports = ports;
-        let list = if all || pod.is_ready() { &mut group.ready } else { &mut group.not_ready };
+        let list = if publish_not_ready || pod.is_ready() {
+            &mut group.ready
+        } else {
+            &mut group.not_ready
+        };
         list.push((pod.status.pod_ip.clone(), address(object, pod, service)));
     }
-    (groups.into_values().map(Group::subset).collect(), is_over)
+    (groups.into_values().map(SubsetBuilder::subset).collect(), is_over_capacity)
 }
 
 /// Addresses that share the same ports.
 #[derive(Default)]
-struct Group {
+struct SubsetBuilder {
     ports: Vec<Value>,
     ready: Vec<(Str, Value)>,
     not_ready: Vec<(Str, Value)>,
 }
 
-impl Group {
+impl SubsetBuilder {
     fn subset(self) -> Value {
         let mut subset = Fields::new();
         for (name, mut list) in [("addresses", self.ready), ("notReadyAddresses", self.not_ready)] {
@@ -290,8 +300,8 @@ mod tests {
         let load = |resource, text: &str| Object::load(resource, &document(text));
         let service = load(Resource::SERVICES, service).typed().expect("a Service");
         let pods: Vec<Object> = pods.iter().map(|text| load(Resource::PODS, text)).collect();
-        let (subsets, is_over) = subsets(&service, &pods.iter().collect::<Vec<_>>());
-        assert!(!is_over);
+        let (subsets, is_over_capacity) = subsets(&service, &pods.iter().collect::<Vec<_>>());
+        assert!(!is_over_capacity);
         assert_eq!(subsets.to_json(), document(expected).to_json());
     }
 
@@ -307,7 +317,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_with_the_same_ports_are_together() {
+    fn addresses_are_grouped_by_ports() {
         let target = |name: &str| {
             format!(
                 "{{kind: Pod, name: {name}, namespace: d, uid: \

@@ -12,7 +12,7 @@ use super::record::Subject;
 use super::trigger_time::TRIGGER_TIME;
 use super::{Caches, Config};
 use orrery_api::managed::LAST_APPLIED;
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, ResponseBody};
 use orrery_api::types::{
     Endpoint, EndpointConditions, EndpointPort, EndpointSlice, EndpointSliceBody, ObjectMeta,
     ObjectReference, OwnerReference, Service,
@@ -22,9 +22,9 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng};
 
 /// The managed-by label value of mirrored slices.
-const MANAGER: &str = "endpointslicemirroring-controller.k8s.io";
+const CONTROLLER_NAME: &str = "endpointslicemirroring-controller.k8s.io";
 /// The label that opts an Endpoints object out of mirroring.
-const SKIP: &str = "endpointslice.kubernetes.io/skip-mirror";
+const SKIP_MIRROR: &str = "endpointslice.kubernetes.io/skip-mirror";
 /// Maximum number of addresses mirrored per subset. Models mirroringMaxEndpointsPerSubset.
 const ADDRESSES_MAX: usize = 1000;
 
@@ -37,11 +37,11 @@ pub struct EndpointSliceMirroring {
 
 /// EndpointSlice writes are in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct WritingSlices;
 
 impl Controller for EndpointSliceMirroring {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = WritingSlices;
 
     const PROFILE: Profile = Profile {
         source: "endpoint-slice-mirroring-controller",
@@ -63,7 +63,7 @@ impl Controller for EndpointSliceMirroring {
         if object.resource() != Resource::ENDPOINTSLICES {
             return queue.add(object.key());
         }
-        let ours = object.meta().label(MANAGED_BY) == Some(MANAGER);
+        let ours = object.meta().label(MANAGED_BY) == Some(CONTROLLER_NAME);
         if let Some(service) = object.meta().label(SERVICE_NAME).filter(|_| ours) {
             queue.add(Key::new(object.namespace(), service));
         }
@@ -73,16 +73,16 @@ impl Controller for EndpointSliceMirroring {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
-            for answer in replies.iter().filter_map(Result::ok) {
-                if let Answer::Object(slice) = answer {
+        resume: Option<(WritingSlices, Replies)>,
+    ) -> Next<WritingSlices> {
+        if let Some((WritingSlices, replies)) = resume {
+            for body in replies.iter().filter_map(Result::ok) {
+                if let ResponseBody::Object(slice) = body {
                     self.written.insert(key.clone(), slice.revision);
                 }
             }
-            let refused = replies.refusal(|status| !status.is_not_found());
-            return refused.map_or(Next::Done, Next::refused);
+            let error = replies.first_error(|status| !status.is_not_found());
+            return error.map_or(Next::Done, Next::refused);
         }
         let slices = ctx.caches.of(Resource::ENDPOINTSLICES);
         if self.written.get(key).is_some_and(|written| slices.revision() < *written) {
@@ -90,20 +90,20 @@ impl Controller for EndpointSliceMirroring {
         }
         let in_namespace = slices.objects().in_namespace(key.namespace());
         let ours = in_namespace.filter(|slice| {
-            slice.meta().label(MANAGED_BY) == Some(MANAGER)
+            slice.meta().label(MANAGED_BY) == Some(CONTROLLER_NAME)
                 && slice.meta().label(SERVICE_NAME) == Some(key.name())
                 && !slice.meta().is_deleting()
         });
-        let there: Vec<Typed<EndpointSlice>> = ours.filter_map(Object::typed).collect();
+        let existing: Vec<Typed<EndpointSlice>> = ours.filter_map(Object::typed).collect();
         let endpoints = ctx.caches.of(Resource::ENDPOINTS).get(key);
         let service = ctx.caches.get::<Service>(key);
         let is_mirrored = service.is_some_and(|service| service.spec.selector.is_empty());
-        let wanted = match endpoints.filter(|endpoints| is_mirrored && may_mirror(endpoints)) {
+        let desired = match endpoints.filter(|endpoints| is_mirrored && should_mirror(endpoints)) {
             Some(endpoints) => mirrors(endpoints),
             None => Vec::new(),
         };
-        let calls = calls(key, endpoints, there, wanted);
-        if calls.is_empty() { Next::Done } else { Next::Call(calls, Writing) }
+        let calls = calls(key, endpoints, existing, desired);
+        if calls.is_empty() { Next::Done } else { Next::Call(calls, WritingSlices) }
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -112,8 +112,8 @@ impl Controller for EndpointSliceMirroring {
 }
 
 /// Returns whether the Endpoints are eligible for mirroring. Models shouldMirror.
-fn may_mirror(endpoints: &Object) -> bool {
-    endpoints.meta().label(SKIP) != Some("true")
+fn should_mirror(endpoints: &Object) -> bool {
+    endpoints.meta().label(SKIP_MIRROR) != Some("true")
         && !endpoints.meta().annotations.contains_key("control-plane.alpha.kubernetes.io/leader")
 }
 
@@ -122,38 +122,38 @@ fn may_mirror(endpoints: &Object) -> bool {
 fn calls(
     key: &Key,
     endpoints: Option<&Object>,
-    mut there: Vec<Typed<EndpointSlice>>,
-    wanted: Vec<EndpointSliceBody>,
+    mut existing: Vec<Typed<EndpointSlice>>,
+    desired: Vec<EndpointSliceBody>,
 ) -> Vec<Call> {
     let resource = Resource::ENDPOINTSLICES;
     let mut calls = Vec::new();
-    for body in wanted {
-        let alike = |slice: &Typed<EndpointSlice>| {
+    for body in desired {
+        let has_same_ports = |slice: &Typed<EndpointSlice>| {
             slice.body.address_type == body.address_type && slice.body.ports == body.ports
         };
         let Some(endpoints) = endpoints else { continue };
         let meta = mirror_meta(key, endpoints);
-        let Some(at) = there.iter().position(alike) else {
+        let Some(at) = existing.iter().position(has_same_ports) else {
             let slice = EndpointSlice { body: body.into() };
             let namespace = Str::from(key.namespace());
             let body = Payload::Object(Object::new(meta, slice));
             calls.push(Call::Create { resource, namespace, body });
             continue;
         };
-        let slice = there.swap_remove(at);
+        let slice = existing.swap_remove(at);
         let is_same =
             slice.meta().labels == meta.labels && slice.meta().annotations == meta.annotations;
         if *slice.body != body || !is_same {
             let key = slice.key();
-            let slice = slice.with(|slice| slice.body = body.into()).with_meta(|known| {
-                (known.labels, known.annotations) = (meta.labels, meta.annotations);
+            let slice = slice.with(|slice| slice.body = body.into()).with_meta(|slice_meta| {
+                (slice_meta.labels, slice_meta.annotations) = (meta.labels, meta.annotations);
             });
             let body = Payload::Object(slice.into());
             calls.push(Call::Update { resource, key, part: Part::Main, body });
         }
     }
     let options = DeleteOptions::default();
-    calls.extend(there.iter().map(|slice| {
+    calls.extend(existing.iter().map(|slice| {
         let options = options.clone();
         Call::Delete { resource, key: slice.key(), options }
     }));
@@ -161,7 +161,8 @@ fn calls(
 }
 
 fn mirror_meta(key: &Key, endpoints: &Object) -> ObjectMeta {
-    let labels = endpoints.meta().labels.with(MANAGED_BY, MANAGER).with(SERVICE_NAME, key.name());
+    let labels =
+        endpoints.meta().labels.with(MANAGED_BY, CONTROLLER_NAME).with(SERVICE_NAME, key.name());
     let owner = OwnerReference {
         api_version: Str::new_static("v1"),
         kind: Str::new_static("Endpoints"),
@@ -196,9 +197,9 @@ fn mirrors(endpoints: &Object) -> Vec<EndpointSliceBody> {
         });
         let all: Vec<(&Value, bool)> = all.take(ADDRESSES_MAX).collect();
         for family in ["IPv4", "IPv6"] {
-            let is_of =
+            let is_in_family =
                 |address: &Value| address.at("ip").text().contains(':') == (family == "IPv6");
-            let ours = all.iter().filter(|(address, _)| is_of(address));
+            let ours = all.iter().filter(|(address, _)| is_in_family(address));
             let ours: List<Endpoint> = ours.map(|(value, ready)| endpoint(value, *ready)).collect();
             if !ours.is_empty() {
                 mirrors.push(EndpointSliceBody {
@@ -251,25 +252,25 @@ mod tests {
     fn a_slice_for_every_subset_and_family() {
         let subsets = "[{addresses: [{ip: 10.0.0.1}, {ip: '::1'}], notReadyAddresses: [{ip: \
                        10.0.0.2}], ports: [{name: a, port: 3306, protocol: TCP}]}]";
-        let told: Vec<_> = mirrors(&endpoints(subsets))
+        let actual: Vec<_> = mirrors(&endpoints(subsets))
             .iter()
             .map(|mirror| {
                 let ready = mirror.endpoints.iter().map(|it| it.conditions.ready.unwrap());
                 (mirror.address_type.clone(), ready.collect::<Vec<_>>())
             })
             .collect();
-        assert_eq!(told, [("IPv4".into(), vec![true, false]), ("IPv6".into(), vec![true])]);
+        assert_eq!(actual, [("IPv4".into(), vec![true, false]), ("IPv6".into(), vec![true])]);
     }
 
     #[test]
-    fn makes_changes_and_removes_slices() {
-        let verbs = |there: Vec<EndpointSliceBody>, wanted: Vec<EndpointSliceBody>| {
+    fn creates_updates_and_deletes_slices() {
+        let verbs = |existing: Vec<EndpointSliceBody>, desired: Vec<EndpointSliceBody>| {
             let (key, endpoints) = (Key::new("d", "db"), endpoints("[]"));
             let slice = |body: EndpointSliceBody| {
                 Typed::new(mirror_meta(&key, &endpoints), EndpointSlice { body: body.into() })
             };
-            let there = there.into_iter().map(slice).collect();
-            let calls = calls(&key, Some(&endpoints), there, wanted);
+            let existing = existing.into_iter().map(slice).collect();
+            let calls = calls(&key, Some(&endpoints), existing, desired);
             let verb = |call: &Call| match call {
                 Call::Create { .. } => 'c',
                 Call::Update { .. } => 'u',

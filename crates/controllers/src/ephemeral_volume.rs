@@ -21,11 +21,11 @@ pub struct EphemeralVolumes;
 
 /// Claim creations are in flight for the volumes with these names.
 #[derive(Clone, Debug)]
-pub struct Creating(Vec<Str>);
+pub struct CreatingClaims(Vec<Str>);
 
 impl Controller for EphemeralVolumes {
     type Key = Key;
-    type Progress = Creating;
+    type Progress = CreatingClaims;
 
     const PROFILE: Profile =
         Profile { source: "ephemeral_volume", ..Profile::named("ephemeral-volume-controller") };
@@ -41,7 +41,7 @@ impl Controller for EphemeralVolumes {
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
         if object.resource() == Resource::PODS {
-            if delta.before.is_none() && !made(object).is_empty() {
+            if delta.before.is_none() && !ephemeral_volumes(object).is_empty() {
                 queue.add(object.key());
             }
             return;
@@ -59,34 +59,34 @@ impl Controller for EphemeralVolumes {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Creating, Replies)>,
-    ) -> Next<Creating> {
+        resume: Option<(CreatingClaims, Replies)>,
+    ) -> Next<CreatingClaims> {
         let pod = ctx.caches.of(Resource::PODS).get(key).cloned();
         let Some(pod) = pod.filter(|pod| !pod.meta().is_deleting()) else { return Next::Done };
-        if let Some((Creating(names), replies)) = resume {
-            let refusals = names.iter().zip(replies.iter());
-            let refusal = refusals.filter_map(|(name, reply)| Some((name, reply.err()?))).next();
-            let Some((name, status)) = refusal else { return Next::Done };
+        if let Some((CreatingClaims(names), replies)) = resume {
+            let results = names.iter().zip(replies.iter());
+            let failure = results.filter_map(|(name, reply)| Some((name, reply.err()?))).next();
+            let Some((name, status)) = failure else { return Next::Done };
             let claim = format!("{}-{name}", pod.name());
             return failed(ctx, &pod, name, &format!("create PVC {claim}: {}", status.message));
         }
         let (mut names, mut calls) = (Vec::new(), Vec::new());
-        for volume in made(&pod) {
+        for volume in ephemeral_volumes(&pod) {
             let name = Str::from(volume.at("name").text());
             let claim = volumes::claim_of(pod.name(), volume).unwrap_or_default();
             match ctx.caches.of(CLAIMS).get(&Key::new(pod.namespace(), &claim)) {
                 Some(claim) => {
-                    if let Some(why) = volumes::not_made_for(&pod, claim) {
-                        return failed(ctx, &pod, &name, &why);
+                    if let Some(error) = volumes::not_made_for(&pod, claim) {
+                        return failed(ctx, &pod, &name, &error);
                     }
                 }
                 None => {
-                    calls.push(creation(&pod, &claim, volume));
+                    calls.push(create_claim(&pod, &claim, volume));
                     names.push(name);
                 }
             }
         }
-        if calls.is_empty() { Next::Done } else { Next::Call(calls, Creating(names)) }
+        if calls.is_empty() { Next::Done } else { Next::Call(calls, CreatingClaims(names)) }
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -95,19 +95,19 @@ impl Controller for EphemeralVolumes {
 }
 
 /// Returns a pod's generic ephemeral volumes.
-fn made(pod: &Object) -> Vec<&Value> {
+fn ephemeral_volumes(pod: &Object) -> Vec<&Value> {
     let volumes = pod.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
     volumes.filter(|volume| !volume.at("ephemeral").is_null()).collect()
 }
 
-fn creation(pod: &Object, name: &str, volume: &Value) -> Call {
+fn create_claim(pod: &Object, name: &str, volume: &Value) -> Call {
     let template = volume.at_path(&["ephemeral", "volumeClaimTemplate"]);
     let mut metadata =
         Value::map([("name", Value::from(name)), ("namespace", pod.namespace().into())]);
     for field in ["annotations", "labels"] {
-        let given = template.at_path(&["metadata", field]);
-        if !given.is_null() {
-            *metadata.entry(field) = given.clone();
+        let template_value = template.at_path(&["metadata", field]);
+        if !template_value.is_null() {
+            *metadata.entry(field) = template_value.clone();
         }
     }
     *metadata.entry("ownerReferences") = vec![controller_ref(pod).dump()].into();
@@ -116,8 +116,8 @@ fn creation(pod: &Object, name: &str, volume: &Value) -> Call {
     Call::Create { resource: CLAIMS, namespace, body }
 }
 
-fn failed(ctx: &mut Ctx<'_, Key>, pod: &Object, volume: &str, why: &str) -> Next<Creating> {
-    let message = format!("ephemeral volume {volume}: {why}");
+fn failed(ctx: &mut Ctx<'_, Key>, pod: &Object, volume: &str, error: &str) -> Next<CreatingClaims> {
+    let message = format!("ephemeral volume {volume}: {error}");
     ctx.warning(pod, "FailedBinding", message.clone());
     Next::Failed(message.into())
 }
@@ -130,7 +130,7 @@ mod tests {
     use orrery_testkit::json;
 
     #[test]
-    fn a_pod_gets_its_claim_and_no_stranger_s() {
+    fn creates_the_claim_and_rejects_an_unowned_one() {
         let mut world = World::new();
         world.run(4000);
         let pod = |name: &str| {
@@ -155,8 +155,8 @@ mod tests {
         world.create(Object::load(CLAIMS, &json(text)));
         world.create(pod("db"));
         world.run(2000);
-        let why = "ephemeral volume data: PVC default/db-data was not created for pod default/db \
+        let error = "ephemeral volume data: PVC default/db-data was not created for pod default/db \
                    (pod is not owner)";
-        assert_eq!(world.events("FailedBinding")[0], why);
+        assert_eq!(world.events("FailedBinding")[0], error);
     }
 }

@@ -64,12 +64,12 @@ pub use config::{Config, Costs};
 pub use controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 pub use endpointslice::slices;
 pub use manager::{Input, Manager, Out, Timer, Wake};
-pub use orrery_client::Told;
+pub use orrery_client::EventSpec;
 pub use record::{Failure, Line, Record, Subject};
 
 use orrery_api::Resource;
 use orrery_sim::{Address, Rng};
-use runner::{Run, Runner, gather};
+use runner::{DynRunner, Runner, add_watcher};
 
 /// Declares the controllers that the manager runs, one instance of each.
 macro_rules! controllers {
@@ -97,7 +97,7 @@ macro_rules! controllers {
             }
 
             /// Returns every runner, in declaration order.
-            fn all(&self) -> [&dyn Run; NAMES.len()] {
+            fn all(&self) -> [&dyn DynRunner; NAMES.len()] {
                 [$(&self.$field,)*]
             }
 
@@ -107,14 +107,14 @@ macro_rules! controllers {
                 let (mut names, mut watches) = (Name::all(), Vec::new());
                 $(
                     let name = names.next().expect("a controller has a name");
-                    gather(name, <$controller>::watches(), &mut watches);
+                    add_watcher(name, <$controller>::watches(), &mut watches);
                 )*
                 watches
             }
 
             /// Returns the runner of the controller `name`.
-            fn at(&mut self, name: Name) -> &mut dyn Run {
-                let all: [&mut dyn Run; NAMES.len()] = [$(&mut self.$field,)*];
+            fn at(&mut self, name: Name) -> &mut dyn DynRunner {
+                let all: [&mut dyn DynRunner; NAMES.len()] = [$(&mut self.$field,)*];
                 let found = all.into_iter().nth(usize::from(name.0));
                 found.expect("a Name is a valid controller index")
             }
@@ -157,8 +157,8 @@ controllers! {
     certificates: certificates::Certificates,
     ttl_after_finished: ttl_after_finished::TtlAfterFinished,
     api_services: api_services::ApiServices,
-    bootstrap_signer: bootstrap_tokens::Signer,
-    token_cleaner: bootstrap_tokens::Cleaner,
+    bootstrap_signer: bootstrap_tokens::BootstrapSigner,
+    token_cleaner: bootstrap_tokens::TokenCleaner,
 }
 
 /// A controller's identifier: its index in the list of controllers.
@@ -177,7 +177,7 @@ impl Name {
     }
 
     /// Returns the controller at `index`, or `None` if out of range.
-    fn at(place: u8) -> Option<Self> {
-        (usize::from(place) < NAMES.len()).then_some(Self(place))
+    fn at(index: u8) -> Option<Self> {
+        (usize::from(index) < NAMES.len()).then_some(Self(index))
     }
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::caches::Caches;
 use super::config::Config;
 use super::record::Record;
-use super::runner::Env;
+use super::runner::RunnerEnv;
 use super::{Controllers, Name};
 use orrery_api::rpc::{ToClient, ToServer};
 use orrery_api::types::Uid;
@@ -110,7 +110,7 @@ impl Manager {
 
     /// Returns each controller with its queue depth and the number of keys being processed.
     pub fn queues(&self) -> impl Iterator<Item = (Name, usize, usize)> {
-        self.controllers.all().into_iter().map(|controller| controller.load())
+        self.controllers.all().into_iter().map(|controller| controller.queue_stats())
     }
 
     /// Handles one input.
@@ -129,7 +129,7 @@ impl Manager {
             Wake::Elect | Wake::Restart => self.elect(out),
             Wake::Informer(resource) => self.caches.start_one(resource, out),
             Wake::Queue(name) => {
-                let (controllers, mut env) = self.running(out);
+                let (controllers, mut env) = self.controllers_and_env(out);
                 let controller = controllers.at(name);
                 controller.wake(&mut env);
                 controller.work(&mut env);
@@ -138,11 +138,11 @@ impl Manager {
     }
 
     fn elect(&mut self, out: &mut Out) {
-        let (step, pause) = self.elector.attempt(&mut self.lease, out, (), &mut self.rng);
+        let (step, delay) = self.elector.attempt(&mut self.lease, out, (), &mut self.rng);
         if step == ElectorStep::Lost {
-            return self.end(out);
+            return self.exit(out);
         }
-        out.timer(pause, Timer { life: self.life, wake: Wake::Elect });
+        out.timer(delay, Timer { life: self.life, wake: Wake::Elect });
     }
 
     fn receive(&mut self, message: ToClient, out: &mut Out) {
@@ -151,7 +151,7 @@ impl Manager {
             CACHES_SPACE => self.on_cache(message, out),
             space => {
                 let Some(name) = Name::at(space - CONTROLLERS_SPACE) else { return };
-                let (controllers, mut env) = self.running(out);
+                let (controllers, mut env) = self.controllers_and_env(out);
                 let controller = controllers.at(name);
                 controller.receive(&mut env, message);
                 controller.work(&mut env);
@@ -170,21 +170,21 @@ impl Manager {
                 self.caches.start(out);
                 out.resume(before);
             }
-            ElectorStep::Lost => self.end(out),
+            ElectorStep::Lost => self.exit(out),
         }
     }
 
     fn on_cache(&mut self, message: ToClient, out: &mut Out) {
-        let Some(heard) = self.caches.receive(message, self.life, out) else { return };
-        let (controllers, mut env) = self.running(out);
-        for delta in &heard.deltas {
-            for name in heard.watchers.iter() {
+        let Some(update) = self.caches.receive(message, self.life, out) else { return };
+        let (controllers, mut env) = self.controllers_and_env(out);
+        for delta in &update.deltas {
+            for name in update.watchers.iter() {
                 controllers.at(*name).on_change(&mut env, delta);
             }
         }
-        for name in heard.watchers.iter() {
+        for name in update.watchers.iter() {
             let controller = controllers.at(*name);
-            if heard.synced {
+            if update.synced {
                 controller.start_if_synced(&mut env);
             }
             controller.work(&mut env);
@@ -194,7 +194,7 @@ impl Manager {
     fn disconnected(&mut self, out: &mut Out) {
         self.lease.disconnected(out.now());
         self.caches.disconnected(self.life, out);
-        let (controllers, mut env) = self.running(out);
+        let (controllers, mut env) = self.controllers_and_env(out);
         for name in Name::all() {
             let controller = controllers.at(name);
             controller.disconnected(&mut env);
@@ -204,14 +204,14 @@ impl Manager {
 
     /// Exits after losing leadership and schedules a restart with empty state. Upstream exits too,
     /// because a deposed leader that kept running could do harm.
-    fn end(&mut self, out: &mut Out) {
+    fn exit(&mut self, out: &mut Out) {
         let before = out.record_now(orrery_sim::Causes::one(out.current()), Record::LeadershipLost);
         self.life += 1;
         let rng = self.rng.split("restart");
-        let client = self.caches.end(out);
+        let client = self.caches.shut_down(out);
         let watches = Controllers::watches();
         self.caches = Caches::new(self.server, CACHES_SPACE, &watches, rng.split("caches"));
-        self.caches.adopt(client);
+        self.caches.reuse_client(client);
         for name in Name::all() {
             self.controllers.at(name).restart(&self.config, rng.split(name.as_str()), out);
         }
@@ -224,9 +224,12 @@ impl Manager {
     }
 
     /// Splits the process into its controllers and the environment they run in.
-    fn running<'a>(&'a mut self, out: &'a mut Out) -> (&'a mut Controllers, Env<'a>) {
+    fn controllers_and_env<'a>(
+        &'a mut self,
+        out: &'a mut Out,
+    ) -> (&'a mut Controllers, RunnerEnv<'a>) {
         let Self { config, life, caches, controllers, .. } = self;
-        (controllers, Env { caches, config, life: *life, out })
+        (controllers, RunnerEnv { caches, config, life: *life, out })
     }
 }
 

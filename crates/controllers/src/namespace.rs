@@ -7,7 +7,7 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload, Propagation, Selection};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Propagation, ResponseBody, Selection};
 use orrery_api::types::{Condition, Namespace, Pod};
 use orrery_api::{Collection, Key, Kind, Object, Resource, Str, Timestamp, Typed};
 use orrery_client::Delta;
@@ -15,9 +15,9 @@ use orrery_sim::{Duration, Rng, SharedSort, Time, VecMap};
 
 /// Delay before a deleted namespace is processed, so that all caches have observed the deletion.
 /// Models namespaceDeletionGracePeriod.
-const GRACE: Duration = Duration::from_secs(5);
+const DELETION_GRACE_PERIOD: Duration = Duration::from_secs(5);
 /// Estimated time to delete objects that have finalizers. Models finalizerEstimateSeconds.
-const FINALIZERS_SECS: u64 = 15;
+const FINALIZER_ESTIMATE_SECS: u64 = 15;
 /// The finalizer that keeps a namespace until this controller has emptied it.
 const FINALIZER: &str = "kubernetes";
 
@@ -54,26 +54,26 @@ pub struct Namespaces;
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// Getting the live namespace.
-    Looking,
+    Getting,
     /// Setting the phase to Terminating.
-    Terminating(Sweep),
+    Terminating(DeletionAttempt),
     /// Discovering the resources served in addition to the built-in ones.
-    Discovering(Sweep),
+    Discovering(DeletionAttempt),
     /// Listing the pods to estimate their graceful termination.
-    Estimating(Sweep),
+    Estimating(DeletionAttempt),
     /// Deleting all objects of these resources.
-    Deleting(Sweep, Vec<Resource>),
+    Deleting(DeletionAttempt, Vec<Resource>),
     /// Listing the remaining objects of these resources.
-    Counting(Sweep, Vec<Resource>),
+    Counting(DeletionAttempt, Vec<Resource>),
     /// Updating the status conditions.
-    Telling(Sweep),
+    UpdatingConditions(DeletionAttempt),
     /// Removing the finalizer.
     Finalizing,
 }
 
 /// The state of one attempt to empty a namespace.
 #[derive(Clone, Debug)]
-pub struct Sweep {
+pub struct DeletionAttempt {
     namespace: Typed<Namespace>,
     /// The resources other than pods whose deletion has not been requested yet.
     content: Vec<Resource>,
@@ -85,7 +85,7 @@ pub struct Sweep {
     finalizers: VecMap<Str, usize>,
     /// Estimated time until the remaining objects are gone.
     estimate_secs: u64,
-    undiscovered: Option<Str>,
+    discovery_error: Option<Str>,
     /// Errors from deleting content.
     errors: Vec<Str>,
 }
@@ -112,8 +112,10 @@ impl Controller for Namespaces {
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        let going = delta.after.as_ref().filter(|namespace| namespace.meta().is_deleting());
-        going.into_iter().for_each(|namespace| queue.add_after(namespace.key(), GRACE));
+        let terminating = delta.after.as_ref().filter(|namespace| namespace.meta().is_deleting());
+        terminating
+            .into_iter()
+            .for_each(|namespace| queue.add_after(namespace.key(), DELETION_GRACE_PERIOD));
     }
 
     fn reconcile(
@@ -128,25 +130,29 @@ impl Controller for Namespaces {
             }
             let call =
                 Call::Get { resource: Namespace::RESOURCE, key: key.clone(), part: Part::Main };
-            return Next::Call(vec![call], Progress::Looking);
+            return Next::Call(vec![call], Progress::Getting);
         };
         match progress {
-            Progress::Looking => match replies.object() {
+            Progress::Getting => match replies.object() {
                 Ok(live) => live.and_then(Object::typed).map_or(Next::Done, begin),
                 Err(status) if status.is_not_found() => Next::Done,
                 Err(status) => Next::refused(status),
             },
-            Progress::Terminating(sweep) => match replies.object() {
-                Ok(live) => sweep.on_live(live).discover(),
+            Progress::Terminating(attempt) => match replies.object() {
+                Ok(live) => attempt.with_live(live).discover(),
                 Err(status) if status.is_not_found() => Next::Done,
                 Err(status) => Next::refused(status),
             },
-            Progress::Discovering(sweep) => on_discovered(sweep, &replies),
-            Progress::Estimating(sweep) => on_estimated(ctx, sweep, &replies),
-            Progress::Deleting(sweep, resources) => on_deleted(ctx, sweep, resources, &replies),
-            Progress::Counting(sweep, resources) => on_counted(ctx, sweep, &resources, &replies),
+            Progress::Discovering(attempt) => on_discovered(attempt, &replies),
+            Progress::Estimating(attempt) => on_estimated(ctx, attempt, &replies),
+            Progress::Deleting(attempt, resources) => on_deleted(ctx, attempt, resources, &replies),
+            Progress::Counting(attempt, resources) => {
+                on_counted(ctx, attempt, &resources, &replies)
+            }
             // A failed status update is ignored; only the remaining content matters.
-            Progress::Telling(sweep) => end(sweep.on_live(replies.object().ok().flatten())),
+            Progress::UpdatingConditions(attempt) => {
+                finalize_or_requeue(attempt.with_live(replies.object().ok().flatten()))
+            }
             Progress::Finalizing => match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
@@ -159,7 +165,7 @@ impl Controller for Namespaces {
     }
 }
 
-impl Sweep {
+impl DeletionAttempt {
     fn new(namespace: Typed<Namespace>) -> Self {
         Self {
             namespace,
@@ -168,13 +174,13 @@ impl Sweep {
             left: VecMap::new(),
             finalizers: VecMap::new(),
             estimate_secs: 0,
-            undiscovered: None,
+            discovery_error: None,
             errors: Vec::new(),
         }
     }
 
     /// Replaces the namespace with the one from a response, if any.
-    fn on_live(self, live: Option<&Object>) -> Self {
+    fn with_live(self, live: Option<&Object>) -> Self {
         let namespace = live.and_then(Object::typed).unwrap_or_else(|| self.namespace.clone());
         Self { namespace, ..self }
     }
@@ -196,7 +202,7 @@ impl Sweep {
         let has_finalizers = left.iter().any(|object| !object.meta().finalizers.is_empty());
         let estimate = match resource {
             Resource::PODS if self.grace_secs > 0 => self.grace_secs,
-            _ if has_finalizers => FINALIZERS_SECS,
+            _ if has_finalizers => FINALIZER_ESTIMATE_SECS,
             _ => {
                 let (namespace, info) = (self.namespace.name(), resource.info());
                 let (group, version, plural) = (info.group, info.version, info.plural);
@@ -212,7 +218,7 @@ impl Sweep {
     }
 
     /// Returns the reason and message of each failing condition, in the order of [`CONDITIONS`].
-    fn troubles(&self) -> [Option<(&'static str, String)>; 5] {
+    fn failures(&self) -> [Option<(&'static str, String)>; 5] {
         let joined = |mut texts: Vec<String>| {
             texts.shared_sort();
             texts.join(", ")
@@ -224,7 +230,7 @@ impl Sweep {
         let finalizers = self.finalizers.iter();
         let finalizers = finalizers.map(|(name, n)| format!("{name} in {n} resource instances"));
         [
-            self.undiscovered.as_ref().map(|why| ("DiscoveryFailed", why.to_string())),
+            self.discovery_error.as_ref().map(|error| ("DiscoveryFailed", error.to_string())),
             None,
             (!self.errors.is_empty()).then(|| {
                 let errors = joined(self.errors.iter().map(Str::to_string).collect());
@@ -249,25 +255,25 @@ impl Sweep {
     /// Returns the namespace's conditions, updated for this attempt. Models updateConditions.
     fn conditions(&self, now: Time) -> Vec<Condition> {
         let mut conditions = self.namespace.status.conditions.to_vec();
-        for ((kind, fine, text), trouble) in CONDITIONS.into_iter().zip(self.troubles()) {
-            let (status, reason, message) = match trouble {
+        for ((kind, ok_reason, text), failure) in CONDITIONS.into_iter().zip(self.failures()) {
+            let (status, reason, message) = match failure {
                 Some((reason, text)) => ("True", reason, Str::from(text)),
-                None => ("False", fine, Str::new_static(text)),
+                None => ("False", ok_reason, Str::new_static(text)),
             };
             let (status, reason) = (Str::new_static(status), Str::new_static(reason));
             let last_transition_time = Some(Timestamp::at(now));
-            let told = Condition { status, reason, message, ..Condition::default() };
+            let desired = Condition { status, reason, message, ..Condition::default() };
             match conditions.iter_mut().find(|condition| condition.kind == kind) {
-                Some(known) => {
-                    let same = known.status == told.status;
+                Some(existing) => {
+                    let same = existing.status == desired.status;
                     let since =
-                        if same { known.last_transition_time } else { last_transition_time };
-                    let kind = known.kind.clone();
-                    *known = Condition { kind, last_transition_time: since, ..told };
+                        if same { existing.last_transition_time } else { last_transition_time };
+                    let kind = existing.kind.clone();
+                    *existing = Condition { kind, last_transition_time: since, ..desired };
                 }
                 None => {
                     let kind = Str::new_static(kind);
-                    conditions.push(Condition { kind, last_transition_time, ..told });
+                    conditions.push(Condition { kind, last_transition_time, ..desired });
                 }
             }
         }
@@ -283,43 +289,44 @@ fn begin(namespace: Typed<Namespace>) -> Next<Progress> {
         let marked =
             with_status(&namespace, |status| status.phase = Str::new_static("Terminating"));
         let call = write(marked, Part::Status);
-        return Next::Call(vec![call], Progress::Terminating(Sweep::new(namespace)));
+        return Next::Call(vec![call], Progress::Terminating(DeletionAttempt::new(namespace)));
     }
     if namespace.spec.finalizers.is_empty() {
         return Next::Done;
     }
-    Sweep::new(namespace).discover()
+    DeletionAttempt::new(namespace).discover()
 }
 
 /// Records the discovered resources and starts with the pods, which are deleted first so that their
 /// dependencies outlive them. Models OrderedNamespaceDeletion.
-fn on_discovered(mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
-    sweep.content = content().collect();
+fn on_discovered(mut attempt: DeletionAttempt, replies: &Replies) -> Next<Progress> {
+    attempt.content = content().collect();
     match replies.iter().next() {
-        Some(Ok(Answer::Served(served, stale))) => {
-            sweep.undiscovered = (!stale.is_empty()).then(|| partly_discovered(stale));
+        Some(Ok(ResponseBody::Served(served, stale))) => {
+            attempt.discovery_error = (!stale.is_empty()).then(|| partial_discovery_error(stale));
             // All versions of a custom resource serve the same objects, so one version is enough.
             for resource in served.iter().map(|served| served.resource) {
-                let is_it = |known: &Resource| known.qualified() == resource.qualified();
+                let is_same_resource =
+                    |existing: &Resource| existing.qualified() == resource.qualified();
                 let info = resource.info();
-                let can_go = info.namespaced && info.verbs.contains(&"deletecollection");
-                if can_go && !sweep.content.iter().any(is_it) {
-                    sweep.content.push(resource);
+                let is_deletable = info.namespaced && info.verbs.contains(&"deletecollection");
+                if is_deletable && !attempt.content.iter().any(is_same_resource) {
+                    attempt.content.push(resource);
                 }
             }
         }
-        Some(Err(status)) => sweep.undiscovered = Some(status.message.clone()),
+        Some(Err(status)) => attempt.discovery_error = Some(status.message.clone()),
         _ => {}
     }
-    let pods = Call::List(all_in(&sweep.namespace, Resource::PODS));
-    Next::Call(vec![pods], Progress::Estimating(sweep))
+    let pods = Call::List(all_in(&attempt.namespace, Resource::PODS));
+    Next::Call(vec![pods], Progress::Estimating(attempt))
 }
 
 /// Returns the error for unavailable aggregated APIs, which may hold objects in the namespace.
 /// Models ProcessDiscoverResourcesErr and client-go's ErrGroupDiscoveryFailed.
-fn partly_discovered(stale: &[Str]) -> Str {
-    let why = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
-    let mut all: Vec<String> = stale.iter().map(why).collect();
+fn partial_discovery_error(stale: &[Str]) -> Str {
+    let describe = |api: &Str| format!("{api}: stale GroupVersion discovery: {api}");
+    let mut all: Vec<String> = stale.iter().map(describe).collect();
     all.shared_sort();
     let (count, all) = (all.len(), all.join(", "));
     format!(
@@ -330,93 +337,97 @@ fn partly_discovered(stale: &[Str]) -> Str {
 }
 
 /// Estimates the pods' termination time, then deletes them. Models estimateGracefulTermination.
-fn on_estimated(ctx: &Ctx<'_, Key>, mut sweep: Sweep, replies: &Replies) -> Next<Progress> {
-    let since = sweep.namespace.meta().deletion_timestamp.unwrap_or_default().time();
-    if let Some(Ok(Answer::List(_, pods, _))) = replies.iter().next() {
+fn on_estimated(
+    ctx: &Ctx<'_, Key>,
+    mut attempt: DeletionAttempt,
+    replies: &Replies,
+) -> Next<Progress> {
+    let since = attempt.namespace.meta().deletion_timestamp.unwrap_or_default().time();
+    if let Some(Ok(ResponseBody::List(_, pods, _))) = replies.iter().next() {
         let grace = pods.iter().filter_map(grace_secs).max().unwrap_or_default();
-        let is_over = ctx.now.since(since) >= Duration::from_secs(grace);
-        sweep.grace_secs = if is_over { 0 } else { grace };
+        let has_elapsed = ctx.now.since(since) >= Duration::from_secs(grace);
+        attempt.grace_secs = if has_elapsed { 0 } else { grace };
     }
-    delete_all(sweep, vec![Resource::PODS])
+    delete_all(attempt, vec![Resource::PODS])
 }
 
-fn delete_all(sweep: Sweep, resources: Vec<Resource>) -> Next<Progress> {
+fn delete_all(attempt: DeletionAttempt, resources: Vec<Resource>) -> Next<Progress> {
     let propagation = Some(Propagation::Background);
     let options = DeleteOptions { propagation, ..DeleteOptions::default() };
     let delete = |resource: &Resource| Call::DeleteCollection {
-        selection: all_in(&sweep.namespace, *resource),
+        selection: all_in(&attempt.namespace, *resource),
         options: options.clone(),
     };
-    Next::Call(resources.iter().map(delete).collect(), Progress::Deleting(sweep, resources))
+    Next::Call(resources.iter().map(delete).collect(), Progress::Deleting(attempt, resources))
 }
 
 /// Records deletion errors and lists the remaining objects of the resources that had none.
 fn on_deleted(
     ctx: &Ctx<'_, Key>,
-    mut sweep: Sweep,
+    mut attempt: DeletionAttempt,
     mut resources: Vec<Resource>,
     replies: &Replies,
 ) -> Next<Progress> {
     let mut replies = replies.iter();
     resources.retain(|_| match replies.next() {
         Some(Err(status)) if status.code != 404 && status.code != 405 => {
-            sweep.errors.push(status.message.clone());
+            attempt.errors.push(status.message.clone());
             false
         }
         _ => true,
     });
     if resources.is_empty() {
-        return conclude(ctx, sweep);
+        return advance(ctx, attempt);
     }
-    let list = |resource: &Resource| Call::List(all_in(&sweep.namespace, *resource));
-    Next::Call(resources.iter().map(list).collect(), Progress::Counting(sweep, resources))
+    let list = |resource: &Resource| Call::List(all_in(&attempt.namespace, *resource));
+    Next::Call(resources.iter().map(list).collect(), Progress::Counting(attempt, resources))
 }
 
 fn on_counted(
     ctx: &Ctx<'_, Key>,
-    mut sweep: Sweep,
+    mut attempt: DeletionAttempt,
     resources: &[Resource],
     replies: &Replies,
 ) -> Next<Progress> {
     for (resource, reply) in resources.iter().zip(replies.iter()) {
         match reply {
-            Ok(Answer::List(_, left, _)) => sweep.count(*resource, left),
+            Ok(ResponseBody::List(_, left, _)) => attempt.count(*resource, left),
             Err(status) if status.code != 404 && status.code != 405 => {
-                sweep.errors.push(status.message.clone());
+                attempt.errors.push(status.message.clone());
             }
             _ => {}
         }
     }
-    conclude(ctx, sweep)
+    advance(ctx, attempt)
 }
 
 /// Deletes the other content once no pods remain; otherwise, or after that, updates the conditions.
-fn conclude(ctx: &Ctx<'_, Key>, mut sweep: Sweep) -> Next<Progress> {
-    let content = std::mem::take(&mut sweep.content);
+fn advance(ctx: &Ctx<'_, Key>, mut attempt: DeletionAttempt) -> Next<Progress> {
+    let content = std::mem::take(&mut attempt.content);
     if !content.is_empty() {
-        if sweep.left.is_empty() {
-            return delete_all(sweep, content);
+        if attempt.left.is_empty() {
+            return delete_all(attempt, content);
         }
         // Remaining content is reported only after every resource has been checked.
-        (sweep.left, sweep.finalizers) = (VecMap::new(), VecMap::new());
+        (attempt.left, attempt.finalizers) = (VecMap::new(), VecMap::new());
     }
-    let conditions = sweep.conditions(ctx.now);
-    if *conditions == *sweep.namespace.status.conditions {
-        return end(sweep);
+    let conditions = attempt.conditions(ctx.now);
+    if *conditions == *attempt.namespace.status.conditions {
+        return finalize_or_requeue(attempt);
     }
-    let told = with_status(&sweep.namespace, |status| status.conditions = conditions.into());
-    Next::Call(vec![write(told, Part::Status)], Progress::Telling(sweep))
+    let updated = with_status(&attempt.namespace, |status| status.conditions = conditions.into());
+    Next::Call(vec![write(updated, Part::Status)], Progress::UpdatingConditions(attempt))
 }
 
 /// Finalizes the namespace if it is empty; otherwise fails, or requeues after half the estimate.
-fn end(sweep: Sweep) -> Next<Progress> {
-    if let Some(error) = sweep.undiscovered.into_iter().chain(sweep.errors).next() {
+fn finalize_or_requeue(attempt: DeletionAttempt) -> Next<Progress> {
+    if let Some(error) = attempt.discovery_error.into_iter().chain(attempt.errors).next() {
         return Next::Failed(error);
     }
-    if sweep.estimate_secs > 0 {
-        return Next::Requeue(Duration::from_secs(sweep.estimate_secs / 2 + 1));
+    if attempt.estimate_secs > 0 {
+        return Next::Requeue(Duration::from_secs(attempt.estimate_secs / 2 + 1));
     }
-    let namespace = sweep.namespace.with(|namespace| {
+    let namespace = attempt.namespace.with(|namespace| {
         let mut spec = (*namespace.spec).clone();
         let others = spec.finalizers.iter().filter(|finalizer| *finalizer != FINALIZER).cloned();
         spec.finalizers = others.collect();
@@ -488,7 +499,7 @@ mod tests {
     }
 
     #[test]
-    fn goes_when_it_is_empty_and_says_what_holds_it() {
+    fn reports_remaining_content_and_is_deleted_once_empty() {
         let mut world = World::new();
         world.run(4000);
         world.create(namespace());
@@ -502,15 +513,15 @@ mod tests {
         assert!(world.get::<ConfigMap>("plain").is_none());
         let namespace = world.get::<Namespace>("default").unwrap();
         assert_eq!(namespace.status.phase, "Terminating");
-        let told: Vec<(&str, &str)> =
+        let conditions: Vec<(&str, &str)> =
             namespace.status.conditions.iter().map(|c| (&*c.status, &*c.message)).collect();
         let finalizers = "Some content in the namespace has finalizers remaining: \
                           example.com/hold in 1 resource instances";
         assert_eq!(
-            told[3],
+            conditions[3],
             ("True", "Some resources are remaining: configmaps. has 1 resource instances",)
         );
-        assert_eq!(told[4], ("True", finalizers));
+        assert_eq!(conditions[4], ("True", finalizers));
         let held = world.get::<ConfigMap>("held").unwrap();
         world.replace(held.with_meta(|meta| meta.finalizers = [].into()).into());
         world.run(14_000);
@@ -533,7 +544,7 @@ mod tests {
         world.create(pod("a", 30));
         world.create(config_map("plain", &[]));
         world.run(2000);
-        world.silent.insert("node-1".into());
+        world.unresponsive_nodes.insert("node-1".into());
         world.delete::<Namespace>("default", &DeleteOptions::default());
         world.run(7000);
         // Nothing else is deleted before the pod is, and no condition reports the wait.
@@ -550,31 +561,32 @@ mod tests {
     }
 
     #[test]
-    fn what_is_refused_is_told_and_tried_again() {
+    fn deletion_errors_are_reported_and_retried() {
         let mut world = World::new();
         world.run(4000);
         world.create(namespace());
         world.create(config_map("plain", &[]));
-        let refusal = (
+        let injected = (
             "deletecollection",
             Resource::CONFIGMAPS,
             orrery_api::Status::bad_request("not today"),
         );
-        world.refuse.push(refusal);
+        world.injected_errors.push(injected);
         world.delete::<Namespace>("default", &DeleteOptions::default());
         world.run(7000);
-        let told = |world: &World| {
+        let content_failure = |world: &World| {
             let conditions = &world.get::<Namespace>("default").unwrap().status.conditions;
-            let told = conditions.iter().find(|c| c.kind == "NamespaceDeletionContentFailure");
-            told.map(|c| (c.message.clone(), c.last_transition_time)).unwrap()
+            let content_failure =
+                conditions.iter().find(|c| c.kind == "NamespaceDeletionContentFailure");
+            content_failure.map(|c| (c.message.clone(), c.last_transition_time)).unwrap()
         };
-        let (message, since) = told(&world);
+        let (message, since) = content_failure(&world);
         assert_eq!(message, "Failed to delete all resource types, 1 remaining: not today");
-        world.refuse[0].2 = orrery_api::Status::bad_request("nor now");
+        world.injected_errors[0].2 = orrery_api::Status::bad_request("nor now");
         world.run(60_000);
-        let (message, still_since) = told(&world);
+        let (message, still_since) = content_failure(&world);
         assert!(message.ends_with("nor now") && still_since == since);
-        world.refuse.clear();
+        world.injected_errors.clear();
         world.run(60_000);
         assert!(world.get::<Namespace>("default").is_none());
     }

@@ -14,7 +14,7 @@ use orrery_sim::{Map, Rng};
 /// Number of `/24` ranges in a `/16`.
 const RANGES: u16 = 256;
 
-const NONE_LEFT: &str = "CIDR allocation failed; there are no remaining CIDRs left to allocate in \
+const NO_CIDRS_REMAINING: &str = "CIDR allocation failed; there are no remaining CIDRs left to allocate in \
                          the accepted range";
 
 /// The range allocator.
@@ -23,26 +23,26 @@ pub struct NodeIpam {
     /// The first two octets of the cluster CIDR; `None` if allocation is disabled.
     prefix: Option<Str>,
     /// The node that holds each allocated range.
-    taken: Map<u16, Str>,
+    allocated: Map<u16, Str>,
     /// The next range to try. Allocation is round-robin, so released ranges are not reused first.
     next: u16,
 }
 
 /// The patch that assigns `range` to a node is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing {
+pub struct PatchingCidr {
     range: u16,
 }
 
 impl Controller for NodeIpam {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = PatchingCidr;
 
     const PROFILE: Profile =
         Profile { source: "cidrAllocator", workers: 30, ..Profile::named("node-ipam-controller") };
 
     fn new(config: &Config, _rng: Rng) -> Self {
-        Self { prefix: config.node_cidrs.clone(), taken: Map::new(), next: 0 }
+        Self { prefix: config.node_cidrs.clone(), allocated: Map::new(), next: 0 }
     }
 
     fn watches() -> Vec<Resource> {
@@ -56,10 +56,10 @@ impl Controller for NodeIpam {
         let range = |node: &Object| self.range_of(node);
         let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
         match (before.and_then(range), after) {
-            (Some(range), None) => _ = self.taken.remove(&range),
+            (Some(range), None) => _ = self.allocated.remove(&range),
             (before, Some(node)) => match self.range_of(node) {
                 Some(range) if before.is_none() => {
-                    self.taken.insert(range, node.meta().name.clone());
+                    self.allocated.insert(range, node.meta().name.clone());
                 }
                 Some(_) => {}
                 None => queue.add(node.key()),
@@ -72,21 +72,22 @@ impl Controller for NodeIpam {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing { range }, replies)) = resume {
+        resume: Option<(PatchingCidr, Replies)>,
+    ) -> Next<PatchingCidr> {
+        if let Some((PatchingCidr { range }, replies)) = resume {
             let Err(status) = replies.object() else { return Next::Done };
-            self.taken.remove(&range);
+            self.allocated.remove(&range);
             return if status.is_not_found() { Next::Done } else { Next::refused(status) };
         }
         let node = ctx.caches.of(Resource::NODES).get(key);
         let Some(node) = node.filter(|node| self.range_of(node).is_none()) else {
             return Next::Done;
         };
-        let Some((prefix, range)) = self.prefix.clone().zip(self.take(&node.meta().name)) else {
+        let Some((prefix, range)) = self.prefix.clone().zip(self.allocate(&node.meta().name))
+        else {
             let message = format!("Node {} status is now: CIDRNotAvailable", node.name());
             ctx.normal(node, "CIDRNotAvailable", message);
-            return Next::Failed(Str::new_static(NONE_LEFT));
+            return Next::Failed(Str::new_static(NO_CIDRS_REMAINING));
         };
         let cidr: Value = format!("{prefix}.{range}.0/24").into();
         let spec = [("podCIDR", cidr.clone()), ("podCIDRs", Value::from(vec![cidr]))];
@@ -96,7 +97,7 @@ impl Controller for NodeIpam {
             part: Part::Main,
             patch: Patch::Merge(Value::map([("spec", Value::map(spec))])),
         };
-        Next::Call(vec![call], Writing { range })
+        Next::Call(vec![call], PatchingCidr { range })
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -113,13 +114,13 @@ impl NodeIpam {
     }
 
     /// Allocates the next free range to `node`, or returns the one it already holds.
-    fn take(&mut self, node: &Str) -> Option<u16> {
-        if let Some((range, _)) = self.taken.iter().find(|(_, holder)| *holder == node) {
+    fn allocate(&mut self, node: &Str) -> Option<u16> {
+        if let Some((range, _)) = self.allocated.iter().find(|(_, holder)| *holder == node) {
             return Some(*range);
         }
         let mut ranges = (self.next..RANGES).chain(0..self.next);
-        let range = ranges.find(|range| !self.taken.contains_key(range))?;
-        self.taken.insert(range, node.clone());
+        let range = ranges.find(|range| !self.allocated.contains_key(range))?;
+        self.allocated.insert(range, node.clone());
         self.next = (range + 1) % RANGES;
         Some(range)
     }
@@ -131,7 +132,7 @@ mod tests {
     use crate::testing::World;
 
     #[test]
-    fn hands_out_one_range_after_another() {
+    fn allocates_ranges_in_order() {
         let config = Config { node_cidrs: Some("10.244".into()), ..Config::default() };
         let mut world = World::with_config(config);
         world.run(3000);
@@ -154,14 +155,14 @@ mod tests {
     }
 
     #[test]
-    fn what_was_given_back_comes_last() {
+    fn released_range_is_reused_after_exhaustion() {
         let config = Config { node_cidrs: Some("10.244".into()), ..Config::default() };
         let mut ipam = NodeIpam::new(&config, Rng::new(1));
         let names: Vec<Str> = (0..RANGES).map(|n| n.to_string().into()).collect();
-        let all = names.iter().map(|name| ipam.take(name).unwrap());
+        let all = names.iter().map(|name| ipam.allocate(name).unwrap());
         assert!(all.eq(0..RANGES));
-        assert_eq!(ipam.take(&"late".into()), None);
-        ipam.taken.remove(&7);
-        assert_eq!(ipam.take(&"late".into()), Some(7));
+        assert_eq!(ipam.allocate(&"late".into()), None);
+        ipam.allocated.remove(&7);
+        assert_eq!(ipam.allocate(&"late".into()), Some(7));
     }
 }

@@ -16,7 +16,7 @@ const ANNOTATION: &str = "node.alpha.kubernetes.io/ttl";
 
 /// Minimum node count, maximum node count and TTL in seconds for each step. Below the minimum the
 /// previous step applies, above the maximum the next. Models ttlBoundaries.
-const STEPS: [(usize, usize, u32); 6] = [
+const TTL_BOUNDARIES: [(usize, usize, u32); 6] = [
     (0, 100, 0),
     (90, 500, 15),
     (450, 1000, 30),
@@ -33,11 +33,11 @@ pub struct NodeTtl {
 
 /// The patch of a node's annotation is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct PatchingTtl;
 
 impl Controller for NodeTtl {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = PatchingTtl;
 
     const PROFILE: Profile = Profile::named("ttl-controller");
 
@@ -55,7 +55,7 @@ impl Controller for NodeTtl {
             self.step = step;
             caches.objects::<Node>().iter().for_each(|node| queue.add(node.key()));
         } else if let Some(node) = &delta.after
-            && !self.is_told(node)
+            && !self.has_current_ttl(node)
         {
             queue.add(node.key());
         }
@@ -65,21 +65,21 @@ impl Controller for NodeTtl {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(PatchingTtl, Replies)>,
+    ) -> Next<PatchingTtl> {
+        if let Some((PatchingTtl, replies)) = resume {
             return match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
             };
         }
         let node = ctx.caches.of(Resource::NODES).get(key);
-        let Some(node) = node.filter(|node| !self.is_told(node)) else { return Next::Done };
+        let Some(node) = node.filter(|node| !self.has_current_ttl(node)) else { return Next::Done };
         let ttl = self.ttl();
         let call = metadata_patch(node, |meta| {
             meta.annotations = meta.annotations.with(ANNOTATION, ttl);
         });
-        Next::Call(vec![call], Writing)
+        Next::Call(vec![call], PatchingTtl)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -89,20 +89,20 @@ impl Controller for NodeTtl {
 
 impl NodeTtl {
     fn ttl(&self) -> Str {
-        STEPS[self.step].2.to_string().into()
+        TTL_BOUNDARIES[self.step].2.to_string().into()
     }
 
-    fn is_told(&self, node: &Object) -> bool {
+    fn has_current_ttl(&self, node: &Object) -> bool {
         node.meta().annotations.get(ANNOTATION) == Some(&self.ttl())
     }
 }
 
 /// Returns the step for a cluster of `nodes` nodes, given the current `step`.
 fn step_after(mut step: usize, nodes: usize) -> usize {
-    while nodes > STEPS[step].1 {
+    while nodes > TTL_BOUNDARIES[step].1 {
         step += 1;
     }
-    while nodes < STEPS[step].0 {
+    while nodes < TTL_BOUNDARIES[step].0 {
         step -= 1;
     }
     step
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn every_node_is_told() {
+    fn every_node_is_annotated() {
         let mut world = World::new();
         world.run(3000);
         world.add_node("node-1");

@@ -7,7 +7,7 @@
 
 use super::Caches;
 use orrery_api::Resource;
-use orrery_api::rpc::{Answer, Call, Response};
+use orrery_api::rpc::{Call, Response, ResponseBody};
 use orrery_sim::VecMap;
 
 /// Per key, the latest revision written to each resource. An entry is kept until the key is next
@@ -16,7 +16,7 @@ use orrery_sim::VecMap;
 pub(super) struct OwnWrites<K>(VecMap<K, Vec<(Resource, u64)>>);
 
 /// Returns whether `call` is a write whose response contains the written object.
-pub(super) const fn writes(call: &Call) -> bool {
+pub(super) const fn is_write(call: &Call) -> bool {
     matches!(call, Call::Create { .. } | Call::Update { .. } | Call::Patch { .. })
 }
 
@@ -26,8 +26,8 @@ impl<K: Ord + Clone> OwnWrites<K> {
     }
 
     /// Records a write made for `key`, if its resource is in `awaited`.
-    pub(super) fn note(&mut self, key: &K, response: &Response, awaited: &[Resource]) {
-        let Ok(Answer::Object(object)) = &response.result else { return };
+    pub(super) fn record(&mut self, key: &K, response: &Response, awaited: &[Resource]) {
+        let Ok(ResponseBody::Object(object)) = &response.result else { return };
         let resource = object.resource();
         if !awaited.contains(&resource) {
             return;
@@ -40,7 +40,7 @@ impl<K: Ord + Clone> OwnWrites<K> {
     }
 
     /// Returns whether the caches reflect all writes made for `key`, and if so clears its entry.
-    pub(super) fn are_seen(&mut self, key: &K, caches: &Caches) -> bool {
+    pub(super) fn are_observed(&mut self, key: &K, caches: &Caches) -> bool {
         let written = self.0.get(key).map(Vec::as_slice).unwrap_or_default();
         let seen = written.iter().all(|(of, revision)| caches.of(*of).revision() >= *revision);
         if seen {

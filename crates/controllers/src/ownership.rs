@@ -3,7 +3,7 @@
 //! Models pkg/controller/controller_ref_manager.go.
 
 use orrery_api::labels::{Matcher, Selector};
-use orrery_api::rpc::{Answer, Call, Part, Patch, Payload};
+use orrery_api::rpc::{Call, Part, Patch, Payload, ResponseBody};
 use orrery_api::types::{ObjectMeta, OwnerReference};
 use orrery_api::{Object, Status, Str};
 
@@ -17,7 +17,7 @@ pub(super) struct Claims {
     /// Orphans that the owner selects.
     pub(super) adoptable: Vec<Object>,
     /// Objects that the owner controls but no longer selects.
-    pub(super) strays: Vec<Object>,
+    pub(super) to_release: Vec<Object>,
 }
 
 impl Claims {
@@ -26,17 +26,17 @@ impl Claims {
     pub(super) fn of<'a>(
         owner: &Object,
         selector: &Selector,
-        managed: impl Iterator<Item = &'a Object>,
+        controlled: impl Iterator<Item = &'a Object>,
         orphans: impl Iterator<Item = &'a Object>,
     ) -> Self {
         let mut claims = Self::default();
         let is_deleting = owner.meta().is_deleting();
         let mut matcher = Matcher::new(selector);
-        for object in managed {
+        for object in controlled {
             if matcher.matches(&object.meta().labels) {
                 claims.owned.push(object.clone());
             } else if !is_deleting {
-                claims.strays.push(object.clone());
+                claims.to_release.push(object.clone());
             }
         }
         let adoptable = |object: &&Object| {
@@ -48,8 +48,8 @@ impl Claims {
 
     /// Returns the adopt and release patches.
     pub(super) fn calls(&self, owner: &Object) -> Vec<Call> {
-        let adopt = self.adoptable.iter().map(|object| adoption(owner, object));
-        adopt.chain(self.strays.iter().map(|object| release(owner, object))).collect()
+        let adopt = self.adoptable.iter().map(|object| adopt_patch(owner, object));
+        adopt.chain(self.to_release.iter().map(|object| release_patch(owner, object))).collect()
     }
 }
 
@@ -99,7 +99,7 @@ pub(super) fn recheck(owner: &Object) -> Call {
 
 /// Checks that the live owner from [`recheck`] has the same UID and is not being deleted. Models
 /// pkg/controller/controller_ref_manager.go RecheckDeletionTimestamp.
-pub(super) fn may_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
+pub(super) fn can_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
     let live = match replies.object() {
         Ok(Some(live)) => live,
         Ok(None) => return Err(Str::new_static("no object in the answer")),
@@ -108,8 +108,8 @@ pub(super) fn may_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
     let (kind, key) = (owner.resource().info().kind, owner.key());
     if live.uid() != owner.uid() {
         let (got, wanted) = (live.uid(), owner.uid());
-        let why = format!("original {kind} {key} is gone: got uid {got}, wanted {wanted}");
-        return Err(why.into());
+        let error = format!("original {kind} {key} is gone: got uid {got}, wanted {wanted}");
+        return Err(error.into());
     }
     match live.meta().deletion_timestamp {
         Some(at) => Err(format!("{key} has just been deleted at {at}").into()),
@@ -120,15 +120,15 @@ pub(super) fn may_adopt(owner: &Object, replies: &Replies) -> Result<(), Str> {
 /// Returns the adopted objects from the patch responses, or the first error other than NotFound or
 /// Invalid (422), both of which mean that the object is gone.
 pub(super) fn adopted(owner: &Object, replies: &Replies) -> Result<Vec<Object>, Str> {
-    let matters = |status: &Status| !status.is_not_found() && status.code != 422;
-    if let Some(status) = replies.refusal(matters) {
+    let is_failure = |status: &Status| !status.is_not_found() && status.code != 422;
+    if let Some(status) = replies.first_error(is_failure) {
         return Err(status.message.clone());
     }
     let is_ours = |object: &&Object| {
         object.meta().controller().is_some_and(|controller| controller.uid == owner.uid())
     };
     let objects = replies.iter().filter_map(|reply| match reply {
-        Ok(Answer::Object(object)) => Some(object),
+        Ok(ResponseBody::Object(object)) => Some(object),
         _ => None,
     });
     Ok(objects.filter(is_ours).cloned().collect())
@@ -142,14 +142,14 @@ pub(super) fn with_adopted(mut owned: Vec<Object>, adopted: Vec<Object>) -> Vec<
 }
 
 /// Returns the patch that makes `owner` the controller of `object`.
-pub(super) fn adoption(owner: &Object, object: &Object) -> Call {
+pub(super) fn adopt_patch(owner: &Object, object: &Object) -> Call {
     metadata_patch(object, |meta| {
         let owners = meta.owner_references.iter().cloned();
         meta.owner_references = owners.chain([controller_ref(owner)]).collect();
     })
 }
 
-fn release(owner: &Object, object: &Object) -> Call {
+fn release_patch(owner: &Object, object: &Object) -> Call {
     metadata_patch(object, |meta| {
         let others = meta.owner_references.iter().filter(|o| o.uid != owner.uid()).cloned();
         meta.owner_references = others.collect();

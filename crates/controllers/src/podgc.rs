@@ -17,9 +17,9 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, SharedSort, Time};
 
 /// Interval between GC passes. Models gcCheckPeriod.
-const PERIOD: Duration = Duration::from_secs(20);
+const GC_CHECK_PERIOD: Duration = Duration::from_secs(20);
 /// Time a node must be missing before its pods are collected. Models quarantineTime.
-const QUARANTINE: Duration = Duration::from_secs(40);
+const QUARANTINE_TIME: Duration = Duration::from_secs(40);
 
 /// The pod garbage collector.
 #[derive(Clone, Debug)]
@@ -27,8 +27,8 @@ pub struct PodGc {
     start: Time,
     is_synced: bool,
     /// Pods in a terminal phase.
-    finished: Set<Key>,
-    finished_max: usize,
+    terminated: Set<Key>,
+    terminated_threshold: usize,
     /// Terminating pods that were never scheduled.
     unscheduled: Set<Key>,
     /// Missing nodes that still have pods bound to them, with the time each was first found
@@ -38,9 +38,9 @@ pub struct PodGc {
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Item {
+pub enum PodGcKey {
     /// A full GC pass.
-    Look,
+    Gc,
     /// A node that may have been deleted.
     Node(Str),
     /// A pod to delete. The flag is true if its node no longer exists.
@@ -51,15 +51,15 @@ pub enum Item {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
     /// Getting the live node.
-    Looking,
+    GettingNode,
     /// Patching the pod's status.
-    Marking,
+    MarkingFailed,
     /// Deleting the pod.
     Deleting,
 }
 
 impl Controller for PodGc {
-    type Key = Item;
+    type Key = PodGcKey;
     type Progress = Progress;
 
     const PROFILE: Profile = Profile::named("pod-garbage-collector-controller");
@@ -68,8 +68,8 @@ impl Controller for PodGc {
         Self {
             start: Time::default(),
             is_synced: false,
-            finished: Set::new(),
-            finished_max: config.finished_pods_max,
+            terminated: Set::new(),
+            terminated_threshold: config.finished_pods_max,
             unscheduled: Set::new(),
             missing: Map::new(),
         }
@@ -79,14 +79,14 @@ impl Controller for PodGc {
         vec![Resource::PODS, Resource::NODES]
     }
 
-    fn on_synced(&mut self, caches: &Caches, queue: &mut Keys<'_, Item>) {
+    fn on_synced(&mut self, caches: &Caches, queue: &mut Keys<'_, PodGcKey>) {
         (self.start, self.is_synced) = (queue.now, true);
         for pod in caches.of(Resource::PODS).objects().iter() {
             self.on_pod(None, Some(pod), caches, queue);
         }
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Item>) {
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, PodGcKey>) {
         if !self.is_synced {
             return;
         }
@@ -94,39 +94,41 @@ impl Controller for PodGc {
             return self.on_pod(delta.before.as_ref(), delta.after.as_ref(), caches, queue);
         }
         let name = &delta.object().meta().name;
-        let is_lost = delta.after.as_ref().is_none_or(is_out_of_service);
-        if is_lost && caches.of(Resource::PODS).on_node(name).next().is_some() {
-            self.look_at(queue, queue.now);
+        let is_gone_or_out_of_service = delta.after.as_ref().is_none_or(is_out_of_service);
+        if is_gone_or_out_of_service && caches.of(Resource::PODS).on_node(name).next().is_some() {
+            self.schedule_gc(queue, queue.now);
         }
     }
 
     fn reconcile(
         &mut self,
-        ctx: &mut Ctx<'_, Item>,
-        item: &Item,
+        ctx: &mut Ctx<'_, PodGcKey>,
+        item: &PodGcKey,
         resume: Option<(Progress, Replies)>,
     ) -> Next<Progress> {
         match (item, resume) {
-            (Item::Look, _) => self.look(ctx),
-            (Item::Node(name), None) => {
+            (PodGcKey::Gc, _) => self.gc(ctx),
+            (PodGcKey::Node(name), None) => {
                 let key = Key::new("", name);
                 let call = Call::Get { resource: Resource::NODES, key, part: Part::Main };
-                Next::Call(vec![call], Progress::Looking)
+                Next::Call(vec![call], Progress::GettingNode)
             }
-            (Item::Node(name), Some((_, replies))) => {
+            (PodGcKey::Node(name), Some((_, replies))) => {
                 self.missing.remove(name);
                 if replies.object().is_err_and(Status::is_not_found) {
                     for pod in ctx.caches.of(Resource::PODS).on_node(name) {
-                        ctx.add(Item::Pod(pod.key(), true));
+                        ctx.add(PodGcKey::Pod(pod.key(), true));
                     }
                 }
                 Next::Done
             }
-            (Item::Pod(key, orphaned), None) => collect(ctx, key, *orphaned),
-            (Item::Pod(key, _), Some((Progress::Marking, replies))) => match replies.object() {
-                Err(status) if !status.is_not_found() => Next::refused(status),
-                _ => delete(key),
-            },
+            (PodGcKey::Pod(key, orphaned), None) => mark_failed_and_delete(ctx, key, *orphaned),
+            (PodGcKey::Pod(key, _), Some((Progress::MarkingFailed, replies))) => {
+                match replies.object() {
+                    Err(status) if !status.is_not_found() => Next::refused(status),
+                    _ => delete(key),
+                }
+            }
             (_, Some((_, replies))) => match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
@@ -134,11 +136,11 @@ impl Controller for PodGc {
         }
     }
 
-    fn subject(&self, item: &Item) -> Subject {
+    fn subject(&self, item: &PodGcKey) -> Subject {
         match item {
-            Item::Look => Subject(Resource::PODS, Key::default()),
-            Item::Node(name) => Subject(Resource::NODES, Key::new("", name)),
-            Item::Pod(key, _) => Subject(Resource::PODS, key.clone()),
+            PodGcKey::Gc => Subject(Resource::PODS, Key::default()),
+            PodGcKey::Node(name) => Subject(Resource::NODES, Key::new("", name)),
+            PodGcKey::Pod(key, _) => Subject(Resource::PODS, key.clone()),
         }
     }
 }
@@ -149,51 +151,56 @@ impl PodGc {
         before: Option<&Object>,
         after: Option<&Object>,
         caches: &Caches,
-        queue: &mut Keys<'_, Item>,
+        queue: &mut Keys<'_, PodGcKey>,
     ) {
-        let is_finished = |object| pod(object).is_some_and(Pod::is_terminal);
-        let is_lost = |object: Option<&Object>| {
+        let is_terminated = |object| pod(object).is_some_and(Pod::is_terminal);
+        let is_unscheduled_terminating = |object: Option<&Object>| {
             let unassigned = pod(object).is_some_and(|pod| !pod.is_assigned());
             unassigned && object.is_some_and(|object| object.meta().is_deleting())
         };
         let Some(object) = after.or(before) else { return };
-        if is_finished(before) != is_finished(after) {
-            change(&mut self.finished, object, is_finished(after));
-            if self.finished.len() > self.finished_max {
-                self.look_at(queue, queue.now);
+        if is_terminated(before) != is_terminated(after) {
+            set_membership(&mut self.terminated, object, is_terminated(after));
+            if self.terminated.len() > self.terminated_threshold {
+                self.schedule_gc(queue, queue.now);
             }
         }
-        if is_lost(before) != is_lost(after) {
-            change(&mut self.unscheduled, object, is_lost(after));
-            self.look_at(queue, queue.now);
+        if is_unscheduled_terminating(before) != is_unscheduled_terminating(after) {
+            set_membership(&mut self.unscheduled, object, is_unscheduled_terminating(after));
+            self.schedule_gc(queue, queue.now);
         }
-        let of = |object: Option<&Object>| {
-            let is_going = object.is_some_and(|object| object.meta().is_deleting());
-            pod(object).map(|pod| (pod.spec.node_name.clone(), is_going))
+        let placement = |object: Option<&Object>| {
+            let is_terminating = object.is_some_and(|object| object.meta().is_deleting());
+            pod(object).map(|pod| (pod.spec.node_name.clone(), is_terminating))
         };
-        let Some((node, is_going)) = of(after).filter(|(node, _)| !node.is_empty()) else { return };
+        let Some((node, is_terminating)) = placement(after).filter(|(node, _)| !node.is_empty())
+        else {
+            return;
+        };
         let node = caches.of(Resource::NODES).get(&Key::new("", &node));
-        if of(before) != of(after) && node.is_none_or(|node| is_going && is_out_of_service(node)) {
-            self.look_at(queue, queue.now);
+        if placement(before) != placement(after)
+            && node.is_none_or(|node| is_terminating && is_out_of_service(node))
+        {
+            self.schedule_gc(queue, queue.now);
         }
     }
 
     /// Schedules a GC pass for the first tick at or after `at`.
-    fn look_at(&self, queue: &mut Keys<'_, Item>, at: Time) {
-        queue.add_at(Item::Look, next_tick(self.start, PERIOD, at));
+    fn schedule_gc(&self, queue: &mut Keys<'_, PodGcKey>, at: Time) {
+        queue.add_at(PodGcKey::Gc, next_tick(self.start, GC_CHECK_PERIOD, at));
     }
 
     /// Runs one GC pass. Models gc.
-    fn look(&mut self, ctx: &mut Ctx<'_, Item>) -> Next<Progress> {
-        self.collect_finished(ctx);
+    fn gc(&mut self, ctx: &mut Ctx<'_, PodGcKey>) -> Next<Progress> {
+        self.gc_terminated(ctx);
         for key in self.unscheduled.keys() {
-            ctx.add(Item::Pod(key.clone(), false));
+            ctx.add(PodGcKey::Pod(key.clone(), false));
         }
         let nodes = ctx.caches.of(Resource::NODES);
         for node in nodes.objects().iter().filter(|node| is_out_of_service(node)) {
             let pods = ctx.caches.of(Resource::PODS).on_node(node.name());
             for pod in pods.filter(|pod| pod.meta().is_deleting()) {
-                ctx.add(Item::Pod(pod.key(), false));
+                ctx.add(PodGcKey::Pod(pod.key(), false));
             }
         }
         let bound = ctx.caches.of(Resource::PODS).objects().iter();
@@ -207,10 +214,10 @@ impl PodGc {
         self.missing = missing;
         let mut next = None;
         for (name, since) in &self.missing {
-            if ctx.now.since(*since) >= QUARANTINE {
-                ctx.add(Item::Node(name.clone()));
+            if ctx.now.since(*since) >= QUARANTINE_TIME {
+                ctx.add(PodGcKey::Node(name.clone()));
             } else {
-                let due = next_tick(self.start, PERIOD, *since + QUARANTINE);
+                let due = next_tick(self.start, GC_CHECK_PERIOD, *since + QUARANTINE_TIME);
                 next = Some(next.map_or(due, |next: Time| next.min(due)));
             }
         }
@@ -218,8 +225,8 @@ impl PodGc {
     }
 
     /// Enqueues the oldest terminated pods above the threshold for deletion. Models gcTerminated.
-    fn collect_finished(&self, ctx: &mut Ctx<'_, Item>) {
-        let surplus = self.finished.len().saturating_sub(self.finished_max);
+    fn gc_terminated(&self, ctx: &mut Ctx<'_, PodGcKey>) {
+        let surplus = self.terminated.len().saturating_sub(self.terminated_threshold);
         if surplus == 0 {
             return;
         }
@@ -231,10 +238,10 @@ impl PodGc {
             let is_evicted = status.phase == "Failed" && status.reason == "Evicted";
             Some((!is_evicted, object.meta().creation_timestamp, object.name().to_owned()))
         };
-        let mut oldest: Vec<_> = self.finished.keys().map(|key| (order(key), key)).collect();
+        let mut oldest: Vec<_> = self.terminated.keys().map(|key| (order(key), key)).collect();
         oldest.shared_sort();
         for (_, key) in oldest.into_iter().take(surplus) {
-            ctx.add(Item::Pod(key.clone(), false));
+            ctx.add(PodGcKey::Pod(key.clone(), false));
         }
     }
 }
@@ -253,21 +260,25 @@ fn is_out_of_service(node: &Object) -> bool {
 /// Force-deletes a pod. A non-terminal pod is first marked Failed, since no kubelet will report its
 /// termination, and gets `DisruptionTarget` if its node is gone. Models
 /// markFailedAndDeletePodWithCondition.
-fn collect(ctx: &mut Ctx<'_, Item>, key: &Key, orphaned: bool) -> Next<Progress> {
+fn mark_failed_and_delete(
+    ctx: &mut Ctx<'_, PodGcKey>,
+    key: &Key,
+    orphaned: bool,
+) -> Next<Progress> {
     let Some(object) = ctx.caches.of(Resource::PODS).get(key) else { return Next::Done };
     ctx.log(object, "PodGC is force deleting Pod", &[]);
     let Some(pod) = object.typed::<Pod>().filter(|pod| !pod.is_terminal()) else {
         return delete(key);
     };
-    let why = ("True", "DeletionByPodGC", "PodGC: node no longer exists");
-    let marked = disruption_target(object, why, ctx.now).filter(|_| orphaned);
+    let condition = ("True", "DeletionByPodGC", "PodGC: node no longer exists");
+    let marked = disruption_target(object, condition, ctx.now).filter(|_| orphaned);
     let pod = marked.unwrap_or(pod).with(|pod| {
         let mut status = (*pod.status).clone();
         status.phase = Str::new_static("Failed");
         status.observed_generation = object.meta().generation;
         pod.status = status.into();
     });
-    Next::Call(vec![status_patch(&pod)], Progress::Marking)
+    Next::Call(vec![status_patch(&pod)], Progress::MarkingFailed)
 }
 
 fn delete(key: &Key) -> Next<Progress> {
@@ -276,7 +287,7 @@ fn delete(key: &Key) -> Next<Progress> {
     Next::Call(vec![call], Progress::Deleting)
 }
 
-fn change(set: &mut Set<Key>, object: &Object, is_in: bool) {
+fn set_membership(set: &mut Set<Key>, object: &Object, is_in: bool) {
     if is_in {
         set.add(object.key());
     } else {
@@ -299,12 +310,12 @@ mod tests {
     }
 
     #[test]
-    fn pods_of_a_node_that_is_gone_go_after_a_while() {
+    fn orphaned_pods_are_deleted_after_quarantine() {
         let mut world = World::new();
         world.pods_run = false;
         world.run(3000);
         world.add_node("node-1");
-        world.silent.insert("node-1".into());
+        world.unresponsive_nodes.insert("node-1".into());
         world.create(pod("a", "node-1", "Running"));
         world.run(1000);
         world.delete::<Node>("node-1", &DeleteOptions::default());
@@ -315,12 +326,12 @@ mod tests {
     }
 
     #[test]
-    fn pods_that_are_to_go_from_a_node_out_of_service_go_at_once() {
+    fn terminating_pods_on_out_of_service_nodes_are_force_deleted() {
         let mut world = World::new();
         world.pods_run = false;
         world.run(3000);
         world.add_node("node-1");
-        world.silent.insert("node-1".into());
+        world.unresponsive_nodes.insert("node-1".into());
         world.create(pod("a", "node-1", "Running"));
         world.create(pod("b", "node-1", "Running"));
         world.run(60_000);
@@ -345,7 +356,7 @@ mod tests {
     }
 
     #[test]
-    fn the_oldest_finished_pods_go_when_there_are_too_many() {
+    fn oldest_terminated_pods_are_deleted_above_the_threshold() {
         let config = Config { finished_pods_max: 2, ..Config::default() };
         let mut world = World::with_config(config);
         world.pods_run = false;

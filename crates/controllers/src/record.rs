@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::Name;
 use orrery_api::types::ObjectReference;
 use orrery_api::{Key, Object, Resource, Str};
-use orrery_client::Told;
+use orrery_client::EventSpec;
 use orrery_sim::Fingerprint;
 
 /// A record emitted by kube-controller-manager.
@@ -24,7 +24,7 @@ pub enum Record {
     /// A controller logged a decision.
     Line(Arc<Line>),
     /// A controller emitted an event.
-    Event(Arc<Told>),
+    Event(Arc<EventSpec>),
     /// A reconcile failed; the key is retried or dropped.
     Failed(Arc<Failure>),
     /// This process became the leader.
@@ -78,10 +78,10 @@ impl Record {
                 hash.str(line.message);
                 line.numbers.iter().for_each(|(_, number)| hash.u64(number.cast_unsigned()));
             }
-            Self::Event(told) => {
-                hash.str(&told.object.name);
-                hash.str(told.reason);
-                hash.str(&told.message);
+            Self::Event(event) => {
+                hash.str(&event.object.name);
+                hash.str(event.reason);
+                hash.str(&event.message);
             }
             Self::Failed(failure) => {
                 failure.about.hash_into(hash);
@@ -109,8 +109,8 @@ impl Record {
             Self::Synced { key, .. } if key.name().is_empty() => None,
             Self::Synced { resource, key, .. } => Some((*resource, key.clone())),
             Self::Line(line) => Some((line.about.0, line.about.1.clone())),
-            Self::Event(told) => {
-                let object = &told.object;
+            Self::Event(event) => {
+                let object = &event.object;
                 let resource = Resource::of_kind(&object.api_version, &object.kind)?;
                 Some((resource, Key::new(&object.namespace, &object.name)))
             }
@@ -135,9 +135,9 @@ impl fmt::Display for Record {
                 write!(f, "{} {}", line.message, line.about)?;
                 line.numbers.iter().try_for_each(|(name, number)| write!(f, " {name}={number}"))
             }
-            Self::Event(told) => {
-                let Told { object, reason, message, .. } = &**told;
-                let kind = if told.is_warning { "Warning" } else { "Normal" };
+            Self::Event(event) => {
+                let EventSpec { object, reason, message, .. } = &**event;
+                let kind = if event.is_warning { "Warning" } else { "Normal" };
                 let ObjectReference { kind: object_kind, name, .. } = object;
                 write!(f, "Event occurred: {object_kind} {name}: {kind} {reason}: {message}")
             }

@@ -16,7 +16,7 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
 
 /// Interval between full recalculations. Models --resource-quota-sync-period.
-const PERIOD: Duration = Duration::from_secs(300);
+const SYNC_PERIOD: Duration = Duration::from_secs(300);
 
 /// The ResourceQuota controller (stateless).
 #[derive(Clone, Debug)]
@@ -24,11 +24,11 @@ pub struct ResourceQuotas;
 
 /// The status update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct UpdatingQuotaStatus;
 
 impl Controller for ResourceQuotas {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = UpdatingQuotaStatus;
 
     const PROFILE: Profile = Profile::named("resourcequota-controller");
 
@@ -39,25 +39,27 @@ impl Controller for ResourceQuotas {
     /// Returns all quotable resources, plus CustomResourceDefinitions to discover custom ones.
     fn watches() -> Vec<Resource> {
         let definitions = Resource::CUSTOMRESOURCEDEFINITIONS;
-        Resource::all().filter(|own| is_countable(*own) || *own == definitions).collect()
+        Resource::all()
+            .filter(|resource| is_quotable(*resource) || *resource == definitions)
+            .collect()
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
         let hard = |quota: &Object| Some(quota.get::<ResourceQuota>()?.spec.hard.clone());
-        if let Some(hard_now) = delta.after.as_ref().and_then(hard)
-            && delta.before.as_ref().and_then(hard) != Some(hard_now)
+        if let Some(new_hard) = delta.after.as_ref().and_then(hard)
+            && delta.before.as_ref().and_then(hard) != Some(new_hard)
         {
             queue.add(object.key());
         }
-        if gives_back(delta, queue.now) {
+        if needs_replenishment(delta, queue.now) {
             let resource = object.resource();
-            let is_about_it = |quota: &&Object| {
+            let tracks_resource = |quota: &&Object| {
                 let quota = quota.get::<ResourceQuota>();
                 quota.is_some_and(|q| q.status.hard.iter().any(|(n, _)| quota::counts(resource, n)))
             };
             let quotas = caches.objects::<ResourceQuota>().in_namespace(object.namespace());
-            quotas.filter(is_about_it).for_each(|quota| queue.add(quota.key()));
+            quotas.filter(tracks_resource).for_each(|quota| queue.add(quota.key()));
         }
     }
 
@@ -65,12 +67,12 @@ impl Controller for ResourceQuotas {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(UpdatingQuotaStatus, Replies)>,
+    ) -> Next<UpdatingQuotaStatus> {
+        if let Some((UpdatingQuotaStatus, replies)) = resume {
             return match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
-                _ => Next::Requeue(PERIOD),
+                _ => Next::Requeue(SYNC_PERIOD),
             };
         }
         let Some(quota) = ctx.caches.get::<ResourceQuota>(key) else { return Next::Done };
@@ -81,7 +83,7 @@ impl Controller for ResourceQuotas {
         let hard = &quota.spec.hard;
         let used = used(ctx.caches, &quota, ctx.now);
         if quota.status.hard == *hard && quota.status.used == used {
-            return Next::Requeue(PERIOD);
+            return Next::Requeue(SYNC_PERIOD);
         }
         let quota = quota.with(|quota| {
             let mut status = (*quota.status).clone();
@@ -90,7 +92,10 @@ impl Controller for ResourceQuotas {
         });
         let body = Payload::Object(quota.into());
         let (resource, part) = (Resource::RESOURCEQUOTAS, Part::Status);
-        Next::Call(vec![Call::Update { resource, key: key.clone(), part, body }], Writing)
+        Next::Call(
+            vec![Call::Update { resource, key: key.clone(), part, body }],
+            UpdatingQuotaStatus,
+        )
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -100,7 +105,7 @@ impl Controller for ResourceQuotas {
 
 /// Returns whether quotas can count objects of `resource`. Models GetQuotableResources and
 /// ignoredResources.
-fn is_countable(resource: Resource) -> bool {
+fn is_quotable(resource: Resource) -> bool {
     let info = resource.info();
     let can = |verb: &&str| info.verbs.contains(verb);
     resource != Resource::EVENTS
@@ -110,13 +115,14 @@ fn is_countable(resource: Resource) -> bool {
 
 /// Returns whether a change may lower usage: a deletion, a pod that finished, or an update that
 /// changes what an object uses. Models DefaultUpdateFilter.
-fn gives_back(delta: &Delta, now: Time) -> bool {
+fn needs_replenishment(delta: &Delta, now: Time) -> bool {
     let Some(after) = &delta.after else { return true };
     let Some(before) = &delta.before else { return false };
     match after.resource() {
         Resource::PODS => {
-            let ends = |o: &Object| o.get::<Pod>().is_some_and(|p| quota::is_terminating(&p.spec));
-            ends(before) != ends(after)
+            let is_terminating =
+                |o: &Object| o.get::<Pod>().is_some_and(|p| quota::is_terminating(&p.spec));
+            is_terminating(before) != is_terminating(after)
                 || quota::is_charged(before, now) && !quota::is_charged(after, now)
         }
         Resource::SERVICES => {
@@ -138,7 +144,7 @@ fn gives_back(delta: &Delta, now: Time) -> bool {
 fn used(caches: &Caches, quota: &Typed<ResourceQuota>, now: Time) -> ResourceList {
     let mut used: Vec<(Str, Quantity)> = Vec::new();
     let hard = || quota.spec.hard.iter().map(|(name, _)| name);
-    for informer in caches.all().filter(|informer| is_countable(informer.resource())) {
+    for informer in caches.all().filter(|informer| is_quotable(informer.resource())) {
         let names = hard().filter(|name| quota::counts(informer.resource(), name));
         let names: Vec<&Str> = names.collect();
         if names.is_empty() {
@@ -147,12 +153,12 @@ fn used(caches: &Caches, quota: &Typed<ResourceQuota>, now: Time) -> ResourceLis
         let mut sums = vec![Quantity::default(); names.len()];
         let objects = informer.objects().in_namespace(quota.namespace());
         for object in objects.filter(|object| quota::is_counted(&quota.spec, object)) {
-            let more = quota::usage(object, names.iter().map(|name| name.as_str()), now);
-            sums.iter_mut().zip(more).for_each(|(sum, more)| *sum = sum.plus(more));
+            let usage = quota::usage(object, names.iter().map(|name| name.as_str()), now);
+            sums.iter_mut().zip(usage).for_each(|(sum, usage)| *sum = sum.plus(usage));
         }
         used.extend(names.into_iter().cloned().zip(sums));
     }
-    let others = hard().filter(|name| used.iter().all(|(known, _)| known != *name));
+    let others = hard().filter(|name| used.iter().all(|(counted, _)| counted != *name));
     let others = others.filter_map(|name| Some((name.clone(), quota.status.used.get(name)?)));
     let others: Vec<(Str, Quantity)> = others.collect();
     used.into_iter().chain(others).collect()
@@ -181,7 +187,7 @@ mod tests {
     }
 
     #[test]
-    fn the_account_follows() {
+    fn usage_is_recalculated_on_deletion() {
         let mut world = World::new();
         world.run(4000);
         let names = ["pods", "requests.cpu", "count/configmaps", "services"];

@@ -4,7 +4,7 @@
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
-use super::serviceaccount::{is_active, is_no_loss};
+use super::serviceaccount::{is_active, is_ignorable};
 use super::{Caches, Config};
 use orrery_api::codec::StrMap;
 use orrery_api::rpc::{Call, Part, Payload};
@@ -13,9 +13,9 @@ use orrery_api::{Key, Resource, Str, Typed};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-const NAME: &str = "kube-root-ca.crt";
-const DESCRIPTION: &str = "kubernetes.io/description";
-const TEXT: &str = "Contains a CA bundle that can be used to verify the kube-apiserver when using \
+const CONFIG_MAP_NAME: &str = "kube-root-ca.crt";
+const DESCRIPTION_ANNOTATION: &str = "kubernetes.io/description";
+const DESCRIPTION_TEXT: &str = "Contains a CA bundle that can be used to verify the kube-apiserver when using \
                     internal endpoints such as the internal service IP or kubernetes.default.svc. \
                     No other usage is guaranteed across distributions of Kubernetes clusters.";
 
@@ -27,11 +27,11 @@ pub struct RootCa {
 
 /// The ConfigMap create or update is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct WritingConfigMap;
 
 impl Controller for RootCa {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = WritingConfigMap;
 
     const PROFILE: Profile =
         Profile { workers: 1, ..Profile::named("root-ca-certificate-publisher-controller") };
@@ -48,7 +48,7 @@ impl Controller for RootCa {
         let object = delta.object();
         if object.resource() == Resource::NAMESPACES {
             queue.add(object.key());
-        } else if object.name() == NAME {
+        } else if object.name() == CONFIG_MAP_NAME {
             queue.add(Key::new("", object.namespace()));
         }
     }
@@ -57,11 +57,11 @@ impl Controller for RootCa {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(WritingConfigMap, Replies)>,
+    ) -> Next<WritingConfigMap> {
+        if let Some((WritingConfigMap, replies)) = resume {
             return match replies.object() {
-                Err(status) if !is_no_loss(status) => Next::refused(status),
+                Err(status) if !is_ignorable(status) => Next::refused(status),
                 _ => Next::Done,
             };
         }
@@ -69,20 +69,20 @@ impl Controller for RootCa {
             return Next::Done;
         }
         let resource = Resource::CONFIGMAPS;
-        let key = Key::new(key.name(), NAME);
+        let key = Key::new(key.name(), CONFIG_MAP_NAME);
         let Some(map) = ctx.caches.get::<ConfigMap>(&key) else {
             let namespace = Str::from(key.namespace());
             let body = Payload::Object(self.config_map(namespace.clone()).into());
-            return Next::Call(vec![Call::Create { resource, namespace, body }], Writing);
+            return Next::Call(vec![Call::Create { resource, namespace, body }], WritingConfigMap);
         };
         if map.body.data == self.data && !map.meta().annotations.is_empty() {
             return Next::Done;
         }
-        let wanted = self.config_map(map.meta().namespace.clone());
-        let map = map.with(|map| map.body = wanted.body.clone());
-        let map = map.with_meta(|meta| meta.annotations = wanted.meta().annotations.clone());
+        let desired = self.config_map(map.meta().namespace.clone());
+        let map = map.with(|map| map.body = desired.body.clone());
+        let map = map.with_meta(|meta| meta.annotations = desired.meta().annotations.clone());
         let body = Payload::Object(map.into());
-        Next::Call(vec![Call::Update { resource, key, part: Part::Main, body }], Writing)
+        Next::Call(vec![Call::Update { resource, key, part: Part::Main, body }], WritingConfigMap)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -93,9 +93,9 @@ impl Controller for RootCa {
 impl RootCa {
     fn config_map(&self, namespace: Str) -> Typed<ConfigMap> {
         let meta = ObjectMeta {
-            name: Str::new_static(NAME),
+            name: Str::new_static(CONFIG_MAP_NAME),
             namespace,
-            annotations: StrMap::from([(DESCRIPTION, TEXT)]),
+            annotations: StrMap::from([(DESCRIPTION_ANNOTATION, DESCRIPTION_TEXT)]),
             ..ObjectMeta::default()
         };
         let body = ConfigMapBody { data: self.data.clone(), ..ConfigMapBody::default() };
@@ -118,22 +118,22 @@ mod tests {
     }
 
     #[test]
-    fn a_namespace_gets_its_account_and_certificate_and_keeps_them() {
+    fn creates_service_account_and_restores_root_ca() {
         let mut world = World::new();
         world.run(4000);
         world.create(namespace("default"));
         world.run(2000);
-        let map = world.get::<ConfigMap>(NAME).unwrap();
+        let map = world.get::<ConfigMap>(CONFIG_MAP_NAME).unwrap();
         let certificate = map.body.data.get("ca.crt").cloned();
         assert_eq!(certificate, Some(Config::default().root_ca));
-        assert_eq!(world.asked("create serviceaccounts"), 1);
-        world.delete::<ConfigMap>(NAME, &DeleteOptions::default());
+        assert_eq!(world.request_count("create serviceaccounts"), 1);
+        world.delete::<ConfigMap>(CONFIG_MAP_NAME, &DeleteOptions::default());
         world.run(2000);
-        let map = world.get::<ConfigMap>(NAME).unwrap();
+        let map = world.get::<ConfigMap>(CONFIG_MAP_NAME).unwrap();
         world.replace(map.with(|map| map.body = Default::default()).into());
         world.run(2000);
         assert_eq!(
-            world.get::<ConfigMap>(NAME).unwrap().body.data.get("ca.crt"),
+            world.get::<ConfigMap>(CONFIG_MAP_NAME).unwrap().body.data.get("ca.crt"),
             certificate.as_ref()
         );
     }

@@ -10,22 +10,22 @@ use std::sync::Arc;
 use super::Name;
 use super::caches::Caches;
 use super::config::Config;
-use super::controller::{Ctx, Keys, Next, Profile, Replies, Said};
+use super::controller::{Ctx, Emitted, Keys, Next, Profile, Replies};
 use super::dyn_controller::DynController;
 use super::manager::{Out, Timer, Wake};
-use super::own_writes::{OwnWrites, writes};
+use super::own_writes::{OwnWrites, is_write};
 use super::record::{Failure, Record, Subject};
 use orrery_api::rpc::{Call, Response, ToClient};
 use orrery_api::{Resource, Status, Str};
-use orrery_client::{Client, Delta, Identity, Inbound, Recorder, Source, Told, WorkQueue};
+use orrery_client::{Client, Delta, EventSpec, Identity, Inbound, Recorder, Source, WorkQueue};
 use orrery_sim::{Address, Causes, RecordId, Rng};
 
 /// Maximum number of queued events; further ones are dropped. Models client-go/tools/record
 /// maxQueuedEvents.
-const EVENTS_MAX: usize = 1000;
+const MAX_QUEUED_EVENTS: usize = 1000;
 
 /// The parts of the manager process that a runner needs.
-pub(super) struct Env<'a> {
+pub(super) struct RunnerEnv<'a> {
     pub(super) caches: &'a Caches,
     pub(super) config: &'a Config,
     pub(super) life: u32,
@@ -33,27 +33,27 @@ pub(super) struct Env<'a> {
 }
 
 /// The manager's interface to a [`Runner`], independent of its key type.
-pub(super) trait Run {
+pub(super) trait DynRunner {
     /// Handles a change in a watched cache.
-    fn on_change(&mut self, env: &mut Env<'_>, delta: &Delta);
+    fn on_change(&mut self, env: &mut RunnerEnv<'_>, delta: &Delta);
 
     /// Starts the controller once its caches have synced, unless it is disabled or already started.
-    fn start_if_synced(&mut self, env: &mut Env<'_>);
+    fn start_if_synced(&mut self, env: &mut RunnerEnv<'_>);
 
     /// Handles a message for the controller's client.
-    fn receive(&mut self, env: &mut Env<'_>, message: ToClient);
+    fn receive(&mut self, env: &mut RunnerEnv<'_>, message: ToClient);
 
     /// Fails all in-flight requests after the connection was lost.
-    fn disconnected(&mut self, env: &mut Env<'_>);
+    fn disconnected(&mut self, env: &mut RunnerEnv<'_>);
 
     /// Moves delayed keys that are due into the queue.
-    fn wake(&mut self, env: &mut Env<'_>);
+    fn wake(&mut self, env: &mut RunnerEnv<'_>);
 
     /// Assigns queued keys to idle workers.
-    fn work(&mut self, env: &mut Env<'_>);
+    fn work(&mut self, env: &mut RunnerEnv<'_>);
 
     /// Returns the controller's name, queue depth and number of keys being processed.
-    fn load(&self) -> (Name, usize, usize);
+    fn queue_stats(&self) -> (Name, usize, usize);
 
     /// Resets the controller for a process restart.
     fn restart(&mut self, config: &Config, rng: Rng, out: &mut Out);
@@ -68,16 +68,16 @@ pub(super) struct Runner<K> {
     controller: Box<dyn DynController<K>>,
     started: bool,
     queue: WorkQueue<K>,
-    client: Client<Token>,
+    client: Client<RequestToken>,
     /// The key each worker holds while it waits for responses; `None` for an idle worker.
-    hands: Vec<Option<Work<K>>>,
+    workers: Vec<Option<Work<K>>>,
     own_writes: OwnWrites<K>,
-    teller: Teller,
+    broadcaster: EventBroadcaster,
 }
 
 /// The purpose of a request, used to route its response.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Token {
+enum RequestToken {
     /// Request `number` of a worker's batch. If `is_awaited`, the caches must reflect the write
     /// before the key is reconciled again.
     Work { worker: u8, number: u32, is_awaited: bool },
@@ -100,15 +100,15 @@ struct Work<K> {
 /// client-go/tools/record/event.go StartRecordingToSink. An event whose request is lost is not
 /// resent; upstream tries twelve times.
 #[derive(Clone, Debug)]
-struct Teller {
+struct EventBroadcaster {
     recorder: Recorder,
-    waiting: VecDeque<(RecordId, Arc<Told>)>,
+    queued: VecDeque<(RecordId, Arc<EventSpec>)>,
     busy: bool,
 }
 
 /// Returns the service account that a controller's role is bound to, usually the controller's name.
 /// Models the names that cmd/kube-controller-manager/app passes to its client builders.
-fn account(name: &'static str) -> &'static str {
+fn service_account_name(name: &'static str) -> &'static str {
     match name {
         "bootstrap-signer-controller" => "bootstrap-signer",
         "certificatesigningrequest-signing-controller" => "certificate-controller",
@@ -151,7 +151,7 @@ impl<K: Ord + Clone> Runner<K> {
             "service-account-token-controller" => "system:kube-controller-manager".to_owned(),
             // Upstream, this controller is part of the apiserver.
             "apiservice-availability-controller" => "system:apiserver".to_owned(),
-            name => format!("system:serviceaccount:kube-system:{}", account(name)),
+            name => format!("system:serviceaccount:kube-system:{}", service_account_name(name)),
         };
         let agent = Str::new_static("kube-controller-manager");
         let identity = Identity { user: user.into(), agent };
@@ -164,7 +164,7 @@ impl<K: Ord + Clone> Runner<K> {
     fn with_client(
         name: Name,
         controller: Box<dyn DynController<K>>,
-        client: Client<Token>,
+        client: Client<RequestToken>,
     ) -> Self {
         let profile = controller.profile();
         Self {
@@ -174,25 +174,25 @@ impl<K: Ord + Clone> Runner<K> {
             started: false,
             queue: WorkQueue::new(profile.workers, profile.delays),
             client,
-            hands: vec![None; profile.workers],
+            workers: vec![None; profile.workers],
             own_writes: OwnWrites::new(),
-            teller: Teller::new(profile.source),
+            broadcaster: EventBroadcaster::new(profile.source),
         }
     }
 
     /// Runs one reconcile step for a key: from the start, or with the responses in `resume`.
     fn step(
         &mut self,
-        env: &mut Env<'_>,
+        env: &mut RunnerEnv<'_>,
         (worker, key): (usize, K),
         causes: Causes,
         resume: Option<Replies>,
     ) {
         let mut ctx = Ctx::new(env.out.now(), env.caches, env.config);
         let next = self.controller.reconcile(&mut ctx, (worker, &key), resume);
-        let Ctx { said, keys, .. } = ctx;
-        let idle = said.is_empty() && keys.is_empty();
-        if idle && matches!(next, Next::Done | Next::Requeue(_)) {
+        let Ctx { emitted, keys, .. } = ctx;
+        let emitted_nothing = emitted.is_empty() && keys.is_empty();
+        if emitted_nothing && matches!(next, Next::Done | Next::Requeue(_)) {
             // A step with no effect is not recorded.
             let reason = causes.trigger;
             return self.finish(env, key, next, reason);
@@ -201,8 +201,8 @@ impl<K: Ord + Clone> Runner<K> {
         let record = Record::Synced { controller: self.name, resource, key: about };
         let before = env.out.record_now(causes, record);
         let current = env.out.current();
-        for said in said {
-            self.say(env, said);
+        for emitted in emitted {
+            self.emit(env, emitted);
         }
         for (key, at) in keys {
             if at <= env.out.now() {
@@ -218,34 +218,35 @@ impl<K: Ord + Clone> Runner<K> {
         env.out.resume(before);
     }
 
-    fn say(&mut self, env: &mut Env<'_>, said: Said) {
-        match said {
-            Said::Line(line) => _ = env.out.record(Record::Line(Arc::new(line))),
-            Said::Event(told) => {
-                let told = Arc::new(told);
-                let record = env.out.record(Record::Event(told.clone()));
-                if self.teller.waiting.len() < EVENTS_MAX {
-                    self.teller.waiting.push_back((record, told));
+    fn emit(&mut self, env: &mut RunnerEnv<'_>, emitted: Emitted) {
+        match emitted {
+            Emitted::Line(line) => _ = env.out.record(Record::Line(Arc::new(line))),
+            Emitted::Event(event) => {
+                let event = Arc::new(event);
+                let record = env.out.record(Record::Event(event.clone()));
+                if self.broadcaster.queued.len() < MAX_QUEUED_EVENTS {
+                    self.broadcaster.queued.push_back((record, event));
                 }
-                self.teller.tell(&mut self.client, env.out);
+                self.broadcaster.send_next(&mut self.client, env.out);
             }
         }
     }
 
-    fn call(&mut self, env: &mut Env<'_>, (worker, key): (usize, K), calls: Vec<Call>) {
+    fn call(&mut self, env: &mut RunnerEnv<'_>, (worker, key): (usize, K), calls: Vec<Call>) {
         assert!(!calls.is_empty(), "Next::Call needs at least one request");
         let missing = calls.len();
         let replies = vec![None; missing];
         let record = env.out.current();
-        self.hands[worker] = Some(Work { key, replies, missing, record });
+        self.workers[worker] = Some(Work { key, replies, missing, record });
         for (number, call) in calls.into_iter().enumerate() {
-            let is_awaited = !self.profile.awaits.is_empty() && writes(&call);
-            let token = Token::Work { worker: worker as u8, number: number as u32, is_awaited };
+            let is_awaited = !self.profile.awaits.is_empty() && is_write(&call);
+            let token =
+                RequestToken::Work { worker: worker as u8, number: number as u32, is_awaited };
             self.client.call_after(env.config.costs.reconcile, env.out, call, token);
         }
     }
 
-    fn finish(&mut self, env: &mut Env<'_>, key: K, next: Next<()>, reason: RecordId) {
+    fn finish(&mut self, env: &mut RunnerEnv<'_>, key: K, next: Next<()>, reason: RecordId) {
         let now = env.out.now();
         match next {
             Next::Failed(error) => {
@@ -268,22 +269,22 @@ impl<K: Ord + Clone> Runner<K> {
         self.queue.done(&key);
     }
 
-    fn on_reply(&mut self, env: &mut Env<'_>, token: Token, response: Arc<Response>) {
-        let Token::Work { worker, number, is_awaited } = token else {
-            self.teller.recorder.on_response(&response);
-            self.teller.busy = false;
-            return self.teller.tell(&mut self.client, env.out);
+    fn on_reply(&mut self, env: &mut RunnerEnv<'_>, token: RequestToken, response: Arc<Response>) {
+        let RequestToken::Work { worker, number, is_awaited } = token else {
+            self.broadcaster.recorder.on_response(&response);
+            self.broadcaster.busy = false;
+            return self.broadcaster.send_next(&mut self.client, env.out);
         };
         let worker = usize::from(worker);
-        let Some(work) = &mut self.hands[worker] else { return };
+        let Some(work) = &mut self.workers[worker] else { return };
         if is_awaited {
-            self.own_writes.note(&work.key, &response, self.profile.awaits);
+            self.own_writes.record(&work.key, &response, self.profile.awaits);
         }
         let reply = &mut work.replies[number as usize];
         work.missing -= usize::from(reply.is_none());
         *reply = Some(response);
         if work.missing == 0
-            && let Some(work) = self.hands[worker].take()
+            && let Some(work) = self.workers[worker].take()
         {
             let replies = Replies::new(work.replies.into_iter().flatten().collect());
             let causes = Causes::with(env.out.current(), &[work.record]);
@@ -292,8 +293,8 @@ impl<K: Ord + Clone> Runner<K> {
     }
 }
 
-impl<K: Ord + Clone> Run for Runner<K> {
-    fn on_change(&mut self, env: &mut Env<'_>, delta: &Delta) {
+impl<K: Ord + Clone> DynRunner for Runner<K> {
+    fn on_change(&mut self, env: &mut RunnerEnv<'_>, delta: &Delta) {
         if env.config.disabled.contains(&self.name) {
             return;
         }
@@ -301,7 +302,7 @@ impl<K: Ord + Clone> Run for Runner<K> {
         self.controller.on_change(delta, env.caches, &mut keys);
     }
 
-    fn start_if_synced(&mut self, env: &mut Env<'_>) {
+    fn start_if_synced(&mut self, env: &mut RunnerEnv<'_>) {
         if self.started
             || env.config.disabled.contains(&self.name)
             || !env.caches.are_synced(&self.controller.watches())
@@ -314,13 +315,13 @@ impl<K: Ord + Clone> Run for Runner<K> {
         self.controller.on_synced(env.caches, &mut keys);
     }
 
-    fn receive(&mut self, env: &mut Env<'_>, message: ToClient) {
+    fn receive(&mut self, env: &mut RunnerEnv<'_>, message: ToClient) {
         if let Some(Inbound::Response(token, response)) = self.client.receive(message) {
             self.on_reply(env, token, response);
         }
     }
 
-    fn disconnected(&mut self, env: &mut Env<'_>) {
+    fn disconnected(&mut self, env: &mut RunnerEnv<'_>) {
         let status = Status::unavailable("the connection to the server was lost");
         let lost = Arc::new(Response::refused(status));
         for token in self.client.disconnected(env.out.now()) {
@@ -328,25 +329,25 @@ impl<K: Ord + Clone> Run for Runner<K> {
         }
     }
 
-    fn load(&self) -> (Name, usize, usize) {
+    fn queue_stats(&self) -> (Name, usize, usize) {
         (self.name, self.queue.len(), self.queue.processing_len())
     }
 
-    fn wake(&mut self, env: &mut Env<'_>) {
+    fn wake(&mut self, env: &mut RunnerEnv<'_>) {
         self.queue.wake(env.out.now());
     }
 
-    fn work(&mut self, env: &mut Env<'_>) {
+    fn work(&mut self, env: &mut RunnerEnv<'_>) {
         while self.started
             && let Some((key, causes)) = self.queue.take()
         {
-            if !self.own_writes.are_seen(&key, env.caches) {
+            if !self.own_writes.are_observed(&key, env.caches) {
                 // Upstream treats a stale cache as a sync error; here the key is retried silently.
                 self.queue.retry(key.clone(), env.out.now(), causes.trigger);
                 self.queue.done(&key);
                 continue;
             }
-            let worker = self.hands.iter().position(Option::is_none);
+            let worker = self.workers.iter().position(Option::is_none);
             let worker = worker.expect("the queue yields at most one key per worker");
             self.step(env, (worker, key), causes, None);
         }
@@ -360,21 +361,21 @@ impl<K: Ord + Clone> Run for Runner<K> {
     }
 }
 
-impl Teller {
+impl EventBroadcaster {
     fn new(source: &'static str) -> Self {
         let (component, host) = (Str::new_static(source), Str::default());
         let recorder = Recorder::new(Source { component, host, series: false });
-        Self { recorder, waiting: VecDeque::new(), busy: false }
+        Self { recorder, queued: VecDeque::new(), busy: false }
     }
 
     /// Sends the next queued event unless one is in flight.
-    fn tell(&mut self, client: &mut Client<Token>, out: &mut Out) {
+    fn send_next(&mut self, client: &mut Client<RequestToken>, out: &mut Out) {
         while !self.busy
-            && let Some((record, told)) = self.waiting.pop_front()
+            && let Some((record, event)) = self.queued.pop_front()
         {
             let before = out.resume(record);
             let open = client.open_len();
-            self.recorder.record(client, out, &told, Token::Event);
+            self.recorder.record(client, out, &event, RequestToken::Event);
             // The recorder's spam filter may drop the event without sending a request.
             self.busy = client.open_len() > open;
             out.resume(before);
@@ -383,7 +384,7 @@ impl Teller {
 }
 
 /// Adds the controller `name` to the watchers of each of `resources`.
-pub(super) fn gather(
+pub(super) fn add_watcher(
     name: Name,
     resources: Vec<Resource>,
     watches: &mut Vec<(Resource, Vec<Name>)>,

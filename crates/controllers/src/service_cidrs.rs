@@ -14,13 +14,13 @@ use orrery_api::{Key, Object, Resource, Str, Timestamp, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, Time};
 
-const NETWORKS: Resource = Resource::SERVICECIDRS;
-const ADDRESSES: Resource = Resource::IPADDRESSES;
+const SERVICE_CIDRS: Resource = Resource::SERVICECIDRS;
+const IP_ADDRESSES: Resource = Resource::IPADDRESSES;
 const FINALIZER: &str = "networking.k8s.io/service-cidr-finalizer";
 
 /// Time for apiservers to observe a ServiceCIDR's deletion before its finalizer is removed. Models
 /// deletionGracePeriod.
-const GRACE: Duration = Duration::from_secs(10);
+const DELETION_GRACE_PERIOD: Duration = Duration::from_secs(10);
 
 /// The ServiceCIDR controller (stateless).
 #[derive(Clone, Debug)]
@@ -28,11 +28,11 @@ pub struct ServiceCidrs;
 
 /// A ServiceCIDR write is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct WritingServiceCidr;
 
 impl Controller for ServiceCidrs {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = WritingServiceCidr;
 
     const PROFILE: Profile = Profile::named("service-cidr-controller");
 
@@ -41,74 +41,74 @@ impl Controller for ServiceCidrs {
     }
 
     fn watches() -> Vec<Resource> {
-        vec![NETWORKS, ADDRESSES]
+        vec![SERVICE_CIDRS, IP_ADDRESSES]
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
-        if object.resource() == NETWORKS {
+        if object.resource() == SERVICE_CIDRS {
             queue.add(object.key());
         }
         // A new ServiceCIDR or a deleted IPAddress may unblock a terminating ServiceCIDR.
-        let all = caches.of(NETWORKS).objects().iter();
-        all.filter(|network| network.meta().is_deleting()).for_each(|n| queue.add(n.key()));
+        let all = caches.of(SERVICE_CIDRS).objects().iter();
+        all.filter(|cidr| cidr.meta().is_deleting()).for_each(|n| queue.add(n.key()));
     }
 
     fn reconcile(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(WritingServiceCidr, Replies)>,
+    ) -> Next<WritingServiceCidr> {
+        if let Some((WritingServiceCidr, replies)) = resume {
             return match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
             };
         }
-        let Some(network) = ctx.caches.of(NETWORKS).get(key) else { return Next::Done };
-        let is_held = network.meta().finalizers.iter().any(|own| own == FINALIZER);
-        let write = |call| Next::Call(vec![call], Writing);
-        match network.meta().deletion_timestamp {
-            Some(_) if !is_held => Next::Done,
-            Some(_) if is_needed(ctx.caches, network) => {
-                let why = "There are still IPAddresses referencing the ServiceCIDR, please remove \
+        let Some(cidr) = ctx.caches.of(SERVICE_CIDRS).get(key) else { return Next::Done };
+        let has_finalizer = cidr.meta().finalizers.iter().any(|finalizer| finalizer == FINALIZER);
+        let write = |call| Next::Call(vec![call], WritingServiceCidr);
+        match cidr.meta().deletion_timestamp {
+            Some(_) if !has_finalizer => Next::Done,
+            Some(_) if is_needed(ctx.caches, cidr) => {
+                let message = "There are still IPAddresses referencing the ServiceCIDR, please remove \
                            them or create a new ServiceCIDR";
-                let call = with_ready(network, ("False", "Terminating", why), ctx.now);
+                let call = update_ready(cidr, ("False", "Terminating", message), ctx.now);
                 call.map_or(Next::Done, write)
             }
-            Some(since) if ctx.now.since(since.time()) < GRACE => {
-                Next::Requeue(GRACE - ctx.now.since(since.time()))
+            Some(since) if ctx.now.since(since.time()) < DELETION_GRACE_PERIOD => {
+                Next::Requeue(DELETION_GRACE_PERIOD - ctx.now.since(since.time()))
             }
-            Some(_) => write(metadata_patch(network, |meta| {
-                let others = meta.finalizers.iter().filter(|own| *own != FINALIZER);
+            Some(_) => write(metadata_patch(cidr, |meta| {
+                let others = meta.finalizers.iter().filter(|finalizer| *finalizer != FINALIZER);
                 meta.finalizers = others.cloned().collect();
             })),
-            None if !is_held => write(metadata_patch(network, |meta| {
+            None if !has_finalizer => write(metadata_patch(cidr, |meta| {
                 let all = meta.finalizers.iter().cloned().chain([Str::new_static(FINALIZER)]);
                 meta.finalizers = all.collect();
             })),
             None => {
                 let ready = ("True", "", "Kubernetes Service CIDR is ready");
-                with_ready(network, ready, ctx.now).map_or(Next::Done, write)
+                update_ready(cidr, ready, ctx.now).map_or(Next::Done, write)
             }
         }
     }
 
     fn subject(&self, key: &Key) -> Subject {
-        Subject(NETWORKS, key.clone())
+        Subject(SERVICE_CIDRS, key.clone())
     }
 }
 
 /// Returns the request that sets the `Ready` condition; `None` if its status is unchanged.
-fn with_ready(
-    network: &Object,
+fn update_ready(
+    cidr: &Object,
     (status, reason, message): (&str, &str, &str),
     now: Time,
 ) -> Option<Call> {
-    let conditions = network.part("status").at("conditions").items();
-    let known = conditions.iter().find(|condition| condition.at("type").text() == "Ready");
-    if known.is_some_and(|known| known.at("status").text() == status) {
+    let conditions = cidr.part("status").at("conditions").items();
+    let existing = conditions.iter().find(|condition| condition.at("type").text() == "Ready");
+    if existing.is_some_and(|existing| existing.at("status").text() == status) {
         return None;
     }
     let condition = Value::map([
@@ -118,32 +118,33 @@ fn with_ready(
         ("status", status.into()),
         ("type", "Ready".into()),
     ]);
-    let mut value = network.to_value();
+    let mut value = cidr.to_value();
     *value.entry("status") = Value::map([("conditions", vec![condition].into())]);
-    let (resource, key, part) = (NETWORKS, network.key(), Part::Status);
-    let body = Payload::Object(Object::load(NETWORKS, &value));
+    let (resource, key, part) = (SERVICE_CIDRS, cidr.key(), Part::Status);
+    let body = Payload::Object(Object::load(SERVICE_CIDRS, &value));
     Some(Call::Update { resource, key, part, body })
 }
 
 /// Returns whether some IPAddress is covered only by this ServiceCIDR. Models canDeleteCIDR.
-fn is_needed(caches: &Caches, network: &Object) -> bool {
-    let others = caches.of(NETWORKS).objects().iter().filter(|other| other.key() != network.key());
+fn is_needed(caches: &Caches, cidr: &Object) -> bool {
+    let others =
+        caches.of(SERVICE_CIDRS).objects().iter().filter(|other| other.key() != cidr.key());
     let others: Vec<(IpAddr, u8)> = others.flat_map(ranges).collect();
-    let own = ranges(network);
-    let is_within = |ranges: &[(IpAddr, u8)], address| ranges.iter().any(|r| holds(*r, address));
-    let addresses = caches.of(ADDRESSES).objects().iter();
+    let own_ranges = ranges(cidr);
+    let is_within = |ranges: &[(IpAddr, u8)], address| ranges.iter().any(|r| contains(*r, address));
+    let addresses = caches.of(IP_ADDRESSES).objects().iter();
     let mut addresses = addresses.filter_map(|address| address.name().parse().ok());
-    addresses.any(|address| is_within(&own, address) && !is_within(&others, address))
+    addresses.any(|address| is_within(&own_ranges, address) && !is_within(&others, address))
 }
 
 /// Returns a ServiceCIDR's ranges as address and prefix length.
-fn ranges(network: &Object) -> Vec<(IpAddr, u8)> {
-    let ranges = network.part("spec").at("cidrs").items().iter();
+fn ranges(cidr: &Object) -> Vec<(IpAddr, u8)> {
+    let ranges = cidr.part("spec").at("cidrs").items().iter();
     let ranges = ranges.filter_map(|range| range.text().split_once('/'));
     ranges.filter_map(|(from, bits)| Some((from.parse().ok()?, bits.parse().ok()?))).collect()
 }
 
-fn holds((from, bits): (IpAddr, u8), address: IpAddr) -> bool {
+fn contains((from, bits): (IpAddr, u8), address: IpAddr) -> bool {
     let (one, other, length) = match (from, address) {
         (IpAddr::V4(one), IpAddr::V4(other)) => {
             (u128::from(u32::from(one)), u128::from(u32::from(other)), 32_u32)
@@ -151,8 +152,8 @@ fn holds((from, bits): (IpAddr, u8), address: IpAddr) -> bool {
         (IpAddr::V6(one), IpAddr::V6(other)) => (u128::from(one), u128::from(other), 128),
         _ => return false,
     };
-    let free = length.saturating_sub(bits.into());
-    one.checked_shr(free).unwrap_or(0) == other.checked_shr(free).unwrap_or(0)
+    let host_bits = length.saturating_sub(bits.into());
+    one.checked_shr(host_bits).unwrap_or(0) == other.checked_shr(host_bits).unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -163,10 +164,10 @@ mod tests {
     use orrery_testkit::json;
 
     #[test]
-    fn ranges_hold_their_addresses() {
+    fn ranges_contain_their_addresses() {
         let check = |range: (&str, u8), address: &str, expected: bool| {
             let range = (range.0.parse().unwrap(), range.1);
-            assert_eq!(holds(range, address.parse().unwrap()), expected, "{range:?} {address}");
+            assert_eq!(contains(range, address.parse().unwrap()), expected, "{range:?} {address}");
         };
         check(("10.96.0.0", 12), "10.96.0.1", true);
         check(("10.96.0.0", 12), "10.112.0.1", false);
@@ -176,30 +177,30 @@ mod tests {
     }
 
     #[test]
-    fn a_network_stays_while_an_address_needs_it() {
+    fn deletion_is_blocked_while_an_address_needs_the_cidr() {
         let mut world = World::new();
         world.run(4000);
-        let network = |name: &str| {
+        let cidr = |name: &str| {
             let text = format!(
                 r#"{{"metadata":{{"name":"{name}"}},"spec":{{"cidrs":["10.96.0.0/12"]}}}}"#
             );
-            Object::load(NETWORKS, &json(&text))
+            Object::load(SERVICE_CIDRS, &json(&text))
         };
-        world.create(network("one"));
-        world.create(Object::load(ADDRESSES, &json(r#"{"metadata":{"name":"10.96.0.1"}}"#)));
+        world.create(cidr("one"));
+        world.create(Object::load(IP_ADDRESSES, &json(r#"{"metadata":{"name":"10.96.0.1"}}"#)));
         world.run(2000);
         let key = Key::new("", "one");
         let ready = |world: &World| {
-            let network = world.stored(NETWORKS, &key)?;
-            let conditions = network.part("status").at("conditions").clone();
+            let cidr = world.stored(SERVICE_CIDRS, &key)?;
+            let conditions = cidr.part("status").at("conditions").clone();
             Some(conditions.items().first()?.at("status").text().to_owned())
         };
         assert_eq!(ready(&world).as_deref(), Some("True"));
-        _ = world.remove(NETWORKS, &key, &DeleteOptions::default());
+        _ = world.remove(SERVICE_CIDRS, &key, &DeleteOptions::default());
         world.run(20_000);
         assert_eq!(ready(&world).as_deref(), Some("False"));
-        world.create(network("two"));
+        world.create(cidr("two"));
         world.run(20_000);
-        assert!(world.stored(NETWORKS, &key).is_none());
+        assert!(world.stored(SERVICE_CIDRS, &key).is_none());
     }
 }

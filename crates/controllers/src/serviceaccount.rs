@@ -11,7 +11,7 @@ use orrery_api::{Body, Key, Object, Resource, Status, Str};
 use orrery_client::Delta;
 use orrery_sim::Rng;
 
-const DEFAULT: &str = "default";
+const DEFAULT_ACCOUNT: &str = "default";
 
 /// The ServiceAccount controller (stateless).
 #[derive(Clone, Debug)]
@@ -19,11 +19,11 @@ pub struct ServiceAccounts;
 
 /// The ServiceAccount creation is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Creating;
+pub struct CreatingAccount;
 
 impl Controller for ServiceAccounts {
     type Key = Key;
-    type Progress = Creating;
+    type Progress = CreatingAccount;
 
     const PROFILE: Profile = Profile { workers: 1, ..Profile::named("service-account-controller") };
 
@@ -39,7 +39,7 @@ impl Controller for ServiceAccounts {
         let object = delta.object();
         if object.resource() == Resource::NAMESPACES {
             queue.add(object.key());
-        } else if delta.after.is_none() && object.name() == DEFAULT {
+        } else if delta.after.is_none() && object.name() == DEFAULT_ACCOUNT {
             queue.add(Key::new("", object.namespace()));
         }
     }
@@ -48,24 +48,26 @@ impl Controller for ServiceAccounts {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Creating, Replies)>,
-    ) -> Next<Creating> {
-        if let Some((Creating, replies)) = resume {
+        resume: Option<(CreatingAccount, Replies)>,
+    ) -> Next<CreatingAccount> {
+        if let Some((CreatingAccount, replies)) = resume {
             return match replies.object() {
-                Err(status) if !is_no_loss(status) => Next::refused(status),
+                Err(status) if !is_ignorable(status) => Next::refused(status),
                 _ => Next::Done,
             };
         }
         let accounts = ctx.caches.of(Resource::SERVICEACCOUNTS);
-        if !is_active(ctx.caches, key) || accounts.get(&Key::new(key.name(), DEFAULT)).is_some() {
+        if !is_active(ctx.caches, key)
+            || accounts.get(&Key::new(key.name(), DEFAULT_ACCOUNT)).is_some()
+        {
             return Next::Done;
         }
         let resource = Resource::SERVICEACCOUNTS;
         let namespace = Str::from(key.name());
-        let name = Str::new_static(DEFAULT);
+        let name = Str::new_static(DEFAULT_ACCOUNT);
         let meta = ObjectMeta { name, namespace: namespace.clone(), ..ObjectMeta::default() };
         let body = Payload::Object(Object::new(meta, Body::Other(resource, Default::default())));
-        Next::Call(vec![Call::Create { resource, namespace, body }], Creating)
+        Next::Call(vec![Call::Create { resource, namespace, body }], CreatingAccount)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -81,7 +83,7 @@ pub(super) fn is_active(caches: &Caches, key: &Key) -> bool {
 
 /// Returns whether a create error can be ignored: the object already exists, or the namespace is
 /// terminating or gone.
-pub(super) fn is_no_loss(status: &Status) -> bool {
-    let is_going = status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
-    status.is_already_exists() || is_going || status.is_not_found()
+pub(super) fn is_ignorable(status: &Status) -> bool {
+    let is_terminating = status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
+    status.is_already_exists() || is_terminating || status.is_not_found()
 }

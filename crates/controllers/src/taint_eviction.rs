@@ -13,7 +13,7 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, Time};
 
 /// Maximum number of attempts to delete a pod.
-const TRIES: u8 = 5;
+const MAX_ATTEMPTS: u8 = 5;
 
 /// The taint eviction controller.
 #[derive(Clone, Debug)]
@@ -28,14 +28,14 @@ pub struct TaintEviction {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Eviction {
     /// Scheduled for this time.
-    Waiting(Time),
+    Scheduled(Time),
     /// In progress.
     Fired,
 }
 
 /// A work queue key.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Item {
+pub enum TaintEvictionKey {
     /// A node whose taints changed. Nodes are processed before pods, as upstream.
     Node(Str),
     /// A pod that was deleted, or was bound or changed its tolerations on a tainted node.
@@ -50,7 +50,7 @@ pub enum Item {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Progress {
     /// Getting the live pod.
-    Looking(u8),
+    Getting(u8),
     /// Adding the `DisruptionTarget` condition.
     Marking(u8),
     /// Deleting the pod.
@@ -58,7 +58,7 @@ pub enum Progress {
 }
 
 impl Controller for TaintEviction {
-    type Key = Item;
+    type Key = TaintEvictionKey;
     type Progress = Progress;
 
     const PROFILE: Profile = Profile { workers: 8, ..Profile::named("taint-eviction-controller") };
@@ -71,19 +71,24 @@ impl Controller for TaintEviction {
         vec![Resource::NODES, Resource::PODS]
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Item>) {
+    fn on_change(
+        &mut self,
+        delta: &Delta,
+        caches: &Caches,
+        queue: &mut Keys<'_, TaintEvictionKey>,
+    ) {
         let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
         if delta.object().resource() == Resource::NODES {
             let taints = |node: Option<&Object>| node.map(no_execute).unwrap_or_default();
             if after.is_some() && taints(before) != taints(after) {
-                queue.add(Item::Node(delta.object().meta().name.clone()));
+                queue.add(TaintEvictionKey::Node(delta.object().meta().name.clone()));
             }
             return;
         }
         let key = delta.object().key();
         let Some(pod) = after.and_then(Object::get::<Pod>) else {
             if self.evictions.contains_key(&key) {
-                queue.add(Item::Pod(key));
+                queue.add(TaintEvictionKey::Pod(key));
             }
             return;
         };
@@ -91,73 +96,80 @@ impl Controller for TaintEviction {
             old.spec.node_name == pod.spec.node_name && old.spec.tolerations == pod.spec.tolerations
         });
         if !same && !taints_of(caches, &pod.spec.node_name).is_empty() {
-            queue.add(Item::Pod(key));
+            queue.add(TaintEvictionKey::Pod(key));
         }
     }
 
     fn reconcile(
         &mut self,
-        ctx: &mut Ctx<'_, Item>,
-        item: &Item,
+        ctx: &mut Ctx<'_, TaintEvictionKey>,
+        item: &TaintEvictionKey,
         resume: Option<(Progress, Replies)>,
     ) -> Next<Progress> {
         match (item, resume) {
-            (Item::Evict(key), Some((progress, replies))) => {
-                let next = evict_further(ctx, key, progress, &replies);
+            (TaintEvictionKey::Evict(key), Some((progress, replies))) => {
+                let next = continue_eviction(ctx, key, progress, &replies);
                 if !matches!(next, Next::Call(..)) {
                     // If the pod still exists, the next taint change evaluates it again.
                     self.evictions.remove(key);
                 }
                 next
             }
-            (Item::Evict(key), None) => evict(ctx, key),
-            (Item::Node(name), _) => {
+            (TaintEvictionKey::Evict(key), None) => evict(ctx, key),
+            (TaintEvictionKey::Node(name), _) => {
                 let taints = taints_of(ctx.caches, name);
                 for pod in ctx.caches.of(Resource::PODS).on_node(name) {
-                    self.consider(ctx, pod, &taints);
+                    self.process_pod_on_node(ctx, pod, &taints);
                 }
-                self.wait_for_due(ctx)
+                self.enqueue_next_due(ctx)
             }
-            (Item::Pod(key), _) => {
+            (TaintEvictionKey::Pod(key), _) => {
                 match ctx.caches.of(Resource::PODS).get(key) {
                     None => self.cancel(ctx, key),
                     Some(pod) => {
                         let node = pod.get::<Pod>().map(|pod| pod.spec.node_name.clone());
                         let taints = taints_of(ctx.caches, &node.unwrap_or_default());
                         if !taints.is_empty() {
-                            self.consider(ctx, pod, &taints);
+                            self.process_pod_on_node(ctx, pod, &taints);
                         }
                     }
                 }
-                self.wait_for_due(ctx)
+                self.enqueue_next_due(ctx)
             }
-            (Item::Due, _) => self.fire(ctx),
+            (TaintEvictionKey::Due, _) => self.fire(ctx),
         }
     }
 
-    fn subject(&self, item: &Item) -> Subject {
+    fn subject(&self, item: &TaintEvictionKey) -> Subject {
         match item {
-            Item::Node(name) => Subject(Resource::NODES, Key::new("", name)),
-            Item::Pod(key) | Item::Evict(key) => Subject(Resource::PODS, key.clone()),
-            Item::Due => Subject(Resource::NODES, Key::default()),
+            TaintEvictionKey::Node(name) => Subject(Resource::NODES, Key::new("", name)),
+            TaintEvictionKey::Pod(key) | TaintEvictionKey::Evict(key) => {
+                Subject(Resource::PODS, key.clone())
+            }
+            TaintEvictionKey::Due => Subject(Resource::NODES, Key::default()),
         }
     }
 }
 
 impl TaintEviction {
     /// Schedules or cancels the eviction of a pod on a node with `taints`. Models processPodOnNode.
-    fn consider(&mut self, ctx: &mut Ctx<'_, Item>, object: &Object, taints: &[Taint]) {
+    fn process_pod_on_node(
+        &mut self,
+        ctx: &mut Ctx<'_, TaintEvictionKey>,
+        object: &Object,
+        taints: &[Taint],
+    ) {
         let (key, Some(pod)) = (object.key(), object.get::<Pod>()) else { return };
         if taints.is_empty() {
             return self.cancel(ctx, &key);
         }
-        let wait = match patience(&pod.spec.tolerations, taints) {
-            Patience::None => {
+        let wait = match min_toleration_time(&pod.spec.tolerations, taints) {
+            TolerationTime::None => {
                 self.cancel(ctx, &key);
                 return self.schedule(key, ctx.now);
             }
-            Patience::Forever => return self.cancel(ctx, &key),
-            Patience::For(wait) => wait,
+            TolerationTime::Forever => return self.cancel(ctx, &key),
+            TolerationTime::For(wait) => wait,
         };
         match self.evictions.get(&key) {
             // An existing eviction keeps its time, even if the taints have changed since.
@@ -167,58 +179,58 @@ impl TaintEviction {
     }
 
     fn schedule(&mut self, key: Key, at: Time) {
-        self.evictions.insert(key.clone(), Eviction::Waiting(at));
+        self.evictions.insert(key.clone(), Eviction::Scheduled(at));
         self.due.add((at, key));
     }
 
     /// Cancels a scheduled eviction and emits an event. Models cancelWorkWithEvent.
-    fn cancel(&mut self, ctx: &mut Ctx<'_, Item>, key: &Key) {
-        if let Some(Eviction::Waiting(at)) = self.evictions.remove(key) {
+    fn cancel(&mut self, ctx: &mut Ctx<'_, TaintEvictionKey>, key: &Key) {
+        if let Some(Eviction::Scheduled(at)) = self.evictions.remove(key) {
             self.due.remove(&(at, key.clone()));
             let message = format!("Cancelling deletion of Pod {key}");
-            ctx.tell(reference(key), (false, "TaintManagerEviction"), message.into());
+            ctx.emit_event(reference(key), (false, "TaintManagerEviction"), message.into());
         }
     }
 
-    fn wait_for_due(&self, ctx: &mut Ctx<'_, Item>) -> Next<Progress> {
+    fn enqueue_next_due(&self, ctx: &mut Ctx<'_, TaintEvictionKey>) -> Next<Progress> {
         if let Some(((at, _), ())) = self.due.first() {
-            ctx.add_at(Item::Due, *at);
+            ctx.add_at(TaintEvictionKey::Due, *at);
         }
         Next::Done
     }
 
-    fn fire(&mut self, ctx: &mut Ctx<'_, Item>) -> Next<Progress> {
+    fn fire(&mut self, ctx: &mut Ctx<'_, TaintEvictionKey>) -> Next<Progress> {
         while let Some(((at, key), ())) = self.due.first()
             && *at <= ctx.now
         {
             let (at, key) = (*at, key.clone());
             self.due.remove(&(at, key.clone()));
             self.evictions.insert(key.clone(), Eviction::Fired);
-            ctx.add(Item::Evict(key));
+            ctx.add(TaintEvictionKey::Evict(key));
         }
-        self.wait_for_due(ctx)
+        self.enqueue_next_due(ctx)
     }
 }
 
 /// Starts a pod's eviction. Models deletePodHandler.
-fn evict(ctx: &mut Ctx<'_, Item>, key: &Key) -> Next<Progress> {
+fn evict(ctx: &mut Ctx<'_, TaintEvictionKey>, key: &Key) -> Next<Progress> {
     let message = format!("Marking for deletion Pod {key}");
-    ctx.tell(reference(key), (false, "TaintManagerEviction"), message.into());
-    Next::Call(vec![look(key)], Progress::Looking(1))
+    ctx.emit_event(reference(key), (false, "TaintManagerEviction"), message.into());
+    Next::Call(vec![get_pod(key)], Progress::Getting(1))
 }
 
 /// Continues an eviction after a response. Models addConditionAndDeletePod.
-fn evict_further(
-    ctx: &Ctx<'_, Item>,
+fn continue_eviction(
+    ctx: &Ctx<'_, TaintEvictionKey>,
     key: &Key,
     progress: Progress,
     replies: &Replies,
 ) -> Next<Progress> {
-    let (Progress::Looking(n) | Progress::Marking(n) | Progress::Deleting(n)) = progress;
+    let (Progress::Getting(n) | Progress::Marking(n) | Progress::Deleting(n)) = progress;
     match (progress, replies.object()) {
         (_, Err(status)) if status.is_not_found() => Next::Done,
-        (_, Err(_)) if n < TRIES => Next::Call(vec![look(key)], Progress::Looking(n + 1)),
-        (Progress::Looking(n), Ok(Some(live))) => match mark(live, ctx.now) {
+        (_, Err(_)) if n < MAX_ATTEMPTS => Next::Call(vec![get_pod(key)], Progress::Getting(n + 1)),
+        (Progress::Getting(n), Ok(Some(live))) => match disruption_patch(live, ctx.now) {
             Some(call) => Next::Call(vec![call], Progress::Marking(n)),
             None => Next::Call(vec![delete(key)], Progress::Deleting(n)),
         },
@@ -229,9 +241,10 @@ fn evict_further(
 }
 
 /// Returns the status patch that adds `DisruptionTarget`; `None` if it is already set.
-fn mark(live: &Object, now: Time) -> Option<Call> {
-    let why = ("True", "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint");
-    disruption_target(live, why, now).map(|pod| status_patch(&pod))
+fn disruption_patch(live: &Object, now: Time) -> Option<Call> {
+    let condition =
+        ("True", "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint");
+    disruption_target(live, condition, now).map(|pod| status_patch(&pod))
 }
 
 /// Returns the pod with the given `DisruptionTarget` condition; `None` if that changes nothing.
@@ -264,7 +277,7 @@ pub(super) fn status_patch(pod: &Typed<Pod>) -> Call {
     }
 }
 
-fn look(key: &Key) -> Call {
+fn get_pod(key: &Key) -> Call {
     Call::Get { resource: Resource::PODS, key: key.clone(), part: Part::Main }
 }
 
@@ -275,7 +288,7 @@ fn delete(key: &Key) -> Call {
 
 /// The time for which a pod tolerates a set of taints.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Patience {
+enum TolerationTime {
     None,
     For(Duration),
     Forever,
@@ -283,16 +296,16 @@ enum Patience {
 
 /// Returns the shortest toleration time, using the first matching toleration of each taint. Models
 /// GetMatchingTolerations and getMinTolerationTime.
-fn patience(tolerations: &[Toleration], taints: &[Taint]) -> Patience {
+fn min_toleration_time(tolerations: &[Toleration], taints: &[Taint]) -> TolerationTime {
     let mut shortest: Option<i64> = None;
     for taint in taints {
         let Some(used) = tolerations.iter().find(|toleration| toleration.tolerates(taint)) else {
-            return Patience::None;
+            return TolerationTime::None;
         };
         shortest = shortest.into_iter().chain(used.toleration_seconds).min();
     }
-    shortest.map_or(Patience::Forever, |seconds| {
-        Patience::For(Duration::from_secs(seconds.max(0) as u64))
+    shortest.map_or(TolerationTime::Forever, |seconds| {
+        TolerationTime::For(Duration::from_secs(seconds.max(0) as u64))
     })
 }
 
@@ -322,7 +335,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn patience_is_that_of_the_least_patient_toleration() {
+    fn shortest_matching_toleration_wins() {
         let taint = |key: &str, value: &str| Taint {
             key: key.into(),
             value: value.into(),
@@ -336,21 +349,21 @@ mod tests {
             toleration_seconds: seconds,
             ..Toleration::default()
         };
-        let for_secs = |secs| Patience::For(Duration::from_secs(secs));
+        let for_secs = |secs| TolerationTime::For(Duration::from_secs(secs));
         let check = |tolerations: &[Toleration], expected| {
             let taints = [taint("a", "x"), taint("b", "")];
-            assert_eq!(patience(tolerations, &taints), expected);
+            assert_eq!(min_toleration_time(tolerations, &taints), expected);
         };
         let exists = |key, seconds| toleration(key, "Exists", "", seconds);
-        check(&[], Patience::None);
-        check(&[exists("a", None)], Patience::None);
-        check(&[exists("a", None), exists("b", None)], Patience::Forever);
+        check(&[], TolerationTime::None);
+        check(&[exists("a", None)], TolerationTime::None);
+        check(&[exists("a", None), exists("b", None)], TolerationTime::Forever);
         check(&[exists("a", Some(9)), exists("b", Some(3))], for_secs(3));
         check(&[exists("a", Some(9)), exists("b", None)], for_secs(9));
         check(&[exists("", Some(-1))], for_secs(0));
         check(&[exists("", Some(9)), exists("a", Some(3))], for_secs(9));
         check(&[exists("a", None), exists("", Some(3)), exists("a", Some(1))], for_secs(3));
-        check(&[exists("b", None), toleration("a", "Equal", "y", None)], Patience::None);
+        check(&[exists("b", None), toleration("a", "Equal", "y", None)], TolerationTime::None);
         check(&[exists("b", None), toleration("a", "", "x", Some(4))], for_secs(4));
     }
 }

@@ -15,7 +15,7 @@ use orrery_sim::{Address, Duration, Effect, Outbox, Queue, RecordId, Rng, Shared
 /// The simulation's start time.
 pub(super) const START: Time = Time::from_secs(1_767_225_600);
 
-enum Happening {
+enum WorldEvent {
     ToServer(ToServer),
     ToManager(Input),
     PodRuns(Key),
@@ -30,14 +30,14 @@ pub(super) struct World {
     /// Request counts by verb and resource, such as `create pods`.
     pub(super) requests: BTreeMap<String, usize>,
     /// Requests to fail: verb, resource and the error to return.
-    pub(super) refuse: Vec<(&'static str, Resource, Status)>,
+    pub(super) injected_errors: Vec<(&'static str, Resource, Status)>,
     /// Delivery delay of watch events.
     pub(super) watch_lag: Duration,
     /// Nodes whose kubelets are unresponsive.
-    pub(super) silent: BTreeSet<Str>,
+    pub(super) unresponsive_nodes: BTreeSet<Str>,
     /// If true, pods are scheduled and running 500 ms after creation.
     pub(super) pods_run: bool,
-    queue: Queue<Happening>,
+    queue: Queue<WorldEvent>,
     out: super::Out,
     records: u64,
     revision: u64,
@@ -60,9 +60,9 @@ impl World {
             manager,
             log: Vec::new(),
             requests: BTreeMap::new(),
-            refuse: Vec::new(),
+            injected_errors: Vec::new(),
             watch_lag: Duration::from_millis(2),
-            silent: BTreeSet::new(),
+            unresponsive_nodes: BTreeSet::new(),
             pods_run: true,
             queue: Queue::new(),
             out: Outbox::new(),
@@ -73,7 +73,7 @@ impl World {
             history: Vec::new(),
             rng: Rng::new(2),
         };
-        world.queue.push(START, Happening::ToManager(Input::Start));
+        world.queue.push(START, WorldEvent::ToManager(Input::Start));
         world
     }
 
@@ -81,13 +81,13 @@ impl World {
     pub(super) fn run(&mut self, millis: u64) {
         let end = self.now + Duration::from_millis(millis);
         while self.queue.next_time().is_some_and(|time| time <= end)
-            && let Some((time, _, happening)) = self.queue.pop()
+            && let Some((time, _, event)) = self.queue.pop()
         {
             self.now = time;
-            match happening {
-                Happening::ToServer(message) => self.serve(message),
-                Happening::ToManager(input) => self.tell_manager(input),
-                Happening::PodRuns(key) => self.run_pod(&key),
+            match event {
+                WorldEvent::ToServer(message) => self.serve(message),
+                WorldEvent::ToManager(input) => self.deliver_to_manager(input),
+                WorldEvent::PodRuns(key) => self.run_pod(&key),
             }
         }
         self.now = end;
@@ -113,21 +113,21 @@ impl World {
     /// Returns the sorted messages of all events with this reason.
     pub(super) fn events(&self, reason: &str) -> Vec<Str> {
         let events = self.all::<Event>();
-        let told = events.iter().filter(|event| event.body.reason == reason);
-        let mut messages: Vec<Str> = told.map(|event| event.body.message.clone()).collect();
+        let matching = events.iter().filter(|event| event.body.reason == reason);
+        let mut messages: Vec<Str> = matching.map(|event| event.body.message.clone()).collect();
         messages.shared_sort();
         messages
     }
 
     /// Returns the number of requests received for a verb and resource, such as `create pods`.
-    pub(super) fn asked(&self, what: &str) -> usize {
-        self.requests.get(what).copied().unwrap_or_default()
+    pub(super) fn request_count(&self, verb_resource: &str) -> usize {
+        self.requests.get(verb_resource).copied().unwrap_or_default()
     }
 
     /// Creates an object, as a user would.
     pub(super) fn create(&mut self, object: Object) {
-        let made = self.make(&object);
-        self.put(made);
+        let created = self.with_system_fields(&object);
+        self.put(created);
     }
 
     /// Updates an object's spec and status, as a user would.
@@ -147,7 +147,7 @@ impl World {
     /// Breaks the connection between the manager and the apiserver.
     pub(super) fn disconnect(&mut self) {
         self.watches.clear();
-        self.queue.push(self.now, Happening::ToManager(Input::Disconnected));
+        self.queue.push(self.now, WorldEvent::ToManager(Input::Disconnected));
     }
 
     /// Deletes an object, as a user would.
@@ -183,7 +183,7 @@ impl World {
         self.create(Object::new(meta, Lease { spec: spec.into() }));
     }
 
-    fn tell_manager(&mut self, input: Input) {
+    fn deliver_to_manager(&mut self, input: Input) {
         self.records += 1;
         self.out.open(self.now, RecordId(self.records));
         self.manager.handle(self.now, input, &mut self.out);
@@ -192,10 +192,10 @@ impl World {
             match effect {
                 Effect::Send { after, message, .. } => {
                     let latency = after + Duration::from_millis(1);
-                    self.queue.push(self.now + latency, Happening::ToServer(message));
+                    self.queue.push(self.now + latency, WorldEvent::ToServer(message));
                 }
                 Effect::Timer { at, token, .. } => {
-                    _ = self.queue.push(at, Happening::ToManager(Input::Timer(token)));
+                    _ = self.queue.push(at, WorldEvent::ToManager(Input::Timer(token)));
                 }
                 Effect::Record { payload, .. } => {
                     self.records += 1;
@@ -216,55 +216,55 @@ impl World {
             ToServer::Input(..) => return,
         };
         let call = &request.call;
-        let what = format!("{} {}", call.verb(), call.resource().info().plural);
-        *self.requests.entry(what).or_default() += 1;
-        let refusal = self
-            .refuse
+        let verb_resource = format!("{} {}", call.verb(), call.resource().info().plural);
+        *self.requests.entry(verb_resource).or_default() += 1;
+        let injected = self
+            .injected_errors
             .iter()
             .find(|(verb, resource, _)| (*verb, *resource) == (call.verb(), call.resource()));
-        let result = match refusal {
+        let result = match injected {
             Some((_, _, status)) => Err(status.clone()),
-            None => self.answer(id, call),
+            None => self.handle_call(id, call),
         };
         let response = Response { result, warnings: [].into() };
         let message = Input::Message(ToClient::Response(id, Arc::new(response)));
         let at = self.now + Duration::from_millis(1);
-        self.queue.push(at, Happening::ToManager(message));
+        self.queue.push(at, WorldEvent::ToManager(message));
     }
 
-    fn answer(&mut self, id: u32, call: &Call) -> Result<Answer, Status> {
+    fn handle_call(&mut self, id: u32, call: &Call) -> Result<ResponseBody, Status> {
         match call {
-            Call::Get { resource, key, .. } => Ok(Answer::Object(self.find(*resource, key)?)),
+            Call::Get { resource, key, .. } => Ok(ResponseBody::Object(self.find(*resource, key)?)),
             Call::List(selection) => {
                 let found = self.store.values().filter(|o| o.resource() == selection.resource);
                 let found = found.filter(|o| selection.matches(o)).cloned().collect();
-                Ok(Answer::List(selection.resource, found, ListMeta::complete(self.revision)))
+                Ok(ResponseBody::List(selection.resource, found, ListMeta::complete(self.revision)))
             }
-            Call::Discover => Ok(Answer::Served([].into(), [].into())),
+            Call::Discover => Ok(ResponseBody::Served([].into(), [].into())),
             Call::Watch { selection, from, .. } => {
                 self.watches.insert(id, selection.clone());
                 for change in self.history.clone().iter().filter(|change| change.revision > *from) {
-                    self.show(id, selection, change);
+                    self.notify_watch(id, selection, change);
                 }
-                Ok(Answer::Watching)
+                Ok(ResponseBody::Watching)
             }
             Call::Create { body: Payload::Object(object), .. } => {
-                let made = self.make(object);
-                if self.store.contains_key(&(made.resource(), made.key())) {
-                    return Err(Status::already_exists(made.resource(), made.name()));
+                let created = self.with_system_fields(object);
+                if self.store.contains_key(&(created.resource(), created.key())) {
+                    return Err(Status::already_exists(created.resource(), created.name()));
                 }
-                Ok(Answer::Object(self.put(made)))
+                Ok(ResponseBody::Object(self.put(created)))
             }
             Call::Update { resource, key, part, body: Payload::Object(new) } => {
                 let old = self.find(*resource, key)?;
                 if new.revision != 0 && new.revision != old.revision {
                     return Err(Status::modified(*resource, key.name()));
                 }
-                Ok(Answer::Object(self.put(merge(&old, new, *part))))
+                Ok(ResponseBody::Object(self.put(merge(&old, new, *part))))
             }
             Call::Patch { resource, key, patch, .. } => {
                 let old = self.find(*resource, key)?;
-                Ok(Answer::Object(self.put(patched(&old, patch))))
+                Ok(ResponseBody::Object(self.put(patched(&old, patch))))
             }
             Call::Delete { resource, key, options } => self.remove(*resource, key, options),
             Call::DeleteCollection { selection, options } => {
@@ -273,7 +273,7 @@ impl World {
                 for key in found.collect::<Vec<_>>() {
                     self.remove(selection.resource, &key, options)?;
                 }
-                Ok(Answer::Done)
+                Ok(ResponseBody::Done)
             }
             _ => Err(Status::bad_request("not here")),
         }
@@ -284,7 +284,7 @@ impl World {
         found.ok_or_else(|| Status::not_found(resource, key.name()))
     }
 
-    fn make(&mut self, object: &Object) -> Object {
+    fn with_system_fields(&mut self, object: &Object) -> Object {
         let (high, low) = (self.rng.next_u64(), self.rng.next_u64());
         object.with_meta(|meta| {
             if meta.name.is_empty() {
@@ -313,7 +313,7 @@ impl World {
         };
         if before.is_none() && self.pods_run && key.0 == Resource::PODS {
             let at = self.now + Duration::from_millis(500);
-            self.queue.push(at, Happening::PodRuns(key.1));
+            self.queue.push(at, WorldEvent::PodRuns(key.1));
         }
         self.publish(before, (!gone).then(|| object.clone()));
         object
@@ -322,19 +322,19 @@ impl World {
     fn publish(&mut self, before: Option<Object>, after: Option<Object>) {
         let change = Change::new(self.revision, before, after);
         for (id, selection) in &self.watches.clone() {
-            self.show(*id, selection, &change);
+            self.notify_watch(*id, selection, &change);
         }
         self.history.push(change);
     }
 
     /// Sends a change to a watch if it matches the watch's selection.
-    fn show(&mut self, id: u32, selection: &Selection, change: &Arc<Change>) {
+    fn notify_watch(&mut self, id: u32, selection: &Selection, change: &Arc<Change>) {
         if change.object().resource() == selection.resource
             && let Some(event) = WatchEvent::of(change, selection)
         {
             let message = ToClient::Events(id, [event].into());
             let at = self.now + self.watch_lag;
-            self.queue.push(at, Happening::ToManager(Input::Message(message)));
+            self.queue.push(at, WorldEvent::ToManager(Input::Message(message)));
         }
     }
 
@@ -344,7 +344,7 @@ impl World {
         resource: Resource,
         key: &Key,
         options: &DeleteOptions,
-    ) -> Result<Answer, Status> {
+    ) -> Result<ResponseBody, Status> {
         let old = self.find(resource, key)?;
         if options.uid.is_some_and(|uid| uid != old.uid()) {
             return Err(Status::conflict(resource, key.name(), "Precondition failed: UID"));
@@ -362,16 +362,17 @@ impl World {
             meta.finalizers = finalizers.into();
         });
         let stays = old.get::<Pod>().is_some_and(|pod| {
-            self.silent.contains(&pod.spec.node_name) && options.grace_period_seconds != Some(0)
+            self.unresponsive_nodes.contains(&pod.spec.node_name)
+                && options.grace_period_seconds != Some(0)
         });
         let is_namespace = old.get::<Namespace>().is_some();
         if stays || is_namespace || !marked.meta().finalizers.is_empty() {
-            return Ok(Answer::Object(self.put(marked)));
+            return Ok(ResponseBody::Object(self.put(marked)));
         }
         self.revision += 1;
         let before = self.store.remove(&(resource, key.clone()));
         self.publish(before, None);
-        Ok(Answer::Object(marked))
+        Ok(ResponseBody::Object(marked))
     }
 
     /// Binds a pod to the ready, untainted node with the fewest pods and marks it running.
@@ -380,9 +381,9 @@ impl World {
         let Some(pod) = object.typed::<Pod>() else { return };
         let on = |name: &str| self.all::<Pod>().iter().filter(|p| p.spec.node_name == name).count();
         let nodes = self.all::<Node>();
-        let free = nodes.iter().filter(|n| n.is_ready() && n.spec.taints.is_empty());
-        let free = free.min_by_key(|node| (on(node.name()), node.name().to_owned()));
-        let Some(node) = free.map(|node| Str::from(node.name())) else { return };
+        let feasible = nodes.iter().filter(|n| n.is_ready() && n.spec.taints.is_empty());
+        let feasible = feasible.min_by_key(|node| (on(node.name()), node.name().to_owned()));
+        let Some(node) = feasible.map(|node| Str::from(node.name())) else { return };
         let now = Timestamp::at(self.now);
         let ready = PodCondition {
             kind: "Ready".into(),

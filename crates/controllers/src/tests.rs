@@ -23,13 +23,13 @@ fn set(replicas: i32) -> Object {
 }
 
 fn count(world: &World, line: &str) -> usize {
-    world.log.iter().filter(|told| *told == line).count()
+    world.log.iter().filter(|logged| *logged == line).count()
 }
 
 const LEADING: &str = "successfully acquired lease kube-system/kube-controller-manager";
 
 #[test]
-fn a_standby_looks_at_nothing_but_the_lease() {
+fn standby_reads_only_the_lease() {
     let mut world = World::new();
     let spec = LeaseSpec {
         holder_identity: Some("other".into()),
@@ -42,7 +42,7 @@ fn a_standby_looks_at_nothing_but_the_lease() {
     world.create(Object::new(meta, Lease { spec: spec.into() }));
     world.run(14_000);
     assert!(world.log.is_empty() && !world.manager.is_leading());
-    assert!(world.requests.keys().all(|what| what == "get leases"), "{:?}", world.requests);
+    assert!(world.requests.keys().all(|request| request == "get leases"), "{:?}", world.requests);
     // The other holder's lease expires without an observed renewal.
     world.run(10_000);
     assert!(world.manager.is_leading());
@@ -51,19 +51,19 @@ fn a_standby_looks_at_nothing_but_the_lease() {
 }
 
 #[test]
-fn who_cannot_renew_ends_and_begins_anew() {
+fn manager_restarts_after_losing_the_lease() {
     let mut world = World::new();
     world.run(5000);
     world.add_node("node-1");
     world.create(set(2));
     world.run(3000);
-    let refusal = Status::unavailable("etcdserver: no leader");
-    world.refuse.push(("update", Resource::LEASES, refusal));
+    let error = Status::unavailable("etcdserver: no leader");
+    world.injected_errors.push(("update", Resource::LEASES, error));
     world.run(14_000);
     assert_eq!(count(&world, "leaderelection lost"), 1);
     assert!(!world.manager.is_leading());
-    let pods = world.asked("create pods");
-    world.refuse.clear();
+    let pods = world.request_count("create pods");
+    world.injected_errors.clear();
     world.change::<ReplicaSet>("web", |set| {
         let mut spec = (*set.spec).clone();
         spec.replicas = Some(3);
@@ -71,11 +71,11 @@ fn who_cannot_renew_ends_and_begins_anew() {
     });
     world.run(30_000);
     assert_eq!((count(&world, LEADING), world.all::<Pod>().len()), (2, 3));
-    assert_eq!(world.asked("create pods"), pods + 1);
+    assert_eq!(world.request_count("create pods"), pods + 1);
 }
 
 #[test]
-fn a_broken_connection_is_taken_up_again() {
+fn manager_recovers_from_a_disconnect() {
     let mut world = World::new();
     world.run(5000);
     world.add_node("node-1");
@@ -90,8 +90,8 @@ fn a_broken_connection_is_taken_up_again() {
 }
 
 #[test]
-fn the_same_world_tells_the_same_story() {
-    let story = || {
+fn runs_are_deterministic() {
+    let run_log = || {
         let mut world = World::new();
         world.run(5000);
         world.add_node("node-1");
@@ -99,11 +99,11 @@ fn the_same_world_tells_the_same_story() {
         world.run(60_000);
         world.log
     };
-    assert_eq!(story(), story());
+    assert_eq!(run_log(), run_log());
 }
 
 #[test]
-fn a_clone_goes_its_own_way() {
+fn clones_are_independent() {
     let mut world = World::new();
     world.run(5000);
     world.add_node("node-1");
@@ -117,22 +117,22 @@ fn a_clone_goes_its_own_way() {
 }
 
 #[test]
-fn requests_wait_for_the_rate_limit_and_for_work() {
+fn requests_are_delayed_by_reconcile_cost_and_rate_limit() {
     let costs = super::Costs { reconcile: Duration::from_secs(1), ..super::Costs::default() };
     let mut world = World::with_config(Config { costs, ..Config::default() });
     world.run(5000);
     world.create(set(1));
     world.run(900);
-    assert_eq!(world.asked("create pods"), 0);
+    assert_eq!(world.request_count("create pods"), 0);
     world.run(200);
-    assert_eq!(world.asked("create pods"), 1);
+    assert_eq!(world.request_count("create pods"), 1);
     // With a burst of 30 and 20 QPS, the slow-start batches (1, 2, 4, …) take a while to reach 100.
     let mut world = World::new();
     world.run(5000);
     world.create(set(100));
     world.run(2000);
-    let early = world.asked("create pods");
+    let early = world.request_count("create pods");
     assert!((30..80).contains(&early), "{early}");
     world.run(10_000);
-    assert_eq!(world.asked("create pods"), 100);
+    assert_eq!(world.request_count("create pods"), 100);
 }

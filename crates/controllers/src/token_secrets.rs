@@ -7,19 +7,19 @@
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, ResponseBody};
 use orrery_api::{Key, Object, Resource, Str, Value, base64};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng};
 
 const SECRETS: Resource = Resource::SECRETS;
 const ACCOUNTS: Resource = Resource::SERVICEACCOUNTS;
-const NAME: &str = "kubernetes.io/service-account.name";
-const UID: &str = "kubernetes.io/service-account.uid";
+const NAME_ANNOTATION: &str = "kubernetes.io/service-account.name";
+const UID_ANNOTATION: &str = "kubernetes.io/service-account.uid";
 /// The maximum `expirationSeconds` of a TokenRequest.
-const LIFE_SECS: i64 = (1 << 32) - 1;
+const MAX_EXPIRATION_SECS: i64 = (1 << 32) - 1;
 /// Requeue delay while the ServiceAccount cache is stale.
-const LAG: Duration = Duration::from_millis(100);
+const STALE_CACHE_DELAY: Duration = Duration::from_millis(100);
 
 /// The tokens controller.
 #[derive(Clone, Debug)]
@@ -31,11 +31,11 @@ pub struct TokenSecrets {
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// Getting the live ServiceAccount after a cache miss.
-    Looking,
+    GettingAccount,
     /// Requesting a token for this Secret and ServiceAccount.
-    Asking(Object, Object),
+    RequestingToken(Object, Object),
     /// Updating or deleting the Secret.
-    Writing,
+    WritingSecret,
 }
 
 impl Controller for TokenSecrets {
@@ -60,8 +60,9 @@ impl Controller for TokenSecrets {
             };
         }
         let secrets = caches.of(SECRETS).objects().in_namespace(object.namespace());
-        let is_its = |secret: &&Object| account_of(secret).is_some_and(|key| key == object.key());
-        secrets.filter(is_its).for_each(|secret| queue.add(secret.key()));
+        let belongs_to_account =
+            |secret: &&Object| account_of(secret).is_some_and(|key| key == object.key());
+        secrets.filter(belongs_to_account).for_each(|secret| queue.add(secret.key()));
     }
 
     fn reconcile(
@@ -72,21 +73,28 @@ impl Controller for TokenSecrets {
     ) -> Next<Progress> {
         match resume {
             None => begin(ctx, key),
-            Some((Progress::Asking(secret, account), replies)) => match replies.iter().next() {
-                Some(Ok(Answer::Value(answer))) => self.fill(&secret, &account, answer),
-                Some(Err(status)) => Next::refused(status),
-                _ => Next::Done,
-            },
-            Some((Progress::Looking, replies)) => match replies.object() {
+            Some((Progress::RequestingToken(secret, account), replies)) => {
+                match replies.iter().next() {
+                    Some(Ok(ResponseBody::Value(response))) => {
+                        self.populate_secret(&secret, &account, response)
+                    }
+                    Some(Err(status)) => Next::refused(status),
+                    _ => Next::Done,
+                }
+            }
+            Some((Progress::GettingAccount, replies)) => match replies.object() {
                 Err(status) if status.is_not_found() => {
                     let (resource, key) = (SECRETS, key.clone());
                     let options = DeleteOptions::default();
-                    Next::Call(vec![Call::Delete { resource, key, options }], Progress::Writing)
+                    Next::Call(
+                        vec![Call::Delete { resource, key, options }],
+                        Progress::WritingSecret,
+                    )
                 }
                 Err(status) => Next::refused(status),
-                Ok(_) => Next::Requeue(LAG),
+                Ok(_) => Next::Requeue(STALE_CACHE_DELAY),
             },
-            Some((Progress::Writing, replies)) => match replies.object() {
+            Some((Progress::WritingSecret, replies)) => match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
             },
@@ -100,10 +108,16 @@ impl Controller for TokenSecrets {
 
 impl TokenSecrets {
     /// Writes the token, CA certificate and namespace to the Secret. Models generateTokenIfNeeded.
-    fn fill(&self, secret: &Object, account: &Object, answer: &Value) -> Next<Progress> {
+    fn populate_secret(
+        &self,
+        secret: &Object,
+        account: &Object,
+        response: &Value,
+    ) -> Next<Progress> {
         let mut value = secret.to_value();
-        *value.entry_path(&["metadata", "annotations", UID]) = account.uid().to_string().into();
-        let token = answer.at_path(&["status", "token"]).text();
+        *value.entry_path(&["metadata", "annotations", UID_ANNOTATION]) =
+            account.uid().to_string().into();
+        let token = response.at_path(&["status", "token"]).text();
         for (name, text) in
             [("ca.crt", self.root_ca.as_str()), ("namespace", secret.namespace()), ("token", token)]
         {
@@ -111,13 +125,16 @@ impl TokenSecrets {
         }
         let body = Payload::Object(Object::load(SECRETS, &value).at_revision(secret.revision));
         let (key, part) = (secret.key(), Part::Main);
-        Next::Call(vec![Call::Update { resource: SECRETS, key, part, body }], Progress::Writing)
+        Next::Call(
+            vec![Call::Update { resource: SECRETS, key, part, body }],
+            Progress::WritingSecret,
+        )
     }
 }
 
 /// Returns the key of a token Secret's ServiceAccount; `None` for other Secrets.
 fn account_of(secret: &Object) -> Option<Key> {
-    let name = secret.meta().annotation(NAME)?;
+    let name = secret.meta().annotation(NAME_ANNOTATION)?;
     let is_token = secret.to_value().at("type").text() == "kubernetes.io/service-account-token";
     is_token.then(|| Key::new(secret.namespace(), name))
 }
@@ -125,15 +142,18 @@ fn account_of(secret: &Object) -> Option<Key> {
 fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
     let Some(secret) = ctx.caches.of(SECRETS).get(key).cloned() else { return Next::Done };
     let Some(account) = account_of(&secret) else { return Next::Done };
-    let known = ctx.caches.of(ACCOUNTS).get(&account);
-    let Some(known) = known.cloned() else {
-        let look = Call::Get { resource: ACCOUNTS, key: account, part: Part::Main };
-        return Next::Call(vec![look], Progress::Looking);
+    let cached = ctx.caches.of(ACCOUNTS).get(&account);
+    let Some(cached) = cached.cloned() else {
+        let get = Call::Get { resource: ACCOUNTS, key: account, part: Part::Main };
+        return Next::Call(vec![get], Progress::GettingAccount);
     };
     if !secret.to_value().at_path(&["data", "token"]).is_null() {
         return Next::Done;
     }
-    let spec = Value::map([("expirationSeconds", Value::from(LIFE_SECS))]);
-    let asked = Value::map([("spec", spec)]);
-    Next::Call(vec![Call::Token { key: account, asked }], Progress::Asking(secret, known))
+    let spec = Value::map([("expirationSeconds", Value::from(MAX_EXPIRATION_SECS))]);
+    let request = Value::map([("spec", spec)]);
+    Next::Call(
+        vec![Call::Token { key: account, asked: request }],
+        Progress::RequestingToken(secret, cached),
+    )
 }

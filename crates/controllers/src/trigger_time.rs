@@ -14,10 +14,10 @@ pub(super) const TRIGGER_TIME: &str = "endpoints.kubernetes.io/last-change-trigg
 
 /// The trigger times seen at each Service's last sync.
 #[derive(Clone, Debug, Default)]
-pub(super) struct TriggerTimes(Map<Key, Arc<Told>>);
+pub(super) struct TriggerTimes(Map<Key, Arc<ServiceState>>);
 
 #[derive(Debug)]
-struct Told {
+struct ServiceState {
     service: Option<Timestamp>,
     pods: VecMap<Str, Timestamp>,
 }
@@ -25,7 +25,11 @@ struct Told {
 impl TriggerTimes {
     /// Returns the earliest Service or pod change since the last call, and records the current
     /// state. Models ComputeEndpointLastChangeTriggerTime.
-    pub(super) fn next(&mut self, service: &Typed<Service>, pods: &[&Object]) -> Option<Timestamp> {
+    pub(super) fn compute(
+        &mut self,
+        service: &Typed<Service>,
+        pods: &[&Object],
+    ) -> Option<Timestamp> {
         let ready_since = |pod: &&Object| {
             let since = pod.get::<Pod>()?.condition("Ready")?.last_transition_time?;
             Some((pod.meta().name.clone(), since))
@@ -33,14 +37,17 @@ impl TriggerTimes {
         let pods: VecMap<Str, Timestamp> = pods.iter().filter_map(ready_since).collect();
         let created = service.meta().creation_timestamp;
         let key = service.key();
-        let known = self.0.get(&key);
+        let previous = self.0.get(&key);
         let is_new = |(name, since): &(&Str, &Timestamp)| {
-            known.and_then(|known| known.pods.get(*name)).is_none_or(|known| known < *since)
+            previous
+                .and_then(|previous| previous.pods.get(*name))
+                .is_none_or(|previous| previous < *since)
         };
         let changed = pods.iter().filter(is_new).map(|(_, since)| *since);
-        let service_changed = created.filter(|_| known.is_none_or(|known| known.service < created));
+        let service_changed =
+            created.filter(|_| previous.is_none_or(|previous| previous.service < created));
         let first = changed.chain(service_changed).min();
-        self.0.insert(key, Arc::new(Told { service: created, pods }));
+        self.0.insert(key, Arc::new(ServiceState { service: created, pods }));
         first
     }
 

@@ -20,7 +20,7 @@ pub struct TtlAfterFinished;
 #[derive(Clone, Copy, Debug)]
 pub enum Progress {
     /// Getting the live Job, since the cache may be stale.
-    Looking,
+    Getting,
     /// Deleting the Job.
     Deleting,
 }
@@ -40,7 +40,7 @@ impl Controller for TtlAfterFinished {
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
-        if delta.after.as_ref().is_some_and(|job| end_of(job).is_some()) {
+        if delta.after.as_ref().is_some_and(|job| expires_at(job).is_some()) {
             queue.add(delta.object().key());
         }
     }
@@ -55,20 +55,20 @@ impl Controller for TtlAfterFinished {
             None => ctx.caches.of(JOBS).get(key),
             Some((progress, replies)) => match (progress, replies.object()) {
                 (_, Err(status)) if !status.is_not_found() => return Next::refused(status),
-                (Progress::Looking, Ok(job)) => job,
+                (Progress::Getting, Ok(job)) => job,
                 _ => return Next::Done,
             },
         };
-        let Some((job, end)) = job.and_then(|job| Some((job, end_of(job)?))) else {
+        let Some((job, expiry)) = job.and_then(|job| Some((job, expires_at(job)?))) else {
             return Next::Done;
         };
         let (resource, key) = (JOBS, key.clone());
-        if end > ctx.now {
-            return Next::Requeue(end.since(ctx.now));
+        if expiry > ctx.now {
+            return Next::Requeue(expiry.since(ctx.now));
         }
         if resume.is_none() {
             let call = Call::Get { resource, key, part: Part::Main };
-            return Next::Call(vec![call], Progress::Looking);
+            return Next::Call(vec![call], Progress::Getting);
         }
         let options = DeleteOptions {
             propagation: Some(Propagation::Foreground),
@@ -84,14 +84,14 @@ impl Controller for TtlAfterFinished {
 }
 
 /// Returns when a Job expires; `None` if it has no TTL, has not finished or is being deleted.
-fn end_of(job: &Object) -> Option<Time> {
+fn expires_at(job: &Object) -> Option<Time> {
     let ttl = job.part("spec").at("ttlSecondsAfterFinished").as_int()?;
     let mut conditions = job.part("status").at("conditions").items().iter();
-    let ended = conditions.find(|condition| {
+    let finished = conditions.find(|condition| {
         matches!(condition.at("type").text(), "Complete" | "Failed")
             && condition.at("status").text() == "True"
     })?;
-    let ended = Timestamp::load(ended.at("lastTransitionTime")).time();
+    let finished = Timestamp::load(finished.at("lastTransitionTime")).time();
     let ttl = Duration::from_secs(ttl.max(0).unsigned_abs());
-    (!job.meta().is_deleting()).then(|| ended + ttl)
+    (!job.meta().is_deleting()).then(|| finished + ttl)
 }

@@ -16,10 +16,10 @@ const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 pub struct VolumeExpand;
 
 /// Returns whether a bound claim requests more than its current capacity.
-fn wants_more(claim: &Object, value: &Value) -> bool {
-    let given = Quantity::parse(value.at_path(&["status", "capacity", "storage"]).text());
+fn needs_expansion(claim: &Object, value: &Value) -> bool {
+    let capacity = Quantity::parse(value.at_path(&["status", "capacity", "storage"]).text());
     value.at_path(&["status", "phase"]).text() == "Bound"
-        && given.is_some_and(|given| volumes::request(claim).value() > given.value())
+        && capacity.is_some_and(|capacity| volumes::request(claim).value() > capacity.value())
 }
 
 impl Controller for VolumeExpand {
@@ -41,7 +41,8 @@ impl Controller for VolumeExpand {
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
         let (Some(before), Some(after)) = (&delta.before, &delta.after) else { return };
-        if wants_more(after, &after.to_value()) && !wants_more(before, &before.to_value()) {
+        if needs_expansion(after, &after.to_value()) && !needs_expansion(before, &before.to_value())
+        {
             queue.add(after.key());
         }
     }

@@ -25,11 +25,11 @@ pub struct VolumeProtection;
 
 /// The update that removes the finalizer is in flight.
 #[derive(Clone, Copy, Debug)]
-pub struct Releasing;
+pub struct RemovingFinalizer;
 
 impl Controller for ClaimProtection {
     type Key = Key;
-    type Progress = Releasing;
+    type Progress = RemovingFinalizer;
 
     const PROFILE: Profile =
         Profile { workers: 1, ..Profile::named("persistentvolumeclaim-protection-controller") };
@@ -62,15 +62,15 @@ impl Controller for ClaimProtection {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Releasing, Replies)>,
-    ) -> Next<Releasing> {
+        resume: Option<(RemovingFinalizer, Replies)>,
+    ) -> Next<RemovingFinalizer> {
         let claim = ctx.caches.of(CLAIMS).get(key).cloned();
         let in_use = |claim: &Object| {
             let pods = ctx.caches.of(Resource::PODS).objects().in_namespace(claim.namespace());
             let mut pods = pods.filter(|pod| pod.get::<Pod>().is_some_and(Pod::is_assigned));
             pods.any(|pod| uses(pod, claim.name()))
         };
-        release(claim, "kubernetes.io/pvc-protection", in_use, resume)
+        remove_finalizer(claim, "kubernetes.io/pvc-protection", in_use, resume)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -80,7 +80,7 @@ impl Controller for ClaimProtection {
 
 impl Controller for VolumeProtection {
     type Key = Key;
-    type Progress = Releasing;
+    type Progress = RemovingFinalizer;
 
     const PROFILE: Profile =
         Profile { workers: 1, ..Profile::named("persistentvolume-protection-controller") };
@@ -101,12 +101,12 @@ impl Controller for VolumeProtection {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Releasing, Replies)>,
-    ) -> Next<Releasing> {
+        resume: Option<(RemovingFinalizer, Replies)>,
+    ) -> Next<RemovingFinalizer> {
         let volume = ctx.caches.of(VOLUMES).get(key).cloned();
-        let phase = |volume: &Value| volume.at_path(&["status", "phase"]).text() == "Bound";
-        let in_use = |volume: &Object| phase(&volume.to_value());
-        release(volume, "kubernetes.io/pv-protection", in_use, resume)
+        let is_bound = |volume: &Value| volume.at_path(&["status", "phase"]).text() == "Bound";
+        let in_use = |volume: &Object| is_bound(&volume.to_value());
+        remove_finalizer(volume, "kubernetes.io/pv-protection", in_use, resume)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -115,27 +115,29 @@ impl Controller for VolumeProtection {
 }
 
 /// Removes `finalizer` from an object that is being deleted and is not in use.
-fn release(
+fn remove_finalizer(
     object: Option<Object>,
     finalizer: &str,
     in_use: impl Fn(&Object) -> bool,
-    resume: Option<(Releasing, Replies)>,
-) -> Next<Releasing> {
-    if let Some((Releasing, replies)) = resume {
+    resume: Option<(RemovingFinalizer, Replies)>,
+) -> Next<RemovingFinalizer> {
+    if let Some((RemovingFinalizer, replies)) = resume {
         return match replies.object() {
             Err(status) if !status.is_not_found() => Next::refused(status),
             _ => Next::Done,
         };
     }
-    let holds = |object: &Object| object.meta().finalizers.iter().any(|f| *f == finalizer);
-    match object.filter(|object| object.meta().is_deleting() && holds(object) && !in_use(object)) {
+    let has_finalizer = |object: &Object| object.meta().finalizers.iter().any(|f| *f == finalizer);
+    match object
+        .filter(|object| object.meta().is_deleting() && has_finalizer(object) && !in_use(object))
+    {
         None => Next::Done,
         Some(object) => {
             let call = metadata_update(&object, |meta| {
                 let others = meta.finalizers.iter().filter(|other| **other != finalizer);
                 meta.finalizers = others.cloned().collect();
             });
-            Next::Call(vec![call], Releasing)
+            Next::Call(vec![call], RemovingFinalizer)
         }
     }
 }

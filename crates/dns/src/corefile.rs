@@ -4,7 +4,7 @@
 
 use orrery_api::Str;
 
-use super::message::absolute;
+use super::message::fqdn;
 
 /// The Corefile that kubeadm installs.
 pub const KUBEADM: &str = "\
@@ -131,44 +131,44 @@ impl Plugin {
 }
 
 /// A token with its line number.
-type Word = (usize, Str);
+type Token = (usize, Str);
 
 impl Corefile {
     /// Parses a Corefile. The error is the message that CoreDNS prints before it exits.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let mut words = words(text).into_iter().peekable();
+        let mut tokens = tokens(text).into_iter().peekable();
         let mut servers = Vec::new();
-        while let Some((line, first)) = words.next() {
+        while let Some((line, first)) = tokens.next() {
             let mut names = vec![first];
             loop {
-                match words.next() {
-                    Some((_, word)) if word == "{" => break,
-                    Some((_, word)) => names.push(word),
-                    None => return Err(problem(line, "Unexpected EOF")),
+                match tokens.next() {
+                    Some((_, token)) if token == "{" => break,
+                    Some((_, token)) => names.push(token),
+                    None => return Err(parse_error(line, "Unexpected EOF")),
                 }
             }
             let mut block = block(&names);
             loop {
-                let Some((line, name)) = words.next() else {
-                    return Err(problem(text.lines().count(), "Unexpected EOF"));
+                let Some((line, name)) = tokens.next() else {
+                    return Err(parse_error(text.lines().count(), "Unexpected EOF"));
                 };
                 if name == "}" {
                     break;
                 }
                 if !PLUGINS.contains(&name.as_str()) {
-                    return Err(problem(line, &format!("Unknown directive '{name}'")));
+                    return Err(parse_error(line, &format!("Unknown directive '{name}'")));
                 }
-                block.plugins.push(plugin(name, line, &mut words)?);
+                block.plugins.push(plugin(name, line, &mut tokens)?);
             }
-            check(&block)?;
+            validate(&block)?;
             servers.push(block);
         }
         Ok(Self { servers })
     }
 }
 
-fn problem(line: usize, what: &str) -> String {
-    format!("/etc/coredns/Corefile:{line} - Error during parsing: {what}")
+fn parse_error(line: usize, message: &str) -> String {
+    format!("/etc/coredns/Corefile:{line} - Error during parsing: {message}")
 }
 
 /// Creates an empty server block from its keys, such as `.:53` or `example.org`.
@@ -177,7 +177,7 @@ fn block(names: &[Str]) -> Block {
     for name in names.iter().flat_map(|names| names.split(',')).filter(|name| !name.is_empty()) {
         let name = name.strip_prefix("dns://").unwrap_or(name);
         let (zone, port) = name.rsplit_once(':').unwrap_or((name, "53"));
-        block.zones.push(absolute(if zone == "." { "" } else { zone }));
+        block.zones.push(fqdn(if zone == "." { "" } else { zone }));
         block.port = port.parse().unwrap_or(53);
     }
     block
@@ -187,25 +187,25 @@ fn block(names: &[Str]) -> Block {
 fn plugin(
     name: Str,
     line: usize,
-    words: &mut std::iter::Peekable<std::vec::IntoIter<Word>>,
+    tokens: &mut std::iter::Peekable<std::vec::IntoIter<Token>>,
 ) -> Result<Plugin, String> {
     let mut plugin = Plugin { name, ..Plugin::default() };
-    while let Some((_, word)) = words.next_if(|(at, word)| *at == line && word != "}") {
-        if word != "{" {
-            plugin.args.push(word);
+    while let Some((_, token)) = tokens.next_if(|(at, token)| *at == line && token != "}") {
+        if token != "{" {
+            plugin.args.push(token);
             continue;
         }
         let mut last = 0;
         loop {
-            match words.next() {
-                None => return Err(problem(line, "Unexpected EOF")),
-                Some((_, word)) if word == "}" => return Ok(plugin),
-                Some((at, word)) if at == last => {
-                    plugin.options.last_mut().expect("a line has begun").push(word);
+            match tokens.next() {
+                None => return Err(parse_error(line, "Unexpected EOF")),
+                Some((_, token)) if token == "}" => return Ok(plugin),
+                Some((at, token)) if at == last => {
+                    plugin.options.last_mut().expect("a line has begun").push(token);
                 }
-                Some((at, word)) => {
+                Some((at, token)) => {
                     last = at;
-                    plugin.options.push(vec![word]);
+                    plugin.options.push(vec![token]);
                 }
             }
         }
@@ -214,8 +214,8 @@ fn plugin(
 }
 
 /// Validates the options of the `kubernetes` plugin, as its setup does at startup.
-fn check(block: &Block) -> Result<(), String> {
-    const KNOWN: [&str; 17] = [
+fn validate(block: &Block) -> Result<(), String> {
+    const KUBERNETES_OPTIONS: [&str; 17] = [
         "endpoint_pod_names",
         "pods",
         "namespaces",
@@ -235,15 +235,16 @@ fn check(block: &Block) -> Result<(), String> {
         "apiserver_burst",
     ];
     for plugin in block.plugins("kubernetes") {
-        let refuse = |what: String| Err(format!("plugin/kubernetes: {what}"));
-        let unknown = plugin.options.iter().find(|option| !KNOWN.contains(&option[0].as_str()));
+        let fail = |message: String| Err(format!("plugin/kubernetes: {message}"));
+        let unknown =
+            plugin.options.iter().find(|option| !KUBERNETES_OPTIONS.contains(&option[0].as_str()));
         if let Some(option) = unknown {
-            return refuse(format!("unknown property '{}'", option[0]));
+            return fail(format!("unknown property '{}'", option[0]));
         }
         if let Some([mode]) = plugin.option("pods")
             && !["disabled", "insecure", "verified"].contains(&mode.as_str())
         {
-            return refuse(format!(
+            return fail(format!(
                 "wrong value for pods: {mode},  must be one of: disabled, verified, insecure"
             ));
         }
@@ -252,14 +253,14 @@ fn check(block: &Block) -> Result<(), String> {
 }
 
 /// Splits text into tokens with 1-based line numbers, skipping `#` comments.
-fn words(text: &str) -> Vec<Word> {
-    let mut words = Vec::new();
+fn tokens(text: &str) -> Vec<Token> {
+    let mut tokens = Vec::new();
     for (at, line) in text.lines().enumerate() {
-        for word in line.split_whitespace().take_while(|word| !word.starts_with('#')) {
-            words.push((at + 1, word.trim_matches('"').into()));
+        for token in line.split_whitespace().take_while(|token| !token.starts_with('#')) {
+            tokens.push((at + 1, token.trim_matches('"').into()));
         }
     }
-    words
+    tokens
 }
 
 #[cfg(test)]
@@ -267,7 +268,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn kubeadms_own_is_read_whole() {
+    fn parses_the_kubeadm_corefile() {
         let corefile = Corefile::parse(KUBEADM).expect("a valid Corefile");
         let [server] = &corefile.servers[..] else { panic!("one server") };
         assert_eq!((server.zones.as_slice(), server.port), (&[".".into()][..], 53));
@@ -277,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_are_told_by_line() {
+    fn errors_report_the_line() {
         let check = |text: &str, expected: &str| {
             let error = Corefile::parse(text).expect_err(text);
             assert!(error.ends_with(expected), "{error}");

@@ -6,14 +6,14 @@
 use std::net::Ipv4Addr;
 
 use super::corefile::Plugin;
-use super::message::{Code, Data, Kind, Question, Record, absolute, is_within, reversed};
+use super::message::{Code, Data, Kind, Question, Record, fqdn, is_within, parse_reverse_name};
 use orrery_api::types::{Endpoint, EndpointSlice, Service};
 use orrery_api::{Collection, Key, Object, Str};
 use orrery_sim::{SharedSort, VecSet};
 
 const SERVICE_NAME: &str = "kubernetes.io/service-name";
 /// The maximum length of a CNAME chain.
-const CHAIN_MAX: usize = 10;
+const MAX_CNAME_CHAIN: usize = 10;
 
 /// The cluster state that CoreDNS serves.
 #[derive(Clone, Copy, Debug)]
@@ -50,11 +50,11 @@ enum Host {
 }
 
 /// The name does not exist (NXDOMAIN), as opposed to having no records of the type (NODATA).
-struct NoName;
+struct NameError;
 
 /// A query name, parsed into its Service or pod parts.
 #[derive(Default)]
-struct Request<'a> {
+struct RecordRequest<'a> {
     port: &'a str,
     protocol: &'a str,
     endpoint: &'a str,
@@ -71,41 +71,43 @@ impl<'a> Kubernetes<'a> {
 
     /// Returns the longest of the plugin's zones that contains `name`.
     pub fn zone(&self, name: &str) -> Option<Str> {
-        let zones = self.plugin.args.iter().map(|zone| absolute(zone));
+        let zones = self.plugin.args.iter().map(|zone| fqdn(zone));
         zones.filter(|zone| is_within(name, zone)).max_by_key(|zone| zone.len())
     }
 
     /// Returns whether a nonexistent `name` falls through to the next plugin.
     pub fn falls_through(&self, name: &str) -> bool {
         self.plugin.option("fallthrough").is_some_and(|zones| {
-            zones.is_empty() || zones.iter().any(|zone| is_within(name, &absolute(zone)))
+            zones.is_empty() || zones.iter().any(|zone| is_within(name, &fqdn(zone)))
         })
     }
 
     /// Resolves a query for a name in `zone` to its answer and additional sections, or to an error
     /// code. `upstream` resolves CNAME targets outside the zone.
-    pub fn answer(
+    pub fn resolve(
         &self,
         question: &Question,
         zone: &str,
-        other: &dyn Fn(&Question) -> Vec<Record>,
+        upstream: &dyn Fn(&Question) -> Vec<Record>,
     ) -> Result<[Vec<Record>; 2], Code> {
         let name = question.name.as_str();
         let found = match question.kind {
-            Kind::A | Kind::Aaaa => self.addresses(question, zone, other, 0),
-            Kind::Srv => return self.services(question, zone).map_err(|NoName| Code::NxDomain),
-            Kind::Txt => self.text(name, zone),
+            Kind::A | Kind::Aaaa => self.address_records(question, zone, upstream, 0),
+            Kind::Srv => {
+                return self.srv_records(question, zone).map_err(|NameError| Code::NxDomain);
+            }
+            Kind::Txt => self.txt_records(name, zone),
             Kind::Cname => self.targets(name, zone).map(|targets| {
                 let first = targets.into_iter().take(1);
-                first.filter_map(|target| self.alias(name, target.host)).collect()
+                first.filter_map(|target| self.cname_record(name, target.host)).collect()
             }),
-            Kind::Ptr => self.names(name, zone),
+            Kind::Ptr => self.ptr_records(name, zone),
             Kind::Soa if name == zone => Ok(vec![self.soa(zone)]),
             Kind::Soa => Ok(Vec::new()),
-            Kind::Ns if name == zone => return Ok(self.servers(name, zone)),
+            Kind::Ns if name == zone => return Ok(self.ns_records(name, zone)),
             Kind::Ns | Kind::Mx | Kind::Any => self.targets(name, zone).map(|_| Vec::new()),
         };
-        found.map(|records| [records, Vec::new()]).map_err(|NoName| Code::NxDomain)
+        found.map(|records| [records, Vec::new()]).map_err(|NameError| Code::NxDomain)
     }
 
     /// Returns the SOA record of `zone`.
@@ -122,20 +124,20 @@ impl<'a> Kubernetes<'a> {
         Record { name: name.into(), ttl: self.ttl, data }
     }
 
-    fn alias(&self, name: &str, host: Host) -> Option<Record> {
+    fn cname_record(&self, name: &str, host: Host) -> Option<Record> {
         match host {
-            Host::Name(host) => Some(self.record(name, Data::Cname(absolute(&host)))),
+            Host::Name(host) => Some(self.record(name, Data::Cname(fqdn(&host)))),
             Host::Ip(_) => None,
         }
     }
 
-    fn addresses(
+    fn address_records(
         &self,
         question: &Question,
         zone: &str,
-        other: &dyn Fn(&Question) -> Vec<Record>,
+        upstream: &dyn Fn(&Question) -> Vec<Record>,
         depth: usize,
-    ) -> Result<Vec<Record>, NoName> {
+    ) -> Result<Vec<Record>, NameError> {
         let (name, mut seen, mut records) = (&question.name, VecSet::new(), Vec::new());
         for target in self.targets(name, zone)? {
             let host = match target.host {
@@ -146,13 +148,13 @@ impl<'a> Kubernetes<'a> {
                 Host::Ip(_) => continue,
                 Host::Name(host) => Question::new(&host, question.kind),
             };
-            if host.name == *name || depth > CHAIN_MAX {
+            if host.name == *name || depth > MAX_CNAME_CHAIN {
                 continue;
             }
             let is_inside = is_within(&host.name, zone);
             let next = match is_inside {
-                true => self.addresses(&host, zone, other, depth + 1).unwrap_or_default(),
-                false => other(&host),
+                true => self.address_records(&host, zone, upstream, depth + 1).unwrap_or_default(),
+                false => upstream(&host),
             };
             // The CNAME is omitted if its target is in the zone and does not resolve.
             if !next.is_empty() || !is_inside {
@@ -163,7 +165,7 @@ impl<'a> Kubernetes<'a> {
         Ok(records)
     }
 
-    fn services(&self, question: &Question, zone: &str) -> Result<[Vec<Record>; 2], NoName> {
+    fn srv_records(&self, question: &Question, zone: &str) -> Result<[Vec<Record>; 2], NameError> {
         let name = &question.name;
         let targets = self.targets(name, zone)?;
         let targets = targets.into_iter().filter_map(|target| match target.host {
@@ -189,33 +191,35 @@ impl<'a> Kubernetes<'a> {
         Ok([records, extra])
     }
 
-    fn text(&self, name: &str, zone: &str) -> Result<Vec<Record>, NoName> {
+    fn txt_records(&self, name: &str, zone: &str) -> Result<Vec<Record>, NameError> {
         if name.strip_suffix(zone) == Some("dns-version.") {
             let ttl = 28_800;
             let data = Data::Txt(Str::new_static("1.1.0"));
             return Ok(vec![Record { name: name.into(), ttl, data }]);
         }
         match self.targets(name, zone) {
-            Ok(targets) if targets.is_empty() => Err(NoName),
+            Ok(targets) if targets.is_empty() => Err(NameError),
             found => found.map(|_| Vec::new()),
         }
     }
 
     /// Returns the PTR records of an IP: the Service with that ClusterIP, or else all ready
     /// endpoints with it.
-    fn names(&self, name: &str, zone: &str) -> Result<Vec<Record>, NoName> {
-        let Some(ip) = reversed(name) else { return self.targets(name, zone).map(|_| Vec::new()) };
+    fn ptr_records(&self, name: &str, zone: &str) -> Result<Vec<Record>, NameError> {
+        let Some(ip) = parse_reverse_name(name) else {
+            return self.targets(name, zone).map(|_| Vec::new());
+        };
         let primary = self.plugin.args.iter().find(|zone| !zone.ends_with(".arpa"));
-        let primary = absolute(primary.map_or("cluster.local", |zone| zone));
+        let primary = fqdn(primary.map_or("cluster.local", |zone| zone));
         let of =
             |host: String| self.record(name, Data::Ptr(format!("{host}.svc.{primary}").into()));
-        let is_it = |service: &&Object| addresses_of(service).contains(&ip);
-        if let Some(service) = self.view.services.iter().find(is_it) {
+        let has_ip = |service: &&Object| cluster_ips(service).contains(&ip);
+        if let Some(service) = self.view.services.iter().find(has_ip) {
             return Ok(vec![of(format!("{}.{}", service.name(), service.namespace()))]);
         }
         let mut records = Vec::new();
         for slice in self.view.slices.iter() {
-            for (endpoint, _) in ready(slice).filter(|(_, own)| *own == ip) {
+            for (endpoint, _) in ready(slice).filter(|(_, address)| *address == ip) {
                 let service = slice.meta().labels.get(SERVICE_NAME).map_or("", |name| name);
                 let host = host_name(endpoint, ip);
                 records.push(of(format!("{host}.{service}.{}", slice.namespace())));
@@ -223,14 +227,14 @@ impl<'a> Kubernetes<'a> {
         }
         records.shared_sort_by_key(|record: &Record| record.data.to_string());
         records.dedup();
-        if records.is_empty() { Err(NoName) } else { Ok(records) }
+        if records.is_empty() { Err(NameError) } else { Ok(records) }
     }
 
     /// Returns the zone's NS records and their glue: the Services that select this CoreDNS
     /// instance.
-    fn servers(&self, name: &str, zone: &str) -> [Vec<Record>; 2] {
+    fn ns_records(&self, name: &str, zone: &str) -> [Vec<Record>; 2] {
         let (mut records, mut extra) = (Vec::new(), Vec::new());
-        for (server, ip) in self.own_names(zone) {
+        for (server, ip) in self.ns_addresses(zone) {
             let server = Str::from(server);
             extra.push(self.record(&server, Data::A(ip)));
             let record = self.record(name, Data::Ns(server));
@@ -241,11 +245,11 @@ impl<'a> Kubernetes<'a> {
         [records, extra]
     }
 
-    fn own_names(&self, zone: &str) -> Vec<(String, Ipv4Addr)> {
-        let own = self.view.own;
-        let leads = |slice: &&Object| ready(slice).any(|(_, ip)| ip == own);
+    fn ns_addresses(&self, zone: &str) -> Vec<(String, Ipv4Addr)> {
+        let own_ip = self.view.own;
+        let has_own_ip = |slice: &&Object| ready(slice).any(|(_, ip)| ip == own_ip);
         let mut names = Vec::new();
-        for slice in self.view.slices.iter().filter(leads) {
+        for slice in self.view.slices.iter().filter(has_own_ip) {
             let name = slice.meta().labels.get(SERVICE_NAME).map_or("", |name| name);
             let key = Key::new(slice.namespace(), name);
             let Some(service) = self.view.services.get(&key) else { continue };
@@ -254,58 +258,58 @@ impl<'a> Kubernetes<'a> {
                 let each = |(endpoint, ip)| (format!("{}.{domain}", host_name(endpoint, ip)), ip);
                 names.extend(ready(slice).map(each));
             } else {
-                names.extend(addresses_of(service).into_iter().map(|ip| (domain.clone(), ip)));
+                names.extend(cluster_ips(service).into_iter().map(|ip| (domain.clone(), ip)));
             }
         }
-        if names.is_empty() { vec![(format!("ns.dns.{zone}"), own)] } else { names }
+        if names.is_empty() { vec![(format!("ns.dns.{zone}"), own_ip)] } else { names }
     }
 
     /// Returns the backends of a name. Models Services and Records.
-    fn targets(&self, name: &str, zone: &str) -> Result<Vec<Target>, NoName> {
+    fn targets(&self, name: &str, zone: &str) -> Result<Vec<Target>, NameError> {
         let base = name.strip_suffix(zone).unwrap_or("").trim_end_matches('.');
         if base == "ns.dns" {
             let target = |(_, ip)| Target { host: Host::Ip(ip), port: None, name: name.to_owned() };
-            return Ok(self.own_names(zone).into_iter().map(target).collect());
+            return Ok(self.ns_addresses(zone).into_iter().map(target).collect());
         }
-        let Some(request) = Request::parse(base)? else { return Ok(Vec::new()) };
+        let Some(request) = RecordRequest::parse(base)? else { return Ok(Vec::new()) };
         if !self.is_exposed(request.namespace) || zone.ends_with(".arpa.") {
-            return Err(NoName);
+            return Err(NameError);
         }
         if request.service.is_empty() {
             return Ok(Vec::new());
         }
         match request.is_pod {
-            true => self.pod(&request, name),
-            false => self.service(&request, zone),
+            true => self.find_pod(&request, name),
+            false => self.find_service(&request, zone),
         }
     }
 
     fn is_exposed(&self, namespace: &str) -> bool {
         let only = self.plugin.option("namespaces");
-        only.is_none_or(|only| only.iter().any(|own| own == namespace))
+        only.is_none_or(|only| only.iter().any(|allowed| allowed == namespace))
             && self.view.namespaces.get(&Key::new("", namespace)).is_some()
     }
 
     /// Resolves a pod name. With `pods insecure`, any IP is accepted.
-    fn pod(&self, request: &Request, name: &str) -> Result<Vec<Target>, NoName> {
+    fn find_pod(&self, request: &RecordRequest, name: &str) -> Result<Vec<Target>, NameError> {
         let mode = self.plugin.option("pods").and_then(|mode| mode.first());
-        let ip: Ipv4Addr = request.service.replace('-', ".").parse().map_err(|_| NoName)?;
-        let is_known = match mode.map_or("disabled", |mode| mode) {
+        let ip: Ipv4Addr = request.service.replace('-', ".").parse().map_err(|_| NameError)?;
+        let is_allowed = match mode.map_or("disabled", |mode| mode) {
             "insecure" => true,
             "verified" => {
                 let mut slices = self.view.slices.in_namespace(request.namespace);
-                slices.any(|slice| ready(slice).any(|(_, own)| own == ip))
+                slices.any(|slice| ready(slice).any(|(_, address)| address == ip))
             }
             _ => false,
         };
         let target = Target { host: Host::Ip(ip), port: None, name: name.to_owned() };
-        if is_known && request.endpoint.is_empty() { Ok(vec![target]) } else { Err(NoName) }
+        if is_allowed && request.endpoint.is_empty() { Ok(vec![target]) } else { Err(NameError) }
     }
 
-    fn service(&self, request: &Request, zone: &str) -> Result<Vec<Target>, NoName> {
+    fn find_service(&self, request: &RecordRequest, zone: &str) -> Result<Vec<Target>, NameError> {
         let key = Key::new(request.namespace, request.service);
-        let object = self.view.services.get(&key).ok_or(NoName)?;
-        let service = object.get::<Service>().ok_or(NoName)?;
+        let object = self.view.services.get(&key).ok_or(NameError)?;
+        let service = object.get::<Service>().ok_or(NameError)?;
         let domain = format!("{}.{}.svc.{zone}", request.service, request.namespace);
         if service.spec.kind == "ExternalName" {
             let is_plain = request.endpoint.is_empty() && request.port.is_empty();
@@ -313,7 +317,7 @@ impl<'a> Kubernetes<'a> {
             let host = host.parse().map_or_else(|_| Host::Name(host.clone()), Host::Ip);
             return match (is_plain, &host) {
                 (true, Host::Name(_)) => Ok(vec![Target { host, port: None, name: domain }]),
-                _ => Err(NoName),
+                _ => Err(NameError),
             };
         }
         let mut targets = Vec::new();
@@ -344,22 +348,22 @@ impl<'a> Kubernetes<'a> {
             let ports = ports.map(|p| (p.name.clone(), p.protocol.clone(), Some(p.port)));
             for port in request.ports(ports.collect()) {
                 let target = |ip| Target { host: Host::Ip(ip), port, name: domain.clone() };
-                targets.extend(addresses_of(object).into_iter().map(target));
+                targets.extend(cluster_ips(object).into_iter().map(target));
             }
         }
-        if targets.is_empty() { Err(NoName) } else { Ok(targets) }
+        if targets.is_empty() { Err(NameError) } else { Ok(targets) }
     }
 }
 
-impl<'a> Request<'a> {
+impl<'a> RecordRequest<'a> {
     /// Parses the labels before the zone; `None` if there are too few to name a namespace.
-    fn parse(base: &'a str) -> Result<Option<Self>, NoName> {
+    fn parse(base: &'a str) -> Result<Option<Self>, NameError> {
         let mut labels = base.rsplit('.');
         let is_pod = match labels.next().unwrap_or_default() {
             "" => return Ok(None),
             "svc" => false,
             "pod" => true,
-            _ => return Err(NoName),
+            _ => return Err(NameError),
         };
         let Some(namespace) = labels.next() else { return Ok(None) };
         let service = labels.next().unwrap_or_default();
@@ -372,7 +376,7 @@ impl<'a> Request<'a> {
                 let plain = |label: &'a str| label.strip_prefix('_').unwrap_or(label);
                 (request.protocol, request.port) = (plain(protocol), plain(port));
             }
-            _ => return Err(NoName),
+            _ => return Err(NameError),
         }
         Ok(Some(request))
     }
@@ -381,11 +385,13 @@ impl<'a> Request<'a> {
     /// number.
     fn ports(&self, all: Vec<(Str, Str, Option<i32>)>) -> Vec<Option<u16>> {
         let all = if all.is_empty() { vec![(Str::default(), Str::default(), None)] } else { all };
-        let fits = |wanted: &str, own: &str| wanted.is_empty() || wanted.eq_ignore_ascii_case(own);
-        let own = all
-            .into_iter()
-            .filter(|(name, protocol, _)| fits(self.port, name) && fits(self.protocol, protocol));
-        own.map(|(_, _, port)| port.and_then(|port| port.try_into().ok())).collect()
+        let matches = |wanted: &str, candidate: &str| {
+            wanted.is_empty() || wanted.eq_ignore_ascii_case(candidate)
+        };
+        let candidate = all.into_iter().filter(|(name, protocol, _)| {
+            matches(self.port, name) && matches(self.protocol, protocol)
+        });
+        candidate.map(|(_, _, port)| port.and_then(|port| port.try_into().ok())).collect()
     }
 }
 
@@ -393,7 +399,7 @@ impl<'a> Request<'a> {
 fn slices_of<'a>(slices: &'a Collection, service: &Key) -> impl Iterator<Item = &'a Object> {
     let name = service.name().to_owned();
     slices.in_namespace(service.namespace()).filter(move |slice| {
-        slice.meta().labels.get(SERVICE_NAME).is_some_and(|own| *own == name.as_str())
+        slice.meta().labels.get(SERVICE_NAME).is_some_and(|label| *label == name.as_str())
     })
 }
 
@@ -415,7 +421,7 @@ fn is_headless(service: &Object) -> bool {
     service.get::<Service>().is_some_and(|service| service.spec.cluster_ip == "None")
 }
 
-fn addresses_of(service: &Object) -> Vec<Ipv4Addr> {
+fn cluster_ips(service: &Object) -> Vec<Ipv4Addr> {
     let Some(service) = service.get::<Service>() else { return Vec::new() };
     let spec = &service.spec;
     let ips: Vec<Ipv4Addr> = spec.cluster_ips.iter().filter_map(|ip| ip.parse().ok()).collect();

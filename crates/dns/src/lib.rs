@@ -11,14 +11,14 @@
 mod corefile;
 mod kubernetes;
 mod message;
-mod outside;
 mod resolver;
 mod server;
 pub mod tools;
+mod upstream;
 
 pub use corefile::{Corefile, KUBEADM};
 pub use kubernetes::View;
-pub use message::{Answer, Code, Data, Kind, Question, Record};
-pub use outside::outside;
-pub use resolver::{Ask, Found, Resolver};
+pub use message::{Code, Data, DnsResponse, Kind, Question, Record};
+pub use resolver::{LookupResult, QueryFn, Resolver};
 pub use server::Server;
+pub use upstream::outside;

@@ -46,7 +46,10 @@ const KINDS: [(Kind, &str); 10] = [
 impl Kind {
     /// Parses a type name, ignoring case.
     pub fn parse(name: &str) -> Option<Self> {
-        KINDS.iter().find(|(_, own)| own.eq_ignore_ascii_case(name)).map(|(kind, _)| *kind)
+        KINDS
+            .iter()
+            .find(|(_, mnemonic)| mnemonic.eq_ignore_ascii_case(name))
+            .map(|(kind, _)| *kind)
     }
 }
 
@@ -68,12 +71,12 @@ pub struct Question {
 impl Question {
     /// Creates a question, treating `name` as fully qualified.
     pub fn new(name: &str, kind: Kind) -> Self {
-        Self { name: absolute(name), kind }
+        Self { name: fqdn(name), kind }
     }
 }
 
 /// Lowercases a name and appends the trailing dot if it is missing.
-pub(super) fn absolute(name: &str) -> Str {
+pub(super) fn fqdn(name: &str) -> Str {
     let mut name = name.to_ascii_lowercase();
     if !name.ends_with('.') {
         name.push('.');
@@ -88,13 +91,13 @@ pub(super) fn is_within(name: &str, zone: &str) -> bool {
 }
 
 /// Returns the `in-addr.arpa` name of an IP.
-pub fn reverse(ip: Ipv4Addr) -> String {
+pub fn reverse_name(ip: Ipv4Addr) -> String {
     let [a, b, c, d] = ip.octets();
     format!("{d}.{c}.{b}.{a}.in-addr.arpa")
 }
 
 /// Parses an `in-addr.arpa` name into its IP.
-pub(super) fn reversed(name: &str) -> Option<Ipv4Addr> {
+pub(super) fn parse_reverse_name(name: &str) -> Option<Ipv4Addr> {
     let mut parts: Vec<&str> = name.strip_suffix(".in-addr.arpa.")?.split('.').collect();
     parts.reverse();
     parts.join(".").parse().ok()
@@ -127,7 +130,7 @@ impl fmt::Display for Code {
 
 /// A DNS response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Answer {
+pub struct DnsResponse {
     pub code: Code,
     /// The answer section.
     pub answer: Vec<Record>,
@@ -137,7 +140,7 @@ pub struct Answer {
     pub additional: Vec<Record>,
 }
 
-impl Answer {
+impl DnsResponse {
     /// Creates a response without records.
     pub fn empty(code: Code) -> Self {
         Self { code, ..Self::default() }

@@ -5,11 +5,11 @@
 use std::fmt;
 use std::net::Ipv4Addr;
 
-use super::message::{Answer, Code, Kind, Question};
+use super::message::{Code, DnsResponse, Kind, Question};
 use orrery_api::Str;
 
 /// A callback that sends a query to the server; returns `None` on timeout.
-pub type Ask<'a> = &'a mut dyn FnMut(&Question) -> Option<Answer>;
+pub type QueryFn<'a> = &'a mut dyn FnMut(&Question) -> Option<DnsResponse>;
 
 /// A parsed `/etc/resolv.conf`.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -24,7 +24,7 @@ pub struct Resolver {
 
 /// The result of a host lookup.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Found {
+pub enum LookupResult {
     /// The canonical name and its addresses.
     Addresses(Str, Vec<Ipv4Addr>),
     /// The name does not exist or has no address.
@@ -38,15 +38,15 @@ impl Resolver {
     pub fn parse(text: &str) -> Self {
         let mut resolver = Self { ndots: 1, ..Self::default() };
         for line in text.lines() {
-            let mut words = line.split_whitespace();
-            match words.next() {
+            let mut tokens = line.split_whitespace();
+            match tokens.next() {
                 Some("nameserver") => {
-                    let ip = words.next().and_then(|ip| ip.parse::<Ipv4Addr>().ok());
+                    let ip = tokens.next().and_then(|ip| ip.parse::<Ipv4Addr>().ok());
                     resolver.servers.extend(ip);
                 }
-                Some("search") => resolver.search = words.map(Into::into).collect(),
+                Some("search") => resolver.search = tokens.map(Into::into).collect(),
                 Some("options") => {
-                    let mut ndots = words.filter_map(|option| option.strip_prefix("ndots:"));
+                    let mut ndots = tokens.filter_map(|option| option.strip_prefix("ndots:"));
                     resolver.ndots = ndots.next_back().and_then(|n| n.parse().ok()).unwrap_or(1);
                 }
                 _ => {}
@@ -65,27 +65,30 @@ impl Resolver {
             domain => format!("{name}.{domain}"),
         });
         let mut candidates: Vec<String> = searched.collect();
-        let is_full = name.matches('.').count() >= self.ndots;
-        candidates.insert(if is_full { 0 } else { candidates.len() }, name.to_owned());
+        let absolute_first = name.matches('.').count() >= self.ndots;
+        candidates.insert(if absolute_first { 0 } else { candidates.len() }, name.to_owned());
         candidates
     }
 
     /// Resolves `name` to IPv4 addresses through the search list, like `getaddrinfo`.
-    pub fn find(&self, name: &str, ask: Ask) -> Found {
+    pub fn find(&self, name: &str, query: QueryFn) -> LookupResult {
         if let Ok(ip) = name.parse() {
-            return Found::Addresses(name.into(), vec![ip]);
+            return LookupResult::Addresses(name.into(), vec![ip]);
         }
-        let mut is_answered = false;
+        let mut got_response = false;
         for candidate in self.candidates(name) {
-            let Some(answer) = ask(&Question::new(&candidate, Kind::A)) else { continue };
-            is_answered |= matches!(answer.code, Code::NoError | Code::NxDomain);
-            let addresses: Vec<_> = answer.addresses().collect();
+            let Some(response) = query(&Question::new(&candidate, Kind::A)) else { continue };
+            got_response |= matches!(response.code, Code::NoError | Code::NxDomain);
+            let addresses: Vec<_> = response.addresses().collect();
             if let Some((name, _)) = addresses.first() {
                 let name = Str::from(name.trim_end_matches('.'));
-                return Found::Addresses(name, addresses.iter().map(|(_, ip)| *ip).collect());
+                return LookupResult::Addresses(
+                    name,
+                    addresses.iter().map(|(_, ip)| *ip).collect(),
+                );
             }
         }
-        if is_answered { Found::Nothing } else { Found::NoAnswer }
+        if got_response { LookupResult::Nothing } else { LookupResult::NoAnswer }
     }
 }
 

@@ -65,7 +65,7 @@ pub struct State<V: StoredValue> {
     /// The index of the last applied entry.
     pub applied: u64,
     /// Nonzero after simulated disk corruption, so that memoized results are not shared.
-    pub(super) altered: u64,
+    pub(super) corruption_nonce: u64,
 }
 
 /// The outcome of applying a command.
@@ -102,7 +102,7 @@ impl<V: StoredValue> Proposal<V> {
     /// Applies the command to `state` as entry `index`. The outcome is memoized across members that
     /// apply the same entry to the same state.
     pub fn apply(&self, state: &State<V>, index: u64, members: u32) -> Arc<Applied<V>> {
-        self.0.memo.follow(state.applied ^ state.altered, members, || {
+        self.0.memo.follow(state.applied ^ state.corruption_nonce, members, || {
             let mut state = state.clone();
             state.applied = index;
             Arc::new(state.run(&self.0.command))
@@ -124,7 +124,7 @@ impl<V: StoredValue> State<V> {
             alarms: Arc::default(),
             membership: Arc::default(),
             applied: 0,
-            altered: 0,
+            corruption_nonce: 0,
         }
     }
 
@@ -150,14 +150,14 @@ impl<V: StoredValue> State<V> {
                 None => (Err(Error::LeaseNotFound), none),
                 Some(keys) => (Ok(Reply::Revoked), self.store.delete_keys(&keys)),
             },
-            other => (self.run_unseen(other), none),
+            other => (self.run_without_events(other), none),
         };
         events.iter().for_each(|event| self.lessor.observe(event));
         Applied { state: self, result, events }
     }
 
     /// Applies a command that changes no key.
-    fn run_unseen(&mut self, command: &Command<V>) -> Result<Reply<V>, Error> {
+    fn run_without_events(&mut self, command: &Command<V>) -> Result<Reply<V>, Error> {
         match command {
             Command::Compact(revision) => {
                 self.store.compact(*revision).map(|()| Reply::Compacted).map_err(Error::Range)
@@ -173,14 +173,14 @@ impl<V: StoredValue> State<V> {
                 Arc::make_mut(&mut self.alarms).insert(*alarm);
                 Ok(Reply::Alarms(vec![*alarm]))
             }
-            Command::Disarm(wanted) => {
+            Command::Disarm(requested) => {
                 let alarms = Arc::make_mut(&mut self.alarms);
-                let raised = wanted.iter().copied().filter(|alarm| alarms.remove(alarm));
+                let raised = requested.iter().copied().filter(|alarm| alarms.remove(alarm));
                 Ok(Reply::Alarms(raised.collect()))
             }
             Command::Publish { id, name, client_urls } => {
                 Arc::make_mut(&mut self.membership).publish(*id, name, client_urls);
-                Ok(self.members(None))
+                Ok(self.members_reply(None))
             }
             Command::Member(change) => {
                 self.membership.check(change)?;
@@ -193,29 +193,29 @@ impl<V: StoredValue> State<V> {
     /// Applies an already validated membership change.
     pub(super) fn change_members(&mut self, change: &MemberChange) -> Reply<V> {
         Arc::make_mut(&mut self.membership).apply(change);
-        self.members(matches!(change, MemberChange::Add(_)).then(|| change.id()))
+        self.members_reply(matches!(change, MemberChange::Add(_)).then(|| change.id()))
     }
 
     /// Builds the member list reply.
-    pub(super) fn members(&self, added: Option<u64>) -> Reply<V> {
+    pub(super) fn members_reply(&self, added: Option<u64>) -> Reply<V> {
         Reply::Members { members: self.membership.iter().cloned().collect(), added }
     }
 
     /// Rejects commands that an active alarm forbids. Models applierV3Capped and applierV3Corrupt.
     fn check_alarms(&self, command: &Command<V>) -> Result<(), Error> {
         let adds = match command {
-            Command::Txn(txn) => txn.adds(),
+            Command::Txn(txn) => txn.has_puts(),
             Command::LeaseGrant { .. } => true,
             _ => false,
         };
-        let asks = matches!(
+        let is_client_request = matches!(
             command,
             Command::Txn(_)
                 | Command::LeaseGrant { .. }
                 | Command::LeaseRevoke { .. }
                 | Command::Compact(_)
         );
-        if asks && self.is_raised(AlarmKind::Corrupt) {
+        if is_client_request && self.is_raised(AlarmKind::Corrupt) {
             return Err(Error::Corrupt);
         }
         if adds && self.is_raised(AlarmKind::NoSpace) {
@@ -227,8 +227,8 @@ impl<V: StoredValue> State<V> {
     fn check_leases(&self, txn: &Txn<V>) -> Result<(), Error> {
         let ops = txn.success.iter().chain(&txn.failure);
         let mut leases = ops.map(Op::lease).filter(|lease| *lease != 0);
-        let known = leases.all(|lease| self.lessor.exists(lease));
-        known.then_some(()).ok_or(Error::LeaseNotFound)
+        let all_exist = leases.all(|lease| self.lessor.exists(lease));
+        all_exist.then_some(()).ok_or(Error::LeaseNotFound)
     }
 }
 

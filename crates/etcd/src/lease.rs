@@ -71,8 +71,8 @@ impl Lessor {
 
     /// Returns each lease's expiry as `now` plus its full TTL plus `extension`. A new leader uses
     /// this because it cannot know the remaining TTLs. Models Lessor.Promote.
-    pub fn expiries(&self, now: Time, more: Duration) -> impl Iterator<Item = (i64, Time)> {
-        let expiry = move |lease: &Lease| now + Duration::from_secs(lease.ttl_secs) + more;
+    pub fn expiries(&self, now: Time, extension: Duration) -> impl Iterator<Item = (i64, Time)> {
+        let expiry = move |lease: &Lease| now + Duration::from_secs(lease.ttl_secs) + extension;
         self.leases.iter().map(move |(id, lease)| (*id, expiry(lease)))
     }
 

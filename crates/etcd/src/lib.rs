@@ -26,6 +26,6 @@ pub use member::{
 };
 pub use membership::{MemberChange, MemberInfo, Membership};
 pub use orrery_raft as raft;
-pub use record::{KeyChange, Record, Told};
+pub use record::{KeyChange, Record, RecordWatermark};
 pub use snapshot::{Backup, BackupError, BackupStatus};
 pub use tuning::{Tuning, TuningError};

@@ -83,8 +83,8 @@ impl MemberChange {
 
 impl Membership {
     /// Creates the membership of a new cluster.
-    pub fn of(founders: &[Arc<MemberInfo>]) -> Self {
-        let members = founders.iter().map(|member| (member.id, member.clone())).collect();
+    pub fn of(initial_members: &[Arc<MemberInfo>]) -> Self {
+        let members = initial_members.iter().map(|member| (member.id, member.clone())).collect();
         Self { members, removed: VecMap::new() }
     }
 
@@ -127,8 +127,8 @@ impl Membership {
 
     /// Validates a change. Models ValidateConfigurationChange.
     pub fn check(&self, change: &MemberChange) -> Result<(), Error> {
-        let known = |id| self.members.get(&id).ok_or(Error::MemberNotFound);
-        let taken = |id: u64, urls: &[Text]| {
+        let existing = |id| self.members.get(&id).ok_or(Error::MemberNotFound);
+        let check_urls_unused = |id: u64, urls: &[Text]| {
             let mut others = self.iter().filter(|member| member.id != id);
             let is_taken = others.any(|other| other.peer_urls.iter().any(|url| urls.contains(url)));
             if is_taken { Err(Error::PeerUrlExists) } else { Ok(()) }
@@ -138,19 +138,19 @@ impl Membership {
                 if self.members.contains_key(&member.id) || self.is_removed(member.id) {
                     return Err(Error::MemberExists);
                 }
-                taken(member.id, &member.peer_urls)?;
+                check_urls_unused(member.id, &member.peer_urls)?;
                 let learners = self.iter().filter(|member| member.is_learner).count();
                 match member.is_learner && learners >= LEARNERS_MAX {
                     true => Err(Error::TooManyLearners),
                     false => Ok(()),
                 }
             }
-            MemberChange::Promote(id) if known(*id)?.is_learner => Ok(()),
+            MemberChange::Promote(id) if existing(*id)?.is_learner => Ok(()),
             MemberChange::Promote(_) => Err(Error::NotLearner),
-            MemberChange::Remove(id) => known(*id).map(drop),
+            MemberChange::Remove(id) => existing(*id).map(drop),
             MemberChange::Update { id, peer_urls, .. } => {
-                known(*id)?;
-                taken(*id, peer_urls)
+                existing(*id)?;
+                check_urls_unused(*id, peer_urls)
             }
         }
     }
@@ -243,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn changes_that_cannot_be_made_are_refused() {
+    fn invalid_changes_are_rejected() {
         let two = [member(1, "a", false), member(2, "b", true)];
         let add = |id, is_learner| MemberChange::Add(member(id, "", is_learner));
         check(&two, add(3, false), Ok(()));
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_are_never_given_twice() {
+    fn ids_are_never_reused() {
         let mut membership = Membership::of(&[member(1, "a", false), member(2, "b", false)]);
         membership.apply(&MemberChange::Remove(2));
         assert_eq!(membership.next_id(), 3);
@@ -267,7 +267,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quorum_of_members_that_have_started_is_kept() {
+    fn changes_keep_a_quorum_of_started_members() {
         let of = |names: &[&str]| {
             let members = (1..).zip(names).map(|(id, name)| member(id, name, false));
             Membership::of(&members.collect::<Vec<_>>())

@@ -41,14 +41,14 @@ pub enum Record {
 /// The highest revision and index recorded so far. Shared by all members, so that only the first to
 /// apply an entry records it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Told {
+pub struct RecordWatermark {
     /// The last recorded store revision.
     pub revision: u64,
     /// The last recorded log index.
     pub index: u64,
 }
 
-impl Default for Told {
+impl Default for RecordWatermark {
     /// Starts at revision 1, like an empty store.
     fn default() -> Self {
         Self { revision: 1, index: 0 }
@@ -86,7 +86,7 @@ impl Record {
                 hash.u64(*index);
             }
             Self::Said(line) => hash.str(&line.to_string()),
-            Self::Exited { member, why } => hash.u64(*member << 8 | *why as u64),
+            Self::Exited { member, why: reason } => hash.u64(*member << 8 | *reason as u64),
         }
     }
 }

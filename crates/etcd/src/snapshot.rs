@@ -51,13 +51,19 @@ impl<V: StoredValue> Backup<V> {
 
     /// Returns a copy with simulated disk corruption.
     #[must_use]
-    pub fn altered(&self) -> Self {
+    pub fn corrupted(&self) -> Self {
         let mut state = self.state.clone();
         if !state.store.corrupt() {
             // The store has no key to corrupt, so the hash is corrupted instead.
             return Self { hash: !self.hash, ..self.clone() };
         }
         Self { state, ..self.clone() }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `corrupted`")]
+    pub fn altered(&self) -> Self {
+        self.corrupted()
     }
 
     pub fn status(&self) -> BackupStatus {

@@ -114,14 +114,14 @@ impl Settings {
 /// Formats the non-default flags in script syntax, each preceded by a space.
 impl fmt::Display for Tuning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let usual = Self::default();
-        let mut millis = |name: &str, value: u32, usual: u32| {
-            if value == usual { Ok(()) } else { write!(f, " {name}={value}ms") }
+        let defaults = Self::default();
+        let mut millis = |name: &str, value: u32, defaults: u32| {
+            if value == defaults { Ok(()) } else { write!(f, " {name}={value}ms") }
         };
-        millis("heartbeat", self.heartbeat_ms, usual.heartbeat_ms)?;
-        millis("election", self.election_ms, usual.election_ms)?;
-        millis("spread", self.spread_ms, usual.spread_ms)?;
-        millis("corrupt-check", self.corrupt_check_ms, usual.corrupt_check_ms)?;
+        millis("heartbeat", self.heartbeat_ms, defaults.heartbeat_ms)?;
+        millis("election", self.election_ms, defaults.election_ms)?;
+        millis("spread", self.spread_ms, defaults.spread_ms)?;
+        millis("corrupt-check", self.corrupt_check_ms, defaults.corrupt_check_ms)?;
         if !self.pre_vote {
             f.write_str(" pre-vote=false")?;
         }
@@ -131,7 +131,7 @@ impl fmt::Display for Tuning {
         if self.single_entries {
             f.write_str(" single-entries=true")?;
         }
-        if self.snapshot_count != usual.snapshot_count {
+        if self.snapshot_count != defaults.snapshot_count {
             write!(f, " snapshot-count={}", self.snapshot_count)?;
         }
         Ok(())
@@ -164,11 +164,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn flags_that_cannot_work_are_refused_in_the_words_of_etcd() {
+    fn invalid_flags_are_rejected_with_etcd_messages() {
         let check = |heartbeat_ms, election_ms, expected: &str| {
             let tuning = Tuning { heartbeat_ms, election_ms, ..Tuning::default() };
-            let told = tuning.check().err().map(|error| error.to_string()).unwrap_or_default();
-            assert_eq!(told, expected);
+            let message = tuning.check().err().map(|error| error.to_string()).unwrap_or_default();
+            assert_eq!(message, expected);
         };
         check(100, 1000, "");
         check(200, 1000, "");
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_flags_are_the_usual_settings() {
+    fn default_flags_match_default_settings() {
         assert_eq!(Settings::default().tuned(&Tuning::default()), Settings::default());
         assert_eq!(Tuning::default().to_string(), "");
     }

@@ -23,12 +23,12 @@ struct Watcher {
     /// The first revision not yet delivered.
     next: u64,
     /// The time of the last notification.
-    told: Time,
+    last_notified: Time,
 }
 
 /// A pending message to one watcher.
 #[derive(Clone, Debug)]
-pub struct Notice<V: StoredValue> {
+pub struct WatchNotification<V: StoredValue> {
     pub client: Address,
     /// The watch ID.
     pub id: u32,
@@ -44,15 +44,15 @@ impl WatchHub {
         (range, options): (KeyRange, WatchOptions),
         from: u64,
         (now, store): (Time, &Store<V>),
-    ) -> Option<Notice<V>> {
+    ) -> Option<WatchNotification<V>> {
         let next = if from == 0 { store.revision() + 1 } else { from };
-        let mut watcher = Watcher { client, id, range, options, next, told: now };
-        let notice = watcher.catch_up(now, store);
-        let failed = notice.as_ref().is_some_and(|notice| notice.events.is_err());
+        let mut watcher = Watcher { client, id, range, options, next, last_notified: now };
+        let notification = watcher.catch_up(now, store);
+        let failed = notification.as_ref().is_some_and(|notification| notification.events.is_err());
         if !failed {
             self.watchers.push(watcher);
         }
-        notice
+        notification
     }
 
     /// Cancels one watch.
@@ -66,42 +66,52 @@ impl WatchHub {
     }
 
     /// Syncs all watchers to the store's current revision and returns their notifications.
-    pub fn notices<V: StoredValue>(&mut self, now: Time, store: &Store<V>) -> Vec<Notice<V>> {
-        let mut notices = Vec::new();
+    pub fn notifications<V: StoredValue>(
+        &mut self,
+        now: Time,
+        store: &Store<V>,
+    ) -> Vec<WatchNotification<V>> {
+        let mut notifications = Vec::new();
         self.watchers.retain_mut(|watcher| {
-            let notice = watcher.catch_up(now, store);
-            let failed = notice.as_ref().is_some_and(|notice| notice.events.is_err());
-            notices.extend(notice);
+            let notification = watcher.catch_up(now, store);
+            let failed =
+                notification.as_ref().is_some_and(|notification| notification.events.is_err());
+            notifications.extend(notification);
             !failed
         });
-        notices
+        notifications
     }
 
     /// Returns progress notifications for watchers that opted in and were idle for `interval`.
     pub fn progress<V: StoredValue>(
         &mut self,
         now: Time,
-        silence: Duration,
+        interval: Duration,
         revision: u64,
-    ) -> Vec<Notice<V>> {
+    ) -> Vec<WatchNotification<V>> {
         let is_due = |w: &&mut Watcher| {
-            w.options.progress_notify && now.since(w.told) >= silence && w.next == revision + 1
+            w.options.progress_notify
+                && now.since(w.last_notified) >= interval
+                && w.next == revision + 1
         };
         self.watchers.iter_mut().filter(is_due).map(|watcher| watcher.bookmark(now)).collect()
     }
 
     /// Cancels the watches that require a leader.
-    pub fn leaderless<V: StoredValue>(&mut self, compacted: u64) -> Vec<Notice<V>> {
-        let (gone, kept) = std::mem::take(&mut self.watchers)
+    pub fn cancel_requiring_leader<V: StoredValue>(
+        &mut self,
+        compacted: u64,
+    ) -> Vec<WatchNotification<V>> {
+        let (canceled, kept) = std::mem::take(&mut self.watchers)
             .into_iter()
             .partition(|watcher| watcher.options.requires_leader);
         self.watchers = kept;
-        let ended = |Watcher { client, id, .. }| Notice {
+        let ended = |Watcher { client, id, .. }| WatchNotification {
             client,
             id,
             events: Err(Cancelled { error: Error::NoLeader, compacted }),
         };
-        Vec::into_iter(gone).map(ended).collect()
+        Vec::into_iter(canceled).map(ended).collect()
     }
 
     /// Returns a progress notification for one watcher, if it is synced.
@@ -111,7 +121,7 @@ impl WatchHub {
         client: Address,
         id: u32,
         revision: u64,
-    ) -> Option<Notice<V>> {
+    ) -> Option<WatchNotification<V>> {
         let mut watchers = self.watchers.iter_mut();
         let watcher = watchers.find(|watcher| (watcher.client, watcher.id) == (client, id))?;
         (watcher.next == revision + 1).then(|| watcher.bookmark(now))
@@ -119,7 +129,11 @@ impl WatchHub {
 }
 
 impl Watcher {
-    fn catch_up<V: StoredValue>(&mut self, now: Time, store: &Store<V>) -> Option<Notice<V>> {
+    fn catch_up<V: StoredValue>(
+        &mut self,
+        now: Time,
+        store: &Store<V>,
+    ) -> Option<WatchNotification<V>> {
         if self.next > store.revision() {
             return None;
         }
@@ -136,18 +150,18 @@ impl Watcher {
                 return None;
             }
         };
-        (self.next, self.told) = (next, now);
-        Some(Notice { client: self.client, id: self.id, events })
+        (self.next, self.last_notified) = (next, now);
+        Some(WatchNotification { client: self.client, id: self.id, events })
     }
 
     /// Builds a progress notification: no events, only the delivered revision.
-    fn bookmark<V: StoredValue>(&mut self, now: Time) -> Notice<V> {
-        self.told = now;
+    fn bookmark<V: StoredValue>(&mut self, now: Time) -> WatchNotification<V> {
+        self.last_notified = now;
         let events = Ok(Events { events: EventList::default(), revision: self.next - 1 });
-        Notice { client: self.client, id: self.id, events }
+        WatchNotification { client: self.client, id: self.id, events }
     }
 
-    fn wants<V: StoredValue>(&self, event: &Event<V>) -> bool {
+    fn matches<V: StoredValue>(&self, event: &Event<V>) -> bool {
         let filtered = match event.now {
             Some(_) => self.options.no_put,
             None => self.options.no_delete,
@@ -167,13 +181,17 @@ impl Watcher {
         // Fast path: a single new revision whose events all match reuses its event list.
         if !begins_at_compacted
             && let (Some(only), None) = (revisions.next(), revisions.next())
-            && only.iter().all(|event| self.wants(event))
+            && only.iter().all(|event| self.matches(event))
         {
             return Ok(Some(only.clone()));
         }
-        let survivors = if begins_at_compacted { store.survivors(&self.range) } else { Vec::new() };
+        let survivors = if begins_at_compacted {
+            store.compacted_revision_events(&self.range)
+        } else {
+            Vec::new()
+        };
         let all = store.since(from)?.flat_map(|events| events.iter().cloned());
-        let events: Vec<_> = survivors.into_iter().chain(all).filter(|e| self.wants(e)).collect();
+        let events: Vec<_> = survivors.into_iter().chain(all).filter(|e| self.matches(e)).collect();
         Ok((!events.is_empty()).then(|| events.into()))
     }
 }
@@ -202,14 +220,14 @@ mod tests {
         from: u64,
         options: WatchOptions,
     ) -> Option<Result<Vec<u64>, Cancelled>> {
-        let what = (KeyRange::prefix("a/"), options);
-        let notice =
-            WatchHub::default().add((CLIENT, 1), what, from, (Time::from_secs(1), store))?;
-        Some(notice.events.map(|events| events.events.iter().map(|e| e.revision).collect()))
+        let spec = (KeyRange::prefix("a/"), options);
+        let notification =
+            WatchHub::default().add((CLIENT, 1), spec, from, (Time::from_secs(1), store))?;
+        Some(notification.events.map(|events| events.events.iter().map(|e| e.revision).collect()))
     }
 
     #[test]
-    fn a_watch_begins_where_it_is_told_and_hears_what_it_wants() {
+    fn watch_honors_start_revision_and_filters() {
         let (mut store, all) = (store(4), WatchOptions::default());
         assert_eq!(watch(&store, 0, all), None);
         assert_eq!(watch(&store, 4, all), Some(Ok(vec![4, 5, 6])));
@@ -223,23 +241,23 @@ mod tests {
     }
 
     #[test]
-    fn ten_thousand_keys_are_caught_up_with_in_one_pass() {
-        let told = watch(&store(10_000), 1, WatchOptions::default()).unwrap().unwrap();
-        assert_eq!(told.len(), 10_001);
-        assert!(told.is_sorted_by(|a, b| a < b));
+    fn watcher_catches_up_on_ten_thousand_keys_in_one_pass() {
+        let revisions = watch(&store(10_000), 1, WatchOptions::default()).unwrap().unwrap();
+        assert_eq!(revisions.len(), 10_001);
+        assert!(revisions.is_sorted_by(|a, b| a < b));
     }
 
     #[test]
-    fn silence_is_broken_by_progress() {
+    fn idle_watchers_get_progress_notifications() {
         let (mut hub, store, now) = (WatchHub::default(), store(1), Time::from_secs(1));
         let notify = WatchOptions { progress_notify: true, ..WatchOptions::default() };
         for (id, options) in [(1, notify), (2, WatchOptions::default())] {
             hub.add((CLIENT, id), (KeyRange::prefix("b"), options), 0, (now, &store));
         }
-        let silence = Duration::from_secs(600);
-        let mut due = |at| hub.progress::<String>(at, silence, 3).len();
-        assert_eq!([due(now), due(now + silence), due(now + silence)], [0, 1, 0]);
-        let notice = hub.progress_of::<String>(now, CLIENT, 2, 3).unwrap();
-        assert_eq!(notice.events.unwrap().revision, 3);
+        let interval = Duration::from_secs(600);
+        let mut due = |at| hub.progress::<String>(at, interval, 3).len();
+        assert_eq!([due(now), due(now + interval), due(now + interval)], [0, 1, 0]);
+        let notification = hub.progress_of::<String>(now, CLIENT, 2, 3).unwrap();
+        assert_eq!(notification.events.unwrap().revision, 3);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::command::{Command, Format};
 use super::json::{self, Json};
-use super::script::{Ctx, Flow, Header, Next, unexpected};
+use super::replay::{Flow, Header, Next, StepContext, unexpected};
 use super::{fields, print};
 use orrery_etcd::rpc::{Reply, Request};
 use orrery_etcd::{Alarm, AlarmKind};
@@ -15,22 +15,22 @@ pub const LIST: Command =
 pub const DISARM: Command =
     Command { program: "etcdctl", path: "alarm disarm", flags: &[], step: disarm };
 
-fn list(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn list(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let (header, reply) = ctx.call(Request::Alarms)?;
     let Reply::Alarms(alarms) = reply else { return unexpected() };
     show(ctx, &header, &alarms)
 }
 
-fn disarm(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn disarm(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let (_, reply) = ctx.call(Request::Alarms)?;
     let Reply::Alarms(alarms) = reply else { return unexpected() };
     let (header, reply) = ctx.call(Request::Disarm(alarms))?;
-    let Reply::Alarms(taken) = reply else { return unexpected() };
-    show(ctx, &header, &taken)
+    let Reply::Alarms(disarmed) = reply else { return unexpected() };
+    show(ctx, &header, &disarmed)
 }
 
-fn show(ctx: &mut Ctx<'_>, header: &Header, alarms: &[Alarm]) -> Flow<Next> {
-    print::no_table(ctx)?;
+fn show(ctx: &mut StepContext<'_>, header: &Header, alarms: &[Alarm]) -> Flow<Next> {
+    print::reject_table(ctx)?;
     match ctx.env.format {
         Format::Json => {
             let number = |kind| if kind == AlarmKind::NoSpace { 1 } else { 2 };
@@ -44,10 +44,10 @@ fn show(ctx: &mut Ctx<'_>, header: &Header, alarms: &[Alarm]) -> Flow<Next> {
             ctx.print(fields::header(ctx, header));
             for alarm in alarms {
                 let member = fields::id(ctx, "MemberID", alarm.member);
-                ctx.say(member + &fields::field("AlarmType", alarm.kind.name()));
+                ctx.println(member + &fields::field("AlarmType", alarm.kind.name()));
             }
         }
-        _ => alarms.iter().for_each(|alarm| ctx.say(alarm)),
+        _ => alarms.iter().for_each(|alarm| ctx.println(alarm)),
     }
     Ok(Next::Exit(0))
 }

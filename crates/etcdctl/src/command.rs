@@ -3,13 +3,13 @@
 //! Models github.com/spf13/cobra as etcdctl and etcdutl use it. Invariant: a command line is parsed
 //! only with its own command's flag table.
 
-use super::script::{Ctx, Endpoint, Env, Flow, Next, bad_args, exit};
+use super::replay::{CommandEnv, Endpoint, Flow, Next, StepContext, bad_args, exit};
 use super::{
-    ENDPOINTS, Start, alarm, compaction, defrag, del, endpoint, get, help, lease, member,
+    ENDPOINTS, ProcessSpec, alarm, compaction, defrag, del, endpoint, get, help, lease, member,
     move_leader, options, put, snapshot, txn, version, watch,
 };
 use orrery_api::quote;
-use orrery_cli_runtime::flags::{self, Flags, Tables};
+use orrery_cli_runtime::flags::{self, FlagTables, Flags};
 
 /// An etcdctl or etcdutl subcommand.
 #[derive(Debug)]
@@ -19,9 +19,9 @@ pub struct Command {
     /// The subcommand path, such as `lease grant`.
     pub path: &'static str,
     /// The command's flags, excluding global ones.
-    pub flags: Tables,
+    pub flags: FlagTables,
     /// The function that runs one step of the command.
-    pub step: fn(&mut Ctx<'_>) -> Flow<Next>,
+    pub step: fn(&mut StepContext<'_>) -> Flow<Next>,
 }
 
 /// All commands, in help order.
@@ -57,7 +57,7 @@ pub const COMMANDS: &[&Command] = &[
 ];
 
 /// Commands that are not simulated; they still make abbreviations ambiguous.
-const OTHERS: [&str; 9] =
+const UNSIMULATED_COMMANDS: [&str; 9] =
     ["auth", "check", "completion", "elect", "help", "lock", "make-mirror", "role", "user"];
 
 /// Maximum number of endpoints tried; more than any cluster has members.
@@ -75,42 +75,44 @@ pub enum Format {
 
 /// A parsed command line.
 #[derive(Clone, Debug)]
-pub enum Found {
+pub enum Invocation {
     /// A command to run, with its environment.
-    Command(&'static Command, Box<Env>),
+    Command(&'static Command, Box<CommandEnv>),
     /// Help text to print.
     Help(String),
 }
 
 /// Resolves and parses a command line. An error is a message and an exit code.
-pub fn find(start: &Start) -> Result<Found, (String, i32)> {
-    let (program, args) = start.words.split_first().expect("a program has a name");
+pub fn parse(start: &ProcessSpec) -> Result<Invocation, (String, i32)> {
+    let (program, args) = start.args.split_first().expect("a program has a name");
     let program = program.rsplit('/').next().unwrap_or_default();
-    let words = flags::words(args, |arg, _| !arg.contains('=') && takes_next(arg));
-    let typed: Vec<&str> = words.iter().map(|&at| args[at].as_str()).collect();
+    let positionals =
+        flags::positional_indices(args, |arg, _| !arg.contains('=') && takes_next(arg));
+    let typed: Vec<&str> = positionals.iter().map(|&at| args[at].as_str()).collect();
     if typed.is_empty() || typed[0] == "help" {
         let typed = typed.get(1..).unwrap_or_default().join(" ");
-        let text = help::of(program, &typed).or_else(|| help::of(program, ""));
-        return Ok(Found::Help(text.unwrap_or_default()));
+        let text = help::render(program, &typed).or_else(|| help::render(program, ""));
+        return Ok(Invocation::Help(text.unwrap_or_default()));
     }
-    let own = || COMMANDS.iter().copied().filter(|command| command.program == program);
-    let names = own().map(|command| command.path).chain(OTHERS);
-    let first = meant(names, typed[0]).unwrap_or(typed[0]);
-    let within = own().filter_map(|command| command.path.strip_prefix(first)?.strip_prefix(' '));
-    let second = typed.get(1).and_then(|typed| meant(within, typed));
+    let commands = || COMMANDS.iter().copied().filter(|command| command.program == program);
+    let names = commands().map(|command| command.path).chain(UNSIMULATED_COMMANDS);
+    let first = match_command(names, typed[0]).unwrap_or(typed[0]);
+    let subcommands =
+        commands().filter_map(|command| command.path.strip_prefix(first)?.strip_prefix(' '));
+    let second = typed.get(1).and_then(|typed| match_command(subcommands, typed));
     let path = second.map_or(first.to_owned(), |second| format!("{first} {second}"));
-    let Some(command) = own().find(|command| command.path == path) else {
-        let is_group = own().any(|command| command.path.split(' ').next() == Some(first));
-        let asks = args.iter().any(|arg| arg == "--help" || arg == "-h");
-        let known = help::of(program, first).filter(|_| is_group || asks);
-        if let Some(text) = known {
+    let Some(command) = commands().find(|command| command.path == path) else {
+        let is_group = commands().any(|command| command.path.split(' ').next() == Some(first));
+        let wants_help = args.iter().any(|arg| arg == "--help" || arg == "-h");
+        let help_text = help::render(program, first).filter(|_| is_group || wants_help);
+        if let Some(text) = help_text {
             // cobra reports an unknown flag before an unknown subcommand.
             let all: Vec<&flags::Flag> = options::GLOBALS.iter().collect();
             return match unknown_flag(args, &all) {
                 Some(flag) => {
                     Err((format!("unknown flag: --{flag}\n{}", text.trim_end()), exit::ERROR))
                 }
-                None => Ok(Found::Help(text)),
+                None => Ok(Invocation::Help(text)),
             };
         }
         let unknown = quote(typed[0]);
@@ -118,35 +120,35 @@ pub fn find(start: &Start) -> Result<Found, (String, i32)> {
         return Err((text, exit::ERROR));
     };
     let count = command.path.split(' ').count();
-    let is_path = |at: &usize| words[..count].contains(at);
+    let is_path = |at: &usize| positionals[..count].contains(at);
     let rest: Vec<String> =
         (0..args.len()).filter(|at| !is_path(at)).map(|at| args[at].clone()).collect();
-    let usage = || help::of(program, command.path).unwrap_or_default();
+    let usage = || help::render(program, command.path).unwrap_or_default();
     let failed = |error: String| (format!("{error}\n{}", usage().trim_end()), exit::ERROR);
     let parsed = flags::parse_for(&rest, command.flags, options::GLOBALS).map_err(failed)?;
     if parsed.flags.is_on("help") {
-        return Ok(Found::Help(usage()));
+        return Ok(Invocation::Help(usage()));
     }
-    Ok(Found::Command(command, Box::new(env(start, parsed.flags, parsed.args)?)))
+    Ok(Invocation::Command(command, Box::new(env(start, parsed.flags, parsed.args)?)))
 }
 
-fn env(start: &Start, flags: Flags, args: Vec<String>) -> Result<Env, (String, i32)> {
+fn env(start: &ProcessSpec, flags: Flags, args: Vec<String>) -> Result<CommandEnv, (String, i32)> {
     let variable = start.variables.get(ENDPOINTS).filter(|value| !value.is_empty());
-    let named = match (flags.is_given("endpoints"), variable) {
+    let endpoint_list = match (flags.is_given("endpoints"), variable) {
         (false, Some(variable)) => variable.to_string(),
         _ => flags.text("endpoints").to_owned(),
     };
     // On a machine the user must present a client certificate; elsewhere one is implied.
-    let shows = |flag: &str, variable: &str| {
+    let is_set = |flag: &str, variable: &str| {
         flags.is_given(flag) || start.variables.get(variable).is_some_and(|value| !value.is_empty())
     };
-    let is_known =
-        !start.needs_certificates || shows("cert", "ETCDCTL_CERT") && shows("key", "ETCDCTL_KEY");
+    let is_authenticated =
+        !start.needs_certificates || is_set("cert", "ETCDCTL_CERT") && is_set("key", "ETCDCTL_KEY");
     let endpoint = |name: &str| Endpoint {
         name: name.to_owned(),
         address: start
             .host
-            .filter(|_| is_known)
+            .filter(|_| is_authenticated)
             .and_then(|here| start.hosts.resolve(name, Some(here))),
     };
     let format = match flags.text("write-out") {
@@ -159,8 +161,8 @@ fn env(start: &Start, flags: Flags, args: Vec<String>) -> Result<Env, (String, i
             return Err((text, exit::BAD_FEATURE));
         }
     };
-    Ok(Env {
-        endpoints: named
+    Ok(CommandEnv {
+        endpoints: endpoint_list
             .split(',')
             .filter(|name| !name.is_empty())
             .take(ENDPOINTS_MAX)
@@ -172,7 +174,7 @@ fn env(start: &Start, flags: Flags, args: Vec<String>) -> Result<Env, (String, i
         args,
         stdin: start.stdin.clone(),
         files: start.files.clone(),
-        copies: start.copies.clone(),
+        snapshots: start.snapshots.clone(),
         hosts: start.hosts.clone(),
     })
 }
@@ -187,11 +189,11 @@ fn alias(name: &str) -> &str {
 
 /// Returns the first segment of `paths` that `typed` matches exactly or as a unique prefix. Models
 /// findNext with EnablePrefixMatching.
-fn meant(paths: impl Iterator<Item = &'static str>, typed: &str) -> Option<&'static str> {
+fn match_command(paths: impl Iterator<Item = &'static str>, typed: &str) -> Option<&'static str> {
     let mut names: Vec<&str> = paths.filter_map(|path| path.split(' ').next()).collect();
     names.dedup();
-    let is_it = |name: &&&str| **name == typed || alias(name) == typed;
-    if let Some(name) = names.iter().find(is_it) {
+    let is_match = |name: &&&str| **name == typed || alias(name) == typed;
+    if let Some(name) = names.iter().find(is_match) {
         return Some(name);
     }
     names.retain(|name| name.starts_with(typed));
@@ -210,25 +212,25 @@ fn takes_next(arg: &str) -> bool {
     let tables = COMMANDS.iter().flat_map(|command| command.flags.iter());
     let mut all = tables.flat_map(|table| table.iter()).chain(options::GLOBALS);
     let name = arg.trim_start_matches('-');
-    let is_it = |flag: &&flags::Flag| {
+    let is_match = |flag: &&flags::Flag| {
         flag.name == name || name.len() == 1 && flag.short == name.chars().next()
     };
-    all.find(is_it).is_some_and(|flag| flag.kind != flags::Kind::Bool)
+    all.find(is_match).is_some_and(|flag| flag.kind != flags::FlagKind::Bool)
 }
 
 /// Returns the subcommands of `program` that may follow `args`.
-pub fn names_within(program: &str, words: &[&str]) -> Vec<String> {
-    let begins = match words.is_empty() {
+pub fn subcommand_names(program: &str, args: &[&str]) -> Vec<String> {
+    let prefix = match args.is_empty() {
         true => String::new(),
-        false => words.join(" ") + " ",
+        false => args.join(" ") + " ",
     };
-    let own = COMMANDS.iter().filter(|command| command.program == program);
-    let rest = own.filter_map(|command| command.path.strip_prefix(begins.as_str()));
+    let commands = COMMANDS.iter().filter(|command| command.program == program);
+    let rest = commands.filter_map(|command| command.path.strip_prefix(prefix.as_str()));
     rest.filter_map(|rest| rest.split(' ').next()).map(str::to_owned).collect()
 }
 
 /// Returns the arguments if there are exactly `count`; otherwise fails with `message`.
-pub fn exactly<'a>(ctx: &Ctx<'a>, count: usize, otherwise: &str) -> Flow<&'a [String]> {
+pub fn exact_args<'a>(ctx: &StepContext<'a>, count: usize, message: &str) -> Flow<&'a [String]> {
     let env = ctx.env;
-    if env.args.len() == count { Ok(&env.args) } else { bad_args(otherwise) }
+    if env.args.len() == count { Ok(&env.args) } else { bad_args(message) }
 }

@@ -8,23 +8,23 @@
 
 use std::sync::Arc;
 
-use super::script::Endpoint;
+use super::replay::Endpoint;
 use orrery_cli_runtime::{Message, Out};
 use orrery_etcd::rpc::Request;
 use orrery_sim::{Address, Duration, Time};
 
 /// The window after the first connection in which others count as simultaneous.
-const TOGETHER: Duration = Duration::from_millis(5);
+const SETTLE_WINDOW: Duration = Duration::from_millis(5);
 
 #[derive(Clone, Debug, Default)]
 pub struct Connections {
-    links: Vec<(Address, Link)>,
+    links: Vec<(Address, ConnectionState)>,
     /// The time from which any open connection may be used; `None` until one opens.
     pub settled: Option<Time>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Link {
+enum ConnectionState {
     /// The `Connect` request with this number is in flight.
     Opening(u32),
     Open,
@@ -34,8 +34,8 @@ enum Link {
 
 impl Connections {
     /// Returns the first connected endpoint, or `None` while an earlier one may still connect.
-    pub fn reached(&self, endpoints: &[Endpoint], now: Time) -> Option<Address> {
-        let is_open = |member: &Address| self.links.contains(&(*member, Link::Open));
+    pub fn pick(&self, endpoints: &[Endpoint], now: Time) -> Option<Address> {
+        let is_open = |member: &Address| self.links.contains(&(*member, ConnectionState::Open));
         let found = endpoints.iter().filter_map(|endpoint| endpoint.address).find(is_open);
         let is_first = found == endpoints.first().and_then(|endpoint| endpoint.address);
         found.filter(|_| is_first || self.settled.is_some_and(|settled| settled <= now))
@@ -44,8 +44,8 @@ impl Connections {
     /// Dials the `endpoints` that have no connection yet, numbering the requests from `next`.
     pub fn connect(&mut self, endpoints: &[Endpoint], next: &mut u32, out: &mut Out) {
         for member in endpoints.iter().filter_map(|endpoint| endpoint.address) {
-            if !self.links.iter().any(|(known, _)| *known == member) {
-                self.links.push((member, Link::Opening(*next)));
+            if !self.links.iter().any(|(address, _)| *address == member) {
+                self.links.push((member, ConnectionState::Opening(*next)));
                 out.send(member, Message::Store(*next, Arc::new(Request::Connect)));
                 *next += 1;
             }
@@ -53,29 +53,29 @@ impl Connections {
     }
 
     /// Handles the response to request `number`. Returns whether it opened a connection.
-    pub fn opened(&mut self, number: u32, now: Time) -> bool {
+    pub fn on_response(&mut self, number: u32, now: Time) -> bool {
         let mut links = self.links.iter_mut();
-        let found = links.find(|(_, link)| *link == Link::Opening(number));
+        let found = links.find(|(_, link)| *link == ConnectionState::Opening(number));
         let Some((_, link)) = found else { return false };
-        *link = Link::Open;
-        self.settled.get_or_insert(now + TOGETHER);
+        *link = ConnectionState::Open;
+        self.settled.get_or_insert(now + SETTLE_WINDOW);
         true
     }
 
     /// Marks a member as unreachable.
-    pub fn lost(&mut self, member: Address) {
-        for (_, link) in self.links.iter_mut().filter(|(known, _)| *known == member) {
-            *link = Link::Lost;
+    pub fn mark_lost(&mut self, member: Address) {
+        for (_, link) in self.links.iter_mut().filter(|(address, _)| *address == member) {
+            *link = ConnectionState::Lost;
         }
     }
 
     /// Returns whether any member is marked unreachable.
     pub fn any_lost(&self) -> bool {
-        self.links.iter().any(|(_, link)| *link == Link::Lost)
+        self.links.iter().any(|(_, link)| *link == ConnectionState::Lost)
     }
 
     /// Allows unreachable members to be redialed.
     pub fn forget_lost(&mut self) {
-        self.links.retain(|(_, link)| *link != Link::Lost);
+        self.links.retain(|(_, link)| *link != ConnectionState::Lost);
     }
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::command::{Command, Format};
 use super::options::{FROM_KEY, PREFIX, REV, VALUE_ONLY};
-use super::print::{self, Parts};
-use super::script::{Ctx, Flow, Header, Next, Stop, bad_args, exit, unexpected};
+use super::print::{self, KvOptions};
+use super::replay::{Flow, Header, Next, StepContext, Stop, bad_args, exit, unexpected};
 use super::{fields, json};
 use orrery_api::{Stored, quote};
 use orrery_cli_runtime::flags::{Flag, Flags};
@@ -31,9 +31,9 @@ pub const COMMAND: Command = Command {
     step,
 };
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let flags = &ctx.env.flags;
-    let range = range_of(&ctx.env.args, flags, "get")?;
+    let range = parse_range(&ctx.env.args, flags, "get")?;
     let (keys_only, count_only) = (flags.is_on("keys-only"), flags.is_on("count-only"));
     if keys_only && count_only {
         let text = "`--keys-only` and `--count-only` cannot be set at the same time, choose one";
@@ -47,11 +47,11 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
             return Err(Stop::Failed(text, exit::BAD_FEATURE));
         }
     };
-    let order = Order::of(flags)?;
+    let order = SortOrder::from_flags(flags)?;
     let (revision, limit) = (flags.int("rev").max(0) as u64, flags.int("limit").max(0) as usize);
     // Sorting must precede the limit, so a sorted read fetches every key.
-    let asked = if order.is_plain() { limit } else { 0 };
-    let request = Request::Range { range, revision, limit: asked, serializable };
+    let request_limit = if order.is_default() { limit } else { 0 };
+    let request = Request::Range { range, revision, limit: request_limit, serializable };
     let (header, reply) = ctx.call(request)?;
     let Reply::Ranged(found) = reply else { return unexpected() };
     if count_only && ctx.env.format != Format::Fields {
@@ -62,12 +62,12 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
         return bad_args("print-value-only is only for `--write-out=simple`");
     }
     let found = order.sort(found, limit);
-    let parts = Parts { keys_only, value_only, hex: flags.is_on("hex") };
+    let parts = KvOptions { keys_only, value_only, hex: flags.is_on("hex") };
     show(ctx, &header, &found, parts, count_only)
 }
 
 /// Parses the key range from the arguments and flags.
-pub fn range_of(args: &[String], flags: &Flags, command: &str) -> Flow<KeyRange> {
+pub fn parse_range(args: &[String], flags: &Flags, command: &str) -> Flow<KeyRange> {
     let Some((key, rest)) = args.split_first() else {
         return bad_args(format!(
             "{command} command needs one argument as key and an optional argument as range_end"
@@ -91,24 +91,24 @@ pub fn range_of(args: &[String], flags: &Flags, command: &str) -> Flow<KeyRange>
 }
 
 fn show(
-    ctx: &mut Ctx<'_>,
+    ctx: &mut StepContext<'_>,
     header: &Header,
     found: &Ranged<Stored>,
-    parts: Parts,
+    parts: KvOptions,
     count_only: bool,
 ) -> Flow<Next> {
-    print::no_table(ctx)?;
+    print::reject_table(ctx)?;
     let kvs = if count_only { &[] } else { found.kvs.as_slice() };
     match ctx.env.format {
         Format::Json => {
             let kvs: Vec<String> = kvs.iter().map(|kv| json::kv(kv, parts.keys_only)).collect();
-            let answer = json::with_header(header).list("kvs", &kvs).some("more", found.more);
-            ctx.print(answer.some("count", found.count).line());
+            let output = json::with_header(header).list("kvs", &kvs).nonzero("more", found.more);
+            ctx.print(output.nonzero("count", found.count).line());
         }
         Format::Fields => {
             let kvs = kvs.to_vec();
             let found = Ranged { kvs, ..found.clone() };
-            ctx.print(fields::header(ctx, header) + &in_fields(ctx, &found, parts.keys_only));
+            ctx.print(fields::header(ctx, header) + &format_fields(ctx, &found, parts.keys_only));
         }
         _ => kvs.iter().for_each(|kv| ctx.print(print::kv(kv, parts))),
     }
@@ -116,21 +116,21 @@ fn show(
 }
 
 /// Formats a range result in the `fields` format.
-pub fn in_fields(ctx: &Ctx<'_>, found: &Ranged<Stored>, keys_only: bool) -> String {
+pub fn format_fields(ctx: &StepContext<'_>, found: &Ranged<Stored>, keys_only: bool) -> String {
     let kvs: String = found.kvs.iter().map(|kv| fields::kv(ctx, "", kv, keys_only)).collect();
     kvs + &fields::field("More", found.more) + &fields::field("Count", found.count)
 }
 
 /// The sort order from `--order` and `--sort-by`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Order {
-    by: By,
+struct SortOrder {
+    by: SortTarget,
     descends: bool,
     is_given: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum By {
+enum SortTarget {
     Create,
     Key,
     Modify,
@@ -138,8 +138,8 @@ enum By {
     Version,
 }
 
-impl Order {
-    fn of(flags: &Flags) -> Flow<Self> {
+impl SortOrder {
+    fn from_flags(flags: &Flags) -> Flow<Self> {
         let bad = |what: &str, given: &str| {
             Err(Stop::Failed(format!("bad sort {what} {given}"), exit::BAD_FEATURE))
         };
@@ -150,33 +150,33 @@ impl Order {
             _ => return bad("order", order),
         };
         let by = match target.to_uppercase().as_str() {
-            "CREATE" => By::Create,
-            "" | "KEY" => By::Key,
-            "MODIFY" => By::Modify,
-            "VALUE" => By::Value,
-            "VERSION" => By::Version,
+            "CREATE" => SortTarget::Create,
+            "" | "KEY" => SortTarget::Key,
+            "MODIFY" => SortTarget::Modify,
+            "VALUE" => SortTarget::Value,
+            "VERSION" => SortTarget::Version,
             _ => return bad("target", target),
         };
-        Ok(Self { by, descends, is_given: !order.is_empty() || by != By::Key })
+        Ok(Self { by, descends, is_given: !order.is_empty() || by != SortTarget::Key })
     }
 
-    fn is_plain(self) -> bool {
+    fn is_default(self) -> bool {
         !self.is_given
     }
 
     fn sort(self, mut found: Ranged<Stored>, limit: usize) -> Ranged<Stored> {
-        if self.is_plain() {
+        if self.is_default() {
             return found;
         }
         let number = |kv: &Arc<KeyValue<Stored>>| match self.by {
-            By::Create => kv.create_revision,
-            By::Modify => kv.mod_revision,
-            By::Version => kv.version,
-            By::Key | By::Value => 0,
+            SortTarget::Create => kv.create_revision,
+            SortTarget::Modify => kv.mod_revision,
+            SortTarget::Version => kv.version,
+            SortTarget::Key | SortTarget::Value => 0,
         };
         match self.by {
-            By::Key => {}
-            By::Value => found.kvs.shared_sort_by_cached_key(|kv| kv.value.text()),
+            SortTarget::Key => {}
+            SortTarget::Value => found.kvs.shared_sort_by_cached_key(|kv| kv.value.text()),
             _ => found.kvs.shared_sort_by_key(number),
         }
         if self.descends {

@@ -14,7 +14,7 @@ const TAB: usize = 8;
 const NAME_MIN: usize = 11;
 
 #[derive(Clone, Copy, Debug)]
-struct Flag<'a> {
+struct HelpFlag<'a> {
     name: &'a str,
     letter: &'a str,
     /// True if subcommands inherit the flag.
@@ -26,17 +26,17 @@ struct Flag<'a> {
 
 /// One command in `help.txt`.
 #[derive(Clone, Debug, Default)]
-struct Entry<'a> {
+struct HelpEntry<'a> {
     /// The full command path, starting with the program name.
     path: &'a str,
     arguments: &'a str,
     about: &'a str,
-    flags: Vec<Flag<'a>>,
+    flags: Vec<HelpFlag<'a>>,
     description: Vec<&'a str>,
     examples: Vec<&'a str>,
 }
 
-impl<'a> Entry<'a> {
+impl<'a> HelpEntry<'a> {
     /// Parses all commands from `help.txt`.
     fn all() -> Vec<Self> {
         let mut all: Vec<Self> = Vec::new();
@@ -46,9 +46,15 @@ impl<'a> Entry<'a> {
                 (Some(("-", rest)), Some(entry)) => {
                     let mut fields = fields(rest);
                     let mut next = || fields.next().unwrap_or_default();
-                    let (name, letter, reach, default) = (next(), next(), next(), next());
-                    let is_persistent = reach == "p";
-                    entry.flags.push(Flag { name, letter, is_persistent, default, about: next() });
+                    let (name, letter, scope, default) = (next(), next(), next(), next());
+                    let is_persistent = scope == "p";
+                    entry.flags.push(HelpFlag {
+                        name,
+                        letter,
+                        is_persistent,
+                        default,
+                        about: next(),
+                    });
                 }
                 (Some((">", rest)), Some(entry)) => entry.description.push(rest),
                 (Some(("!", rest)), Some(entry)) => entry.examples.push(rest),
@@ -73,38 +79,45 @@ impl<'a> Entry<'a> {
 }
 
 /// Returns the help for `path` within `program`, or `None` if there is no such command.
-pub fn of(program: &str, path: &str) -> Option<String> {
-    let all = Entry::all();
-    let whole = format!("{program} {path}");
-    let entry = all.iter().find(|entry| entry.path == whole.trim_end())?;
+pub fn render(program: &str, path: &str) -> Option<String> {
+    let all = HelpEntry::all();
+    let full_path = format!("{program} {path}");
+    let entry = all.iter().find(|entry| entry.path == full_path.trim_end())?;
     let above = all.iter().filter(|other| entry.is_below(other.path));
-    let mut inherited: Vec<Flag<'_>> =
+    let mut inherited: Vec<HelpFlag<'_>> =
         above.flat_map(|other| &other.flags).filter(|flag| flag.is_persistent).copied().collect();
     let about = format!("help for {}", entry.name());
-    let mut own = entry.flags.clone();
+    let mut local = entry.flags.clone();
     let default = "[=false]";
-    own.push(Flag { name: "help", letter: "h", is_persistent: false, default, about: &about });
-    own.shared_sort_by_key(|flag| flag.name);
+    local.push(HelpFlag {
+        name: "help",
+        letter: "h",
+        is_persistent: false,
+        default,
+        about: &about,
+    });
+    local.shared_sort_by_key(|flag| flag.name);
     inherited.shared_sort_by_key(|flag| flag.name);
-    let below: Vec<&Entry<'_>> = all.iter().filter(|it| it.is_below(entry.path)).collect();
+    let below: Vec<&HelpEntry<'_>> = all.iter().filter(|it| it.is_below(entry.path)).collect();
     Some(match program {
-        "etcdutl" => plain(entry, &below, &own, &inherited),
-        _ => sections(entry, &below, &own, &inherited),
+        "etcdutl" => render_cobra(entry, &below, &local, &inherited),
+        _ => render_etcdctl(entry, &below, &local, &inherited),
     })
 }
 
 /// Renders help in etcdctl's layout.
-fn sections(
-    entry: &Entry<'_>,
-    below: &[&Entry<'_>],
-    own: &[Flag<'_>],
-    inherited: &[Flag<'_>],
+fn render_etcdctl(
+    entry: &HelpEntry<'_>,
+    below: &[&HelpEntry<'_>],
+    local: &[HelpFlag<'_>],
+    inherited: &[HelpFlag<'_>],
 ) -> String {
-    let words = entry.path.split_once(' ').map_or(entry.path, |(_, words)| words);
-    let is_root = words == entry.path;
+    let name_path = entry.path.split_once(' ').map_or(entry.path, |(_, name_path)| name_path);
+    let is_root = name_path == entry.path;
     let line = [entry.path, entry.arguments, "[flags]"].map(str::to_owned);
     let line: Vec<String> = line.into_iter().filter(|part| !part.is_empty()).collect();
-    let mut out = format!("NAME:\n  {words} - {}\n\nUSAGE:\n  {}\n", entry.about, line.join(" "));
+    let mut out =
+        format!("NAME:\n  {name_path} - {}\n\nUSAGE:\n  {}\n", entry.about, line.join(" "));
     if is_root {
         out += &format!("\nVERSION:\n  {}\n", version::VERSION);
     }
@@ -115,8 +128,8 @@ fn sections(
         out += &format!("\nExamples:\n{}\n", entry.examples.join("\n"));
     }
     if !below.is_empty() {
-        let is_leaf = |it: &&&Entry<'_>| !below.iter().any(|other| other.is_below(it.path));
-        let name = |it: &Entry<'_>| it.path[entry.path.len()..].trim_start().to_owned();
+        let is_leaf = |it: &&&HelpEntry<'_>| !below.iter().any(|other| other.is_below(it.path));
+        let name = |it: &HelpEntry<'_>| it.path[entry.path.len()..].trim_start().to_owned();
         let mut rows: Vec<(String, &str)> =
             below.iter().filter(is_leaf).map(|it| (format!("  {}", name(it)), it.about)).collect();
         if is_root {
@@ -129,7 +142,7 @@ fn sections(
         let lines = entry.description.iter().map(|line| format!("  {line}\n"));
         out += &format!("\nDESCRIPTION:\n{}", lines.collect::<String>());
     }
-    out += &format!("\nOPTIONS:\n{}", tabbed(&options(own)));
+    out += &format!("\nOPTIONS:\n{}", tabbed(&options(local)));
     if !inherited.is_empty() {
         out += &format!("\nGLOBAL OPTIONS:\n{}", tabbed(&options(inherited)));
     }
@@ -137,15 +150,15 @@ fn sections(
 }
 
 /// Formats a flag's names: `  -h, --help`.
-fn named(flag: &Flag<'_>) -> String {
+fn flag_names(flag: &HelpFlag<'_>) -> String {
     match flag.letter {
         "" => format!("      --{}", flag.name),
         letter => format!("  -{letter}, --{}", flag.name),
     }
 }
 
-fn options<'a>(flags: &[Flag<'a>]) -> Vec<(String, &'a str)> {
-    let row = |flag: &Flag<'a>| (named(flag) + flag.default, flag.about);
+fn options<'a>(flags: &[HelpFlag<'a>]) -> Vec<(String, &'a str)> {
+    let row = |flag: &HelpFlag<'a>| (flag_names(flag) + flag.default, flag.about);
     flags.iter().map(row).collect()
 }
 
@@ -161,13 +174,13 @@ fn tabbed(rows: &[(String, &str)]) -> String {
 }
 
 /// Renders help in cobra's default layout, which etcdutl uses.
-fn plain(
-    entry: &Entry<'_>,
-    below: &[&Entry<'_>],
-    own: &[Flag<'_>],
-    inherited: &[Flag<'_>],
+fn render_cobra(
+    entry: &HelpEntry<'_>,
+    below: &[&HelpEntry<'_>],
+    local: &[HelpFlag<'_>],
+    inherited: &[HelpFlag<'_>],
 ) -> String {
-    let next: Vec<&&Entry<'_>> =
+    let next: Vec<&&HelpEntry<'_>> =
         below.iter().filter(|it| !it.path[entry.path.len() + 1..].contains(' ')).collect();
     let mut out = match next.is_empty() {
         true => {
@@ -180,9 +193,9 @@ fn plain(
     for it in &next {
         out += &format!("  {:<width$} {}\n", it.name(), it.about);
     }
-    out += &format!("\nFlags:\n{}", typed(own));
+    out += &format!("\nFlags:\n{}", flag_usages(local));
     if !inherited.is_empty() {
-        out += &format!("\nGlobal Flags:\n{}", typed(inherited));
+        out += &format!("\nGlobal Flags:\n{}", flag_usages(inherited));
     }
     if !next.is_empty() {
         let path = entry.path;
@@ -193,19 +206,19 @@ fn plain(
 }
 
 /// Lists flags with their value types. Models pflag's FlagUsages.
-fn typed(flags: &[Flag<'_>]) -> String {
-    let row = |flag: &Flag<'_>| {
+fn flag_usages(flags: &[HelpFlag<'_>]) -> String {
+    let row = |flag: &HelpFlag<'_>| {
         let default = flag.default.trim_start_matches('=');
         let (kind, default) = match default.as_bytes().first() {
             Some(b'[') => ("", ""),
             Some(b'"') => (" string", if default == "\"\"" { "" } else { default }),
             _ => (" int", if default == "0" { "" } else { default }),
         };
-        let told = match default {
+        let suffix = match default {
             "" => String::new(),
             default => format!(" (default {default})"),
         };
-        (named(flag) + kind, format!("{}{told}", flag.about))
+        (flag_names(flag) + kind, format!("{}{suffix}", flag.about))
     };
     let rows: Vec<(String, String)> = flags.iter().map(row).collect();
     let width = rows.iter().map(|(name, _)| name.len()).max().unwrap_or_default();
@@ -217,9 +230,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn commands_tell_how_they_are_used() {
+    fn help_matches_upstream_layout() {
         let check = |program: &str, path: &str, expected: &[&str]| {
-            let text = of(program, path).unwrap_or_default();
+            let text = render(program, path).unwrap_or_default();
             for line in expected {
                 assert!(text.lines().any(|it| it == *line), "{program} {path}: {line}\n{text}");
             }
@@ -244,6 +257,6 @@ mod tests {
             &["  -h, --help                                 help \
                                                  for restore"],
         );
-        assert_eq!(of("etcdctl", "no such"), None);
+        assert_eq!(render("etcdctl", "no such"), None);
     }
 }

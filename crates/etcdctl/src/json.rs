@@ -3,8 +3,8 @@
 //! Models etcdctl/ctlv3/command/printer_json.go. Fields keep their message order, and `omitempty`
 //! fields are left out when empty.
 
-use super::print::Parts;
-use super::script::Header;
+use super::print::KvOptions;
+use super::replay::Header;
 use orrery_api::{Stored, Value, base64};
 use orrery_etcd::MemberInfo;
 use orrery_etcd::mvcc::{KeyValue, OpResult, StoredValue};
@@ -28,7 +28,7 @@ impl Json {
 
     /// Adds a number or boolean, unless it is zero or false.
     #[must_use]
-    pub fn some<T: std::fmt::Display + Default + PartialEq>(self, name: &str, value: T) -> Self {
+    pub fn nonzero<T: std::fmt::Display + Default + PartialEq>(self, name: &str, value: T) -> Self {
         if value == T::default() { self } else { self.raw(name, value) }
     }
 
@@ -68,10 +68,10 @@ pub fn list(values: &[String]) -> String {
 /// Starts an object with the header's fields inline.
 pub fn header_fields(header: &Header) -> Json {
     Json::new()
-        .some("cluster_id", header.cluster)
-        .some("member_id", header.member)
-        .some("revision", header.revision)
-        .some("raft_term", header.term)
+        .nonzero("cluster_id", header.cluster)
+        .nonzero("member_id", header.member)
+        .nonzero("revision", header.revision)
+        .nonzero("raft_term", header.term)
 }
 
 /// Starts an object with a `header` field.
@@ -84,11 +84,11 @@ pub fn kv(kv: &KeyValue<Stored>, keys_only: bool) -> String {
     let value = if keys_only { String::new() } else { kv.value.text() };
     Json::new()
         .text("key", &base64::encode(kv.key.as_bytes()))
-        .some("create_revision", kv.create_revision)
-        .some("mod_revision", kv.mod_revision)
-        .some("version", kv.version)
+        .nonzero("create_revision", kv.create_revision)
+        .nonzero("mod_revision", kv.mod_revision)
+        .nonzero("version", kv.version)
         .text("value", &base64::encode(value.as_bytes()))
-        .some("lease", kv.lease)
+        .nonzero("lease", kv.lease)
         .object()
 }
 
@@ -98,26 +98,29 @@ pub fn member(member: &MemberInfo) -> String {
     let (peers, clients): (Vec<String>, Vec<String>) =
         (urls(&member.peer_urls), urls(&member.client_urls));
     Json::new()
-        .some("ID", member.id)
+        .nonzero("ID", member.id)
         .text("name", &member.name)
         .list("peerURLs", &peers)
         .list("clientURLs", &clients)
-        .some("isLearner", member.is_learner)
+        .nonzero("isLearner", member.is_learner)
         .object()
 }
 
 /// Encodes the response to one transaction operation.
-pub fn response(result: &OpResult<Stored>, header: &Header, parts: Parts) -> String {
-    let inner = Json::new().raw("header", Json::new().some("revision", header.revision).object());
+pub fn response(result: &OpResult<Stored>, header: &Header, parts: KvOptions) -> String {
+    let inner =
+        Json::new().raw("header", Json::new().nonzero("revision", header.revision).object());
     let (name, inner) = match result {
         OpResult::Ranged(found) => {
             let kvs: Vec<String> =
                 found.kvs.iter().map(|found| kv(found, parts.keys_only)).collect();
-            let inner = inner.list("kvs", &kvs).some("more", found.more);
-            ("response_range", inner.some("count", found.count))
+            let inner = inner.list("kvs", &kvs).nonzero("more", found.more);
+            ("response_range", inner.nonzero("count", found.count))
         }
         OpResult::Put(_) => ("response_put", inner),
-        OpResult::Deleted(gone) => ("response_delete_range", inner.some("deleted", gone.len())),
+        OpResult::Deleted(deleted) => {
+            ("response_delete_range", inner.nonzero("deleted", deleted.len()))
+        }
     };
     let inner = Json::new().raw(name, inner.object());
     Json::new().raw("Response", inner.object()).object()

@@ -27,20 +27,20 @@ pub mod options;
 pub mod print;
 mod process;
 pub mod put;
-mod script;
+mod replay;
 pub mod snapshot;
 pub mod txn;
 pub mod version;
 pub mod watch;
 
-pub use command::names_within;
+pub use command::subcommand_names;
 pub use hosts::Hosts;
-pub use process::{Process, Start};
+pub use process::{Process, ProcessSpec};
 
 /// The environment variable that lists the endpoints.
 pub const ENDPOINTS: &str = "ETCDCTL_ENDPOINTS";
 
 /// Returns whether `name` is `etcdctl` or `etcdutl`.
-pub fn is_program(word: &str) -> bool {
-    matches!(word, "etcdctl" | "etcdutl")
+pub fn is_program(name: &str) -> bool {
+    matches!(name, "etcdctl" | "etcdutl")
 }

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use super::script::Endpoint;
+use super::replay::Endpoint;
 use orrery_api::Stored;
 use orrery_etcd::rpc::Request;
 use orrery_sim::Address;
@@ -14,7 +14,7 @@ pub struct OpenWatch {
     /// The request number, reused when the watch is reopened.
     pub number: u32,
     /// The member serving the watch; `None` while disconnected.
-    pub with: Option<Address>,
+    pub member: Option<Address>,
     /// The endpoints that may serve the watch.
     pub endpoints: Arc<[Endpoint]>,
     /// The request that reopens the watch.
@@ -23,14 +23,14 @@ pub struct OpenWatch {
 
 impl OpenWatch {
     /// Pins a watch without a start revision to the `revision` at which it was created.
-    pub fn opened(&mut self, revision: u64) {
+    pub fn on_created(&mut self, revision: u64) {
         if matches!(*self.request, Request::Watch { from: 0, .. }) {
-            self.told(revision);
+            self.advance(revision);
         }
     }
 
     /// Records that all events up to `revision` were received.
-    pub fn told(&mut self, revision: u64) {
+    pub fn advance(&mut self, revision: u64) {
         if let Request::Watch { from, .. } = Arc::make_mut(&mut self.request) {
             *from = revision + 1;
         }

@@ -2,7 +2,7 @@
 //!
 //! Models etcdctl/ctlv3/ctl.go and command/global.go.
 
-use orrery_cli_runtime::flags::{Flag, Kind};
+use orrery_cli_runtime::flags::{Flag, FlagKind};
 
 /// The global flags. The TLS, user and logging flags are accepted but their values are ignored; on
 /// a machine, `--cert` and `--key` only have to be present.
@@ -12,16 +12,16 @@ pub const GLOBALS: &[Flag] = &[
         .short('w')
         .default("simple"),
     Flag::text("command-timeout", "How long to wait for an answer.")
-        .kind(Kind::Duration)
+        .kind(FlagKind::Duration)
         .default("5s"),
     Flag::text("dial-timeout", "How long to wait for a connection.")
-        .kind(Kind::Duration)
+        .kind(FlagKind::Duration)
         .default("2s"),
     Flag::text("keepalive-time", "How often connections are checked.")
-        .kind(Kind::Duration)
+        .kind(FlagKind::Duration)
         .default("2s"),
     Flag::text("keepalive-timeout", "How long a check may take.")
-        .kind(Kind::Duration)
+        .kind(FlagKind::Duration)
         .default("6s"),
     Flag::switch("hex", "Print byte strings as hex encoded strings."),
     Flag::switch("insecure-skip-tls-verify", "Do not check the server's certificate."),

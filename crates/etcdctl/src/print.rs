@@ -3,13 +3,13 @@
 //! Models etcdctl/ctlv3/command/printer.go and util.go printKV.
 
 use super::command::Format;
-use super::script::{Ctx, Flow, Stop, exit};
+use super::replay::{Flow, StepContext, Stop, exit};
 use orrery_api::Stored;
 use orrery_etcd::mvcc::{KeyValue, StoredValue};
 
 /// Options for printing a key-value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Parts {
+pub struct KvOptions {
     /// Leaves the value line empty.
     pub keys_only: bool,
     /// Omits the key line.
@@ -19,12 +19,12 @@ pub struct Parts {
 }
 
 /// Formats a key and its value, one line each.
-pub fn kv(kv: &KeyValue<Stored>, parts: Parts) -> String {
-    let value = if parts.keys_only { String::new() } else { kv.value.text() };
-    let shown = |text: &str| if parts.hex { hex(text) } else { text.to_owned() };
-    match parts.value_only {
-        true => format!("{}\n", shown(&value)),
-        false => format!("{}\n{}\n", shown(&kv.key), shown(&value)),
+pub fn kv(kv: &KeyValue<Stored>, options: KvOptions) -> String {
+    let value = if options.keys_only { String::new() } else { kv.value.text() };
+    let encode = |text: &str| if options.hex { hex(text) } else { text.to_owned() };
+    match options.value_only {
+        true => format!("{}\n", encode(&value)),
+        false => format!("{}\n{}\n", encode(&kv.key), encode(&value)),
     }
 }
 
@@ -33,7 +33,7 @@ fn hex(text: &str) -> String {
 }
 
 /// Fails for `--write-out=table`, which only list-like commands support.
-pub fn no_table(ctx: &Ctx<'_>) -> Flow<()> {
+pub fn reject_table(ctx: &StepContext<'_>) -> Flow<()> {
     match ctx.env.format {
         Format::Table => unsupported("table"),
         _ => Ok(()),
@@ -41,10 +41,10 @@ pub fn no_table(ctx: &Ctx<'_>) -> Flow<()> {
 }
 
 /// Fails for `--write-out=fields` or `table`, which member changes do not support.
-pub fn no_fields(ctx: &Ctx<'_>) -> Flow<()> {
+pub fn reject_fields_and_table(ctx: &StepContext<'_>) -> Flow<()> {
     match ctx.env.format {
         Format::Fields => unsupported("fields"),
-        _ => no_table(ctx),
+        _ => reject_table(ctx),
     }
 }
 

@@ -8,16 +8,18 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::Hosts;
-use super::command::{self, Command, Found};
+use super::command::{self, Command, Invocation};
 use super::connections::Connections;
 use super::open_watch::OpenWatch;
-use super::script::{Ctx, Endpoint, Env, Heard, Memory, Next, Outcome, Stop, Want};
-use super::snapshot::copies::Copies;
+use super::replay::{
+    CommandEnv, Completion, Endpoint, Next, StepContext, StepOutcome, StepState, Stop, WaitFor,
+};
+use super::snapshot::registry::SnapshotRegistry;
 use orrery_api::{Stored, Str};
 use orrery_cli_runtime::files::Files;
-use orrery_cli_runtime::screen::Piece;
-use orrery_cli_runtime::{Event, Step};
+use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::{Message, Out, Timer};
+use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_etcd::rpc::{Cancelled, Events, Request, Response};
 use orrery_sim::{Address, Duration, HostId, Map, Time};
 
@@ -28,22 +30,22 @@ const RECONNECT: Duration = Duration::from_secs(1);
 /// The delay before retrying a request. Models defaultBackoffWaitBetween.
 const RETRY: Duration = Duration::from_millis(25);
 /// The error for a request that times out.
-const LATE: &str = "context deadline exceeded";
+const DEADLINE_EXCEEDED: &str = "context deadline exceeded";
 /// The error for a request whose connection breaks, leaving the outcome unknown.
-const CUT_OFF: &str = "rpc error: code = Unavailable desc = error reading from server: EOF";
+const CONNECTION_LOST: &str = "rpc error: code = Unavailable desc = error reading from server: EOF";
 
 /// The inputs for starting a process.
 #[derive(Clone, Debug)]
-pub struct Start {
+pub struct ProcessSpec {
     /// The program name and its arguments.
-    pub words: Vec<String>,
+    pub args: Vec<String>,
     /// The host the process runs on, if known.
     pub host: Option<HostId>,
     /// Environment variables.
     pub variables: Map<Str, Str>,
     pub files: Files,
     /// The snapshots behind the snapshot files.
-    pub copies: Copies,
+    pub snapshots: SnapshotRegistry,
     pub hosts: Hosts,
     pub stdin: Option<Str>,
     /// The process number, which keeps its request numbers and timers distinct.
@@ -58,90 +60,93 @@ pub struct Start {
 /// A running etcdctl or etcdutl process.
 #[derive(Clone, Debug)]
 pub struct Process {
-    found: Result<(&'static Command, Arc<Env>), (Piece, i32)>,
+    invocation: Result<(&'static Command, Arc<CommandEnv>), (OutputChunk, i32)>,
     inside: Option<Str>,
-    memory: Memory,
+    memory: StepState,
     /// The start time of the current step.
     since: Time,
-    replies: Vec<(Time, Heard)>,
+    completions: Vec<(Time, Completion)>,
     /// The number of the step's output pieces already printed.
-    shown: usize,
-    waiting: Option<Waiting>,
+    printed_count: usize,
+    waiting: Option<WaitState>,
     connections: Connections,
     watch: Option<OpenWatch>,
-    heard: VecDeque<Result<Events<Stored>, Cancelled>>,
+    watch_buffer: VecDeque<Result<Events<Stored>, Cancelled>>,
     next_request: u32,
     /// The ID of the current timer; older timers are ignored.
     timer: u64,
 }
 
 #[derive(Clone, Debug)]
-enum Waiting {
+enum WaitState {
     /// In-flight requests and their deadline, if any.
-    Answers(Vec<Asked>, Option<Time>),
+    Responses(Vec<InflightRequest>, Option<Time>),
     Events,
     Pause,
 }
 
 /// An in-flight request.
 #[derive(Clone, Debug)]
-struct Asked {
+struct InflightRequest {
     /// The index within its batch of concurrent requests.
-    place: usize,
+    index: usize,
     request: Arc<Request<Stored>>,
     /// The endpoints that may serve the request.
     endpoints: Arc<[Endpoint]>,
     /// The member it was sent to; `None` while unsent.
-    with: Option<Address>,
+    member: Option<Address>,
     number: u32,
 }
 
 impl Process {
     /// Starts a process, which runs its first step after the startup delay.
-    pub fn start(start: Start, now: Time, out: &mut Out) -> Self {
+    pub fn start(start: ProcessSpec, now: Time, out: &mut Out) -> Self {
         let timer = u64::from(start.number) << 32;
         out.timer(STARTUP, Timer(timer));
-        let found = match command::find(&start) {
-            Ok(Found::Command(command, env)) => Ok((command, Arc::from(env))),
-            Ok(Found::Help(text)) => Err((Piece::out(text), 0)),
-            Err((text, code)) => Err((Piece::err(format!("Error: {text}\n")), code)),
+        let invocation = match command::parse(&start) {
+            Ok(Invocation::Command(command, env)) => Ok((command, Arc::from(env))),
+            Ok(Invocation::Help(text)) => Err((OutputChunk::out(text), 0)),
+            Err((text, code)) => Err((OutputChunk::err(format!("Error: {text}\n")), code)),
         };
         Self {
-            found,
+            invocation,
             inside: start.inside,
-            memory: Memory::default(),
+            memory: StepState::default(),
             since: now,
-            replies: Vec::new(),
-            shown: 0,
+            completions: Vec::new(),
+            printed_count: 0,
             waiting: None,
             connections: Connections::default(),
             watch: None,
-            heard: VecDeque::new(),
+            watch_buffer: VecDeque::new(),
             next_request: (start.number % 256) << 24 | 1,
             timer,
         }
     }
 
     /// Handles an event and resumes the command if its wait is over.
-    pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
-        let goes_on = match event {
-            Event::Answer(number, response) => self.on_answer(now, number, *response, out),
-            Event::Changes(number, changes) => self.on_changes(now, number, changes),
-            Event::StoreGone(member) => self.on_gone(now, member, out),
-            Event::Timer(timer) => timer == self.timer && self.on_timer(now, out),
-            Event::Message(_) | Event::Disconnected | Event::Edited(_) | Event::EditorFailed(_) => {
-                false
+    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
+        let can_resume = match event {
+            ProcessEvent::StoreResponse(number, response) => {
+                self.on_response(now, number, *response, out)
             }
+            ProcessEvent::StoreWatch(number, changes) => self.on_changes(now, number, changes),
+            ProcessEvent::StoreDisconnected(member) => self.on_member_lost(now, member, out),
+            ProcessEvent::Timer(timer) => timer == self.timer && self.on_timer(now, out),
+            ProcessEvent::Message(_)
+            | ProcessEvent::Disconnected
+            | ProcessEvent::Edited(_)
+            | ProcessEvent::EditorFailed(_) => false,
         };
-        let mut step = Step::default();
-        if goes_on {
+        let mut step = ProcessStep::default();
+        if can_resume {
             self.run(now, out, &mut step);
         }
         if let Some(code) = step.exit {
-            self.hang_up(out);
+            self.close_connections(out);
             if self.inside.is_some() && code != 0 {
                 let text = format!("command terminated with exit code {code}\n");
-                step.printed.push(Piece::err(text));
+                step.printed.push(OutputChunk::err(text));
             }
         }
         step
@@ -153,37 +158,41 @@ impl Process {
     }
 
     /// Cancels the open watch, if any.
-    pub fn hang_up(&mut self, out: &mut Out) {
-        if let Some(OpenWatch { number, with: Some(member), .. }) = self.watch.take() {
+    pub fn close_connections(&mut self, out: &mut Out) {
+        if let Some(OpenWatch { number, member: Some(member), .. }) = self.watch.take() {
             out.send(member, Message::CancelStore(number));
         }
     }
 
     /// Handles a response. Like the other `on_*` handlers, returns whether the step can resume.
-    fn on_answer(
+    fn on_response(
         &mut self,
         now: Time,
         number: u32,
         response: Response<Stored>,
         out: &mut Out,
     ) -> bool {
-        if self.connections.opened(number, now) {
-            self.go_on(now, out);
+        if self.connections.on_response(number, now) {
+            self.send_pending(now, out);
             return false;
         }
         if let Some(watch) = self.watch.as_mut().filter(|watch| watch.number == number) {
-            watch.opened(response.revision);
+            watch.on_created(response.revision);
         }
-        let Some(Waiting::Answers(asked, _)) = &mut self.waiting else { return false };
-        let Some(at) = asked.iter().position(|asked| asked.number == number) else { return false };
-        let refusal = response.result.as_ref().err();
-        if refusal.is_some_and(|error| error.is_passing()) && asked[at].request.is_repeatable() {
-            asked[at].with = None;
-            self.wake(now + RETRY, out);
+        let Some(WaitState::Responses(inflight, _)) = &mut self.waiting else { return false };
+        let Some(at) = inflight.iter().position(|inflight| inflight.number == number) else {
+            return false;
+        };
+        let rejection = response.result.as_ref().err();
+        if rejection.is_some_and(|error| error.is_transient())
+            && inflight[at].request.is_safe_to_retry()
+        {
+            inflight[at].member = None;
+            self.set_timer(now + RETRY, out);
             return false;
         }
-        let place = asked.remove(at).place;
-        self.answered(now, Heard::Answer(place, Arc::new(response)))
+        let index = inflight.remove(at).index;
+        self.complete_request(now, Completion::Responded(index, Arc::new(response)))
     }
 
     fn on_changes(
@@ -196,35 +205,36 @@ impl Process {
             return false;
         };
         if let Ok(events) = &changes {
-            watch.told(events.revision);
+            watch.advance(events.revision);
         }
-        self.heard.push_back(changes);
-        matches!(self.waiting, Some(Waiting::Events)) && self.tell(now)
+        self.watch_buffer.push_back(changes);
+        matches!(self.waiting, Some(WaitState::Events)) && self.deliver_watch_response(now)
     }
 
     /// Handles a lost connection. Its requests move to another member, except those unsafe to
     /// retry, which fail.
-    fn on_gone(&mut self, now: Time, member: Address, out: &mut Out) -> bool {
-        self.connections.lost(member);
-        if let Some(watch) = self.watch.as_mut().filter(|watch| watch.with == Some(member)) {
-            watch.with = None;
+    fn on_member_lost(&mut self, now: Time, member: Address, out: &mut Out) -> bool {
+        self.connections.mark_lost(member);
+        if let Some(watch) = self.watch.as_mut().filter(|watch| watch.member == Some(member)) {
+            watch.member = None;
         }
-        let mut cut_off = Vec::new();
-        if let Some(Waiting::Answers(asked, _)) = &mut self.waiting {
-            for asked in asked.iter_mut().filter(|asked| asked.with == Some(member)) {
-                asked.with = None;
-                cut_off.extend((!asked.request.is_repeatable()).then_some(asked.place));
+        let mut failed = Vec::new();
+        if let Some(WaitState::Responses(inflight, _)) = &mut self.waiting {
+            for inflight in inflight.iter_mut().filter(|inflight| inflight.member == Some(member)) {
+                inflight.member = None;
+                failed.extend((!inflight.request.is_safe_to_retry()).then_some(inflight.index));
             }
-            asked.retain(|asked| !cut_off.contains(&asked.place));
+            inflight.retain(|inflight| !failed.contains(&inflight.index));
         }
-        let mut is_over = false;
-        for place in cut_off {
-            is_over |= self.answered(now, Heard::Silence(place, CUT_OFF));
+        let mut is_complete = false;
+        for index in failed {
+            is_complete |=
+                self.complete_request(now, Completion::NoResponse(index, CONNECTION_LOST));
         }
-        if !is_over {
-            self.go_on(now, out);
+        if !is_complete {
+            self.send_pending(now, out);
         }
-        is_over
+        is_complete
     }
 
     fn on_timer(&mut self, now: Time, out: &mut Out) -> bool {
@@ -233,61 +243,65 @@ impl Process {
                 self.since = now;
                 true
             }
-            Some(Waiting::Answers(asked, Some(deadline))) if now >= *deadline => {
-                let mut is_over = false;
-                for Asked { place, with, number, .. } in std::mem::take(asked) {
-                    if let Some(member) = with {
+            Some(WaitState::Responses(inflight, Some(deadline))) if now >= *deadline => {
+                let mut is_complete = false;
+                for InflightRequest { index, member: target, number, .. } in
+                    std::mem::take(inflight)
+                {
+                    if let Some(member) = target {
                         out.send(member, Message::CancelStore(number));
                     }
-                    is_over |= self.answered(now, Heard::Silence(place, LATE));
+                    is_complete |= self
+                        .complete_request(now, Completion::NoResponse(index, DEADLINE_EXCEEDED));
                 }
-                is_over
+                is_complete
             }
-            Some(Waiting::Pause) => self.reply(now, Heard::Paused),
-            Some(Waiting::Answers(..) | Waiting::Events) => {
+            Some(WaitState::Pause) => self.complete_wait(now, Completion::Paused),
+            Some(WaitState::Responses(..) | WaitState::Events) => {
                 self.connections.forget_lost();
-                self.go_on(now, out);
+                self.send_pending(now, out);
                 false
             }
         }
     }
 
     /// Sends unsent requests over open connections, and dials where there is none.
-    fn go_on(&mut self, now: Time, out: &mut Out) {
+    fn send_pending(&mut self, now: Time, out: &mut Out) {
         let (links, next) = (&mut self.connections, &mut self.next_request);
         let mut deadline = None;
-        let mut waits = false;
+        let mut is_dialing = false;
         match &mut self.waiting {
-            Some(Waiting::Answers(all, until)) => {
+            Some(WaitState::Responses(all, until)) => {
                 deadline = *until;
-                for asked in all.iter_mut().filter(|asked| asked.with.is_none()) {
-                    asked.with = links.reached(&asked.endpoints, now);
-                    let Asked { request, endpoints, with, number, .. } = asked;
-                    let Some(member) = *with else {
+                for inflight in all.iter_mut().filter(|inflight| inflight.member.is_none()) {
+                    inflight.member = links.pick(&inflight.endpoints, now);
+                    let InflightRequest { request, endpoints, member: target, number, .. } =
+                        inflight;
+                    let Some(member) = *target else {
                         links.connect(endpoints, next, out);
-                        waits = true;
+                        is_dialing = true;
                         continue;
                     };
                     if matches!(**request, Request::Watch { .. }) {
                         let (request, endpoints) = (request.clone(), endpoints.clone());
-                        let (number, with) = (*number, Some(member));
-                        self.watch = Some(OpenWatch { number, with, endpoints, request });
+                        let (number, target) = (*number, Some(member));
+                        self.watch = Some(OpenWatch { number, member: target, endpoints, request });
                     }
                     out.send(member, Message::Store(*number, request.clone()));
                 }
             }
-            Some(Waiting::Events) => {
-                let Some(watch) = self.watch.as_mut().filter(|watch| watch.with.is_none()) else {
+            Some(WaitState::Events) => {
+                let Some(watch) = self.watch.as_mut().filter(|watch| watch.member.is_none()) else {
                     return;
                 };
-                watch.with = links.reached(&watch.endpoints, now);
-                match watch.with {
-                    Some(with) => {
-                        out.send(with, Message::Store(watch.number, watch.request.clone()));
+                watch.member = links.pick(&watch.endpoints, now);
+                match watch.member {
+                    Some(target) => {
+                        out.send(target, Message::Store(watch.number, watch.request.clone()));
                     }
                     None => {
                         links.connect(&watch.endpoints, next, out);
-                        waits = true;
+                        is_dialing = true;
                     }
                 }
             }
@@ -295,44 +309,44 @@ impl Process {
         }
         let again = links.any_lost().then_some(now + RECONNECT);
         let settled = links.settled.filter(|settled| *settled > now);
-        let again = [again, settled].into_iter().flatten().filter(|_| waits);
+        let again = [again, settled].into_iter().flatten().filter(|_| is_dialing);
         if let Some(at) = again.chain(deadline).min() {
-            self.wake(at, out);
+            self.set_timer(at, out);
         }
     }
 
     /// Sets the process's only timer, superseding the previous one.
-    fn wake(&mut self, at: Time, out: &mut Out) {
+    fn set_timer(&mut self, at: Time, out: &mut Out) {
         self.timer += 1;
         out.timer_at(at, Timer(self.timer));
     }
 
     /// Records one request's result. Returns whether its whole batch is complete.
-    fn answered(&mut self, now: Time, heard: Heard) -> bool {
-        self.replies.push((now, heard));
-        let is_over = matches!(&self.waiting, Some(Waiting::Answers(left, _)) if left.is_empty());
-        if is_over {
+    fn complete_request(&mut self, now: Time, completion: Completion) -> bool {
+        self.completions.push((now, completion));
+        let is_complete = matches!(&self.waiting, Some(WaitState::Responses(remaining, _)) if remaining.is_empty());
+        if is_complete {
             self.waiting = None;
             self.timer += 1;
         }
-        is_over
+        is_complete
     }
 
     /// Delivers the oldest buffered watch response to the step. Returns whether there was one.
-    fn tell(&mut self, now: Time) -> bool {
-        let heard = self.heard.pop_front();
-        heard.is_some_and(|heard| self.reply(now, Heard::Events(heard)))
+    fn deliver_watch_response(&mut self, now: Time) -> bool {
+        let response = self.watch_buffer.pop_front();
+        response.is_some_and(|response| self.complete_wait(now, Completion::Events(response)))
     }
 
-    fn reply(&mut self, now: Time, heard: Heard) -> bool {
-        self.replies.push((now, heard));
+    fn complete_wait(&mut self, now: Time, completion: Completion) -> bool {
+        self.completions.push((now, completion));
         self.waiting = None;
         self.timer += 1;
         true
     }
 
-    fn run(&mut self, now: Time, out: &mut Out, step: &mut Step) {
-        let (command, env) = match &self.found {
+    fn run(&mut self, now: Time, out: &mut Out, step: &mut ProcessStep) {
+        let (command, env) = match &self.invocation {
             Ok((command, env)) => (*command, env.clone()),
             Err((piece, code)) => {
                 step.printed.push(piece.clone());
@@ -341,16 +355,17 @@ impl Process {
             }
         };
         loop {
-            let mut ctx = Ctx::new(&env, self.memory, self.since, &self.replies);
+            let mut ctx = StepContext::new(&env, self.memory, self.since, &self.completions);
             let flow = (command.step)(&mut ctx);
-            let Outcome { want, shown, saved, mut memory, now: ended } = ctx.finish();
-            step.printed.extend(shown.iter().skip(self.shown).cloned());
-            self.shown = shown.len();
+            let StepOutcome { wait_for, output, saved, state: mut memory, now: ended } =
+                ctx.finish();
+            step.printed.extend(output.iter().skip(self.printed_count).cloned());
+            self.printed_count = output.len();
             match flow {
                 Ok(Next::Again) => {
                     memory.steps += 1;
-                    (self.memory, self.since, self.shown) = (memory, ended, 0);
-                    self.replies.clear();
+                    (self.memory, self.since, self.printed_count) = (memory, ended, 0);
+                    self.completions.clear();
                 }
                 Ok(Next::Exit(code)) => {
                     (step.exit, step.saved) = (Some(code), saved);
@@ -358,13 +373,13 @@ impl Process {
                 }
                 Err(Stop::Failed(text, code)) => {
                     let text = format!("Error: {text}\n");
-                    step.printed.extend((text.len() > 8).then(|| Piece::err(text)));
+                    step.printed.extend((text.len() > 8).then(|| OutputChunk::err(text)));
                     step.exit = Some(code);
                     return;
                 }
                 Err(Stop::Waiting) => {
-                    let want = want.expect("a waiting step sets `wait_for`");
-                    if !self.wait(now, want, &env, out) {
+                    let wait_for = wait_for.expect("a waiting step sets `wait_for`");
+                    if !self.wait(now, wait_for, &env, out) {
                         return;
                     }
                 }
@@ -373,35 +388,35 @@ impl Process {
     }
 
     /// Starts the wait that a step requested. Returns whether it is already over.
-    fn wait(&mut self, now: Time, want: Want, env: &Env, out: &mut Out) -> bool {
-        match want {
-            Want::Answers(of, request, is_bounded) => {
-                if of.iter().any(|endpoints| endpoints.is_empty()) {
-                    let nobody = "etcdclient: no available endpoints";
-                    return self.reply(now, Heard::Silence(0, nobody));
+    fn wait(&mut self, now: Time, wait_for: WaitFor, env: &CommandEnv, out: &mut Out) -> bool {
+        match wait_for {
+            WaitFor::Responses(endpoint_sets, request, has_timeout) => {
+                if endpoint_sets.iter().any(|endpoints| endpoints.is_empty()) {
+                    let message = "etcdclient: no available endpoints";
+                    return self.complete_wait(now, Completion::NoResponse(0, message));
                 }
                 let first = self.next_request;
-                self.next_request += of.len() as u32;
-                let ask = |(place, endpoints): (usize, Arc<[Endpoint]>)| {
-                    let (request, number) = (request.clone(), first + place as u32);
-                    Asked { place, request, endpoints, with: None, number }
+                self.next_request += endpoint_sets.len() as u32;
+                let new_request = |(index, endpoints): (usize, Arc<[Endpoint]>)| {
+                    let (request, number) = (request.clone(), first + index as u32);
+                    InflightRequest { index, request, endpoints, member: None, number }
                 };
-                let asked = of.into_iter().enumerate().map(ask).collect();
-                let deadline = is_bounded.then(|| now + env.timeout);
-                self.waiting = Some(Waiting::Answers(asked, deadline));
+                let inflight = endpoint_sets.into_iter().enumerate().map(new_request).collect();
+                let deadline = has_timeout.then(|| now + env.timeout);
+                self.waiting = Some(WaitState::Responses(inflight, deadline));
                 self.connections.forget_lost();
-                self.go_on(now, out);
+                self.send_pending(now, out);
                 false
             }
-            Want::Events => {
-                if self.tell(now) {
+            WaitFor::Events => {
+                if self.deliver_watch_response(now) {
                     return true;
                 }
-                self.waiting = Some(Waiting::Events);
+                self.waiting = Some(WaitState::Events);
                 false
             }
-            Want::Pause(duration) => {
-                self.waiting = Some(Waiting::Pause);
+            WaitFor::Pause(duration) => {
+                self.waiting = Some(WaitState::Pause);
                 out.timer(duration, Timer(self.timer));
                 false
             }

@@ -2,8 +2,8 @@
 
 use super::command::{Command, Format};
 use super::options::PREV_KV;
-use super::print::{self, Parts};
-use super::script::{Ctx, Flow, Next, bad_args, unexpected};
+use super::print::{self, KvOptions};
+use super::replay::{Flow, Next, StepContext, bad_args, unexpected};
 use super::{fields, json, lease};
 use orrery_api::Stored;
 use orrery_cli_runtime::flags::{Flag, Flags};
@@ -20,35 +20,35 @@ pub const FLAGS: &[&[Flag]] = &[&[
     PREV_KV,
 ]];
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let op = op_of(&ctx.env.args, &ctx.env.flags, ctx.env.stdin.as_deref())?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let op = parse_op(&ctx.env.args, &ctx.env.flags, ctx.env.stdin.as_deref())?;
     let (header, reply) = ctx.call(Request::Txn(Txn::of(vec![op])))?;
     let Reply::Txn(result) = reply else { return unexpected() };
     let Some(OpResult::Put(before)) = result.results.first() else { return unexpected() };
     let before = before.as_ref().filter(|_| ctx.env.flags.is_on("prev-kv"));
-    print::no_table(ctx)?;
+    print::reject_table(ctx)?;
     match ctx.env.format {
         Format::Json => {
-            let mut answer = json::with_header(&header);
+            let mut output = json::with_header(&header);
             if let Some(before) = before {
-                answer = answer.raw("prev_kv", json::kv(before, false));
+                output = output.raw("prev_kv", json::kv(before, false));
             }
-            ctx.print(answer.line());
+            ctx.print(output.line());
         }
         Format::Fields => {
             ctx.print(fields::header(ctx, &header));
             before.iter().for_each(|kv| ctx.print(fields::kv(ctx, "Prev", kv, false)));
         }
         _ => {
-            ctx.say("OK");
-            before.iter().for_each(|kv| ctx.print(print::kv(kv, Parts::default())));
+            ctx.println("OK");
+            before.iter().for_each(|kv| ctx.print(print::kv(kv, KvOptions::default())));
         }
     }
     Ok(Next::Exit(0))
 }
 
 /// Builds the put operation from the arguments, flags and stdin.
-pub fn op_of(args: &[String], flags: &Flags, stdin: Option<&str>) -> Flow<Op<Stored>> {
+pub fn parse_op(args: &[String], flags: &Flags, stdin: Option<&str>) -> Flow<Op<Stored>> {
     let (keep_value, keep_lease) = (flags.is_on("ignore-value"), flags.is_on("ignore-lease"));
     let Some(key) = args.first() else {
         return bad_args("put command needs 1 argument and input from stdin or 2 arguments");

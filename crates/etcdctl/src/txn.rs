@@ -4,8 +4,8 @@
 //! failure requests.
 
 use super::command::{Command, Format};
-use super::print::{self, Parts};
-use super::script::{Ctx, Flow, Header, Next, Stop, bad_args, exit, unexpected};
+use super::print::{self, KvOptions};
+use super::replay::{Flow, Header, Next, StepContext, Stop, bad_args, exit, unexpected};
 use super::{del, fields, get, json, put};
 use orrery_api::Stored;
 use orrery_cli_runtime::flags::{self, Flag};
@@ -19,72 +19,74 @@ pub const COMMAND: Command = Command {
     step,
 };
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     if !ctx.env.args.is_empty() {
         return bad_args("txn command does not accept argument");
     }
     let stdin = ctx.env.stdin.clone().unwrap_or_default();
     let mut rest = stdin.as_str();
     prompt(ctx, "compares:");
-    let compare = block(&mut rest, compare_of)?;
+    let compare = parse_block(&mut rest, parse_compare)?;
     prompt(ctx, "success requests (get, put, del):");
-    let success = block(&mut rest, op_of)?;
+    let success = parse_block(&mut rest, parse_request)?;
     prompt(ctx, "failure requests (get, put, del):");
-    let failure = block(&mut rest, op_of)?;
-    let ops = |asked: &[(Op<Stored>, Parts)]| asked.iter().map(|(op, _)| op.clone()).collect();
+    let failure = parse_block(&mut rest, parse_request)?;
+    let ops =
+        |requests: &[(Op<Stored>, KvOptions)]| requests.iter().map(|(op, _)| op.clone()).collect();
     let txn = Txn { compare, success: ops(&success), failure: ops(&failure) };
     let (header, reply) = ctx.call(Request::Txn(txn))?;
     let Reply::Txn(result) = reply else { return unexpected() };
-    print::no_table(ctx)?;
-    let asked = if result.succeeded { &success } else { &failure };
-    let answers = result.results.iter().zip(asked.iter().map(|(_, parts)| *parts));
+    print::reject_table(ctx)?;
+    let requests = if result.succeeded { &success } else { &failure };
+    let responses = result.results.iter().zip(requests.iter().map(|(_, options)| *options));
     if ctx.env.format == Format::Json {
-        let answers = answers.map(|(answer, parts)| json::response(answer, &header, parts));
-        let answer = json::with_header(&header).some("succeeded", result.succeeded);
-        ctx.print(answer.list("responses", &answers.collect::<Vec<_>>()).line());
+        let responses =
+            responses.map(|(response, options)| json::response(response, &header, options));
+        let response = json::with_header(&header).nonzero("succeeded", result.succeeded);
+        ctx.print(response.list("responses", &responses.collect::<Vec<_>>()).line());
         return Ok(Next::Exit(0));
     }
     if ctx.env.format == Format::Fields {
         let succeeded = fields::field("Succeeded", result.succeeded);
         ctx.print(fields::header(ctx, &header) + &succeeded);
         let inner = Header { revision: header.revision, ..Header::default() };
-        for (answer, parts) in answers {
-            let text = fields::header(ctx, &inner) + &in_fields(ctx, answer, parts);
+        for (response, options) in responses {
+            let text = fields::header(ctx, &inner) + &format_fields(ctx, response, options);
             ctx.print(text);
         }
         return Ok(Next::Exit(0));
     }
-    ctx.say(if result.succeeded { "SUCCESS" } else { "FAILURE" });
-    for (answer, parts) in answers {
-        ctx.say("");
-        match answer {
+    ctx.println(if result.succeeded { "SUCCESS" } else { "FAILURE" });
+    for (response, options) in responses {
+        ctx.println("");
+        match response {
             OpResult::Ranged(found) => {
-                found.kvs.iter().for_each(|kv| ctx.print(print::kv(kv, parts)));
+                found.kvs.iter().for_each(|kv| ctx.print(print::kv(kv, options)));
             }
-            OpResult::Put(_) => ctx.say("OK"),
-            OpResult::Deleted(gone) => ctx.say(gone.len()),
+            OpResult::Put(_) => ctx.println("OK"),
+            OpResult::Deleted(deleted) => ctx.println(deleted.len()),
         }
     }
     Ok(Next::Exit(0))
 }
 
-fn in_fields(ctx: &Ctx<'_>, answer: &OpResult<Stored>, parts: Parts) -> String {
-    match answer {
-        OpResult::Ranged(found) => get::in_fields(ctx, found, parts.keys_only),
+fn format_fields(ctx: &StepContext<'_>, response: &OpResult<Stored>, options: KvOptions) -> String {
+    match response {
+        OpResult::Ranged(found) => get::format_fields(ctx, found, options.keys_only),
         OpResult::Put(_) => String::new(),
-        OpResult::Deleted(gone) => fields::field("Deleted", gone.len()),
+        OpResult::Deleted(deleted) => fields::field("Deleted", deleted.len()),
     }
 }
 
-fn prompt(ctx: &mut Ctx<'_>, what: &str) {
+fn prompt(ctx: &mut StepContext<'_>, label: &str) {
     if ctx.env.flags.is_on("interactive") {
-        ctx.say(what);
+        ctx.println(label);
     }
 }
 
 /// Parses the lines up to the next empty one. An unterminated block is an error, so a truncated
 /// transaction is never committed. Models readCompares and readOps.
-fn block<T>(rest: &mut &str, read: impl Fn(&str) -> Flow<T>) -> Flow<Vec<T>> {
+fn parse_block<T>(rest: &mut &str, read: impl Fn(&str) -> Flow<T>) -> Flow<Vec<T>> {
     let mut found = Vec::new();
     loop {
         let Some((line, after)) = rest.split_once('\n') else { return invalid("EOF".to_owned()) };
@@ -101,14 +103,14 @@ fn invalid<T>(text: String) -> Flow<T> {
 }
 
 /// Parses a comparison such as `mod("key") > "0"`. Models ParseCompare.
-fn compare_of(line: &str) -> Flow<Compare<Stored>> {
+fn parse_compare(line: &str) -> Flow<Compare<Stored>> {
     let malformed = || format!("malformed comparison: {line}");
     let parsed = (|| {
         let (target, rest) = line.split_once('(')?;
-        let (key, rest) = quoted(rest)?;
+        let (key, rest) = parse_quoted(rest)?;
         let rest = rest.trim_start().strip_prefix(')')?.trim_start();
         let (op, rest) = rest.split_once(' ')?;
-        let (value, rest) = quoted(rest.trim_start())?;
+        let (value, rest) = parse_quoted(rest.trim_start())?;
         rest.trim().is_empty().then_some((target, key, op, value))
     })();
     let Some((target, key, op, value)) = parsed else { return invalid(malformed()) };
@@ -138,7 +140,7 @@ fn compare_of(line: &str) -> Flow<Compare<Stored>> {
 }
 
 /// Parses the quoted string at the start of `text` and returns it with the remainder.
-fn quoted(text: &str) -> Option<(String, &str)> {
+fn parse_quoted(text: &str) -> Option<(String, &str)> {
     let mut out = String::new();
     let mut chars = text.strip_prefix('"')?.char_indices();
     while let Some((at, c)) = chars.next() {
@@ -156,9 +158,9 @@ fn quoted(text: &str) -> Option<(String, &str)> {
 }
 
 /// Parses a request such as `put key "a value"` and its print options. Models parseRequestUnion.
-fn op_of(line: &str) -> Flow<(Op<Stored>, Parts)> {
-    let words = words(line);
-    let Some((name, args)) = words.split_first().filter(|(_, args)| !args.is_empty()) else {
+fn parse_request(line: &str) -> Flow<(Op<Stored>, KvOptions)> {
+    let tokens = tokens(line);
+    let Some((name, args)) = tokens.split_first().filter(|(_, args)| !args.is_empty()) else {
         return invalid(format!("invalid txn compare request: {line}"));
     };
     let tables = match name.as_str() {
@@ -173,29 +175,29 @@ fn op_of(line: &str) -> Flow<(Op<Stored>, Parts)> {
     let flags = &parsed.flags;
     let op = match name.as_str() {
         "get" => Op::Range {
-            range: get::range_of(&parsed.args, flags, "get")?,
+            range: get::parse_range(&parsed.args, flags, "get")?,
             revision: flags.int("rev").max(0) as u64,
             limit: flags.int("limit").max(0) as usize,
         },
-        "put" => put::op_of(&parsed.args, flags, None)?,
-        _ => Op::Delete { range: get::range_of(&parsed.args, flags, "del")? },
+        "put" => put::parse_op(&parsed.args, flags, None)?,
+        _ => Op::Delete { range: get::parse_range(&parsed.args, flags, "del")? },
     };
     let keys_only = name == "get" && flags.is_on("keys-only");
-    Ok((op, Parts { keys_only, ..Parts::default() }))
+    Ok((op, KvOptions { keys_only, ..KvOptions::default() }))
 }
 
 /// Splits a line into arguments, keeping spaces inside quotes. Models Argify.
-fn words(line: &str) -> Vec<String> {
-    let (mut words, mut rest) = (Vec::new(), line.trim_start());
+fn tokens(line: &str) -> Vec<String> {
+    let (mut tokens, mut rest) = (Vec::new(), line.trim_start());
     while !rest.is_empty() {
-        if let Some((word, after)) = quoted(rest) {
-            words.push(word);
+        if let Some((token, after)) = parse_quoted(rest) {
+            tokens.push(token);
             rest = after.trim_start();
             continue;
         }
         let end = rest.find(char::is_whitespace).unwrap_or(rest.len());
-        words.push(rest[..end].trim_matches('\'').to_owned());
+        tokens.push(rest[..end].trim_matches('\'').to_owned());
         rest = rest[end..].trim_start();
     }
-    words
+    tokens
 }

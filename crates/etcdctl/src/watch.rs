@@ -4,11 +4,11 @@ use std::sync::Arc;
 
 use super::command::{Command, Format};
 use super::fields;
-use super::get::range_of;
+use super::get::parse_range;
 use super::json::{self, Json};
 use super::options::{PREFIX, PREV_KV, REV};
-use super::print::{self, Parts};
-use super::script::{Ctx, Flow, Header, Next, Stop, exit};
+use super::print::{self, KvOptions};
+use super::replay::{Flow, Header, Next, StepContext, Stop, exit};
 use orrery_api::Stored;
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::mvcc::Event;
@@ -27,10 +27,10 @@ pub const COMMAND: Command = Command {
 };
 
 /// Opens the watch in the first step; each later step prints one watch response.
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let flags = &ctx.env.flags;
-    if ctx.memory.steps == 0 {
-        let range = range_of(&ctx.env.args, flags, "watch")?;
+    if ctx.state.steps == 0 {
+        let range = parse_range(&ctx.env.args, flags, "watch")?;
         let progress_notify = flags.is_on("progress-notify");
         let requires_leader = true;
         let options = WatchOptions { progress_notify, requires_leader, ..WatchOptions::default() };
@@ -41,66 +41,66 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     match ctx.events()? {
         Ok(events) => {
             if events.events.is_empty() {
-                ctx.say(format!("progress notify: {}", events.revision));
+                ctx.println(format!("progress notify: {}", events.revision));
             }
             let header = Header { revision: events.revision, ..Header::default() };
             show(ctx, &header, &events.events)?;
             Ok(Next::Again)
         }
         Err(cancelled) => {
-            ctx.complain(format!("watch was canceled ({})", cancelled.error));
+            ctx.eprintln(format!("watch was canceled ({})", cancelled.error));
             let text = "watch is canceled by the server";
             Err(Stop::Failed(text.to_owned(), exit::ERROR))
         }
     }
 }
 
-fn show(ctx: &mut Ctx<'_>, header: &Header, events: &[Arc<Event<Stored>>]) -> Flow<()> {
-    print::no_table(ctx)?;
-    let with_before = ctx.env.flags.is_on("prev-kv");
+fn show(ctx: &mut StepContext<'_>, header: &Header, events: &[Arc<Event<Stored>>]) -> Flow<()> {
+    print::reject_table(ctx)?;
+    let with_prev_kv = ctx.env.flags.is_on("prev-kv");
     if ctx.env.format == Format::Json {
-        let event = |event: &Arc<Event<Stored>>| event_json(event, with_before);
+        let event = |event: &Arc<Event<Stored>>| event_json(event, with_prev_kv);
         let events: Vec<String> = events.iter().map(event).collect();
         let header = json::header_fields(header).object();
-        let answer = Json::new().raw("Header", header).raw("Events", json::list(&events));
-        let answer = answer.raw("CompactRevision", 0).raw("Canceled", false);
-        ctx.print(answer.raw("Created", false).line());
+        let output = Json::new().raw("Header", header).raw("Events", json::list(&events));
+        let output = output.raw("CompactRevision", 0).raw("Canceled", false);
+        ctx.print(output.raw("Created", false).line());
         return Ok(());
     }
     if ctx.env.format == Format::Fields {
         ctx.print(fields::header(ctx, header));
         for event in events {
             ctx.print(fields::field("Type", if event.now.is_some() { "PUT" } else { "DELETE" }));
-            let before = event.before.as_ref().filter(|_| with_before);
+            let before = event.before.as_ref().filter(|_| with_prev_kv);
             before.iter().for_each(|kv| ctx.print(fields::kv(ctx, "Prev", kv, false)));
             event.now.iter().for_each(|kv| ctx.print(fields::kv(ctx, "", kv, false)));
         }
         return Ok(());
     }
     for event in events {
-        ctx.say(if event.now.is_some() { "PUT" } else { "DELETE" });
-        if let Some(before) = event.before.as_ref().filter(|_| with_before) {
-            ctx.print(print::kv(before, Parts::default()));
+        ctx.println(if event.now.is_some() { "PUT" } else { "DELETE" });
+        if let Some(before) = event.before.as_ref().filter(|_| with_prev_kv) {
+            ctx.print(print::kv(before, KvOptions::default()));
         }
         match &event.now {
-            Some(now) => ctx.print(print::kv(now, Parts::default())),
+            Some(now) => ctx.print(print::kv(now, KvOptions::default())),
             None => ctx.print(format!("{}\n\n", event.key())),
         }
     }
     Ok(())
 }
 
-fn event_json(event: &Event<Stored>, with_before: bool) -> String {
-    let answer = match &event.now {
+fn event_json(event: &Event<Stored>, with_prev_kv: bool) -> String {
+    let output = match &event.now {
         Some(now) => Json::new().raw("kv", json::kv(now, false)),
         None => {
             let key = orrery_api::base64::encode(event.key().as_bytes());
-            let kv = Json::new().text("key", &key).some("mod_revision", event.revision);
+            let kv = Json::new().text("key", &key).nonzero("mod_revision", event.revision);
             Json::new().raw("type", 1).raw("kv", kv.object())
         }
     };
-    match event.before.as_ref().filter(|_| with_before) {
-        Some(before) => answer.raw("prev_kv", json::kv(before, false)).object(),
-        None => answer.object(),
+    match event.before.as_ref().filter(|_| with_prev_kv) {
+        Some(before) => output.raw("prev_kv", json::kv(before, false)).object(),
+        None => output.object(),
     }
 }

@@ -12,31 +12,31 @@ use orrery_view::clock;
 use orrery_view::compare::Comparison;
 use orrery_view::host::Change;
 
-use super::drive::Work;
-use super::host::{EngineHost, ROUND};
+use super::host::{EngineHost, UPDATE_CYCLE};
 use super::names::instant;
-use super::picture::Pictures;
+use super::picture::PictureTracker;
+use super::work::Work;
 
 /// Maximum number of events handled per slice.
 const SLICE: u64 = 64;
 
 /// An active comparison of the displayed branch with another.
-pub struct Comparing {
+pub struct BranchComparison {
     /// The displayed branch and the compared branch.
     branches: [BranchId; 2],
     /// The session on the compared branch.
     session: Session,
-    pictures: Pictures,
+    pictures: PictureTracker,
     /// The time that `session` is advancing to.
     target: Option<Time>,
     /// True until `session` reaches `target`.
     is_behind: bool,
     /// The displayed state and frame number when the comparison was last emitted.
-    told: Option<(Shown, u64)>,
+    last_emitted: Option<(DisplayedState, u64)>,
 }
 
 /// The displayed branch, its moment and the number of commands applied by then.
-type Shown = (BranchId, Moment, usize);
+type DisplayedState = (BranchId, Moment, usize);
 
 impl EngineHost {
     /// Starts comparing the displayed branch with `other`; `None` ends the comparison.
@@ -44,22 +44,27 @@ impl EngineHost {
         let others = 0..self.session.branches().len();
         let other = other.map(|other| other.0 as usize);
         let other = other.filter(|other| others.contains(other) && *other != self.session.active());
-        if other.is_none() && self.comparing.is_none() {
+        if other.is_none() && self.comparison.is_none() {
             return;
         }
-        self.comparing = other
-            .map(|other| Box::new(Comparing::new(&self.session, other, self.pictures.beside())));
+        self.comparison = other.map(|other| {
+            Box::new(BranchComparison::new(
+                &self.session,
+                other,
+                self.pictures.empty_with_same_colors(),
+            ))
+        });
         // The page shows the comparison immediately; the differences follow once computed.
-        let begun = self.comparing.as_ref().map(|comparing| comparing.view(&self.session));
-        self.out.push(Change::Comparison(begun.map(Arc::new)));
+        let initial = self.comparison.as_ref().map(|comparing| comparing.view(&self.session));
+        self.out.push(Change::Comparison(initial.map(Arc::new)));
     }
 
     /// Advances the compared branch toward the displayed time. Returns whether it is still behind.
     pub(super) fn catch_up(&mut self) -> bool {
-        match &mut self.comparing {
+        match &mut self.comparison {
             // During a seek the target time is not displayed yet, so the comparison waits.
             Some(comparing) if !matches!(self.work, Work::Seek(_)) => {
-                comparing.follow(&self.session);
+                comparing.advance(&self.session);
                 comparing.is_behind
             }
             _ => false,
@@ -68,49 +73,49 @@ impl EngineHost {
 
     /// Emits the differences if the displayed state has changed; a few times a second while
     /// playing.
-    pub(super) fn tell_comparison(&mut self) {
-        let (frame, tells_all) = (self.frame, self.tells_all());
+    pub(super) fn emit_comparison(&mut self) {
+        let (frame, is_full_update) = (self.frame, self.is_full_update());
         let session = &self.session;
         let now = Some(session.cluster().now());
-        let is_there = |it: &&mut Box<Comparing>| !it.is_behind && it.target == now;
-        let Some(comparing) = self.comparing.as_mut().filter(is_there) else { return };
-        let shown = (session.active(), session.cluster().moment(), session.done().len());
-        let is_due = comparing
-            .told
-            .is_none_or(|(told, at)| told != shown && (tells_all || frame >= at + ROUND));
+        let is_caught_up = |it: &&mut Box<BranchComparison>| !it.is_behind && it.target == now;
+        let Some(comparing) = self.comparison.as_mut().filter(is_caught_up) else { return };
+        let displayed = (session.active(), session.cluster().moment(), session.done().len());
+        let is_due = comparing.last_emitted.is_none_or(|(previous, at)| {
+            previous != displayed && (is_full_update || frame >= at + UPDATE_CYCLE)
+        });
         if is_due {
-            comparing.told = Some((shown, frame));
-            comparing.pictures.look(comparing.session.cluster());
-            let pictures = [self.pictures.shown(), comparing.pictures.shown()];
+            comparing.last_emitted = Some((displayed, frame));
+            comparing.pictures.update(comparing.session.cluster());
+            let pictures = [self.pictures.current(), comparing.pictures.current()];
             let compared = comparing.view(session).with(pictures);
             self.out.push(Change::Comparison(Some(Arc::new(compared))));
         }
     }
 }
 
-impl Comparing {
-    fn new(shown: &Session, other: BranchId, pictures: Pictures) -> Self {
-        let mut session = shown.clone();
+impl BranchComparison {
+    fn new(displayed: &Session, other: BranchId, pictures: PictureTracker) -> Self {
+        let mut session = displayed.clone();
         session.switch(other);
         Self {
-            branches: [shown.active(), other],
+            branches: [displayed.active(), other],
             session,
             pictures,
             target: None,
             is_behind: true,
-            told: None,
+            last_emitted: None,
         }
     }
 
     /// Advances one slice toward the current time of `displayed`.
-    fn follow(&mut self, shown: &Session) {
-        let [here, there] = self.branches;
-        if shown.active() == there {
+    fn advance(&mut self, displayed: &Session) {
+        let [current, compared] = self.branches;
+        if displayed.active() == compared {
             // The user switched to the compared branch, so the two swap roles.
-            *self = Self::new(shown, here, self.pictures.beside());
+            *self = Self::new(displayed, current, self.pictures.empty_with_same_colors());
         }
-        self.branches[0] = shown.active();
-        let now = shown.cluster().now();
+        self.branches[0] = displayed.active();
+        let now = displayed.cluster().now();
         if self.target != Some(now) {
             self.target = Some(now);
             self.session.seek(now);
@@ -122,11 +127,11 @@ impl Comparing {
     }
 
     /// Returns the comparison without its differences.
-    fn view(&self, shown: &Session) -> Comparison {
-        let cluster = shown.cluster();
+    fn view(&self, displayed: &Session) -> Comparison {
+        let cluster = displayed.cluster();
         Comparison {
             at: instant(cluster, cluster.now()),
-            parted: instant(cluster, parted(shown.branches(), self.branches)),
+            diverged_at: instant(cluster, divergence_time(displayed.branches(), self.branches)),
             branches: self.branches.map(|branch| clock::BranchId(branch as u32)),
             ..Comparison::default()
         }
@@ -134,11 +139,11 @@ impl Comparing {
 }
 
 /// Returns the time at which two branches diverge.
-fn parted(branches: &[Branch], pair: [BranchId; 2]) -> Time {
-    let [one, other] = pair.map(|branch| Branch::way(branches, branch).collect::<Vec<_>>());
+fn divergence_time(branches: &[Branch], pair: [BranchId; 2]) -> Time {
+    let [one, other] = pair.map(|branch| Branch::ancestry(branches, branch).collect::<Vec<_>>());
     let common = one.iter().find_map(|(branch, until)| {
-        let (_, also) = other.iter().find(|(other, _)| other == branch)?;
-        Some(until.min(also).time)
+        let (_, other_until) = other.iter().find(|(other, _)| other == branch)?;
+        Some(until.min(other_until).time)
     });
     common.unwrap_or_default()
 }

@@ -7,16 +7,16 @@ use std::collections::VecDeque;
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Cluster, Command, Given, Session};
+use orrery_cluster::{Cluster, Command, IssuedCommand, Session};
 use orrery_terminal::{self as terminal, Stream};
 use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
-use orrery_view::manuscript::FileView;
+use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
 use super::names::object_id;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
-const FRAME: usize = 50;
+const LINES_PER_FRAME: usize = 50;
 
 /// Tracks how much of the screen has been read and emitted.
 #[derive(Default)]
@@ -26,7 +26,7 @@ pub struct Console {
     /// The last line read.
     last: Option<terminal::Line>,
     /// Lines read but not yet emitted.
-    waiting: VecDeque<Line>,
+    pending: VecDeque<Line>,
     busy: bool,
     in_container: Option<String>,
     prompt: Option<String>,
@@ -36,7 +36,7 @@ pub struct Console {
 
 impl Console {
     /// Returns the file that a program has opened for editing, once per edit.
-    pub fn opened(&mut self, cluster: &Cluster) -> Option<FileView> {
+    pub fn take_opened_file(&mut self, cluster: &Cluster) -> Option<FileView> {
         let wanted = cluster.terminal().editing().cloned();
         if wanted == self.editing {
             return None;
@@ -49,18 +49,18 @@ impl Console {
     }
 
     /// Makes the next update resend the screen, for a new session.
-    pub fn forget(&mut self) {
+    pub fn reset(&mut self) {
         self.last = None;
     }
 
     /// Returns the changes to the screen since the last call.
-    pub fn look(&mut self, session: &Session) -> Vec<ConsoleChange> {
+    pub fn update(&mut self, session: &Session) -> Vec<ConsoleChange> {
         let cluster = session.cluster();
         let screen = cluster.terminal().screen();
         let mut out = Vec::new();
         if self.next > 0 && !self.continues(screen) {
             out.push(ConsoleChange::Clear);
-            self.waiting.clear();
+            self.pending.clear();
             self.next = 0;
         }
         // A partial last line is held back until it is complete.
@@ -73,13 +73,13 @@ impl Console {
             let mut view = |line| line_view(line, &mut typed);
             let mut lines: Vec<Line> = new.iter().rev().map(|(_, line)| view(line)).collect();
             lines.reverse();
-            self.waiting.extend(lines);
+            self.pending.extend(lines);
             // The page would discard any older lines immediately.
-            self.waiting.drain(..self.waiting.len().saturating_sub(LINES_MAX));
+            self.pending.drain(..self.pending.len().saturating_sub(LINES_MAX));
         }
-        if !self.waiting.is_empty() {
-            let told = self.waiting.len().min(FRAME);
-            out.push(ConsoleChange::Lines(self.waiting.drain(..told).collect()));
+        if !self.pending.is_empty() {
+            let count = self.pending.len().min(LINES_PER_FRAME);
+            out.push(ConsoleChange::Lines(self.pending.drain(..count).collect()));
         }
         if self.is_behind() {
             // Status changes must follow the program's output.
@@ -90,13 +90,13 @@ impl Console {
             self.busy = busy;
             out.push(ConsoleChange::Busy(busy));
         }
-        let in_container = cluster.terminal().prompt_inside().map(ToString::to_string);
+        let in_container = cluster.terminal().container_prompt().map(ToString::to_string);
         if in_container != self.in_container {
             self.in_container.clone_from(&in_container);
             out.push(ConsoleChange::InContainer(in_container));
         }
         // The prompt does not change while a program runs.
-        let prompt = (!busy).then(|| cluster.terminal().prompt_away());
+        let prompt = (!busy).then(|| cluster.terminal().remote_prompt());
         if let Some(prompt) = prompt.filter(|prompt| *prompt != self.prompt) {
             self.prompt.clone_from(&prompt);
             out.push(ConsoleChange::LoggedIn(prompt));
@@ -106,7 +106,7 @@ impl Console {
 
     /// Returns whether lines are waiting to be emitted.
     pub fn is_behind(&self) -> bool {
-        !self.waiting.is_empty()
+        !self.pending.is_empty()
     }
 
     /// Returns whether `screen` still holds the last line read, at the same number.
@@ -134,10 +134,12 @@ pub fn is_busy(cluster: &Cluster) -> bool {
 }
 
 /// Returns the typed lines with their command numbers, newest first.
-fn typed(done: &[Given]) -> impl Iterator<Item = (u32, &str)> + Clone {
-    (0..done.len() as u32).zip(done).rev().filter_map(|(number, given)| match &*given.command {
-        Command::Type { line } => Some((number, line.as_str())),
-        _ => None,
+fn typed(commands: &[IssuedCommand]) -> impl Iterator<Item = (u32, &str)> + Clone {
+    (0..commands.len() as u32).zip(commands).rev().filter_map(|(number, issued)| {
+        match &*issued.command {
+            Command::Type { line } => Some((number, line.as_str())),
+            _ => None,
+        }
     })
 }
 

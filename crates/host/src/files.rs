@@ -5,59 +5,58 @@
 
 use smol_str::SmolStr;
 
-use super::drive::Work;
+use super::editor;
 use super::host::EngineHost;
-use super::manuscript;
+use super::work::Work;
 use orrery_cluster::Command;
 use orrery_view::host::{Change, Notice};
-use orrery_view::sheet::is_on_machine;
+use orrery_view::panel::is_on_machine;
 
 impl EngineHost {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
         let is_manifest = !is_on_machine(&file) || file.contains("/manifests/");
-        let found =
-            if is_manifest { manuscript::check(&mut self.diagnoser, text) } else { Vec::new() };
+        let found = if is_manifest { editor::check(&mut self.diagnoser, text) } else { Vec::new() };
         self.out.push(Change::Diagnostics(file, found));
     }
 
     /// Applies a manifest, or saves a file that is on a machine or open in a blocked program.
     pub(super) fn apply(&mut self, file: SmolStr, text: String) {
-        if self.is_saved_by_hand(&file) {
-            return self.tell_terminal(Command::Write { name: file.into(), text });
+        if self.needs_explicit_save(&file) {
+            return self.send_to_terminal(Command::Write { name: file.into(), text });
         }
         let line = format!("kubectl apply -f {file}");
-        self.save(file, text);
-        self.tell_terminal(Command::Type { line });
-        self.tell_if_held();
+        self.save_file(file, text);
+        self.send_to_terminal(Command::Type { line });
+        self.notify_if_paused();
     }
 
     /// Writes a file for the terminal, unless it is unchanged or needs an explicit save.
-    pub(super) fn save(&mut self, file: SmolStr, text: String) {
-        let done = self.session.done().iter().rev();
-        let last = done.map(|given| &*given.command).find_map(|command| match command {
+    pub(super) fn save_file(&mut self, file: SmolStr, text: String) {
+        let commands = self.session.done().iter().rev();
+        let last = commands.map(|issued| &*issued.command).find_map(|command| match command {
             Command::Write { name, text } if *name == file => Some(text.as_str()),
             _ => None,
         });
-        if last.unwrap_or_default() != text && !self.is_saved_by_hand(&file) {
+        if last.unwrap_or_default() != text && !self.needs_explicit_save(&file) {
             self.execute(Command::Write { name: file.into(), text });
         }
     }
 
     /// Returns whether autosave must skip `file`. Writing the file of `kubectl edit` ends the edit.
-    fn is_saved_by_hand(&self, file: &SmolStr) -> bool {
+    fn needs_explicit_save(&self, file: &SmolStr) -> bool {
         is_on_machine(file) || self.session.cluster().terminal().editing() == Some(file)
     }
 
     /// Notifies the user that the simulation is paused, since an applied manifest has no effect
     /// until it plays. An empty Placement view shows its own hint.
-    fn tell_if_held(&mut self) {
-        let picture = self.pictures.shown();
+    fn notify_if_paused(&mut self) {
+        let picture = self.pictures.current();
         let is_on_worker = |node: &SmolStr| picture.workers.contains_key(node);
-        let shown = picture.pods.values().filter(|pod| !pod.is_of_system());
+        let shown = picture.pods.values().filter(|pod| !pod.is_system());
         let mut nodes = shown.map(|pod| pod.node.as_ref());
         if self.work != Work::Play && nodes.any(|node| node.is_none_or(is_on_worker)) {
-            self.out.push(Change::Notice(Notice::Held));
+            self.out.push(Change::Notice(Notice::AppliedWhilePaused));
         }
     }
 }

@@ -8,14 +8,14 @@ use orrery_etcd::raft::MessageType;
 use orrery_network::Packet;
 use smol_str::format_smolstr;
 
-use orrery_cluster::{Cluster, Payload, Record, Said, Summary};
+use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
 use orrery_sim::{RecordId, SharedSort, Time};
 use orrery_view::clock::Speed;
 use orrery_view::flight::{Flight, FlightKind, SEEN};
 use orrery_view::subject::MessageId;
 
-use super::deeds::{Records, label};
-use super::names::place_at;
+use super::events::{Records, label};
+use super::names::address_location;
 
 /// The fastest speed at which messages are drawn.
 const SPEED_MAX: Speed = Speed::REAL;
@@ -29,33 +29,33 @@ const RUNNING_MAX: usize = 6;
 const RECORDS_MAX: usize = 400;
 
 /// Returns the messages to draw while paused.
-pub fn held(cluster: &Cluster) -> Vec<Flight> {
+pub fn while_paused(cluster: &Cluster) -> Vec<Flight> {
     let now = cluster.now();
     let moving = cluster.in_flight().filter(|(_, _, packet)| packet.sent <= now);
     let mut moving: Vec<_> = moving.collect();
     moving.shared_sort_by_key(|(at, seq, _)| (*at, *seq));
     let moving = moving.into_iter().map(|(at, seq, packet)| {
-        let way = at.since(packet.sent).as_secs_f64().max(f64::EPSILON);
-        let fraction = now.since(packet.sent).as_secs_f64() / way;
+        let latency = at.since(packet.sent).as_secs_f64().max(f64::EPSILON);
+        let fraction = now.since(packet.sent).as_secs_f64() / latency;
         flight(cluster, seq, packet, fraction.clamp(0.0, 1.0), false)
     });
     let stuck = cluster.network().stuck().iter().zip(0..);
     let stuck = stuck.map(|(packet, at)| flight(cluster, u64::MAX - at, packet, 0.5, true));
-    let mut flights = one_a_wire(moving.chain(stuck).filter(|flight| flight.from != flight.to));
+    let mut flights = one_per_route(moving.chain(stuck).filter(|flight| flight.from != flight.to));
     flights.truncate(FLIGHTS_MAX);
     flights
 }
 
 /// Returns the messages to draw while playing at `speed`: those delivered most recently.
-pub fn running(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
+pub fn while_playing(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight> {
     // Only the newest message per route is drawn; a count of the others would flicker.
     let mut shown: Vec<Flight> = Vec::new();
-    for arrived in latest(cluster, records, speed, 1) {
+    for delivery in latest(cluster, records, speed, 1) {
         if shown.len() == RUNNING_MAX {
             break;
         }
-        if is_told(&arrived, speed) {
-            shown.extend(drawn(cluster, &arrived, &shown));
+        if is_visible(&delivery, speed) {
+            shown.extend(delivered_flight(cluster, &delivery, &shown));
         }
     }
     shown
@@ -63,15 +63,17 @@ pub fn running(cluster: &Cluster, records: &Records, speed: Speed) -> Vec<Flight
 
 /// Returns whether to draw a delivered message. Probes and same-host messages are hidden, and
 /// routine Raft traffic is drawn only when lost or at very low speeds.
-fn is_told(arrived: &Arrived<'_>, speed: Speed) -> bool {
-    let Summary { from, to, said, .. } = arrived.summary;
-    let chatter = kind(said) == FlightKind::Raft;
-    from.host != to.host && !is_probe(said) && (!chatter || arrived.lost || speed <= RAFT_SPEED_MAX)
+fn is_visible(delivery: &Delivery<'_>, speed: Speed) -> bool {
+    let Summary { from, to, said: content, .. } = delivery.summary;
+    let is_raft = kind(content) == FlightKind::Raft;
+    from.host != to.host
+        && !is_probe(content)
+        && (!is_raft || delivery.lost || speed <= RAFT_SPEED_MAX)
 }
 
 /// A message that was recently delivered or lost.
 #[derive(Clone, Copy, Debug)]
-pub struct Arrived<'a> {
+pub struct Delivery<'a> {
     pub id: RecordId,
     /// The delivery time.
     pub time: Time,
@@ -87,26 +89,26 @@ pub fn latest<'a>(
     records: &'a Records,
     speed: Speed,
     times: u32,
-) -> impl Iterator<Item = Arrived<'a>> {
-    let (now, seen) = (cluster.now(), speed.simulated(SEEN));
+) -> impl Iterator<Item = Delivery<'a>> {
+    let (now, duration) = (cluster.now(), speed.simulated(SEEN));
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let slow = speed <= SPEED_MAX;
-    let most = if slow { RECORDS_MAX * times as usize } else { 0 };
-    let recent = records.back_from(last).take(most);
-    let recent = recent.take_while(move |(_, record)| now.since(record.time) < seen * times);
+    let limit = if slow { RECORDS_MAX * times as usize } else { 0 };
+    let recent = records.back_from(last).take(limit);
+    let recent = recent.take_while(move |(_, record)| now.since(record.time) < duration * times);
     recent.filter_map(move |(id, record)| {
-        let age = now.since(record.time).as_secs_f64() / seen.as_secs_f64();
+        let age = now.since(record.time).as_secs_f64() / duration.as_secs_f64();
         let (summary, lost) = match &record.payload {
             Record::Message(summary) => (summary, false),
             Record::Lost(summary) => (summary, true),
             _ => return None,
         };
-        Some(Arrived { id, time: record.time, age, summary, lost })
+        Some(Delivery { id, time: record.time, age, summary, lost })
     })
 }
 
 /// Keeps the first message on each route and appends the count of the others to its label.
-fn one_a_wire(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
+fn one_per_route(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
     let mut kept: Vec<(Flight, usize)> = Vec::new();
     for flight in flights {
         let same = |(other, _): &&mut (Flight, usize)| {
@@ -127,10 +129,15 @@ fn one_a_wire(flights: impl Iterator<Item = Flight>) -> Vec<Flight> {
 }
 
 /// Returns the flight for a delivered message, unless a later one occupies its route.
-fn drawn(cluster: &Cluster, arrived: &Arrived<'_>, later: &[Flight]) -> Option<Flight> {
-    let Arrived { id, age, summary, lost, .. } = *arrived;
-    let places = cluster.places();
-    let (from, to) = (place_at(summary.from, places), place_at(summary.to, places));
+fn delivered_flight(
+    cluster: &Cluster,
+    delivery: &Delivery<'_>,
+    later: &[Flight],
+) -> Option<Flight> {
+    let Delivery { id, age, summary, lost, .. } = *delivery;
+    let topology = cluster.topology();
+    let (from, to) =
+        (address_location(summary.from, topology), address_location(summary.to, topology));
     let free = !later.iter().any(|flight| (&flight.from, &flight.to) == (&from, &to));
     free.then(|| Flight {
         id: MessageId::Arrived(id.0),
@@ -150,38 +157,44 @@ fn flight(
     fraction: f64,
     lost: bool,
 ) -> Flight {
-    let said = Said::of(&packet.payload);
-    let places = cluster.places();
+    let content = PayloadSummary::of(&packet.payload);
+    let topology = cluster.topology();
     Flight {
         id: MessageId::UnderWay(number),
-        from: place_at(packet.from, places),
-        to: place_at(packet.to, places),
-        label: label(&said),
-        kind: kind(&said),
+        from: address_location(packet.from, topology),
+        to: address_location(packet.to, topology),
+        label: label(&content),
+        kind: kind(&content),
         fraction,
         lost,
     }
 }
 
-const fn is_probe(said: &Said) -> bool {
-    matches!(said, Said::Probe(_) | Said::Probed(_) | Said::Bookmark(_))
+const fn is_probe(content: &PayloadSummary) -> bool {
+    matches!(
+        content,
+        PayloadSummary::Probe(_) | PayloadSummary::Probed(_) | PayloadSummary::Bookmark(_)
+    )
 }
 
 /// Returns whether a message is a Raft heartbeat or heartbeat response.
-pub const fn is_beat(said: &Said) -> bool {
+pub const fn is_heartbeat(content: &PayloadSummary) -> bool {
     use MessageType::{MsgHeartbeat, MsgHeartbeatResp};
-    matches!(said, Said::Raft { kind: MsgHeartbeat | MsgHeartbeatResp, .. })
+    matches!(content, PayloadSummary::Raft { kind: MsgHeartbeat | MsgHeartbeatResp, .. })
 }
 
 /// Returns the color category of a message.
-pub fn kind(said: &Said) -> FlightKind {
+pub fn kind(content: &PayloadSummary) -> FlightKind {
     use MessageType::{MsgPreVote, MsgPreVoteResp, MsgVote, MsgVoteResp};
-    match said {
-        Said::Raft { kind: MsgPreVote | MsgPreVoteResp | MsgVote | MsgVoteResp, .. } => {
-            FlightKind::Vote
-        }
-        Said::Raft { .. } => FlightKind::Raft,
-        Said::Store(..) | Said::Request(_) | Said::Cancel | Said::Probe(_) => FlightKind::Request,
+    match content {
+        PayloadSummary::Raft {
+            kind: MsgPreVote | MsgPreVoteResp | MsgVote | MsgVoteResp, ..
+        } => FlightKind::Vote,
+        PayloadSummary::Raft { .. } => FlightKind::Raft,
+        PayloadSummary::Store(..)
+        | PayloadSummary::Request(_)
+        | PayloadSummary::Cancel
+        | PayloadSummary::Probe(_) => FlightKind::Request,
         _ => FlightKind::Response,
     }
 }

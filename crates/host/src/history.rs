@@ -20,53 +20,53 @@ use orrery_timeline as timeline;
 use orrery_view::clock::{self, BranchView};
 use orrery_view::lanes::{LanesView, Marker, MarkerKind, ReadyPoint, TermBand};
 use orrery_view::picture::Picture;
-use orrery_view::pod::PodLook;
-use orrery_view::story::Deed;
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::ActivityEvent;
 
-use super::deeds;
+use super::events;
 use super::names::instant;
 
 /// The summaries of all branches displayed so far.
 #[derive(Default)]
 pub struct History {
-    branches: VecMap<BranchId, Lanes>,
+    branches: VecMap<BranchId, BranchSummary>,
 }
 
 /// The lanes and record indexes of one branch.
 #[derive(Clone, Default)]
-struct Lanes {
+struct BranchSummary {
     /// The first unread record.
     next: RecordId,
     view: LanesView,
     /// The scheduling decisions for each pod, oldest first.
     decisions: VecMap<Uid, Vec<RecordId>>,
     /// All scheduling decisions (and, in `controller_actions`, controller log lines), oldest first.
-    decided: Vec<RecordId>,
-    acted: Vec<RecordId>,
+    all_decisions: Vec<RecordId>,
+    controller_actions: Vec<RecordId>,
     /// Each component's starts, stops, role changes and leadership changes.
-    turns: VecMap<Component, Vec<RecordId>>,
+    transitions: VecMap<Component, Vec<RecordId>>,
 }
 
 /// Maximum number of recent records returned for a component.
-const TURNS_MAX: usize = 8;
+const RECENT_MAX: usize = 8;
 
 impl History {
     /// Reads the new records of the active branch.
-    pub fn follow(&mut self, session: &Session) {
+    pub fn update(&mut self, session: &Session) {
         let records = session.timeline();
         let lanes = self.lanes(session);
-        for (id, record) in records.lasting(lanes.next) {
+        for (id, record) in records.retained_from(lanes.next) {
             let at = instant(session.cluster(), record.time);
-            read(&mut lanes.view, record, at, session);
+            add_record(&mut lanes.view, record, at, session);
             if let Record::Scheduler(_, scheduler::Record::Decided(decision)) = &record.payload {
                 lanes.decisions.entry(decision.uid).or_default().push(id);
-                lanes.decided.push(id);
+                lanes.all_decisions.push(id);
             }
             if let Record::Controllers(_, controllers::Record::Line(_)) = &record.payload {
-                lanes.acted.push(id);
+                lanes.controller_actions.push(id);
             }
-            if let Some(component) = turn_of(&record.payload) {
-                lanes.turns.entry(component).or_default().push(id);
+            if let Some(component) = transitioned_component(&record.payload) {
+                lanes.transitions.entry(component).or_default().push(id);
             }
         }
         // An evicted branch produces its records again when the user returns to it.
@@ -76,11 +76,11 @@ impl History {
 
     /// Samples the number of ready pods at the head of the active branch. Pods in `kube-system` are
     /// excluded: the lane shows user workloads.
-    pub fn count(&mut self, session: &Session, picture: &Picture) {
+    pub fn sample_ready_pods(&mut self, session: &Session, picture: &Picture) {
         let at = instant(session.cluster(), session.cluster().now());
-        let asked_for = || picture.pods.values().filter(|pod| pod.namespace != "kube-system");
-        let ready = asked_for().filter(|pod| pod.look == PodLook::Ready).count() as u32;
-        let wanted = asked_for().filter(|pod| pod.look != PodLook::Succeeded).count();
+        let user_pods = || picture.pods.values().filter(|pod| pod.namespace != "kube-system");
+        let ready = user_pods().filter(|pod| pod.look == PodDisplayState::Ready).count() as u32;
+        let wanted = user_pods().filter(|pod| pod.look != PodDisplayState::Succeeded).count();
         let point = ReadyPoint { at, ready, wanted: wanted as u32 };
         let points = &mut self.lanes(session).view.ready;
         let same = |last: &ReadyPoint| (last.ready, last.wanted) == (point.ready, point.wanted);
@@ -92,26 +92,26 @@ impl History {
     /// Returns the last scheduling decision for a pod as of the displayed time.
     pub fn decision(&self, session: &Session, pod: Uid) -> Option<RecordId> {
         let decisions = self.branches.get(&session.active())?.decisions.get(&pod)?;
-        let known = decisions.partition_point(|id| *id < session.cluster().next_record());
-        decisions[..known].last().copied()
+        let end = decisions.partition_point(|id| *id < session.cluster().next_record());
+        decisions[..end].last().copied()
     }
 
     /// Returns the latest scheduling decisions or controller actions as of the displayed time,
     /// newest first.
-    pub fn doings(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
+    pub fn recent_actions(&self, session: &Session, of_scheduler: bool) -> Vec<RecordId> {
         let Some(lanes) = self.branches.get(&session.active()) else { return Vec::new() };
-        let all = if of_scheduler { &lanes.decided } else { &lanes.acted };
-        let known = all.partition_point(|id| *id < session.cluster().next_record());
-        all[known.saturating_sub(TURNS_MAX)..known].iter().rev().copied().collect()
+        let all = if of_scheduler { &lanes.all_decisions } else { &lanes.controller_actions };
+        let end = all.partition_point(|id| *id < session.cluster().next_record());
+        all[end.saturating_sub(RECENT_MAX)..end].iter().rev().copied().collect()
     }
 
     /// Returns a component's latest transitions as of the displayed time, oldest first.
-    pub fn turns(&self, session: &Session, component: Component) -> Vec<RecordId> {
+    pub fn transitions(&self, session: &Session, component: Component) -> Vec<RecordId> {
         let lanes = self.branches.get(&session.active());
-        let turns = lanes.and_then(|lanes| lanes.turns.get(&component));
-        let turns = turns.map_or(&[][..], Vec::as_slice);
-        let known = turns.partition_point(|id| *id < session.cluster().next_record());
-        turns[known.saturating_sub(TURNS_MAX)..known].to_vec()
+        let transitions = lanes.and_then(|lanes| lanes.transitions.get(&component));
+        let transitions = transitions.map_or(&[][..], Vec::as_slice);
+        let end = transitions.partition_point(|id| *id < session.cluster().next_record());
+        transitions[end.saturating_sub(RECENT_MAX)..end].to_vec()
     }
 
     /// Returns the lanes of the active branch.
@@ -124,16 +124,19 @@ impl History {
     }
 
     /// Returns the summary of the active branch. A new one inherits its parent's ready-pod samples.
-    fn lanes(&mut self, session: &Session) -> &mut Lanes {
+    fn lanes(&mut self, session: &Session) -> &mut BranchSummary {
         let active = session.active();
         if !self.branches.contains_key(&active) {
             let parent = session.branches()[active].parent();
-            let lanes = parent.map_or_else(Lanes::default, |(parent, from)| {
+            let lanes = parent.map_or_else(BranchSummary::default, |(parent, from)| {
                 let at = instant(session.cluster(), from.time);
                 let ready = self.branches.get(&parent).map(|lanes| lanes.view.ready.clone());
                 let mut ready = ready.unwrap_or_default();
                 ready.retain(|point| point.at <= at);
-                Lanes { view: LanesView { ready, ..LanesView::default() }, ..Lanes::default() }
+                BranchSummary {
+                    view: LanesView { ready, ..LanesView::default() },
+                    ..BranchSummary::default()
+                }
             });
             self.branches.insert(active, lanes);
         }
@@ -142,15 +145,20 @@ impl History {
 }
 
 /// Adds one record to the lanes.
-fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, session: &Session) {
-    let places = session.cluster().places();
-    let mut mark = |kind, deed| {
-        lanes.markers.push(Marker { at, position: record.position, kind, deed });
+fn add_record(
+    lanes: &mut LanesView,
+    record: &timeline::Record<Record>,
+    at: Duration,
+    session: &Session,
+) {
+    let topology = session.cluster().topology();
+    let mut mark = |kind, event| {
+        lanes.markers.push(Marker { at, position: record.position, kind, deed: event });
     };
     match &record.payload {
         Record::Command(command) => {
             if let Some(kind) = command_kind(command) {
-                mark(kind, deeds::command_deed(command, places));
+                mark(kind, events::command_event(command, topology));
             }
         }
         Record::Etcd(_, etcd::Record::Role { role: Role::PreCandidate, .. }) => {
@@ -163,8 +171,8 @@ fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, 
             lanes.upheavals.push(at);
         }
         Record::Etcd(at_master, etcd::Record::Role { role: Role::Leader, term, .. }) => {
-            let host = places.name(places.master(*at_master)).clone();
-            mark(MarkerKind::Leader, Deed::BecameLeader(host.clone(), *term));
+            let host = topology.name(topology.master(*at_master)).clone();
+            mark(MarkerKind::Leader, ActivityEvent::BecameLeader(host.clone(), *term));
             lanes.terms.push(TermBand { from: at, term: *term, leader: Some(host) });
         }
         Record::Etcd(_, etcd::Record::Role { role: Role::Candidate, term, .. }) => {
@@ -181,7 +189,7 @@ fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, 
             if let Decided::Unschedulable(..) = &decision.result
                 && decision.attempt == 1
             {
-                mark(MarkerKind::Trouble, deeds::decided(decision));
+                mark(MarkerKind::Trouble, events::decision_event(decision));
             }
             lanes.decisions.push(at);
         }
@@ -190,7 +198,7 @@ fn read(lanes: &mut LanesView, record: &timeline::Record<Record>, at: Duration, 
 }
 
 /// Returns the component whose state or role `record` changes.
-fn turn_of(record: &Record) -> Option<Component> {
+fn transitioned_component(record: &Record) -> Option<Component> {
     match record {
         Record::Started(component) | Record::Stopped(component) => Some(*component),
         Record::Etcd(at, etcd::Record::Role { .. }) => Some(Component::Etcd(*at)),
@@ -229,7 +237,7 @@ pub fn branches(session: &Session) -> Vec<BranchView> {
 
 /// Names a branch after its first own command, ignoring file writes.
 fn branch_name(branch: &orrery_cluster::Branch) -> SmolStr {
-    let own = branch.own_commands().iter();
-    let mut named = own.filter(|given| !matches!(*given.command, Command::Write { .. }));
-    named.next().map_or_else(SmolStr::default, |given| given.command.to_string().into())
+    let commands = branch.own_commands().iter();
+    let mut named = commands.filter(|issued| !matches!(*issued.command, Command::Write { .. }));
+    named.next().map_or_else(SmolStr::default, |issued| issued.command.to_string().into())
 }

@@ -18,39 +18,39 @@
 //! Invariant: the host changes the cluster only through commands, and all its state is derived from
 //! the session and can be recomputed.
 
+mod activity;
 mod compare;
 mod console;
-mod crossings;
-mod deeds;
 mod document;
-mod drive;
-mod errands;
+mod editor;
+mod etcd_log;
+mod events;
 mod faults;
 mod files;
 mod flights;
 mod history;
 mod host;
 mod inspect;
-mod manuscript;
+mod lesson;
 mod names;
 mod network;
 mod nodes;
 mod objects;
 mod open;
+mod panels;
 mod picture;
 mod pods;
 mod raft;
-mod raft_deeds;
+mod raft_actions;
+mod raft_messages;
 mod replay;
-mod sayings;
+mod sandbox;
 mod server;
-mod sheets;
 mod steps;
-mod stream;
-mod tale;
-mod trickle;
-mod troupe;
-mod walk;
+mod throttle;
+mod wake_reasons;
+mod walkthrough;
+mod work;
 
 #[cfg(test)]
 mod library_tests;

@@ -3,10 +3,10 @@
 use orrery_manifest::Diagnoser;
 use orrery_scenario::Script;
 use orrery_testkit::checkout;
+use orrery_view::editor::{ExampleView, Severity, worst};
 use orrery_view::library::{Library, SCRIPT};
-use orrery_view::manuscript::{ExampleView, Severity, worst};
 
-use crate::manuscript::check;
+use crate::editor::check;
 
 /// Packs `examples/` as the build does.
 pub fn bundle() -> String {
@@ -28,13 +28,17 @@ fn every_lesson_reaches_its_goals_and_has_text_in_both_languages() {
     let lessons: Vec<_> = library.entries().filter(|entry| entry.file.ends_with(SCRIPT)).collect();
     assert!(!lessons.is_empty());
     for lesson in lessons {
-        let (script, problems) = Script::parse(&lesson.text);
-        assert_eq!(problems, [], "{}", lesson.id);
+        let (script, errors) = Script::parse(&lesson.text);
+        assert_eq!(errors, [], "{}", lesson.id);
         let transcript = orrery_scenario::run(&script);
-        let wrong: Vec<_> = transcript.differences().map(|(_, text)| text).collect();
-        assert_eq!(wrong, [""; 0], "{}:\n{transcript}", lesson.id);
-        for words in script.beats.iter().flat_map(|beat| &beat.words) {
-            assert!(!words.heading.is_empty() && !words.text.is_empty(), "{}", lesson.id);
+        let differences: Vec<_> = transcript.differences().map(|(_, text)| text).collect();
+        assert_eq!(differences, [""; 0], "{}:\n{transcript}", lesson.id);
+        for translation in script.beats.iter().flat_map(|step| &step.words) {
+            assert!(
+                !translation.heading.is_empty() && !translation.text.is_empty(),
+                "{}",
+                lesson.id
+            );
         }
     }
 }

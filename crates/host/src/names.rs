@@ -5,16 +5,16 @@ use smol_str::SmolStr;
 use orrery_api::types::ObjectReference;
 use orrery_api::{Key, Resource};
 use orrery_apiserver::PREFIX;
-use orrery_cluster::{Cluster, Component, Places};
+use orrery_cluster::{Cluster, Component, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
-use orrery_view::subject::{ObjectId, Part, Place, Subject};
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 pub fn object_id(resource: Resource, key: &Key) -> ObjectId {
     ObjectId::new(resource.info().kind, key.namespace(), key.name())
 }
 
 /// Returns the id of the object that `reference` points to.
-pub fn referred(reference: &ObjectReference) -> ObjectId {
+pub fn referenced_id(reference: &ObjectReference) -> ObjectId {
     // An Event may give a Node's namespace as either empty or `default`.
     let resource = Resource::of_kind(&reference.api_version, &reference.kind);
     let namespaced = resource.is_none_or(|resource| resource.info().namespaced);
@@ -35,7 +35,7 @@ pub fn store_key(id: &ObjectId) -> Option<SmolStr> {
 }
 
 /// Returns the id of the object at an etcd key.
-pub fn stored_at(key: &str) -> Option<ObjectId> {
+pub fn id_from_store_key(key: &str) -> Option<ObjectId> {
     let rest = key.strip_prefix(PREFIX)?;
     Resource::all().find_map(|resource| {
         let name = rest.strip_prefix(resource.info().storage)?.strip_prefix('/')?;
@@ -44,34 +44,34 @@ pub fn stored_at(key: &str) -> Option<ObjectId> {
 }
 
 /// Returns the location of a component on the cluster diagram.
-pub fn place_of(component: Component, places: &Places) -> Place {
-    let part = |host: HostId, part: Part| Place::Part(places.name(host).clone(), part);
+pub fn component_location(component: Component, topology: &Topology) -> Location {
+    let part = |host: HostId, part: Part| Location::Part(topology.name(host).clone(), part);
     match component {
-        Component::Etcd(at) => part(places.master(at), Part::Etcd),
-        Component::Apiserver(at) => part(places.master(at), Part::Apiserver),
-        Component::Scheduler(at) => part(places.master(at), Part::Scheduler),
-        Component::ControllerManager(at) => part(places.master(at), Part::Controllers),
+        Component::Etcd(at) => part(topology.master(at), Part::Etcd),
+        Component::Apiserver(at) => part(topology.master(at), Part::Apiserver),
+        Component::Scheduler(at) => part(topology.master(at), Part::Scheduler),
+        Component::ControllerManager(at) => part(topology.master(at), Part::Controllers),
         Component::Kubelet(host) | Component::Proxy(host) | Component::Addons(host) => {
             part(host, Part::Kubelet)
         }
-        Component::StandIns | Component::LoadBalancer => Place::Balancer,
-        Component::Terminal | Component::Outside => Place::Terminal,
+        Component::StandIns | Component::LoadBalancer => Location::Balancer,
+        Component::Terminal | Component::Outside => Location::Terminal,
     }
 }
 
 /// Returns the location of an address on the cluster diagram.
-pub fn place_at(address: Address, places: &Places) -> Place {
-    match places.component(address) {
-        Some(component) => place_of(component, places),
-        None => Place::Part(places.name(address.host).clone(), Part::Kubelet),
+pub fn address_location(address: Address, topology: &Topology) -> Location {
+    match topology.component(address) {
+        Some(component) => component_location(component, topology),
+        None => Location::Part(topology.name(address.host).clone(), Part::Kubelet),
     }
 }
 
 /// Returns the component at a location; `None` if the user cannot stop anything there.
-pub fn component_at(place: &Place, places: &Places) -> Option<Component> {
-    let Place::Part(host, part) = place else { return None };
-    let host = places.host(host)?;
-    let master = u8::try_from(host.0).ok().filter(|_| places.is_master(host));
+pub fn component_at(location: &Location, topology: &Topology) -> Option<Component> {
+    let Location::Part(host, part) = location else { return None };
+    let host = topology.host(host)?;
+    let master = u8::try_from(host.0).ok().filter(|_| topology.is_master(host));
     match part {
         Part::Etcd => master.map(Component::Etcd),
         Part::Apiserver => master.map(Component::Apiserver),
@@ -82,10 +82,10 @@ pub fn component_at(place: &Place, places: &Places) -> Option<Component> {
 }
 
 /// Returns the subject that clicking a record selects: its object, or else its reporter.
-pub fn subject(about: Option<(Resource, Key)>, place: Option<&Place>) -> Option<Subject> {
+pub fn subject(about: Option<(Resource, Key)>, location: Option<&Location>) -> Option<Subject> {
     match about {
         Some((resource, key)) if !key.name().is_empty() => Some(object_id(resource, &key).into()),
-        _ => place.cloned().map(Subject::Place),
+        _ => location.cloned().map(Subject::Place),
     }
 }
 

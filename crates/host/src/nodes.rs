@@ -18,8 +18,8 @@ use super::picture::Keys;
 
 /// Returns the view of the master with index `at`.
 pub fn master_view(cluster: &Cluster, keys: &Keys, at: u8) -> MasterView {
-    let host = cluster.places().master(at);
-    let name = cluster.places().name(host).clone();
+    let host = cluster.topology().master(at);
+    let name = cluster.topology().name(host).clone();
     let duty = |leads: bool| if leads { Duty::Active } else { Duty::Standby };
     MasterView {
         power: power(cluster, host),
@@ -48,10 +48,10 @@ pub fn role(role: Role) -> RaftRole {
 
 /// Returns the view of a worker, with empty resource bars.
 pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
-    let name = cluster.places().name(host).clone();
+    let name = cluster.topology().name(host).clone();
     let empty = Node::default();
-    let known = node_at(keys, &name);
-    let node = known.unwrap_or(&empty);
+    let stored = node_at(keys, &name);
+    let node = stored.unwrap_or(&empty);
     let allocatable = |resource: &str| {
         let amount = node.status.allocatable.get(resource);
         amount.map_or(0, |amount| amount.milli_value().max(0).cast_unsigned())
@@ -59,7 +59,7 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
     let bar = |capacity| Bar { capacity, shares: Vec::new() };
     WorkerView {
         power: power(cluster, host),
-        condition: known.map_or(NodeCondition::NotReady, condition),
+        condition: stored.map_or(NodeCondition::NotReady, condition),
         cordoned: node.spec.unschedulable,
         taints: node.spec.taints.iter().map(taint).collect(),
         cpu: bar(allocatable("cpu")),
@@ -95,23 +95,25 @@ pub fn taint(taint: &Taint) -> SmolStr {
 }
 
 pub fn balancer_view(cluster: &Cluster) -> BalancerView {
-    let places = cluster.places();
+    let topology = cluster.topology();
     let backends = cluster.balancer().backends();
-    BalancerView { backends: backends.map(|(at, up)| (places.name(at.host).clone(), up)).collect() }
+    BalancerView {
+        backends: backends.map(|(at, up)| (topology.name(at.host).clone(), up)).collect(),
+    }
 }
 
 /// Returns the cut links, sorted.
 pub fn cuts(cluster: &Cluster) -> Vec<Cut> {
-    let places = cluster.places();
+    let topology = cluster.topology();
     let mut cuts = Vec::new();
     for (_, rule) in cluster.network().rules().iter().filter(|(_, r)| r.action == Action::Cut) {
         match rule.ends {
             Ends::OneWay(a, b) | Ends::Between(a, b) => {
-                cuts.push(Cut::between(places.name(a), places.name(b)));
+                cuts.push(Cut::between(topology.name(a), topology.name(b)));
             }
             Ends::Around(a) => {
-                let others = places.hosts().filter(|b| *b != a && *b != places.person());
-                cuts.extend(others.map(|b| Cut::between(places.name(a), places.name(b))));
+                let others = topology.hosts().filter(|b| *b != a && *b != topology.user_host());
+                cuts.extend(others.map(|b| Cut::between(topology.name(a), topology.name(b))));
             }
         }
     }
@@ -126,6 +128,6 @@ fn power(cluster: &Cluster, host: HostId) -> Power {
     }
     // The kubelet starts last during boot; hosts of bare clusters have none.
     let component = Component::Kubelet(host);
-    let starts = cluster.has_kubelet(host) && !cluster.is_running(component);
-    if starts { Power::Starting } else { Power::On }
+    let is_starting = cluster.has_kubelet(host) && !cluster.is_running(component);
+    if is_starting { Power::Starting } else { Power::On }
 }

@@ -9,7 +9,7 @@ use orrery_view::object::ObjectView;
 use orrery_view::owners::Owners;
 
 use super::names::object_id;
-use super::pods::owned_by;
+use super::pods::owner_id;
 
 /// Returns whether a resource gets an `ObjectView`. Pods and nodes have their own views; Leases and
 /// Events are too numerous and appear with the objects they concern.
@@ -20,24 +20,24 @@ pub fn is_shown(resource: Resource) -> bool {
 /// Returns the view of an object that is neither a pod nor a node.
 pub fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     let id = object_id(object.resource(), &object.key());
-    let owner = object.meta().controller().map(|owner| owned_by(object, owner));
+    let owner = object.meta().controller().map(|owner| owner_id(object, owner));
     let ready = ready(object.body());
     // System workloads have no color because the diagram does not show them.
-    let has_colour = ready.is_some() && owner.is_none() && id.namespace != "kube-system";
-    let slot = has_colour.then(|| owners.slot(&id));
+    let has_color = ready.is_some() && owner.is_none() && id.namespace != "kube-system";
+    let slot = has_color.then(|| owners.slot(&id));
     ObjectView { id, owner, ready, slot, note: note(object) }
 }
 
 /// Returns the ready and desired replica counts of a workload.
 fn ready(body: &Body) -> Option<(u32, u32)> {
-    let (ready, wanted) = match body {
+    let (ready, desired) = match body {
         Body::Deployment(it) => (it.status.ready_replicas, it.spec.replicas),
         Body::ReplicaSet(it) => (it.status.ready_replicas, it.spec.replicas),
         Body::ReplicationController(it) => (it.status.ready_replicas, it.spec.replicas),
         _ => return None,
     };
     let count = |number: i32| u32::try_from(number).unwrap_or(0);
-    Some((count(ready), count(wanted.unwrap_or(1))))
+    Some((count(ready), count(desired.unwrap_or(1))))
 }
 
 /// Returns a short summary taken from the `kubectl get` columns.

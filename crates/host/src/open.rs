@@ -10,51 +10,51 @@ use smol_str::SmolStr;
 use orrery_cluster::portable::Import;
 use orrery_cluster::{Cluster, Command, Config, Session, Style};
 use orrery_scenario::{
-    self as scenario, Action, Problem, Reader, Runner, Script, Verdict, link, plain,
+    self as scenario, Action, Reader, Script, ScriptError, ScriptRunner, Verdict, link, unescape,
 };
 use orrery_sim::{Duration, VecSet};
-use orrery_view::document::{Mistake, Opened, Trouble};
+use orrery_view::document::{OpenError, OpenResult, ScriptDiagnostic};
+use orrery_view::editor::{Caret, FileView};
 use orrery_view::host::{Change, Imported, Notice, Slice};
 use orrery_view::library::{Library, SCRIPT};
-use orrery_view::manuscript::{Caret, FileView};
 use orrery_view::subject::Subject;
 
 use super::document;
-use super::drive::{Work, is_up};
 use super::host::EngineHost;
-use super::tale::Tale;
+use super::lesson::Lesson;
+use super::work::{Work, is_up};
 
 /// Maximum number of events handled per slice.
 const SLICE: u64 = 128;
 /// Maximum number of script steps parsed or started per slice.
-const STEPS: usize = 64;
+const STEPS_PER_SLICE: usize = 64;
 /// Maximum number of steps in a document.
 const STEPS_MAX: usize = 200_000;
 /// Number of errors after which parsing stops.
-const MISTAKES_MAX: usize = 20;
+const ERRORS_MAX: usize = 20;
 
 /// A document being loaded.
-pub struct Opening {
-    stage: Stage,
+pub struct DocumentLoader {
+    stage: LoadStage,
     /// The script text, returned to the user if it has errors.
     text: String,
     /// True if the end of the link is missing.
-    is_cut: bool,
+    is_truncated: bool,
     /// True if the result is to be stashed until the user leaves the Raft sandbox.
-    pub goes_aside: bool,
+    pub stash_result: bool,
     /// The summary to show after importing a real cluster; playback then starts.
     imported: Option<Imported>,
     /// True if the replay differs from that of the version that saved the document.
     differs: bool,
 }
 
-enum Stage {
-    Reads(Box<Reader>),
-    Plays { runner: Box<Runner>, script: Box<Script>, length: Duration, next: usize },
+enum LoadStage {
+    Parsing(Box<Reader>),
+    Replaying { runner: Box<ScriptRunner>, script: Box<Script>, length: Duration, next: usize },
 }
 
 /// The user's cluster, kept while a standalone etcd cluster is displayed.
-pub enum Aside {
+pub enum StashedCluster {
     /// The live session.
     Session(Box<Session>),
     /// A saved script, loaded when the user returns to the cluster.
@@ -62,74 +62,75 @@ pub enum Aside {
 }
 
 /// The result of one slice of loading.
-enum Came {
-    Under,
-    Open,
-    Not(Opened),
+enum LoadStatus {
+    InProgress,
+    Done,
+    Failed(OpenResult),
 }
 
-impl Opening {
+impl DocumentLoader {
     /// Starts loading a script or URL hash. A manifest is applied to a new cluster with `seed`.
-    pub fn of(text: &str, seed: u64, library: &Library) -> Result<Self, Trouble> {
-        let (mut is_cut, hash) = (false, text.trim().trim_start_matches('#'));
+    pub fn new(text: &str, seed: u64, library: &Library) -> Result<Self, OpenError> {
+        let (mut is_truncated, hash) = (false, text.trim().trim_start_matches('#'));
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
-            applied("manifest.yaml", &plain(manifest), seed)
+            apply_script("manifest.yaml", &unescape(manifest), seed)
         } else if let Some(name) = hash.strip_prefix("example=") {
-            let name = plain(name);
-            let example = library.named(&name).ok_or_else(|| Trouble::NoExample(name.into()))?;
+            let name = unescape(name);
+            let example =
+                library.named(&name).ok_or_else(|| OpenError::UnknownExample(name.into()))?;
             match example.name.ends_with(SCRIPT) {
                 true => example.text,
-                false => applied(&example.name, &example.text, seed),
+                false => apply_script(&example.name, &example.text, seed),
             }
         } else if text.trim().contains(char::is_whitespace) {
             text.to_owned()
         } else {
-            let read = link::read(hash).map_err(|why| match why {
-                link::Unreadable::Newer(form) => Trouble::Newer(form.into()),
-                link::Unreadable::Damaged => Trouble::Damaged,
-                link::Unreadable::TooLong => Trouble::TooLong,
+            let read = link::read(hash).map_err(|error| match error {
+                link::Unreadable::Newer(form) => OpenError::NewerFormat(form.into()),
+                link::Unreadable::Damaged => OpenError::Damaged,
+                link::Unreadable::TooLong => OpenError::TooLong,
             })?;
-            is_cut = !read.is_whole;
+            is_truncated = !read.is_whole;
             // This terminates a heredoc that was cut off.
-            if is_cut { read.text + "\nEOF\n" } else { read.text }
+            if is_truncated { read.text + "\nEOF\n" } else { read.text }
         };
-        Self::script(script, is_cut)
+        Self::script(script, is_truncated)
     }
 
-    fn script(text: String, is_cut: bool) -> Result<Self, Trouble> {
+    fn script(text: String, is_truncated: bool) -> Result<Self, OpenError> {
         if text.len() > link::TEXT_MAX {
-            return Err(Trouble::TooLong);
+            return Err(OpenError::TooLong);
         }
-        let stage = Stage::Reads(Box::new(Reader::new(&text)));
-        Ok(Self { stage, text, is_cut, goes_aside: false, imported: None, differs: false })
+        let stage = LoadStage::Parsing(Box::new(Reader::new(&text)));
+        Ok(Self { stage, text, is_truncated, stash_result: false, imported: None, differs: false })
     }
 
     /// Returns the progress, in percent.
     pub fn percent(&self) -> u8 {
-        let Stage::Plays { runner, length, .. } = &self.stage else { return 0 };
+        let LoadStage::Replaying { runner, length, .. } = &self.stage else { return 0 };
         let cluster = runner.session().cluster();
-        let gone = cluster.now().since(cluster.config().start).as_micros();
-        (gone * 100 / length.as_micros().max(1)).min(99) as u8
+        let elapsed = cluster.now().since(cluster.config().start).as_micros();
+        (elapsed * 100 / length.as_micros().max(1)).min(99) as u8
     }
 
     /// Runs one slice.
-    fn go_on(&mut self) -> Came {
+    fn run_slice(&mut self) -> LoadStatus {
         match &mut self.stage {
-            Stage::Reads(reader) => {
-                let more = reader.read(STEPS);
-                let (steps, mistakes) = reader.count();
+            LoadStage::Parsing(reader) => {
+                let more = reader.read(STEPS_PER_SLICE);
+                let (steps, errors) = reader.count();
                 if steps > STEPS_MAX {
-                    return Came::Not(Trouble::TooLong.into());
+                    return LoadStatus::Failed(OpenError::TooLong.into());
                 }
-                if more && mistakes < MISTAKES_MAX {
-                    return Came::Under;
+                if more && errors < ERRORS_MAX {
+                    return LoadStatus::InProgress;
                 }
-                self.begin()
+                self.start_replay()
             }
-            Stage::Plays { runner, script, next, .. } => {
-                for _ in 0..STEPS {
+            LoadStage::Replaying { runner, script, next, .. } => {
+                for _ in 0..STEPS_PER_SLICE {
                     if !runner.go_on(SLICE) {
-                        return Came::Under;
+                        return LoadStatus::InProgress;
                     }
                     let last = next.checked_sub(1).and_then(|last| script.steps.get(last));
                     let differs = |step: &scenario::Step| {
@@ -142,43 +143,48 @@ impl Opening {
                         Some(step)
                             if matches!(step.action, Action::Branch { .. }) && differs(step) =>
                         {
-                            return Came::Not(Trouble::TooLong.into());
+                            return LoadStatus::Failed(OpenError::TooLong.into());
                         }
                         _ => {}
                     }
                     match script.steps.get(*next) {
                         Some(step) => *next += usize::from(runner.begin(step)),
                         None if runner.catch_up() => {}
-                        None => return Came::Open,
+                        None => return LoadStatus::Done,
                     }
                 }
-                Came::Under
+                LoadStatus::InProgress
             }
         }
     }
 
     /// Finishes parsing, then powers on the script's cluster or reports the errors.
-    fn begin(&mut self) -> Came {
-        let nothing = Stage::Reads(Box::new(Reader::new("")));
-        let Stage::Reads(reader) = std::mem::replace(&mut self.stage, nothing) else {
-            return Came::Under;
+    fn start_replay(&mut self) -> LoadStatus {
+        let placeholder = LoadStage::Parsing(Box::new(Reader::new("")));
+        let LoadStage::Parsing(reader) = std::mem::replace(&mut self.stage, placeholder) else {
+            return LoadStatus::InProgress;
         };
-        let (script, problems) = reader.end();
-        if problems.is_empty() && !self.is_cut {
-            let (runner, length) = (Box::new(Runner::switched_on(&script)), script.length());
-            self.stage = Stage::Plays { runner, script: Box::new(script), length, next: 0 };
-            return Came::Under;
+        let (script, errors) = reader.end();
+        if errors.is_empty() && !self.is_truncated {
+            let (runner, length) = (Box::new(ScriptRunner::switched_on(&script)), script.length());
+            self.stage = LoadStage::Replaying { runner, script: Box::new(script), length, next: 0 };
+            return LoadStatus::InProgress;
         }
         let mut files = texts(&script);
-        let trouble = if self.is_cut {
-            Trouble::Cut(self.text.lines().count().saturating_sub(1))
+        let error = if self.is_truncated {
+            OpenError::Truncated(self.text.lines().count().saturating_sub(1))
         } else {
             let name = SmolStr::new_static("script.case");
             files.push(FileView { name, text: std::mem::take(&mut self.text) });
-            Trouble::Mistakes(problems.into_iter().map(mistake).collect())
+            OpenError::Script(errors.into_iter().map(script_error).collect())
         };
         let typing = script.desk.typing;
-        Came::Not(Opened { is_there: false, files, typing, trouble: Some(trouble) })
+        LoadStatus::Failed(OpenResult {
+            is_loaded: false,
+            files,
+            terminal_input: typing,
+            error: Some(error),
+        })
     }
 }
 
@@ -186,9 +192,9 @@ impl EngineHost {
     /// Starts loading a document.
     pub(super) fn open(&mut self, text: &str) {
         let seed = self.session.cluster().config().seed;
-        match Opening::of(text, seed, &self.library) {
-            Ok(opening) => self.opening = Some(Box::new(opening)),
-            Err(trouble) => self.out.push(Change::Opened(trouble.into())),
+        match DocumentLoader::new(text, seed, &self.library) {
+            Ok(loader) => self.loader = Some(Box::new(loader)),
+            Err(error) => self.out.push(Change::Opened(error.into())),
         }
     }
 
@@ -197,85 +203,92 @@ impl EngineHost {
         const FILE: &str = "imported.yaml";
         let import = match Import::read(text) {
             Ok(import) => import,
-            Err(why) => return self.out.push(Change::Notice(Notice::Text(why.into()))),
+            Err(reason) => return self.out.push(Change::Notice(Notice::Text(reason.into()))),
         };
         let config = import.config(self.session.cluster().config().seed);
-        let told = imported(&import);
+        let summary = imported(&import);
         let text = import.manifests;
         match config {
             Some(config) => {
                 let mut script = scenario::cluster(&config);
-                if told.objects > 0 {
+                if summary.objects > 0 {
                     script += &scenario::applied(FILE, &text);
                 }
-                match Opening::script(script, false) {
-                    Ok(opening) => {
-                        let opening = Opening { imported: Some(told), ..opening };
-                        self.opening = Some(Box::new(opening));
+                match DocumentLoader::script(script, false) {
+                    Ok(loader) => {
+                        let loader = DocumentLoader { imported: Some(summary), ..loader };
+                        self.loader = Some(Box::new(loader));
                     }
-                    Err(trouble) => self.out.push(Change::Opened(trouble.into())),
+                    Err(error) => self.out.push(Change::Opened(error.into())),
                 }
             }
             None => {
-                if told.objects > 0 {
+                if summary.objects > 0 {
                     let name = SmolStr::new_static(FILE);
                     self.out.push(Change::Open(FileView { name, text: text.clone() }));
                     self.execute(Command::Write { name: FILE.to_owned(), text });
-                    self.tell_terminal(Command::Type { line: format!("kubectl apply -f {FILE}") });
+                    self.send_to_terminal(Command::Type {
+                        line: format!("kubectl apply -f {FILE}"),
+                    });
                 }
-                self.out.push(Change::Notice(Notice::Imported(told)));
+                self.out.push(Change::Notice(Notice::Imported(summary)));
             }
         }
     }
 
     /// Cancels loading. Returns whether a document was being loaded.
-    pub(super) fn stop_opening(&mut self) -> bool {
-        let was_opening = self.opening.take().is_some();
-        if was_opening {
-            self.out.push(Change::Opened(Trouble::Stopped.into()));
+    pub(super) fn cancel_load(&mut self) -> bool {
+        let was_loading = self.loader.take().is_some();
+        if was_loading {
+            self.out.push(Change::Opened(OpenError::Interrupted.into()));
         }
-        was_opening
+        was_loading
     }
 
     /// Runs one slice of loading.
-    pub(super) fn go_on_opening(&mut self, mut opening: Box<Opening>) -> Slice {
-        let came = opening.go_on();
+    pub(super) fn run_load_slice(&mut self, mut loader: Box<DocumentLoader>) -> Slice {
+        let status = loader.run_slice();
         // Only the progress changes until loading ends.
-        self.moved |= !matches!(came, Came::Under);
-        match came {
-            Came::Under => self.opening = Some(opening),
-            Came::Open => self.put_in_place(*opening),
-            Came::Not(opened) => self.out.push(Change::Opened(opened)),
+        self.dirty |= !matches!(status, LoadStatus::InProgress);
+        match status {
+            LoadStatus::InProgress => self.loader = Some(loader),
+            LoadStatus::Done => self.finish_load(*loader),
+            LoadStatus::Failed(opened) => self.out.push(Change::Opened(opened)),
         }
         Slice { busy: true, ..Slice::default() }
     }
 
     /// Displays or stashes the session of a loaded document.
-    fn put_in_place(&mut self, opening: Opening) {
-        let Stage::Plays { runner, script, .. } = opening.stage else { return };
-        let tale = Tale::of(&script, &runner);
+    fn finish_load(&mut self, loader: DocumentLoader) {
+        let LoadStage::Replaying { runner, script, .. } = loader.stage else { return };
+        let lesson = Lesson::of(&script, &runner);
         let session = runner.into_session();
         let seed = session.cluster().config().seed;
         let files = open_files(&script, document::files(&session));
-        if opening.goes_aside && !is_bench(session.cluster()) {
-            self.aside = Some(Aside::Session(Box::new(session)));
+        if loader.stash_result && !is_standalone_etcd(session.cluster()) {
+            self.stashed = Some(StashedCluster::Session(Box::new(session)));
         } else {
-            self.show(session);
-            let is_kept = script.steps.iter().any(|it| matches!(it.action, Action::Stand { .. }));
-            self.tell(tale, document::subject(&script.desk.selected), is_kept);
+            self.switch_session(session);
+            let is_saved_session =
+                script.steps.iter().any(|it| matches!(it.action, Action::Stand { .. }));
+            self.start_lesson(
+                lesson,
+                document::parse_subject(&script.desk.selected),
+                is_saved_session,
+            );
         }
         if !script.desk.aside.is_empty() {
-            self.aside = Some(Aside::Document(script.desk.aside));
+            self.stashed = Some(StashedCluster::Document(script.desk.aside));
         }
         self.out.push(Change::Seed(seed));
         let version = script.title.strip_prefix("Orrery ").unwrap_or(&script.title);
-        self.out.push(Change::Opened(Opened {
-            is_there: true,
+        self.out.push(Change::Opened(OpenResult {
+            is_loaded: true,
             files,
-            typing: script.desk.typing,
-            trouble: opening.differs.then(|| Trouble::OtherRecord(version.into())),
+            terminal_input: script.desk.typing,
+            error: loader.differs.then(|| OpenError::ReplayDiffers(version.into())),
         }));
-        if let Some(imported) = opening.imported {
+        if let Some(imported) = loader.imported {
             self.out.push(Change::Notice(Notice::Imported(imported)));
             self.work = Work::Play;
         }
@@ -283,55 +296,62 @@ impl EngineHost {
 
     /// Installs the script's lesson. A handwritten lesson starts at its first step; a saved session
     /// restores its selection.
-    fn tell(&mut self, tale: Option<Tale>, selected: Option<Subject>, is_kept: bool) {
-        let begins = tale.is_some() && !is_kept;
-        self.inspector.tale = tale;
-        self.select(if begins { Some(Subject::Script) } else { selected });
-        if begins {
-            let first = self.inspector.tale.as_ref().and_then(Tale::beginning);
+    fn start_lesson(
+        &mut self,
+        lesson: Option<Lesson>,
+        selected: Option<Subject>,
+        is_saved_session: bool,
+    ) {
+        let from_start = lesson.is_some() && !is_saved_session;
+        self.inspector.lesson = lesson;
+        self.select(if from_start { Some(Subject::Script) } else { selected });
+        if from_start {
+            let first = self.inspector.lesson.as_ref().and_then(Lesson::start);
             first.into_iter().for_each(|first| self.seek(first));
         }
     }
 
     /// Switches to `session`, stashing the user's cluster if the new one is standalone etcd.
-    fn show(&mut self, session: Session) {
-        let goes_on_bench = is_bench(session.cluster());
+    fn switch_session(&mut self, session: Session) {
+        let is_standalone = is_standalone_etcd(session.cluster());
         let before = std::mem::replace(&mut self.session, session);
-        match goes_on_bench {
-            true if !is_bench(before.cluster()) => {
-                self.aside = Some(Aside::Session(Box::new(before)));
+        match is_standalone {
+            true if !is_standalone_etcd(before.cluster()) => {
+                self.stashed = Some(StashedCluster::Session(Box::new(before)));
             }
             true => {}
-            false => self.aside = None,
+            false => self.stashed = None,
         }
-        self.work = self.first_work();
-        self.forget();
+        self.work = self.initial_work();
+        self.reset_views();
     }
 
     /// Returns the initial state for a session just swapped in, which may still need to boot.
-    pub(super) fn first_work(&self) -> Work {
+    pub(super) fn initial_work(&self) -> Work {
         let is_new = self.session.commands().is_empty() && self.session.is_at_head();
-        if is_new && !is_up(self.session.cluster()) { Work::Boot } else { Work::Rest }
+        if is_new && !is_up(self.session.cluster()) { Work::Boot } else { Work::Idle }
     }
 
     /// Returns the script of the stashed cluster, or an empty string.
-    pub(super) fn kept_aside(&self) -> String {
-        match &self.aside {
-            Some(Aside::Session(session)) => {
-                scenario::write(session, &scenario::Desk::default(), scenario::Place::Here)
-            }
-            Some(Aside::Document(document)) => document.clone(),
+    pub(super) fn stashed_script(&self) -> String {
+        match &self.stashed {
+            Some(StashedCluster::Session(session)) => scenario::write(
+                session,
+                &scenario::Workspace::default(),
+                scenario::OpenPosition::Here,
+            ),
+            Some(StashedCluster::Document(document)) => document.clone(),
             None => String::new(),
         }
     }
 }
 
-fn is_bench(cluster: &Cluster) -> bool {
+fn is_standalone_etcd(cluster: &Cluster) -> bool {
     cluster.config().style == Style::Etcd
 }
 
 /// Returns a script that applies a manifest to a teaching cluster.
-fn applied(name: &str, manifest: &str, seed: u64) -> String {
+fn apply_script(name: &str, manifest: &str, seed: u64) -> String {
     scenario::cluster(&Config::teaching(seed)) + &scenario::applied(name, manifest)
 }
 
@@ -346,17 +366,17 @@ fn imported(import: &Import) -> Imported {
 
 /// Returns the files to open in the editor: the script's drafts, with omitted texts taken from
 /// `session_files`, or all of `session_files` if there are no drafts.
-fn open_files(script: &Script, known: Vec<FileView>) -> Vec<FileView> {
+fn open_files(script: &Script, session_files: Vec<FileView>) -> Vec<FileView> {
     if script.desk.drafts.is_empty() {
-        return known;
+        return session_files;
     }
     let text = |name: &String, text: &Option<String>| {
-        let known = || known.iter().find(|file| file.name == name.as_str());
-        text.clone().or_else(|| known().map(|file| file.text.clone()))
+        let session_files = || session_files.iter().find(|file| file.name == name.as_str());
+        text.clone().or_else(|| session_files().map(|file| file.text.clone()))
     };
     let files = script.desk.drafts.iter();
     let files = files.filter_map(|(name, draft)| Some((name.into(), text(name, draft)?)));
-    once_each(files)
+    dedup_by_name(files)
 }
 
 /// Returns the editor drafts saved in a script.
@@ -374,29 +394,29 @@ fn texts(script: &Script) -> Vec<FileView> {
         }
         _ => None,
     });
-    once_each(drafts(script).chain(of_steps))
+    dedup_by_name(drafts(script).chain(of_steps))
 }
 
 /// Keeps the first text for each name.
-fn once_each(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView> {
-    let mut known = VecSet::new();
-    let first = texts.filter(|(name, _)| known.insert(name.clone()));
+fn dedup_by_name(texts: impl Iterator<Item = (SmolStr, String)>) -> Vec<FileView> {
+    let mut seen = VecSet::new();
+    let first = texts.filter(|(name, _)| seen.insert(name.clone()));
     first.map(|(name, text)| FileView { name, text }).collect()
 }
 
-fn mistake(problem: Problem) -> Mistake {
+fn script_error(problem: ScriptError) -> ScriptDiagnostic {
     let at = Caret { line: problem.line as u32, col: problem.column as u32 };
-    Mistake { file: problem.file.into(), at, message: problem.message.into() }
+    ScriptDiagnostic { file: problem.file.into(), at, message: problem.message.into() }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::library_tests::library;
-    use orrery_view::document::{Desk, Kept, Make, Stand};
+    use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
     use orrery_view::host::Host;
     use orrery_view::intent::{Intent, SeekTo};
-    use orrery_view::raft::Troupe;
+    use orrery_view::raft::SandboxMembers;
     use orrery_view::relay::Relay;
     use orrery_view::subject::{ObjectId, Subject};
 
@@ -408,7 +428,7 @@ mod tests {
     }
 
     /// Runs until idle and returns the last load result.
-    fn work(relay: &mut Relay) -> Option<Opened> {
+    fn work(relay: &mut Relay) -> Option<OpenResult> {
         let mut opened = None;
         while relay.run(Duration::ZERO).busy {
             let changes = relay.changes().into_iter();
@@ -420,11 +440,11 @@ mod tests {
         opened
     }
 
-    fn kept(relay: &Relay) -> Kept {
-        relay.keep(&Desk::default(), Stand::Here)
+    fn kept(relay: &Relay) -> SavedSession {
+        relay.save(&Workspace::default(), OpenAt::Current)
     }
 
-    fn open(text: &str) -> (Relay, Opened) {
+    fn open(text: &str) -> (Relay, OpenResult) {
         let mut relay = page();
         relay.send(Intent::Open(text.to_owned()));
         let opened = work(&mut relay).expect("a load result");
@@ -432,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_kept_opens_as_it_was_left() {
+    fn saved_session_round_trips() {
         let mut relay = page();
         let text = library().first().unwrap().text;
         relay.send(Intent::Apply { file: "web.yaml".into(), text: text.clone() });
@@ -440,48 +460,50 @@ mod tests {
         work(&mut relay);
         let draft = FileView { name: "new.yaml".into(), text: "kind: Secret".into() };
         let same = FileView { name: "web.yaml".into(), text };
-        let desk = Desk { drafts: vec![draft.clone(), same.clone()], ..Desk::default() };
-        let early = relay.keep(&desk, Stand::Here);
+        let workspace =
+            Workspace { drafts: vec![draft.clone(), same.clone()], ..Workspace::default() };
+        let early = relay.save(&workspace, OpenAt::Current);
         assert!(early.script.contains("\ndraft web.yaml\n"), "{}", early.script);
-        assert_eq!(open(&early.hash).1.files, desk.drafts);
+        assert_eq!(open(&early.hash).1.files, workspace.drafts);
 
         relay.send(Intent::Seek(SeekTo::Time(Duration::from_secs(9))));
         relay.send(Intent::Run("kubectl get nodes".into()));
         work(&mut relay);
         let pod = Subject::from(ObjectId::new("Deployment", "default", "web"));
-        let desk = Desk { typing: "kubectl ".into(), selected: Some(pod), ..desk };
-        let kept = relay.keep(&desk, Stand::Here);
-        assert_eq!((kept.commands, kept.files, kept.secrets), (3, 2, true));
+        let workspace =
+            Workspace { terminal_input: "kubectl ".into(), selected: Some(pod), ..workspace };
+        let kept = relay.save(&workspace, OpenAt::Current);
+        assert_eq!((kept.commands, kept.files, kept.has_secrets), (3, 2, true));
         assert!(kept.script.contains("select deployment/default/web"), "{}", kept.script);
 
         for document in [&kept.script, &kept.hash, &format!("#{}", kept.hash)] {
             let (relay, opened) = open(document);
-            assert_eq!((opened.is_there, &opened.trouble), (true, &None));
-            assert_eq!(opened.typing, "kubectl ");
+            assert_eq!((opened.is_loaded, &opened.error), (true, &None));
+            assert_eq!(opened.terminal_input, "kubectl ");
             assert_eq!(opened.files[0], draft);
-            assert_eq!(relay.keep(&desk, Stand::Here), kept);
+            assert_eq!(relay.save(&workspace, OpenAt::Current), kept);
         }
-        let start = relay.keep(&desk, Stand::Start);
+        let start = relay.save(&workspace, OpenAt::Start);
         let (relay, opened) = open(&start.hash);
         assert_eq!(opened.files, [draft, same]);
-        assert_eq!(relay.keep(&desk, Stand::Start), start);
+        assert_eq!(relay.save(&workspace, OpenAt::Start), start);
     }
 
     #[test]
-    fn the_own_cluster_is_kept_while_others_are_on_the_bench() {
+    fn user_cluster_is_stashed_during_the_sandbox() {
         let mut relay = page();
         relay.send(Intent::Run("kubectl create namespace dev".into()));
         work(&mut relay);
-        let own = kept(&relay);
-        relay.send(Intent::Troupe(Troupe::Alone(3)));
+        let original = kept(&relay);
+        relay.send(Intent::Troupe(SandboxMembers::Alone(3)));
         work(&mut relay);
         assert!(!kept(&relay).script.contains("namespace"), "the stash is not shared");
-        let all = relay.keep(&Desk::default(), Stand::Back);
+        let all = relay.save(&Workspace::default(), OpenAt::Resume);
         let (mut relay, _) = open(&all.hash);
-        assert_eq!(relay.keep(&Desk::default(), Stand::Back), all);
-        relay.send(Intent::Troupe(Troupe::Cluster));
+        assert_eq!(relay.save(&Workspace::default(), OpenAt::Resume), all);
+        relay.send(Intent::Troupe(SandboxMembers::Cluster));
         work(&mut relay);
-        assert_eq!(kept(&relay), own);
+        assert_eq!(kept(&relay), original);
     }
 
     #[test]
@@ -489,46 +511,45 @@ mod tests {
         let manifest = "yaml=apiVersion: v1%0Akind: Namespace%0Ametadata: {name: dev}%0A";
         for hash in [manifest, "#example=namespace"] {
             let (relay, opened) = open(hash);
-            assert!(opened.is_there && opened.files[0].text.contains("kind: Namespace"));
+            assert!(opened.is_loaded && opened.files[0].text.contains("kind: Namespace"));
             assert!(relay.export().contains("kind: Namespace"), "{}", relay.export());
         }
     }
 
     #[test]
-    fn what_cannot_be_opened_changes_nothing() {
+    fn failed_load_leaves_the_session_unchanged() {
         let untouched = {
             let mut relay = page();
             work(&mut relay);
             kept(&relay)
         };
-        let whole =
-            link::write("seed 1\nfile a.yaml <<EOF\nkind: Pod\nmetadata: {name: ab}\nEOF\n");
-        let cut = &whole[..whole.len() - 8];
+        let hash = link::write("seed 1\nfile a.yaml <<EOF\nkind: Pod\nmetadata: {name: ab}\nEOF\n");
+        let cut = &hash[..hash.len() - 8];
         let many = "$ x\n".repeat(STEPS_MAX + 1);
-        let check = |text: &str, expected: fn(&Trouble) -> bool| {
+        let check = |text: &str, expected: fn(&OpenError) -> bool| {
             let (relay, opened) = open(text);
-            let trouble = opened.trouble.expect("an error");
-            assert!(!opened.is_there && expected(&trouble), "{text:.40}: {trouble:?}");
+            let error = opened.error.expect("an error");
+            assert!(!opened.is_loaded && expected(&error), "{text:.40}: {error:?}");
             assert_eq!(kept(&relay), untouched, "{text:.40}");
             opened.files
         };
-        check("s9.abc", |it| *it == Trouble::Newer("s9".into()));
-        check("rubbish", |it| *it == Trouble::Damaged);
-        check("", |it| *it == Trouble::Damaged);
-        check("example=no", |it| *it == Trouble::NoExample("no".into()));
-        check(&many, |it| *it == Trouble::TooLong);
-        check(&"a b".repeat(4 << 20), |it| *it == Trouble::TooLong);
+        check("s9.abc", |it| *it == OpenError::NewerFormat("s9".into()));
+        check("rubbish", |it| *it == OpenError::Damaged);
+        check("", |it| *it == OpenError::Damaged);
+        check("example=no", |it| *it == OpenError::UnknownExample("no".into()));
+        check(&many, |it| *it == OpenError::TooLong);
+        check(&"a b".repeat(4 << 20), |it| *it == OpenError::TooLong);
         let found = check(
             "seed 1\n  wait x\n",
-            |it| matches!(it, Trouble::Mistakes(all) if all[0].at == Caret { line: 2, col: 8 }),
+            |it| matches!(it, OpenError::Script(all) if all[0].at == Caret { line: 2, col: 8 }),
         );
         assert!(found[0].text.contains("wait x"));
-        let found = check(cut, |it| matches!(it, Trouble::Cut(_)));
+        let found = check(cut, |it| matches!(it, OpenError::Truncated(_)));
         assert!(found[0].text.starts_with("kind: Pod"), "{found:?}");
     }
 
     #[test]
-    fn a_document_that_takes_long_can_be_stopped() {
+    fn slow_load_can_be_canceled() {
         let mut relay = page();
         relay.send(Intent::Open("cluster teaching\nwait 8760h\n".into()));
         relay.send(Intent::Run("kubectl get pods".into()));
@@ -537,22 +558,28 @@ mod tests {
         }
         relay.send(Intent::Interrupt);
         let opened = work(&mut relay).expect("a load result");
-        assert_eq!(opened.trouble, Some(Trouble::Stopped));
+        assert_eq!(opened.error, Some(OpenError::Interrupted));
         assert!(kept(&relay).script.contains("$ kubectl get pods"), "the queued command runs");
     }
 
     #[test]
-    fn another_cluster_is_made_as_it_is_asked_for() {
+    fn new_cluster_follows_the_options() {
         let mut relay = page();
-        let make = Make { masters: 1, workers: 4, cpu: "8".into(), zones: 2, ..Make::default() };
-        relay.send(Intent::Begin(Make { seed: Some(3), ..make }));
+        let options = NewCluster {
+            masters: 1,
+            workers: 4,
+            cpu: "8".into(),
+            zones: 2,
+            ..NewCluster::default()
+        };
+        relay.send(Intent::CreateCluster(NewCluster { seed: Some(3), ..options }));
         assert_eq!(work(&mut relay), None);
         let script = kept(&relay).script;
         let cluster = "cluster kubeadm\nmasters 1\nnodes 4 cpu=8 memory=4Gi zones=2\nseed 3\n";
         assert!(script.contains(cluster), "{script}");
-        relay.send(Intent::Begin(Make { workers: 501, ..Make::default() }));
-        let trouble = work(&mut relay).and_then(|opened| opened.trouble);
-        assert!(matches!(trouble, Some(Trouble::NoSuchCluster(_))), "{trouble:?}");
+        relay.send(Intent::CreateCluster(NewCluster { workers: 501, ..NewCluster::default() }));
+        let error = work(&mut relay).and_then(|opened| opened.error);
+        assert!(matches!(error, Some(OpenError::InvalidCluster(_))), "{error:?}");
         assert!(kept(&relay).script.contains(cluster), "the old cluster remains");
     }
 }

@@ -19,10 +19,10 @@ use orrery_sim::{Map, VecMap, VecSet};
 use orrery_view::node::{Bar, Share, WorkerView};
 use orrery_view::owners::Owners;
 use orrery_view::picture::{Picture, PictureChange};
-use orrery_view::pod::{OwnerSlot, PodId, PodLook};
+use orrery_view::pod::{OwnerSlot, PodDisplayState, PodId};
 use orrery_view::subject::ObjectId;
 
-use super::names::{object_id, referred};
+use super::names::{object_id, referenced_id};
 use super::{nodes, objects, pods};
 
 /// The key space of the etcd store.
@@ -30,24 +30,24 @@ pub type Keys = Map<mvcc::Key, Arc<KeyValue<Stored>>>;
 
 /// The current picture and the store version that it was built from.
 #[derive(Default)]
-pub struct Pictures {
-    shown: Picture,
+pub struct PictureTracker {
+    current: Picture,
     keys: Keys,
     owners: Owners,
-    pods_of: VecMap<SmolStr, VecSet<PodId>>,
+    pods_by_node: VecMap<SmolStr, VecSet<PodId>>,
     /// The Events for each involved object, by Event key.
     events: VecMap<ObjectId, VecMap<mvcc::Key, Object>>,
 }
 
-impl Pictures {
+impl PictureTracker {
     /// Returns an empty tracker with the same workload colors.
-    pub fn beside(&self) -> Self {
+    pub fn empty_with_same_colors(&self) -> Self {
         Self { owners: self.owners.clone(), ..Self::default() }
     }
 
     /// Returns the picture as of the last update.
-    pub fn shown(&self) -> &Picture {
-        &self.shown
+    pub fn current(&self) -> &Picture {
+        &self.current
     }
 
     /// Returns the stored object `id` and its etcd entry, which has its revisions.
@@ -66,62 +66,63 @@ impl Pictures {
 
     /// Returns the number of pods on a node.
     pub fn pods_on(&self, node: &str) -> usize {
-        self.pods_of.get(node).map_or(0, VecSet::len)
+        self.pods_by_node.get(node).map_or(0, VecSet::len)
     }
 
     /// Updates the picture from `cluster` and returns the changes.
-    pub fn look(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+    pub fn update(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
         let keys = cluster.store().map(|store| store.keys().clone()).unwrap_or_default();
         let before = std::mem::replace(&mut self.keys, keys.clone());
         let mut out = Vec::new();
         let mut touched = VecSet::new();
-        for (_, was, is) in keys.changes_since(&before) {
-            let (was, is) = (object_of(was), object_of(is));
-            self.follow(was.as_ref(), is.as_ref(), &mut touched, &mut out);
+        for (_, old_object, new_object) in keys.changes_since(&before) {
+            let (old_object, new_object) = (object_of(old_object), object_of(new_object));
+            self.on_object_change(old_object.as_ref(), new_object.as_ref(), &mut touched, &mut out);
         }
-        self.show(&out);
-        let hosts = self.look_at_hosts(cluster, &touched);
-        self.show(&hosts);
+        self.apply_changes(&out);
+        let hosts = self.diff_hosts(cluster, &touched);
+        self.apply_changes(&hosts);
         out.extend(hosts);
         out
     }
 
-    fn show(&mut self, changes: &[PictureChange]) {
-        changes.iter().for_each(|change| self.shown.apply(change.clone()));
+    fn apply_changes(&mut self, changes: &[PictureChange]) {
+        changes.iter().for_each(|change| self.current.apply(change.clone()));
     }
 
     /// Handles a change to one object. `touched` collects the nodes whose load changed.
-    fn follow(
+    fn on_object_change(
         &mut self,
-        was: Option<&Object>,
-        is: Option<&Object>,
+        old_object: Option<&Object>,
+        new_object: Option<&Object>,
         touched: &mut VecSet<SmolStr>,
         out: &mut Vec<PictureChange>,
     ) {
-        let Some(resource) = is.or(was).map(Object::resource) else { return };
+        let Some(resource) = new_object.or(old_object).map(Object::resource) else { return };
         match resource {
-            Resource::PODS => self.follow_pod(was, is, touched, out),
-            Resource::EVENTS => self.follow_event(was, is),
+            Resource::PODS => self.on_pod_change(old_object, new_object, touched, out),
+            Resource::EVENTS => self.on_event_change(old_object, new_object),
             Resource::NODES => {
-                touched.extend(is.or(was).map(|object| SmolStr::from(object.name())));
+                touched
+                    .extend(new_object.or(old_object).map(|object| SmolStr::from(object.name())));
             }
-            shown if objects::is_shown(shown) => self.follow_object(was, is, out),
+            other if objects::is_shown(other) => self.on_other_change(old_object, new_object, out),
             _ => {}
         }
     }
 
-    fn follow_pod(
+    fn on_pod_change(
         &mut self,
-        was: Option<&Object>,
-        is: Option<&Object>,
+        old_object: Option<&Object>,
+        new_object: Option<&Object>,
         touched: &mut VecSet<SmolStr>,
         out: &mut Vec<PictureChange>,
     ) {
-        let id = is.map(pods::pod_id);
-        if let Some(old) = was {
+        let id = new_object.map(pods::pod_id);
+        if let Some(old) = old_object {
             let old_id = pods::pod_id(old);
-            if let Some(Body::Pod(pod)) = was.map(Object::body)
-                && let Some(pods) = self.pods_of.get_mut(&pod.spec.node_name)
+            if let Some(Body::Pod(pod)) = old_object.map(Object::body)
+                && let Some(pods) = self.pods_by_node.get_mut(&pod.spec.node_name)
             {
                 pods.remove(&old_id);
                 touched.insert(pod.spec.node_name.clone());
@@ -130,46 +131,46 @@ impl Pictures {
                 out.push(PictureChange::PodGone(old_id));
             }
         }
-        let (Some(object), Some(id)) = (is, id) else { return };
+        let (Some(object), Some(id)) = (new_object, id) else { return };
         let Body::Pod(pod) = object.body() else { return };
         let view = pods::pod_view(object, pod, &self.keys, &mut self.owners);
         if let Some(node) = &view.node {
-            self.pods_of.entry(node.clone()).or_default().insert(id.clone());
+            self.pods_by_node.entry(node.clone()).or_default().insert(id.clone());
             touched.insert(node.clone());
         }
-        if self.shown.pods.get(&id) != Some(&view) {
+        if self.current.pods.get(&id) != Some(&view) {
             out.push(PictureChange::Pod(view));
         }
     }
 
-    fn follow_event(&mut self, was: Option<&Object>, is: Option<&Object>) {
-        for (object, there) in [(was, false), (is, true)] {
+    fn on_event_change(&mut self, old_object: Option<&Object>, new_object: Option<&Object>) {
+        for (object, exists) in [(old_object, false), (new_object, true)] {
             let Some((object, Body::Event(event))) = object.map(|it| (it, it.body())) else {
                 continue;
             };
-            let about = referred(&event.body.involved_object);
+            let involved = referenced_id(&event.body.involved_object);
             let key: mvcc::Key = object.key().as_str().into();
-            if there {
-                self.events.entry(about).or_default().insert(key, object.clone());
-            } else if let Some(events) = self.events.get_mut(&about) {
+            if exists {
+                self.events.entry(involved).or_default().insert(key, object.clone());
+            } else if let Some(events) = self.events.get_mut(&involved) {
                 events.remove(&key);
                 if events.is_empty() {
-                    self.events.remove(&about);
+                    self.events.remove(&involved);
                 }
             }
         }
     }
 
-    fn follow_object(
+    fn on_other_change(
         &mut self,
-        was: Option<&Object>,
-        is: Option<&Object>,
+        old_object: Option<&Object>,
+        new_object: Option<&Object>,
         out: &mut Vec<PictureChange>,
     ) {
-        match (was, is) {
+        match (old_object, new_object) {
             (_, Some(object)) => {
                 let view = objects::object_view(object, &mut self.owners);
-                if self.shown.objects.get(&view.id) != Some(&view) {
+                if self.current.objects.get(&view.id) != Some(&view) {
                     out.push(PictureChange::Object(view));
                 }
             }
@@ -183,51 +184,51 @@ impl Pictures {
     }
 
     /// Returns the changes to hosts, the load balancer and links.
-    fn look_at_hosts(&self, cluster: &Cluster, touched: &VecSet<SmolStr>) -> Vec<PictureChange> {
+    fn diff_hosts(&self, cluster: &Cluster, touched: &VecSet<SmolStr>) -> Vec<PictureChange> {
         let mut out = Vec::new();
         let gone = |name: &&SmolStr| {
-            cluster.places().host(name).is_none_or(|host| !cluster.is_shown(host))
+            cluster.topology().host(name).is_none_or(|host| !cluster.is_shown(host))
         };
-        let masters = self.shown.masters.keys().filter(gone).cloned();
+        let masters = self.current.masters.keys().filter(gone).cloned();
         out.extend(masters.map(PictureChange::MasterGone));
-        let workers = self.shown.workers.keys().filter(gone).cloned();
+        let workers = self.current.workers.keys().filter(gone).cloned();
         out.extend(workers.map(PictureChange::WorkerGone));
-        for at in 0..cluster.places().masters() {
+        for at in 0..cluster.topology().masters() {
             let view = nodes::master_view(cluster, &self.keys, at);
-            if self.shown.masters.get(&view.name) != Some(&view) {
+            if self.current.masters.get(&view.name) != Some(&view) {
                 out.push(PictureChange::Master(view));
             }
         }
-        for host in cluster.places().workers().filter(|host| cluster.is_shown(*host)) {
+        for host in cluster.topology().workers().filter(|host| cluster.is_shown(*host)) {
             let mut view = nodes::worker_view(cluster, &self.keys, host);
-            match self.shown.workers.get(&view.name) {
-                Some(shown) if !touched.contains(&view.name) => {
+            match self.current.workers.get(&view.name) {
+                Some(current) if !touched.contains(&view.name) => {
                     (view.cpu.shares, view.memory.shares) =
-                        (shown.cpu.shares.clone(), shown.memory.shares.clone());
+                        (current.cpu.shares.clone(), current.memory.shares.clone());
                 }
-                _ => self.load(&mut view),
+                _ => self.fill_bars(&mut view),
             }
-            if self.shown.workers.get(&view.name) != Some(&view) {
+            if self.current.workers.get(&view.name) != Some(&view) {
                 out.push(PictureChange::Worker(view));
             }
         }
         let balancer = nodes::balancer_view(cluster);
-        if self.shown.balancer != balancer {
+        if self.current.balancer != balancer {
             out.push(PictureChange::Balancer(balancer));
         }
         let cuts = nodes::cuts(cluster);
-        if self.shown.cuts != cuts {
+        if self.current.cuts != cuts {
             out.push(PictureChange::Cuts(cuts));
         }
         out
     }
 
     /// Fills a worker's resource bars with its pods' requests, grouped by workload.
-    fn load(&self, view: &mut WorkerView) {
+    fn fill_bars(&self, view: &mut WorkerView) {
         let mut shares: VecMap<OwnerSlot, (u64, u64)> = VecMap::new();
-        let ids = self.pods_of.get(&view.name).into_iter().flatten();
-        let pods = ids.filter_map(|id| self.shown.pods.get(id));
-        for pod in pods.filter(|pod| pod.look != PodLook::Succeeded) {
+        let ids = self.pods_by_node.get(&view.name).into_iter().flatten();
+        let pods = ids.filter_map(|id| self.current.pods.get(id));
+        for pod in pods.filter(|pod| pod.look != PodDisplayState::Succeeded) {
             let share = shares.entry(pod.owner.slot).or_default();
             share.0 += pod.cpu_milli;
             share.1 += pod.memory_bytes;

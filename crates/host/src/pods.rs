@@ -7,7 +7,7 @@ use orrery_api::{Key, Object, Resource};
 use orrery_apiserver::{Stored, key_of, printers};
 use orrery_sim::Time;
 use orrery_view::owners::Owners;
-use orrery_view::pod::{Owner, PodId, PodLook, PodView};
+use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
 
 use super::picture::Keys;
@@ -21,41 +21,41 @@ pub fn pod_id(object: &Object) -> PodId {
 pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) -> PodView {
     let controller = object.meta().controller();
     let id = ObjectId::pod(object.namespace(), object.name());
-    let owner = controller.map_or_else(|| id.clone(), |owner| top_of(object, owner, keys));
+    let owner = controller.map_or_else(|| id.clone(), |owner| top_level_owner(object, owner, keys));
     // System and static pods get no workload color.
     let slot = if owner.namespace == "kube-system" || owner.kind == "Node" {
         0
     } else {
         owners.slot(&owner)
     };
-    let line = Line::of(object);
-    let waits = pod.condition("PodScheduled").filter(|condition| condition.status == "False");
+    let row = PodRow::of(object);
+    let unscheduled = pod.condition("PodScheduled").filter(|condition| condition.status == "False");
     let (cpu_milli, memory_bytes) = requests(pod);
     PodView {
         id: pod_id(object),
         namespace: id.namespace,
         name: id.name,
         owner: Owner { id: owner, slot },
-        controller: controller.map(|owner| owned_by(object, owner)),
+        controller: controller.map(|owner| owner_id(object, owner)),
         node: pod.is_assigned().then(|| pod.spec.node_name.clone()),
-        look: PodLook::from_status(&line.status, pod.is_ready()),
-        status: line.status,
-        ready: line.ready,
-        restarts: line.restarts,
-        message: waits.map_or_else(SmolStr::default, |condition| condition.message.clone()),
+        look: PodDisplayState::from_status(&row.status, pod.is_ready()),
+        status: row.status,
+        ready: row.ready,
+        restarts: row.restarts,
+        message: unscheduled.map_or_else(SmolStr::default, |condition| condition.message.clone()),
         cpu_milli,
         memory_bytes,
     }
 }
 
 /// The fields of a `kubectl get pods` row.
-struct Line {
+struct PodRow {
     status: SmolStr,
     ready: (u16, u16),
     restarts: u32,
 }
 
-impl Line {
+impl PodRow {
     fn of(object: &Object) -> Self {
         // The time affects only ages, which are not shown.
         let cells = printers::row(object, Time::default()).cells;
@@ -71,24 +71,24 @@ impl Line {
 }
 
 /// Returns the id of the owner that one of `object`'s owner references names.
-pub fn owned_by(object: &Object, owner: &OwnerReference) -> ObjectId {
+pub fn owner_id(object: &Object, owner: &OwnerReference) -> ObjectId {
     let cluster_wide = owner.kind == "Node";
     let namespace = if cluster_wide { "" } else { object.namespace() };
     ObjectId::new(&owner.kind, namespace, &owner.name)
 }
 
 /// Returns the top-level workload: the Deployment rather than its ReplicaSet.
-fn top_of(object: &Object, owner: &OwnerReference, keys: &Keys) -> ObjectId {
-    let own = owned_by(object, owner);
+fn top_level_owner(object: &Object, owner: &OwnerReference, keys: &Keys) -> ObjectId {
+    let direct = owner_id(object, owner);
     if owner.kind != "ReplicaSet" {
-        return own;
+        return direct;
     }
-    let key = key_of(Resource::REPLICASETS, &Key::new(&own.namespace, &own.name));
+    let key = key_of(Resource::REPLICASETS, &Key::new(&direct.namespace, &direct.name));
     match keys.get(&key).map(|kv| &kv.value) {
         Some(Stored::Object(set)) => {
-            set.meta().controller().map_or(own, |above| owned_by(set, above))
+            set.meta().controller().map_or(direct, |parent| owner_id(set, parent))
         }
-        _ => own,
+        _ => direct,
     }
 }
 

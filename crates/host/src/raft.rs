@@ -8,7 +8,7 @@ use std::sync::Arc;
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_apiserver::Stored;
-use orrery_cluster::{BranchId, Cluster, Command, Given, Session, Style, Tuning};
+use orrery_cluster::{BranchId, Cluster, Command, IssuedCommand, Session, Style, Tuning};
 use orrery_etcd::mvcc::Op;
 use orrery_etcd::raft::invariants::{self, History, Rule, Scope, View};
 use orrery_etcd::raft::{Entry, EntryId, Payload as EntryPayload, Role};
@@ -18,13 +18,14 @@ use orrery_sim::{HostId, VecMap, VecSet};
 use orrery_timeline::Moment;
 use orrery_view::clock::Speed;
 use orrery_view::raft::{
-    Cables, Known, Lamp, LogCell, LogEdges, RaftMember, RaftMessage, RaftView, Timing, Troupe,
+    Cables, FollowerProgress, LogCell, LogEdges, RaftMember, RaftMessage, RaftView,
+    SafetyInvariant, SandboxMembers, Timing,
 };
 
-use super::crossings::Crossings;
-use super::names::{resource_of, stored_at};
+use super::etcd_log::EtcdLogTail;
+use super::names::{id_from_store_key, resource_of};
 use super::nodes;
-use super::sayings::Sayings;
+use super::raft_messages::RaftAnimations;
 
 /// Number of log entries shown.
 const WINDOW: u64 = 12;
@@ -37,63 +38,64 @@ type CellsKey = ((u64, u64), EntryId, u64);
 
 /// Sandbox state kept between updates.
 #[derive(Default)]
-pub struct Bench {
+pub struct RaftSandbox {
     /// True while the Raft view is open.
     pub open: bool,
     /// True if stepping by message skips heartbeats.
-    pub folds: bool,
+    pub skips_heartbeats: bool,
     /// Member states observed since time last moved backward.
     history: History,
-    seen: Moment,
+    last_moment: Moment,
     /// Number of snapshot restores. Each starts a new cluster, which invalidates `history`.
-    founded: usize,
+    restores: usize,
     branch: BranchId,
     /// Member fingerprints at the last invariant check; the check is skipped until they change.
     checked: Vec<[u64; 8]>,
-    sayings: Sayings,
-    crossings: Crossings,
+    etcd_log: EtcdLogTail,
+    animations: RaftAnimations,
     /// Cached log cells, by member index.
     cells: VecMap<u8, (CellsKey, Arc<[LogCell]>)>,
-    broken: VecSet<Lamp>,
+    violated: VecSet<SafetyInvariant>,
 }
 
-impl Bench {
+impl RaftSandbox {
     /// Returns the current view. `running` is the playback speed, or `None` while paused.
-    pub fn look(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
+    pub fn update(&mut self, session: &Session, running: Option<Speed>) -> RaftView {
         let cluster = session.cluster();
         self.check(session);
         let views = cluster.raft_views();
         let leader = leader(cluster);
         let last = views.iter().map(|view| view.last().index).max().unwrap_or(0);
         let window = (last.saturating_sub(WINDOW - 1).max(1), last);
-        let members = 0..seats(cluster);
+        let members = 0..member_slots(cluster);
         let members: Vec<_> = members.map(|at| self.member(cluster, at, leader, window)).collect();
-        let seated = |message: &RaftMessage| message.from.max(message.to) < members.len();
+        let is_in_range = |message: &RaftMessage| message.from.max(message.to) < members.len();
         let messages = match running {
-            Some(speed) => self.crossings.running(cluster, session.timeline(), speed),
-            None => self.crossings.held(cluster),
+            Some(speed) => self.animations.while_playing(cluster, session.timeline(), speed),
+            None => self.animations.while_paused(cluster),
         };
         RaftView {
-            messages: messages.into_iter().filter(seated).collect(),
+            messages: messages.into_iter().filter(is_in_range).collect(),
             voters: voters(cluster, leader),
             members,
             window,
             cuts: cuts(cluster),
-            cables: cables(cluster),
+            cables: worst_link_quality(cluster),
             troupe: match cluster.config().style {
-                Style::Etcd => Troupe::Alone(cluster.config().founders()),
-                _ => Troupe::Cluster,
+                Style::Etcd => SandboxMembers::Alone(cluster.config().founders()),
+                _ => SandboxMembers::Cluster,
             },
             timing: timing(cluster),
-            folds: self.folds,
-            lamps: Lamp::ALL.map(|lamp| (lamp, !self.broken.contains(&lamp))).to_vec(),
-            said: self.sayings.look(cluster, session.timeline()),
+            folds: self.skips_heartbeats,
+            lamps: SafetyInvariant::ALL.map(|lamp| (lamp, !self.violated.contains(&lamp))).to_vec(),
+            said: self.etcd_log.update(cluster, session.timeline()),
         }
     }
 
     /// Resets the state for a new session, keeping the view settings.
-    pub fn forget(&mut self) {
-        *self = Self { open: self.open, folds: self.folds, ..Self::default() };
+    pub fn reset(&mut self) {
+        *self =
+            Self { open: self.open, skips_heartbeats: self.skips_heartbeats, ..Self::default() };
     }
 
     /// Checks the safety invariants. A rewind, restore or branch switch discards earlier
@@ -101,29 +103,29 @@ impl Bench {
     fn check(&mut self, session: &Session) {
         let cluster = session.cluster();
         let now = cluster.moment();
-        let restored = |given: &&Given| matches!(*given.command, Command::Restore { .. });
-        let founded = session.done().iter().filter(restored).count();
+        let restored = |given: &&IssuedCommand| matches!(*given.command, Command::Restore { .. });
+        let count = session.done().iter().filter(restored).count();
         let branch = session.active();
-        if now < self.seen || (founded, branch) != (self.founded, self.branch) {
-            self.forget();
+        if now < self.last_moment || (count, branch) != (self.restores, self.branch) {
+            self.reset();
         }
-        (self.seen, self.founded, self.branch) = (now, founded, branch);
+        (self.last_moment, self.restores, self.branch) = (now, count, branch);
         // A bootstrapping member treats its initial entries as committed before any member has
         // stored them.
         let views = cluster.raft_views();
-        let founded = views.iter().filter(|view| view.storage().last_index() > 0).count();
-        if founded < usize::from(cluster.config().founders()) {
+        let count = views.iter().filter(|view| view.storage().last_index() > 0).count();
+        if count < usize::from(cluster.config().founders()) {
             return;
         }
-        let standing = views.iter().map(standing).collect::<Vec<_>>();
-        if self.checked == standing {
+        let fingerprints = views.iter().map(fingerprint).collect::<Vec<_>>();
+        if self.checked == fingerprints {
             return;
         }
-        self.checked = standing;
+        self.checked = fingerprints;
         // Members send new entries while still persisting them.
         let scope = Scope { depth: DEPTH, leaders_store_first: false };
         let found = invariants::check(&mut self.history, &views, scope);
-        self.broken.extend(found.into_iter().map(|violation| lamp_of(violation.rule)));
+        self.violated.extend(found.into_iter().map(|violation| indicator_of(violation.rule)));
     }
 
     fn member(
@@ -133,19 +135,22 @@ impl Bench {
         leader: Option<&Member<Stored>>,
         window: (u64, u64),
     ) -> RaftMember {
-        let name = cluster.places().name(cluster.places().master(at)).clone();
+        let name = cluster.topology().name(cluster.topology().master(at)).clone();
         let Some(member) = cluster.etcd(at) else {
-            return stopped(cluster, at, leader, name, window);
+            return stopped_member(cluster, at, leader, name, window);
         };
         let node = member.node();
         let leads = node.role() == Role::Leader;
         let timer = node.election_elapsed() * 100 / node.randomized_election_timeout().max(1);
-        let stands = matches!(node.role(), Role::Candidate | Role::PreCandidate);
-        let votes = node.votes().filter(|_| stands);
-        let known = leader.filter(|leader| leader.node().id() != node.id());
-        let known = known
+        let is_campaigning = matches!(node.role(), Role::Candidate | Role::PreCandidate);
+        let votes = node.votes().filter(|_| is_campaigning);
+        let peer_progress = leader.filter(|leader| leader.node().id() != node.id());
+        let peer_progress = peer_progress
             .and_then(|leader| leader.node().progress().find(|(other, _)| *other == node.id()))
-            .map(|(_, progress)| Known { matched: progress.matched, next: progress.next });
+            .map(|(_, progress)| FollowerProgress {
+                matched: progress.matched,
+                next: progress.next,
+            });
         let last = EntryId {
             term: node.term_at(node.last_index()).unwrap_or(0),
             index: node.last_index(),
@@ -171,7 +176,7 @@ impl Bench {
                 committed: node.commit_index(),
                 applied: node.applied_index(),
             },
-            known,
+            known: peer_progress,
             cells,
         }
     }
@@ -184,7 +189,7 @@ impl Bench {
         read: impl FnOnce() -> Arc<[LogCell]>,
     ) -> Arc<[LogCell]> {
         match self.cells.get(&at) {
-            Some((known, cells)) if *known == key => cells.clone(),
+            Some((cached_key, cells)) if *cached_key == key => cells.clone(),
             _ => {
                 let cells = read();
                 self.cells.insert(at, (key, cells.clone()));
@@ -195,12 +200,12 @@ impl Bench {
 }
 
 /// Returns a fingerprint of the member state that the invariants depend on.
-fn standing(view: &View<'_, Proposal<Stored>>) -> [u64; 8] {
+fn fingerprint(view: &View<'_, Proposal<Stored>>) -> [u64; 8] {
     let (storage, state) = (view.storage(), view.storage().hard_state());
     let Some(node) = view.node() else {
         return [state.term, state.commit, storage.last_index(), state.vote, 0, 0, 0, 0];
     };
-    let known = node.progress().map(|(_, progress)| progress.matched + progress.next);
+    let progress_sums = node.progress().map(|(_, progress)| progress.matched + progress.next);
     [
         node.term(),
         node.commit_index(),
@@ -209,37 +214,37 @@ fn standing(view: &View<'_, Proposal<Stored>>) -> [u64; 8] {
         node.role() as u64 + 1,
         node.last_index(),
         node.applied_index(),
-        known.fold(node.stable_index(), u64::wrapping_add),
+        progress_sums.fold(node.stable_index(), u64::wrapping_add),
     ]
 }
 
-const fn lamp_of(rule: Rule) -> Lamp {
+const fn indicator_of(rule: Rule) -> SafetyInvariant {
     match rule {
-        Rule::ElectionSafety | Rule::LeaderHasOwnTerm => Lamp::OneLeader,
-        Rule::VoteIsKept | Rule::TermRises => Lamp::OneVote,
-        Rule::LogMatching | Rule::LogInv | Rule::MatchBelowNext => Lamp::LogsMatch,
+        Rule::ElectionSafety | Rule::LeaderHasOwnTerm => SafetyInvariant::OneLeader,
+        Rule::VoteIsKept | Rule::TermRises => SafetyInvariant::OneVote,
+        Rule::LogMatching | Rule::LogInv | Rule::MatchBelowNext => SafetyInvariant::LogsMatch,
         Rule::LeaderCompleteness | Rule::MoreUpToDateCorrect | Rule::CommitsOwnTerm => {
-            Lamp::LeaderComplete
+            SafetyInvariant::LeaderComplete
         }
         Rule::StateMachineSafety | Rule::LeaderAppendOnly | Rule::CommitRises => {
-            Lamp::CommittedStays
+            SafetyInvariant::CommittedStays
         }
         Rule::QuorumLog | Rule::CommittedIsDurable | Rule::LogLimits | Rule::PromiseIsStored => {
-            Lamp::OnQuorumDisks
+            SafetyInvariant::OnQuorumDisks
         }
     }
 }
 
 /// Returns the number of member slots: up to the last master that has or had an etcd member.
-fn seats(cluster: &Cluster) -> u8 {
+fn member_slots(cluster: &Cluster) -> u8 {
     let is_used = |at: &u8| cluster.etcd(*at).is_some() || cluster.etcd_disk(*at).is_some();
-    let last = (0..cluster.places().masters()).rev().find(is_used).map_or(0, |at| at + 1);
+    let last = (0..cluster.topology().masters()).rev().find(is_used).map_or(0, |at| at + 1);
     last.max(cluster.config().founders())
 }
 
 /// Returns the number of voters according to the leader, or else to any running member.
 fn voters(cluster: &Cluster, leader: Option<&Member<Stored>>) -> usize {
-    let running = || (0..cluster.places().masters()).find_map(|at| cluster.etcd(at));
+    let running = || (0..cluster.topology().masters()).find_map(|at| cluster.etcd(at));
     match leader.or_else(running) {
         Some(member) => member.state().membership.voters().count(),
         None => cluster.config().founders().into(),
@@ -253,24 +258,24 @@ fn timing(cluster: &Cluster) -> Timing {
 
 /// Returns the leader; if several members claim the role, the one with the highest term.
 fn leader(cluster: &Cluster) -> Option<&Member<Stored>> {
-    let members = (0..cluster.places().masters()).filter_map(|at| cluster.etcd(at));
+    let members = (0..cluster.topology().masters()).filter_map(|at| cluster.etcd(at));
     let leaders = members.filter(|member| member.node().role() == Role::Leader);
     leaders.max_by_key(|member| member.node().term())
 }
 
 /// Returns the host name of the member with `id`, or the id in hex.
 fn name_of(cluster: &Cluster, id: u64) -> SmolStr {
-    let is_it = |at: &u8| match cluster.etcd(*at) {
+    let has_id = |at: &u8| match cluster.etcd(*at) {
         Some(member) => member.node().id() == id,
         None => cluster.etcd_disk(*at).is_some_and(|disk| disk.id() == id),
     };
-    let at = (0..cluster.places().masters()).find(is_it);
-    let name = |at| cluster.places().name(cluster.places().master(at)).clone();
+    let at = (0..cluster.topology().masters()).find(has_id);
+    let name = |at| cluster.topology().name(cluster.topology().master(at)).clone();
     at.map_or_else(|| format_smolstr!("{id:x}"), name)
 }
 
 /// Returns the view of a stopped member, from its stored state.
-fn stopped(
+fn stopped_member(
     cluster: &Cluster,
     at: u8,
     leader: Option<&Member<Stored>>,
@@ -302,27 +307,28 @@ fn stopped(
 
 /// Returns the view of a log entry. `revision` is the revision it produced, if known.
 fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
-    let (label, tells) = match &entry.payload {
+    let (label, description) = match &entry.payload {
         EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
-        EntryPayload::Data(proposal) => told(proposal.command()),
+        EntryPayload::Data(proposal) => describe_command(proposal.command()),
         EntryPayload::ConfChange(_) | EntryPayload::ConfChangeV2(_) => {
             ("member".into(), "membership change".into())
         }
     };
-    let tells = match revision {
-        Some(revision) => format_smolstr!("{tells} rv {revision}"),
-        None => tells,
+    let description = match revision {
+        Some(revision) => format_smolstr!("{description} rv {revision}"),
+        None => description,
     };
-    LogCell { index: entry.index, term: entry.term, label, tells }
+    LogCell { index: entry.index, term: entry.term, label, tells: description }
 }
 
 /// Returns a short label and a one-line description of an etcd command.
-fn told(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
-    let about = |verb: &str, key: &str| (cut(&kind_word(key)), format_smolstr!("{verb} {key}"));
+fn describe_command(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
+    let key_op =
+        |verb: &str, key: &str| (truncate_label(&kind_label(key)), format_smolstr!("{verb} {key}"));
     match command {
         etcd::Command::Txn(txn) => match txn.success.first() {
-            Some(Op::Put { key, .. }) => about("put", key),
-            Some(Op::Delete { range, .. }) => about("delete", &range.start),
+            Some(Op::Put { key, .. }) => key_op("put", key),
+            Some(Op::Delete { range, .. }) => key_op("delete", &range.start),
             _ => ("txn".into(), "a transaction that writes nothing".into()),
         },
         etcd::Command::Compact(revision) => {
@@ -342,22 +348,22 @@ fn told(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
 }
 
 /// Truncates a label to fit a log cell.
-fn cut(word: &str) -> SmolStr {
-    const LETTERS_MAX: usize = 6;
-    match word.char_indices().nth(LETTERS_MAX) {
-        None => word.into(),
-        Some(_) => word.chars().take(LETTERS_MAX - 1).chain(['…']).collect(),
+fn truncate_label(label: &str) -> SmolStr {
+    const CHARS_MAX: usize = 6;
+    match label.char_indices().nth(CHARS_MAX) {
+        None => label.into(),
+        Some(_) => label.chars().take(CHARS_MAX - 1).chain(['…']).collect(),
     }
 }
 
 /// Returns a short name for the kind of object at `key`.
-fn kind_word(key: &str) -> SmolStr {
-    const LETTERS_MAX: usize = 6;
-    let Some(id) = stored_at(key) else {
+fn kind_label(key: &str) -> SmolStr {
+    const CHARS_MAX: usize = 6;
+    let Some(id) = id_from_store_key(key) else {
         return key.rsplit('/').next().unwrap_or_default().to_smolstr();
     };
     let short = resource_of(&id.kind).and_then(|r| r.info().short_names.first().copied());
-    match (id.kind.len() <= LETTERS_MAX, short) {
+    match (id.kind.len() <= CHARS_MAX, short) {
         (false, Some(short)) => short.into(),
         _ => id.kind.to_ascii_lowercase().into(),
     }
@@ -365,11 +371,11 @@ fn kind_word(key: &str) -> SmolStr {
 
 /// Returns the blocked directions between members, as `(from, to)` indexes.
 fn cuts(cluster: &Cluster) -> Vec<(usize, usize)> {
-    let seats = u16::from(seats(cluster));
-    let ways = cluster.places().master_pairs().flat_map(|(a, b)| [(a, b), (b, a)]);
-    let cut =
-        ways.filter(|(from, to)| from.0.max(to.0) < seats && !cluster.network().passes(*from, *to));
-    cut.map(|(from, to)| (usize::from(from.0), usize::from(to.0))).collect()
+    let slots = u16::from(member_slots(cluster));
+    let directions = cluster.topology().master_pairs().flat_map(|(a, b)| [(a, b), (b, a)]);
+    let blocked = directions
+        .filter(|(from, to)| from.0.max(to.0) < slots && !cluster.network().passes(*from, *to));
+    blocked.map(|(from, to)| (usize::from(from.0), usize::from(to.0))).collect()
 }
 
 /// Returns whether the link between two hosts is blocked in either direction.
@@ -379,24 +385,24 @@ pub fn is_cut(cluster: &Cluster, a: HostId, b: HostId) -> bool {
 }
 
 /// Returns the worst delay, jitter and loss over the uncut links between masters.
-fn cables(cluster: &Cluster) -> Cables {
+fn worst_link_quality(cluster: &Cluster) -> Cables {
     let mut worst = Cables::default();
-    for (a, b) in cluster.places().master_pairs().filter(|(a, b)| !is_cut(cluster, *a, *b)) {
-        let mut own = Cables::default();
+    for (a, b) in cluster.topology().master_pairs().filter(|(a, b)| !is_cut(cluster, *a, *b)) {
+        let mut link = Cables::default();
         let rules = cluster.network().rules().iter().map(|(_, rule)| rule);
         for rule in rules.filter(|rule| rule.ends.covers(a, b)) {
             match rule.action {
                 Action::Cut => {}
-                Action::Lose { per_million } => own.loss_percent += per_million / 10_000,
+                Action::Lose { per_million } => link.loss_percent += per_million / 10_000,
                 Action::Delay { by, jitter } => {
-                    own.delay_ms += by.as_millis() as u64;
-                    own.jitter_ms += jitter.as_millis() as u64;
+                    link.delay_ms += by.as_millis() as u64;
+                    link.jitter_ms += jitter.as_millis() as u64;
                 }
             }
         }
-        worst.delay_ms = worst.delay_ms.max(own.delay_ms);
-        worst.jitter_ms = worst.jitter_ms.max(own.jitter_ms);
-        worst.loss_percent = worst.loss_percent.max(own.loss_percent);
+        worst.delay_ms = worst.delay_ms.max(link.delay_ms);
+        worst.jitter_ms = worst.jitter_ms.max(link.jitter_ms);
+        worst.loss_percent = worst.loss_percent.max(link.loss_percent);
     }
     worst
 }

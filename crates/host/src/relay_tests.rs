@@ -6,7 +6,7 @@ use orrery_view::clock::{ClockView, Speed};
 use orrery_view::host::{Change, Host};
 use orrery_view::intent::Intent;
 use orrery_view::picture::{Picture, PictureChange};
-use orrery_view::raft::Troupe;
+use orrery_view::raft::SandboxMembers;
 use orrery_view::relay::Relay;
 
 use crate::{EngineHost, preview};
@@ -32,7 +32,7 @@ fn work(relay: &mut Relay) {
 }
 
 #[test]
-fn commands_of_the_first_moment_are_carried_out_when_the_cluster_is_up() {
+fn early_commands_run_after_boot() {
     let mut relay = Relay::new(7);
     relay.send(Intent::Run("kubectl get nodes".into()));
     relay.send(Intent::Play);
@@ -48,7 +48,7 @@ fn commands_of_the_first_moment_are_carried_out_when_the_cluster_is_up() {
 }
 
 #[test]
-fn a_document_that_was_asked_for_meanwhile_is_opened_before_anything_is_done() {
+fn queued_document_opens_before_queued_commands() {
     let mut relay = Relay::new(7);
     relay.send(Intent::Run("kubectl get nodes".into()));
     relay.send(Intent::Open("cluster teaching\nseed 9\n$ kubectl get pods\n".into()));
@@ -59,7 +59,7 @@ fn a_document_that_was_asked_for_meanwhile_is_opened_before_anything_is_done() {
 }
 
 #[test]
-fn time_that_was_missed_is_made_up_for() {
+fn playback_catches_up_after_connecting() {
     const FRAME: Duration = Duration::from_millis(16);
     let mut relay = Relay::new(7);
     relay.send(Intent::Play);
@@ -69,9 +69,9 @@ fn time_that_was_missed_is_made_up_for() {
     work(&mut relay);
     let start = clock(&mut relay).time;
     for _ in 0..100 {
-        let mut owed = relay.speed().expect("it plays").simulated(FRAME);
-        while !owed.is_zero() {
-            owed = owed.saturating_sub(relay.run(owed).simulated);
+        let mut budget = relay.speed().expect("it plays").simulated(FRAME);
+        while !budget.is_zero() {
+            budget = budget.saturating_sub(relay.run(budget).simulated);
         }
     }
     relay.send(Intent::Pause);
@@ -81,15 +81,15 @@ fn time_that_was_missed_is_made_up_for() {
 }
 
 #[test]
-fn who_is_to_come_up_is_known_before() {
+fn queued_sandbox_members_apply_before_boot() {
     let mut relay = Relay::new(7);
-    relay.send(Intent::Troupe(Troupe::Alone(5)));
+    relay.send(Intent::Troupe(SandboxMembers::Alone(5)));
     let mut relay = connected(relay);
     let masters = relay
         .changes()
         .into_iter()
         .filter(|change| matches!(change, Change::Picture(PictureChange::Master(_))));
-    assert_eq!(masters.count(), usize::from(Troupe::MEMBERS_MAX), "with their spares");
+    assert_eq!(masters.count(), usize::from(SandboxMembers::MEMBERS_MAX), "with their spares");
 }
 
 fn draw(picture: &mut Picture, relay: &mut Relay) {
@@ -116,7 +116,7 @@ fn the_preview_is_the_first_cluster_and_stays_while_it_boots() {
 }
 
 #[test]
-fn nothing_of_the_preview_stays_in_another_cluster() {
+fn preview_is_cleared_for_another_cluster() {
     for intent in [Intent::Masters(1), Intent::Open("cluster etcd 3\n".into())] {
         let [with, without] = [preview(), Vec::new()].map(|recorded| {
             let (mut relay, mut picture) = (Relay::new(7), Picture::default());

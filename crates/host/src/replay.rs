@@ -1,6 +1,6 @@
 //! Replays a link and summarizes the result, so that two builds of the engine can be compared.
 
-use orrery_scenario::{Desk, Place, Runner, Script, link, write};
+use orrery_scenario::{OpenPosition, Script, ScriptRunner, Workspace, link, write};
 
 /// Number of events that run between two calls, as when the page opens a link in slices.
 const SLICE: u64 = 100;
@@ -13,11 +13,11 @@ const SLICE: u64 = 100;
 /// Fails if the link is damaged or its script has errors.
 pub fn replay(hash: &str) -> Result<String, String> {
     let text = link::read(hash).map_err(|error| format!("{error:?}"))?.text;
-    let (script, problems) = Script::parse(&text);
-    if let Some(problem) = problems.first() {
-        return Err(problem.to_string());
+    let (script, errors) = Script::parse(&text);
+    if let Some(first_error) = errors.first() {
+        return Err(first_error.to_string());
     }
-    let mut runner = Runner::switched_on(&script);
+    let mut runner = ScriptRunner::switched_on(&script);
     for step in &script.steps {
         while !runner.begin(step) {
             while !runner.go_on(SLICE) {}
@@ -28,13 +28,13 @@ pub fn replay(hash: &str) -> Result<String, String> {
         while !runner.go_on(SLICE) {}
     }
     let session = runner.into_session();
-    let desk = Desk { titles: script.titles, beats: script.beats, ..script.desk };
+    let workspace = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
     let cluster = session.cluster();
     Ok(format!(
         "{:?}\n{:#x}\n{:#x}\n{}\n",
         cluster.moment(),
         cluster.record_hash(),
         cluster.state_hash(),
-        link::write(&write(&session, &desk, Place::Here)),
+        link::write(&write(&session, &workspace, OpenPosition::Here)),
     ))
 }

@@ -41,14 +41,16 @@ impl Server {
                 encode(&())
             }
             Request::Speed => encode(&self.host().speed()),
-            Request::Run(owed) => encode(&self.host().run(owed)),
+            Request::Run(budget) => encode(&self.host().run(budget)),
             Request::Changes => encode(&self.host().changes()),
             Request::Suggest(text, at) => encode(&self.host().suggest(&text, at)),
             Request::Logs(subject) => encode(&self.host().logs(&subject)),
-            Request::Sheet(topic, lang) => encode(&self.host().sheet(&topic, lang)),
+            Request::Panel(topic, lang) => encode(&self.host().panel(&topic, lang)),
             Request::Export => encode(&self.host().export()),
-            Request::Keep(desk, stand) => encode(&self.host().keep(&desk, stand)),
-            Request::Told => encode(&self.host().told()),
+            Request::Save(workspace, link_position) => {
+                encode(&self.host().save(&workspace, link_position))
+            }
+            Request::LessonDraft => encode(&self.host().lesson_draft()),
             Request::Report => encode(&self.host().report()),
             Request::Describe(text) => {
                 descriptions::provide(text);

@@ -2,9 +2,9 @@
 
 use std::sync::Mutex;
 
-use orrery_view::document::{Desk, Stand};
+use orrery_view::document::{OpenAt, Workspace};
+use orrery_view::editor::{Caret, FileView};
 use orrery_view::intent::Intent;
-use orrery_view::manuscript::{Caret, FileView};
 use orrery_view::remote::Remote;
 use orrery_view::subject::Subject;
 
@@ -40,8 +40,8 @@ fn visit(host: &mut dyn Host) -> Vec<String> {
         }
     }
     log.push(format!("{:?}", host.suggest("kind: Pod\n", Caret { line: 2, col: 1 })));
-    log.push(format!("{:?}", host.keep(&Desk::default(), Stand::Back)));
-    log.extend([host.export(), host.told(), host.report()]);
+    log.push(format!("{:?}", host.save(&Workspace::default(), OpenAt::Resume)));
+    log.extend([host.export(), host.lesson_draft(), host.report()]);
     log
 }
 

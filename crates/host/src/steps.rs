@@ -1,18 +1,18 @@
 //! Summarizes the last step: its caption, the components involved and the objects changed.
 
-use orrery_cluster::{Cluster, Record, Said};
+use orrery_cluster::{Cluster, PayloadSummary, Record};
 use orrery_etcd as etcd;
 use orrery_etcd::raft::MessageType;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
-use orrery_view::clock::Grain;
+use orrery_view::clock::StepSize;
 use orrery_view::flight::StepView;
-use orrery_view::story::{Deed, Errand};
+use orrery_view::story::{ActivityEvent, WakeReason};
 use orrery_view::stream::RecordKind;
-use orrery_view::subject::{Place, Subject};
+use orrery_view::subject::{Location, Subject};
 
-use super::deeds::{Records, kind, tell};
-use super::names::{place_at, stored_at};
+use super::events::{Records, describe, kind};
+use super::names::{address_location, id_from_store_key};
 
 /// Maximum number of records searched for a caption while playing.
 const LATEST_MAX: usize = 200;
@@ -20,41 +20,43 @@ const LATEST_MAX: usize = 200;
 type Entry = timeline::Record<Record>;
 
 /// Summarizes a step of `step_size` whose first record is `from`.
-pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) -> StepView {
-    let made = || {
-        let made = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
-        made.map(|(_, record)| record)
+pub fn step(from: RecordId, step_size: StepSize, records: &Records, cluster: &Cluster) -> StepView {
+    let emitted = || {
+        let emitted = records.from(from).take_while(|(id, _)| *id < cluster.next_record());
+        emitted.map(|(_, record)| record)
     };
     // A step by message is one event; a longer step is summarized by its last event.
-    let last = made().last().map(|record| record.position);
-    let event = || made().filter(|record| Some(record.position) == last);
-    let wakes = event().next().is_some_and(|record| matches!(record.payload, Record::Timer(..)));
-    let wanted = |record: &&Entry| match grain {
+    let last = emitted().last().map(|record| record.position);
+    let event = || emitted().filter(|record| Some(record.position) == last);
+    let is_timer = event().next().is_some_and(|record| matches!(record.payload, Record::Timer(..)));
+    let wanted = |record: &&Entry| match step_size {
         // A timer's effect is more informative than its firing.
-        Grain::Message | Grain::Phase if wakes => is_outcome(&record.payload),
-        Grain::Message | Grain::Tick | Grain::Phase => true,
-        Grain::Term => matches!(record.payload, Record::Etcd(_, etcd::Record::Role { .. })),
-        Grain::Write => is_write(&record.payload),
-        Grain::Commit => is_commit(&record.payload),
-        Grain::Action | Grain::Beat => record.payload.is_action(),
+        StepSize::Message | StepSize::Phase if is_timer => is_outcome(&record.payload),
+        StepSize::Message | StepSize::Tick | StepSize::Phase => true,
+        StepSize::Term => matches!(record.payload, Record::Etcd(_, etcd::Record::Role { .. })),
+        StepSize::Write => is_write(&record.payload),
+        StepSize::Commit => is_commit(&record.payload),
+        StepSize::Action | StepSize::Walkthrough => record.payload.is_action(),
     };
     let main = event().find(wanted).or_else(|| event().next());
     let mut step = StepView::default();
     if let Some(main) = main {
-        let told = tell(main, records, cluster);
-        step.parts = match &told.deed {
-            Deed::Arrived(from, to, _) => vec![from.clone(), to.clone()],
-            _ => told.place.into_iter().collect(),
+        let view = describe(main, records, cluster);
+        step.parts = match &view.event {
+            ActivityEvent::Arrived(from, to, _) => vec![from.clone(), to.clone()],
+            _ => view.location.into_iter().collect(),
         };
-        let outside = |place: &Place| !is_master(place, cluster);
+        let outside = |location: &Location| !is_master(location, cluster);
         if step.parts.len() == 2 && step.parts.iter().any(outside) {
-            step.parts.push(Place::Balancer);
+            step.parts.push(Location::Balancer);
         }
-        step.deed = match told.deed {
+        step.deed = match view.event {
             // A command that resumes is not worth a caption.
-            Deed::Woke(_, Errand::GoOn) => None,
-            Deed::Woke(place, Errand::Tick) if sends_heartbeats(&place, cluster) => {
-                Some(Deed::Woke(place, Errand::SendHeartbeats))
+            ActivityEvent::Woke(_, WakeReason::GoOn) => None,
+            ActivityEvent::Woke(location, WakeReason::Tick)
+                if sends_heartbeats(&location, cluster) =>
+            {
+                Some(ActivityEvent::Woke(location, WakeReason::SendHeartbeats))
             }
             deed => Some(deed),
         };
@@ -63,13 +65,13 @@ pub fn step(from: RecordId, grain: Grain, records: &Records, cluster: &Cluster) 
     step
 }
 
-/// Returns whether the etcd member at `place` has just sent a heartbeat.
-fn sends_heartbeats(place: &Place, cluster: &Cluster) -> bool {
+/// Returns whether the etcd member at `location` has just sent a heartbeat.
+fn sends_heartbeats(location: &Location, cluster: &Cluster) -> bool {
     cluster.in_flight().any(|(_, _, packet)| {
-        let said = Said::of(&packet.payload);
+        let said = PayloadSummary::of(&packet.payload);
         packet.sent >= cluster.now()
-            && matches!(said, Said::Raft { kind: MessageType::MsgHeartbeat, .. })
-            && place_at(packet.from, cluster.places()) == *place
+            && matches!(said, PayloadSummary::Raft { kind: MessageType::MsgHeartbeat, .. })
+            && address_location(packet.from, cluster.topology()) == *location
     })
 }
 
@@ -92,7 +94,7 @@ fn is_outcome(record: &Record) -> bool {
 /// Summarizes the last event.
 pub fn last(records: &Records, cluster: &Cluster) -> StepView {
     match cluster.moment().position.checked_sub(1) {
-        Some(position) => step(records.first_at(position), Grain::Message, records, cluster),
+        Some(position) => step(records.first_at(position), StepSize::Message, records, cluster),
         None => StepView::default(),
     }
 }
@@ -101,30 +103,30 @@ pub fn last(records: &Records, cluster: &Cluster) -> StepView {
 pub fn latest(records: &Records, cluster: &Cluster) -> StepView {
     let last = RecordId(cluster.next_record().0.saturating_sub(1));
     let recent = records.back_from(last).take(LATEST_MAX).map(|(_, record)| record);
-    let worth = |record: &&Entry| match kind(&record.payload) {
+    let is_notable = |record: &&Entry| match kind(&record.payload) {
         RecordKind::Command | RecordKind::Action => record.payload.is_action(),
         RecordKind::Write => changed(record, records, cluster).is_some(),
         RecordKind::Raft | RecordKind::Message => false,
     };
-    let deed = { recent }.find(worth).map(|record| tell(record, records, cluster).deed);
-    StepView { deed, ..StepView::default() }
+    let event = { recent }.find(is_notable).map(|record| describe(record, records, cluster).event);
+    StepView { deed: event, ..StepView::default() }
 }
 
 /// Returns the object or etcd member that a record visibly changes.
 fn changed(record: &Entry, records: &Records, cluster: &Cluster) -> Option<Subject> {
     match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, .. }) => {
-            let id = stored_at(key)?;
+            let id = id_from_store_key(key)?;
             (id.kind != "Lease" && id.kind != "Event").then(|| id.into())
         }
         Record::Etcd(_, etcd::Record::Role { .. }) => {
-            tell(record, records, cluster).place.map(Subject::Place)
+            describe(record, records, cluster).location.map(Subject::Place)
         }
         _ => None,
     }
 }
 
-fn is_master(place: &Place, cluster: &Cluster) -> bool {
-    let Place::Part(host, _) = place else { return false };
-    cluster.places().host(host).is_some_and(|host| cluster.places().is_master(host))
+fn is_master(location: &Location, cluster: &Cluster) -> bool {
+    let Location::Part(host, _) = location else { return false };
+    cluster.topology().host(host).is_some_and(|host| cluster.topology().is_master(host))
 }

@@ -1,13 +1,13 @@
 //! End-to-end tests from intents to view changes, on the teaching cluster.
 
 mod network;
-mod story;
+mod walkthrough;
 
 use super::EngineHost;
 use orrery_cluster::Config;
 use orrery_sim::Duration;
-use orrery_view::clock::{BranchId, ClockView, Grain};
-use orrery_view::compare::{Comparison, State};
+use orrery_view::clock::{BranchId, ClockView, StepSize};
+use orrery_view::compare::{Comparison, SubjectState};
 use orrery_view::console::ConsoleChange;
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::host::{Change, Host, Notice};
@@ -15,11 +15,11 @@ use orrery_view::inspector::InspectorView;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::network::NetworkView;
 use orrery_view::picture::{Picture, diff};
-use orrery_view::pod::PodLook;
-use orrery_view::story::{Answer, Deed, Fault};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::{ActivityEvent, Explanation, Fault};
 use orrery_view::stream::{StreamQuery, StreamWindow};
-use orrery_view::subject::{ObjectId, Part, Place, Subject};
-use orrery_view::telling::Step;
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
+use orrery_view::walkthrough::Step;
 
 /// A fake page that stores the changes it receives.
 struct Page {
@@ -30,12 +30,12 @@ struct Page {
     comparison: Option<Comparison>,
     network: NetworkView,
     stream: StreamWindow,
-    said: Vec<String>,
+    output: Vec<String>,
     in_container: bool,
     flights: Vec<Flight>,
     step: StepView,
     /// Number of "simulation is paused" notices received.
-    held: usize,
+    paused_notices: usize,
 }
 
 impl Page {
@@ -48,11 +48,11 @@ impl Page {
             comparison: None,
             network: NetworkView::default(),
             stream: StreamWindow::default(),
-            said: Vec::new(),
+            output: Vec::new(),
             in_container: false,
             flights: Vec::new(),
             step: StepView::default(),
-            held: 0,
+            paused_notices: 0,
         };
         page.work();
         page
@@ -65,7 +65,7 @@ impl Page {
 
     /// Runs the host until idle.
     fn work(&mut self) {
-        while self.host.run(Duration::ZERO).goes_on() {
+        while self.host.run(Duration::ZERO).has_more_work() {
             self.drain();
         }
         self.drain();
@@ -73,9 +73,9 @@ impl Page {
 
     fn play(&mut self, seconds: u64) {
         self.send(Intent::Play);
-        let mut owed = Duration::from_secs(seconds);
-        while !owed.is_zero() {
-            owed = owed.saturating_sub(self.host.run(owed).simulated);
+        let mut budget = Duration::from_secs(seconds);
+        while !budget.is_zero() {
+            budget = budget.saturating_sub(self.host.run(budget).simulated);
             self.drain();
         }
         self.send(Intent::Pause);
@@ -94,9 +94,9 @@ impl Page {
                 Change::Stream(window) => self.stream = window,
                 Change::Flights(flights) => self.flights = flights,
                 Change::Step(step) => self.step = step,
-                Change::Notice(Notice::Held) => self.held += 1,
+                Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {
-                    self.said.extend(lines.iter().map(orrery_view::console::Line::text));
+                    self.output.extend(lines.iter().map(orrery_view::console::Line::text));
                 }
                 Change::Console(ConsoleChange::InContainer(prompt)) => {
                     self.in_container = prompt.is_some();
@@ -114,16 +114,16 @@ impl Page {
 
     fn ready(&self, owner: &str) -> usize {
         let pods = self.picture.pods.values();
-        pods.filter(|pod| pod.owner.id.name == owner && pod.look == PodLook::Ready).count()
+        pods.filter(|pod| pod.owner.id.name == owner && pod.look == PodDisplayState::Ready).count()
     }
 }
 
 #[test]
-fn a_deployment_is_applied_and_its_pods_are_placed() {
+fn applied_deployment_schedules_its_pods() {
     let mut page = Page::new();
     assert_eq!(page.picture.workers.len(), 3);
     page.apply("deployment");
-    assert_eq!(page.said.last().unwrap(), "deployment.apps/httpd-frontend created");
+    assert_eq!(page.output.last().unwrap(), "deployment.apps/httpd-frontend created");
     page.play(10);
     assert_eq!(page.ready("httpd-frontend"), 3);
 
@@ -131,11 +131,15 @@ fn a_deployment_is_applied_and_its_pods_are_placed() {
     let pod = pods.clone().find(|pod| pod.owner.id.name == "httpd-frontend").unwrap().clone();
     page.send(Intent::Select(Some(pod.subject())));
     let view = page.inspector.clone().unwrap();
-    let Some(Answer::Placed(node, 3, _)) = view.answer else { panic!("{:?}", view.answer) };
+    let Some(Explanation::Placed(node, 3, _)) = view.answer else { panic!("{:?}", view.answer) };
     assert_eq!(Some(node), pod.node);
-    let first = view.causes[0].deed().unwrap();
-    assert_eq!(*first, Deed::Applied("deployment.yaml".into()), "{:#?}", view.causes);
-    assert!(view.causes.iter().any(|cause| matches!(cause.deed(), Some(Deed::Scheduled(3, _)))));
+    let first = view.causes[0].event().unwrap();
+    assert_eq!(*first, ActivityEvent::Applied("deployment.yaml".into()), "{:#?}", view.causes);
+    assert!(
+        view.causes
+            .iter()
+            .any(|cause| matches!(cause.event(), Some(ActivityEvent::Scheduled(3, _))))
+    );
     assert!(view.events.iter().any(|event| event.reason == "Scheduled"));
     assert!(view.yaml.contains("nodeName:"));
     let write = view.write.unwrap();
@@ -145,26 +149,26 @@ fn a_deployment_is_applied_and_its_pods_are_placed() {
 }
 
 #[test]
-fn what_is_applied_while_time_is_held_says_so_where_pods_are() {
+fn apply_while_paused_notifies_if_pods_exist() {
     let mut page = Page::new();
     page.apply("deployment");
-    assert_eq!(page.held, 0, "the empty view has its own hint");
+    assert_eq!(page.paused_notices, 0, "the empty view has its own hint");
     page.play(10);
     page.apply("pod");
-    assert_eq!(page.held, 1);
+    assert_eq!(page.paused_notices, 1);
     page.send(Intent::Play);
     page.apply("rs");
-    assert_eq!(page.held, 1);
+    assert_eq!(page.paused_notices, 1);
 }
 
 #[test]
-fn the_logs_of_a_pod_are_read_beside_it() {
+fn inspector_shows_pod_logs() {
     let mut page = Page::new();
     page.apply("deployment");
     let logs = |page: &Page| {
         let pods = page.picture.pods.values();
-        let mut mine = pods.filter(|pod| pod.owner.id.name == "httpd-frontend");
-        mine.next().map_or(String::new(), |pod| page.host.logs(&pod.subject()))
+        let mut matching = pods.filter(|pod| pod.owner.id.name == "httpd-frontend");
+        matching.next().map_or(String::new(), |pod| page.host.logs(&pod.subject()))
     };
     assert_eq!(logs(&page), "");
     page.play(10);
@@ -173,7 +177,7 @@ fn the_logs_of_a_pod_are_read_beside_it() {
 }
 
 #[test]
-fn a_pod_that_waits_says_how_much_is_lacking() {
+fn pending_pod_reports_the_insufficient_resource() {
     let mut page = Page::new();
     let requests = "{\"spec\":{\"containers\":[{\"name\":\"big\",\"image\":\"nginx\",\
                     \"resources\":{\"requests\":{\"cpu\":\"3\"}}}]}}";
@@ -181,15 +185,15 @@ fn a_pod_that_waits_says_how_much_is_lacking() {
     page.play(5);
     page.send(Intent::Select(Some(ObjectId::new("Pod", "default", "big").into())));
     let view = page.inspector.clone().expect("the pod");
-    let Some(Answer::Lacking(resource, needs, node, free)) = view.answer else {
-        panic!("{:?} {:?}", view.answer, page.said)
+    let Some(Explanation::Lacking(resource, needs, node, free)) = view.answer else {
+        panic!("{:?} {:?}", view.answer, page.output)
     };
     assert_eq!((resource.as_str(), needs.as_str()), ("cpu", "3"));
     assert!(node.starts_with("node-") && free.as_str() <= "2", "{node} has {free}");
 }
 
 #[test]
-fn a_line_that_opens_a_shell_runs_until_the_shell_is_there() {
+fn typed_line_runs_until_its_shell_opens() {
     let mut page = Page::new();
     let line = "kubectl run box -it --rm --restart=Never --image=busybox -- sh";
     page.send(Intent::Run(line.into()));
@@ -197,7 +201,7 @@ fn a_line_that_opens_a_shell_runs_until_the_shell_is_there() {
     assert!(page.in_container, "{:?}", page.clock);
     page.send(Intent::Run("echo in $PWD".into()));
     page.work();
-    assert!(page.said.iter().any(|line| line == "in /"), "{:?}", page.said);
+    assert!(page.output.iter().any(|line| line == "in /"), "{:?}", page.output);
 
     // An interrupt stops the command but not the shell.
     for intent in [Intent::Run("sleep 10000".into()), Intent::Interrupt] {
@@ -206,40 +210,46 @@ fn a_line_that_opens_a_shell_runs_until_the_shell_is_there() {
     }
     page.send(Intent::Run("echo still".into()));
     page.work();
-    assert!(page.in_container && page.said.iter().any(|line| line == "still"), "{:?}", page.said);
+    assert!(
+        page.in_container && page.output.iter().any(|line| line == "still"),
+        "{:?}",
+        page.output
+    );
     page.send(Intent::Run("exit".into()));
     page.work();
     let gone = "pod \"box\" deleted from default namespace";
-    assert!(!page.in_container && page.said.iter().any(|line| line == gone), "{:?}", page.said);
+    assert!(!page.in_container && page.output.iter().any(|line| line == gone), "{:?}", page.output);
 }
 
 #[test]
-fn a_full_screen_is_told_over_some_frames_and_in_order() {
+fn long_output_is_emitted_in_order_over_several_frames() {
     let mut page = Page::new();
     let text = (0..2000).map(|number| format!("{number}\n")).collect();
     page.send(Intent::Save { file: "many.txt".into(), text });
     page.send(Intent::Run("cat many.txt".into()));
-    let mut frames = vec![page.said.len()];
-    while page.host.run(Duration::ZERO).goes_on() {
+    let mut frames = vec![page.output.len()];
+    while page.host.run(Duration::ZERO).has_more_work() {
         page.drain();
-        frames.push(page.said.len());
+        frames.push(page.output.len());
     }
     assert!(frames.windows(2).all(|frame| frame[1] - frame[0] <= 50), "{frames:?}");
-    let told: Vec<_> = (1000..2000).map(|number| number.to_string()).collect();
-    assert!(page.said.ends_with(&told), "{:?}", page.said.last());
+    let expected: Vec<_> = (1000..2000).map(|number| number.to_string()).collect();
+    assert!(page.output.ends_with(&expected), "{:?}", page.output.last());
 }
 
 #[test]
-fn stepping_back_shows_what_was_before() {
+fn seeking_back_restores_the_picture() {
     let mut page = Page::new();
     page.apply("deployment");
-    for grain in Grain::ALL.into_iter().filter(|grain| *grain != Grain::Beat) {
+    for step_size in
+        StepSize::ALL.into_iter().filter(|step_size| *step_size != StepSize::Walkthrough)
+    {
         let before = (page.picture.clone(), page.clock.position);
-        page.send(Intent::Step { grain, back: false });
+        page.send(Intent::Step { grain: step_size, back: false });
         page.work();
         // No new term starts, so that step must not move or extend the timeline.
-        let stays = grain == Grain::Term;
-        assert_eq!(page.clock.position == before.1, stays, "{grain:?}");
+        let stays = step_size == StepSize::Term;
+        assert_eq!(page.clock.position == before.1, stays, "{step_size:?}");
         assert!(!page.clock.is_rewound());
         let target = SeekTo::Position(before.1);
         page.send(Intent::Seek(target));
@@ -253,51 +263,54 @@ fn stepping_back_shows_what_was_before() {
 }
 
 #[test]
-fn a_message_is_told_of_when_it_has_arrived_and_while_it_is_under_way() {
+fn delivered_and_in_flight_messages_can_be_inspected() {
     let mut page = Page::new();
     page.send(Intent::Play);
     while page.flights.is_empty() {
         page.host.run(Duration::from_millis(16));
         page.drain();
     }
-    let flown = page.flights[0].clone();
-    page.send(Intent::Select(Some(Subject::Message(flown.id))));
+    let delivered = page.flights[0].clone();
+    page.send(Intent::Select(Some(Subject::Message(delivered.id))));
     page.send(Intent::Pause);
-    page.send(Intent::Step { grain: Grain::Message, back: false });
+    page.send(Intent::Step { grain: StepSize::Message, back: false });
     page.work();
     while page.flights.is_empty() {
-        page.send(Intent::Step { grain: Grain::Message, back: false });
+        page.send(Intent::Step { grain: StepSize::Message, back: false });
         page.work();
     }
-    let waits = page.flights.iter().find(|flight| !flight.lost).unwrap().clone();
-    let told = page.inspector.clone().unwrap();
-    assert_eq!((told.gone, &told.title), (false, &flown.label));
+    let in_flight = page.flights.iter().find(|flight| !flight.lost).unwrap().clone();
+    let view = page.inspector.clone().unwrap();
+    assert_eq!((view.gone, &view.title), (false, &delivered.label));
 
-    page.send(Intent::Select(Some(Subject::Message(waits.id))));
-    let told = page.inspector.clone().unwrap();
+    page.send(Intent::Select(Some(Subject::Message(in_flight.id))));
+    let view = page.inspector.clone().unwrap();
     // The label may also count further messages on the same route.
-    assert!(!told.gone && waits.label.starts_with(told.title.as_str()), "{told:?} {waits:?}");
+    assert!(
+        !view.gone && in_flight.label.starts_with(view.title.as_str()),
+        "{view:?} {in_flight:?}"
+    );
 }
 
 #[test]
-fn a_step_to_the_next_commit_stops_at_what_a_new_leader_writes_first() {
+fn commit_step_stops_at_the_first_entry_of_a_new_leader() {
     let mut page = Page::new();
     let leader = page.picture.masters.values().find(|master| master.leads()).unwrap().name.clone();
     page.send(Intent::Fault(Fault::StopHost(leader)));
-    let mut step = |grain| {
-        page.send(Intent::SetGrain(grain));
-        page.send(Intent::Step { grain, back: false });
+    let mut step = |step_size| {
+        page.send(Intent::SetGrain(step_size));
+        page.send(Intent::Step { grain: step_size, back: false });
         page.work();
         page.step.deed.clone().unwrap()
     };
-    let elected = std::iter::from_fn(|| Some(step(Grain::Term)));
-    let elected = elected.take(20).find_map(|deed| match deed {
-        Deed::BecameLeader(_, term) => Some(term),
+    let elected = std::iter::from_fn(|| Some(step(StepSize::Term)));
+    let elected = elected.take(20).find_map(|event| match event {
+        ActivityEvent::BecameLeader(_, term) => Some(term),
         _ => None,
     });
-    let committed = step(Grain::Commit);
+    let committed = step(StepSize::Commit);
     assert!(
-        matches!(committed, Deed::Committed(_, term) if Some(term) == elected),
+        matches!(committed, ActivityEvent::Committed(_, term) if Some(term) == elected),
         "{committed:?}"
     );
 }
@@ -324,20 +337,20 @@ fn pods_move_away_from_a_node_that_is_off() {
     page.send(Intent::Fault(Fault::StopHost("node-1".into())));
     page.play(400);
     let on = |page: &Page| {
-        let pods = page.picture.pods.values().filter(|pod| pod.look == PodLook::Ready);
+        let pods = page.picture.pods.values().filter(|pod| pod.look == PodDisplayState::Ready);
         pods.filter(|pod| pod.node.as_deref() == Some("node-1")).count()
     };
     assert_eq!(on(&page), 0);
     assert_eq!(page.ready("httpd-frontend"), 3);
     page.send(Intent::Select(Some(Subject::Object(ObjectId::node("node-1")))));
     let view = page.inspector.unwrap();
-    assert_eq!(view.answer, Some(Answer::StoppedByYou));
-    let stopped = Deed::Fault(Fault::StopHost("node-1".into()));
-    assert_eq!(view.causes.first().and_then(Step::deed), Some(&stopped));
+    assert_eq!(view.answer, Some(Explanation::StoppedByYou));
+    let stopped = ActivityEvent::Fault(Fault::StopHost("node-1".into()));
+    assert_eq!(view.causes.first().and_then(Step::event), Some(&stopped));
 }
 
 #[test]
-fn the_record_is_read_to_its_end() {
+fn activity_log_reads_and_filters_all_records() {
     let mut page = Page::new();
     page.send(Intent::Stream(StreamQuery { count: 20, ..StreamQuery::default() }));
     page.work();
@@ -351,10 +364,10 @@ fn the_record_is_read_to_its_end() {
 }
 
 #[test]
-fn a_pod_is_not_there_because_of_another() {
+fn causes_of_a_pod_exclude_sibling_pods() {
     let mut page = Page::new();
     let leader = page.picture.masters.values().find(|master| master.leads()).unwrap().name.clone();
-    let etcd = Place::Part(leader, Part::Etcd);
+    let etcd = Location::Part(leader, Part::Etcd);
     for fault in [Fault::StopPart(etcd.clone()), Fault::StartPart(etcd)] {
         page.send(Intent::Fault(fault));
         page.play(5);
@@ -367,7 +380,7 @@ fn a_pod_is_not_there_because_of_another() {
     for pod in pods {
         page.send(Intent::Select(Some(pod.clone())));
         for cause in page.inspector.clone().unwrap().causes {
-            if let Some(Deed::Created(_, id, _)) = cause.deed()
+            if let Some(ActivityEvent::Created(_, id, _)) = cause.event()
                 && id.kind == "Pod"
             {
                 assert_eq!(Subject::from(id.clone()), pod);
@@ -377,25 +390,25 @@ fn a_pod_is_not_there_because_of_another() {
 }
 
 #[test]
-fn another_branch_follows_the_instant_that_is_shown() {
+fn compared_branch_follows_the_displayed_time() {
     let mut page = Page::new();
     page.apply("deployment");
     page.play(10);
-    let (parted, end) = (page.clock.time - Duration::from_secs(4), page.clock.time);
-    page.send(Intent::Seek(SeekTo::Time(parted)));
+    let (diverged, end) = (page.clock.time - Duration::from_secs(4), page.clock.time);
+    page.send(Intent::Seek(SeekTo::Time(diverged)));
     page.work();
     page.send(Intent::Fault(Fault::StopHost("node-2".into())));
     page.play(8);
     page.send(Intent::Compare(Some(BranchId(0))));
     page.work();
     let compared = page.comparison.clone().expect("a comparison");
-    assert_eq!((compared.branches, compared.parted), ([BranchId(1), BranchId(0)], parted));
+    assert_eq!((compared.branches, compared.diverged_at), ([BranchId(1), BranchId(0)], diverged));
     assert!(compared.at > end, "the old branch runs past its head");
     let node = Subject::node("node-2");
-    let row = compared.rows.iter().find(|row| row.what == node).expect("the node differs");
-    assert_eq!(row.states, [Some(State::Off), Some(State::Said("Ready".into()))]);
+    let row = compared.rows.iter().find(|row| row.subject == node).expect("the node differs");
+    assert_eq!(row.states, [Some(SubjectState::Off), Some(SubjectState::Status("Ready".into()))]);
     // Before the divergence the branches are identical.
-    page.send(Intent::Seek(SeekTo::Time(parted - Duration::from_millis(1))));
+    page.send(Intent::Seek(SeekTo::Time(diverged - Duration::from_millis(1))));
     page.work();
     let compared = page.comparison.clone().expect("a comparison");
     assert!(compared.rows.is_empty(), "{:?}", compared.rows);
@@ -406,6 +419,6 @@ fn another_branch_follows_the_instant_that_is_shown() {
     page.work();
     let branches = page.comparison.as_ref().map(|compared| compared.branches);
     assert_eq!(branches, Some([BranchId(0), BranchId(1)]));
-    page.send(Intent::Begin(Default::default()));
+    page.send(Intent::CreateCluster(Default::default()));
     assert!(page.comparison.is_none(), "another cluster has no such branch");
 }

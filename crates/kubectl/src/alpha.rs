@@ -2,7 +2,7 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::script::{Env, Next};
+use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 
 pub const COMMAND: Command = Command {
@@ -11,8 +11,8 @@ pub const COMMAND: Command = Command {
     about: "Commands that may still change",
     flags: &[],
     required: &[],
-    start: |_: &Invocation, _: &Env| -> Result<Task, Error> {
+    start: |_: &Invocation, _: &CommandEnv| -> Result<Task, Error> {
         let text = "No alpha commands are available in this version of kubectl";
-        Ok(Local::say(text, Next::Exit(0)))
+        Ok(Local::println(text, Next::Exit(0)))
     },
 };

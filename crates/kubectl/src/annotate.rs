@@ -1,6 +1,6 @@
 //! `kubectl annotate`: sets and removes annotations. Models kubectl/pkg/cmd/annotate/annotate.go.
 
-use super::change::{Edit, Edited};
+use super::change::{Edit, EditResult};
 use super::command::Command;
 use super::error::Error;
 use super::last_applied::CHANGE_CAUSE;
@@ -21,7 +21,7 @@ const VERB: Verb =
     Verb { noun: "annotation", sample_file: "rsrc", validate: |_| Ok(()), edit: Edit::Annotate };
 
 /// Computes the annotation change for one object.
-pub fn edit(edit: &MetadataEdit, object: &Value) -> Result<Edited, Error> {
+pub fn edit(edit: &MetadataEdit, object: &Value) -> Result<EditResult, Error> {
     let annotations = object.at_path(&["metadata", "annotations"]);
     let mut change = Fields::new();
     let mut clashes = Vec::new();

@@ -5,9 +5,9 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::output::Format;
-use super::script::{Env, Next};
+use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 use orrery_api::discovery::{self, Entry};
 use orrery_api::{Served, Str, Value};
@@ -22,14 +22,14 @@ pub const COMMAND: Command = Command {
     flags: &[&[
         Flag::text("api-group", "Only those of this group."),
         Flag::switch("cached", "Use cached discovery results."),
-        Flag::text("categories", "Only those in these categories.").kind(Kind::List),
+        Flag::text("categories", "Only those in these categories.").kind(FlagKind::List),
         Flag::switch("namespaced", "Only namespaced resources; if false, cluster-scoped ones.")
             .default("true"),
         Flag::switch("no-headers", "Do not print headers."),
         Flag::text("output", "Output format: wide, name, json, yaml or kyaml.").short('o'),
         Flag::switch("show-managed-fields", "Keep managedFields when printing yaml or json."),
         Flag::text("sort-by", "The order: name or kind."),
-        Flag::text("verbs", "Only those that support all of these verbs.").kind(Kind::List),
+        Flag::text("verbs", "Only those that support all of these verbs.").kind(FlagKind::List),
     ]],
     required: &[],
     start,
@@ -53,40 +53,44 @@ const ORDER: &[&str] = &[
     "categories",
 ];
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !invocation.args.is_empty() {
         return Err(invocation.unexpected_args());
     }
     let format = flags.text("output");
-    let printed = match format {
+    let structured_format = match format {
         "" | "wide" | "name" => None,
         _ => Some(Format::of(flags, FORMATS)?),
     };
-    let all_in =
-        |wanted: &[String], known: &[String]| wanted.iter().all(|word| known.contains(word));
-    if env.served.is_none() {
-        return Err(env.unknown(Error::plain("API discovery has not run")));
+    let all_in = |wanted: &[String], available: &[String]| {
+        wanted.iter().all(|item| available.contains(item))
+    };
+    if env.discovered.is_none() {
+        return Err(env.needs_discovery(Error::plain("API discovery has not run")));
     }
-    let is_meant = |line: &Line| {
+    let matches_filters = |resource: &ApiResource| {
         let group = flags.text("api-group");
         // Only the newest version of a resource is listed.
-        line.group_version != "autoscaling/v1"
-            && (!flags.is_given("api-group") || group == line.group)
-            && (!flags.is_given("namespaced") || flags.is_on("namespaced") == line.namespaced)
-            && all_in(flags.list("verbs"), &line.verbs)
-            && all_in(flags.list("categories"), &line.categories)
+        resource.group_version != "autoscaling/v1"
+            && (!flags.is_given("api-group") || group == resource.group)
+            && (!flags.is_given("namespaced") || flags.is_on("namespaced") == resource.namespaced)
+            && all_in(flags.list("verbs"), &resource.verbs)
+            && all_in(flags.list("categories"), &resource.categories)
     };
-    let mut resources = listed(env);
-    resources.retain(is_meant);
+    let mut resources = served_resources(env);
+    resources.retain(matches_filters);
     match flags.text("sort-by") {
         "" => resources.shared_sort_by_key(|r| (r.group.clone(), r.plural.clone())),
         "name" => resources.shared_sort_by_key(|r| r.plural.clone()),
         "kind" => resources.shared_sort_by_key(|r| r.kind.clone()),
         _ => return Err(Error::plain("--sort-by accepts only name or kind")),
     }
-    if let Some(format) = printed {
-        return Ok(Local::print(format.print_ordered(&list(&resources), ORDER)?, Next::Exit(0)));
+    if let Some(format) = structured_format {
+        return Ok(Local::print(
+            format.print_ordered(&resource_list(&resources), ORDER)?,
+            Next::Exit(0),
+        ));
     }
     if format == "name" {
         let names: String = resources.iter().map(|r| r.qualified.clone() + "\n").collect();
@@ -95,20 +99,23 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let mut writer = TabWriter::table();
     let wide = format == "wide";
     if !flags.is_on("no-headers") {
-        let mut headings = vec!["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND"];
-        headings.extend(wide.then_some(["VERBS", "CATEGORIES"]).into_iter().flatten());
-        writer.line(headings.into_iter().map(Text::from).collect());
+        let mut headers = vec!["NAME", "SHORTNAMES", "APIVERSION", "NAMESPACED", "KIND"];
+        headers.extend(wide.then_some(["VERBS", "CATEGORIES"]).into_iter().flatten());
+        writer.line(headers.into_iter().map(Text::from).collect());
     }
-    for line in resources {
+    for resource in resources {
         let mut cells = vec![
-            Text::from(line.plural),
-            line.short_names.join(",").into(),
-            line.group_version.into(),
-            line.namespaced.to_string().into(),
-            line.kind.into(),
+            Text::from(resource.plural),
+            resource.short_names.join(",").into(),
+            resource.group_version.into(),
+            resource.namespaced.to_string().into(),
+            resource.kind.into(),
         ];
         if wide {
-            cells.extend([Text::from(line.verbs.join(",")), line.categories.join(",").into()]);
+            cells.extend([
+                Text::from(resource.verbs.join(",")),
+                resource.categories.join(",").into(),
+            ]);
         }
         writer.line(cells);
     }
@@ -116,24 +123,24 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 /// Builds an APIResourceList. Models the flat list of RunAPIResources.
-fn list(resources: &[Line]) -> Value {
+fn resource_list(resources: &[ApiResource]) -> Value {
     let texts = |texts: &[String]| -> Value { texts.iter().map(|t| t.as_str().into()).collect() };
-    let item = |line: &Line| {
-        let version = line.group_version.rsplit('/').next().unwrap_or_default();
+    let item = |resource: &ApiResource| {
+        let version = resource.group_version.rsplit('/').next().unwrap_or_default();
         let mut item = Value::map([
-            ("kind", Value::from(line.kind.as_str())),
-            ("name", line.plural.as_str().into()),
-            ("namespaced", line.namespaced.into()),
-            ("singularName", line.singular.as_str().into()),
-            ("verbs", texts(&line.verbs)),
+            ("kind", Value::from(resource.kind.as_str())),
+            ("name", resource.plural.as_str().into()),
+            ("namespaced", resource.namespaced.into()),
+            ("singularName", resource.singular.as_str().into()),
+            ("verbs", texts(&resource.verbs)),
             ("version", version.into()),
         ]);
-        let others = [("shortNames", &line.short_names), ("categories", &line.categories)];
+        let others = [("shortNames", &resource.short_names), ("categories", &resource.categories)];
         for (field, all) in others.into_iter().filter(|(_, all)| !all.is_empty()) {
             *item.entry(field) = texts(all);
         }
-        if !line.group.is_empty() {
-            *item.entry("group") = line.group.as_str().into();
+        if !resource.group.is_empty() {
+            *item.entry("group") = resource.group.as_str().into();
         }
         item
     };
@@ -146,21 +153,24 @@ fn list(resources: &[Line]) -> Value {
 }
 
 /// Returns all served resources; a custom resource appears only in its first version.
-fn listed(env: &Env) -> Vec<Line> {
-    let known = discovery::all();
-    let mut lines: Vec<Line> =
-        known.iter().map(Line::from).chain(env.custom().map(Line::from)).collect();
+fn served_resources(env: &CommandEnv) -> Vec<ApiResource> {
+    let builtin = discovery::all();
+    let mut resources: Vec<ApiResource> = builtin
+        .iter()
+        .map(ApiResource::from)
+        .chain(env.custom_resources().map(ApiResource::from))
+        .collect();
     let mut seen: Vec<String> = Vec::new();
-    lines.retain(|line| {
-        let is_first = !seen.contains(&line.qualified);
-        seen.push(line.qualified.clone());
-        is_first || !line.is_custom
+    resources.retain(|resource| {
+        let is_first = !seen.contains(&resource.qualified);
+        seen.push(resource.qualified.clone());
+        is_first || !resource.is_custom
     });
-    lines
+    resources
 }
 
 /// One row of the output.
-struct Line {
+struct ApiResource {
     qualified: String,
     group: String,
     group_version: String,
@@ -174,11 +184,11 @@ struct Line {
     is_custom: bool,
 }
 
-fn owned(texts: &[&str]) -> Vec<String> {
+fn to_strings(texts: &[&str]) -> Vec<String> {
     texts.iter().map(|text| (*text).to_owned()).collect()
 }
 
-impl From<&Entry> for Line {
+impl From<&Entry> for ApiResource {
     fn from(entry: &Entry) -> Self {
         Self {
             qualified: entry.qualified(),
@@ -186,17 +196,17 @@ impl From<&Entry> for Line {
             group_version: entry.group_version(),
             plural: entry.plural.into(),
             singular: entry.singular.into(),
-            short_names: owned(entry.short_names),
+            short_names: to_strings(entry.short_names),
             namespaced: entry.namespaced,
             kind: entry.kind.into(),
-            verbs: owned(entry.verbs),
-            categories: owned(entry.categories),
+            verbs: to_strings(entry.verbs),
+            categories: to_strings(entry.categories),
             is_custom: false,
         }
     }
 }
 
-impl From<&Served> for Line {
+impl From<&Served> for ApiResource {
     fn from(served: &Served) -> Self {
         let info = served.resource.info();
         let texts = |texts: &[Str]| texts.iter().map(|text| text.to_string()).collect();
@@ -209,7 +219,7 @@ impl From<&Served> for Line {
             short_names: texts(&served.short_names),
             namespaced: info.namespaced,
             kind: info.kind.into(),
-            verbs: owned(info.verbs),
+            verbs: to_strings(info.verbs),
             categories: texts(&served.categories),
             is_custom: true,
         }

@@ -4,7 +4,7 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::script::{Env, Next};
+use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 use orrery_api::discovery;
 use orrery_sim::SharedSort;
@@ -18,17 +18,17 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if !invocation.args.is_empty() {
         return Err(invocation.unexpected_args());
     }
-    if env.served.is_none() {
-        return Err(env.unknown(Error::plain("API discovery has not run")));
+    if env.discovered.is_none() {
+        return Err(env.needs_discovery(Error::plain("API discovery has not run")));
     }
-    let custom = env.custom().map(|served| served.resource.api_version());
+    let custom = env.custom_resources().map(|served| served.resource.api_version());
     let mut versions: Vec<String> =
         discovery::all().iter().map(|entry| entry.group_version()).chain(custom).collect();
     versions.shared_sort();
     versions.dedup();
-    Ok(Local::say(versions.join("\n"), Next::Exit(0)))
+    Ok(Local::println(versions.join("\n"), Next::Exit(0)))
 }

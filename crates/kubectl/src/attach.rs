@@ -4,9 +4,9 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::exec::Told;
-use super::flags::{Flag, Flags, Kind};
-use super::script::{Ctx, Env, Flow, Next};
+use super::exec::StreamEvent;
+use super::flags::{Flag, FlagKind, Flags};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use super::{exec, logs};
 use orrery_api::{Connect, ExecOptions, Key, LogOptions, Object, Resource, Str};
@@ -19,7 +19,7 @@ pub const COMMAND: Command = Command {
         Flag::text("container", "The container name; defaults to the first one.").short('c'),
         Flag::text("detach-keys", "The key sequence that detaches.").default("ctrl-p,ctrl-q"),
         Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
-            .kind(Kind::Duration)
+            .kind(FlagKind::Duration)
             .default("1m0s"),
         Flag::switch("quiet", "Only print the container's output.").short('q'),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
@@ -35,14 +35,14 @@ pub struct Attach {
     resource: Resource,
     key: Key,
     container: String,
-    how: How,
+    options: AttachOptions,
     /// The session, once attached.
-    to: Option<Attached>,
+    session: Option<AttachSession>,
 }
 
 /// Stream options for attaching to a container.
 #[derive(Clone, Copy, Debug)]
-pub struct How {
+pub struct AttachOptions {
     stdin: bool,
     tty: bool,
     /// Whether to suppress kubectl's own messages.
@@ -51,16 +51,16 @@ pub struct How {
 
 /// An open attach session.
 #[derive(Clone, Debug)]
-pub struct Attached {
+pub struct AttachSession {
     /// The reattach hint printed when the session ends; empty if there is none.
-    farewell: Str,
+    reattach_message: Str,
 }
 
-const RECORDED: &str = "All commands and output from this session will be recorded in container logs, \
+const RECORDING_NOTICE: &str = "All commands and output from this session will be recorded in container logs, \
                         including credentials and sensitive information passed through the \
                         command prompt.";
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let (resource, key) = match &invocation.args[..] {
         [] => return Err(Error::plain("at least 1 argument is required for attach")),
         [name] => logs::target(name, env)?,
@@ -73,15 +73,15 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         }
     };
     let container = invocation.flags.text("container").to_owned();
-    let how = How::of(&invocation.flags);
-    Ok(Task::from(Attach { resource, key, container, how, to: None }))
+    let options = AttachOptions::of(&invocation.flags);
+    Ok(Task::from(Attach { resource, key, container, options, session: None }))
 }
 
 impl Attach {
     /// Attaches to the container on the first step, then streams its output.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some(to) = &self.to {
-            return to.hear(ctx);
+        if let Some(session) = &self.session {
+            return session.print_next_output(ctx);
         }
         let pod = logs::pod(ctx, self.resource, &self.key)?;
         let (key, value) = (pod.key(), pod.to_value());
@@ -93,12 +93,12 @@ impl Attach {
             .into());
         }
         let name = logs::container(ctx, &value, &key, &self.container)?;
-        self.to = Some(self.how.attach(ctx, &pod, name.as_str().into())??);
+        self.session = Some(self.options.attach(ctx, &pod, name.as_str().into())??);
         Ok(Next::Again)
     }
 }
 
-impl How {
+impl AttachOptions {
     /// Reads the options from the flags of `attach`, `run` or `debug`.
     pub fn of(flags: &Flags) -> Self {
         Self { stdin: flags.is_on("stdin"), tty: flags.is_on("tty"), quiet: flags.is_on("quiet") }
@@ -110,77 +110,77 @@ impl How {
         ctx: &mut Ctx<'_>,
         pod: &Object,
         container: Str,
-    ) -> Flow<Result<Attached, Error>> {
+    ) -> Flow<Result<AttachSession, Error>> {
         let (key, value) = (pod.key(), pod.to_value());
         let find = |list: &str| {
             let mut all = value.at_path(&["spec", list]).items().iter();
             all.find(|it| it.at("name").text() == container.as_str())
         };
-        let is_added = find("ephemeralContainers").is_some();
+        let is_ephemeral = find("ephemeralContainers").is_some();
         let found = find("containers").or_else(|| find("ephemeralContainers"));
-        let has_terminal = found.is_some_and(|it| it.at("tty").as_bool() == Some(true));
-        if self.tty && !has_terminal && !self.quiet {
-            ctx.complain(format!(
+        let has_tty = found.is_some_and(|it| it.at("tty").as_bool() == Some(true));
+        if self.tty && !has_tty && !self.quiet {
+            ctx.eprintln(format!(
                 "error: Unable to use a TTY - container {container} did not allocate one"
             ));
         }
         let input = ctx.env().stdin.clone().filter(|_| self.stdin);
         if !self.quiet {
-            ctx.complain(RECORDED);
-            ctx.complain("If you don't see a command prompt, try pressing enter.");
+            ctx.eprintln(RECORDING_NOTICE);
+            ctx.eprintln("If you don't see a command prompt, try pressing enter.");
         }
-        let is_typed = self.stdin && input.is_none();
-        let farewell = match is_typed && has_terminal && !self.quiet {
-            true => farewell(&key, &container, is_added),
+        let is_interactive = self.stdin && input.is_none();
+        let reattach_message = match is_interactive && has_tty && !self.quiet {
+            true => reattach_message(&key, &container, is_ephemeral),
             false => Str::default(),
         };
         let options = ExecOptions {
             container,
             stdin: self.stdin,
             stdout: true,
-            stderr: !has_terminal,
-            tty: is_typed,
+            stderr: !has_tty,
+            tty: is_interactive,
             input,
             ..ExecOptions::default()
         };
-        Ok(ctx.connect(&key, Connect::Attach(options))?.map(|_| Attached { farewell }))
+        Ok(ctx.connect(&key, Connect::Attach(options))?.map(|_| AttachSession { reattach_message }))
     }
 }
 
 /// Builds the hint on how to resume a session. Models reattachMessage.
-fn farewell(pod: &Key, container: &str, is_added: bool) -> Str {
+fn reattach_message(pod: &Key, container: &str, is_ephemeral: bool) -> Str {
     let (name, namespace) = (pod.name(), pod.namespace());
-    let again = format!("'kubectl attach {name} -c {container} -n {namespace} -i -t'");
-    let text = match is_added {
+    let command = format!("'kubectl attach {name} -c {container} -n {namespace} -i -t'");
+    let text = match is_ephemeral {
         true => format!(
             "Session ended, the ephemeral container will not be restarted but may be reattached \
-             using {again} if it is still running"
+             using {command} if it is still running"
         ),
-        false => format!("Session ended, resume using {again} command"),
+        false => format!("Session ended, resume using {command} command"),
     };
     text.into()
 }
 
-impl Attached {
+impl AttachSession {
     /// Prints the reattach hint, if the session was interactive.
     pub fn end(&self, ctx: &mut Ctx<'_>) {
-        if !self.farewell.is_empty() {
-            ctx.say(self.farewell.as_str());
+        if !self.reattach_message.is_empty() {
+            ctx.println(self.reattach_message.as_str());
         }
     }
 
     /// Prints the next output, or exits with the process's exit code.
-    pub fn hear(&self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Told::End(code) = exec::listen(ctx)? else { return Ok(Next::Again) };
+    pub fn print_next_output(&self, ctx: &mut Ctx<'_>) -> Flow<Next> {
+        let StreamEvent::Exited(code) = exec::read_stream(ctx)? else { return Ok(Next::Again) };
         self.end(ctx);
         Ok(Next::Exit(code))
     }
 }
 
 /// Prints the logs of a terminated container.
-pub fn recall(ctx: &mut Ctx<'_>, pod: &Key, container: Str) -> Flow<()> {
+pub fn print_logs(ctx: &mut Ctx<'_>, pod: &Key, container: Str) -> Flow<()> {
     let options = LogOptions { container, ..LogOptions::default() };
-    let answer = ctx.connect(pod, Connect::Log(options))??;
-    ctx.print(answer.body.as_str());
+    let response = ctx.connect(pod, Connect::Log(options))??;
+    ctx.print(response.body.as_str());
     Ok(())
 }

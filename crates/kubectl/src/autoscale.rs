@@ -6,11 +6,11 @@ use super::command::{Command, Invocation};
 use super::create::generator;
 use super::error::Error;
 use super::flags::Flag;
-use super::last_applied::note_cause;
+use super::last_applied::record_change_cause;
 use super::options::{self, DryRun};
 use super::output::{self, Format};
-use super::resources::{self, Finding};
-use super::script::{self, Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions};
+use super::step::{self, CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
@@ -61,7 +61,7 @@ pub struct Autoscale {
     dry_run: DryRun,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let (min, max) = (flags.int("min"), flags.int("max"));
     if max < 1 {
@@ -73,9 +73,9 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             "--max=MAXPODS must be larger or equal to --min=MINPODS, max: {max}, min: {min}"
         )));
     }
-    let share = flags.int("cpu-percent");
+    let percent = flags.int("cpu-percent");
     let cpu = match flags.text("cpu") {
-        "" if share >= 0 => format!("{share}%"),
+        "" if percent >= 0 => format!("{percent}%"),
         text => text.to_owned(),
     };
     let mut metrics = Vec::new();
@@ -84,15 +84,15 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             metrics.push(metric(name, text)?);
         }
     }
-    if share >= 0 && flags.is_given("cpu") {
+    if percent >= 0 && flags.is_given("cpu") {
         return Err(Error::plain("--cpu-percent and --cpu are mutually exclusive"));
     }
     Ok(Task::from(Autoscale {
-        walk: Walk::of(resources::find(invocation, env, Finding::default())?),
+        walk: Walk::of(resources::find(invocation, env, FindOptions::default())?),
         name: flags.text("name").to_owned(),
         bounds: (min, max),
         metrics,
-        cause: invocation.cause(),
+        cause: invocation.change_cause(),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run: DryRun::of(flags)?,
     }))
@@ -100,11 +100,11 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 
 fn metric(name: &str, text: &str) -> Result<Value, Error> {
     let target = match text.strip_suffix('%') {
-        Some(share) => {
-            let share: i64 = share
+        Some(percent) => {
+            let percent: i64 = percent
                 .parse()
-                .map_err(|_| Error::plain(format!("invalid percentage value: {share}")))?;
-            [("averageUtilization", Value::Int(share)), ("type", "Utilization".into())]
+                .map_err(|_| Error::plain(format!("invalid percentage value: {percent}")))?;
+            [("averageUtilization", Value::Int(percent)), ("type", "Utilization".into())]
         }
         None if Quantity::parse(text).is_none() => {
             return Err(Error::plain(format!("invalid resource {name} value: {text}")));
@@ -118,7 +118,7 @@ fn metric(name: &str, text: &str) -> Result<Value, Error> {
 impl Autoscale {
     /// Creates the autoscaler for the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
+        let Some(object) = self.walk.next_object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
         self.create(ctx, resource, &key)?;
         Ok(Next::Again)
@@ -153,23 +153,23 @@ impl Autoscale {
         if min > 0 {
             *spec.entry("minReplicas") = min.into();
         }
-        let scalers = Resource::HORIZONTALPODAUTOSCALERS;
+        let hpa_resource = Resource::HORIZONTALPODAUTOSCALERS;
         let mut value = Value::map([
-            ("apiVersion", Value::from(scalers.api_version())),
-            ("kind", scalers.info().kind.into()),
-            ("metadata", generator::named(name)),
+            ("apiVersion", Value::from(hpa_resource.api_version())),
+            ("kind", hpa_resource.info().kind.into()),
+            ("metadata", generator::metadata_with_name(name)),
             ("spec", spec),
             (
                 "status",
                 Value::map([("currentMetrics", Value::Null), ("desiredReplicas", 0.into())]),
             ),
         ]);
-        note_cause(&mut value, self.cause.as_ref());
+        record_change_cause(&mut value, self.cause.as_ref());
         if self.dry_run != DryRun::Client {
             let (namespace, body) = (key.namespace().into(), Payload::Text(value));
-            let call = Call::Create { resource: scalers, namespace, body };
-            let answer = ctx.ask(call, self.dry_run.how())?;
-            value = match answer.and_then(|answer| script::value(&answer)) {
+            let call = Call::Create { resource: hpa_resource, namespace, body };
+            let response = ctx.request(call, self.dry_run.request_options())?;
+            value = match response.and_then(|response| step::response_value(&response)) {
                 // Upstream falls back to autoscaling/v1, which supports only a CPU percentage.
                 Err(_) if self.metrics.is_empty() => {
                     return Err(Error::plain(format!("{INCOMPATIBLE}empty input")).into());
@@ -181,8 +181,8 @@ impl Autoscale {
             ctx.print(self.format.print_typed(&value)?);
             return Ok(());
         }
-        let named = output::named(scalers, &Key::new(key.namespace(), name));
-        ctx.say(named.with(format!(" autoscaled{}", self.dry_run.suffix())));
+        let named = output::name_link(hpa_resource, &Key::new(key.namespace(), name));
+        ctx.println(named.with(format!(" autoscaled{}", self.dry_run.suffix())));
         Ok(())
     }
 }

@@ -5,8 +5,8 @@ use super::error::Error;
 use super::flags::Flag;
 use super::options;
 use super::output::{self, Format};
-use super::resources::{self, Finding};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::{Call, Part, Payload};
@@ -38,13 +38,17 @@ pub struct Certificate {
     walk: Walk,
     /// The condition type to add to each CSR: `Approved` or `Denied`.
     condition: &'static str,
-    forces: bool,
+    force: bool,
     format: Format,
 }
 
-fn start(invocation: &Invocation, env: &Env, condition: &'static str) -> Result<Task, Error> {
+fn start(
+    invocation: &Invocation,
+    env: &CommandEnv,
+    condition: &'static str,
+) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let has_files = options::are_described(flags);
+    let has_files = options::has_file_input(flags);
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
     if invocation.args.is_empty() && !has_files {
         return Err(Error::plain("one or more CSRs must be specified as <name> or -f <filename>"));
@@ -53,26 +57,31 @@ fn start(invocation: &Invocation, env: &Env, condition: &'static str) -> Result<
     if !has_files {
         invocation.args.insert(0, "certificatesigningrequests".to_owned());
     }
-    let walk = Walk::of(resources::find(&invocation, env, Finding::default())?);
-    Ok(Task::from(Certificate { walk, condition, forces: flags.is_on("force"), format }))
+    let walk = Walk::of(resources::find(&invocation, env, FindOptions::default())?);
+    Ok(Task::from(Certificate { walk, condition, force: flags.is_on("force"), format }))
 }
 
 impl Certificate {
     /// Approves or denies the next CSR.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else {
-            self.walk.end()?;
+        let Some(object) = self.walk.next_object(ctx)? else {
+            self.walk.finish()?;
             return Ok(Next::Exit(0));
         };
-        let outcome = match object {
-            Ok((resource, key)) => self.tell(ctx, resource, &key)?,
+        let result = match object {
+            Ok((resource, key)) => self.update_approval(ctx, resource, &key)?,
             Err(error) => Err(error),
         };
-        self.walk.note(outcome);
+        self.walk.collect_error(result);
         Ok(Next::Again)
     }
 
-    fn tell(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Result<(), Error>> {
+    fn update_approval(
+        &self,
+        ctx: &mut Ctx<'_>,
+        resource: Resource,
+        key: &Key,
+    ) -> Flow<Result<(), Error>> {
         let mut object = match ctx.get(resource, key)? {
             Ok(object) => object.to_value(),
             Err(error) => return Ok(Err(error)),
@@ -89,7 +98,7 @@ impl Certificate {
             return Ok(Err(Error::plain(text)));
         }
         let is_new = !has(self.condition, conditions);
-        if is_new || self.forces {
+        if is_new || self.force {
             conditions.retain(|condition| condition.at("type").text() != self.condition);
             let verb = if done == "approved" { "approve" } else { "deny" };
             let reason = if done == "approved" { "KubectlApprove" } else { "KubectlDeny" };
@@ -103,14 +112,14 @@ impl Certificate {
             ]));
             let body = Payload::Text(object);
             let call = Call::Update { resource, key: key.clone(), part: Part::Approval, body };
-            let answer = ctx.ask(call, How::default())?;
-            object = match answer.and_then(|answer| script::value(&answer)) {
+            let response = ctx.request(call, RequestOptions::default())?;
+            object = match response.and_then(|response| step::response_value(&response)) {
                 Ok(object) => object,
                 Err(error) => return Ok(Err(error)),
             };
         }
         match self.format.is_human() {
-            true => ctx.say(output::named(resource, key).with(format!(" {done}"))),
+            true => ctx.println(output::name_link(resource, key).with(format!(" {done}"))),
             false => ctx.print(self.format.print(&[object])?),
         }
         Ok(Ok(()))

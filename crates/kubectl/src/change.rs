@@ -7,12 +7,12 @@
 use std::collections::VecDeque;
 
 use super::error::Error;
-use super::last_applied::note_cause;
+use super::last_applied::record_change_cause;
 use super::metadata::MetadataEdit;
 use super::options::DryRun;
 use super::output::{self, Format};
 use super::resources::{Target, Targets};
-use super::script::{self, Ctx, Flow, Next};
+use super::step::{self, Ctx, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
 use super::{annotate, cordon, label, patch as patch_verb, set, taint};
@@ -27,18 +27,18 @@ pub enum Edit {
     /// Sets or removes annotations.
     Annotate(MetadataEdit),
     /// Applies a user-supplied patch.
-    Patch(patch_verb::PatchWith),
+    Patch(patch_verb::PatchEdit),
     /// Marks a node schedulable or unschedulable.
     Cordon(cordon::Cordon),
     /// Runs a `kubectl set` subcommand.
-    Set(set::Set),
+    Set(set::SetEdit),
     /// Adds or removes node taints.
-    Taint(taint::Taints),
+    Taint(taint::TaintEdit),
 }
 
 /// The result of applying an edit to one object.
 #[derive(Clone, Debug, Default)]
-pub struct Edited {
+pub struct EditResult {
     /// The patch to send; `None` if nothing changes.
     pub patch: Option<Patch>,
     /// The word printed after the object's name, such as `labeled`; empty suppresses that line.
@@ -58,7 +58,7 @@ pub struct Edited {
 pub struct Change {
     walk: Walk,
     /// The remaining objects, for `kubectl set`, which fetches all of them first.
-    found: Option<VecDeque<(Resource, Object)>>,
+    prefetched: Option<VecDeque<(Resource, Object)>>,
     count: usize,
     /// Whether to edit the manifests without contacting the server (`--local`).
     is_local: bool,
@@ -75,7 +75,7 @@ impl Change {
     pub fn new(targets: Targets, edit: Edit, format: Format, dry_run: DryRun) -> Self {
         Self {
             walk: Walk::of(targets),
-            found: None,
+            prefetched: None,
             count: 0,
             is_local: false,
             cause: None,
@@ -88,7 +88,7 @@ impl Change {
 
     /// Sets the subresource to patch.
     #[must_use]
-    pub fn of_part(self, part: Part) -> Self {
+    pub fn with_subresource(self, part: Part) -> Self {
         Self { part, ..self }
     }
 
@@ -111,21 +111,21 @@ impl Change {
 
     /// Fetches or patches the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let outcome = match self.is_local {
+        let result = match self.is_local {
             true => self.change_file(ctx)?,
             false => self.change_live(ctx)?,
         };
-        if let Some(outcome) = outcome {
-            self.walk.note(outcome);
+        if let Some(result) = result {
+            self.walk.collect_error(result);
             return Ok(Next::Again);
         }
-        self.walk.end()?;
+        self.walk.finish()?;
         match &self.edit {
             Edit::Patch(_) if self.count == 0 => {
                 Err(Error::plain("no objects passed to patch").into())
             }
             // This error is reported only after the targets were found.
-            Edit::Set(set::Set::Image(images)) if images.is_empty() => {
+            Edit::Set(set::SetEdit::Image(images)) if images.is_empty() => {
                 Err(Error::plain("at least one image update is required").into())
             }
             _ => Ok(Next::Exit(0)),
@@ -134,7 +134,7 @@ impl Change {
 
     /// Edits the next manifest; returns `None` when none is left.
     fn change_file(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
-        let manifest = match self.walk.target() {
+        let manifest = match self.walk.next_target() {
             Some(Ok(Target::File(manifest))) => manifest,
             Some(Ok(_)) => return Ok(Some(Ok(()))),
             Some(Err(error)) => return Ok(Some(Err(error))),
@@ -155,9 +155,9 @@ impl Change {
     /// Edits the next live object; returns `None` when none is left.
     fn change_live(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
         if matches!(self.edit, Edit::Set(_)) {
-            return self.change_found(ctx);
+            return self.change_prefetched(ctx);
         }
-        let (resource, key) = match self.walk.object(ctx)? {
+        let (resource, key) = match self.walk.next_object(ctx)? {
             Some(Ok(object)) => object,
             Some(Err(error)) => return Ok(Some(Err(error))),
             None => return Ok(None),
@@ -172,13 +172,13 @@ impl Change {
     }
 
     /// Like `change_live`, but fetches all objects before editing the first.
-    fn change_found(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
-        let Some(found) = &mut self.found else {
-            self.found = Some(self.walk.found(ctx)?);
-            self.walk.end()?;
+    fn change_prefetched(&mut self, ctx: &mut Ctx<'_>) -> Flow<Option<Result<(), Error>>> {
+        let Some(prefetched) = &mut self.prefetched else {
+            self.prefetched = Some(self.walk.found(ctx)?);
+            self.walk.finish()?;
             return Ok(Some(Ok(())));
         };
-        match found.pop_front() {
+        match prefetched.pop_front() {
             Some((resource, object)) => {
                 self.change(ctx, resource, &object.key(), object.to_value()).map(Some)
             }
@@ -187,7 +187,7 @@ impl Change {
     }
 
     /// Returns whether the patch is applied only in the client and never sent.
-    fn is_pretended(&self) -> bool {
+    fn is_client_side(&self) -> bool {
         self.is_local || self.dry_run == DryRun::Client
     }
 
@@ -217,46 +217,50 @@ impl Change {
             Err(error) => return Ok(Err(error)),
         };
         for error in edited.errors.drain(..) {
-            self.walk.note(Err(error));
+            self.walk.collect_error(Err(error));
         }
         if edited.listed.is_some() {
-            self.list(ctx, &before, &edited);
+            self.print_list(ctx, &before, &edited);
             return Ok(Ok(()));
         }
-        let patch = edited.patch.take().map(|patch| self.recorded(patch));
+        let patch = edited.patch.take().map(|patch| self.with_change_cause(patch));
         let after = match patch {
             // `kubectl set` reports only the objects that change.
             None if matches!(self.edit, Edit::Set(_)) => {
-                edited.lines.iter().for_each(|line| ctx.say(line.as_str()));
+                edited.lines.iter().for_each(|line| ctx.println(line.as_str()));
                 return Ok(Ok(()));
             }
             None => before.clone(),
-            Some(change) if self.is_pretended() => match applied(resource, &before, &change) {
-                Ok(after) => after,
-                Err(error) => return Ok(Err(error)),
-            },
+            Some(change) if self.is_client_side() => {
+                match apply_locally(resource, &before, &change) {
+                    Ok(after) => after,
+                    Err(error) => return Ok(Err(error)),
+                }
+            }
             Some(change) => {
                 let (part, patch) = (self.part, change);
                 let call = Call::Patch { resource, key: key.clone(), part, patch };
-                let answer = ctx.ask(call, self.dry_run.how())?;
-                match answer.and_then(|answer| script::value(&answer)) {
+                let response = ctx.request(call, self.dry_run.request_options())?;
+                match response.and_then(|response| step::response_value(&response)) {
                     Ok(after) => after,
-                    Err(error) => return Ok(Err(self.failed(resource, error))),
+                    Err(error) => return Ok(Err(self.wrap_error(resource, error))),
                 }
             }
         };
-        let notes = edited.notes.iter().filter(|_| !self.is_pretended());
-        notes.chain(&edited.lines).for_each(|line| ctx.say(line.as_str()));
+        let notes = edited.notes.iter().filter(|_| !self.is_client_side());
+        notes.chain(&edited.lines).for_each(|line| ctx.println(line.as_str()));
         self.report(ctx, (resource, key), (&before, after), edited)
     }
 
     /// Adds the command's own prefix to an error from the server.
-    fn failed(&self, resource: Resource, error: Error) -> Error {
+    fn wrap_error(&self, resource: Resource, error: Error) -> Error {
         match &self.edit {
-            Edit::Set(edit) if !edit.failure().is_empty() => error.because(edit.failure()),
-            Edit::Patch(_) if matches!(&error, Error::Refused(status) if status.code == 415) => {
+            Edit::Set(edit) if !edit.error_prefix().is_empty() => {
+                error.with_prefix(edit.error_prefix())
+            }
+            Edit::Patch(_) if matches!(&error, Error::Api(status) if status.code == 415) => {
                 let kind = resource.info().kind;
-                error.because(&format!(
+                error.with_prefix(&format!(
                     "application/strategic-merge-patch+json is not supported by {}, Kind={kind}: ",
                     resource.api_version()
                 ))
@@ -266,23 +270,23 @@ impl Change {
     }
 
     /// Adds the change-cause annotation to a merge or strategic merge patch.
-    fn recorded(&self, mut change: Patch) -> Patch {
+    fn with_change_cause(&self, mut change: Patch) -> Patch {
         if let Patch::Merge(value) | Patch::Strategic(value) = &mut change {
-            note_cause(value, self.cause.as_ref());
+            record_change_cause(value, self.cause.as_ref());
         }
         change
     }
 
     /// Prints the `--list` output, with a header if there may be several objects.
-    fn list(&self, ctx: &mut Ctx<'_>, object: &Value, edited: &Edited) {
+    fn print_list(&self, ctx: &mut Ctx<'_>, object: &Value, edited: &EditResult) {
         let indent = if self.walk.targets.single { "" } else { " " };
-        if let Some(what) = edited.listed.filter(|_| !self.walk.targets.single) {
+        if let Some(map_name) = edited.listed.filter(|_| !self.walk.targets.single) {
             let (kind, version) = (object.at("kind").text(), object.at("apiVersion").text());
             let group = version.split_once('/').map_or("", |(group, _)| group);
             let name = object.at_path(&["metadata", "name"]).text();
-            ctx.say(format!("Listing {what} for {kind}.{group}/{name}:"));
+            ctx.println(format!("Listing {map_name} for {kind}.{group}/{name}:"));
         }
-        edited.lines.iter().for_each(|line| ctx.say(format!("{indent}{line}")));
+        edited.lines.iter().for_each(|line| ctx.println(format!("{indent}{line}")));
     }
 
     fn report(
@@ -290,7 +294,7 @@ impl Change {
         ctx: &mut Ctx<'_>,
         (resource, key): (Resource, &Key),
         (before, after): (&Value, Value),
-        mut edited: Edited,
+        mut edited: EditResult,
     ) -> Flow<Result<(), Error>> {
         if !self.format.is_human() {
             ctx.print(self.format.print(&[after])?);
@@ -302,27 +306,27 @@ impl Change {
         }
         if !edited.verb.is_empty() {
             // `patch` and `taint` print no dry-run suffix.
-            let is_silent = is_patch || matches!(self.edit, Edit::Taint(_));
-            let suffix = if is_silent { "" } else { self.dry_run.suffix() };
+            let omits_suffix = is_patch || matches!(self.edit, Edit::Taint(_));
+            let suffix = if omits_suffix { "" } else { self.dry_run.suffix() };
             let verb = &edited.verb;
             let named = match self.part {
                 Part::Scale => format!("scale.autoscaling/{}", key.name()).into(),
-                _ => output::named(resource, key),
+                _ => output::name_link(resource, key),
             };
-            ctx.say(named.with(format!(" {verb}{suffix}")));
+            ctx.println(named.with(format!(" {verb}{suffix}")));
         }
         Ok(Ok(()))
     }
 }
 
 /// Applies a patch in the client to approximate the server's result.
-fn applied(resource: Resource, before: &Value, change: &Patch) -> Result<Value, Error> {
-    let applied = match change {
+fn apply_locally(resource: Resource, before: &Value, change: &Patch) -> Result<Value, Error> {
+    let result = match change {
         Patch::Merge(change) => Ok(patch::apply_merge(before, change)),
         Patch::Strategic(change) => patch::apply_strategic(resource, before, change),
         Patch::Json(change) => patch::apply_json(before, change),
         Patch::Status(_) | Patch::Metadata { .. } | Patch::Apply(..) => Ok(before.clone()),
     };
     // The client-side library's message starts in lowercase.
-    applied.map_err(|error| Error::plain(error.to_string().replace("Unable to", "unable to")))
+    result.map_err(|error| Error::plain(error.to_string().replace("Unable to", "unable to")))
 }

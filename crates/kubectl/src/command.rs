@@ -4,9 +4,9 @@
 //! then the rest of the line is parsed with that command's flag tables.
 
 use super::error::Error;
-use super::flags::{self, Flags, Tables};
+use super::flags::{self, FlagTables, Flags};
 use super::help;
-use super::script::Env;
+use super::step::CommandEnv;
 use super::task::{COMMANDS, Task};
 use orrery_api::{Str, quote};
 
@@ -20,11 +20,11 @@ pub struct Command {
     /// A one-line description.
     pub about: &'static str,
     /// The command's own flags, without the global ones.
-    pub flags: Tables,
+    pub flags: FlagTables,
     /// The names of the required flags.
     pub required: &'static [&'static str],
     /// Validates an invocation and builds the task to run.
-    pub start: fn(&Invocation, &Env) -> Result<Task, Error>,
+    pub start: fn(&Invocation, &CommandEnv) -> Result<Task, Error>,
 }
 
 /// A command with its parsed flags and arguments.
@@ -40,7 +40,7 @@ pub struct Invocation {
 
 /// The result of resolving a command line.
 #[derive(Clone, Debug)]
-pub enum Found {
+pub enum ResolvedCommand {
     /// A command to run.
     Command(Box<Invocation>),
     /// Help text to print, and the exit code.
@@ -55,13 +55,13 @@ impl Invocation {
 
     /// Returns the change-cause annotation if `--record` is set. Models RecordFlags, which writes
     /// the flags after the positional arguments.
-    pub fn cause(&self) -> Option<Str> {
+    pub fn change_cause(&self) -> Option<Str> {
         if !self.flags.is_on("record") {
             return None;
         }
-        let words = std::iter::once(self.command.path).chain(self.args.iter().map(String::as_str));
-        let words: Vec<&str> = words.collect();
-        Some(format!("kubectl {}{}", words.join(" "), self.flags.typed()).into())
+        let parts = std::iter::once(self.command.path).chain(self.args.iter().map(String::as_str));
+        let parts: Vec<&str> = parts.collect();
+        Some(format!("kubectl {}{}", parts.join(" "), self.flags.typed()).into())
     }
 
     /// Creates a usage error for this command.
@@ -81,40 +81,40 @@ impl Invocation {
 }
 
 /// Resolves a command line; `args` excludes the leading `kubectl`.
-pub fn find(args: &[String]) -> Result<Found, Error> {
-    let words = flags::words(args, |arg, count| match count {
+pub fn find(args: &[String]) -> Result<ResolvedCommand, Error> {
+    let positions = flags::positional_indices(args, |arg, count| match count {
         0 => flags::takes_next(&[], arg),
-        _ => takes_next_somewhere(arg),
+        _ => takes_next_in_any_command(arg),
     });
-    let Some(&first) = words.first() else {
+    let Some(&first) = positions.first() else {
         return flags::parse(args, &[]).map_or_else(
             |error| Err(flag_error(&error, "kubectl")),
-            |_| Ok(Found::Help(help::overview(), 0)),
+            |_| Ok(ResolvedCommand::Help(help::overview(), 0)),
         );
     };
-    let typed: Vec<&str> = words.iter().map(|&at| args[at].as_str()).collect();
-    if typed[0] == "help" {
-        return Ok(Found::Help(help_topic(&typed[1..]), 0));
+    let positionals: Vec<&str> = positions.iter().map(|&at| args[at].as_str()).collect();
+    if positionals[0] == "help" {
+        return Ok(ResolvedCommand::Help(help_topic(&positionals[1..]), 0));
     }
     // The longest command path has three components.
     let longest = |count: usize| {
-        let path = canonical(typed.get(..count)?);
+        let path = canonical(positionals.get(..count)?);
         COMMANDS.iter().copied().find(|command| command.path == path)
     };
     let found = longest(3).or_else(|| longest(2)).or_else(|| longest(1));
-    let group = group_of(&canonical(&typed)).map_or(0, |group| group.split(' ').count());
+    let group = group_of(&canonical(&positionals)).map_or(0, |group| group.split(' ').count());
     let is_deeper = |command: &&Command| command.path.split(' ').count() > group;
     let Some(command) = found.filter(is_deeper) else {
-        return unknown(args, first, &typed);
+        return unknown_command(args, first, &positionals);
     };
     let count = command.path.split(' ').count();
-    let is_path = |at: &usize| words[..count].contains(at);
+    let is_path = |at: &usize| positions[..count].contains(at);
     let rest: Vec<String> =
         (0..args.len()).filter(|at| !is_path(at)).map(|at| args[at].clone()).collect();
     let path = format!("kubectl {}", command.path);
     let parsed = flags::parse(&rest, command.flags).map_err(|error| flag_error(&error, &path))?;
     if parsed.flags.is_on("help") {
-        return Ok(Found::Help(help::of(command), 0));
+        return Ok(ResolvedCommand::Help(help::of(command), 0));
     }
     let is_missing = |name: &&&str| !parsed.flags.is_given(name);
     let missing: Vec<String> =
@@ -123,12 +123,12 @@ pub fn find(args: &[String]) -> Result<Found, Error> {
         let missing = missing.join(", ");
         return Err(Error::plain(format!("required flag(s) {missing} not set")));
     }
-    let flags::Parsed { flags, args, args_before_dash } = parsed;
-    Ok(Found::Command(Box::new(Invocation { command, flags, args, args_before_dash })))
+    let flags::ParsedArgs { flags, args, args_before_dash } = parsed;
+    Ok(ResolvedCommand::Command(Box::new(Invocation { command, flags, args, args_before_dash })))
 }
 
 /// Returns the field manager name for a command's writes. Models the commands' fieldManager.
-pub fn manager(invocation: &Invocation) -> Str {
+pub fn field_manager(invocation: &Invocation) -> Str {
     let flags = &invocation.flags;
     match flags.text("field-manager") {
         "" => Str::new_static("kubectl"),
@@ -140,15 +140,15 @@ pub fn manager(invocation: &Invocation) -> Str {
 }
 
 /// Returns the output of `kubectl help` for a command path.
-fn help_topic(words: &[&str]) -> String {
-    if words.is_empty() {
+fn help_topic(path: &[&str]) -> String {
+    if path.is_empty() {
         return help::overview();
     }
     // Components after a valid command path are ignored, as arguments would be.
-    let known = (1..=words.len()).rev().find_map(|count| help::about(&words[..count]));
-    known.unwrap_or_else(|| {
-        let words = words.join(" ");
-        format!("Unknown help topic [`{words}`]\n\n\n{}", help::overview())
+    let text = (1..=path.len()).rev().find_map(|count| help::about(&path[..count]));
+    text.unwrap_or_else(|| {
+        let path = path.join(" ");
+        format!("Unknown help topic [`{path}`]\n\n\n{}", help::overview())
     })
 }
 
@@ -173,9 +173,9 @@ pub const ALIASES: &[(&str, &str)] = &[
 ];
 
 /// Joins the components of a command path, resolving aliases.
-pub fn canonical(words: &[&str]) -> String {
-    let path = words.join(" ");
-    let (two, rest) = words.split_at(words.len().min(2));
+pub fn canonical(components: &[&str]) -> String {
+    let path = components.join(" ");
+    let (two, rest) = components.split_at(components.len().min(2));
     let start = two.join(" ");
     match ALIASES.iter().find(|(alias, _)| *alias == start) {
         Some((_, name)) if rest.is_empty() => (*name).to_owned(),
@@ -189,40 +189,44 @@ fn flag_error(error: &str, path: &str) -> Error {
 }
 
 /// Returns whether any command has a flag `arg` that consumes the next argument.
-fn takes_next_somewhere(arg: &str) -> bool {
+fn takes_next_in_any_command(arg: &str) -> bool {
     COMMANDS.iter().any(|command| flags::takes_next(command.flags, arg))
 }
 
 /// Returns the command group that `path` starts with, if any.
 fn group_of(path: &str) -> Option<&'static str> {
-    let begins = |name: &&str| {
+    let is_prefix = |name: &&str| {
         path.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with(' '))
     };
-    help::GROUPS.iter().map(|(name, _)| *name).find(begins)
+    help::GROUPS.iter().map(|(name, _)| *name).find(is_prefix)
 }
 
 /// Handles a command line that names no command, or only a command group.
-fn unknown(args: &[String], first: usize, typed: &[&str]) -> Result<Found, Error> {
-    let word = args[first].as_str();
-    let path = canonical(typed);
+fn unknown_command(
+    args: &[String],
+    first: usize,
+    positionals: &[&str],
+) -> Result<ResolvedCommand, Error> {
+    let first_arg = args[first].as_str();
+    let path = canonical(positionals);
     if let Some(group) = group_of(&path) {
         let about = || help::about(&[group]).unwrap_or_default();
         let rest = path[group.len()..].trim_start();
         if args.iter().any(|arg| arg == "-h" || arg == "--help") {
-            return Ok(Found::Help(about(), 0));
+            return Ok(ResolvedCommand::Help(about(), 0));
         }
         return match rest {
             // A group without a subcommand only prints its help.
-            "" => Ok(Found::Help(about(), 1)),
-            _ if group == "certificate" => Ok(Found::Help(about(), 0)),
+            "" => Ok(ResolvedCommand::Help(about(), 1)),
+            _ if group == "certificate" => Ok(ResolvedCommand::Help(about(), 0)),
             _ => {
                 let text = format!("unknown command {}", quote(rest));
                 Err(Error::usage(&format!("kubectl {group}"), text))
             }
         };
     }
-    let mut text = format!("unknown command {} for \"kubectl\"", quote(word));
-    let similar = help::similar(word);
+    let mut text = format!("unknown command {} for \"kubectl\"", quote(first_arg));
+    let similar = help::suggestions(first_arg);
     if !similar.is_empty() {
         text.push_str("\n\nDid you mean this?\n");
         similar.iter().for_each(|name| text.push_str(&format!("\t{name}\n")));

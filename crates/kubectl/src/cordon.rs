@@ -2,14 +2,14 @@
 //!
 //! Models kubectl/pkg/cmd/drain/drain.go RunCordonOrUncordon.
 
-use super::change::{Change, Edit, Edited};
+use super::change::{Change, Edit, EditResult};
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::Tables;
+use super::flags::FlagTables;
 use super::options::{self, DryRun};
 use super::output::Format;
-use super::resources::{self, Finding, Targets};
-use super::script::Env;
+use super::resources::{self, FindOptions, Targets};
+use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::Value;
 use orrery_api::rpc::Patch;
@@ -30,57 +30,58 @@ pub const UNCORDON: Command = Command {
     ..CORDON
 };
 
-const FLAGS: Tables = &[options::DRY_RUN, options::SELECTOR];
+const FLAGS: FlagTables = &[options::DRY_RUN, options::SELECTOR];
 
 /// The edit that sets or clears `spec.unschedulable`.
 #[derive(Clone, Copy, Debug)]
 pub struct Cordon {
-    closes: bool,
+    unschedulable: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env, closes: bool) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv, unschedulable: bool) -> Result<Task, Error> {
     let targets = nodes(invocation, env)?;
-    let (edit, dry_run) = (Edit::Cordon(Cordon { closes }), DryRun::of(&invocation.flags)?);
+    let (edit, dry_run) = (Edit::Cordon(Cordon { unschedulable }), DryRun::of(&invocation.flags)?);
     Ok(Change::new(targets, edit, Format::Human, dry_run).task())
 }
 
 /// Resolves the nodes named by the arguments or `--selector`.
-pub fn nodes(invocation: &Invocation, env: &Env) -> Result<Targets, Error> {
-    let selects = invocation.flags.is_given("selector");
-    if invocation.args.is_empty() && !selects {
+pub fn nodes(invocation: &Invocation, env: &CommandEnv) -> Result<Targets, Error> {
+    let has_selector = invocation.flags.is_given("selector");
+    if invocation.args.is_empty() && !has_selector {
         let path = invocation.command.path;
         return Err(invocation.usage(format!("USAGE: {path} NODE [flags]")));
     }
-    if !invocation.args.is_empty() && selects {
+    if !invocation.args.is_empty() && has_selector {
         let text = "cannot specify both a node name and a --selector option";
         return Err(invocation.usage(text));
     }
     let node = std::iter::once("nodes".to_owned());
-    let args = node.chain(invocation.args.iter().map(|arg| bare(arg).to_owned())).collect();
+    let args =
+        node.chain(invocation.args.iter().map(|arg| strip_type_prefix(arg).to_owned())).collect();
     let invocation = Invocation { args, ..invocation.clone() };
-    resources::find(&invocation, env, Finding::default())
+    resources::find(&invocation, env, FindOptions::default())
 }
 
 /// Strips an optional `node/` prefix from a node name.
-fn bare(arg: &str) -> &str {
+fn strip_type_prefix(arg: &str) -> &str {
     ["node/", "nodes/", "no/"].iter().find_map(|kind| arg.strip_prefix(kind)).unwrap_or(arg)
 }
 
 impl Cordon {
     /// The edit that cordons a node.
-    pub const CLOSES: Self = Self { closes: true };
+    pub const UNSCHEDULABLE: Self = Self { unschedulable: true };
 
     /// Computes the patch for one node.
-    pub fn edit(self, node: &Value) -> Result<Edited, Error> {
-        let is_closed = node.at_path(&["spec", "unschedulable"]).as_bool().unwrap_or(false);
-        let done = if self.closes { "cordoned" } else { "uncordoned" };
-        if is_closed == self.closes {
+    pub fn edit(self, node: &Value) -> Result<EditResult, Error> {
+        let is_cordoned = node.at_path(&["spec", "unschedulable"]).as_bool().unwrap_or(false);
+        let done = if self.unschedulable { "cordoned" } else { "uncordoned" };
+        if is_cordoned == self.unschedulable {
             let verb = format!("already {done}");
-            return Ok(Edited { verb, ..Edited::default() });
+            return Ok(EditResult { verb, ..EditResult::default() });
         }
-        let wanted = if self.closes { Value::Bool(true) } else { Value::Null };
-        let spec = Value::map([("unschedulable", wanted)]);
+        let desired = if self.unschedulable { Value::Bool(true) } else { Value::Null };
+        let spec = Value::map([("unschedulable", desired)]);
         let patch = Some(Patch::Strategic(Value::map([("spec", spec)])));
-        Ok(Edited { patch, verb: done.to_owned(), ..Edited::default() })
+        Ok(EditResult { patch, verb: done.to_owned(), ..EditResult::default() })
     }
 }

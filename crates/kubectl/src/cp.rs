@@ -8,7 +8,7 @@ use super::command::{Command, Invocation};
 use super::error::Error;
 use super::exec::Exec;
 use super::flags::Flag;
-use super::script::{Ctx, Env, Flow, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 
 pub const COMMAND: Command = Command {
@@ -26,22 +26,22 @@ pub const COMMAND: Command = Command {
 
 /// The shell script that runs in place of `kubectl cp`.
 #[derive(Clone, Debug)]
-pub struct Copy(String);
+pub struct CopyTask(String);
 
 /// A file spec: `[[NAMESPACE/]POD:]PATH`.
-struct Spec<'a> {
+struct FileSpec<'a> {
     /// The shell-quoted kubectl arguments that select the pod; `None` for a local file.
     pod: Option<String>,
     path: &'a str,
 }
 
 /// Quotes a string as a single shell word.
-fn quoted(word: &str) -> String {
-    format!("'{}'", word.replace('\'', r"'\''"))
+fn shell_quote(arg: &str) -> String {
+    format!("'{}'", arg.replace('\'', r"'\''"))
 }
 
-impl<'a> Spec<'a> {
-    fn read(text: &'a str, namespace: &str) -> Result<Self, Error> {
+impl<'a> FileSpec<'a> {
+    fn parse(text: &'a str, namespace: &str) -> Result<Self, Error> {
         let Some((pod, path)) = text.split_once(':') else {
             return Ok(Self { pod: None, path: text });
         };
@@ -53,7 +53,7 @@ impl<'a> Spec<'a> {
         if pod.is_empty() {
             return Err(malformed());
         }
-        Ok(Self { pod: Some(format!("-n {} {}", quoted(namespace), quoted(pod))), path })
+        Ok(Self { pod: Some(format!("-n {} {}", shell_quote(namespace), shell_quote(pod))), path })
     }
 }
 
@@ -61,32 +61,32 @@ fn malformed() -> Error {
     Error::plain("filespec must match the canonical format: [[namespace/]pod:]file/path")
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let [from, to] = &invocation.args[..] else {
         return Err(Error::plain("source and destination are required"));
     };
     let namespace = &env.globals.namespace;
-    let (from, to) = (Spec::read(from, namespace)?, Spec::read(to, namespace)?);
+    let (from, to) = (FileSpec::parse(from, namespace)?, FileSpec::parse(to, namespace)?);
     if from.path.is_empty() || to.path.is_empty() {
         return Err(Error::plain("filepath can not be empty"));
     }
     let container = match invocation.flags.text("container") {
         "" => String::new(),
-        name => format!("-c {}", quoted(name)),
+        name => format!("-c {}", shell_quote(name)),
     };
-    let (source, target) = (quoted(from.path), quoted(to.path));
+    let (source, target) = (shell_quote(from.path), shell_quote(to.path));
     let script = match (from.pod, to.pod) {
         (None, None) => {
-            let why = "one of src or dest must be a remote file specification";
-            return Err(Error::plain(why));
+            let message = "one of src or dest must be a remote file specification";
+            return Err(Error::plain(message));
         }
         (Some(_), Some(_)) => {
-            let why = "one of src or dest must be a local file specification";
-            return Err(Error::plain(why));
+            let message = "one of src or dest must be a local file specification";
+            return Err(Error::plain(message));
         }
         (None, Some(_)) if !env.files.has(from.path) => {
-            let why = format!("{} doesn't exist in local filesystem", from.path);
-            return Err(Error::plain(why));
+            let message = format!("{} doesn't exist in local filesystem", from.path);
+            return Err(Error::plain(message));
         }
         // The source is archived under its destination name.
         (None, Some(pod)) => format!(
@@ -105,14 +105,14 @@ if [ $code = 0 ]; then tar -xf \"$box.tar\" -C \"$box\" && mv \"$box/$from\" \"$
 rm -rf \"$box\" \"$box.tar\"; exit $code"
         ),
     };
-    Ok(Task::from(Copy(script)))
+    Ok(Task::from(CopyTask(script)))
 }
 
-impl Copy {
+impl CopyTask {
     /// Hands control to the script.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let words = ["bash", "-c", &self.0].map(str::to_owned).to_vec();
-        ctx.exec(Exec { host: None, words, stdin: false });
+        let args = ["bash", "-c", &self.0].map(str::to_owned).to_vec();
+        ctx.exec(Exec { host: None, args, stdin: false });
         Ok(Next::Exit(0))
     }
 }

@@ -6,16 +6,16 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::options::{self, DryRun};
 use super::raw::Raw;
-use super::resources::{self, Finding, Target};
-use super::script::{Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions, Target};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
 use crate::output;
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Propagation};
+use orrery_api::rpc::{Call, DeleteOptions, Propagation, ResponseBody};
 use orrery_api::{Key, Object, Resource, Uid, quote};
 use orrery_sim::Duration;
 
@@ -32,7 +32,7 @@ pub const COMMAND: Command = Command {
         &[
             Flag::switch("all", "All objects of the type."),
             Flag::text("cascade", "How to delete dependents: background, orphan, foreground.")
-                .kind(Kind::Optional("background"))
+                .kind(FlagKind::Optional("background"))
                 .default("background"),
             Flag::switch("force", "Delete immediately, skipping graceful termination."),
             Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
@@ -42,7 +42,7 @@ pub const COMMAND: Command = Command {
             Flag::text("output", "Output format: name, or nothing.").short('o'),
             Flag::text("raw", "A path to delete."),
             Flag::text("timeout", "How long to wait; 0 means forever.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
             Flag::switch("wait", "Wait until the objects are gone.").default("true"),
         ],
@@ -59,30 +59,30 @@ const WAIT_MAX: Duration = Duration::from_secs(7 * 24 * 3600);
 pub struct Delete {
     walk: Walk,
     /// Objects still to delete, each with its source file; the next one is last.
-    found: Vec<(Resource, Key, String)>,
+    pending: Vec<(Resource, Key, String)>,
     count: usize,
     /// Deleted objects still to wait for, in order of deletion.
     waiting: Vec<(Resource, Key, Uid)>,
     options: DeleteOptions,
     dry_run: DryRun,
     names_only: bool,
-    ignores_missing: bool,
+    ignore_not_found: bool,
     waits: bool,
     timeout: Duration,
     verb: &'static str,
     /// Whether deleting a cluster-scoped object should still warn that `--namespace` has no effect.
-    warns: bool,
-    complaints: Vec<String>,
+    warn_cluster_scope: bool,
+    warnings: Vec<String>,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !flags.text("raw").is_empty() {
         return Raw::delete(flags.text("raw"));
     }
     let all = flags.is_on("all");
-    let mut complaints = Vec::new();
-    let propagation = cascade(flags.text("cascade"), &mut complaints)?;
+    let mut warnings = Vec::new();
+    let propagation = parse_cascade(flags.text("cascade"), &mut warnings)?;
     let (now, force) = (flags.is_on("now"), flags.is_on("force"));
     let mut grace = flags.int("grace-period");
     if now && grace != -1 {
@@ -109,19 +109,19 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         // Immediate deletion requires `--force`; without it the grace period becomes one second.
         (grace, waits) = (1, waits);
     } else if grace == 0 {
-        complaints.push(
+        warnings.push(
             "Warning: Immediate deletion does not wait for confirmation that the running resource \
              has been terminated. The resource may continue to run on the cluster indefinitely."
                 .to_owned(),
         );
     }
     let dry_run = DryRun::of(flags)?;
-    let targets = resources::find(invocation, env, Finding { all, ..Finding::default() })?;
-    let selects = all || !targets.written.0.is_empty() || !targets.written.1.is_empty();
+    let targets = resources::find(invocation, env, FindOptions { all, ..FindOptions::default() })?;
+    let selects = all || !targets.raw_selectors.0.is_empty() || !targets.raw_selectors.1.is_empty();
     let timeout = flags.duration("timeout");
     let grace_period_seconds = (grace >= 0).then_some(grace);
     let delete = Delete {
-        found: Vec::new(),
+        pending: Vec::new(),
         count: 0,
         waiting: Vec::new(),
         options: DeleteOptions {
@@ -131,19 +131,19 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         },
         dry_run,
         names_only: output == "name",
-        ignores_missing: flags.is_on("ignore-not-found") || selects,
+        ignore_not_found: flags.is_on("ignore-not-found") || selects,
         waits: waits && dry_run == DryRun::None,
         timeout: if timeout.is_zero() { WAIT_MAX } else { timeout },
         verb: if grace == 0 { "force deleted" } else { "deleted" },
-        warns: env.globals.namespace_given && !flags.is_on("all-namespaces"),
-        complaints,
+        warn_cluster_scope: env.globals.namespace_given && !flags.is_on("all-namespaces"),
+        warnings,
         walk: Walk::of(targets),
     };
     Ok(Task::from(delete))
 }
 
 /// Returns the ` from NAME namespace` suffix of a deletion message; empty if cluster-scoped.
-pub fn place(key: &Key) -> String {
+pub fn namespace_suffix(key: &Key) -> String {
     match key.namespace() {
         "" => String::new(),
         namespace => format!(" from {namespace} namespace"),
@@ -151,11 +151,11 @@ pub fn place(key: &Key) -> String {
 }
 
 /// Parses `--cascade`, adding a warning for the deprecated boolean values.
-pub fn cascade(text: &str, complaints: &mut Vec<String>) -> Result<Propagation, Error> {
-    let mut old = |now: &str| {
-        complaints.push(format!(
+pub fn parse_cascade(text: &str, warnings: &mut Vec<String>) -> Result<Propagation, Error> {
+    let mut warn_deprecated = |replacement: &str| {
+        warnings.push(format!(
             "warning: --cascade={text} is deprecated (boolean value) and can be replaced with \
-             --cascade={now}."
+             --cascade={replacement}."
         ));
     };
     match text {
@@ -163,11 +163,11 @@ pub fn cascade(text: &str, complaints: &mut Vec<String>) -> Result<Propagation, 
         "foreground" => Ok(Propagation::Foreground),
         "orphan" => Ok(Propagation::Orphan),
         "true" => {
-            old("background");
+            warn_deprecated("background");
             Ok(Propagation::Background)
         }
         "false" => {
-            old("orphan");
+            warn_deprecated("orphan");
             Ok(Propagation::Orphan)
         }
         other => Err(Error::plain(format!(
@@ -179,17 +179,17 @@ pub fn cascade(text: &str, complaints: &mut Vec<String>) -> Result<Propagation, 
 impl Delete {
     /// Resolves, deletes or waits for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        for complaint in std::mem::take(&mut self.complaints) {
-            ctx.complain(complaint);
+        for warning in std::mem::take(&mut self.warnings) {
+            ctx.eprintln(warning);
         }
-        if let Some((resource, key, source)) = self.found.pop() {
-            let outcome = self.delete(ctx, resource, &key, &source)?;
-            self.walk.note(outcome);
+        if let Some((resource, key, source)) = self.pending.pop() {
+            let result = self.delete(ctx, resource, &key, &source)?;
+            self.walk.collect_error(result);
             return Ok(Next::Again);
         }
-        if let Some(target) = self.walk.target() {
-            let outcome = self.find(ctx, target)?;
-            self.walk.note(outcome);
+        if let Some(target) = self.walk.next_target() {
+            let result = self.find(ctx, target)?;
+            self.walk.collect_error(result);
             return Ok(Next::Again);
         }
         if self.walk.errors.is_empty()
@@ -197,21 +197,21 @@ impl Delete {
             && let Some((resource, key, uid)) = self.waiting.first().cloned()
         {
             self.waiting.remove(0);
-            let outcome = self.wait(ctx, resource, &key, uid)?;
-            if let Err(error) = outcome {
+            let result = self.wait(ctx, resource, &key, uid)?;
+            if let Err(error) = result {
                 return Err(error.into());
             }
             return Ok(Next::Again);
         }
-        self.walk.end()?;
-        if self.count == 0 && !self.only_missing() {
-            ctx.say("No resources found");
+        self.walk.finish()?;
+        if self.count == 0 && !self.has_only_named_targets() {
+            ctx.println("No resources found");
         }
         Ok(Next::Exit(0))
     }
 
     /// Returns whether no target is a selection. Then "No resources found" is not printed.
-    fn only_missing(&self) -> bool {
+    fn has_only_named_targets(&self) -> bool {
         let is_selected =
             |target: &Result<Target, Error>| matches!(target, Ok(Target::Selected(_)));
         !self.walk.targets.list.iter().any(is_selected)
@@ -225,11 +225,11 @@ impl Delete {
         match target {
             Err(error) => return Ok(Err(error)),
             Ok(Target::Named(resource, key)) => {
-                self.found.push((resource, key, String::new()));
+                self.pending.push((resource, key, String::new()));
             }
             Ok(Target::File(manifest)) => {
                 let (key, source) = (manifest.key.clone(), manifest.source.to_string());
-                self.found.push((manifest.resource, key, source));
+                self.pending.push((manifest.resource, key, source));
             }
             Ok(Target::Selected(selection)) => {
                 let resource = selection.resource;
@@ -238,7 +238,7 @@ impl Delete {
                     Err(error) => return Ok(Err(error)),
                 };
                 let keys = objects.iter().rev().map(|object| object.key());
-                self.found.extend(keys.map(|key| (resource, key, String::new())));
+                self.pending.extend(keys.map(|key| (resource, key, String::new())));
             }
         }
         Ok(Ok(()))
@@ -251,10 +251,10 @@ impl Delete {
         key: &Key,
         source: &str,
     ) -> Flow<Result<(), Error>> {
-        if self.warns && !resource.info().namespaced {
-            self.warns = false;
+        if self.warn_cluster_scope && !resource.info().namespaced {
+            self.warn_cluster_scope = false;
             let text = "deleting cluster-scoped resources, not scoped to the provided namespace";
-            ctx.complain(format!("Warning: {text}"));
+            ctx.eprintln(format!("Warning: {text}"));
         }
         if self.dry_run == DryRun::Client {
             // A client-side dry run does not check that the object exists.
@@ -262,29 +262,29 @@ impl Delete {
             return Ok(Ok(()));
         }
         let call = Call::Delete { resource, key: key.clone(), options: self.options.clone() };
-        match ctx.ask(call, self.dry_run.how())? {
-            Ok(answer) => {
+        match ctx.request(call, self.dry_run.request_options())? {
+            Ok(response) => {
                 self.report(ctx, resource, key);
-                if let Answer::Object(object) = answer {
+                if let ResponseBody::Object(object) = response {
                     self.waiting.push((resource, key.clone(), object.uid()));
                 }
                 Ok(Ok(()))
             }
-            Err(error) if error.is_not_found() && self.ignores_missing => Ok(Ok(())),
-            Err(error) => Ok(Err(error.when("deleting", source))),
+            Err(error) if error.is_not_found() && self.ignore_not_found => Ok(Ok(())),
+            Err(error) => Ok(Err(error.with_source("deleting", source))),
         }
     }
 
     fn report(&mut self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) {
         self.count += 1;
         if self.names_only {
-            ctx.say(output::named(resource, key));
+            ctx.println(output::name_link(resource, key));
             return;
         }
         let (info, suffix, verb) = (resource.info(), self.dry_run.suffix(), self.verb);
         let (kind, name) = (info.with_group(info.singular), quote(key.name()));
-        let from = place(key);
-        ctx.say(format!("{kind} {name} {verb}{from}{suffix}"));
+        let from = namespace_suffix(key);
+        ctx.println(format!("{kind} {name} {verb}{from}{suffix}"));
     }
 
     /// Waits until the object is gone. Models IsDeleted.
@@ -300,8 +300,8 @@ impl Delete {
         Ok(match until::wait(ctx, resource, key, until, &is_gone)? {
             Ok(Some(_)) => Ok(()),
             Ok(None) => {
-                let (what, name) = (resource.info().plural, key.name());
-                Err(Error::plain(format!("timed out waiting for the condition on {what}/{name}")))
+                let (plural, name) = (resource.info().plural, key.name());
+                Err(Error::plain(format!("timed out waiting for the condition on {plural}/{name}")))
             }
             // A user without permission to read the object cannot confirm the deletion, so it is
             // assumed.

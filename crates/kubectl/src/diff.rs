@@ -5,13 +5,13 @@
 use super::apply;
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::last_applied;
-use super::manifests::{Manifest, unborn};
+use super::manifests::{Manifest, create_body};
 use super::options;
 use super::output;
-use super::resources::{self, Finding, Target};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions, Target};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::diff::unified as unified_diff;
@@ -35,7 +35,7 @@ pub const COMMAND: Command = Command {
             Flag::int("concurrency", "1", "The number of objects to diff in parallel."),
             Flag::switch("prune", "Show also what pruning would delete."),
             Flag::text("prune-allowlist", "With --prune, a kind as group/version/kind.")
-                .kind(Kind::Repeated),
+                .kind(FlagKind::Repeated),
         ],
     ],
     required: &[],
@@ -47,28 +47,28 @@ pub const COMMAND: Command = Command {
 pub struct Diff {
     walk: Walk,
     server_side: Option<bool>,
-    shows_managers: bool,
-    shows_secrets: bool,
+    show_managed_fields: bool,
+    show_secrets: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !invocation.args.is_empty() {
         return Err(invocation.unexpected());
     }
-    if !options::are_described(flags) {
+    if !options::has_file_input(flags) {
         return Err(Error::plain("must specify one of -f and -k"));
     }
     let server_side = flags.is_on("server-side").then(|| flags.is_on("force-conflicts"));
     if server_side.is_none() && flags.is_on("force-conflicts") {
         return Err(Error::plain("--force-conflicts only works with --server-side"));
     }
-    let targets = resources::find(invocation, env, Finding::default())?;
+    let targets = resources::find(invocation, env, FindOptions::default())?;
     Ok(Task::from(Diff {
         walk: Walk::of(targets),
         server_side,
-        shows_managers: flags.is_on("show-managed-fields"),
-        shows_secrets: flags.is_on("show-secrets"),
+        show_managed_fields: flags.is_on("show-managed-fields"),
+        show_secrets: flags.is_on("show-secrets"),
     }))
 }
 
@@ -76,7 +76,7 @@ impl Diff {
     /// Diffs all manifests, and exits with 1 if there are differences.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let mut text = String::new();
-        while let Some(target) = self.walk.target() {
+        while let Some(target) = self.walk.next_target() {
             let Target::File(manifest) = target? else { continue };
             let live = match ctx.get(manifest.resource, &manifest.key)? {
                 Ok(object) => Some(object.to_value()),
@@ -85,17 +85,17 @@ impl Diff {
             };
             let merged = self.merged(ctx, &manifest, live.as_ref())?;
             let (mut old, mut new) = (live.unwrap_or_default(), merged);
-            if !self.shows_managers {
-                (old, new) = (unmanaged(&old), output::unmanaged(&new));
+            if !self.show_managed_fields {
+                (old, new) = (without_managed_fields(&old), output::without_managed_fields(&new));
             }
-            if Resource::SECRETS == manifest.resource && !self.shows_secrets {
+            if Resource::SECRETS == manifest.resource && !self.show_secrets {
                 mask(&mut old, &mut new);
             }
             let yaml = |value: &Value| match value {
                 Value::Null => String::new(),
                 value => manifest::to_yaml(value),
             };
-            text += &compared(&file_name(&manifest), &yaml(&old), &yaml(&new), ctx);
+            text += &format_diff(&file_name(&manifest), &yaml(&old), &yaml(&new), ctx);
         }
         let code = i32::from(!text.is_empty());
         ctx.print(text);
@@ -113,11 +113,11 @@ impl Diff {
             (None, None) => Call::Create {
                 resource,
                 namespace: key.namespace().into(),
-                body: unborn(manifest.value.clone()),
+                body: create_body(manifest.value.clone()),
             },
             (None, Some(live)) => {
-                let wanted = last_applied::bare(&manifest.value);
-                let change = apply::three_way(manifest, &wanted, live, true);
+                let desired = last_applied::without_annotation(&manifest.value);
+                let change = apply::three_way_patch(manifest, &desired, live, true);
                 let change = change.map_err(Error::plain)?;
                 if change.is_empty() {
                     return Ok(live.clone());
@@ -130,13 +130,14 @@ impl Diff {
                 }
             }
         };
-        let answer = ctx.ask(call, How { dry_run: true, ..How::default() })?;
-        Ok(answer.and_then(|answer| script::value(&answer))?)
+        let response =
+            ctx.request(call, RequestOptions { dry_run: true, ..RequestOptions::default() })?;
+        Ok(response.and_then(|response| step::response_value(&response))?)
     }
 }
 
-fn unmanaged(value: &Value) -> Value {
-    if value.is_null() { Value::Null } else { output::unmanaged(value) }
+fn without_managed_fields(value: &Value) -> Value {
+    if value.is_null() { Value::Null } else { output::without_managed_fields(value) }
 }
 
 /// Returns the name of the compared files, such as `apps.v1.Deployment.default.web`.
@@ -149,7 +150,7 @@ fn file_name(manifest: &Manifest) -> String {
 }
 
 /// Returns the diff(1) output for two texts; empty if they are equal.
-fn compared(name: &str, old: &str, new: &str, ctx: &Ctx<'_>) -> String {
+fn format_diff(name: &str, old: &str, new: &str, ctx: &Ctx<'_>) -> String {
     if old == new {
         return String::new();
     }
@@ -174,13 +175,13 @@ fn mask(old: &mut Value, new: &mut Value) {
     let after = new.at("data").clone();
     let hide = |value: &mut Value, other: &Value, changed: &str| {
         let keys = value.at("data").as_map().cloned().unwrap_or_default();
-        for (key, own) in keys.iter() {
-            let shown = match other.at(key) {
+        for (key, current) in keys.iter() {
+            let masked = match other.at(key) {
                 Value::Null => "***",
-                same if same == own => "***",
+                same if same == current => "***",
                 _ => changed,
             };
-            *value.entry_path(&["data", key]) = shown.into();
+            *value.entry_path(&["data", key]) = masked.into();
         }
     };
     hide(old, &after, "*** (before)");

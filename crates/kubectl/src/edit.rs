@@ -10,8 +10,8 @@ use super::flags::Flag;
 use super::last_applied::LAST_APPLIED;
 use super::options;
 use super::output::{self, Format};
-use super::resources::{self, Finding, Keys};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions, Keys};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::{Call, FieldValidation, Part, Patch};
@@ -36,10 +36,10 @@ pub const COMMAND: Command = Command {
         ],
     ],
     required: &[],
-    start: |invocation, env| start(invocation, env, Mode::Object),
+    start: |invocation, env| start(invocation, env, EditMode::Object),
 };
 
-pub const LAST: Command = Command {
+pub const EDIT_LAST_APPLIED: Command = Command {
     path: "apply edit-last-applied",
     usage: "(RESOURCE/NAME | -f FILENAME)",
     about: "Edit the last-applied configuration of an object",
@@ -52,31 +52,31 @@ pub const LAST: Command = Command {
         &[Flag::switch("windows-line-endings", "End lines as Windows does.")],
     ],
     required: &[],
-    start: |invocation, env| start(invocation, env, Mode::LastApplied),
+    start: |invocation, env| start(invocation, env, EditMode::LastApplied),
 };
 
 /// The edit target: the object itself or its last-applied annotation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Mode {
+enum EditMode {
     Object,
     LastApplied,
 }
 
 /// The state of a running `kubectl edit`.
 #[derive(Clone, Debug)]
-pub struct Edit {
+pub struct EditTask {
     walk: Walk,
-    mode: Mode,
+    mode: EditMode,
     part: Part,
     validation: FieldValidation,
     is_json: bool,
-    shows_patch: bool,
+    output_patch: bool,
     /// The original objects; empty until they are fetched.
     objects: Vec<(Resource, Key, Value)>,
     /// The errors from the last failed save.
-    complaints: Vec<String>,
+    errors: Vec<String>,
     /// The text of the last failed save.
-    saved: Option<Str>,
+    rejected_text: Option<Str>,
 }
 
 const HEADER: &str = "\
@@ -86,11 +86,11 @@ const HEADER: &str = "\
 #
 ";
 
-fn start(invocation: &Invocation, env: &Env, mode: Mode) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv, mode: EditMode) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let part = options::part(flags).map_err(|other| {
-        let known = "Must be one of [status scale resize]";
-        Error::plain(format!("invalid subresource value: \"{other}\". {known}"))
+    let part = options::subresource(flags).map_err(|other| {
+        let hint = "Must be one of [status scale resize]";
+        Error::plain(format!("invalid subresource value: \"{other}\". {hint}"))
     })?;
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
     let is_json = matches!(format, Format::Json(_));
@@ -99,21 +99,21 @@ fn start(invocation: &Invocation, env: &Env, mode: Mode) -> Result<Task, Error> 
         let text = format!("The flag 'output' must be one of yaml|json: {format}");
         return Err(Error::plain(text));
     }
-    let finding = Finding { type_means_all: true, ..Finding::default() };
-    Ok(Task::from(Edit {
+    let finding = FindOptions { type_means_all: true, ..FindOptions::default() };
+    Ok(Task::from(EditTask {
         walk: Walk::of(resources::find(invocation, env, finding)?),
         mode,
         part,
         validation: options::validation(flags)?,
         is_json,
-        shows_patch: flags.is_on("output-patch"),
+        output_patch: flags.is_on("output-patch"),
         objects: Vec::new(),
-        complaints: Vec::new(),
-        saved: None,
+        errors: Vec::new(),
+        rejected_text: None,
     }))
 }
 
-impl Edit {
+impl EditTask {
     /// Fetches the objects, opens the editor, and sends the changes.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.objects.is_empty() {
@@ -123,42 +123,42 @@ impl Edit {
                 false => Ok(Next::Again),
             };
         }
-        let shown = self.text();
-        let edited = ctx.edit(&shown)??;
+        let original = self.text();
+        let edited = ctx.edit(&original)??;
         if without_comments(&edited).trim().is_empty() {
-            ctx.complain("Edit cancelled, saved file was empty.");
+            ctx.eprintln("Edit cancelled, saved file was empty.");
             return Ok(Next::Exit(0));
         }
-        if without_comments(&edited) == without_comments(&shown) {
+        if without_comments(&edited) == without_comments(&original) {
             return self.unchanged(ctx);
         }
-        self.complaints.clear();
+        self.errors.clear();
         match self.save(ctx, &edited)? {
             Ok(()) => Ok(Next::Exit(0)),
             Err(error) => {
-                ctx.complain(error.report().trim_end());
-                self.complaints = reasons(&error);
-                self.saved = Some(edited);
+                ctx.eprintln(error.report().trim_end());
+                self.errors = reasons(&error);
+                self.rejected_text = Some(edited);
                 Ok(Next::Again)
             }
         }
     }
 
     fn read(&mut self, ctx: &mut Ctx<'_>) -> Flow<Vec<(Resource, Key, Value)>> {
-        let keys: Keys = self.walk.objects(ctx)??;
+        let keys: Keys = self.walk.remaining_keys(ctx)??;
         let mut objects = Vec::new();
         for (resource, key) in keys {
             let object = ctx.get(resource, &key)??;
             let value = match (self.mode, object.meta().annotation(LAST_APPLIED)) {
-                (Mode::Object, _) => output::unmanaged(&object.to_value()),
-                (Mode::LastApplied, Some(text)) => {
+                (EditMode::Object, _) => output::without_managed_fields(&object.to_value()),
+                (EditMode::LastApplied, Some(text)) => {
                     manifest::parse_json(text).map_err(|error| Error::plain(error.to_string()))?
                 }
-                (Mode::LastApplied, None) => continue,
+                (EditMode::LastApplied, None) => continue,
             };
             objects.push((resource, key, value));
         }
-        if objects.is_empty() && self.mode == Mode::LastApplied {
+        if objects.is_empty() && self.mode == EditMode::LastApplied {
             let text = "no last-applied-configuration annotation found on resources, to create the \
                         annotation, use command `kubectl apply set-last-applied --create-annotation`";
             return Err(Error::plain(text).into());
@@ -169,14 +169,14 @@ impl Edit {
     /// Builds the text to open in the editor.
     fn text(&self) -> String {
         let mut text = HEADER.to_owned();
-        for complaint in &self.complaints {
-            complaint.lines().for_each(|line| text += &format!("# {line}\n"));
+        for error in &self.errors {
+            error.lines().for_each(|line| text += &format!("# {line}\n"));
         }
-        if !self.complaints.is_empty() {
+        if !self.errors.is_empty() {
             text.push_str("#\n");
         }
-        if let Some(saved) = &self.saved {
-            return text + &without_comments(saved);
+        if let Some(rejected_text) = &self.rejected_text {
+            return text + &without_comments(rejected_text);
         }
         let value = match &self.objects[..] {
             [(_, _, value)] => value.clone(),
@@ -189,10 +189,10 @@ impl Edit {
     }
 
     fn unchanged(&self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if self.saved.is_some() {
+        if self.rejected_text.is_some() {
             return Err(Error::plain("Edit cancelled, no valid changes were saved.").into());
         }
-        ctx.complain("Edit cancelled, no changes made.");
+        ctx.eprintln("Edit cancelled, no changes made.");
         Ok(Next::Exit(0))
     }
 
@@ -200,8 +200,8 @@ impl Edit {
     fn save(&self, ctx: &mut Ctx<'_>, text: &str) -> Flow<Result<(), Error>> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
-            let why = error.message;
-            return Ok(Err(Error::plain(format!("The edited file had a syntax error: {why}"))));
+            let reason = error.message;
+            return Ok(Err(Error::plain(format!("The edited file had a syntax error: {reason}"))));
         }
         let values = documents.into_iter().flat_map(|document| match document.value.at("items") {
             Value::List(items) => items.to_vec(),
@@ -210,10 +210,10 @@ impl Edit {
         for after in values {
             let name = after.at_path(&["metadata", "name"]).text();
             let kind = after.at("kind").text();
-            let is_it = |(resource, key, _): &&(Resource, Key, Value)| {
+            let is_same_object = |(resource, key, _): &&(Resource, Key, Value)| {
                 resource.info().kind == kind && key.name() == name
             };
-            let Some((resource, key, before)) = self.objects.iter().find(is_it) else {
+            let Some((resource, key, before)) = self.objects.iter().find(is_same_object) else {
                 let text = "At least one of apiVersion, kind and name was changed";
                 return Ok(Err(Error::plain(text)));
             };
@@ -232,30 +232,31 @@ impl Edit {
         after: &Value,
     ) -> Flow<Result<(), Error>> {
         if before == after {
-            ctx.say(output::named(resource, key).with(" skipped"));
+            ctx.println(output::name_link(resource, key).with(" skipped"));
             return Ok(Ok(()));
         }
         let change = match self.mode {
-            Mode::Object => match patch::two_way(resource, before, after) {
+            EditMode::Object => match patch::two_way(resource, before, after) {
                 Ok(change) => Patch::Strategic(change),
                 Err(_) => Patch::Merge(patch::create_merge(before, after)),
             },
-            Mode::LastApplied => {
+            EditMode::LastApplied => {
                 let text = Value::from(after.to_json() + "\n");
                 let annotations = Value::map([(LAST_APPLIED, text)]);
                 let metadata = Value::map([("annotations", annotations)]);
                 Patch::Merge(Value::map([("metadata", metadata)]))
             }
         };
-        if self.shows_patch
+        if self.output_patch
             && let Patch::Strategic(change) | Patch::Merge(change) = &change
         {
-            ctx.say(format!("Patch: {}", change.to_json()));
+            ctx.println(format!("Patch: {}", change.to_json()));
         }
         let call = Call::Patch { resource, key: key.clone(), part: self.part, patch: change };
-        let how = How { validation: self.validation, ..How::default() };
-        let answer = ctx.ask(call, how)?.and_then(|answer| script::value(&answer));
-        Ok(answer.map(|_| ctx.say(output::named(resource, key).with(" edited"))))
+        let options = RequestOptions { validation: self.validation, ..RequestOptions::default() };
+        let response =
+            ctx.request(call, options)?.and_then(|response| step::response_value(&response));
+        Ok(response.map(|_| ctx.println(output::name_link(resource, key).with(" edited"))))
     }
 }
 
@@ -267,15 +268,15 @@ fn without_comments(text: &str) -> String {
 /// Formats an error for the comment header of the reopened text.
 fn reasons(error: &Error) -> Vec<String> {
     match error {
-        Error::Refused(status) if !status.causes.is_empty() => {
-            let what = format!(
+        Error::Api(status) if !status.causes.is_empty() => {
+            let header = format!(
                 "{} {} was not valid:",
                 plural(&status.kind),
                 orrery_api::quote(&status.name)
             );
             let causes = status.causes.iter();
             let one = |Cause { field, message, .. }: &Cause| format!("* {field}: {message}");
-            std::iter::once(what).chain(causes.map(one)).collect()
+            std::iter::once(header).chain(causes.map(one)).collect()
         }
         other => vec![other.message()],
     }

@@ -9,7 +9,7 @@ use orrery_api::{Cause, Reason, Status, Str, quote};
 #[derive(Clone, PartialEq, Debug)]
 pub enum Error {
     /// An error `Status` from the API server.
-    Refused(Box<Status>),
+    Api(Box<Status>),
     /// A request that did not reach the API server.
     Unreachable(Box<Unreachable>),
     /// A client-side error, printed after `error: `.
@@ -17,13 +17,13 @@ pub enum Error {
     /// A client-side error, printed without a prefix.
     Bare(String),
     /// An error raised before discovery has run; discovery may resolve it.
-    Undiscovered(Box<Error>),
+    NeedsDiscovery(Box<Error>),
     /// A manifest that could not be loaded as an object.
-    Unread(Box<Error>),
+    Manifest(Box<Error>),
     /// An aggregate of errors.
     Many(Vec<Error>),
     /// An error with the partial output to print before it.
-    Halfway(String, Box<Error>),
+    WithOutput(String, Box<Error>),
     /// An error that has already been reported.
     Silent,
 }
@@ -40,7 +40,7 @@ pub struct Unreachable {
     /// Whether the request timed out; otherwise the connection was refused.
     pub timed_out: bool,
     /// The TLS verification error, if the server's certificate was rejected.
-    pub distrust: Option<Str>,
+    pub tls_error: Option<Str>,
 }
 
 const TIMED_OUT: &str =
@@ -64,7 +64,7 @@ impl Error {
     }
 
     /// Combines `errors` into none, the only one, or an aggregate. Models NewAggregate.
-    pub fn all(mut errors: Vec<Self>) -> Option<Self> {
+    pub fn aggregate(mut errors: Vec<Self>) -> Option<Self> {
         match errors.len() {
             0 => None,
             1 => errors.pop(),
@@ -74,79 +74,79 @@ impl Error {
 
     /// Combines the errors from processing manifests, with load errors last. Models
     /// ContinueOnErrorVisitor.
-    pub fn of_files(errors: Vec<Self>) -> Option<Self> {
-        let (unread, mut errors) = Self::apart(errors);
-        errors.extend(unread);
-        Self::all(errors)
+    pub fn aggregate_manifests(errors: Vec<Self>) -> Option<Self> {
+        let (manifest_error, mut errors) = Self::partition_manifest_errors(errors);
+        errors.extend(manifest_error);
+        Self::aggregate(errors)
     }
 
     /// Splits `errors` into the combined manifest load errors and the rest.
-    pub fn apart(errors: Vec<Self>) -> (Option<Self>, Vec<Self>) {
-        let is_unread = |error: &Self| matches!(error, Self::Unread(_));
-        let (unread, others) = errors.into_iter().partition(is_unread);
-        (Self::all(unread), others)
+    pub fn partition_manifest_errors(errors: Vec<Self>) -> (Option<Self>, Vec<Self>) {
+        let is_manifest_error = |error: &Self| matches!(error, Self::Manifest(_));
+        let (manifest_error, others) = errors.into_iter().partition(is_manifest_error);
+        (Self::aggregate(manifest_error), others)
     }
 
     /// Prefixes the message with `error when VERB "SOURCE"`, unless `source` is empty. Models
     /// AddSourceToErr.
     #[must_use]
-    pub fn when(self, what: &str, source: &str) -> Self {
+    pub fn with_source(self, verb: &str, source: &str) -> Self {
         if source.is_empty() {
             return self;
         }
         let source = quote(source);
         match self {
-            Self::Refused(mut status) => {
-                status.message = format!("error when {what} {source}: {}", status.message).into();
-                Self::Refused(status)
+            Self::Api(mut status) => {
+                status.message = format!("error when {verb} {source}: {}", status.message).into();
+                Self::Api(status)
             }
-            other => Self::Plain(format!("error when {what} {source}: {}", other.message())),
+            other => Self::Plain(format!("error when {verb} {source}: {}", other.message())),
         }
     }
 
     /// Converts to a plain error of `prefix` and the message, as the `kubectl create` subcommands
     /// print it.
     #[must_use]
-    pub fn because(self, failure: &str) -> Self {
-        Self::Plain(format!("{failure}{}", self.message()))
+    pub fn with_prefix(self, prefix: &str) -> Self {
+        Self::Plain(format!("{prefix}{}", self.message()))
     }
 
     /// Returns whether the server responded with Forbidden.
     pub fn is_forbidden(&self) -> bool {
-        matches!(self, Self::Refused(status) if status.reason == Reason::Forbidden)
+        matches!(self, Self::Api(status) if status.reason == Reason::Forbidden)
     }
 
     /// Returns whether the server responded with NotFound.
     pub fn is_not_found(&self) -> bool {
-        matches!(self, Self::Refused(status) if status.is_not_found())
+        matches!(self, Self::Api(status) if status.is_not_found())
     }
 
     /// Returns whether the server responded with Conflict.
     pub fn is_conflict(&self) -> bool {
-        matches!(self, Self::Refused(status) if status.is_conflict())
+        matches!(self, Self::Api(status) if status.is_conflict())
     }
 
     /// Returns whether the server responded with TooManyRequests.
-    pub fn is_too_many(&self) -> bool {
-        matches!(self, Self::Refused(status) if status.reason == Reason::TooManyRequests)
+    pub fn is_too_many_requests(&self) -> bool {
+        matches!(self, Self::Api(status) if status.reason == Reason::TooManyRequests)
     }
 
     /// Returns whether the server responded with Invalid.
     pub fn is_invalid(&self) -> bool {
-        matches!(self, Self::Refused(status) if status.reason == Reason::Invalid)
+        matches!(self, Self::Api(status) if status.reason == Reason::Invalid)
     }
 
     /// Returns the message without a prefix, for embedding in other messages.
     pub fn message(&self) -> String {
         match self {
-            Self::Refused(status) => status.message.to_string(),
+            Self::Api(status) => status.message.to_string(),
             Self::Plain(text) | Self::Bare(text) => text.clone(),
             Self::Unreachable(request) => request.to_string(),
             Self::Many(errors) => {
-                let all: Vec<_> = errors.iter().map(Self::message).collect();
-                format!("[{}]", all.join(", "))
+                let messages: Vec<_> = errors.iter().map(Self::message).collect();
+                format!("[{}]", messages.join(", "))
             }
-            Self::Undiscovered(error) | Self::Unread(error) | Self::Halfway(_, error) => {
+            Self::NeedsDiscovery(error) | Self::Manifest(error) | Self::WithOutput(_, error) => {
                 error.message()
             }
             Self::Silent => String::new(),
@@ -157,10 +157,10 @@ impl Error {
     pub fn report(&self) -> String {
         let text = match self {
             Self::Silent => return String::new(),
-            Self::Undiscovered(error) | Self::Unread(error) | Self::Halfway(_, error) => {
+            Self::NeedsDiscovery(error) | Self::Manifest(error) | Self::WithOutput(_, error) => {
                 return error.report();
             }
-            Self::Refused(status) if status.reason == Reason::Invalid => invalid(status),
+            Self::Api(status) if status.reason == Reason::Invalid => invalid(status),
             Self::Many(errors) => {
                 let lines = errors.iter().map(|error| error.line() + "\n");
                 lines.collect()
@@ -174,7 +174,7 @@ impl Error {
     /// Formats the error as one line of an aggregate. Models messageForError.
     fn line(&self) -> String {
         match self {
-            Self::Refused(status) => match status.reason {
+            Self::Api(status) => match status.reason {
                 Reason::Unauthorized => {
                     format!("error: You must be logged in to the server ({})", status.message)
                 }
@@ -186,8 +186,8 @@ impl Error {
             }
             Self::Unreachable(request) => {
                 let host = &request.host;
-                if let Some(why) = &request.distrust {
-                    return format!("Unable to connect to the server: {why}");
+                if let Some(tls_error) = &request.tls_error {
+                    return format!("Unable to connect to the server: {tls_error}");
                 }
                 format!(
                     "The connection to the server {host} was refused - did you specify the right \
@@ -203,8 +203,8 @@ impl Error {
 impl std::fmt::Display for Unreachable {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { verb, url, host, .. } = self;
-        if let Some(why) = &self.distrust {
-            return write!(f, "{verb} \"{url}\": {why}");
+        if let Some(tls_error) = &self.tls_error {
+            return write!(f, "{verb} \"{url}\": {tls_error}");
         }
         if self.timed_out {
             return write!(f, "{verb} \"{url}\": {TIMED_OUT}");
@@ -215,7 +215,7 @@ impl std::fmt::Display for Unreachable {
 
 impl From<Status> for Error {
     fn from(status: Status) -> Self {
-        Self::Refused(Box::new(status))
+        Self::Api(Box::new(status))
     }
 }
 
@@ -257,12 +257,12 @@ mod tests {
     }
 
     #[test]
-    fn refusals() {
+    fn formats_api_errors() {
         let check = |error: Error, text: &str| assert_eq!(error.report(), text);
         let not_found = || Error::from(Status::not_found(Resource::PODS, "nope"));
         check(not_found(), "Error from server (NotFound): pods \"nope\" not found\n");
         check(
-            not_found().when("deleting", "p.yaml"),
+            not_found().with_source("deleting", "p.yaml"),
             "Error from server (NotFound): error when deleting \"p.yaml\": pods \"nope\" not \
              found\n",
         );
@@ -270,7 +270,7 @@ mod tests {
             Error::from(Status::invalid(Resource::DEPLOYMENTS, "web", causes.into()))
         };
         check(
-            invalid(&[cause("spec.a")]).when("creating", "d.yaml"),
+            invalid(&[cause("spec.a")]).with_source("creating", "d.yaml"),
             "The Deployment \"web\" is invalid: spec.a: Required value\n",
         );
         check(
@@ -279,14 +279,14 @@ mod tests {
              * spec.b: Required value\n",
         );
         check(
-            Error::all(vec![not_found(), invalid(&[cause("x")])]).unwrap(),
+            Error::aggregate(vec![not_found(), invalid(&[cause("x")])]).unwrap(),
             "Error from server (NotFound): pods \"nope\" not found\nError from server (Invalid): \
              Deployment.apps \"web\" is invalid: x: Required value\n",
         );
     }
 
     #[test]
-    fn words_of_its_own() {
+    fn formats_client_side_errors() {
         let check = |error: Error, text: &str| assert_eq!(error.report(), text);
         check(Error::plain("no objects passed to apply"), "error: no objects passed to apply\n");
         check(
@@ -295,7 +295,7 @@ mod tests {
         );
         let twice =
             vec![Error::plain("a"), Error::Many(vec![Error::plain("b"), Error::plain("c")])];
-        check(Error::all(twice).unwrap(), "a\n[b, c]\n");
+        check(Error::aggregate(twice).unwrap(), "a\n[b, c]\n");
         let unreachable = |timed_out| {
             let (url, host) = ("https://h:1/api".to_owned(), "h:1".to_owned());
             Error::Unreachable(Box::new(Unreachable {
@@ -303,7 +303,7 @@ mod tests {
                 url,
                 host,
                 timed_out,
-                distrust: None,
+                tls_error: None,
             }))
         };
         check(
@@ -312,7 +312,7 @@ mod tests {
              port?\n",
         );
         check(
-            unreachable(false).when("creating", "f"),
+            unreachable(false).with_source("creating", "f"),
             "error: error when creating \"f\": Get \"https://h:1/api\": dial tcp h:1: connect: \
              connection refused\n",
         );

@@ -3,11 +3,11 @@
 use super::command::{Command, Invocation};
 use super::describe::events as shown;
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::options;
 use super::output::{self, Format};
 use super::resources;
-use super::script::{Ctx, Env, Flow, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::Selection;
@@ -28,7 +28,7 @@ pub const COMMAND: Command = Command {
         &[
             Flag::text("for", "Only events about this object."),
             Flag::switch("no-headers", "Do not print headers."),
-            Flag::text("types", "Only events of these types.").kind(Kind::List),
+            Flag::text("types", "Only events of these types.").kind(FlagKind::List),
             Flag::switch("watch", "Watch for new events; not part of the simulation.").short('w'),
         ],
     ],
@@ -39,16 +39,16 @@ pub const COMMAND: Command = Command {
 /// The options of a running `kubectl events`.
 #[derive(Clone, Debug)]
 pub struct Events {
-    about: Option<(Resource, Str)>,
+    for_object: Option<(Resource, Str)>,
     types: Vec<String>,
-    everywhere: bool,
-    headed: bool,
+    all_namespaces: bool,
+    with_headers: bool,
     format: Format,
 }
 
-fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let about = match flags.text("for") {
+    let for_object = match flags.text("for") {
         "" => None,
         text => {
             let Some((kind, name)) = text.split_once('/') else {
@@ -67,10 +67,10 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
         return Err(Error::plain("valid --types are Normal or Warning"));
     }
     Ok(Task::from(Events {
-        about,
+        for_object,
         types: flags.list("types").to_vec(),
-        everywhere: flags.is_on("all-namespaces"),
-        headed: !flags.is_on("no-headers"),
+        all_namespaces: flags.is_on("all-namespaces"),
+        with_headers: !flags.is_on("no-headers"),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
     }))
 }
@@ -79,7 +79,7 @@ impl Events {
     /// Lists and prints the events.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let namespace = ctx.env().globals.namespace.clone();
-        let fields = match &self.about {
+        let fields = match &self.for_object {
             Some((resource, name)) => {
                 let kind = resource.info().kind;
                 let fields = format!("involvedObject.kind={kind},involvedObject.name={name}");
@@ -88,19 +88,21 @@ impl Events {
             None => FieldSelector::default(),
         };
         let selection = Selection {
-            namespace: if self.everywhere { Str::default() } else { namespace.clone() },
+            namespace: if self.all_namespaces { Str::default() } else { namespace.clone() },
             fields,
             ..Selection::all(Resource::EVENTS)
         };
         let (events, _) = ctx.list(selection)??;
-        let is_meant = |event: &Value| {
-            let of = |wanted: &String| wanted.eq_ignore_ascii_case(event.at("type").text());
-            self.types.is_empty() || self.types.iter().any(of)
+        let matches_types = |event: &Value| {
+            let is_event_type =
+                |wanted: &String| wanted.eq_ignore_ascii_case(event.at("type").text());
+            self.types.is_empty() || self.types.iter().any(is_event_type)
         };
-        let events: Vec<Value> = events.iter().map(Object::to_value).filter(is_meant).collect();
+        let events: Vec<Value> =
+            events.iter().map(Object::to_value).filter(matches_types).collect();
         let events = shown::sorted(events);
         if events.is_empty() {
-            ctx.complain(match self.everywhere {
+            ctx.eprintln(match self.all_namespaces {
                 true => "No events found.".to_owned(),
                 false => format!("No events found in {namespace} namespace."),
             });
@@ -123,10 +125,10 @@ impl Events {
 
     fn table(&self, ctx: &Ctx<'_>, events: &[Value]) -> Text {
         let mut writer = TabWriter::table();
-        let namespace = self.everywhere.then_some("NAMESPACE");
-        if self.headed {
-            let headings = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"];
-            writer.line(namespace.into_iter().chain(headings).map(Text::from).collect());
+        let namespace = self.all_namespaces.then_some("NAMESPACE");
+        if self.with_headers {
+            let headers = ["LAST SEEN", "TYPE", "REASON", "OBJECT", "MESSAGE"];
+            writer.line(namespace.into_iter().chain(headers).map(Text::from).collect());
         }
         for event in events {
             let object = event.at("involvedObject");
@@ -134,7 +136,7 @@ impl Events {
             let [kind, reason, message] =
                 ["type", "reason", "message"].map(|field| event.at(field).text());
             let mut cells: Vec<Text> = Vec::new();
-            if self.everywhere {
+            if self.all_namespaces {
                 cells.push(event.at_path(&["metadata", "namespace"]).text().into());
             }
             let interval = shown::interval(event, ctx.now());

@@ -8,7 +8,7 @@ pub type Example = (&'static str, &'static str);
 
 /// Returns the examples for a command path.
 pub fn of(path: &str) -> &'static [Example] {
-    EXAMPLES.iter().find(|(known, _)| *known == path).map_or(&[], |(_, examples)| examples)
+    EXAMPLES.iter().find(|(candidate, _)| *candidate == path).map_or(&[], |(_, examples)| examples)
 }
 
 #[rustfmt::skip]

@@ -9,9 +9,9 @@ pub use orrery_cli_runtime::Exec;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::logs;
-use super::script::{Ctx, Env, Flow, Heard, Next};
+use super::step::{CommandEnv, Ctx, Flow, InboundEvent, Next};
 use super::task::Task;
 use orrery_api::{Connect, ExecOptions, Key, Resource, Str, channel};
 use orrery_manifest as manifest;
@@ -22,12 +22,12 @@ pub const COMMAND: Command = Command {
     about: "Execute a command in a container",
     flags: &[&[
         Flag::text("container", "The container name; defaults to the first one.").short('c'),
-        Flag::text("filename", "The file that names the pod.").short('f').kind(Kind::List),
+        Flag::text("filename", "The file that names the pod.").short('f').kind(FlagKind::List),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
         Flag::switch("tty", "Stdin is a terminal.").short('t'),
         Flag::switch("quiet", "Only print the command's output.").short('q'),
         Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
-            .kind(Kind::Duration)
+            .kind(FlagKind::Duration)
             .default("1m0s"),
     ]],
     required: &[],
@@ -40,20 +40,20 @@ pub struct ExecTask {
     resource: Resource,
     key: Key,
     container: String,
-    words: Vec<String>,
+    command: Vec<String>,
     stdin: bool,
     tty: bool,
     /// Whether the remote command has started.
-    runs: bool,
+    is_running: bool,
 }
 
 /// The programs in the etcd image.
-const PROGRAMS: [&str; 2] = ["etcdctl", "etcdutl"];
+const ETCD_PROGRAMS: [&str; 2] = ["etcdctl", "etcdutl"];
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let (args, before) = (&invocation.args, invocation.args_before_dash);
-    let named = before.unwrap_or(args.len());
+    let command_start = before.unwrap_or(args.len());
     if before.is_none() && args.len() > 1 {
         let text = "exec [POD] [COMMAND] is not supported anymore. Use exec [POD] -- [COMMAND] \
                     instead";
@@ -62,59 +62,59 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     if flags.is_given("filename") && args.is_empty() {
         return Err(Error::plain("you must specify at least one command for the container"));
     }
-    let Some(pod) = args.first().filter(|_| named > 0) else {
+    let Some(pod) = args.first().filter(|_| command_start > 0) else {
         return Err(Error::plain("pod, type/name or --filename must be specified"));
     };
-    let words = args[named..].to_vec();
-    if words.is_empty() {
+    let command = args[command_start..].to_vec();
+    if command.is_empty() {
         let text = "you must specify at least one command for the container";
         return Err(Error::plain(text));
     }
     let (resource, key) = logs::target(pod, env)?;
     let (stdin, tty) = (flags.is_on("stdin"), flags.is_on("tty"));
     let container = flags.text("container").to_owned();
-    Ok(Task::from(ExecTask { resource, key, container, words, stdin, tty, runs: false }))
+    Ok(Task::from(ExecTask { resource, key, container, command, stdin, tty, is_running: false }))
 }
 
 /// Returns whether `args` starts an interactive shell.
-fn is_shell(words: &[String]) -> bool {
+fn is_shell(args: &[String]) -> bool {
     const SHELLS: [&str; 2] = ["sh", "bash"];
-    matches!(words, [word] if SHELLS.iter().any(|shell| word.ends_with(shell)))
+    matches!(args, [arg] if SHELLS.iter().any(|shell| arg.ends_with(shell)))
 }
 
 impl ExecTask {
     /// Starts the command in the container on the first step, then streams its output.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if self.runs {
-            return hear(ctx);
+        if self.is_running {
+            return stream_output(ctx);
         }
         let pod = logs::pod(ctx, self.resource, &self.key)?;
         let (key, value) = (pod.key(), pod.to_value());
         let name = logs::container(ctx, &value, &key, &self.container)?;
-        let program = self.words[0].rsplit('/').next().unwrap_or_default();
-        if name == "etcd" && PROGRAMS.contains(&program) {
+        let program = self.command[0].rsplit('/').next().unwrap_or_default();
+        if name == "etcd" && ETCD_PROGRAMS.contains(&program) {
             let host = value.at_path(&["spec", "nodeName"]).text().into();
-            ctx.exec(Exec { host: Some(host), words: self.words.clone(), stdin: self.stdin });
+            ctx.exec(Exec { host: Some(host), args: self.command.clone(), stdin: self.stdin });
             return Ok(Next::Exit(0));
         }
         let input = ctx.env().stdin.clone().filter(|_| self.stdin);
         if self.tty && input.is_some() {
-            ctx.complain(NO_TERMINAL);
+            ctx.eprintln(NO_TERMINAL);
         }
-        let has_terminal = self.tty && input.is_none();
+        let has_tty = self.tty && input.is_none();
         // Without a TTY only a shell reads from the terminal; other commands get EOF.
-        let is_typed = self.stdin && input.is_none() && (self.tty || is_shell(&self.words));
+        let is_interactive = self.stdin && input.is_none() && (self.tty || is_shell(&self.command));
         let options = ExecOptions {
             container: name.as_str().into(),
-            command: self.words.iter().map(|word| Str::from(word.as_str())).collect(),
-            stdin: input.is_some() || is_typed,
+            command: self.command.iter().map(|arg| Str::from(arg.as_str())).collect(),
+            stdin: input.is_some() || is_interactive,
             stdout: true,
             stderr: !self.tty,
-            tty: is_typed || has_terminal,
+            tty: is_interactive || has_tty,
             input,
         };
         match ctx.connect(&key, Connect::Exec(options))? {
-            Ok(_) => self.runs = true,
+            Ok(_) => self.is_running = true,
             Err(error) => return Err(error.into()),
         }
         Ok(Next::Again)
@@ -124,45 +124,47 @@ impl ExecTask {
 const NO_TERMINAL: &str = "Unable to use a TTY - input is not a terminal or the right kind of file";
 
 /// The result of reading one message from a remote command's stream.
-pub enum Told {
+pub enum StreamEvent {
     /// No output.
-    Nothing,
+    Idle,
     /// Output, which has been printed.
-    Text,
+    Output,
     /// The command's exit code.
-    End(i32),
+    Exited(i32),
 }
 
 /// Prints the next output, or exits with the remote command's exit code.
-fn hear(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    Ok(match listen(ctx)? {
-        Told::Nothing | Told::Text => Next::Again,
-        Told::End(code) => Next::Exit(code),
+fn stream_output(ctx: &mut Ctx<'_>) -> Flow<Next> {
+    Ok(match read_stream(ctx)? {
+        StreamEvent::Idle | StreamEvent::Output => Next::Again,
+        StreamEvent::Exited(code) => Next::Exit(code),
     })
 }
 
 /// Reads and prints the next message of a remote command. Models client-go/tools/remotecommand v5.
-pub fn listen(ctx: &mut Ctx<'_>) -> Flow<Told> {
+pub fn read_stream(ctx: &mut Ctx<'_>) -> Flow<StreamEvent> {
     match ctx.events(None)? {
-        Heard::Text(_, text) => {
+        InboundEvent::Text(_, text) => {
             let mut chars = text.chars();
             match chars.next() {
                 Some(channel::STDOUT) => ctx.print(chars.as_str()),
-                Some(channel::STDERR) => ctx.complain_raw(chars.as_str()),
-                Some(channel::ERROR) => return ended(ctx, chars.as_str()).map(Told::End),
-                _ => return Ok(Told::Nothing),
+                Some(channel::STDERR) => ctx.eprint(chars.as_str()),
+                Some(channel::ERROR) => {
+                    return decode_exit_code(ctx, chars.as_str()).map(StreamEvent::Exited);
+                }
+                _ => return Ok(StreamEvent::Idle),
             }
-            Ok(Told::Text)
+            Ok(StreamEvent::Output)
         }
-        Heard::Ended | Heard::Closed => {
+        InboundEvent::StreamEnded | InboundEvent::Closed => {
             Err(Error::plain("error reading from error stream: EOF").into())
         }
-        Heard::Events(_) | Heard::Nothing => Ok(Told::Nothing),
+        InboundEvent::Events(_) | InboundEvent::TimedOut => Ok(StreamEvent::Idle),
     }
 }
 
 /// Decodes the exit code from the `Status` on the error channel. Models errorDecoderV4.
-fn ended(ctx: &mut Ctx<'_>, text: &str) -> Flow<i32> {
+fn decode_exit_code(ctx: &mut Ctx<'_>, text: &str) -> Flow<i32> {
     let status = manifest::parse_json(text).unwrap_or_default();
     if status.at("status").text() == "Success" {
         return Ok(0);
@@ -173,6 +175,6 @@ fn ended(ctx: &mut Ctx<'_>, text: &str) -> Flow<i32> {
     let causes = status.at_path(&["details", "causes"]).items();
     let code = causes.first().and_then(|cause| cause.at("message").text().parse().ok());
     let code = code.unwrap_or(1);
-    ctx.complain(format!("command terminated with exit code {code}"));
+    ctx.eprintln(format!("command terminated with exit code {code}"));
     Ok(code)
 }

@@ -5,12 +5,12 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::last_applied::note_cause;
+use super::last_applied::record_change_cause;
 use super::options::{self, DryRun};
 use super::output::{self, Format};
-use super::resources::{self, Finding};
-use super::run::overridden;
-use super::script::{self, Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions};
+use super::run::apply_overrides;
+use super::step::{self, CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::{Call, Payload};
@@ -50,7 +50,7 @@ pub const COMMAND: Command = Command {
 };
 
 /// The resources that can be exposed. Models canBeExposed.
-const EXPOSED: [Resource; 5] = [
+const EXPOSABLE: [Resource; 5] = [
     Resource::DEPLOYMENTS,
     Resource::PODS,
     Resource::REPLICASETS,
@@ -70,8 +70,8 @@ pub struct Expose {
     dry_run: DryRun,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let finding = Finding { is_unselected: true, ..Finding::default() };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let finding = FindOptions { ignore_selector: true, ..FindOptions::default() };
     let targets = resources::find(invocation, env, finding)?;
     Ok(Task::from(Expose {
         walk: Walk::of(targets),
@@ -84,7 +84,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 impl Expose {
     /// Creates a Service for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
+        let Some(object) = self.walk.next_object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
         let object = ctx.get(resource, &key)??.to_value();
         let service = self.service(resource, &object)?;
@@ -95,14 +95,14 @@ impl Expose {
     /// Builds the Service. Models createService and the defaults that RunExpose derives for it.
     fn service(&self, resource: Resource, object: &Value) -> Result<Value, Error> {
         let flags = &self.invocation.flags;
-        if !EXPOSED.contains(&resource) {
+        if !EXPOSABLE.contains(&resource) {
             let kind = resource.info().with_group(resource.info().kind);
             return Err(Error::plain(format!("cannot expose a {kind}")));
         }
         let selector = match flags.text("selector") {
-            "" => selector(resource, object).map_err(|why| {
+            "" => selector(resource, object).map_err(|reason| {
                 let text = "couldn't retrieve selectors via --selector flag or introspection";
-                Error::plain(format!("{text}: {why}"))
+                Error::plain(format!("{text}: {reason}"))
             })?,
             text => labels(text)?,
         };
@@ -126,7 +126,7 @@ impl Expose {
         if !ports.is_empty() {
             *spec.entry("ports") = ports.into();
         }
-        self.addresses(&mut spec)?;
+        self.set_access_fields(&mut spec)?;
         let mut service = Value::map([
             ("apiVersion", "v1".into()),
             ("kind", "Service".into()),
@@ -134,12 +134,12 @@ impl Expose {
             ("spec", spec),
             ("status", Value::map([("loadBalancer", Fields::new().into())])),
         ]);
-        note_cause(&mut service, self.invocation.cause().as_ref());
-        overridden(flags, Resource::SERVICES, service)
+        record_change_cause(&mut service, self.invocation.change_cause().as_ref());
+        apply_overrides(flags, Resource::SERVICES, service)
     }
 
     /// Sets the Service's type, IP addresses and session affinity from the flags.
-    fn addresses(&self, spec: &mut Value) -> Result<(), Error> {
+    fn set_access_fields(&self, spec: &mut Value) -> Result<(), Error> {
         let flags = &self.invocation.flags;
         let affinity = flags.text("session-affinity");
         if !matches!(affinity, "" | "None" | "ClientIP") {
@@ -152,8 +152,8 @@ impl Expose {
             ("session-affinity", "sessionAffinity"),
         ] {
             // `--load-balancer-ip` applies only to a LoadBalancer Service.
-            let is_idle = flag == "load-balancer-ip" && flags.text("type") != "LoadBalancer";
-            if !flags.text(flag).is_empty() && !is_idle {
+            let is_ignored = flag == "load-balancer-ip" && flags.text("type") != "LoadBalancer";
+            if !flags.text(flag).is_empty() && !is_ignored {
                 *spec.entry(field) = flags.text(flag).into();
             }
         }
@@ -167,9 +167,9 @@ impl Expose {
     /// declares for them.
     fn ports(&self, resource: Resource, object: &Value) -> Result<Vec<Value>, Error> {
         let flags = &self.invocation.flags;
-        let known = ports_of(resource, object);
+        let declared = ports_of(resource, object);
         let mut numbers: Vec<&str> = match flags.text("port") {
-            "" => known.iter().map(|(port, _)| port.as_str()).collect(),
+            "" => declared.iter().map(|(port, _)| port.as_str()).collect(),
             text => text.split(',').collect(),
         };
         if flags.text("port").is_empty() {
@@ -190,14 +190,14 @@ impl Expose {
                 let port = orrery_api::quote(port);
                 Error::plain(format!("strconv.Atoi: parsing {port}: invalid syntax"))
             })?;
-            let spoken = known.iter().filter(|(known, _)| known == port);
-            let spoken: Vec<&str> = match flags.text("protocol") {
-                "" => spoken.map(|(_, protocol)| protocol.as_str()).collect(),
+            let protocols = declared.iter().filter(|(declared, _)| declared == port);
+            let protocols: Vec<&str> = match flags.text("protocol") {
+                "" => protocols.map(|(_, protocol)| protocol.as_str()).collect(),
                 given => vec![given],
             };
             let name = if numbers.len() > 1 { format!("port-{}", at + 1) } else { String::new() };
             let one = |name: String, protocol: &str| self.port(number, name, protocol);
-            match &spoken[..] {
+            match &protocols[..] {
                 [] => ports.push(one(name, "TCP")),
                 [protocol] => ports.push(one(name, protocol)),
                 several => ports.extend(several.iter().map(|protocol| {
@@ -224,8 +224,8 @@ impl Expose {
         port
     }
 
-    fn create(&self, ctx: &mut Ctx<'_>, of: &Key, mut service: Value) -> Flow<()> {
-        let namespace = of.namespace();
+    fn create(&self, ctx: &mut Ctx<'_>, source: &Key, mut service: Value) -> Flow<()> {
+        let namespace = source.namespace();
         let name = service.at_path(&["metadata", "name"]).text().to_owned();
         let key = Key::new(namespace, &name);
         if self.dry_run == DryRun::Client && ctx.env().globals.namespace_given {
@@ -238,12 +238,14 @@ impl Expose {
                 namespace: namespace.into(),
                 body: Payload::Text(service),
             };
-            let answer = ctx.ask(call, self.dry_run.how())?;
-            service = answer.and_then(|answer| script::value(&answer))?;
+            let response = ctx.request(call, self.dry_run.request_options())?;
+            service = response.and_then(|response| step::response_value(&response))?;
         }
         if self.format.is_human() {
             let suffix = self.dry_run.suffix();
-            ctx.say(output::named(Resource::SERVICES, &key).with(format!(" exposed{suffix}")));
+            ctx.println(
+                output::name_link(Resource::SERVICES, &key).with(format!(" exposed{suffix}")),
+            );
             return Ok(());
         }
         ctx.print(self.format.print(&[service])?);

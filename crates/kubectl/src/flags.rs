@@ -5,22 +5,22 @@ pub use orrery_cli_runtime::flags::*;
 use crate::globals;
 
 /// Parses a command line. An error is the text kubectl prints after `error: `.
-pub fn parse(args: &[String], tables: Tables) -> Result<Parsed, String> {
+pub fn parse(args: &[String], tables: FlagTables) -> Result<ParsedArgs, String> {
     parse_for(args, tables, globals::FLAGS)
 }
 
 /// Returns the flags in `tables`, followed by the global flags.
-pub fn all(tables: Tables) -> impl Iterator<Item = &'static Flag> {
+pub fn all(tables: FlagTables) -> impl Iterator<Item = &'static Flag> {
     tables.iter().flat_map(|table| table.iter()).chain(globals::FLAGS)
 }
 
 /// Looks up a flag by its long name.
-pub fn find(tables: Tables, name: &str) -> Option<&'static Flag> {
+pub fn find(tables: FlagTables, name: &str) -> Option<&'static Flag> {
     all(tables).find(|flag| flag.name == name)
 }
 
 /// Returns whether `arg` is a flag that consumes the next argument as its value.
-pub fn takes_next(tables: Tables, arg: &str) -> bool {
+pub fn takes_next(tables: FlagTables, arg: &str) -> bool {
     if arg.contains('=') {
         return false;
     }
@@ -38,11 +38,11 @@ pub fn takes_next(tables: Tables, arg: &str) -> bool {
 mod tests {
     use super::*;
 
-    const TABLES: Tables = &[&[
+    const TABLES: FlagTables = &[&[
         Flag::text("namespace", "").short('n'),
         Flag::switch("all-namespaces", "").short('A'),
         Flag::switch("watch", "").short('w'),
-        Flag::text("dry-run", "").kind(Kind::Optional("unchanged")).default("none"),
+        Flag::text("dry-run", "").kind(FlagKind::Optional("unchanged")).default("none"),
         Flag::int("replicas", "-1", ""),
     ]];
 

@@ -10,17 +10,17 @@ use super::error::Error;
 use super::flags::Flag;
 use super::options;
 use super::output::{self, Format};
-use super::patch::unknown_part;
+use super::patch::unknown_subresource;
 use super::raw::Raw;
-use super::resources::{self, Finding, Target};
-use super::script::{self, Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions, Target};
+use super::step::{self, CommandEnv, Ctx, Flow, Next};
 use super::task::{Local, Task};
 use super::walk::Walk;
-use super::watching::Watching;
-use orrery_api::rpc::{Answer, Call, Column, ListMeta, Part, Row, Selection, Table};
+use super::watch::WatchPrinter;
+use orrery_api::rpc::{Call, Column, ListMeta, Part, ResponseBody, Row, Selection, Table};
 use orrery_api::{Object, Resource, Str, Value, age};
 use orrery_cli_runtime::printers::sort;
-use orrery_cli_runtime::printers::table::{Options, TablePrinter};
+use orrery_cli_runtime::printers::table::{PrintOptions, TablePrinter};
 
 pub const COMMAND: Command = Command {
     path: "get",
@@ -39,7 +39,7 @@ pub const COMMAND: Command = Command {
             Flag::switch("ignore-not-found", "Do not fail if an object does not exist."),
             Flag::text("label-columns", "Labels that get a column each.")
                 .short('L')
-                .kind(super::flags::Kind::List),
+                .kind(super::flags::FlagKind::List),
             Flag::switch("no-headers", "Do not print headers."),
             Flag::switch("output-watch-events", "Show the event type of each change."),
             Flag::text("raw", "A raw path to request from the server."),
@@ -60,26 +60,26 @@ pub const COMMAND: Command = Command {
 #[derive(Clone, Debug)]
 pub struct Get {
     walk: Walk,
-    found: Vec<Found>,
+    results: Vec<Fetched>,
     format: Format,
-    options: Options,
+    options: PrintOptions,
     sort_by: Str,
-    ignores_missing: bool,
-    everywhere: bool,
+    ignore_not_found: bool,
+    all_namespaces: bool,
     part: Part,
     /// Whether the client builds name and age tables itself (`--server-print=false`).
-    is_plain: bool,
-    watching: Option<Watching>,
+    is_client_table: bool,
+    watching: Option<WatchPrinter>,
 }
 
 /// The response for one target.
 #[derive(Clone, Debug)]
-enum Found {
+enum Fetched {
     Table(Arc<Table>),
     Values(Vec<Value>),
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !flags.text("raw").is_empty() {
         if !invocation.args.is_empty() {
@@ -90,14 +90,14 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         }
         return Raw::get(flags.text("raw"));
     }
-    if invocation.args.is_empty() && !options::are_described(flags) {
-        return Ok(Local::refuse(NOTHING_NAMED));
+    if invocation.args.is_empty() && !options::has_file_input(flags) {
+        return Ok(Local::fail_with_message(MISSING_TYPE_MESSAGE));
     }
-    let part = match options::part(flags) {
+    let part = match options::subresource(flags) {
         Ok(part) => part,
-        Err(other) => return Err(unknown_part(invocation, env, other)),
+        Err(other) => return Err(unknown_subresource(invocation, env, other)),
     };
-    let finding = Finding { type_means_all: true, ..Finding::default() };
+    let finding = FindOptions { type_means_all: true, ..FindOptions::default() };
     let format = Format::of(flags, output::GET_FORMATS)?;
     let targets = resources::find(invocation, env, finding)?;
     if part != Part::Main && targets.list.iter().any(|t| matches!(t, Ok(Target::Selected(_)))) {
@@ -114,29 +114,33 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         let text = format!("--show-labels option cannot be used with {format} printer");
         return Err(Error::plain(text));
     }
-    let everywhere = flags.is_on("all-namespaces");
-    let options = Options {
+    let all_namespaces = flags.is_on("all-namespaces");
+    let options = PrintOptions {
         wide: format == Format::Wide,
         no_headers: flags.is_on("no-headers"),
-        with_namespace: everywhere,
+        with_namespace: all_namespaces,
         with_kind: flags.is_on("show-kind"),
         show_labels: flags.is_on("show-labels"),
         label_columns: flags.list("label-columns").iter().map(Str::from).collect(),
     };
     let watching = if watches {
-        Some(Watching::of(&targets, flags.is_on("watch-only"), flags.is_on("output-watch-events"))?)
+        Some(WatchPrinter::of(
+            &targets,
+            flags.is_on("watch-only"),
+            flags.is_on("output-watch-events"),
+        )?)
     } else {
         None
     };
     let get = Get {
-        found: Vec::new(),
+        results: Vec::new(),
         options,
         format,
         sort_by: flags.text("sort-by").into(),
-        ignores_missing: flags.is_on("ignore-not-found"),
-        everywhere,
+        ignore_not_found: flags.is_on("ignore-not-found"),
+        all_namespaces,
         part,
-        is_plain: !flags.is_on("server-print"),
+        is_client_table: !flags.is_on("server-print"),
         watching,
         walk: Walk::of(targets),
     };
@@ -144,10 +148,10 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 }
 
 /// Builds a table of names and ages. Models the default handler of cli-runtime/pkg/printers.
-fn plain(ctx: &Ctx<'_>, target: &Target, answer: Answer) -> Result<Table, Error> {
-    let objects: Vec<Object> = match answer {
-        Answer::List(_, objects, _) => objects.iter().cloned().collect(),
-        answer => vec![script::object(answer)?],
+fn default_table(ctx: &Ctx<'_>, target: &Target, response: ResponseBody) -> Result<Table, Error> {
+    let objects: Vec<Object> = match response {
+        ResponseBody::List(_, objects, _) => objects.iter().cloned().collect(),
+        response => vec![step::response_object(response)?],
     };
     let column = |name| Column { name: Str::new_static(name), priority: 0 };
     let row = |object: Object| {
@@ -162,7 +166,7 @@ fn plain(ctx: &Ctx<'_>, target: &Target, answer: Answer) -> Result<Table, Error>
     })
 }
 
-const NOTHING_NAMED: &str = "You must specify the type of resource to get. Use \"kubectl \
+const MISSING_TYPE_MESSAGE: &str = "You must specify the type of resource to get. Use \"kubectl \
 api-resources\" for a complete list of supported resources.
 
 error: Required resource not specified.
@@ -176,21 +180,21 @@ impl Get {
         if let Some(watching) = &mut self.watching {
             return watching.step(ctx, &self.format, &self.options);
         }
-        let Some(target) = self.walk.target() else { return self.finish(ctx) };
-        let found = match target {
-            Ok(target) => self.ask(ctx, &target)?,
-            Err(Error::Unread(error)) => Err(Error::Bare(error.message())),
+        let Some(target) = self.walk.next_target() else { return self.finish(ctx) };
+        let results = match target {
+            Ok(target) => self.fetch(ctx, &target)?,
+            Err(Error::Manifest(error)) => Err(Error::Bare(error.message())),
             Err(error) => Err(error),
         };
-        match found {
-            Ok(found) => self.found.push(found),
-            Err(error) if error.is_not_found() && self.ignores_missing => {}
-            Err(error) => self.walk.note(Err(error)),
+        match results {
+            Ok(results) => self.results.push(results),
+            Err(error) if error.is_not_found() && self.ignore_not_found => {}
+            Err(error) => self.walk.collect_error(Err(error)),
         }
         Ok(Next::Again)
     }
 
-    fn ask(&self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Result<Found, Error>> {
+    fn fetch(&self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Result<Fetched, Error>> {
         let call = match target {
             Target::Selected(selection) => Call::List(selection.clone()),
             Target::Named(resource, key) => {
@@ -201,58 +205,62 @@ impl Get {
                 Call::Get { resource, key, part: self.part }
             }
         };
-        if self.format.is_human() && self.is_plain {
-            let answer = ctx.ask(call, script::How::default())?;
-            return Ok(match answer.and_then(|answer| plain(ctx, target, answer)) {
-                Ok(table) => Ok(Found::Table(Arc::new(table))),
-                Err(error) => Err(self.refused(ctx, error, target)?),
+        if self.format.is_human() && self.is_client_table {
+            let response = ctx.request(call, step::RequestOptions::default())?;
+            return Ok(match response.and_then(|response| default_table(ctx, target, response)) {
+                Ok(table) => Ok(Fetched::Table(Arc::new(table))),
+                Err(error) => Err(self.refine_error(ctx, error, target)?),
             });
         }
         if self.format.is_human() {
             return Ok(match ctx.table(call)? {
-                Ok(table) => Ok(Found::Table(table)),
-                Err(error) => Err(self.refused(ctx, error, target)?),
+                Ok(table) => Ok(Fetched::Table(table)),
+                Err(error) => Err(self.refine_error(ctx, error, target)?),
             });
         }
         if let Target::Selected(selection) = target {
             let objects = self.walk.targets.list(ctx, selection)?;
             let values = |objects: orrery_api::Collection| {
-                Found::Values(objects.iter().map(Object::to_value).collect())
+                Fetched::Values(objects.iter().map(Object::to_value).collect())
             };
             return Ok(objects.map(|(objects, _)| values(objects)));
         }
-        let answer = ctx.ask(call, script::How::default())?;
-        match answer.and_then(|answer| Ok(Found::Values(vec![script::value(&answer)?]))) {
-            Err(error) => Ok(Err(self.refused(ctx, error, target)?)),
-            found => Ok(found),
+        let response = ctx.request(call, step::RequestOptions::default())?;
+        match response
+            .and_then(|response| Ok(Fetched::Values(vec![step::response_value(&response)?])))
+        {
+            Err(error) => Ok(Err(self.refine_error(ctx, error, target)?)),
+            results => Ok(results),
         }
     }
 
-    fn refused(&self, ctx: &mut Ctx<'_>, error: Error, target: &Target) -> Flow<Error> {
+    fn refine_error(&self, ctx: &mut Ctx<'_>, error: Error, target: &Target) -> Flow<Error> {
         match target {
-            Target::Selected(Selection { resource, .. }) => {
-                Ok(resources::enhance(error, *resource, &self.walk.targets.written))
-            }
-            Target::Named(_, key) => ctx.missing(error, key),
-            Target::File(manifest) => ctx.missing(error, &manifest.key),
+            Target::Selected(Selection { resource, .. }) => Ok(resources::enhance_list_error(
+                error,
+                *resource,
+                &self.walk.targets.raw_selectors,
+            )),
+            Target::Named(_, key) => ctx.check_namespace(error, key),
+            Target::File(manifest) => ctx.check_namespace(error, &manifest.key),
         }
     }
 
     fn finish(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         if self.format.is_human() {
-            self.show_tables(ctx)?;
+            self.print_tables(ctx)?;
         } else {
-            self.show_values(ctx)?;
+            self.print_values(ctx)?;
         }
-        self.walk.end()?;
+        self.walk.finish()?;
         Ok(Next::Exit(0))
     }
 
-    fn show_tables(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
+    fn print_tables(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
         let mut tables = Vec::new();
-        for found in std::mem::take(&mut self.found) {
+        for results in std::mem::take(&mut self.results) {
             // A table that cannot be sorted is omitted.
-            if let Found::Table(mut table) = found
+            if let Fetched::Table(mut table) = results
                 && self.sort(&mut table).is_ok()
             {
                 tables.push(table);
@@ -263,25 +271,25 @@ impl Get {
         self.options.with_kind |= tables.iter().any(is_other);
         let rows: usize = tables.iter().map(|table| table.rows.len()).sum();
         if rows == 0 {
-            if self.walk.errors.is_empty() && !self.ignores_missing {
-                ctx.complain(self.nothing(ctx.env()));
+            if self.walk.errors.is_empty() && !self.ignore_not_found {
+                ctx.eprintln(self.no_resources_message(ctx.env()));
             }
             return Ok(());
         }
         let mut printer = TablePrinter::new();
         for table in &tables {
             // Only namespaced resources get a NAMESPACE column.
-            let with_namespace = self.everywhere && table.resource.info().namespaced;
-            printer.print(table, &Options { with_namespace, ..self.options.clone() });
+            let with_namespace = self.all_namespaces && table.resource.info().namespaced;
+            printer.print(table, &PrintOptions { with_namespace, ..self.options.clone() });
         }
         ctx.print(printer.take());
         Ok(())
     }
 
-    fn nothing(&self, env: &Env) -> String {
+    fn no_resources_message(&self, env: &CommandEnv) -> String {
         let namespaced = |resource: Resource| resource.info().namespaced;
         let mut resources = self.walk.targets.list.iter().filter_map(Target::resource);
-        if self.everywhere || !resources.all(namespaced) {
+        if self.all_namespaces || !resources.all(namespaced) {
             return "No resources found".to_owned();
         }
         format!("No resources found in {} namespace.", env.globals.namespace)
@@ -298,25 +306,25 @@ impl Get {
         Ok(())
     }
 
-    fn show_values(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
+    fn print_values(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
         let mut values: Vec<Value> = Vec::new();
-        for found in std::mem::take(&mut self.found) {
-            if let Found::Values(found) = found {
-                values.extend(found);
+        for results in std::mem::take(&mut self.results) {
+            if let Fetched::Values(results) = results {
+                values.extend(results);
             }
         }
-        if values.is_empty() && (!self.walk.errors.is_empty() || self.ignores_missing) {
+        if values.is_empty() && (!self.walk.errors.is_empty() || self.ignore_not_found) {
             return Ok(());
         }
         if !self.sort_by.is_empty() {
             let order = sort::order(&values, &self.sort_by).map_err(Error::plain)?;
             values = order.into_iter().map(|at| values[at].clone()).collect();
         }
-        let whole = match &values[..] {
+        let document = match &values[..] {
             [one] if self.walk.targets.single => one.clone(),
             _ => output::list(values),
         };
-        ctx.print(self.format.print_with(&[whole], !self.options.no_headers)?);
+        ctx.print(self.format.print_with(&[document], !self.options.no_headers)?);
         Ok(())
     }
 }

@@ -3,7 +3,7 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::help;
-use super::script::{Env, Next};
+use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 
 pub const COMMAND: Command = Command {
@@ -12,7 +12,7 @@ pub const COMMAND: Command = Command {
     about: "Print the list of flags inherited by all commands",
     flags: &[],
     required: &[],
-    start: |_: &Invocation, _: &Env| -> Result<Task, Error> {
+    start: |_: &Invocation, _: &CommandEnv| -> Result<Task, Error> {
         Ok(Local::print(help::global_options(), Next::Exit(0)))
     },
 };

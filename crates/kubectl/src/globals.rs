@@ -5,9 +5,9 @@
 
 use super::config::KubeConfig;
 use super::error::Error;
-use super::flags::{Flag, Flags, Kind};
-use super::process::Start;
-use crate::trust;
+use super::flags::{Flag, FlagKind, Flags};
+use super::process::ProcessSpec;
+use crate::tls;
 use orrery_api::rpc::{BEARER, Subject};
 use orrery_api::{Str, quote};
 use orrery_sim::{Address, Duration};
@@ -22,14 +22,14 @@ pub const FLAGS: &[Flag] = &[
     Flag::text("server", "The URL of the API server.").short('s'),
     Flag::text("token", "The bearer token to authenticate with."),
     Flag::text("as", "The user to act as."),
-    Flag::text("as-group", "A group to act as.").kind(Kind::Repeated),
+    Flag::text("as-group", "A group to act as.").kind(FlagKind::Repeated),
     Flag::text("as-uid", "The UID to act as."),
     Flag::text("request-timeout", "Timeout of a single request; 0 means none.").default("0"),
-    Flag::text("as-user-extra", "Extra attributes of the user to act as.").kind(Kind::Repeated),
+    Flag::text("as-user-extra", "Extra attributes of the user to act as.").kind(FlagKind::Repeated),
     Flag::text("kubeconfig", "The kubeconfig to use."),
     Flag::text("kuberc", "The file of your preferences."),
     Flag::text("log-flush-frequency", "How often logs are written.")
-        .kind(Kind::Duration)
+        .kind(FlagKind::Duration)
         .default("5s"),
     Flag::text("profile", "The profile to capture.").default("none"),
     Flag::text("profile-output", "The file to write the profile to.").default("profile.pprof"),
@@ -61,19 +61,19 @@ pub struct Globals {
     /// The groups in that user's credentials.
     pub groups: Vec<Str>,
     /// The subject to impersonate, from `--as` and `--as-group`.
-    pub acts_as: Option<Subject>,
+    pub impersonate: Option<Subject>,
     /// The server URL.
     pub server: Str,
     /// The server's network address; `None` if no known server has that URL.
     pub address: Option<Address>,
     /// The TLS verification error, if the server's certificate is rejected.
-    pub distrust: Option<Str>,
+    pub tls_error: Option<Str>,
     /// The timeout of a single request; `None` waits forever.
     pub request_timeout: Option<Duration>,
 }
 
 /// The server URL used when none is configured.
-const NO_SERVER: Str = Str::new_static("http://localhost:8080");
+const DEFAULT_SERVER: Str = Str::new_static("http://localhost:8080");
 
 impl Globals {
     /// Resolves the configuration from `flags` and `config`. `servers` maps reachable URLs to
@@ -84,7 +84,7 @@ impl Globals {
         servers: &[(Str, Address)],
     ) -> Result<Self, Error> {
         let context_name = match flags.text("context") {
-            "" => config.current.as_str(),
+            "" => config.current_context.as_str(),
             name => name,
         };
         let context = config.context(context_name);
@@ -95,49 +95,49 @@ impl Globals {
             )));
         }
         let context = context.cloned().unwrap_or_default();
-        let given = |flag: &str, otherwise: &str| match flags.text(flag) {
+        let flag_value = |flag: &str, fallback: &str| match flags.text(flag) {
             // A command's own flag, like `kubectl create rolebinding --user`, does not configure
             // the client.
-            _ if flags.is_own(flag) => Str::from(otherwise),
-            "" => Str::from(otherwise),
+            _ if flags.is_local(flag) => Str::from(fallback),
+            "" => Str::from(fallback),
             text => text.into(),
         };
-        let cluster_name = given("cluster", context.text("cluster"));
+        let cluster_name = flag_value("cluster", context.text("cluster"));
         let cluster = config.cluster(&cluster_name);
         let server = cluster.map_or("", |cluster| cluster.text("server"));
-        let server = match given("server", server) {
+        let server = match flag_value("server", server) {
             server if !server.is_empty() => server,
-            _ if flags.is_given("cluster") && !flags.is_own("cluster") => {
+            _ if flags.is_given("cluster") && !flags.is_local("cluster") => {
                 let text = format!("no server found for cluster {}", quote(&cluster_name));
                 return Err(Error::plain(text));
             }
-            _ => NO_SERVER,
+            _ => DEFAULT_SERVER,
         };
-        let user = given("user", context.text("user"));
-        let is_named = flags.is_given("user") && !flags.is_own("user");
-        if is_named && !config.users.iter().any(|known| known.name == user) {
+        let user = flag_value("user", context.text("user"));
+        let is_named = flags.is_given("user") && !flags.is_local("user");
+        if is_named && !config.users.iter().any(|entry| entry.name == user) {
             let text = format!("auth info {} does not exist", quote(&user));
             return Err(Error::plain(text));
         }
         let (user, groups) = match flags.text("token") {
             "" => (user, Vec::new()),
-            token => of_token(token),
+            token => token_identity(token),
         };
         if flags.text("as").is_empty() && (flags.is_given("as-group") || flags.is_given("as-uid")) {
             return Err(Error::plain(format!(
                 "requesting uid, groups or user-extra for {user} without impersonating a user"
             )));
         }
-        let acts_as = (!flags.text("as").is_empty()).then(|| Subject {
+        let impersonate = (!flags.text("as").is_empty()).then(|| Subject {
             user: flags.text("as").into(),
             groups: flags.list("as-group").iter().map(Str::from).collect(),
         });
-        let namespace = given("namespace", context.text("namespace"));
+        let namespace = flag_value("namespace", context.text("namespace"));
         let namespace = if namespace.is_empty() { Str::new_static("default") } else { namespace };
         Ok(Self {
-            distrust: None,
+            tls_error: None,
             groups,
-            acts_as,
+            impersonate,
             namespace_given: flags.is_given("namespace"),
             address: servers.iter().find(|(url, _)| *url == server).map(|(_, at)| *at),
             request_timeout: request_timeout(flags.text("request-timeout"))?,
@@ -153,38 +153,40 @@ impl Globals {
     /// # Errors
     ///
     /// Fails if the cluster's CA certificate cannot be parsed.
-    pub fn show_certificates(
+    pub fn tls_handshake(
         &mut self,
         flags: &Flags,
         config: &KubeConfig,
-        start: &Start,
+        start: &ProcessSpec,
     ) -> Result<(), Error> {
         let files = &start.files;
         if flags.text("token").is_empty()
-            && let Some((user, groups)) = trust::identity(&self.user, config, files, files.now)
+            && let Some((user, groups)) = tls::identity(&self.user, config, files, files.now)
         {
             (self.user, self.groups) = (user, groups);
         }
-        let given =
-            |flag: &str| Some(flags.text(flag)).filter(|it| !it.is_empty() && !flags.is_own(flag));
-        let context = given("context").unwrap_or(&config.current);
+        let flag_value = |flag: &str| {
+            Some(flags.text(flag)).filter(|it| !it.is_empty() && !flags.is_local(flag))
+        };
+        let context = flag_value("context").unwrap_or(&config.current_context);
         let named = config.context(context).map(|context| context.text("cluster"));
-        let cluster = given("cluster").or(named).unwrap_or_default();
-        if !trust::has_authority(cluster, config, files) {
-            let why = "unable to load root certificates: unable to parse bytes as PEM block";
-            return Err(Error::plain(why));
+        let cluster = flag_value("cluster").or(named).unwrap_or_default();
+        if !tls::is_ca_parsable(cluster, config, files) {
+            let reason = "unable to load root certificates: unable to parse bytes as PEM block";
+            return Err(Error::plain(reason));
         }
         if let Some(address) = self.address.filter(|_| !flags.is_on("insecure-skip-tls-verify")) {
             let server = (self.server.as_str(), address.host);
-            let why = trust::distrust(server, cluster, config, files, &start.certificates);
-            self.distrust = why.map(Str::from);
+            let reason =
+                tls::verification_error(server, cluster, config, files, &start.certificates);
+            self.tls_error = reason.map(Str::from);
         }
         Ok(())
     }
 }
 
 /// Returns the user and groups that a bearer token stands for.
-fn of_token(token: &str) -> (Str, Vec<Str>) {
+fn token_identity(token: &str) -> (Str, Vec<Str>) {
     match token {
         "jane" => (Str::new_static("jane"), vec![Str::new_static("dev")]),
         // The API server authenticates any other token.

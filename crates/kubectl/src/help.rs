@@ -3,7 +3,7 @@
 //! Models the layout of kubectl/pkg/util/templates; the wording is Orrery's own.
 
 use super::command::{ALIASES, Command};
-use super::flags::{self, Flag, Kind};
+use super::flags::{self, Flag, FlagKind};
 use super::task::COMMANDS;
 use super::{examples, globals};
 use orrery_sim::SharedSort;
@@ -75,8 +75,8 @@ fn about_of(path: &str) -> &'static str {
 }
 
 /// Returns the help for a command or group path, or `None` if there is no such path.
-pub fn about(words: &[&str]) -> Option<String> {
-    let path = super::command::canonical(words);
+pub fn about(components: &[&str]) -> Option<String> {
+    let path = super::command::canonical(components);
     if let Some(command) = COMMANDS.iter().copied().find(|command| command.path == path) {
         return Some(of(command));
     }
@@ -88,7 +88,7 @@ pub fn about(words: &[&str]) -> Option<String> {
     };
     let mut text = format!("{about}.\n");
     text.push_str(&aliases(&path));
-    text.push_str(&inside(&path));
+    text.push_str(&subcommands_section(&path));
     Some(text + &usage_of(&path, usage, true))
 }
 
@@ -97,52 +97,54 @@ pub fn of(command: &Command) -> String {
     let Command { path, usage, about, .. } = command;
     let mut text = format!("{about}.\n");
     text.push_str(&aliases(path));
-    let lines: Vec<String> =
-        examples::of(path).iter().map(|(what, how)| format!("  # {what}\n  {how}\n")).collect();
+    let lines: Vec<String> = examples::of(path)
+        .iter()
+        .map(|(description, command_line)| format!("  # {description}\n  {command_line}\n"))
+        .collect();
     if !lines.is_empty() {
         text.push_str(&format!("\nExamples:\n{}", lines.join("  \n")));
     }
-    let inside = inside(path);
-    text.push_str(&inside);
-    let own = command.flags.iter().flat_map(|table| table.iter());
-    let options = options(own);
+    let subcommands = subcommands_section(path);
+    text.push_str(&subcommands);
+    let local_flags = command.flags.iter().flat_map(|table| table.iter());
+    let options = options(local_flags);
     if !options.is_empty() {
         text.push_str(&format!("\nOptions:\n{options}"));
     }
     let usage = if usage.is_empty() { " [flags]".to_owned() } else { format!(" {usage}") };
-    text + &usage_of(path, &usage, !inside.is_empty())
+    text + &usage_of(path, &usage, !subcommands.is_empty())
 }
 
 /// Returns the output of `kubectl options`.
 pub fn global_options() -> String {
-    let hidden = |flag: &&Flag| !matches!(flag.name, "help" | "h");
-    let options = options(globals::FLAGS.iter().filter(hidden));
+    let is_visible = |flag: &&Flag| !matches!(flag.name, "help" | "h");
+    let options = options(globals::FLAGS.iter().filter(is_visible));
     format!("The following options can be passed to any command:\n\n{options}")
 }
 
-fn usage_of(path: &str, usage: &str, has_inside: bool) -> String {
-    let inside = match has_inside {
+fn usage_of(path: &str, usage: &str, has_subcommands: bool) -> String {
+    let subcommand_hint = match has_subcommands {
         true => format!(
             "Use \"kubectl {path} <command> --help\" for more information about a given command.\n"
         ),
         false => String::new(),
     };
-    format!("\nUsage:\n  kubectl {path}{usage} [options]\n\n{inside}{GLOBAL_OPTIONS}")
+    format!("\nUsage:\n  kubectl {path}{usage} [options]\n\n{subcommand_hint}{GLOBAL_OPTIONS}")
 }
 
 /// Formats a command's "Aliases" section; empty if it has none.
 fn aliases(path: &str) -> String {
     let last = |path: &'static str| path.rsplit(' ').next().unwrap_or_default();
-    let known = ALIASES.iter().filter(|(_, name)| *name == path);
-    let names: Vec<&str> = known.clone().map(|(alias, _)| last(alias)).collect();
-    match known.map(|(_, name)| last(name)).next() {
-        Some(own) => format!("\nAliases:\n{own}, {}\n", names.join(", ")),
+    let matching = ALIASES.iter().filter(|(_, name)| *name == path);
+    let names: Vec<&str> = matching.clone().map(|(alias, _)| last(alias)).collect();
+    match matching.map(|(_, name)| last(name)).next() {
+        Some(canonical) => format!("\nAliases:\n{canonical}, {}\n", names.join(", ")),
         None => String::new(),
     }
 }
 
 /// Formats a command's "Available Commands" section; empty if it has no subcommands.
-fn inside(path: &str) -> String {
+fn subcommands_section(path: &str) -> String {
     let mut names: Vec<(&str, &str)> = Vec::new();
     let all = COMMANDS.iter().map(|command| (command.path, command.about));
     for (other, about) in all.chain(GROUPS.iter().copied()) {
@@ -161,28 +163,28 @@ fn inside(path: &str) -> String {
 }
 
 fn options<'a>(flags: impl Iterator<Item = &'a Flag>) -> String {
-    let mut shown: Vec<&Flag> = flags.filter(|flag| flag.deprecated.is_none()).collect();
-    shown.shared_sort_by_key(|flag| flag.name);
-    shown.into_iter().map(option).collect::<Vec<_>>().join("\n")
+    let mut visible: Vec<&Flag> = flags.filter(|flag| flag.deprecated.is_none()).collect();
+    visible.shared_sort_by_key(|flag| flag.name);
+    visible.into_iter().map(option).collect::<Vec<_>>().join("\n")
 }
 
 fn option(flag: &Flag) -> String {
     let letter = flag.short.map_or("    ".to_owned(), |letter| format!("-{letter}, "));
     let default = match flag.kind {
-        Kind::Text | Kind::Optional(_) => format!("'{}'", flag.default),
-        Kind::List | Kind::Repeated => format!("[{}]", flag.default),
-        Kind::Bool | Kind::Int | Kind::Duration => flag.default.to_owned(),
+        FlagKind::Text | FlagKind::Optional(_) => format!("'{}'", flag.default),
+        FlagKind::List | FlagKind::Repeated => format!("[{}]", flag.default),
+        FlagKind::Bool | FlagKind::Int | FlagKind::Duration => flag.default.to_owned(),
     };
     format!("    {letter}--{}={default}:\n\t{}\n", flag.name, flag.about)
 }
 
 /// Returns the commands that start with `input` or are within edit distance 2 of it. Models cobra's
 /// SuggestionsFor.
-pub fn similar(word: &str) -> Vec<&'static str> {
+pub fn suggestions(input: &str) -> Vec<&'static str> {
     let mut names: Vec<&'static str> =
         SECTIONS.iter().flat_map(|(_, names)| names.iter().copied()).collect();
-    let lower = word.to_lowercase();
-    names.retain(|name| distance(&lower, name) <= 2 || name.starts_with(&lower));
+    let lower = input.to_lowercase();
+    names.retain(|name| edit_distance(&lower, name) <= 2 || name.starts_with(&lower));
     names
 }
 
@@ -193,7 +195,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Returns the subcommand names of a command path; `""` means kubectl itself.
-pub fn names_within(path: &str) -> Vec<&'static str> {
+pub fn subcommand_names(path: &str) -> Vec<&'static str> {
     if path.is_empty() {
         return names().collect();
     }
@@ -204,7 +206,7 @@ pub fn names_within(path: &str) -> Vec<&'static str> {
 }
 
 /// Returns the flag tables of a command path.
-pub fn tables_of(path: &str) -> flags::Tables {
+pub fn tables_of(path: &str) -> flags::FlagTables {
     COMMANDS.iter().find(|command| command.path == path).map_or(&[][..], |c| c.flags)
 }
 
@@ -214,7 +216,7 @@ pub fn flags_of(path: &str) -> impl Iterator<Item = &'static Flag> {
 }
 
 /// Returns the Levenshtein distance between `a` and `b`.
-fn distance(a: &str, b: &str) -> usize {
+fn edit_distance(a: &str, b: &str) -> usize {
     let b: Vec<char> = b.chars().collect();
     let mut row: Vec<usize> = (0..=b.len()).collect();
     for (i, x) in a.chars().enumerate() {
@@ -234,15 +236,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_what_is_similar() {
-        assert_eq!(distance("kitten", "sitting"), 3);
-        assert_eq!(similar("gett"), ["set", "get"]);
-        assert!(similar("desc").contains(&"describe"));
-        assert!(similar("nosuchcommand").is_empty());
+    fn suggests_similar_commands() {
+        assert_eq!(edit_distance("kitten", "sitting"), 3);
+        assert_eq!(suggestions("gett"), ["set", "get"]);
+        assert!(suggestions("desc").contains(&"describe"));
+        assert!(suggestions("nosuchcommand").is_empty());
     }
 
     #[test]
-    fn flags_show_their_letters_and_defaults() {
+    fn help_shows_shorthands_and_defaults() {
         let text = of(COMMANDS.iter().find(|command| command.path == "get").unwrap());
         assert!(text.contains("\n    -A, --all-namespaces=false:\n\t"), "{text}");
         assert!(text.contains("\n    -o, --output='':\n\t"), "{text}");

@@ -1,6 +1,6 @@
 //! `kubectl label`: sets and removes labels. Models kubectl/pkg/cmd/label/label.go.
 
-use super::change::{Edit, Edited};
+use super::change::{Edit, EditResult};
 use super::command::Command;
 use super::error::Error;
 use super::flags::Flag;
@@ -64,7 +64,7 @@ pub fn is_label_value(value: &str) -> bool {
 }
 
 /// Computes the label change for one object.
-pub fn edit(edit: &MetadataEdit, object: &Value) -> Result<Edited, Error> {
+pub fn edit(edit: &MetadataEdit, object: &Value) -> Result<EditResult, Error> {
     let labels = object.at_path(&["metadata", "labels"]);
     let mut change = Fields::new();
     let mut notes = Vec::new();
@@ -95,5 +95,5 @@ pub fn edit(edit: &MetadataEdit, object: &Value) -> Result<Edited, Error> {
         (true, true) => "modified",
     };
     let notes = if edit.list { Vec::new() } else { notes };
-    Ok(Edited { notes, ..edit.finish("labels", object, change, verb) })
+    Ok(EditResult { notes, ..edit.finish("labels", object, change, verb) })
 }

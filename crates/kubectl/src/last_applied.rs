@@ -11,7 +11,7 @@ pub use orrery_api::managed::LAST_APPLIED;
 pub const CHANGE_CAUSE: &str = "kubernetes.io/change-cause";
 
 /// Sets the change-cause annotation on an object or patch, if there is a `cause`.
-pub fn note_cause(object: &mut Value, cause: Option<&Str>) {
+pub fn record_change_cause(object: &mut Value, cause: Option<&Str>) {
     if let Some(cause) = cause {
         *object.entry_path(&["metadata", "annotations", CHANGE_CAUSE]) = cause.clone().into();
     }
@@ -19,7 +19,7 @@ pub fn note_cause(object: &mut Value, cause: Option<&Str>) {
 
 /// Returns the object without the last-applied annotation, but with an annotations map even if
 /// empty. Models GetModifiedConfiguration with `annotate` false.
-pub fn bare(object: &Value) -> Value {
+pub fn without_annotation(object: &Value) -> Value {
     let mut object = object.clone();
     let annotations = object.entry_path(&["metadata", "annotations"]);
     if annotations.as_map().is_none() {
@@ -32,7 +32,7 @@ pub fn bare(object: &Value) -> Value {
 /// Returns the object with its own JSON in the last-applied annotation. Models
 /// GetModifiedConfiguration.
 pub fn annotated(object: &Value) -> Value {
-    let mut object = bare(object);
+    let mut object = without_annotation(object);
     let text = object.to_json() + "\n";
     *object.entry_path(&["metadata", "annotations", LAST_APPLIED]) = text.into();
     object
@@ -43,13 +43,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_applied_has_annotations_even_if_its_file_has_none() {
+    fn last_applied_always_has_an_annotations_map() {
         let object = Value::map([("metadata", Value::map([("name", "a".into())]))]);
-        let noted = r#"{"metadata":{"annotations":{},"name":"a"}}"#;
-        assert_eq!(bare(&object).to_json(), noted);
+        let expected = r#"{"metadata":{"annotations":{},"name":"a"}}"#;
+        assert_eq!(without_annotation(&object).to_json(), expected);
         let annotated = annotated(&object);
-        let note = annotated.at_path(&["metadata", "annotations", LAST_APPLIED]);
-        assert_eq!(note.text(), format!("{noted}\n"));
-        assert_eq!(bare(&annotated).to_json(), noted);
+        let annotation = annotated.at_path(&["metadata", "annotations", LAST_APPLIED]);
+        assert_eq!(annotation.text(), format!("{expected}\n"));
+        assert_eq!(without_annotation(&annotated).to_json(), expected);
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A command line is parsed with its command's flag tables ([`command`], [`flags`]), becomes a
 //! [`task`], and runs as a [`process`] that sends requests over the network and waits for the
-//! responses ([`script`]). Each verb has its own module. Models kubectl/pkg/cmd and cli-runtime,
+//! responses ([`step`]). Each verb has its own module. Models kubectl/pkg/cmd and cli-runtime,
 //! v1.36.
 //!
 //! Invariant: kubectl learns about the cluster only through the API server.
@@ -56,7 +56,6 @@ pub mod process;
 pub mod proxy;
 pub mod raw;
 mod rediscover;
-pub mod refused;
 pub mod replace;
 pub mod resources;
 pub mod revisions;
@@ -64,17 +63,18 @@ pub mod rollout;
 pub mod rules;
 pub mod run;
 pub mod scale;
-pub mod script;
 pub mod set;
+pub mod step;
 mod subjects;
 pub mod taint;
 pub mod task;
+mod tls;
 pub mod top;
-mod trust;
-mod typing;
+mod tty;
+pub mod unsupported;
 pub mod until;
 pub mod url;
 pub mod version;
 pub mod wait;
 pub mod walk;
-pub mod watching;
+pub mod watch;

@@ -3,10 +3,10 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::options;
 use super::resources;
-use super::script::{Ctx, Env, Flow, Heard, Next};
+use super::step::{CommandEnv, Ctx, Flow, InboundEvent, Next};
 use super::task::Task;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
@@ -31,11 +31,11 @@ pub const LOGS: Command = Command {
             Flag::int("limit-bytes", "0", "The maximum number of bytes to print."),
             Flag::int("max-log-requests", "5", "The maximum number of logs to follow at once."),
             Flag::text("pod-running-timeout", "How long to wait for a pod.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("20s"),
             Flag::switch("prefix", "Prefix each line with its pod and container."),
             Flag::switch("previous", "Show the previous container's logs.").short('p'),
-            Flag::text("since", "The maximum age of lines.").kind(Kind::Duration).default("0s"),
+            Flag::text("since", "The maximum age of lines.").kind(FlagKind::Duration).default("0s"),
             Flag::text("since-time", "Only lines after this RFC 3339 time."),
             Flag::int("tail", "-1", "The number of most recent lines to show."),
             Flag::switch("timestamps", "Begin each line with its time."),
@@ -49,15 +49,15 @@ pub const LOGS: Command = Command {
 #[derive(Clone, Debug)]
 pub struct Logs {
     /// The target: `Ok` for a named object, `Err` for a pod label selector.
-    of: Result<(Resource, Key), Selector>,
+    target: Result<(Resource, Key), Selector>,
     options: LogOptions,
     all_containers: bool,
     all_pods: bool,
     prefix: bool,
-    ignores_errors: bool,
+    ignore_errors: bool,
     requests_max: i64,
     /// The containers to read; `None` before the first step.
-    sources: Option<Vec<Source>>,
+    sources: Option<Vec<LogSource>>,
     /// The number of log streams opened so far; `ended` counts those that have finished.
     opened: usize,
     ended: usize,
@@ -65,12 +65,12 @@ pub struct Logs {
 
 /// A container whose log is printed.
 #[derive(Clone, Debug)]
-struct Source {
+struct LogSource {
     pod: Key,
     container: String,
 }
 
-fn logs(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn logs(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     const USAGE: &str = "expected 'logs [-f] [-p] (POD | TYPE/NAME) [-c CONTAINER]'.\nPOD or \
                          TYPE/NAME is a required argument for the logs command";
     let flags = &invocation.flags;
@@ -84,19 +84,19 @@ fn logs(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         [name, container] => (name.as_str(), container.as_str()),
         _ => return Err(invocation.usage(USAGE)),
     };
-    let of = match name {
+    let selection = match name {
         "" => Err(Selector::parse(selector).map_err(|error| Error::plain(error.to_string()))?),
         name => Ok(target(name, env)?),
     };
     let options = options_of(invocation, container)?;
     let all_pods = flags.is_on("all-pods");
     Ok(Task::from(Logs {
-        of,
+        target: selection,
         options,
         all_containers: flags.is_on("all-containers"),
         all_pods,
         prefix: flags.is_on("prefix") || all_pods,
-        ignores_errors: flags.is_on("ignore-errors"),
+        ignore_errors: flags.is_on("ignore-errors"),
         requests_max: flags.int("max-log-requests"),
         sources: None,
         opened: 0,
@@ -107,44 +107,46 @@ fn logs(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 /// Builds the log options from the flags. Models ToLogOptions and Validate.
 fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Error> {
     /// The default `--tail` when a selector is used.
-    const SELECTED: i64 = 10;
+    const SELECTOR_TAIL: i64 = 10;
     let flags = &invocation.flags;
     let since = flags.duration("since");
     let tail = flags.int("tail");
     let tail_lines = match tail {
-        -1 if !flags.text("selector").is_empty() && !flags.is_given("tail") => Some(SELECTED),
+        -1 if !flags.text("selector").is_empty() && !flags.is_given("tail") => Some(SELECTOR_TAIL),
         -1 => None,
         tail => Some(tail),
     };
-    let moment = flags.text("since-time");
-    let since_time = match moment {
+    let since_text = flags.text("since-time");
+    let since_time = match since_text {
         "" => None,
-        moment => Some(parse_rfc3339(moment).map(|micros| Timestamp(micros.div_euclid(1_000_000))))
-            .map(|time| {
-                let (layout, shown) = (quote("2006-01-02T15:04:05Z07:00"), quote(moment));
-                let text = format!("parsing time {shown} as {layout}: cannot parse it");
-                time.ok_or_else(|| Error::plain(text))
-            })
-            .transpose()?,
+        since_text => {
+            Some(parse_rfc3339(since_text).map(|micros| Timestamp(micros.div_euclid(1_000_000))))
+                .map(|time| {
+                    let (layout, quoted) = (quote("2006-01-02T15:04:05Z07:00"), quote(since_text));
+                    let text = format!("parsing time {quoted} as {layout}: cannot parse it");
+                    time.ok_or_else(|| Error::plain(text))
+                })
+                .transpose()?
+        }
     };
-    let refuse = |text: String| Err(Error::plain(text));
-    if !moment.is_empty() && !since.is_zero() {
-        return refuse("at most one of `sinceTime` or `sinceSeconds` may be specified".to_owned());
+    let fail = |text: String| Err(Error::plain(text));
+    if !since_text.is_empty() && !since.is_zero() {
+        return fail("at most one of `sinceTime` or `sinceSeconds` may be specified".to_owned());
     }
     if flags.is_on("all-containers") && !container.is_empty() {
-        return refuse(format!(
+        return fail(format!(
             "--all-containers=true should not be specified with container name {container}"
         ));
     }
     if flags.is_given("container") && invocation.args.len() == 2 {
-        return refuse("only one of -c or an inline [CONTAINER] arg is allowed".to_owned());
+        return fail("only one of -c or an inline [CONTAINER] arg is allowed".to_owned());
     }
     let limit = flags.int("limit-bytes");
     if limit < 0 {
-        return refuse("--limit-bytes must be greater than 0".to_owned());
+        return fail("--limit-bytes must be greater than 0".to_owned());
     }
     if tail_lines.is_some_and(|tail| tail < -1) {
-        return refuse("--tail must be greater than or equal to -1".to_owned());
+        return fail("--tail must be greater than or equal to -1".to_owned());
     }
     // `--since` is rounded to the nearest second.
     let secs = (since + Duration::from_millis(500)).as_secs() as i64;
@@ -161,7 +163,7 @@ fn options_of(invocation: &Invocation, container: &str) -> Result<LogOptions, Er
 }
 
 /// Resolves `TYPE/NAME`; a name without a type is a pod.
-pub fn target(name: &str, env: &Env) -> Result<(Resource, Key), Error> {
+pub fn target(name: &str, env: &CommandEnv) -> Result<(Resource, Key), Error> {
     let (resource, name) = match name.split_once('/') {
         Some((kind, name)) => (resources::resource(kind)?, name),
         None => (Resource::PODS, name),
@@ -190,12 +192,12 @@ impl Logs {
             let options =
                 LogOptions { container: source.container.as_str().into(), ..self.options.clone() };
             match ctx.connect(&source.pod, Connect::Log(options))? {
-                Ok(answer) => {
-                    self.print(ctx, self.opened, &answer.body);
-                    self.ended += usize::from(!answer.streams);
+                Ok(response) => {
+                    self.print(ctx, self.opened, &response.body);
+                    self.ended += usize::from(!response.streams);
                 }
-                Err(error) if self.ignores_errors && self.options.follow => {
-                    ctx.say(error.report().trim_end().to_owned());
+                Err(error) if self.ignore_errors && self.options.follow => {
+                    ctx.println(error.report().trim_end().to_owned());
                     self.ended += 1;
                 }
                 Err(error) => return Err(error.into()),
@@ -207,34 +209,35 @@ impl Logs {
             return Ok(Next::Exit(0));
         }
         match ctx.events(None)? {
-            Heard::Text(number, text) => self.print(ctx, number as usize, &text),
-            Heard::Ended => self.ended += 1,
-            Heard::Closed => return Err(Error::plain("unexpected EOF").into()),
-            Heard::Events(_) | Heard::Nothing => {}
+            InboundEvent::Text(number, text) => self.print(ctx, number as usize, &text),
+            InboundEvent::StreamEnded => self.ended += 1,
+            InboundEvent::Closed => return Err(Error::plain("unexpected EOF").into()),
+            InboundEvent::Events(_) | InboundEvent::TimedOut => {}
         }
         Ok(Next::Again)
     }
 
     fn print(&self, ctx: &mut Ctx<'_>, number: usize, text: &str) {
         let source = self.sources.iter().flatten().nth(number).filter(|_| self.prefix);
-        let Some(Source { pod, container }) = source else { return ctx.print(text) };
+        let Some(LogSource { pod, container }) = source else { return ctx.print(text) };
         for line in text.split_inclusive('\n') {
             ctx.print(format!("[pod/{}/{container}] {line}", pod.name()));
         }
     }
 
     /// Resolves the target to containers. Models logsForObjectWithClient.
-    fn find(&self, ctx: &mut Ctx<'_>) -> Flow<Vec<Source>> {
-        let pods = match &self.of {
+    fn find(&self, ctx: &mut Ctx<'_>) -> Flow<Vec<LogSource>> {
+        let pods = match &self.target {
             Ok((resource, key)) => {
-                let object = ctx.get(*resource, key)?.map_err(|error| missing(error, key))?;
+                let object =
+                    ctx.get(*resource, key)?.map_err(|error| not_found_error(error, key))?;
                 let mut pods = match *resource {
                     Resource::PODS => vec![object],
                     _ => pods(ctx, &object)?,
                 };
                 if pods.len() > 1 && !self.all_pods {
                     let (count, first) = (pods.len(), pods[0].name());
-                    ctx.complain(format!("Found {count} pods, using pod/{first}"));
+                    ctx.eprintln(format!("Found {count} pods, using pod/{first}"));
                     pods.truncate(1);
                 }
                 pods
@@ -246,7 +249,7 @@ impl Logs {
                 let (pods, _) = ctx.list(Selection { namespace, labels, ..everything })??;
                 if pods.iter().next().is_none() {
                     let namespace = &ctx.env().globals.namespace;
-                    ctx.complain(format!("No resources found in {namespace} namespace."));
+                    ctx.eprintln(format!("No resources found in {namespace} namespace."));
                 }
                 pods.iter().cloned().collect()
             }
@@ -259,13 +262,14 @@ impl Logs {
                     let all = value.at_path(&["spec", field]).items().iter();
                     let names = all.map(|container| container.at("name").text().to_owned());
                     let pod = pod.key();
-                    sources.extend(names.map(|container| Source { pod: pod.clone(), container }));
+                    sources
+                        .extend(names.map(|container| LogSource { pod: pod.clone(), container }));
                 }
                 continue;
             }
-            let silent = self.all_pods;
-            let name = chosen(ctx, &value, pod.name(), &self.options.container, silent)?;
-            sources.push(Source { pod: pod.key(), container: name });
+            let quiet = self.all_pods;
+            let name = select_container(ctx, &value, pod.name(), &self.options.container, quiet)?;
+            sources.push(LogSource { pod: pod.key(), container: name });
         }
         Ok(sources)
     }
@@ -281,12 +285,12 @@ pub fn pod(ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Object> {
 }
 
 /// Rewrites a NotFound error the way `kubectl logs` prints it.
-fn missing(error: Error, key: &Key) -> Error {
+fn not_found_error(error: Error, key: &Key) -> Error {
     if !error.is_not_found() {
         return error;
     }
-    let (what, namespace) = (error.message(), quote(key.namespace()));
-    Error::plain(format!("error from server (NotFound): {what} in namespace {namespace}"))
+    let (message, namespace) = (error.message(), quote(key.namespace()));
+    Error::plain(format!("error from server (NotFound): {message} in namespace {namespace}"))
 }
 
 /// Lists the pods that an object selects, the best candidate for logs first. Models GetFirstPod and
@@ -334,58 +338,64 @@ fn pods(ctx: &mut Ctx<'_>, object: &Object) -> Flow<Vec<Object>> {
 
 /// Returns the requested container's name; by default the one in the default-container annotation,
 /// or else the first.
-fn chosen(
+fn select_container(
     ctx: &mut Ctx<'_>,
     pod: &Value,
     pod_name: &str,
-    asked: &str,
-    silent: bool,
+    requested: &str,
+    quiet: bool,
 ) -> Result<String, Error> {
     const DEFAULT: &str = "kubectl.kubernetes.io/default-container";
-    let names = |field: &str, mark: &str| -> Vec<(String, String)> {
+    let names = |field: &str, suffix: &str| -> Vec<(String, String)> {
         let all = pod.at_path(&["spec", field]).items().iter();
         let one = |container: &Value| {
             let name = container.at("name").text();
-            (name.to_owned(), format!("{name}{mark}"))
+            (name.to_owned(), format!("{name}{suffix}"))
         };
         all.map(one).collect()
     };
     let mut all = names("containers", "");
     all.extend(names("initContainers", " (init)"));
     all.extend(names("ephemeralContainers", " (ephem)"));
-    let shown: Vec<&str> = all.iter().map(|(_, shown)| shown.as_str()).collect();
-    let shown = shown.join(", ");
-    let noted = pod.at_path(&["metadata", "annotations", DEFAULT]).text();
-    let is_known = |name: &str| all.iter().any(|(known, _)| known == name);
-    if asked.is_empty() && !noted.is_empty() {
-        if is_known(noted) {
-            return Ok(noted.to_owned());
+    let labels: Vec<&str> = all.iter().map(|(_, labels)| labels.as_str()).collect();
+    let labels = labels.join(", ");
+    let annotated = pod.at_path(&["metadata", "annotations", DEFAULT]).text();
+    let exists = |name: &str| all.iter().any(|(candidate, _)| candidate == name);
+    if requested.is_empty() && !annotated.is_empty() {
+        if exists(annotated) {
+            return Ok(annotated.to_owned());
         }
-        let what = quote(noted);
-        ctx.complain(format!("Default container name {what} not found in pod {pod_name}"));
+        let quoted = quote(annotated);
+        ctx.eprintln(format!("Default container name {quoted} not found in pod {pod_name}"));
     }
-    if asked.is_empty() {
+    if requested.is_empty() {
         let first = all.first().map_or("", |(name, _)| name);
-        if all.len() > 1 && !silent {
+        if all.len() > 1 && !quiet {
             let first = quote(first);
-            ctx.complain(format!("Defaulted container {first} out of: {shown}"));
+            ctx.eprintln(format!("Defaulted container {first} out of: {labels}"));
         }
         return Ok(first.to_owned());
     }
-    if !is_known(asked) {
-        let text = format!("container {asked} is not valid for pod {pod_name} out of: {shown}");
+    if !exists(requested) {
+        let text =
+            format!("container {requested} is not valid for pod {pod_name} out of: {labels}");
         return Err(Error::plain(text));
     }
-    Ok(asked.to_owned())
+    Ok(requested.to_owned())
 }
 
 /// Returns the container to exec into; fails if the pod has completed.
-pub fn container(ctx: &mut Ctx<'_>, pod: &Value, key: &Key, asked: &str) -> Result<String, Error> {
+pub fn container(
+    ctx: &mut Ctx<'_>,
+    pod: &Value,
+    key: &Key,
+    requested: &str,
+) -> Result<String, Error> {
     let phase = pod.at_path(&["status", "phase"]).text();
     if matches!(phase, "Succeeded" | "Failed") {
         return Err(Error::plain(format!(
             "cannot exec into a container in a completed pod; current phase is {phase}"
         )));
     }
-    chosen(ctx, pod, key.name(), asked, false)
+    select_container(ctx, pod, key.name(), requested, false)
 }

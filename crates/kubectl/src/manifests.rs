@@ -6,12 +6,12 @@
 use super::error::Error;
 use super::flags::Flags;
 use super::kustomize;
-use super::script::Env;
+use super::step::CommandEnv;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{FieldValidation, Payload};
 use orrery_api::{Codec, Key, Resource, Str, StrMap, Value, decode, quote};
 use orrery_manifest as manifest;
-use orrery_programs::shell::matching;
+use orrery_programs::shell::expand_glob;
 
 /// An object read from a file.
 #[derive(Clone, PartialEq, Debug)]
@@ -27,7 +27,7 @@ pub struct Manifest {
 
 /// Options for [`read`].
 #[derive(Clone, Copy, Debug)]
-pub struct Reading<'a> {
+pub struct ReadOptions<'a> {
     /// The field validation mode; `None` skips validation.
     pub validation: Option<FieldValidation>,
     /// If true, namespaces are neither defaulted nor checked.
@@ -38,7 +38,7 @@ pub struct Reading<'a> {
 
 /// Builds the body of a create request, dropping any `resourceVersion`. Models Helper.Create of
 /// cli-runtime/pkg/resource/helper.go.
-pub fn unborn(mut object: Value) -> Payload {
+pub fn create_body(mut object: Value) -> Payload {
     if !object.at_path(&["metadata", "resourceVersion"]).is_null() {
         object.entry("metadata").make_map().remove("resourceVersion");
     }
@@ -46,44 +46,44 @@ pub fn unborn(mut object: Value) -> Payload {
 }
 
 /// Maximum nesting depth of lists.
-const NESTED_MAX: usize = 8;
+const MAX_LIST_DEPTH: usize = 8;
 const EXTENSIONS: [&str; 3] = [".json", ".yaml", ".yml"];
 
 /// Reads the objects of `-f` or `-k` in order, with a result per object. Also returns whether the
 /// input implies a single item. Fails only if the files themselves cannot be loaded.
 pub fn read(
     flags: &Flags,
-    env: &Env,
-    reading: Reading<'_>,
+    env: &CommandEnv,
+    read_options: ReadOptions<'_>,
 ) -> Result<(Vec<Result<Manifest, Error>>, bool), Error> {
-    let folder = flags.text("kustomize");
-    if !folder.is_empty() {
-        return read_kustomization(folder, flags, env, reading);
+    let dir = flags.text("kustomize");
+    if !dir.is_empty() {
+        return read_kustomization(dir, flags, env, read_options);
     }
     let (mut sources, mut errors) = (Vec::new(), Vec::new());
     for name in flags.list("filename") {
-        match find(name, env, flags.is_on("recursive")) {
+        match expand_path(name, env, flags.is_on("recursive")) {
             Ok(found) => sources.extend(found),
             Err(error) => errors.push(error),
         }
     }
-    if let Some(error) = Error::all(errors) {
+    if let Some(error) = Error::aggregate(errors) {
         return Err(error);
     }
     let single = sources.len() == 1 && sources.iter().all(|(name, _)| name != "STDIN");
     let mut objects = Vec::new();
     for (source, text) in &sources {
-        read_text(source, text, env, reading, &mut objects);
+        read_text(source, text, env, read_options, &mut objects);
     }
     Ok((objects, single))
 }
 
 /// Builds the kustomization in `dir` and reads its objects.
 fn read_kustomization(
-    folder: &str,
+    dir: &str,
     flags: &Flags,
-    env: &Env,
-    reading: Reading<'_>,
+    env: &CommandEnv,
+    read_options: ReadOptions<'_>,
 ) -> Result<(Vec<Result<Manifest, Error>>, bool), Error> {
     if !flags.list("filename").is_empty() {
         return Err(Error::plain("only one of -f or -k can be specified"));
@@ -91,15 +91,15 @@ fn read_kustomization(
     if flags.is_on("recursive") {
         return Err(Error::plain("the -k flag can't be used with -f or -R"));
     }
-    let text = kustomize::build(env, folder, false)?;
+    let text = kustomize::build(env, dir, false)?;
     let mut objects = Vec::new();
-    read_text(folder, &text, env, reading, &mut objects);
+    read_text(dir, &text, env, read_options, &mut objects);
     Ok((objects, true))
 }
 
 /// Expands a file, directory or glob pattern into file names and contents. Models
 /// ExpandPathsToFileVisitors.
-fn find(name: &str, env: &Env, is_recursive: bool) -> Result<Vec<(Str, Str)>, Error> {
+fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(Str, Str)>, Error> {
     if name == "-" {
         let text = env.stdin.clone().unwrap_or_default();
         return Ok(vec![(Str::new_static("STDIN"), text)]);
@@ -110,7 +110,7 @@ fn find(name: &str, env: &Env, is_recursive: bool) -> Result<Vec<(Str, Str)>, Er
     }
     let names = match env.files.has(name) {
         true => vec![name.to_owned()],
-        false => matching(&env.files, &env.files.here, name),
+        false => expand_glob(&env.files, &env.files.cwd, name),
     };
     if names.is_empty() {
         return Err(Error::plain(format!("the path {} does not exist", quote(name))));
@@ -123,11 +123,12 @@ fn find(name: &str, env: &Env, is_recursive: bool) -> Result<Vec<(Str, Str)>, Er
         }
         let start = name.strip_prefix("./").unwrap_or(&name).trim_end_matches('/');
         let start = if matches!(start, "" | ".") { String::new() } else { format!("{start}/") };
-        let is_meant = |path: &str| {
+        let is_manifest = |path: &str| {
             (is_recursive || !path.contains('/'))
-                && EXTENSIONS.iter().any(|ending| path.ends_with(ending))
+                && EXTENSIONS.iter().any(|extension| path.ends_with(extension))
         };
-        let files = env.files.below(&name).into_iter().filter(|(path, _)| is_meant(path));
+        let files =
+            env.files.read_recursive(&name).into_iter().filter(|(path, _)| is_manifest(path));
         let before = found.len();
         found.extend(files.map(|(path, text)| (format!("{start}{path}").into(), text)));
         if found.len() == before {
@@ -142,18 +143,18 @@ fn find(name: &str, env: &Env, is_recursive: bool) -> Result<Vec<(Str, Str)>, Er
 fn read_text(
     source: &str,
     text: &str,
-    env: &Env,
-    reading: Reading<'_>,
+    env: &CommandEnv,
+    read_options: ReadOptions<'_>,
     objects: &mut Vec<Result<Manifest, Error>>,
 ) {
     let (documents, error) = manifest::read(text);
     for document in documents {
         let before = objects.len();
-        object(&document.value, (source, env), reading, 0, objects);
+        read_object(&document.value, (source, env), read_options, 0, objects);
         for object in &mut objects[before..] {
-            if !reading.is_local
+            if !read_options.is_local
                 && let Ok(manifest) = object
-                && let Err(error) = manifest.place(env)
+                && let Err(error) = manifest.resolve_namespace(env)
             {
                 *object = Err(error);
             }
@@ -166,41 +167,41 @@ fn read_text(
 }
 
 /// Reads one object, or the items of a list.
-fn object(
+fn read_object(
     value: &Value,
-    (source, env): (&str, &Env),
-    reading: Reading<'_>,
-    nested: usize,
+    (source, env): (&str, &CommandEnv),
+    read_options: ReadOptions<'_>,
+    depth: usize,
     objects: &mut Vec<Result<Manifest, Error>>,
 ) {
-    if let Err(error) = check(value, source, reading.validation) {
+    if let Err(error) = validate(value, source, read_options.validation) {
         return objects.push(Err(error));
     }
     let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
-    if matches!(value.at("items"), Value::List(_)) && nested < NESTED_MAX {
+    if matches!(value.at("items"), Value::List(_)) && depth < MAX_LIST_DEPTH {
         for item in value.at("items").items() {
-            let item = item_of(item, api_version, kind);
-            object(&item, (source, env), reading, nested + 1, objects);
+            let item = typed_item(item, api_version, kind);
+            read_object(&item, (source, env), read_options, depth + 1, objects);
         }
         return;
     }
     let meta = value.at("metadata");
     let (name, namespace) = (meta.at("name").text(), meta.at("namespace").text());
     let Some(resource) = resource_of(api_version, kind, env) else {
-        if nested > 0 {
+        if depth > 0 {
             let (kind, version) = (quote(kind), quote(api_version));
-            return objects.push(Err(env.unknown(Error::plain(format!(
+            return objects.push(Err(env.needs_discovery(Error::plain(format!(
                 "unable to recognize no matches for kind {kind} in version {version}"
             )))));
         }
         let [name, namespace, source, kind, version] =
             [name, namespace, source, kind, api_version].map(quote);
-        return objects.push(Err(env.unknown(Error::plain(format!(
+        return objects.push(Err(env.needs_discovery(Error::plain(format!(
             "resource mapping not found for name: {name} namespace: {namespace} from {source}: no \
              matches for kind {kind} in version {version}\nensure CRDs are installed first"
         )))));
     };
-    if reading.selector.matches(&StrMap::load(meta.at("labels"))) {
+    if read_options.selector.matches(&StrMap::load(meta.at("labels"))) {
         let (key, value) = (Key::new(namespace, name), value.clone());
         objects.push(Ok(Manifest { resource, key, value, source: source.into() }));
     }
@@ -208,7 +209,7 @@ fn object(
 
 /// Fills in a list item's missing `kind` and `apiVersion` from a typed list such as `PodList`.
 /// Models UnstructuredList decoding, apis/meta/v1/unstructured/helpers.go decodeToList.
-fn item_of(item: &Value, api_version: &str, list: &str) -> Value {
+fn typed_item(item: &Value, api_version: &str, list: &str) -> Value {
     let mut item = item.clone();
     if let Some(kind) = list.strip_suffix("List").filter(|kind| !kind.is_empty())
         && item.at("kind").text().is_empty()
@@ -221,19 +222,20 @@ fn item_of(item: &Value, api_version: &str, list: &str) -> Value {
 }
 
 /// Maps a kind to its resource. Built-in kinds also match in lowercase.
-fn resource_of(api_version: &str, kind: &str, env: &Env) -> Option<Resource> {
+fn resource_of(api_version: &str, kind: &str, env: &CommandEnv) -> Option<Resource> {
     let exact = Resource::of_kind(api_version, kind);
-    let is_it = |r: &Resource| r.info().kind == kind && r.api_version() == api_version;
-    let exact = exact.or_else(|| env.custom().map(|served| served.resource).find(is_it));
+    let is_match = |r: &Resource| r.info().kind == kind && r.api_version() == api_version;
+    let exact =
+        exact.or_else(|| env.custom_resources().map(|served| served.resource).find(is_match));
     exact.or_else(|| {
-        let is_small = |resource: &Resource| resource.info().kind.to_lowercase() == kind;
-        Resource::all().find(|r| is_small(r) && r.api_version() == api_version)
+        let is_lowercase_match = |resource: &Resource| resource.info().kind.to_lowercase() == kind;
+        Resource::all().find(|r| is_lowercase_match(r) && r.api_version() == api_version)
     })
 }
 
 /// Checks that a value decodes as an object. Models ParamVerifyingSchema and the decoder that
 /// follows it.
-fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Result<(), Error> {
+fn validate(value: &Value, source: &str, validation: Option<FieldValidation>) -> Result<(), Error> {
     let source = quote(source);
     if validation.is_some_and(|validation| validation != FieldValidation::Ignore) {
         let mut missing = Vec::new();
@@ -249,12 +251,12 @@ fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Re
             missing.push("invalid object to validate".into());
         }
         if !missing.is_empty() {
-            let what = match &missing[..] {
+            let details = match &missing[..] {
                 [one] => one.clone(),
                 many => format!("[{}]", many.join(", ")),
             };
             return Err(Error::plain(format!(
-                "error validating {source}: error validating data: {what}; if you choose to \
+                "error validating {source}: error validating data: {details}; if you choose to \
                  ignore these errors, turn validation off with --validate=false"
             )));
         }
@@ -280,9 +282,9 @@ fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Re
     }
     // The client decodes only the metadata, which is the same for every kind.
     let metadata = Value::map([("metadata", value.at("metadata").clone())]);
-    match decode::examine(Resource::CONFIGMAPS.ty(), &metadata).mistake() {
-        Some(mistake) => {
-            let text = format!("unable to decode {source}: {}", mistake.text);
+    match decode::examine(Resource::CONFIGMAPS.ty(), &metadata).error() {
+        Some(error) => {
+            let text = format!("unable to decode {source}: {}", error.text);
             Err(Error::plain(text))
         }
         None => Ok(()),
@@ -292,24 +294,24 @@ fn check(value: &Value, source: &str, validation: Option<FieldValidation>) -> Re
 impl Manifest {
     /// Defaults, checks or clears the object's namespace. Models SetNamespace, RequireNamespace and
     /// FilterNamespace.
-    fn place(&mut self, env: &Env) -> Result<(), Error> {
+    fn resolve_namespace(&mut self, env: &CommandEnv) -> Result<(), Error> {
         let globals = &env.globals;
-        let own = self.key.namespace();
+        let object_namespace = self.key.namespace();
         if !self.resource.info().namespaced {
-            if !own.is_empty() {
+            if !object_namespace.is_empty() {
                 self.value.entry("metadata").make_map().remove("namespace");
             }
             self.key = Key::new("", self.key.name());
             return Ok(());
         }
-        if own.is_empty() {
+        if object_namespace.is_empty() {
             *self.value.entry_path(&["metadata", "namespace"]) = globals.namespace.clone().into();
             self.key = Key::new(&globals.namespace, self.key.name());
-        } else if globals.namespace_given && own != globals.namespace {
+        } else if globals.namespace_given && object_namespace != globals.namespace {
             return Err(Error::plain(format!(
                 "the namespace from the provided object {} does not match the namespace {}. You \
-                 must pass '--namespace={own}' to perform this operation.",
-                quote(own),
+                 must pass '--namespace={object_namespace}' to perform this operation.",
+                quote(object_namespace),
                 quote(&globals.namespace),
             )));
         }

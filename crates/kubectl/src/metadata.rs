@@ -2,15 +2,15 @@
 //!
 //! Models kubectl/pkg/cmd/label/label.go and kubectl/pkg/cmd/annotate/annotate.go.
 
-use super::change::{Change, Edit, Edited};
+use super::change::{Change, Edit, EditResult};
 use super::command::Invocation;
 use super::error::Error;
 use super::flags::Flags;
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::pairs::{self, Pairs};
-use super::resources::{self, Finding, Targets};
-use super::script::Env;
+use super::resources::{self, FindOptions, Targets};
+use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Fields, Str, Value, patch};
@@ -37,13 +37,13 @@ pub struct MetadataEdit {
 }
 
 /// Validates the command line and starts editing the selected objects.
-pub fn start(verb: &Verb, invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+pub fn start(verb: &Verb, invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let Verb { noun, sample_file, .. } = verb;
     let flags = &invocation.flags;
     let (args, pairs) = pairs::split(&invocation.args, noun)?;
     let list = flags.is_on("list");
     check_selection(flags)?;
-    if args.is_empty() && !options::are_described(flags) {
+    if args.is_empty() && !options::has_file_input(flags) {
         let text = "one or more resources must be specified as <resource> <name> or \
                     <resource>/<name>";
         return Err(Error::plain(text));
@@ -60,9 +60,9 @@ pub fn start(verb: &Verb, invocation: &Invocation, env: &Env) -> Result<Task, Er
              when --local=true is set"
         )));
     }
-    let cause = invocation.cause();
+    let cause = invocation.change_cause();
     let invocation = Invocation { args, ..invocation.clone() };
-    let finding = Finding { all: flags.is_on("all"), is_local, ..Finding::default() };
+    let finding = FindOptions { all: flags.is_on("all"), is_local, ..FindOptions::default() };
     let targets = resources::find(&invocation, env, finding)?;
     let version = resource_version(flags, &targets)?;
     let edit = MetadataEdit { pairs, overwrite: flags.is_on("overwrite"), list, version };
@@ -79,12 +79,12 @@ impl MetadataEdit {
         object: &Value,
         change: Fields,
         verb: &str,
-    ) -> Edited {
+    ) -> EditResult {
         if self.list {
             let after = patch::apply_merge(object.at("metadata").at(field), &change.into());
             let all = after.as_map().into_iter().flat_map(Fields::iter);
             let lines = all.map(|(key, value)| format!("{key}={}", value.text())).collect();
-            return Edited { lines, listed: Some(field), ..Edited::default() };
+            return EditResult { lines, listed: Some(field), ..EditResult::default() };
         }
         let mut metadata = Fields::new();
         if !change.is_empty() {
@@ -95,7 +95,7 @@ impl MetadataEdit {
         }
         let patch = (!metadata.is_empty())
             .then(|| Patch::Merge(Value::map([("metadata", metadata.into())])));
-        Edited { patch, verb: verb.to_owned(), ..Edited::default() }
+        EditResult { patch, verb: verb.to_owned(), ..EditResult::default() }
     }
 }
 

@@ -3,14 +3,14 @@
 //! Models kubectl/pkg/cmd/util/helpers.go and cli-runtime/pkg/resource FilenameOptions.
 
 use super::error::Error;
-use super::flags::{Flag, Flags, Kind};
-use super::script::How;
+use super::flags::{Flag, FlagKind, Flags};
+use super::step::RequestOptions;
 use orrery_api::quote;
 use orrery_api::rpc::{FieldValidation, Part};
 
 /// `-f`, `-k` and `-R`.
 pub const FILES: &[Flag] = &[
-    Flag::text("filename", "Manifest files or directories.").short('f').kind(Kind::List),
+    Flag::text("filename", "Manifest files or directories.").short('f').kind(FlagKind::List),
     Flag::text("kustomize", "A kustomization directory.").short('k'),
     Flag::switch("recursive", "Read directories recursively.").short('R'),
 ];
@@ -19,7 +19,7 @@ pub const FILES: &[Flag] = &[
 pub const FILES_RECURSIVE: &[Flag] = &[FILES[0], Flag { default: "true", ..FILES[2] }];
 
 /// Returns whether `-f` or `-k` was given. Models IsFilenameSliceEmpty, negated.
-pub fn are_described(flags: &Flags) -> bool {
+pub fn has_file_input(flags: &Flags) -> bool {
     flags.is_given("filename") || flags.is_given("kustomize")
 }
 
@@ -34,7 +34,7 @@ pub const DRY_RUN: &[Flag] = &[Flag::text(
     "dry-run",
     "client: only show what would be sent. server: send it without persisting it.",
 )
-.kind(Kind::Optional("unchanged"))
+.kind(FlagKind::Optional("unchanged"))
 .default("none")];
 
 pub const VALIDATE: &[Flag] = &[Flag::text(
@@ -42,7 +42,7 @@ pub const VALIDATE: &[Flag] = &[Flag::text(
     "How to handle unknown fields: strict rejects them, warn drops them and warns, ignore \
      drops them.",
 )
-.kind(Kind::Optional("strict"))
+.kind(FlagKind::Optional("strict"))
 .default("strict")];
 
 /// Returns the `--field-manager` flag with a command's default manager name.
@@ -103,13 +103,13 @@ impl DryRun {
     }
 
     /// Returns request options with `dry_run` set for a server dry run.
-    pub fn how(self) -> How {
-        How { dry_run: self == Self::Server, ..How::default() }
+    pub fn request_options(self) -> RequestOptions {
+        RequestOptions { dry_run: self == Self::Server, ..RequestOptions::default() }
     }
 }
 
 /// Parses `--subresource`. The error is the unknown name.
-pub fn part(flags: &Flags) -> Result<Part, &str> {
+pub fn subresource(flags: &Flags) -> Result<Part, &str> {
     match flags.text("subresource") {
         "" => Ok(Part::Main),
         "status" => Ok(Part::Status),

@@ -5,9 +5,9 @@
 use super::error::Error;
 use super::flags::{Flag, Flags};
 use orrery_api::{Resource, Str, Value, quote};
-use orrery_cli_runtime::printers::custom_columns::Columns;
+use orrery_cli_runtime::printers::custom_columns::CustomColumnsPrinter;
 use orrery_cli_runtime::printers::go_template::GoTemplate;
-use orrery_cli_runtime::printers::jsonpath::Template;
+use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
 use orrery_cli_runtime::printers::kyaml;
 use orrery_cli_runtime::text::Text;
 use orrery_manifest as manifest;
@@ -22,7 +22,7 @@ pub const FLAGS: &[Flag] = &[
 ];
 
 /// Formats that read their template from a file, each paired with its inline equivalent.
-const OF_FILES: [(&str, &str); 4] = [
+const FILE_FORMATS: [(&str, &str); 4] = [
     ("jsonpath-file", "jsonpath"),
     ("go-template-file", "go-template"),
     ("templatefile", "go-template"),
@@ -31,41 +31,41 @@ const OF_FILES: [(&str, &str); 4] = [
 
 /// Converts a format that names a template file into the inline `format=template` form, or returns
 /// `None` for other formats. `read` returns the contents of a file.
-pub fn with_file(
+pub fn inline_template_file(
     format: &str,
     template: &str,
     read: impl Fn(&str) -> Option<Str>,
 ) -> Result<Option<String>, Error> {
     let (kind, file) = format.split_once('=').unwrap_or((format, template));
-    let Some((_, plain)) = OF_FILES.into_iter().find(|(name, _)| *name == kind) else {
+    let Some((_, inline_format)) = FILE_FORMATS.into_iter().find(|(name, _)| *name == kind) else {
         return Ok(None);
     };
     if file.is_empty() {
-        let text = match plain {
+        let text = match inline_format {
             "custom-columns" => "custom-columns format specified but no custom columns given",
             _ => "template format specified but no template given",
         };
         return Err(Error::plain(text));
     }
     let text = read(file).ok_or_else(|| {
-        let flag = if plain == "custom-columns" { "" } else { "--" };
+        let flag = if inline_format == "custom-columns" { "" } else { "--" };
         let text = format!("error reading {flag}template {file}");
         Error::plain(format!("{text}, open {file}: no such file or directory"))
     })?;
-    if plain != "custom-columns" {
-        return Ok(Some(format!("{plain}={text}")));
+    if inline_format != "custom-columns" {
+        return Ok(Some(format!("{inline_format}={text}")));
     }
     let mut lines = text.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-    let (headings, paths) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
-    if headings.len() != paths.len() || headings.is_empty() {
+    let (headers, paths) = (lines.next().unwrap_or_default(), lines.next().unwrap_or_default());
+    if headers.len() != paths.len() || headers.is_empty() {
         return Err(Error::plain(format!(
             "number of headers ({}) and field specifications ({}) don't match",
-            headings.len(),
+            headers.len(),
             paths.len()
         )));
     }
-    let columns = headings.iter().zip(paths).map(|(heading, path)| format!("{heading}:{path}"));
-    Ok(Some(format!("{plain}={}", columns.collect::<Vec<_>>().join(","))))
+    let columns = headers.iter().zip(paths).map(|(header, path)| format!("{header}:{path}"));
+    Ok(Some(format!("{inline_format}={}", columns.collect::<Vec<_>>().join(","))))
 }
 
 /// Field names in Go struct order. They are printed first, at any depth.
@@ -124,22 +124,22 @@ pub enum Format {
     Wide,
     /// `kind.group/name`.
     Name,
-    Yaml(Managed),
-    Json(Managed),
+    Yaml(ManagedFields),
+    Json(ManagedFields),
     /// KYAML, the flow-style subset of YAML.
-    Kyaml(Managed),
+    Kyaml(ManagedFields),
     /// JSONPath results as text.
-    JsonPath(Template),
+    JsonPath(JsonPathTemplate),
     /// JSONPath results as JSON.
-    JsonPathAsJson(Template),
+    JsonPathAsJson(JsonPathTemplate),
     /// A table with one JSONPath per column.
-    CustomColumns(Columns),
+    CustomColumns(CustomColumnsPrinter),
     GoTemplate(GoTemplate),
 }
 
 /// The visibility of `metadata.managedFields`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Managed {
+pub enum ManagedFields {
     Shown,
     Hidden,
 }
@@ -169,13 +169,15 @@ impl Format {
                 let text = "template format specified but no template given";
                 return Err(Error::plain(text));
             }
-            let refuse =
+            let parse_error =
                 |error| Error::plain(format!("error parsing jsonpath {argument}, {error}\n"));
-            Template::parse(argument).map(|template| template.strict(is_strict)).map_err(refuse)
+            JsonPathTemplate::parse(argument)
+                .map(|template| template.strict(is_strict))
+                .map_err(parse_error)
         };
         let managed = match flags.is_on("show-managed-fields") {
-            true => Managed::Shown,
-            false => Managed::Hidden,
+            true => ManagedFields::Shown,
+            false => ManagedFields::Hidden,
         };
         Ok(match format {
             "" => Self::Human,
@@ -187,7 +189,7 @@ impl Format {
             "jsonpath" => Self::JsonPath(template()?),
             "jsonpath-as-json" => Self::JsonPathAsJson(template()?),
             "custom-columns" => {
-                Self::CustomColumns(Columns::parse(argument).map_err(Error::plain)?)
+                Self::CustomColumns(CustomColumnsPrinter::parse(argument).map_err(Error::plain)?)
             }
             "go-template" | "template" => {
                 if argument.is_empty() {
@@ -221,26 +223,26 @@ impl Format {
     pub fn print_ordered(&self, value: &Value, order: &[&str]) -> Result<Text, Error> {
         match self {
             Self::Json(_) => {
-                let text = unmanaged(value).to_json_pretty_from(order) + "\n";
+                let text = without_managed_fields(value).to_json_pretty_from(order) + "\n";
                 Ok(text.into())
             }
-            Self::Kyaml(_) => Ok(kyaml::print(&unmanaged(value), order).into()),
+            Self::Kyaml(_) => Ok(kyaml::print(&without_managed_fields(value), order).into()),
             _ => self.print(std::slice::from_ref(value)),
         }
     }
 
     /// Formats `values`, with or without column headers.
-    pub fn print_with(&self, values: &[Value], headings: bool) -> Result<Text, Error> {
+    pub fn print_with(&self, values: &[Value], headers: bool) -> Result<Text, Error> {
         let mut text = String::new();
         for (at, value) in values.iter().enumerate() {
             let value = match self {
-                Self::Yaml(Managed::Hidden)
-                | Self::Json(Managed::Hidden)
-                | Self::Kyaml(Managed::Hidden) => unmanaged(value),
+                Self::Yaml(ManagedFields::Hidden)
+                | Self::Json(ManagedFields::Hidden)
+                | Self::Kyaml(ManagedFields::Hidden) => without_managed_fields(value),
                 _ => value.clone(),
             };
             match self {
-                Self::Human | Self::Wide | Self::Name => names(&value, &mut text),
+                Self::Human | Self::Wide | Self::Name => push_names(&value, &mut text),
                 Self::Yaml(_) => {
                     text.push_str(if at > 0 { "---\n" } else { "" });
                     text.push_str(&manifest::to_yaml(&value));
@@ -259,13 +261,13 @@ impl Format {
                 Self::GoTemplate(template) => {
                     let printed = template.print(&value).map_err(|failure| {
                         let error = Error::plain(failure.message);
-                        Error::Halfway(format!("{text}{}", failure.printed), Box::new(error))
+                        Error::WithOutput(format!("{text}{}", failure.printed), Box::new(error))
                     })?;
                     text.push_str(&printed);
                 }
                 Self::CustomColumns(columns) => {
                     let items = items(&value);
-                    let table = columns.table(&items, headings && at == 0).map_err(Error::plain)?;
+                    let table = columns.table(&items, headers && at == 0).map_err(Error::plain)?;
                     text.push_str(table.as_str());
                 }
             }
@@ -290,7 +292,7 @@ fn items(value: &Value) -> Vec<Value> {
     }
 }
 
-fn names(value: &Value, text: &mut String) {
+fn push_names(value: &Value, text: &mut String) {
     for item in items(value) {
         text.push_str(&name(&item));
         text.push('\n');
@@ -307,20 +309,20 @@ fn name(value: &Value) -> String {
 }
 
 /// Returns `kind.group/name` as a link to the object.
-pub fn named(resource: Resource, key: &orrery_api::Key) -> Text {
+pub fn name_link(resource: Resource, key: &orrery_api::Key) -> Text {
     let info = resource.info();
     let kind = info.with_group(info.singular);
     Text::link(format!("{kind}/{}", key.name()), resource, key.namespace())
 }
 
 /// Removes `managedFields` from an object, or from each item of a list.
-pub fn unmanaged(value: &Value) -> Value {
+pub fn without_managed_fields(value: &Value) -> Value {
     let mut value = value.clone();
     if let Some(meta) = value.make_map().get_mut("metadata") {
         meta.make_map().remove("managedFields");
     }
     if let Value::List(items) = value.at("items") {
-        let items = items.iter().map(unmanaged).collect();
+        let items = items.iter().map(without_managed_fields).collect();
         *value.entry("items") = items;
     }
     value

@@ -1,14 +1,14 @@
 //! `kubectl patch`: applies a JSON, merge or strategic merge patch. Models
 //! kubectl/pkg/cmd/patch/patch.go.
 
-use super::change::{Change, Edit, Edited};
+use super::change::{Change, Edit, EditResult};
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
 use super::options::{self, DryRun};
 use super::output::{self, Format};
-use super::resources::{self, Finding, Target};
-use super::script::Env;
+use super::resources::{self, FindOptions, Target};
+use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Reason, Status, Value, quote};
@@ -37,15 +37,15 @@ pub const COMMAND: Command = Command {
 };
 
 /// The prefix of manifest parse errors, which patch parse errors omit.
-const CONVERTING: &str = "error converting YAML to JSON: ";
+const YAML_ERROR_PREFIX: &str = "error converting YAML to JSON: ";
 
 /// The edit that `kubectl patch` makes to each object.
 #[derive(Clone, Debug)]
-pub struct PatchWith {
+pub struct PatchEdit {
     patch: Patch,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let (text, file) = (flags.text("patch"), flags.text("patch-file"));
     if text.is_empty() == file.is_empty() {
@@ -63,9 +63,9 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     };
     let is_local = options::is_local(flags)?;
     let kind = flags.text("type");
-    let value = match read(text, flags.text("patch")) {
+    let value = match parse_patch(text, flags.text("patch")) {
         // With `--local`, the error comes from the client's patch libraries instead of the server.
-        Err(Error::Refused(status)) if is_local => {
+        Err(Error::Api(status)) if is_local => {
             return Err(Error::plain(match kind {
                 "merge" => "Invalid JSON Patch",
                 "json" => &status.message,
@@ -76,9 +76,9 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     };
     let patch = match kind {
         "strategic" | "merge" if value.as_map().is_none() && !is_local => {
-            let where_from = if kind == "merge" { "error decoding patch: " } else { "" };
+            let prefix = if kind == "merge" { "error decoding patch: " } else { "" };
             return Err(Status::bad_request(format!(
-                "{where_from}json: cannot unmarshal {} into Go value of type \
+                "{prefix}json: cannot unmarshal {} into Go value of type \
                  map[string]interface {{}}",
                 value.go_kind()
             ))
@@ -88,28 +88,32 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         "merge" => Patch::Merge(value),
         "json" => Patch::Json(value),
         other => {
-            let known = "--type must be one of [json merge strategic]";
-            return Err(Error::plain(format!("{known}, not {}", quote(other))));
+            let message = "--type must be one of [json merge strategic]";
+            return Err(Error::plain(format!("{message}, not {}", quote(other))));
         }
     };
-    let part = match options::part(flags) {
-        Ok(part) => part,
-        Err(other) => return Err(unknown_part(invocation, env, other)),
+    let subresource = match options::subresource(flags) {
+        Ok(subresource) => subresource,
+        Err(other) => return Err(unknown_subresource(invocation, env, other)),
     };
     if is_local && !invocation.args.is_empty() {
         return Err(Error::plain("cannot specify --local and server resources"));
     }
-    let finding = Finding { is_local, ..Finding::default() };
-    let targets = resources::find(invocation, env, finding)?;
+    let find_options = FindOptions { is_local, ..FindOptions::default() };
+    let targets = resources::find(invocation, env, find_options)?;
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
-    let edit = Edit::Patch(PatchWith { patch });
+    let edit = Edit::Patch(PatchEdit { patch });
     let change = Change::new(targets, edit, format, DryRun::of(flags)?);
-    Ok(change.of_part(part).locally(is_local).caused_by(invocation.cause()).task())
+    Ok(change
+        .with_subresource(subresource)
+        .locally(is_local)
+        .caused_by(invocation.change_cause())
+        .task())
 }
 
 /// Returns the error for an unknown `--subresource`.
-pub fn unknown_part(invocation: &Invocation, env: &Env, part: &str) -> Error {
-    let targets = match resources::find(invocation, env, Finding::default()) {
+pub fn unknown_subresource(invocation: &Invocation, env: &CommandEnv, subresource: &str) -> Error {
+    let targets = match resources::find(invocation, env, FindOptions::default()) {
         Ok(targets) => targets,
         Err(error) => return error,
     };
@@ -118,33 +122,36 @@ pub fn unknown_part(invocation: &Invocation, env: &Env, part: &str) -> Error {
             let text = "the server could not find the requested resource";
             Status::new(404, Reason::NotFound, text).into()
         }
-        _ => Error::plain(format!("the server has no subresource {} for this type", quote(part))),
+        _ => Error::plain(format!(
+            "the server has no subresource {} for this type",
+            quote(subresource)
+        )),
     }
 }
 
 /// Parses a patch. `patch_flag` is the value of `--patch`, for error messages.
-fn read(text: &str, written: &str) -> Result<Value, Error> {
+fn parse_patch(text: &str, patch_flag: &str) -> Result<Value, Error> {
     let (documents, error) = manifest::read(text);
     match (error, documents.into_iter().next()) {
         // Input that starts like JSON is sent unchanged, so the server rejects it.
         (Some(_), _) if text.trim_start().starts_with('{') => {
             let error = manifest::parse_json(text).err();
-            let why = error.map_or_else(String::new, |error| error.message);
-            Err(Status::bad_request(why).into())
+            let reason = error.map_or_else(String::new, |error| error.message);
+            Err(Status::bad_request(reason).into())
         }
         (Some(error), _) => {
-            let (text, message) = (quote(written), &error.message);
-            let message = message.strip_prefix(CONVERTING).unwrap_or(message);
+            let (text, message) = (quote(patch_flag), &error.message);
+            let message = message.strip_prefix(YAML_ERROR_PREFIX).unwrap_or(message);
             Err(Error::plain(format!("unable to parse {text}: {message}")))
         }
         (None, document) => Ok(document.map(|document| document.value).unwrap_or_default()),
     }
 }
 
-impl PatchWith {
+impl PatchEdit {
     /// Returns the change for one object.
-    pub fn edit(&self) -> Result<Edited, Error> {
+    pub fn edit(&self) -> Result<EditResult, Error> {
         let patch = Some(self.patch.clone());
-        Ok(Edited { patch, verb: "patched".to_owned(), ..Edited::default() })
+        Ok(EditResult { patch, verb: "patched".to_owned(), ..EditResult::default() })
     }
 }

@@ -4,7 +4,7 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::script::Env;
+use super::step::CommandEnv;
 use super::task::Task;
 
 pub const COMMAND: Command = Command {
@@ -13,7 +13,7 @@ pub const COMMAND: Command = Command {
     about: "List the plugins that can be found",
     flags: &[&[Flag::switch("name-only", "Leave the paths out.")]],
     required: &[],
-    start: |_: &Invocation, _: &Env| -> Result<Task, Error> {
+    start: |_: &Invocation, _: &CommandEnv| -> Result<Task, Error> {
         Err(Error::plain("unable to find any kubectl plugins in your PATH"))
     },
 };

@@ -5,9 +5,9 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::logs;
-use super::script::{Ctx, Env, Flow, Next, Serving};
+use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
 use super::task::Task;
 use orrery_api::{Key, Resource, Value, quote};
 
@@ -16,9 +16,11 @@ pub const COMMAND: Command = Command {
     usage: "TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]",
     about: "Forward one or more local ports to a pod",
     flags: &[&[
-        Flag::text("address", "The addresses to listen on.").kind(Kind::List).default("localhost"),
+        Flag::text("address", "The addresses to listen on.")
+            .kind(FlagKind::List)
+            .default("localhost"),
         Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
-            .kind(Kind::Duration)
+            .kind(FlagKind::Duration)
             .default("1m0s"),
     ]],
     required: &[],
@@ -32,15 +34,15 @@ pub struct PortForward {
     key: Key,
     /// Local and remote ports, unparsed.
     ports: Vec<(String, String)>,
-    listens: Vec<String>,
-    serving: Option<(u16, Key, u16)>,
+    listen_addresses: Vec<String>,
+    forward: Option<(u16, Key, u16)>,
 }
 
 /// The start of the ephemeral port range. The remote port is added to it, so that each forward gets
 /// a different local port.
-const EPHEMERAL: u16 = 32768;
+const EPHEMERAL_PORT_BASE: u16 = 32768;
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let [name, ports @ ..] = &invocation.args[..] else {
         return Err(invocation.usage("TYPE/NAME and list of ports are required for port-forward"));
     };
@@ -57,26 +59,26 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             _ => return Err(Error::plain(format!("invalid port format '{port}'"))),
         });
     }
-    let mut listens = Vec::new();
+    let mut listen_addresses = Vec::new();
     let addresses = invocation.flags.list("address");
-    let named: Vec<&str> = addresses.iter().map(String::as_str).collect();
-    for address in if named.is_empty() { &["localhost"][..] } else { &named[..] } {
+    let requested: Vec<&str> = addresses.iter().map(String::as_str).collect();
+    for address in if requested.is_empty() { &["localhost"][..] } else { &requested[..] } {
         match *address {
-            "localhost" => listens.extend(["127.0.0.1".to_owned(), "[::1]".to_owned()]),
+            "localhost" => listen_addresses.extend(["127.0.0.1".to_owned(), "[::1]".to_owned()]),
             address if address.parse::<std::net::IpAddr>().is_ok() => {
-                listens.push(address.to_owned());
+                listen_addresses.push(address.to_owned());
             }
             address => return Err(Error::plain(format!("{address} is not a valid IP"))),
         }
     }
-    Ok(Task::from(PortForward { resource, key, ports: pairs, listens, serving: None }))
+    Ok(Task::from(PortForward { resource, key, ports: pairs, listen_addresses, forward: None }))
 }
 
 impl PortForward {
     /// Resolves the pod and binds the ports, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some((port, pod, remote)) = self.serving.clone() {
-            return ctx.serve(Serving::Forward(port, pod, remote));
+        if let Some((port, pod, remote)) = self.forward.clone() {
+            return ctx.serve(LocalListener::Forward(port, pod, remote));
         }
         let object = ctx.get(self.resource, &self.key)??;
         let pod = logs::pod(ctx, self.resource, &self.key)?;
@@ -89,35 +91,37 @@ impl PortForward {
             .into());
         }
         let service = (self.resource == Resource::SERVICES).then(|| object.to_value());
-        let mut refused = Vec::new();
+        let mut failed_ports = Vec::new();
         for (local, remote) in &self.ports {
-            let remote = target(service.as_ref(), &pod, remote, self.key.name())?;
+            let remote = resolve_port(service.as_ref(), &pod, remote, self.key.name())?;
             let local = match local.as_str() {
-                "" | "0" => EPHEMERAL.wrapping_add(remote % EPHEMERAL),
+                "" | "0" => EPHEMERAL_PORT_BASE.wrapping_add(remote % EPHEMERAL_PORT_BASE),
                 _ if local.parse::<u16>().is_err() => remote,
                 local => local.parse().unwrap_or(remote),
             };
-            if ctx.env().taken.contains(&local) {
-                ctx.complain(self.in_use(local));
-                refused.push(format!("{{{local} {remote}}}"));
+            if ctx.env().ports_in_use.contains(&local) {
+                ctx.eprintln(self.port_in_use_message(local));
+                failed_ports.push(format!("{{{local} {remote}}}"));
                 continue;
             }
-            for address in &self.listens {
-                ctx.say(format!("Forwarding from {address}:{local} -> {remote}"));
+            for address in &self.listen_addresses {
+                ctx.println(format!("Forwarding from {address}:{local} -> {remote}"));
             }
-            self.serving.get_or_insert((local, key.clone(), remote));
+            self.forward.get_or_insert((local, key.clone(), remote));
         }
-        if self.serving.is_none() {
-            let why =
-                format!("unable to listen on any of the requested ports: [{}]", refused.join(" "));
-            return Err(Error::plain(why).into());
+        if self.forward.is_none() {
+            let reason = format!(
+                "unable to listen on any of the requested ports: [{}]",
+                failed_ports.join(" ")
+            );
+            return Err(Error::plain(reason).into());
         }
         Ok(Next::Again)
     }
 
     /// Returns the error message for a port that another process has bound.
-    fn in_use(&self, port: u16) -> String {
-        let refusals = self.listens.iter().map(|address| {
+    fn port_in_use_message(&self, port: u16) -> String {
+        let errors = self.listen_addresses.iter().map(|address| {
             let version = if address.contains(':') { 6 } else { 4 };
             format!(
                 "unable to create listener: Error listen tcp{version} {address}:{port}: bind: \
@@ -127,26 +131,31 @@ impl PortForward {
         format!(
             "Unable to listen on port {port}: Listeners failed to create with the following errors: \
              [{}]",
-            refusals.collect::<Vec<_>>().join(" ")
+            errors.collect::<Vec<_>>().join(" ")
         )
     }
 }
 
 /// Resolves `port` to a container port, through the Service's `targetPort` if there is a Service.
 /// Models translateServicePortToTargetPort.
-fn target(service: Option<&Value>, pod: &Value, port: &str, name: &str) -> Result<u16, Error> {
+fn resolve_port(
+    service: Option<&Value>,
+    pod: &Value,
+    port: &str,
+    name: &str,
+) -> Result<u16, Error> {
     let invalid = || {
-        let why = if port.bytes().all(|b| b.is_ascii_digit()) && !port.is_empty() {
+        let reason = if port.bytes().all(|b| b.is_ascii_digit()) && !port.is_empty() {
             "value out of range"
         } else {
             "invalid syntax"
         };
         let port = quote(port);
         Error::plain(format!(
-            "error parsing remote port {port}: strconv.ParseUint: parsing {port}: {why}"
+            "error parsing remote port {port}: strconv.ParseUint: parsing {port}: {reason}"
         ))
     };
-    let of_pod = |name: &str| {
+    let named_port = |name: &str| {
         let containers = pod.at_path(&["spec", "containers"]).items().iter();
         let mut ports = containers.flat_map(|container| container.at("ports").items());
         let found = ports.find(|found| found.at("name").text() == name)?;
@@ -156,27 +165,27 @@ fn target(service: Option<&Value>, pod: &Value, port: &str, name: &str) -> Resul
         if port.parse::<i64>().is_ok() {
             return port.parse().ok().filter(|port| *port != 0).ok_or_else(invalid);
         }
-        return of_pod(port).ok_or_else(|| {
+        return named_port(port).ok_or_else(|| {
             let pod = pod.at_path(&["metadata", "name"]).text();
             Error::plain(format!("Pod '{pod}' does not have a named port '{port}'"))
         });
     };
     let ports = service.at_path(&["spec", "ports"]).items();
-    let is_meant = |found: &&Value| match port.parse::<i64>() {
+    let is_match = |found: &&Value| match port.parse::<i64>() {
         Ok(number) => found.at("port").as_int() == Some(number),
         Err(_) => found.at("name").text() == port,
     };
-    let found = ports.iter().find(is_meant).ok_or_else(|| {
+    let found = ports.iter().find(is_match).ok_or_else(|| {
         Error::plain(match port.parse::<i64>() {
             Ok(_) => format!("Service {name} does not have a service port {port}"),
             Err(_) => format!("Service '{name}' does not have a named port '{port}'"),
         })
     })?;
-    let target = found.at("targetPort");
-    let own = found.at("port").as_int().unwrap_or(0);
-    let number = match target.as_str() {
-        Some(named) => of_pod(named).map(i64::from),
-        None => target.as_int().filter(|port| *port != 0).or(Some(own)),
+    let target_port = found.at("targetPort");
+    let service_port = found.at("port").as_int().unwrap_or(0);
+    let number = match target_port.as_str() {
+        Some(port_name) => named_port(port_name).map(i64::from),
+        None => target_port.as_int().filter(|port| *port != 0).or(Some(service_port)),
     };
     number.and_then(|port| u16::try_from(port).ok()).ok_or_else(invalid)
 }

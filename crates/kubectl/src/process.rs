@@ -8,31 +8,31 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, OnceLock};
 
-use super::command::{self, Found};
+use super::command::{self, ResolvedCommand};
 use super::config::{self, KubeConfig};
 use super::error::Error;
 use super::globals::Globals;
 use super::output;
 use super::rediscover::Rediscover;
-use super::script::{Ctx, Env, Heard, Next, Reply, Serving, Stop, Want};
+use super::step::{CommandEnv, Ctx, InboundEvent, LocalListener, Next, Reply, Stop, WaitFor};
 use super::task::{Local, Task};
-use super::typing::Typing;
+use super::tty::TtySession;
 use orrery_api::rpc::{Call, ToClient};
 use orrery_api::{Connect, List, Served, Str};
 use orrery_cli_runtime::files::Files;
-use orrery_cli_runtime::screen::Piece;
-use orrery_cli_runtime::{Event, Step};
+use orrery_cli_runtime::screen::OutputChunk;
 use orrery_cli_runtime::{Out, Timer};
+use orrery_cli_runtime::{ProcessEvent, ProcessStep};
 use orrery_client::{Client, Identity, Inbound};
 use orrery_programs::net::Fetch;
 use orrery_sim::{Address, Duration, HostId, Time};
 
 /// The client's QPS and burst. Models cli-runtime's defaults.
-const RATE: (u32, u32) = (50, 300);
+const RATE_LIMIT: (u32, u32) = (50, 300);
 
 /// The inputs of a new process.
 #[derive(Clone, Debug)]
-pub struct Start {
+pub struct ProcessSpec {
     /// The arguments after `kubectl`.
     pub args: Vec<String>,
     /// Piped input, if any.
@@ -48,53 +48,53 @@ pub struct Start {
     /// The delay before the first step.
     pub startup: Duration,
     /// The `curl` request to relay, if this process runs on behalf of a proxy or port forward.
-    pub curls: Option<Arc<Fetch>>,
+    pub curl_fetch: Option<Arc<Fetch>>,
     /// Local ports that other processes have bound.
-    pub taken: Vec<u16>,
+    pub ports_in_use: Vec<u16>,
 }
 
 #[derive(Clone, Debug)]
 pub struct Process {
     /// The inputs, kept to restart the command after discovery.
-    start: Arc<Start>,
-    env: Arc<Env>,
+    start: Arc<ProcessSpec>,
+    env: Arc<CommandEnv>,
     task: Box<Task>,
     client: Client<Token>,
-    since: Time,
+    step_started_at: Time,
     /// The replies that the current step has received.
     replies: Vec<(Time, Reply)>,
     /// The number of output pieces of the current step that were already printed.
-    shown: usize,
+    printed_len: usize,
     /// Warnings to print before the first step.
-    notes: Vec<Piece>,
+    startup_warnings: Vec<OutputChunk>,
     /// The warnings that earlier steps printed.
     warned: Vec<Str>,
     /// The current wait; `None` before the first step.
-    waiting: Option<Waiting>,
+    waiting: Option<WaitState>,
     /// Watch and stream events that no step has consumed yet.
-    heard: VecDeque<Heard>,
+    pending_events: VecDeque<InboundEvent>,
     /// The ID of the current timer. Older timers are ignored.
     timer: u64,
     config: Option<Arc<KubeConfig>>,
-    serving: Option<Serving>,
+    listener: Option<LocalListener>,
     /// The number of streams opened so far.
-    streams: u32,
+    stream_count: u32,
     /// The interactive terminal session with a container, if any.
-    typing: Option<Typing>,
+    tty: Option<TtySession>,
 }
 
 /// The tag that matches incoming messages to their request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Token {
-    Answer,
+    Response,
     Watch,
     /// A container stream, by index.
     Stream(u32),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Waiting {
-    Answer,
+enum WaitState {
+    Response,
     Events,
     Pause,
     Edit,
@@ -103,84 +103,86 @@ enum Waiting {
 
 impl Process {
     /// Starts a process. Its first step runs after the startup delay.
-    pub fn start(start: Start, now: Time, out: &mut Out) -> Self {
-        let (env, task, notes) = begin(&start, None);
+    pub fn start(spec: ProcessSpec, now: Time, out: &mut Out) -> Self {
+        let (env, task, startup_warnings) = prepare_command(&spec, None);
         let identity =
             Identity { user: env.globals.user.clone(), agent: Str::new_static("kubectl") };
-        let timer = u64::from(start.number) << 32;
-        out.timer(start.startup, Timer(timer));
+        let timer = u64::from(spec.number) << 32;
+        out.timer(spec.startup, Timer(timer));
         let address = env.globals.address.unwrap_or_default();
         Self {
-            client: Client::new(address, identity, RATE, (start.number % 256) as u8),
-            start: Arc::new(start),
+            client: Client::new(address, identity, RATE_LIMIT, (spec.number % 256) as u8),
+            start: Arc::new(spec),
             env: Arc::new(env),
             task: Box::new(task),
-            since: now,
+            step_started_at: now,
             replies: Vec::new(),
-            shown: 0,
-            notes,
+            printed_len: 0,
+            startup_warnings,
             warned: Vec::new(),
             waiting: None,
-            heard: VecDeque::new(),
+            pending_events: VecDeque::new(),
             timer,
             config: None,
-            serving: None,
-            streams: 0,
-            typing: None,
+            listener: None,
+            stream_count: 0,
+            tty: None,
         }
     }
 
     /// Handles an event, and resumes the task if it was waiting for that event.
-    pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
-        let goes_on = match event {
-            Event::Message(message) => self.on_message(now, message),
-            Event::Disconnected => self.on_disconnected(now),
-            Event::Timer(timer) => timer == self.timer && self.on_timer(now, out),
-            Event::Edited(text) => self.on_edited(now, Ok(text)),
-            Event::EditorFailed(why) => self.on_edited(now, Err(why)),
-            Event::Answer(..) | Event::Changes(..) | Event::StoreGone(_) => false,
+    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
+        let can_resume = match event {
+            ProcessEvent::Message(message) => self.on_message(now, message),
+            ProcessEvent::Disconnected => self.on_disconnected(now),
+            ProcessEvent::Timer(timer) => timer == self.timer && self.on_timer(now, out),
+            ProcessEvent::Edited(text) => self.on_edited(now, Ok(text)),
+            ProcessEvent::EditorFailed(reason) => self.on_edited(now, Err(reason)),
+            ProcessEvent::StoreResponse(..)
+            | ProcessEvent::StoreWatch(..)
+            | ProcessEvent::StoreDisconnected(_) => false,
         };
-        let mut step = Step::default();
-        if goes_on {
+        let mut step = ProcessStep::default();
+        if can_resume {
             self.run(now, out, &mut step);
         }
         if step.exit.is_some() {
-            self.hang_up(out);
+            self.disconnect(out);
         }
         step
     }
 
     /// Closes the connection.
-    pub fn hang_up(&mut self, out: &mut Out) {
+    pub fn disconnect(&mut self, out: &mut Out) {
         self.client.abandon(out, |_| true);
     }
 
     /// Returns whether the program in the container is waiting for input, or `None` if it has never
     /// prompted.
-    pub fn waits(&self) -> Option<bool> {
-        self.typing.as_ref()?.waits()
+    pub fn awaits_input(&self) -> Option<bool> {
+        self.tty.as_ref()?.awaits_input()
     }
 
     /// Returns the prompt of the program in the container while it waits for input.
     pub fn prompt(&self) -> Option<&Str> {
-        self.typing.as_ref()?.prompt()
+        self.tty.as_ref()?.prompt()
     }
 
     /// Sends a line of input to the container. `None` is Ctrl+D.
     pub fn type_line(&mut self, line: Option<&str>, out: &mut Out) {
-        if let Some(typing) = &mut self.typing {
-            let said = typing.line(line);
-            self.client.say(out, |token| matches!(token, Token::Stream(_)), &said);
+        if let Some(tty) = &mut self.tty {
+            let input = tty.line(line);
+            self.client.send_stdin(out, |token| matches!(token, Token::Stream(_)), &input);
         }
     }
 
     /// Handles Ctrl+C. Returns whether it was forwarded to the container.
     pub fn interrupt(&mut self, out: &mut Out) -> bool {
-        let said = self.typing.as_mut().and_then(Typing::interrupt);
-        if let Some(said) = &said {
-            self.client.say(out, |token| matches!(token, Token::Stream(_)), said);
+        let input = self.tty.as_mut().and_then(TtySession::interrupt);
+        if let Some(input) = &input {
+            self.client.send_stdin(out, |token| matches!(token, Token::Stream(_)), input);
         }
-        said.is_some()
+        input.is_some()
     }
 
     pub fn stdin(&self) -> Option<Str> {
@@ -188,8 +190,8 @@ impl Process {
     }
 
     /// Returns the local listener of `kubectl proxy` or `port-forward`, if any.
-    pub fn serving(&self) -> Option<&Serving> {
-        self.serving.as_ref()
+    pub fn listener(&self) -> Option<&LocalListener> {
+        self.listener.as_ref()
     }
 
     /// Returns the new kubeconfig if the command changed it.
@@ -201,19 +203,23 @@ impl Process {
     /// resume.
     fn on_message(&mut self, now: Time, message: ToClient) -> bool {
         match self.client.receive(message) {
-            Some(Inbound::Response(_, response)) if self.waiting == Some(Waiting::Answer) => {
-                self.reply(now, Reply::Answer(response))
+            Some(Inbound::Response(_, response)) if self.waiting == Some(WaitState::Response) => {
+                self.reply(now, Reply::ApiResponse(response))
             }
-            Some(Inbound::Events(_, events)) => self.hear(now, Heard::Events(events)),
+            Some(Inbound::Events(_, events)) => {
+                self.enqueue_event(now, InboundEvent::Events(events))
+            }
             Some(Inbound::Text(Token::Stream(number), text)) => {
-                let shown = match &mut self.typing {
-                    Some(typing) => typing.hear(text),
+                let visible = match &mut self.tty {
+                    Some(tty) => tty.filter_output(text),
                     None => text,
                 };
-                self.hear(now, Heard::Text(number, shown))
+                self.enqueue_event(now, InboundEvent::Text(number, visible))
             }
-            Some(Inbound::WatchClosed(Token::Stream(_), _)) => self.hear(now, Heard::Ended),
-            Some(Inbound::WatchClosed(..)) => self.hear(now, Heard::Closed),
+            Some(Inbound::WatchClosed(Token::Stream(_), _)) => {
+                self.enqueue_event(now, InboundEvent::StreamEnded)
+            }
+            Some(Inbound::WatchClosed(..)) => self.enqueue_event(now, InboundEvent::Closed),
             Some(Inbound::Response(..) | Inbound::Text(..)) | None => false,
         }
     }
@@ -221,42 +227,42 @@ impl Process {
     fn on_disconnected(&mut self, now: Time) -> bool {
         let lost = self.client.disconnected(now);
         // A request that is still held by the rate limiter goes out on the next connection.
-        if self.waiting == Some(Waiting::Answer) && self.client.open_len() == 0 {
-            return self.reply(now, Reply::NoAnswer { timed_out: false });
+        if self.waiting == Some(WaitState::Response) && self.client.open_len() == 0 {
+            return self.reply(now, Reply::NoResponse { timed_out: false });
         }
-        let streams = |token: &Token| *token != Token::Answer;
-        lost.iter().any(streams) && self.hear(now, Heard::Closed)
+        let is_stream = |token: &Token| *token != Token::Response;
+        lost.iter().any(is_stream) && self.enqueue_event(now, InboundEvent::Closed)
     }
 
     fn on_timer(&mut self, now: Time, out: &mut Out) -> bool {
         match self.waiting {
             None => {
-                self.since = now;
+                self.step_started_at = now;
                 true
             }
-            Some(Waiting::Answer) => {
-                self.hang_up(out);
-                self.reply(now, Reply::NoAnswer { timed_out: true })
+            Some(WaitState::Response) => {
+                self.disconnect(out);
+                self.reply(now, Reply::NoResponse { timed_out: true })
             }
-            Some(Waiting::Events) => self.reply(now, Reply::Events(Heard::Nothing)),
-            Some(Waiting::Pause) => self.reply(now, Reply::Paused),
-            Some(Waiting::Edit | Waiting::Serve) => false,
+            Some(WaitState::Events) => self.reply(now, Reply::Events(InboundEvent::TimedOut)),
+            Some(WaitState::Pause) => self.reply(now, Reply::Paused),
+            Some(WaitState::Edit | WaitState::Serve) => false,
         }
     }
 
     fn on_edited(&mut self, now: Time, edited: Result<Str, Str>) -> bool {
-        self.waiting == Some(Waiting::Edit) && self.reply(now, Reply::Edited(edited))
+        self.waiting == Some(WaitState::Edit) && self.reply(now, Reply::Edited(edited))
     }
 
-    fn hear(&mut self, now: Time, heard: Heard) -> bool {
-        self.heard.push_back(heard);
-        self.waiting == Some(Waiting::Events) && self.tell(now)
+    fn enqueue_event(&mut self, now: Time, event: InboundEvent) -> bool {
+        self.pending_events.push_back(event);
+        self.waiting == Some(WaitState::Events) && self.deliver_event(now)
     }
 
     /// Delivers the oldest pending event to the step. Returns whether there was one.
-    fn tell(&mut self, now: Time) -> bool {
-        let heard = self.heard.pop_front();
-        heard.is_some_and(|heard| self.reply(now, Reply::Events(heard)))
+    fn deliver_event(&mut self, now: Time) -> bool {
+        let event = self.pending_events.pop_front();
+        event.is_some_and(|event| self.reply(now, Reply::Events(event)))
     }
 
     fn reply(&mut self, now: Time, reply: Reply) -> bool {
@@ -266,33 +272,34 @@ impl Process {
         true
     }
 
-    fn run(&mut self, now: Time, out: &mut Out, step: &mut Step) {
-        step.printed.append(&mut self.notes);
+    fn run(&mut self, now: Time, out: &mut Out, step: &mut ProcessStep) {
+        step.printed.append(&mut self.startup_warnings);
         loop {
             let mut task = self.task.clone();
-            let mut ctx = Ctx::new(&self.env, self.since, &self.replies, self.warned.clone());
+            let mut ctx =
+                Ctx::new(&self.env, self.step_started_at, &self.replies, self.warned.clone());
             let flow = task.step(&mut ctx);
             let outcome = ctx.finish();
-            step.printed.extend(outcome.shown.iter().skip(self.shown).cloned());
-            self.shown = outcome.shown.len();
-            if let Err(Stop::Failed(Error::Undiscovered(_))) = flow
-                && self.env.served.is_none()
+            step.printed.extend(outcome.output.iter().skip(self.printed_len).cloned());
+            self.printed_len = outcome.output.len();
+            if let Err(Stop::Failed(Error::NeedsDiscovery(_))) = flow
+                && self.env.discovered.is_none()
             {
                 *self.task = Rediscover.into();
                 self.replies.clear();
-                self.shown = 0;
+                self.printed_len = 0;
                 continue;
             }
             match flow {
                 Ok(Next::Again) => {
                     self.task = task;
-                    if let Some(served) = outcome.served {
-                        let (env, task, _) = begin(&self.start, Some(served));
+                    if let Some(discovered) = outcome.discovered {
+                        let (env, task, _) = prepare_command(&self.start, Some(discovered));
                         (self.env, self.task) = (Arc::new(env), Box::new(task));
                     }
-                    self.since = outcome.now;
+                    self.step_started_at = outcome.now;
                     self.replies.clear();
-                    self.shown = 0;
+                    self.printed_len = 0;
                     self.warned = outcome.warned;
                 }
                 Ok(Next::Exit(code)) => {
@@ -302,21 +309,22 @@ impl Process {
                     return;
                 }
                 Err(Stop::Failed(error)) => {
-                    if let Error::Halfway(printed, _) = &error {
-                        step.printed.push(Piece::out(printed.clone()));
+                    if let Error::WithOutput(printed, _) = &error {
+                        step.printed.push(OutputChunk::out(printed.clone()));
                     }
                     let report = error.report();
-                    step.printed.extend((!report.is_empty()).then(|| Piece::err(report)));
+                    step.printed.extend((!report.is_empty()).then(|| OutputChunk::err(report)));
                     step.exit = Some(1);
                     return;
                 }
                 Err(Stop::Waiting) => {
-                    let want = outcome.want.expect("a suspended step records what it waits for");
-                    if let Want::Edit(text) = &want {
+                    let wait_for =
+                        outcome.wait_for.expect("a suspended step records what it waits for");
+                    if let WaitFor::Edit(text) = &wait_for {
                         let name = format!("kubectl-edit-{}.yaml", self.timer >> 32);
                         step.edits = Some((name.into(), text.clone()));
                     }
-                    if !self.wait(now, want, out) {
+                    if !self.start_wait(now, wait_for, out) {
                         return;
                     }
                 }
@@ -326,49 +334,49 @@ impl Process {
 
     /// Starts the operation that the step waits for. Returns whether its result is already
     /// available.
-    fn wait(&mut self, now: Time, want: Want, out: &mut Out) -> bool {
-        match want {
-            Want::Answer(request) => {
-                let watches = matches!(request.call, Call::Watch { .. });
-                if watches {
+    fn start_wait(&mut self, now: Time, wait_for: WaitFor, out: &mut Out) -> bool {
+        match wait_for {
+            WaitFor::ApiResponse(request) => {
+                let is_watch = matches!(request.call, Call::Watch { .. });
+                if is_watch {
                     self.client.abandon(out, |token| *token == Token::Watch);
-                    self.heard.clear();
+                    self.pending_events.clear();
                 }
                 let token = match &request.call {
                     Call::Connect { how, .. } => {
-                        let has_terminal = match &**how {
+                        let has_tty = match &**how {
                             Connect::Exec(options) | Connect::Attach(options) => options.tty,
                             _ => false,
                         };
-                        self.typing = has_terminal.then(Typing::default);
-                        self.streams += 1;
-                        Token::Stream(self.streams - 1)
+                        self.tty = has_tty.then(TtySession::default);
+                        self.stream_count += 1;
+                        Token::Stream(self.stream_count - 1)
                     }
                     Call::Watch { .. } => Token::Watch,
-                    _ => Token::Answer,
+                    _ => Token::Response,
                 };
                 self.client.send(out, (*request).clone(), token);
-                self.waiting = Some(Waiting::Answer);
+                self.waiting = Some(WaitState::Response);
                 if let Some(timeout) = self.env.globals.request_timeout {
                     out.timer(timeout, Timer(self.timer));
                 }
             }
-            Want::Events(until) => {
-                if self.tell(now) {
+            WaitFor::Events(until) => {
+                if self.deliver_event(now) {
                     return true;
                 }
-                self.waiting = Some(Waiting::Events);
+                self.waiting = Some(WaitState::Events);
                 if let Some(until) = until {
                     out.timer_at(until, Timer(self.timer));
                 }
             }
-            Want::Edit(_) => self.waiting = Some(Waiting::Edit),
-            Want::Serve(serving) => {
-                self.waiting = Some(Waiting::Serve);
-                self.serving = Some(serving);
+            WaitFor::Edit(_) => self.waiting = Some(WaitState::Edit),
+            WaitFor::Serve(listener) => {
+                self.waiting = Some(WaitState::Serve);
+                self.listener = Some(listener);
             }
-            Want::Pause(duration) => {
-                self.waiting = Some(Waiting::Pause);
+            WaitFor::Pause(duration) => {
+                self.waiting = Some(WaitState::Pause);
                 out.timer(duration, Timer(self.timer));
             }
         }
@@ -378,53 +386,61 @@ impl Process {
 
 /// Parses the command line into an environment, a task and initial warnings. Invalid arguments
 /// yield a task that fails when it runs.
-fn begin(start: &Start, served: Option<List<Served>>) -> (Env, Task, Vec<Piece>) {
-    let mut config = Ok(start.config.clone());
-    let found = command::find(&start.args);
-    if let Ok(Found::Command(invocation)) = &found {
+fn prepare_command(
+    spec: &ProcessSpec,
+    discovered: Option<List<Served>>,
+) -> (CommandEnv, Task, Vec<OutputChunk>) {
+    let mut config = Ok(spec.config.clone());
+    let found = command::find(&spec.args);
+    if let Ok(ResolvedCommand::Command(invocation)) = &found {
         config =
-            config::read::named(invocation.flags.text("kubeconfig"), &start.files, &start.config);
+            config::loader::load(invocation.flags.text("kubeconfig"), &spec.files, &spec.config);
     }
-    let known = config.clone().unwrap_or_default();
-    let env = |globals| Env {
-        files: start.files.clone(),
-        stdin: start.stdin.clone(),
-        config: known.clone(),
-        curls: start.curls.clone(),
-        taken: start.taken.clone(),
+    let kubeconfig = config.clone().unwrap_or_default();
+    let env = |globals| CommandEnv {
+        files: spec.files.clone(),
+        stdin: spec.stdin.clone(),
+        config: kubeconfig.clone(),
+        curl_fetch: spec.curl_fetch.clone(),
+        ports_in_use: spec.ports_in_use.clone(),
         globals,
-        manager: Str::default(),
-        served: served.clone(),
+        field_manager: Str::default(),
+        discovered: discovered.clone(),
         warning: OnceLock::new(),
     };
-    let nowhere = |task| (env(Globals::default()), task, Vec::new());
+    let without_cluster = |task| (env(Globals::default()), task, Vec::new());
     let invocation = match found {
-        Ok(Found::Command(invocation)) => invocation,
-        Ok(Found::Help(text, code)) => return nowhere(Local::print(text, Next::Exit(code))),
-        Err(error) => return nowhere(Local::fail(error)),
+        Ok(ResolvedCommand::Command(invocation)) => invocation,
+        Ok(ResolvedCommand::Help(text, code)) => {
+            return without_cluster(Local::print(text, Next::Exit(code)));
+        }
+        Err(error) => return without_cluster(Local::fail(error)),
     };
     let mut invocation = invocation;
     let flags = &invocation.flags;
-    let read = |file: &str| start.files.get(file).cloned();
-    match output::with_file(flags.text("output"), flags.text("template"), read) {
+    let read = |file: &str| spec.files.get(file).cloned();
+    match output::inline_template_file(flags.text("output"), flags.text("template"), read) {
         Ok(Some(format)) => invocation.flags.put("output", format),
         Ok(None) => {}
-        Err(error) => return nowhere(Local::fail(error)),
+        Err(error) => return without_cluster(Local::fail(error)),
     }
-    let notes = invocation.flags.deprecations().iter().map(|note| Piece::err(format!("{note}\n")));
-    let mut notes: Vec<Piece> = notes.collect();
+    let startup_warnings =
+        invocation.flags.deprecations().iter().map(|note| OutputChunk::err(format!("{note}\n")));
+    let mut startup_warnings: Vec<OutputChunk> = startup_warnings.collect();
     let globals = config.and_then(|config| {
-        let mut globals = Globals::of(&invocation.flags, &config, &start.servers)?;
-        globals.show_certificates(&invocation.flags, &config, start)?;
+        let mut globals = Globals::of(&invocation.flags, &config, &spec.servers)?;
+        globals.tls_handshake(&invocation.flags, &config, spec)?;
         Ok(globals)
     });
     match globals {
         Ok(globals) => {
-            let env = Env { manager: command::manager(&invocation), ..env(globals) };
+            let env =
+                CommandEnv { field_manager: command::field_manager(&invocation), ..env(globals) };
             let task = (invocation.command.start)(&invocation, &env);
-            notes.extend(env.warning.get().map(|warning| Piece::err(warning.clone())));
-            (env, task.unwrap_or_else(Local::fail), notes)
+            startup_warnings
+                .extend(env.warning.get().map(|warning| OutputChunk::err(warning.clone())));
+            (env, task.unwrap_or_else(Local::fail), startup_warnings)
         }
-        Err(error) => (env(Globals::default()), Local::fail(error), notes),
+        Err(error) => (env(Globals::default()), Local::fail(error), startup_warnings),
     }
 }

@@ -5,8 +5,8 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
-use super::script::{Ctx, Env, Flow, Next, Serving};
+use super::flags::{Flag, FlagKind};
+use super::step::{CommandEnv, Ctx, Flow, LocalListener, Next};
 use super::task::Task;
 
 pub const COMMAND: Command = Command {
@@ -22,7 +22,7 @@ pub const COMMAND: Command = Command {
         Flag::switch("append-server-path", "Prefix requests with the server's path."),
         Flag::switch("disable-filter", "Disable request filtering."),
         Flag::text("keepalive", "The keep-alive period of connections.")
-            .kind(Kind::Duration)
+            .kind(FlagKind::Duration)
             .default("0s"),
         Flag::int("port", "8001", "The port to listen on; 0 for any.").short('p'),
         Flag::text("reject-methods", "The HTTP methods to reject.").default("^$"),
@@ -43,13 +43,13 @@ pub const COMMAND: Command = Command {
 pub struct Proxy {
     address: String,
     port: u16,
-    listens: bool,
+    is_listening: bool,
 }
 
 /// The port chosen for `--port=0`.
 const ANY_PORT: u16 = 40001;
 
-fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if flags.is_given("unix-socket") {
         return Err(Error::plain(match flags.is_given("port") {
@@ -62,22 +62,22 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
         port => u16::try_from(port)
             .map_err(|_| Error::plain(format!("listen tcp: address {port}: invalid port")))?,
     };
-    Ok(Task::from(Proxy { address: flags.text("address").to_owned(), port, listens: false }))
+    Ok(Task::from(Proxy { address: flags.text("address").to_owned(), port, is_listening: false }))
 }
 
 impl Proxy {
     /// Binds the port, then serves.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if self.listens {
-            return ctx.serve(Serving::Proxy(self.port));
+        if self.is_listening {
+            return ctx.serve(LocalListener::Proxy(self.port));
         }
-        if ctx.env().taken.contains(&self.port) {
-            let why =
+        if ctx.env().ports_in_use.contains(&self.port) {
+            let message =
                 format!("listen tcp {}:{}: bind: address already in use", self.address, self.port);
-            return Err(Error::plain(why).into());
+            return Err(Error::plain(message).into());
         }
-        self.listens = true;
-        ctx.say(format!("Starting to serve on {}:{}", self.address, self.port));
+        self.is_listening = true;
+        ctx.println(format!("Starting to serve on {}:{}", self.address, self.port));
         Ok(Next::Again)
     }
 }

@@ -10,12 +10,12 @@ use std::sync::Arc;
 use super::command::Invocation;
 use super::create::data;
 use super::error::Error;
-use super::script::{Ctx, Env, Flow, How, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
-use orrery_api::rpc::{Answer, Call};
+use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
 use orrery_manifest as manifest;
-use orrery_programs::net::{Fetch, Heard};
+use orrery_programs::net::{Fetch, NetResult};
 use orrery_programs::{Files as _, Stream};
 
 /// The task that sends a raw request.
@@ -36,18 +36,22 @@ impl Raw {
     }
 
     /// Returns a task that sends the single `-f` file to the `--raw` path.
-    pub fn file(method: &'static str, invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+    pub fn file(
+        method: &'static str,
+        invocation: &Invocation,
+        env: &CommandEnv,
+    ) -> Result<Task, Error> {
         let [name] = invocation.flags.list("filename") else {
             return Err(Error::plain("--raw can only use a single local file or stdin"));
         };
         let text = match name.as_str() {
             "-" => env.stdin.clone().unwrap_or_default(),
-            name => data::file(env, name)?,
+            name => data::read_file(env, name)?,
         };
         let (documents, error) = manifest::read(&text);
         let (Some(document), None) = (documents.into_iter().next(), &error) else {
-            let why = error.map_or_else(String::new, |error| error.message.to_string());
-            return Err(Error::plain(why));
+            let message = error.map_or_else(String::new, |error| error.message.to_string());
+            return Err(Error::plain(message));
         };
         let request = HttpRequest::post(invocation.flags.text("raw"), document.value.to_json());
         Self::of(HttpRequest { method: Str::new_static(method), ..request })
@@ -65,53 +69,53 @@ impl Raw {
 
     /// Sends the request and prints the response.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let curls = ctx.env().curls.clone();
-        let own = curls.as_ref().map(|fetch| Arc::new(fetch.request.clone()));
-        let call = Call::Http(own.unwrap_or_else(|| self.request.clone()));
-        let answer = match ctx.ask(call, How::default())?? {
-            Answer::Http(answer) => answer,
+        let curl_fetch = ctx.env().curl_fetch.clone();
+        let curl_request = curl_fetch.as_ref().map(|fetch| Arc::new(fetch.request.clone()));
+        let call = Call::Http(curl_request.unwrap_or_else(|| self.request.clone()));
+        let response = match ctx.request(call, RequestOptions::default())?? {
+            ResponseBody::Http(response) => response,
             _ => return Err(Error::plain("unexpected response from the server").into()),
         };
-        if let Some(fetch) = curls.filter(|_| !answer.streams) {
-            let is_nobody = answer.body.contains("error trying to reach service");
-            if is_nobody && self.request.path.contains("/proxy") {
-                ctx.complain("curl: (52) Empty reply from server");
+        if let Some(fetch) = curl_fetch.filter(|_| !response.streams) {
+            let is_unreachable = response.body.contains("error trying to reach service");
+            if is_unreachable && self.request.path.contains("/proxy") {
+                ctx.eprintln("curl: (52) Empty reply from server");
                 return Ok(Next::Exit(52));
             }
-            return Ok(as_curl(&fetch, answer, ctx));
+            return Ok(print_as_curl(&fetch, response, ctx));
         }
-        if answer.code >= 400 {
-            return Err(refusal(&answer).into());
+        if response.code >= 400 {
+            return Err(status_error(&response).into());
         }
-        if answer.streams {
+        if response.streams {
             let text = "--raw cannot stream a watch here; use kubectl get --watch";
             return Err(Error::plain(text).into());
         }
-        ctx.print(answer.body.as_str());
+        ctx.print(response.body.as_str());
         Ok(Next::Exit(0))
     }
 }
 
 /// Prints a response according to the `curl` flags.
-fn as_curl(fetch: &Fetch, answer: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
+fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
     let mut files = ctx.env().files.clone();
-    let (here, before) = (files.here.clone(), files.version());
-    let (said, code) =
-        fetch.outcome(&Heard::Answer(Ipv4Addr::LOCALHOST, answer), &here, &mut files);
+    let (cwd, before) = (files.cwd.clone(), files.version());
+    let (output, code) =
+        fetch.render(&NetResult::Response(Ipv4Addr::LOCALHOST, response), &cwd, &mut files);
     if files.version() != before {
-        ctx.complain("curl: -o FILE is not simulated for the ports of kubectl; use > FILE");
+        ctx.eprintln("curl: -o FILE is not simulated for the ports of kubectl; use > FILE");
         return Next::Exit(23);
     }
-    for (stream, text) in said {
+    for (stream, text) in output {
         match stream {
             Stream::Out => ctx.print(text),
-            Stream::Err => ctx.complain_raw(text),
+            Stream::Err => ctx.eprint(text),
         }
     }
     Next::Exit(code)
 }
 
 /// Converts an HTTP error response into an API status error.
-pub fn refusal(answer: &HttpResponse) -> Error {
-    Status::read(answer.code, &manifest::parse_json(&answer.body).unwrap_or_default()).into()
+pub fn status_error(response: &HttpResponse) -> Error {
+    Status::read(response.code, &manifest::parse_json(&response.body).unwrap_or_default()).into()
 }

@@ -4,8 +4,8 @@
 //! reports an unknown kind. The client knows the built-in resources in advance, as if from its
 //! cache.
 
-use super::script::{Ctx, Flow, How, Next};
-use orrery_api::rpc::{Answer, Call};
+use super::step::{Ctx, Flow, Next, RequestOptions};
+use orrery_api::rpc::{Call, ResponseBody};
 
 /// The task that runs discovery, after which the command restarts.
 #[derive(Clone, Debug)]
@@ -13,10 +13,10 @@ pub struct Rediscover;
 
 impl Rediscover {
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let answer = ctx.ask(Call::Discover, How::default())??;
+        let response = ctx.request(Call::Discover, RequestOptions::default())??;
         // kubectl's disk cache silently omits stale group versions.
-        if let Answer::Served(served, _) = answer {
-            ctx.discover(served);
+        if let ResponseBody::Served(served, _) = response {
+            ctx.set_discovered(served);
         }
         Ok(Next::Again)
     }

@@ -6,14 +6,14 @@
 use super::command::{Command, Invocation};
 use super::delete;
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::last_applied;
-use super::manifests::{Manifest, unborn};
+use super::manifests::{Manifest, create_body};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::raw::Raw;
-use super::resources::{self, Finding, Target};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions, Target};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
@@ -33,14 +33,14 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::text("cascade", "How dependents are deleted.")
-                .kind(Kind::Optional("background"))
+                .kind(FlagKind::Optional("background"))
                 .default("background"),
             Flag::switch("force", "Delete it and create it again."),
             Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
             Flag::text("raw", "An API path to PUT the file to."),
             Flag::text("subresource", "The subresource: status or scale."),
             Flag::text("timeout", "How long to wait for a deletion.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
             Flag::switch("wait", "Wait for the deletion."),
             Flag::switch("save-config", "Save the configuration for kubectl apply."),
@@ -57,63 +57,63 @@ pub struct Replace {
     format: Format,
     dry_run: DryRun,
     validation: FieldValidation,
-    saves: bool,
+    save_config: bool,
     /// The options for deleting each object first; `None` without `--force`.
-    forced: Option<DeleteOptions>,
+    force_delete: Option<DeleteOptions>,
     timeout: Duration,
 }
 
-const DELETION_MAX: Duration = Duration::from_secs(300);
+const DEFAULT_DELETE_TIMEOUT: Duration = Duration::from_secs(300);
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    if !options::are_described(flags) {
+    if !options::has_file_input(flags) {
         return Err(Error::plain("must specify one of -f and -k"));
     }
-    let forces = flags.is_on("force");
-    let mut complaints = Vec::new();
-    let propagation = delete::cascade(flags.text("cascade"), &mut complaints)?;
+    let force = flags.is_on("force");
+    let mut warnings = Vec::new();
+    let propagation = delete::parse_cascade(flags.text("cascade"), &mut warnings)?;
     let (grace, timeout) = (flags.int("grace-period"), flags.duration("timeout"));
-    let forbidden = [
+    let checks = [
         (
             !flags.text("raw").is_empty() && flags.list("filename").len() != 1,
             "--raw can only use a single local file or stdin",
         ),
-        (grace >= 0 && !forces, "--grace-period must have --force specified"),
-        (!timeout.is_zero() && !forces, "--timeout must have --force specified"),
+        (grace >= 0 && !force, "--grace-period must have --force specified"),
+        (!timeout.is_zero() && !force, "--timeout must have --force specified"),
         (
-            forces && DryRun::of(flags)? != DryRun::None,
+            force && DryRun::of(flags)? != DryRun::None,
             "--dry-run can not be used when --force is set",
         ),
     ];
-    if let Some((_, why)) = forbidden.iter().find(|(is_so, _)| *is_so) {
-        return Err(Error::plain(*why));
+    if let Some((_, message)) = checks.iter().find(|(failed, _)| *failed) {
+        return Err(Error::plain(*message));
     }
     if !flags.text("raw").is_empty() {
         return Raw::file("PUT", invocation, env);
     }
     let validation = options::validation(flags)?;
-    let finding = Finding { validation: Some(validation), ..Finding::default() };
+    let find_options = FindOptions { validation: Some(validation), ..FindOptions::default() };
     Ok(Task::from(Replace {
-        walk: Walk::of(resources::find(invocation, env, finding)?),
+        walk: Walk::of(resources::find(invocation, env, find_options)?),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run: DryRun::of(flags)?,
         validation,
-        saves: flags.is_on("save-config"),
-        forced: forces.then(|| DeleteOptions {
+        save_config: flags.is_on("save-config"),
+        force_delete: force.then(|| DeleteOptions {
             propagation: Some(propagation),
             grace_period_seconds: (grace >= 0).then_some(grace),
             ..DeleteOptions::default()
         }),
-        timeout: if timeout.is_zero() { DELETION_MAX } else { timeout },
+        timeout: if timeout.is_zero() { DEFAULT_DELETE_TIMEOUT } else { timeout },
     }))
 }
 
 impl Replace {
     /// Replaces the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(target) = self.walk.target() else {
-            self.walk.end()?;
+        let Some(target) = self.walk.next_target() else {
+            self.walk.finish()?;
             return Ok(Next::Exit(0));
         };
         let outcome = match target {
@@ -121,17 +121,17 @@ impl Replace {
             Ok(_) => Ok(()),
             Err(error) => Err(error),
         };
-        self.walk.note(outcome);
+        self.walk.collect_error(outcome);
         Ok(Next::Again)
     }
 
     fn replace(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
-        let mut value = match self.saves {
+        let mut value = match self.save_config {
             true => last_applied::annotated(&manifest.value),
             false => manifest.value.clone(),
         };
         let (resource, key) = (manifest.resource, manifest.key.clone());
-        if let Some(options) = &self.forced {
+        if let Some(options) = &self.force_delete {
             return self.recreate(ctx, manifest, options, value);
         }
         if self.dry_run != DryRun::Client {
@@ -146,10 +146,14 @@ impl Replace {
             }
             let body = Payload::Text(value);
             let call = Call::Update { resource, key: key.clone(), part: Part::Main, body };
-            let how = How { validation: self.validation, ..self.dry_run.how() };
-            value = match ctx.ask(call, how)?.and_then(|answer| script::value(&answer)) {
+            let request_options =
+                RequestOptions { validation: self.validation, ..self.dry_run.request_options() };
+            value = match ctx
+                .request(call, request_options)?
+                .and_then(|response| step::response_value(&response))
+            {
                 Ok(replaced) => replaced,
-                Err(error) => return Ok(Err(error.when("replacing", &manifest.source))),
+                Err(error) => return Ok(Err(error.with_source("replacing", &manifest.source))),
             };
         }
         self.report(ctx, manifest, value)?;
@@ -166,11 +170,11 @@ impl Replace {
     ) -> Flow<Result<(), Error>> {
         let (resource, key) = (manifest.resource, manifest.key.clone());
         let call = Call::Delete { resource, key: key.clone(), options: options.clone() };
-        match ctx.ask(call, How::default())? {
+        match ctx.request(call, RequestOptions::default())? {
             Ok(_) => {
-                let (info, from) = (resource.info(), delete::place(&key));
+                let (info, from) = (resource.info(), delete::namespace_suffix(&key));
                 let (kind, name) = (info.with_group(info.singular), quote(key.name()));
-                ctx.say(format!("{kind} {name} deleted{from}"));
+                ctx.println(format!("{kind} {name} deleted{from}"));
                 let until = ctx.now() + self.timeout;
                 if let Err(error) = until::wait(ctx, resource, &key, until, &|it| Ok(it.is_none()))?
                 {
@@ -178,21 +182,25 @@ impl Replace {
                 }
             }
             Err(error) if error.is_not_found() => {}
-            Err(error) => return Ok(Err(error.when("deleting", &manifest.source))),
+            Err(error) => return Ok(Err(error.with_source("deleting", &manifest.source))),
         }
-        let (namespace, body) = (key.namespace().into(), unborn(value));
+        let (namespace, body) = (key.namespace().into(), create_body(value));
         let call = Call::Create { resource, namespace, body };
-        let how = How { validation: self.validation, ..How::default() };
-        match ctx.ask(call, how)?.and_then(|answer| script::value(&answer)) {
+        let request_options =
+            RequestOptions { validation: self.validation, ..RequestOptions::default() };
+        match ctx
+            .request(call, request_options)?
+            .and_then(|response| step::response_value(&response))
+        {
             Ok(created) => self.report(ctx, manifest, created).map(Ok),
-            Err(error) => Ok(Err(error.when("replacing", &manifest.source))),
+            Err(error) => Ok(Err(error.with_source("replacing", &manifest.source))),
         }
     }
 
     fn report(&self, ctx: &mut Ctx<'_>, manifest: &Manifest, object: Value) -> Flow<()> {
         if self.format.is_human() {
-            let named = output::named(manifest.resource, &manifest.key);
-            ctx.say(named.with(format!(" replaced{}", self.dry_run.suffix())));
+            let named = output::name_link(manifest.resource, &manifest.key);
+            ctx.println(named.with(format!(" replaced{}", self.dry_run.suffix())));
             return Ok(());
         }
         ctx.print(self.format.print(&[object])?);

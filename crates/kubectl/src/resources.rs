@@ -5,9 +5,9 @@
 
 use super::command::Invocation;
 use super::error::Error;
-use super::manifests::{self, Manifest, Reading};
+use super::manifests::{self, Manifest, ReadOptions};
 use super::options;
-use super::script::{Ctx, Env, Flow};
+use super::step::{CommandEnv, Ctx, Flow};
 use orrery_api::labels::{FieldSelector, Selector};
 use orrery_api::rpc::{FieldValidation, Selection};
 use orrery_api::{Collection, Key, List, Reason, Resource, Status, Str, quote};
@@ -17,7 +17,7 @@ pub type Keys = Vec<(Resource, Key)>;
 
 /// Options for [`find`].
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Finding {
+pub struct FindOptions {
     /// If true, a type without names selects all objects of that type.
     pub type_means_all: bool,
     /// True if `--all` was given.
@@ -27,7 +27,7 @@ pub struct Finding {
     /// If true, only files are accepted and their namespaces are left unchanged.
     pub is_local: bool,
     /// If true, `--selector` does not filter targets, as in `kubectl expose`.
-    pub is_unselected: bool,
+    pub ignore_selector: bool,
 }
 
 /// An object or set of objects that a command operates on.
@@ -49,100 +49,108 @@ pub struct Targets {
     /// True if the input implies one object, which is then printed without a `List` wrapper.
     pub single: bool,
     /// The unparsed label and field selectors, for error messages.
-    pub written: (Str, Str),
+    pub raw_selectors: (Str, Str),
 }
 
 /// The error message for a command without targets.
-pub const NOTHING_GIVEN: &str = "You must provide one or more resources by argument or filename.
+pub const NO_RESOURCES_MESSAGE: &str =
+    "You must provide one or more resources by argument or filename.
 Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'
    '<resource> <name>'
    '<resource>'";
 
-const FILES_ONLY: &str = "you must specify resources by --filename when --local is set.
+const LOCAL_NEEDS_FILES_MESSAGE: &str =
+    "you must specify resources by --filename when --local is set.
 Example resource specifications include:
    '-f rsrc.yaml'
    '--filename=rsrc.json'";
 
 /// Resolves a command's targets without contacting the server.
-pub fn find(invocation: &Invocation, env: &Env, finding: Finding) -> Result<Targets, Error> {
+pub fn find(
+    invocation: &Invocation,
+    env: &CommandEnv,
+    find_options: FindOptions,
+) -> Result<Targets, Error> {
     let flags = &invocation.flags;
-    let labels = if finding.is_unselected { "" } else { flags.text("selector") };
+    let labels = if find_options.ignore_selector { "" } else { flags.text("selector") };
     let fields = flags.text("field-selector");
-    let selects = !labels.is_empty() || !fields.is_empty();
-    if finding.all && selects {
+    let has_selector = !labels.is_empty() || !fields.is_empty();
+    if find_options.all && has_selector {
         let text = "setting 'all' parameter but found a non empty selector. ";
         return Err(Error::plain(text));
     }
-    let args = arguments(&invocation.args, env)?;
-    let written = (Str::from(labels), Str::from(fields));
+    let args = parse_args(&invocation.args, env)?;
+    let raw_selectors = (Str::from(labels), Str::from(fields));
     let list = |list: Vec<Result<Target, Error>>, single| {
-        Ok(Targets { list: list.into(), single, written: written.clone() })
+        Ok(Targets { list: list.into(), single, raw_selectors: raw_selectors.clone() })
     };
-    if options::are_described(flags) {
-        args.must_be_absent(finding.is_local)?;
+    if options::has_file_input(flags) {
+        args.ensure_empty(find_options.is_local)?;
         let selector = Selector::parse(labels).map_err(|error| {
             let labels = quote(labels);
             Error::plain(format!("the provided selector {labels} is not valid: {error}"))
         })?;
-        let (validation, is_local) = (finding.validation, finding.is_local);
-        let reading = Reading { validation, is_local, selector: &selector };
+        let (validation, is_local) = (find_options.validation, find_options.is_local);
+        let reading = ReadOptions { validation, is_local, selector: &selector };
         let (objects, single) = manifests::read(flags, env, reading)?;
-        ask_first(&objects)?;
-        return list(objects.into_iter().map(described).collect(), single);
+        require_discovery(&objects)?;
+        return list(objects.into_iter().map(file_target).collect(), single);
     }
-    if finding.is_local {
-        return Err(Error::plain(FILES_ONLY));
+    if find_options.is_local {
+        return Err(Error::plain(LOCAL_NEEDS_FILES_MESSAGE));
     }
-    let everywhere = flags.is_on("all-namespaces");
-    let namespace = if everywhere { Str::default() } else { env.globals.namespace.clone() };
-    let means_all = finding.all || matches!(&args, Args::Types(_) if finding.type_means_all);
+    let all_namespaces = flags.is_on("all-namespaces");
+    let namespace = if all_namespaces { Str::default() } else { env.globals.namespace.clone() };
+    let selects_all =
+        find_options.all || matches!(&args, ResourceArgs::Types(_) if find_options.type_means_all);
     match args {
-        Args::Types(types) if selects || means_all => {
-            let resources = distinct(env, &types)?;
-            let targets = select(&resources, &namespace, &written);
+        ResourceArgs::Types(types) if has_selector || selects_all => {
+            let resources = distinct_resources(env, &types)?;
+            let targets = select(&resources, &namespace, &raw_selectors);
             list(targets, false)
         }
-        Args::None if selects || finding.all => {
+        ResourceArgs::None if has_selector || find_options.all => {
             Err(Error::plain("at least one resource must be specified to use a selector"))
         }
-        Args::Tuples(_) if selects || finding.all => Err(Error::plain(
+        ResourceArgs::Tuples(_) if has_selector || find_options.all => Err(Error::plain(
             "selectors and the all flag cannot be used when passing resource/name arguments",
         )),
-        Args::Names(..) if selects || finding.all => {
+        ResourceArgs::Names(..) if has_selector || find_options.all => {
             Err(Error::plain("name cannot be provided when a selector is specified"))
         }
-        Args::Tuples(tuples) => {
+        ResourceArgs::Tuples(tuples) => {
             let single = tuples.len() == 1;
-            let named =
-                |(kind, name): &(String, String)| target(env, (kind, name), &namespace, everywhere);
+            let named = |(kind, name): &(String, String)| {
+                target(env, (kind, name), &namespace, all_namespaces)
+            };
             let targets = tuples.iter().map(named).collect::<Result<Vec<_>, _>>()?;
             list(targets.into_iter().map(Ok).collect(), single)
         }
-        Args::Names(kind, names) => {
+        ResourceArgs::Names(kind, names) => {
             let single = names.len() == 1;
-            let named = |name: &String| target(env, (&kind, name), &namespace, everywhere);
+            let named = |name: &String| target(env, (&kind, name), &namespace, all_namespaces);
             let targets = names.iter().map(named).collect::<Result<Vec<_>, _>>()?;
             list(targets.into_iter().map(Ok).collect(), single)
         }
-        Args::Types(types) => {
-            distinct(env, &types)?;
+        ResourceArgs::Types(types) => {
+            distinct_resources(env, &types)?;
             Err(Error::plain("resource(s) were provided, but no name was specified"))
         }
-        Args::None => Err(Error::plain(NOTHING_GIVEN)),
+        ResourceArgs::None => Err(Error::plain(NO_RESOURCES_MESSAGE)),
     }
 }
 
 /// Converts a manifest, or the error from reading it, into a target.
-fn described(object: Result<Manifest, Error>) -> Result<Target, Error> {
-    object.map(Target::File).map_err(|error| Error::Unread(Box::new(error)))
+fn file_target(object: Result<Manifest, Error>) -> Result<Target, Error> {
+    object.map(Target::File).map_err(|error| Error::Manifest(Box::new(error)))
 }
 
 /// Fails early on an unknown kind, so that discovery runs before the kind is reported as missing.
-fn ask_first(objects: &[Result<Manifest, Error>]) -> Result<(), Error> {
+fn require_discovery(objects: &[Result<Manifest, Error>]) -> Result<(), Error> {
     let mut errors = objects.iter().filter_map(|object| object.as_ref().err());
-    match errors.find(|error| matches!(error, Error::Undiscovered(_))) {
+    match errors.find(|error| matches!(error, Error::NeedsDiscovery(_))) {
         Some(unknown) => Err(unknown.clone()),
         None => Ok(()),
     }
@@ -150,7 +158,7 @@ fn ask_first(objects: &[Result<Manifest, Error>]) -> Result<(), Error> {
 
 /// Parsed resource arguments.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Args {
+enum ResourceArgs {
     None,
     /// `pods,services`.
     Types(Vec<String>),
@@ -160,11 +168,11 @@ enum Args {
     Tuples(Vec<(String, String)>),
 }
 
-impl Args {
-    fn must_be_absent(&self, is_local: bool) -> Result<(), Error> {
+impl ResourceArgs {
+    fn ensure_empty(&self, is_local: bool) -> Result<(), Error> {
         match self {
             Self::None => Ok(()),
-            _ if is_local => Err(Error::plain(FILES_ONLY)),
+            _ if is_local => Err(Error::plain(LOCAL_NEEDS_FILES_MESSAGE)),
             Self::Types(_) | Self::Names(..) => Err(Error::plain(
                 "when paths, URLs, or stdin is provided as input, you may not specify resource \
                  arguments as well",
@@ -177,9 +185,9 @@ impl Args {
 }
 
 /// Parses resource arguments. Models ResourceTypeOrNameArgs.
-fn arguments(args: &[String], env: &Env) -> Result<Args, Error> {
-    let Some(first) = args.first() else { return Ok(Args::None) };
-    let types = unique(first);
+fn parse_args(args: &[String], env: &CommandEnv) -> Result<ResourceArgs, Error> {
+    let Some(first) = args.first() else { return Ok(ResourceArgs::None) };
+    let types = split_unique(first);
     let several = types.len() > 1 && args.len() > 1;
     let args: Vec<String> = if several {
         let names = &args[1..];
@@ -189,7 +197,9 @@ fn arguments(args: &[String], env: &Env) -> Result<Args, Error> {
     };
     let slashes = args.iter().filter(|arg| arg.contains('/')).count();
     if slashes == args.len() {
-        return Ok(Args::Tuples(args.iter().map(|arg| tuple(arg)).collect::<Result<_, _>>()?));
+        return Ok(ResourceArgs::Tuples(
+            args.iter().map(|arg| tuple(arg)).collect::<Result<_, _>>()?,
+        ));
     }
     if slashes > 0 {
         return Err(Error::plain(
@@ -201,15 +211,15 @@ fn arguments(args: &[String], env: &Env) -> Result<Args, Error> {
     if args.len() == 1 {
         let mut all = Vec::new();
         for kind in &types {
-            all.extend(expand(env, kind)?);
+            all.extend(expand_category(env, kind)?);
         }
-        return Ok(Args::Types(all));
+        return Ok(ResourceArgs::Types(all));
     }
-    Ok(Args::Names(args[0].clone(), args[1..].to_vec()))
+    Ok(ResourceArgs::Names(args[0].clone(), args[1..].to_vec()))
 }
 
 /// Resolves a single `kind/name` argument.
-pub fn one(env: &Env, text: &str) -> Result<(Resource, Key), Error> {
+pub fn resolve_one(env: &CommandEnv, text: &str) -> Result<(Resource, Key), Error> {
     if !text.contains('/') {
         env.resource(text)?;
         return Err(Error::plain("resource(s) were provided, but no name was specified"));
@@ -232,7 +242,7 @@ fn tuple(arg: &str) -> Result<(String, String), Error> {
 }
 
 /// Splits at commas and removes duplicates.
-fn unique(arg: &str) -> Vec<String> {
+fn split_unique(arg: &str) -> Vec<String> {
     let mut parts: Vec<String> = Vec::new();
     for part in arg.split(',') {
         if !parts.iter().any(|other| other == part) {
@@ -243,14 +253,15 @@ fn unique(arg: &str) -> Vec<String> {
 }
 
 /// Expands a category such as `all` into its resources. Any other name is returned unchanged.
-fn expand(env: &Env, name: &str) -> Result<Vec<String>, Error> {
+fn expand_category(env: &CommandEnv, name: &str) -> Result<Vec<String>, Error> {
     let in_category = |resource: &Resource| resource.info().categories.contains(&name);
     let mut members: Vec<_> =
         Resource::all().filter(in_category).map(|resource| resource.qualified()).collect();
-    if !members.is_empty() && env.served.is_none() {
-        return Err(env.unknown(Error::no_resource(name)));
+    if !members.is_empty() && env.discovered.is_none() {
+        return Err(env.needs_discovery(Error::no_resource(name)));
     }
-    let custom = env.custom().filter(|s| s.categories.iter().any(|category| category == name));
+    let custom =
+        env.custom_resources().filter(|s| s.categories.iter().any(|category| category == name));
     for served in custom.map(|served| served.resource.qualified()) {
         if !members.contains(&served) {
             members.push(served);
@@ -264,7 +275,7 @@ pub fn resource(name: &str) -> Result<Resource, Error> {
     Resource::named(name).ok_or_else(|| Error::no_resource(name))
 }
 
-fn distinct(env: &Env, names: &[String]) -> Result<Vec<Resource>, Error> {
+fn distinct_resources(env: &CommandEnv, names: &[String]) -> Result<Vec<Resource>, Error> {
     let mut resources: Vec<Resource> = Vec::new();
     for name in names {
         let resource = env.resource(name)?;
@@ -276,16 +287,16 @@ fn distinct(env: &Env, names: &[String]) -> Result<Vec<Resource>, Error> {
 }
 
 fn target(
-    env: &Env,
+    env: &CommandEnv,
     (kind, name): (&str, &str),
     namespace: &str,
-    everywhere: bool,
+    all_namespaces: bool,
 ) -> Result<Target, Error> {
     let resource = env.resource(kind)?;
     if !resource.info().namespaced {
         return Ok(Target::Named(resource, Key::new("", name)));
     }
-    if everywhere {
+    if all_namespaces {
         return Err(Error::plain("a resource cannot be retrieved by name across all namespaces"));
     }
     Ok(Target::Named(resource, Key::new(namespace, name)))
@@ -296,10 +307,10 @@ fn target(
 fn select(
     resources: &[Resource],
     namespace: &str,
-    written: &(Str, Str),
+    raw_selectors: &(Str, Str),
 ) -> Vec<Result<Target, Error>> {
-    let (labels, fields) = (Selector::parse(&written.0), field_selector(&written.1));
-    let one = |resource: &Resource| match (&labels, &fields) {
+    let (labels, fields) = (Selector::parse(&raw_selectors.0), field_selector(&raw_selectors.1));
+    let to_target = |resource: &Resource| match (&labels, &fields) {
         (Ok(labels), Ok(fields)) => {
             let namespaced = resource.info().namespaced;
             Ok(Target::Selected(Selection {
@@ -311,10 +322,10 @@ fn select(
         }
         (Err(error), _) | (_, Err(error)) => {
             let status = Status::bad_request(error.as_str());
-            Err(enhance(status.into(), *resource, written))
+            Err(enhance_list_error(status.into(), *resource, raw_selectors))
         }
     };
-    resources.iter().map(one).collect()
+    resources.iter().map(to_target).collect()
 }
 
 fn field_selector(text: &str) -> Result<FieldSelector, String> {
@@ -323,29 +334,29 @@ fn field_selector(text: &str) -> Result<FieldSelector, String> {
 }
 
 /// Adds the resource and selectors to a BadRequest or NotFound list error. Models EnhanceListError.
-pub fn enhance(error: Error, resource: Resource, written: &(Str, Str)) -> Error {
-    let Error::Refused(mut status) = error else { return error };
+pub fn enhance_list_error(error: Error, resource: Resource, raw_selectors: &(Str, Str)) -> Error {
+    let Error::Api(mut status) = error else { return error };
     if !matches!(status.reason, Reason::BadRequest | Reason::NotFound) {
-        return Error::Refused(status);
+        return Error::Api(status);
     }
     let info = resource.info();
     let group_version = match info.group {
         "" => format!("/{}", info.version),
         _ => resource.api_version(),
     };
-    let what = quote(&format!("{group_version}, Resource={}", info.plural));
+    let gvr = quote(&format!("{group_version}, Resource={}", info.plural));
     let message = &status.message;
-    let (labels, fields) = (quote(&written.0), quote(&written.1));
-    status.message = if written.0.is_empty() && written.1.is_empty() {
-        format!("Unable to list {what}: {message}").into()
+    let (labels, fields) = (quote(&raw_selectors.0), quote(&raw_selectors.1));
+    status.message = if raw_selectors.0.is_empty() && raw_selectors.1.is_empty() {
+        format!("Unable to list {gvr}: {message}").into()
     } else {
         format!(
-            "Unable to find {what} that match label selector {labels}, field selector {fields}: \
+            "Unable to find {gvr} that match label selector {labels}, field selector {fields}: \
              {message}"
         )
         .into()
     };
-    Error::Refused(status)
+    Error::Api(status)
 }
 
 impl Target {
@@ -382,8 +393,9 @@ impl Targets {
         ctx: &mut Ctx<'_>,
         selection: &Selection,
     ) -> Flow<Result<(Collection, u64), Error>> {
-        let answer = ctx.list(selection.clone())?;
-        Ok(answer.map_err(|error| enhance(error, selection.resource, &self.written)))
+        let response = ctx.list(selection.clone())?;
+        Ok(response
+            .map_err(|error| enhance_list_error(error, selection.resource, &self.raw_selectors)))
     }
 }
 
@@ -391,24 +403,24 @@ impl Targets {
 mod tests {
     use super::*;
 
-    fn env() -> Env {
-        Env {
+    fn env() -> CommandEnv {
+        CommandEnv {
             files: Default::default(),
             stdin: None,
             config: Default::default(),
             globals: Default::default(),
-            manager: Str::default(),
-            curls: None,
-            taken: Vec::new(),
-            served: Some(List::default()),
+            field_manager: Str::default(),
+            curl_fetch: None,
+            ports_in_use: Vec::new(),
+            discovered: Some(List::default()),
             warning: Default::default(),
         }
     }
 
     #[track_caller]
-    fn check(line: &str, expected: Result<Args, &str>) {
+    fn check(line: &str, expected: Result<ResourceArgs, &str>) {
         let args: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
-        let found = arguments(&args, &env()).map_err(|error| error.message());
+        let found = parse_args(&args, &env()).map_err(|error| error.message());
         assert_eq!(
             found.as_ref().map_err(String::as_str),
             expected.as_ref().map_err(|e| *e),
@@ -416,21 +428,23 @@ mod tests {
         );
     }
 
-    fn strings(words: &[&str]) -> Vec<String> {
-        words.iter().map(|word| word.to_string()).collect()
+    fn strings(args: &[&str]) -> Vec<String> {
+        args.iter().map(|arg| arg.to_string()).collect()
     }
 
     #[test]
-    fn types_names_and_both_at_once() {
-        check("", Ok(Args::None));
-        check("pods,svc,pods", Ok(Args::Types(strings(&["pods", "svc"]))));
-        check("pod a b", Ok(Args::Names("pod".into(), strings(&["a", "b"]))));
+    fn parses_types_names_and_tuples() {
+        check("", Ok(ResourceArgs::None));
+        check("pods,svc,pods", Ok(ResourceArgs::Types(strings(&["pods", "svc"]))));
+        check("pod a b", Ok(ResourceArgs::Names("pod".into(), strings(&["a", "b"]))));
         let tuple = |kind: &str, name: &str| (kind.to_owned(), name.to_owned());
-        check("pod/a svc/b", Ok(Args::Tuples(vec![tuple("pod", "a"), tuple("svc", "b")])));
-        check("pod,svc a", Ok(Args::Tuples(vec![tuple("pod", "a"), tuple("svc", "a")])));
+        check("pod/a svc/b", Ok(ResourceArgs::Tuples(vec![tuple("pod", "a"), tuple("svc", "b")])));
+        check("pod,svc a", Ok(ResourceArgs::Tuples(vec![tuple("pod", "a"), tuple("svc", "a")])));
         check("pod/", Err("arguments in resource/name form must have a single resource and name"));
         check("a/b/c", Err("arguments in resource/name form may not have more than one slash"));
-        let Ok(Args::Types(all)) = arguments(&strings(&["all"]), &env()) else { panic!("types") };
+        let Ok(ResourceArgs::Types(all)) = parse_args(&strings(&["all"]), &env()) else {
+            panic!("types")
+        };
         assert!(all.starts_with(&strings(&["pods"])) && all.contains(&"deployments.apps".into()));
     }
 }

@@ -5,7 +5,7 @@
 //! revision belongs to its controller owner; matching labels are not enough.
 
 use super::error::Error;
-use super::script::{Ctx, Flow};
+use super::step::{Ctx, Flow};
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 use orrery_api::types::LabelSelector;
@@ -14,7 +14,7 @@ use orrery_api::{Codec, Object, Resource, Value};
 /// The annotation that holds a ReplicaSet's revision number.
 pub const REVISION: &str = "deployment.kubernetes.io/revision";
 /// The label that distinguishes pods of different templates.
-const HASH: &str = "pod-template-hash";
+const HASH_LABEL: &str = "pod-template-hash";
 
 /// Lists the revisions of a workload, ordered by name.
 pub fn of(ctx: &mut Ctx<'_>, deployment: &Object) -> Flow<Result<Vec<Object>, Error>> {
@@ -29,26 +29,26 @@ pub fn of(ctx: &mut Ctx<'_>, deployment: &Object) -> Flow<Result<Vec<Object>, Er
         ..Selection::all(resource)
     };
     let listed = ctx.list(selection)?;
-    let is_its =
+    let is_owned =
         |set: &&Object| set.meta().controller().is_some_and(|owner| owner.uid == deployment.uid());
-    Ok(listed.map(|(sets, _)| sets.iter().filter(is_its).cloned().collect()))
+    Ok(listed.map(|(sets, _)| sets.iter().filter(is_owned).cloned().collect()))
 }
 
 /// Returns the oldest revision that matches the workload's current template. Models
 /// FindNewReplicaSet.
 pub fn current<'a>(deployment: &Object, sets: &'a [Object]) -> Option<&'a Object> {
-    let wanted = template(deployment);
-    let same = sets.iter().filter(|set| template(set) == wanted);
+    let desired = template(deployment);
+    let same = sets.iter().filter(|set| template(set) == desired);
     same.min_by_key(|set| (set.meta().creation_timestamp, set.name().to_owned()))
 }
 
 /// Returns whether workloads of this resource have revisions.
-pub fn are_kept(resource: Resource) -> bool {
+pub fn has_history(resource: Resource) -> bool {
     matches!(resource, Resource::DEPLOYMENTS | Resource::DAEMONSETS | Resource::STATEFULSETS)
 }
 
 /// Returns the pod template of a workload or revision.
-pub fn whole_template(object: &Object) -> Value {
+pub fn template_with_hash(object: &Object) -> Value {
     let value = object.to_value();
     if object.resource() != Resource::CONTROLLERREVISIONS {
         return value.at_path(&["spec", "template"]).clone();
@@ -60,9 +60,9 @@ pub fn whole_template(object: &Object) -> Value {
 
 /// Returns the pod template without the `pod-template-hash` label.
 pub fn template(object: &Object) -> Value {
-    let mut template = whole_template(object);
+    let mut template = template_with_hash(object);
     if let Some(labels) = template.entry("metadata").make_map().get_mut("labels") {
-        labels.make_map().remove(HASH);
+        labels.make_map().remove(HASH_LABEL);
     }
     template
 }

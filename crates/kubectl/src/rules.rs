@@ -8,7 +8,7 @@ use orrery_sim::SharedSort;
 
 /// The verbs allowed on one resource or non-resource URL.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Rule {
+pub struct CompactRule {
     verbs: Vec<String>,
     group: Option<String>,
     resource: Option<String>,
@@ -18,76 +18,85 @@ pub struct Rule {
 
 /// Breaks rules down into one per resource, resource name and URL, merges their verbs, and sorts
 /// them for display.
-pub fn compacted(rules: &[Value]) -> Vec<Rule> {
-    let mut all: Vec<Rule> = Vec::new();
+pub fn compacted(rules: &[Value]) -> Vec<CompactRule> {
+    let mut all: Vec<CompactRule> = Vec::new();
     for rule in rules {
-        let texts = |field: &str| -> Vec<String> {
+        let strings = |field: &str| -> Vec<String> {
             rule.at(field).items().iter().map(|item| item.text().to_owned()).collect()
         };
-        let some = |field: &str| -> Vec<Option<String>> {
-            let all: Vec<Option<String>> = texts(field).into_iter().map(Some).collect();
+        let strings_or_none = |field: &str| -> Vec<Option<String>> {
+            let all: Vec<Option<String>> = strings(field).into_iter().map(Some).collect();
             if all.is_empty() { vec![None] } else { all }
         };
-        let verbs = texts("verbs");
-        for group in texts("apiGroups") {
-            for resource in texts("resources") {
-                for name in some("resourceNames") {
+        let verbs = strings("verbs");
+        for group in strings("apiGroups") {
+            for resource in strings("resources") {
+                for name in strings_or_none("resourceNames") {
                     let (group, resource) = (Some(group.clone()), Some(resource.clone()));
-                    add(&mut all, Rule { group, resource, name, ..Rule::default() }, &verbs);
+                    add(
+                        &mut all,
+                        CompactRule { group, resource, name, ..CompactRule::default() },
+                        &verbs,
+                    );
                 }
             }
         }
-        for path in texts("nonResourceURLs") {
+        for path in strings("nonResourceURLs") {
             // Non-resource URLs are never merged.
             let path = Some(path);
-            all.push(Rule { path, verbs: verbs.clone(), ..Rule::default() });
+            all.push(CompactRule { path, verbs: verbs.clone(), ..CompactRule::default() });
         }
     }
-    all.shared_sort_by_key(Rule::order);
+    all.shared_sort_by_key(CompactRule::sort_key);
     all
 }
 
-fn add(all: &mut Vec<Rule>, rule: Rule, verbs: &[String]) {
-    let same = |other: &&mut Rule| {
+fn add(all: &mut Vec<CompactRule>, rule: CompactRule, verbs: &[String]) {
+    let same = |other: &&mut CompactRule| {
         other.path.is_none()
             && (&other.group, &other.resource, &other.name)
                 == (&rule.group, &rule.resource, &rule.name)
     };
     match all.iter_mut().find(same) {
-        Some(known) => {
+        Some(existing) => {
             for verb in verbs {
-                if !known.verbs.contains(verb) {
-                    known.verbs.push(verb.clone());
+                if !existing.verbs.contains(verb) {
+                    existing.verbs.push(verb.clone());
                 }
             }
         }
-        None => all.push(Rule { verbs: verbs.to_vec(), ..rule }),
+        None => all.push(CompactRule { verbs: verbs.to_vec(), ..rule }),
     }
 }
 
-impl Rule {
+impl CompactRule {
     /// Returns the table cells: resource, non-resource URLs, resource names and verbs.
     pub fn cells(&self) -> [String; 4] {
         let list = |one: &Option<String>| format!("[{}]", one.as_deref().unwrap_or_default());
-        [self.what(), list(&self.path), list(&self.name), format!("[{}]", self.verbs.join(" "))]
+        [
+            self.qualified_resource(),
+            list(&self.path),
+            list(&self.name),
+            format!("[{}]", self.verbs.join(" ")),
+        ]
     }
 
     /// Formats the resource, such as `deployments.apps/scale`.
-    fn what(&self) -> String {
+    fn qualified_resource(&self) -> String {
         let Some(resource) = &self.resource else { return String::new() };
-        let (plural, part) = resource.split_once('/').unwrap_or((resource, ""));
-        let mut what = plural.to_owned();
+        let (plural, subresource) = resource.split_once('/').unwrap_or((resource, ""));
+        let mut qualified = plural.to_owned();
         if let Some(group) = self.group.as_deref().filter(|group| !group.is_empty()) {
-            what += &format!(".{group}");
+            qualified += &format!(".{group}");
         }
-        if !part.is_empty() {
-            what += &format!("/{part}");
+        if !subresource.is_empty() {
+            qualified += &format!("/{subresource}");
         }
-        what
+        qualified
     }
 
     /// Returns the sort key. Upstream sorts by the Go string form of a rule.
-    fn order(&self) -> String {
+    fn sort_key(&self) -> String {
         let list = |one: &Option<String>| one.as_deref().unwrap_or_default().to_owned();
         format!(
             "{}],APIGroups:[{}],Resources:[{}],ResourceNames:[{}],NonResourceURLs:[{}],}}",
@@ -134,7 +143,7 @@ mod tests {
     use orrery_manifest as manifest;
 
     #[test]
-    fn a_line_for_each_resource() {
+    fn rules_compact_to_one_row_per_resource() {
         let rules = r#"[
             {"apiGroups":[""],"resources":["pods","pods/log"],"verbs":["get","list"]},
             {"apiGroups":[""],"resources":["pods"],"verbs":["watch","get"]},

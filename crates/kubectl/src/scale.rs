@@ -8,12 +8,12 @@ use std::collections::VecDeque;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
-use super::last_applied::note_cause;
+use super::flags::{Flag, FlagKind};
+use super::last_applied::record_change_cause;
 use super::options::{self, DryRun};
 use super::output::{self, Format};
-use super::resources::{self, Finding};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::{Call, Part, Patch, Payload};
@@ -36,7 +36,7 @@ pub const COMMAND: Command = Command {
             Flag::int("replicas", "0", "The desired number of replicas."),
             Flag::text("resource-version", "Only scale if the resource version matches."),
             Flag::text("timeout", "How long to wait for the replicas; 0 does not wait.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
             options::RECORD[0],
         ],
@@ -46,14 +46,14 @@ pub const COMMAND: Command = Command {
 };
 
 /// The interval between checks of the replica count. Models scale.NewRetryParams.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The state of a running `kubectl scale`.
 #[derive(Clone, Debug)]
 pub struct Scale {
     walk: Walk,
     /// The objects left to scale; `None` until all have been fetched.
-    found: Option<VecDeque<(Resource, Object)>>,
+    pending: Option<VecDeque<(Resource, Object)>>,
     format: Format,
     dry_run: DryRun,
     replicas: i64,
@@ -64,7 +64,7 @@ pub struct Scale {
     cause: Option<Str>,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let replicas = flags.int("replicas");
     if replicas < 0 {
@@ -77,17 +77,17 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         let text = "The --current-replicas must specify an integer of -1 or greater";
         return Err(Error::plain(text));
     }
-    let finding = Finding { all: flags.is_on("all"), ..Finding::default() };
+    let find_options = FindOptions { all: flags.is_on("all"), ..FindOptions::default() };
     let scale = Scale {
-        walk: Walk::of(resources::find(invocation, env, finding)?),
-        found: None,
+        walk: Walk::of(resources::find(invocation, env, find_options)?),
+        pending: None,
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run: DryRun::of(flags)?,
         replicas,
         current: (current >= 0).then_some(current),
         version: flags.text("resource-version").to_owned(),
         timeout: flags.duration("timeout"),
-        cause: invocation.cause(),
+        cause: invocation.change_cause(),
     };
     Ok(Task::from(scale))
 }
@@ -95,15 +95,15 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 impl Scale {
     /// Fetches all objects, or scales the next one.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(found) = &mut self.found else {
-            self.found = Some(self.find(ctx)?);
+        let Some(pending) = &mut self.pending else {
+            self.pending = Some(self.fetch_all(ctx)?);
             return Ok(Next::Again);
         };
-        if let Some((resource, object)) = found.pop_front() {
+        if let Some((resource, object)) = pending.pop_front() {
             self.scale(ctx, resource, &object)?;
             return Ok(Next::Again);
         }
-        self.walk.end()?;
+        self.walk.finish()?;
         match self.walk.count {
             0 => Err(Error::plain("no objects passed to scale").into()),
             _ => Ok(Next::Exit(0)),
@@ -111,7 +111,7 @@ impl Scale {
     }
 
     /// Fetches all objects. A missing one does not prevent the others from being scaled.
-    fn find(&mut self, ctx: &mut Ctx<'_>) -> Flow<VecDeque<(Resource, Object)>> {
+    fn fetch_all(&mut self, ctx: &mut Ctx<'_>) -> Flow<VecDeque<(Resource, Object)>> {
         let all = self.walk.found(ctx)?;
         if !self.version.is_empty() && all.len() > 1 {
             let text = "cannot use --resource-version with multiple resources";
@@ -129,22 +129,22 @@ impl Scale {
             (None, "") => self.patch(ctx, resource, key)?,
             _ => self.update(ctx, resource, key)?,
         }?;
-        self.record(ctx, resource, key)?;
-        if !self.timeout.is_zero() && !self.settled(ctx, resource, key)? {
+        self.record_cause(ctx, resource, key)?;
+        if !self.timeout.is_zero() && !self.wait_for_replicas(ctx, resource, key)? {
             return Err(Error::plain("timed out waiting for the condition").into());
         }
         self.report(ctx, resource, object)
     }
 
     /// Records the change cause in a separate patch, because a Scale has no annotations.
-    fn record(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
+    fn record_cause(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
         if self.cause.is_none() {
             return Ok(());
         }
         let mut change = Value::default();
-        note_cause(&mut change, self.cause.as_ref());
+        record_change_cause(&mut change, self.cause.as_ref());
         let (key, part, patch) = (key.clone(), Part::Main, Patch::Merge(change));
-        ctx.ask(Call::Patch { resource, key, part, patch }, self.dry_run.how())??;
+        ctx.request(Call::Patch { resource, key, part, patch }, self.dry_run.request_options())??;
         Ok(())
     }
 
@@ -156,22 +156,22 @@ impl Scale {
             part: Part::Scale,
             patch: Patch::Merge(Value::map([("spec", spec)])),
         };
-        Ok(ctx.ask(call, self.dry_run.how())?.map(drop))
+        Ok(ctx.request(call, self.dry_run.request_options())?.map(drop))
     }
 
     /// Reads the Scale, checks the preconditions and updates it. Models ScaleSimple with
     /// preconditions.
     fn update(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<Result<(), Error>> {
         let call = Call::Get { resource, key: key.clone(), part: Part::Scale };
-        let answer = ctx.ask(call, How::default())?;
-        let mut scale = match answer.and_then(|answer| script::value(&answer)) {
+        let response = ctx.request(call, RequestOptions::default())?;
+        let mut scale = match response.and_then(|response| step::response_value(&response)) {
             Ok(scale) => scale,
             Err(error) => return Ok(Err(error)),
         };
-        let found = scale.at_path(&["spec", "replicas"]).as_int().unwrap_or(0);
-        if let Some(expected) = self.current.filter(|&expected| expected != found) {
+        let actual = scale.at_path(&["spec", "replicas"]).as_int().unwrap_or(0);
+        if let Some(expected) = self.current.filter(|&expected| expected != actual) {
             return Ok(Err(Error::plain(format!(
-                "Expected replicas to be {expected}, was {found}"
+                "Expected replicas to be {expected}, was {actual}"
             ))));
         }
         let version = scale.at_path(&["metadata", "resourceVersion"]).text().to_owned();
@@ -183,23 +183,23 @@ impl Scale {
         *scale.entry_path(&["spec", "replicas"]) = Value::Int(self.replicas);
         let (key, body) = (key.clone(), Payload::Text(scale));
         let call = Call::Update { resource, key, part: Part::Scale, body };
-        Ok(ctx.ask(call, self.dry_run.how())?.map(drop))
+        Ok(ctx.request(call, self.dry_run.request_options())?.map(drop))
     }
 
     /// Polls until the replica count is reached. Returns `false` on timeout.
-    fn settled(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<bool> {
-        let until = ctx.now() + self.timeout;
-        while ctx.now() < until {
+    fn wait_for_replicas(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<bool> {
+        let deadline = ctx.now() + self.timeout;
+        while ctx.now() < deadline {
             let call = Call::Get { resource, key: key.clone(), part: Part::Scale };
-            let answer = ctx.ask(call, How::default())?;
-            if let Ok(scale) = answer.and_then(|answer| script::value(&answer)) {
-                let now = scale.at_path(&["status", "replicas"]).as_int().unwrap_or(0);
-                let wanted = scale.at_path(&["spec", "replicas"]).as_int().unwrap_or(0);
-                if now == self.replicas && wanted == self.replicas {
+            let response = ctx.request(call, RequestOptions::default())?;
+            if let Ok(scale) = response.and_then(|response| step::response_value(&response)) {
+                let observed = scale.at_path(&["status", "replicas"]).as_int().unwrap_or(0);
+                let desired = scale.at_path(&["spec", "replicas"]).as_int().unwrap_or(0);
+                if observed == self.replicas && desired == self.replicas {
                     return Ok(true);
                 }
             }
-            ctx.pause(LOOK_EVERY)?;
+            ctx.pause(POLL_INTERVAL)?;
         }
         Ok(false)
     }
@@ -209,7 +209,9 @@ impl Scale {
     fn report(&self, ctx: &mut Ctx<'_>, resource: Resource, object: &Object) -> Flow<()> {
         if self.format.is_human() {
             let suffix = self.dry_run.suffix();
-            ctx.say(output::named(resource, &object.key()).with(format!(" scaled{suffix}")));
+            ctx.println(
+                output::name_link(resource, &object.key()).with(format!(" scaled{suffix}")),
+            );
             return Ok(());
         }
         let mut object = object.to_value();

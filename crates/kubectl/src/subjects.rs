@@ -12,7 +12,7 @@ pub const GROUP: &str = "rbac.authorization.k8s.io";
 
 /// Parses `--user`, `--group` and `--serviceaccount`. A service account written as `:name` defaults
 /// to `namespace`, or is an error if that is empty.
-pub fn named(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
+pub fn from_flags(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
     let mut subjects = Vec::new();
     for (flag, kind) in [("user", "User"), ("group", "Group")] {
         subjects.extend(flags.list(flag).iter().map(|name| {
@@ -24,11 +24,11 @@ pub fn named(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
         }));
     }
     for account in flags.list("serviceaccount") {
-        let wrong = || Error::plain("serviceaccount must be <namespace>:<name>");
-        let (given, name) = account.split_once(':').ok_or_else(wrong)?;
+        let invalid = || Error::plain("serviceaccount must be <namespace>:<name>");
+        let (given, name) = account.split_once(':').ok_or_else(invalid)?;
         let namespace = if given.is_empty() { namespace } else { given };
         if namespace.is_empty() || name.is_empty() || name.contains(':') {
-            return Err(wrong());
+            return Err(invalid());
         }
         subjects.push(Value::map([
             ("kind", "ServiceAccount".into()),
@@ -42,17 +42,17 @@ pub fn named(flags: &Flags, namespace: &str) -> Result<Vec<Value>, Error> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::command::{self, Found};
+    use crate::command::{self, ResolvedCommand};
 
     #[test]
-    fn an_account_has_a_namespace_and_a_name() {
+    fn service_account_needs_namespace_and_name() {
         let check = |account: &str, namespace: &str, expected: Result<&str, ()>| {
             let line = format!("create rolebinding a --role=b --serviceaccount={account}");
             let args: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
-            let Ok(Found::Command(invocation)) = command::find(&args) else {
+            let Ok(ResolvedCommand::Command(invocation)) = command::find(&args) else {
                 unreachable!("it is a command");
             };
-            let found = named(&invocation.flags, namespace).map_err(|error| {
+            let found = from_flags(&invocation.flags, namespace).map_err(|error| {
                 assert_eq!(error.message(), "serviceaccount must be <namespace>:<name>");
             });
             let in_namespace = |all: Vec<Value>| all[0].at("namespace").text().to_owned();
@@ -61,8 +61,8 @@ mod tests {
         };
         check("ns:x", "here", Ok("ns"));
         check(":x", "here", Ok("here"));
-        for wrong in [":x", "x", "ns:", ":", "ns:x:y"] {
-            check(wrong, "", Err(()));
+        for invalid in [":x", "x", "ns:", ":", "ns:x:y"] {
+            check(invalid, "", Err(()));
         }
         check("ns:", "here", Err(()));
     }

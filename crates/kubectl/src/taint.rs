@@ -1,14 +1,14 @@
 //! `kubectl taint`: adds and removes node taints. Models kubectl/pkg/cmd/taint.
 
-use super::change::{Change, Edit, Edited};
+use super::change::{Change, Edit, EditResult};
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
 use super::label::{LABEL_VALUE, is_label_value};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
-use super::resources::{self, Finding};
-use super::script::Env;
+use super::resources::{self, FindOptions};
+use super::step::CommandEnv;
 use super::task::Task;
 use orrery_api::rpc::Patch;
 use orrery_api::{Resource, Str, Value, quote};
@@ -34,32 +34,32 @@ pub const COMMAND: Command = Command {
 
 /// The taints to add and to remove.
 #[derive(Clone, Debug)]
-pub struct Taints {
-    set: Vec<Spec>,
-    removed: Vec<Spec>,
+pub struct TaintEdit {
+    set: Vec<TaintSpec>,
+    removed: Vec<TaintSpec>,
     overwrite: bool,
 }
 
 /// A taint from the command line. An empty effect matches every taint with the key.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Spec {
+struct TaintSpec {
     key: Str,
     value: Str,
     effect: Str,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let is_taint = |arg: &String| arg.contains(['=', ':']) || arg.ends_with('-');
     let at = invocation.args.iter().position(is_taint).unwrap_or(invocation.args.len());
-    let (words, specs) = invocation.args.split_at(at);
-    if words.is_empty() {
+    let (resource_args, specs) = invocation.args.split_at(at);
+    if resource_args.is_empty() {
         let text = "one or more resources must be specified as <resource> <name>";
         return Err(Error::plain(text));
     }
-    let kind = resources::resource(words[0].split('/').next().unwrap_or_default())?;
+    let kind = resources::resource(resource_args[0].split('/').next().unwrap_or_default())?;
     if kind != Resource::NODES {
-        let given = &words[0];
+        let given = &resource_args[0];
         return Err(Error::plain(format!(
             "invalid resource type {given}, only node types are supported"
         )));
@@ -68,16 +68,16 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(Error::plain("at least one taint update is required"));
     }
     let mut taints =
-        Taints { set: Vec::new(), removed: Vec::new(), overwrite: flags.is_on("overwrite") };
+        TaintEdit { set: Vec::new(), removed: Vec::new(), overwrite: flags.is_on("overwrite") };
     for spec in specs {
         match spec.strip_suffix('-') {
-            Some(removed) => taints.removed.push(read(invocation, removed, false)?),
+            Some(removed) => taints.removed.push(parse_taint(invocation, removed, false)?),
             None => {
-                let taint = read(invocation, spec, true)?;
+                let taint = parse_taint(invocation, spec, true)?;
                 let is_same =
-                    |other: &&Spec| (&other.key, &other.effect) == (&taint.key, &taint.effect);
+                    |other: &&TaintSpec| (&other.key, &other.effect) == (&taint.key, &taint.effect);
                 if taints.set.iter().any(|other| is_same(&other)) {
-                    let Spec { key, value, effect } = &taint;
+                    let TaintSpec { key, value, effect } = &taint;
                     return Err(invocation.usage(format!(
                         "duplicated taints with the same key and effect: {{{key} {value} {effect} \
                          <nil>}}"
@@ -87,50 +87,54 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             }
         }
     }
-    let both = |spec: &&Spec| {
-        let is_same = |set: &Spec| {
+    let conflicts = |spec: &&TaintSpec| {
+        let is_same = |set: &TaintSpec| {
             set.key == spec.key && (spec.effect.is_empty() || set.effect == spec.effect)
         };
         taints.set.iter().any(is_same)
     };
-    let both: Vec<String> = taints
+    let conflicts: Vec<String> = taints
         .removed
         .iter()
-        .filter(both)
-        .map(|Spec { key, effect, .. }| format!("{key}={effect}"))
+        .filter(conflicts)
+        .map(|TaintSpec { key, effect, .. }| format!("{key}={effect}"))
         .collect();
-    if !both.is_empty() {
+    if !conflicts.is_empty() {
         return Err(Error::plain(format!(
             "can not both modify and remove the following taint(s) in the same command: {}",
-            both.join(", ")
+            conflicts.join(", ")
         )));
     }
-    let is_named = words.len() > 1 || words[0].contains('/');
+    let is_named = resource_args.len() > 1 || resource_args[0].contains('/');
     if !is_named && !flags.is_on("all") && flags.text("selector").is_empty() {
         let text = "at least one resource name must be specified since 'all' parameter is not set";
         return Err(Error::plain(text));
     }
-    let args = words.to_vec();
+    let args = resource_args.to_vec();
     let invocation = Invocation { args, ..invocation.clone() };
-    let finding = Finding { all: flags.is_on("all"), ..Finding::default() };
-    let targets = resources::find(&invocation, env, finding)?;
+    let find_options = FindOptions { all: flags.is_on("all"), ..FindOptions::default() };
+    let targets = resources::find(&invocation, env, find_options)?;
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
     Ok(Change::new(targets, Edit::Taint(taints), format, DryRun::of(flags)?).task())
 }
 
 /// Parses `key=value:effect`. Models parseTaint.
-fn read(invocation: &Invocation, spec: &str, needs_effect: bool) -> Result<Spec, Error> {
-    let refuse = |why: String| invocation.usage(why);
+fn parse_taint(
+    invocation: &Invocation,
+    spec: &str,
+    needs_effect: bool,
+) -> Result<TaintSpec, Error> {
+    let usage_error = |reason: String| invocation.usage(reason);
     let parts: Vec<&str> = spec.split(':').collect();
     let (pair, effect) = match parts[..] {
         [pair] => (pair, ""),
         [pair, effect] => (pair, effect),
-        _ => return Err(refuse(format!("invalid taint spec: {spec}"))),
+        _ => return Err(usage_error(format!("invalid taint spec: {spec}"))),
     };
-    let known = ["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(&effect);
-    if parts.len() == 2 && !known {
+    let is_valid_effect = ["NoSchedule", "PreferNoSchedule", "NoExecute"].contains(&effect);
+    if parts.len() == 2 && !is_valid_effect {
         let text = format!("invalid taint effect: {effect}, unsupported taint effect");
-        return Err(refuse(text));
+        return Err(usage_error(text));
     }
     let pieces: Vec<&str> = pair.split('=').collect();
     let (key, value) = match pieces[..] {
@@ -138,45 +142,46 @@ fn read(invocation: &Invocation, spec: &str, needs_effect: bool) -> Result<Spec,
         _ if parts.len() == 1 => (pair, ""),
         [key] => (key, ""),
         [key, value] => (key, value),
-        _ => return Err(refuse(format!("invalid taint spec: {spec}"))),
+        _ => return Err(usage_error(format!("invalid taint spec: {spec}"))),
     };
-    if let Some(why) = wrong_key(key) {
-        return Err(refuse(format!("invalid taint spec: {spec}, {why}")));
+    if let Some(reason) = key_error(key) {
+        return Err(usage_error(format!("invalid taint spec: {spec}, {reason}")));
     }
     if !is_label_value(value) {
-        return Err(refuse(format!("invalid taint spec: {spec}, {LABEL_VALUE}")));
+        return Err(usage_error(format!("invalid taint spec: {spec}, {LABEL_VALUE}")));
     }
     if needs_effect && effect.is_empty() {
-        return Err(refuse(format!("invalid taint spec: {spec}")));
+        return Err(usage_error(format!("invalid taint spec: {spec}")));
     }
-    Ok(Spec { key: key.into(), value: value.into(), effect: effect.into() })
+    Ok(TaintSpec { key: key.into(), value: value.into(), effect: effect.into() })
 }
 
 /// Returns the validation error for a key, if any. Models IsQualifiedName.
-fn wrong_key(key: &str) -> Option<String> {
+fn key_error(key: &str) -> Option<String> {
     let name = key.split_once('/').map_or(key, |(_, name)| name);
-    let ends = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
+    let is_valid_end = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-    let is_name =
-        ends(name.chars().next()) && ends(name.chars().last()) && name.chars().all(allowed);
-    let mut why = Vec::new();
+    let is_name = is_valid_end(name.chars().next())
+        && is_valid_end(name.chars().last())
+        && name.chars().all(allowed);
+    let mut errors = Vec::new();
     if name.is_empty() {
-        why.push("name part must be non-empty");
+        errors.push("name part must be non-empty");
     } else if name.len() > 63 {
-        why.push("name part must be no more than 63 characters");
+        errors.push("name part must be no more than 63 characters");
     }
     if !is_name {
-        why.push(
+        errors.push(
             "name part must consist of alphanumeric characters, '-', '_' or '.', and must start \
              and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', \
              regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')",
         );
     }
-    (!why.is_empty()).then(|| why.join("; "))
+    (!errors.is_empty()).then(|| errors.join("; "))
 }
 
-impl Spec {
-    fn is(&self, taint: &Value) -> bool {
+impl TaintSpec {
+    fn matches(&self, taint: &Value) -> bool {
         taint.at("key").text() == self.key
             && (self.effect.is_empty() || taint.at("effect").text() == self.effect)
     }
@@ -192,7 +197,7 @@ impl Spec {
 }
 
 /// Formats the taint for error messages.
-impl std::fmt::Display for Spec {
+impl std::fmt::Display for TaintSpec {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { key, value, effect } = self;
         let (equals, colon) =
@@ -201,13 +206,13 @@ impl std::fmt::Display for Spec {
     }
 }
 
-impl Taints {
+impl TaintEdit {
     /// Computes the patch for one node. Models reorganizeTaints.
-    pub fn edit(&self, node: &Value) -> Result<Edited, Error> {
+    pub fn edit(&self, node: &Value) -> Result<EditResult, Error> {
         let old = node.at_path(&["spec", "taints"]).items();
-        let there = |spec: &&Spec| old.iter().any(|taint| spec.is(taint));
+        let exists = |spec: &&TaintSpec| old.iter().any(|taint| spec.matches(taint));
         let clashes: Vec<&str> =
-            self.set.iter().filter(there).map(|spec| spec.key.as_str()).collect();
+            self.set.iter().filter(exists).map(|spec| spec.key.as_str()).collect();
         if !self.overwrite && !clashes.is_empty() {
             let name = node.at_path(&["metadata", "name"]).text();
             let keys = clashes.join(",");
@@ -216,20 +221,20 @@ impl Taints {
                  false"
             )));
         }
-        let mut new: Vec<Value> = self.set.iter().map(Spec::to_value).collect();
-        let replaced = |taint: &&Value| self.set.iter().any(|spec| spec.is(taint));
+        let mut new: Vec<Value> = self.set.iter().map(TaintSpec::to_value).collect();
+        let replaced = |taint: &&Value| self.set.iter().any(|spec| spec.matches(taint));
         new.extend(old.iter().filter(|taint| !replaced(taint)).cloned());
         let added = new.len() != old.len();
         let mut missing = Vec::new();
         let before = new.len();
         for spec in &self.removed {
             let len = new.len();
-            new.retain(|taint| !spec.is(taint));
+            new.retain(|taint| !spec.matches(taint));
             if new.len() == len {
                 missing.push(Error::plain(format!("taint {} not found", quote(&spec.to_string()))));
             }
         }
-        if let Some(error) = Error::all(missing) {
+        if let Some(error) = Error::aggregate(missing) {
             return Err(error);
         }
         let removed = new.len() != before;
@@ -242,6 +247,6 @@ impl Taints {
         let taints = if new.is_empty() { Value::Null } else { new.into() };
         let patch = Value::map([("spec", Value::map([("taints", taints)]))]);
         let (patch, verb) = (Some(Patch::Merge(patch)), verb.to_owned());
-        Ok(Edited { patch, verb, ..Edited::default() })
+        Ok(EditResult { patch, verb, ..EditResult::default() })
     }
 }

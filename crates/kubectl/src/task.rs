@@ -3,13 +3,13 @@
 use super::command::Command;
 use super::config::{self, KubeConfig};
 use super::error::Error;
-use super::script::{Ctx, Flow, Next, Stop};
+use super::step::{Ctx, Flow, Next, Stop};
 use super::{
     alpha, annotate, api_resources, api_versions, apply, attach, auth, autoscale, certificate,
     change, cluster_info, cordon, cp, create, debug, delete, describe, diff, drain, edit, events,
     exec, explain, expose, get, global_options, kustomize, label, logs, patch, plugin,
-    port_forward, proxy, raw, rediscover, refused, replace, rollout, run, scale, set, taint, top,
-    version, wait,
+    port_forward, proxy, raw, rediscover, replace, rollout, run, scale, set, taint, top,
+    unsupported, version, wait,
 };
 use orrery_cli_runtime::text::Text;
 
@@ -104,16 +104,16 @@ pub const COMMANDS: &[&Command] = &[
     &certificate::APPROVE,
     &certificate::DENY,
     &edit::COMMAND,
-    &edit::LAST,
+    &edit::EDIT_LAST_APPLIED,
     &port_forward::COMMAND,
     &proxy::COMMAND,
     &global_options::COMMAND,
     &plugin::COMMAND,
-    &refused::COMPLETION,
+    &unsupported::COMPLETION,
     &cp::COMMAND,
     &debug::COMMAND,
-    &refused::KUBERC_SET,
-    &refused::KUBERC_VIEW,
+    &unsupported::KUBERC_SET,
+    &unsupported::KUBERC_VIEW,
     &kustomize::COMMAND,
 ];
 
@@ -156,7 +156,7 @@ macro_rules! tasks {
 tasks! {
     Apply apply,
     Attach attach,
-    Attached run,
+    AttachedRun run,
     Autoscale autoscale,
     CanI auth::can_i,
     Certificate certificate,
@@ -169,10 +169,10 @@ tasks! {
     Diff diff,
     Drain drain,
     Dump cluster_info::dump,
-    Edit edit,
+    EditTask edit,
     Events events,
     ExecTask exec,
-    Copy cp,
+    CopyTask cp,
     Explain explain,
     Expose expose,
     Get get,
@@ -187,12 +187,12 @@ tasks! {
     Scale scale,
     SetLastApplied apply::set_last_applied,
     ViewLastApplied apply::view_last_applied,
-    History rollout::history,
+    RolloutHistory rollout::history,
     RolloutChange rollout::change,
     Rediscover rediscover,
     RolloutStatus rollout::status,
     Token create::token,
-    Undo rollout::undo,
+    RolloutUndo rollout::undo,
     Version version,
     Wait wait,
     WhoAmI auth::whoami,
@@ -202,69 +202,69 @@ tasks! {
 #[derive(Clone, Debug)]
 pub struct Local {
     text: Text,
-    complaint: Text,
+    stderr: Text,
     config: Option<KubeConfig>,
-    end: Result<Next, Error>,
+    result: Result<Next, Error>,
 }
 
 impl Local {
     /// Returns a task that prints `text`.
-    pub fn print(text: impl Into<Text>, end: Next) -> Task {
-        Task::Local(Self { text: text.into(), ..Self::nothing(Ok(end)) })
+    pub fn print(text: impl Into<Text>, result: Next) -> Task {
+        Task::Local(Self { text: text.into(), ..Self::empty(Ok(result)) })
     }
 
     /// Returns a task that prints a line.
-    pub fn say(line: impl Into<Text>, end: Next) -> Task {
-        Self::print(line.into().with("\n"), end)
+    pub fn println(line: impl Into<Text>, result: Next) -> Task {
+        Self::print(line.into().with("\n"), result)
     }
 
     /// Returns a task that prints a line and saves a new kubeconfig.
-    pub fn configure(line: impl Into<Text>, config: KubeConfig) -> Task {
+    pub fn save_config(line: impl Into<Text>, config: KubeConfig) -> Task {
         let (text, config) = (line.into().with("\n"), Some(config));
-        Task::Local(Self { text, config, ..Self::nothing(Ok(Next::Exit(0))) })
+        Task::Local(Self { text, config, ..Self::empty(Ok(Next::Exit(0))) })
     }
 
     /// Returns a task that prints a warning and a line, and saves a new kubeconfig.
-    pub fn configure_warning(
+    pub fn save_config_with_warning(
         warning: impl Into<Text>,
         line: impl Into<Text>,
         config: KubeConfig,
     ) -> Task {
         let (text, config) = (line.into().with("\n"), Some(config));
-        let complaint = warning.into();
-        Task::Local(Self { text, complaint, config, ..Self::nothing(Ok(Next::Exit(0))) })
+        let stderr = warning.into();
+        Task::Local(Self { text, stderr, config, ..Self::empty(Ok(Next::Exit(0))) })
     }
 
     /// Returns a task that prints `text` and then `message`, both to stdout, and fails.
-    pub fn print_and_refuse(text: impl Into<Text>, complaint: impl Into<Text>) -> Task {
+    pub fn print_and_fail(text: impl Into<Text>, message: impl Into<Text>) -> Task {
         let mut all: Text = text.into();
-        all.push(&complaint.into());
-        Task::Local(Self { text: all, ..Self::nothing(Err(Error::Silent)) })
+        all.push(&message.into());
+        Task::Local(Self { text: all, ..Self::empty(Err(Error::Silent)) })
     }
 
     /// Returns a task that prints `message` to stderr without an `error:` prefix, and fails.
-    pub fn refuse(complaint: impl Into<Text>) -> Task {
-        let complaint = complaint.into();
-        Task::Local(Self { complaint, ..Self::nothing(Err(Error::Silent)) })
+    pub fn fail_with_message(message: impl Into<Text>) -> Task {
+        let message = message.into();
+        Task::Local(Self { stderr: message, ..Self::empty(Err(Error::Silent)) })
     }
 
     /// Returns a task that fails with `error`.
     pub fn fail(error: Error) -> Task {
-        Task::Local(Self::nothing(Err(error)))
+        Task::Local(Self::empty(Err(error)))
     }
 
-    fn nothing(end: Result<Next, Error>) -> Self {
-        Self { text: Text::new(), complaint: Text::new(), config: None, end }
+    fn empty(result: Result<Next, Error>) -> Self {
+        Self { text: Text::new(), stderr: Text::new(), config: None, result }
     }
 
     fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if !self.complaint.is_empty() {
-            ctx.complain(self.complaint.clone());
+        if !self.stderr.is_empty() {
+            ctx.eprintln(self.stderr.clone());
         }
         ctx.print(self.text.clone());
         if let Some(config) = &self.config {
-            ctx.configure(config.clone());
+            ctx.set_config(config.clone());
         }
-        self.end.clone().map_err(Stop::from)
+        self.result.clone().map_err(Stop::from)
     }
 }

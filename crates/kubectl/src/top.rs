@@ -9,10 +9,10 @@ use super::error::Error;
 use super::flags::Flag;
 use super::options;
 use super::raw;
-use super::script::{Ctx, Env, Flow, How, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Answer, Call, Selection};
+use orrery_api::rpc::{Call, ResponseBody, Selection};
 use orrery_api::types::Node;
 use orrery_api::{HttpRequest, Object, Quantity, Resource, Str, Value};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
@@ -59,7 +59,7 @@ pub const POD: Command = Command {
     start,
 };
 
-const API: &str = "/apis/metrics.k8s.io/v1beta1";
+const METRICS_API_PATH: &str = "/apis/metrics.k8s.io/v1beta1";
 
 /// The task of `kubectl top node` and `kubectl top pod`.
 #[derive(Clone, Debug)]
@@ -67,24 +67,24 @@ pub struct Top {
     is_node: bool,
     name: Str,
     selector: Str,
-    everywhere: bool,
-    headed: bool,
+    all_namespaces: bool,
+    show_headers: bool,
     /// The sort column: `cpu`, `memory`, or empty to sort by name.
-    sort: Str,
+    sort_by: Str,
     /// If true, node percentages are relative to capacity instead of allocatable.
-    of_capacity: bool,
+    show_capacity: bool,
     containers: bool,
     sum: bool,
 }
 
 /// A table row: the name columns, CPU in millicores and memory in bytes.
-struct Row {
+struct UsageRow {
     names: Vec<Str>,
     cpu: i64,
     memory: i64,
 }
 
-fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let is_node = invocation.command.path == NODE.path;
     let (kind, selector) = if is_node { ("node", "--selector") } else { ("pod", "selector") };
@@ -94,26 +94,26 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
     if !invocation.args.is_empty() && !flags.text("selector").is_empty() {
         return Err(Error::plain(format!("only one of NAME or {selector} can be provided")));
     }
-    let sort = flags.text("sort-by");
-    if !matches!(sort, "" | "cpu" | "memory") {
+    let sort_by = flags.text("sort-by");
+    if !matches!(sort_by, "" | "cpu" | "memory") {
         return Err(Error::plain("--sort-by accepts only cpu or memory"));
     }
-    let is_on = |name: &str, of_node: bool| of_node == is_node && flags.is_on(name);
+    let is_on = |name: &str, for_nodes: bool| for_nodes == is_node && flags.is_on(name);
     Ok(Task::from(Top {
         is_node,
         name: invocation.args.first().map(|name| Str::from(name.as_str())).unwrap_or_default(),
         selector: flags.text("selector").into(),
-        everywhere: is_on("all-namespaces", false),
-        headed: !flags.is_on("no-headers"),
-        sort: sort.into(),
-        of_capacity: is_on("show-capacity", true),
+        all_namespaces: is_on("all-namespaces", false),
+        show_headers: !flags.is_on("no-headers"),
+        sort_by: sort_by.into(),
+        show_capacity: is_on("show-capacity", true),
         containers: is_on("containers", false),
         sum: is_on("sum", false),
     }))
 }
 
 /// Parses a usage map into millicores and bytes.
-fn amounts(usage: &Value) -> (i64, i64) {
+fn parse_usage(usage: &Value) -> (i64, i64) {
     let amount = |name: &str| Quantity::parse(usage.at(name).text()).unwrap_or_default();
     (amount("cpu").milli_value(), amount("memory").value())
 }
@@ -122,10 +122,10 @@ impl Top {
     /// Fetches and prints the metrics.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let namespace = ctx.env().globals.namespace.clone();
-        let mut path = match (self.is_node, self.everywhere) {
-            (true, _) => format!("{API}/nodes"),
-            (false, true) => format!("{API}/pods"),
-            (false, false) => format!("{API}/namespaces/{namespace}/pods"),
+        let mut path = match (self.is_node, self.all_namespaces) {
+            (true, _) => format!("{METRICS_API_PATH}/nodes"),
+            (false, true) => format!("{METRICS_API_PATH}/pods"),
+            (false, false) => format!("{METRICS_API_PATH}/namespaces/{namespace}/pods"),
         };
         if !self.name.is_empty() {
             path = format!("{path}/{}", self.name);
@@ -134,26 +134,26 @@ impl Top {
             path = format!("{path}?labelSelector={}", self.selector);
         }
         let call = Call::Http(Arc::new(HttpRequest::get(&path)));
-        let answer = match ctx.ask(call, How::default())?? {
-            Answer::Http(answer) => answer,
+        let response = match ctx.request(call, RequestOptions::default())?? {
+            ResponseBody::Http(response) => response,
             _ => return Err(Error::plain("unexpected response from the server").into()),
         };
-        let found = manifest::parse_json(&answer.body).unwrap_or_default();
-        if answer.code == 503 || answer.code == 404 && found.at("kind").text() != "Status" {
+        let body = manifest::parse_json(&response.body).unwrap_or_default();
+        if response.code == 503 || response.code == 404 && body.at("kind").text() != "Status" {
             return Err(Error::plain("Metrics API not available").into());
         }
-        if answer.code >= 400 {
-            return Err(raw::refusal(&answer).into());
+        if response.code >= 400 {
+            return Err(raw::status_error(&response).into());
         }
-        let items = match found.at("items") {
-            Value::Null => vec![found],
+        let items = match body.at("items") {
+            Value::Null => vec![body],
             items => items.items().to_vec(),
         };
         if items.is_empty() {
-            return self.nothing(ctx, &namespace);
+            return self.report_empty(ctx, &namespace);
         }
-        let mut rows: Vec<Row> = items.iter().flat_map(|item| self.rows(item)).collect();
-        match self.sort.as_str() {
+        let mut rows: Vec<UsageRow> = items.iter().flat_map(|item| self.rows(item)).collect();
+        match self.sort_by.as_str() {
             "cpu" => rows.shared_sort_by(|a, b| (b.cpu, &a.names).cmp(&(a.cpu, &b.names))),
             "memory" => rows.shared_sort_by(|a, b| (b.memory, &a.names).cmp(&(a.memory, &b.names))),
             _ => rows.shared_sort_by(|a, b| a.names.cmp(&b.names)),
@@ -161,21 +161,21 @@ impl Top {
         let text = match self.is_node {
             true => {
                 let (nodes, _) = ctx.list(Selection::all(Resource::NODES))??;
-                self.nodes(&rows, &nodes.iter().cloned().collect::<Vec<_>>())
+                self.node_table(&rows, &nodes.iter().cloned().collect::<Vec<_>>())
             }
-            false => self.pods(&rows),
+            false => self.pod_table(&rows),
         };
         ctx.print(text);
         Ok(Next::Exit(0))
     }
 
     /// Reports an empty metrics list. Models verifyEmptyMetrics.
-    fn nothing(&self, ctx: &mut Ctx<'_>, namespace: &Str) -> Flow<Next> {
+    fn report_empty(&self, ctx: &mut Ctx<'_>, namespace: &Str) -> Flow<Next> {
         if self.is_node {
             return Err(Error::plain("metrics not available yet").into());
         }
         let selection = Selection {
-            namespace: if self.everywhere { Str::default() } else { namespace.clone() },
+            namespace: if self.all_namespaces { Str::default() } else { namespace.clone() },
             labels: Selector::parse(&self.selector).unwrap_or_default(),
             ..Selection::all(Resource::PODS)
         };
@@ -183,46 +183,46 @@ impl Top {
         if !pods.is_empty() {
             return Err(Error::plain("metrics not available yet").into());
         }
-        ctx.complain(match self.everywhere {
+        ctx.eprintln(match self.all_namespaces {
             true => "No resources found".to_owned(),
             false => format!("No resources found in {namespace} namespace."),
         });
         Ok(Next::Exit(0))
     }
 
-    fn rows(&self, item: &Value) -> Vec<Row> {
+    fn rows(&self, item: &Value) -> Vec<UsageRow> {
         let meta = item.at("metadata");
         let name = Str::from(meta.at("name").text());
-        let namespace = self.everywhere.then(|| Str::from(meta.at("namespace").text()));
-        let names = |more: Option<Str>| -> Vec<Str> {
-            namespace.clone().into_iter().chain([name.clone()]).chain(more).collect()
+        let namespace = self.all_namespaces.then(|| Str::from(meta.at("namespace").text()));
+        let names = |container_name: Option<Str>| -> Vec<Str> {
+            namespace.clone().into_iter().chain([name.clone()]).chain(container_name).collect()
         };
         if self.is_node {
-            let (cpu, memory) = amounts(item.at("usage"));
-            return vec![Row { names: names(None), cpu, memory }];
+            let (cpu, memory) = parse_usage(item.at("usage"));
+            return vec![UsageRow { names: names(None), cpu, memory }];
         }
         let containers = item.at("containers").items().iter().map(|container| {
-            let (cpu, memory) = amounts(container.at("usage"));
-            Row { names: names(Some(container.at("name").text().into())), cpu, memory }
+            let (cpu, memory) = parse_usage(container.at("usage"));
+            UsageRow { names: names(Some(container.at("name").text().into())), cpu, memory }
         });
         if self.containers {
             return containers.collect();
         }
         let (cpu, memory) =
             containers.fold((0, 0), |sum, row| (sum.0 + row.cpu, sum.1 + row.memory));
-        vec![Row { names: names(None), cpu, memory }]
+        vec![UsageRow { names: names(None), cpu, memory }]
     }
 
-    fn pods(&self, rows: &[Row]) -> Text {
+    fn pod_table(&self, rows: &[UsageRow]) -> Text {
         let mut writer = TabWriter::table();
         let mut line = |cells: Vec<String>| {
             writer.line(cells.into_iter().chain([String::new()]).map(Text::from).collect());
         };
-        let namespace = self.everywhere.then_some("NAMESPACE");
+        let namespace = self.all_namespaces.then_some("NAMESPACE");
         let pod = self.containers.then_some("POD");
-        if self.headed {
-            let headings = ["NAME", "CPU(cores)", "MEMORY(bytes)"];
-            line(namespace.into_iter().chain(pod).chain(headings).map(str::to_owned).collect());
+        if self.show_headers {
+            let headers = ["NAME", "CPU(cores)", "MEMORY(bytes)"];
+            line(namespace.into_iter().chain(pod).chain(headers).map(str::to_owned).collect());
         }
         let numbers = |cpu: i64, memory: i64| [format!("{cpu}m"), format!("{}Mi", memory >> 20)];
         for row in rows {
@@ -230,30 +230,30 @@ impl Top {
             line(names.chain(numbers(row.cpu, row.memory)).collect());
         }
         if self.sum {
-            let before = vec![String::new(); rows.first().map_or(1, |row| row.names.len())];
-            let rule = || "_".repeat(8);
-            line(before.iter().cloned().chain([rule(), rule()]).collect());
+            let padding = vec![String::new(); rows.first().map_or(1, |row| row.names.len())];
+            let separator = || "_".repeat(8);
+            line(padding.iter().cloned().chain([separator(), separator()]).collect());
             let total = rows.iter().fold((0, 0), |sum, row| (sum.0 + row.cpu, sum.1 + row.memory));
-            line(before.into_iter().chain(numbers(total.0, total.1)).collect());
+            line(padding.into_iter().chain(numbers(total.0, total.1)).collect());
         }
         writer.take()
     }
 
-    fn nodes(&self, rows: &[Row], nodes: &[Object]) -> Text {
+    fn node_table(&self, rows: &[UsageRow], nodes: &[Object]) -> Text {
         let mut writer = TabWriter::table();
         let mut line = |cells: Vec<String>| {
             writer.line(cells.into_iter().chain([String::new()]).map(Text::from).collect());
         };
-        if self.headed {
-            let headings = ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"];
-            line(headings.map(str::to_owned).to_vec());
+        if self.show_headers {
+            let headers = ["NAME", "CPU(cores)", "CPU(%)", "MEMORY(bytes)", "MEMORY(%)"];
+            line(headers.map(str::to_owned).to_vec());
         }
-        for Row { names, cpu, memory } in rows {
+        for UsageRow { names, cpu, memory } in rows {
             let node =
                 nodes.iter().find(|node| names.first().is_some_and(|name| name == node.name()));
             let status = node.and_then(|node| node.get::<Node>()).map(|node| node.status.clone());
             let status = status.unwrap_or_default();
-            let all = if self.of_capacity { &status.capacity } else { &status.allocatable };
+            let all = if self.show_capacity { &status.capacity } else { &status.allocatable };
             let amount = |name: &str| all.get(name).unwrap_or_default();
             let percent = |used: i64, all: i64| match all {
                 0 => "<unknown>".to_owned(),

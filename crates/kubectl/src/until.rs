@@ -4,14 +4,14 @@
 //! the watch closes. Invariant: no change between the list and the watch is missed.
 
 use super::error::Error;
-use super::script::{Ctx, Flow, Heard, How};
+use super::step::{Ctx, Flow, InboundEvent, RequestOptions};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Selection, WatchEvent};
 use orrery_api::{Key, Object, Resource};
 use orrery_sim::Time;
 
 /// A predicate on an object (`None` if it does not exist). An error means that it can never hold.
-pub type IsMet<'a> = &'a dyn Fn(Option<&Object>) -> Result<bool, Error>;
+pub type ConditionFn<'a> = &'a dyn Fn(Option<&Object>) -> Result<bool, Error>;
 
 /// Waits until `is_met` holds. Returns `Some` of the object at that point (`Some(None)` if it does
 /// not exist), or `None` if `deadline` passes first.
@@ -19,8 +19,8 @@ pub fn wait(
     ctx: &mut Ctx<'_>,
     resource: Resource,
     key: &Key,
-    until: Time,
-    is_met: IsMet<'_>,
+    deadline: Time,
+    is_met: ConditionFn<'_>,
 ) -> Flow<Result<Option<Option<Object>>, Error>> {
     let selection = Selection {
         namespace: key.namespace().into(),
@@ -38,12 +38,12 @@ pub fn wait(
             Ok(false) => {}
             Err(error) => return Ok(Err(error)),
         }
-        if let Err(error) = ctx.watch(selection.clone(), revision, How::default())? {
+        if let Err(error) = ctx.watch(selection.clone(), revision, RequestOptions::default())? {
             return Ok(Err(error));
         }
         loop {
-            match ctx.events(Some(until))? {
-                Heard::Events(events) => {
+            match ctx.events(Some(deadline))? {
+                InboundEvent::Events(events) => {
                     for event in events.iter() {
                         let object = match event {
                             WatchEvent::Bookmark(_) => continue,
@@ -57,9 +57,9 @@ pub fn wait(
                         }
                     }
                 }
-                Heard::Closed => break,
-                Heard::Nothing => return Ok(Ok(None)),
-                Heard::Text(..) | Heard::Ended => {}
+                InboundEvent::Closed => break,
+                InboundEvent::TimedOut => return Ok(Ok(None)),
+                InboundEvent::Text(..) | InboundEvent::StreamEnded => {}
             }
         }
     }

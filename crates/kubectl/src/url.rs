@@ -73,7 +73,7 @@ mod tests {
     use orrery_api::{Key, Resource};
 
     #[test]
-    fn names_what_is_asked_for() {
+    fn builds_request_urls() {
         let (resource, key) = (Resource::DEPLOYMENTS, Key::new("default", "web"));
         let get = Call::Get { resource, key, part: Part::Scale };
         let expected = "https://h:1/apis/apps/v1/namespaces/default/deployments/web/scale";

@@ -3,9 +3,9 @@
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::script::{Ctx, Env, Flow, How, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::{Local, Task};
-use orrery_api::rpc::{Answer, Call};
+use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, Str, Value, discovery};
 use orrery_manifest as manifest;
 
@@ -22,7 +22,7 @@ pub const COMMAND: Command = Command {
 };
 
 /// The field order of JSON output.
-const ORDER: &[&str] = &[
+const FIELD_ORDER: &[&str] = &[
     "clientVersion",
     "kustomizeVersion",
     "serverVersion",
@@ -38,9 +38,9 @@ const ORDER: &[&str] = &[
     "buildDate",
 ];
 
-const VERSION: &str = "1.36.2";
+const CLIENT_VERSION: &str = "1.36.2";
 /// The version of the bundled kustomize.
-const KUSTOMIZE: &str = "v5.8.1";
+const KUSTOMIZE_VERSION: &str = "v5.8.1";
 
 /// The task of `kubectl version` without `--client`.
 #[derive(Clone, Debug)]
@@ -48,7 +48,7 @@ pub struct Version {
     format: Str,
 }
 
-fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     if !invocation.args.is_empty() {
         let args = invocation.args.join(" ");
         return Err(Error::plain(format!("extra arguments: [{args}]")));
@@ -58,7 +58,7 @@ fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
         return Err(Error::plain("--output must be 'yaml' or 'json'"));
     }
     if invocation.flags.is_on("client") {
-        return Ok(Local::print(written(format, None), Next::Exit(0)));
+        return Ok(Local::print(format_versions(format, None), Next::Exit(0)));
     }
     Ok(Task::from(Version { format: format.into() }))
 }
@@ -67,35 +67,37 @@ impl Version {
     /// Fetches the server version and prints both versions.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let request = HttpRequest::get("/version");
-        let answer = match ctx.ask(Call::Http(request.into()), How::default())? {
-            Ok(Answer::Http(answer)) => answer,
+        let response = match ctx.request(Call::Http(request.into()), RequestOptions::default())? {
+            Ok(ResponseBody::Http(response)) => response,
             Ok(_) => return Err(Error::plain("unexpected response from the server").into()),
             Err(error) => {
-                ctx.print(written(&self.format, None));
+                ctx.print(format_versions(&self.format, None));
                 return Err(error.into());
             }
         };
-        let server = manifest::parse_json(&answer.body).unwrap_or_default();
-        ctx.print(written(&self.format, Some(server)));
+        let server = manifest::parse_json(&response.body).unwrap_or_default();
+        ctx.print(format_versions(&self.format, Some(server)));
         Ok(Next::Exit(0))
     }
 }
 
 /// Formats the client version and, if given, the server version.
-fn written(format: &str, server: Option<Value>) -> String {
+fn format_versions(format: &str, server: Option<Value>) -> String {
     if format.is_empty() {
-        let own = format!("Client Version: v{VERSION}\nKustomize Version: {KUSTOMIZE}\n");
+        let client_lines =
+            format!("Client Version: v{CLIENT_VERSION}\nKustomize Version: {KUSTOMIZE_VERSION}\n");
         let server = server.map(|it| format!("Server Version: {}\n", it.at("gitVersion").text()));
-        return own + &server.unwrap_or_default();
+        return client_lines + &server.unwrap_or_default();
     }
-    let mut client = discovery::version(VERSION);
+    let mut client = discovery::version(CLIENT_VERSION);
     client.make_map().retain(|key, _| !key.starts_with("emul") && !key.starts_with("minComp"));
-    let mut all = Value::map([("clientVersion", client), ("kustomizeVersion", KUSTOMIZE.into())]);
+    let mut all =
+        Value::map([("clientVersion", client), ("kustomizeVersion", KUSTOMIZE_VERSION.into())]);
     if let Some(server) = server {
         *all.entry("serverVersion") = server;
     }
     match format {
-        "json" => all.to_json_pretty_from(ORDER).lines().map(half_indented).collect(),
+        "json" => all.to_json_pretty_from(FIELD_ORDER).lines().map(half_indented).collect(),
         _ => manifest::to_yaml(&all),
     }
 }

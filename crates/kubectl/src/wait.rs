@@ -2,17 +2,17 @@
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
+use super::flags::{Flag, FlagKind};
 use super::options;
 use super::output::{self, Format};
-use super::resources::{self, Finding, Keys, Target};
-use super::script::{Ctx, Env, Flow, Next, Stop};
+use super::resources::{self, FindOptions, Keys, Target};
+use super::step::{CommandEnv, Ctx, Flow, Next, Stop};
 use super::task::Task;
 use super::until;
 use super::walk::Walk;
 use orrery_api::{Key, Object, Resource, Value, patch};
-use orrery_cli_runtime::printers::custom_columns::relaxed;
-use orrery_cli_runtime::printers::jsonpath::Template;
+use orrery_cli_runtime::printers::custom_columns::relaxed_jsonpath;
+use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
 use orrery_sim::{Duration, Time};
 
 pub const COMMAND: Command = Command {
@@ -28,10 +28,10 @@ pub const COMMAND: Command = Command {
         output::FLAGS,
         &[
             Flag::switch("all", "All objects of the type."),
-            Flag::text("for", "The condition to wait for.").kind(Kind::Repeated),
+            Flag::text("for", "The condition to wait for.").kind(FlagKind::Repeated),
             options::LOCAL,
             Flag::text("timeout", "How long to wait for each; negative for a week.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("30s"),
         ],
     ],
@@ -44,65 +44,66 @@ pub const COMMAND: Command = Command {
 pub struct Wait {
     walk: Walk,
     /// The remaining objects of the current target, in reverse order.
-    found: Keys,
+    pending: Keys,
     count: usize,
     /// The `--for` conditions, awaited in order.
-    wanted: Vec<Wanted>,
+    conditions: Vec<WaitCondition>,
     timeout: Duration,
     format: Format,
     /// The deadline shared by all objects; `None` until the first wait starts.
-    until: Option<Time>,
+    deadline: Option<Time>,
 }
 
 /// The polling interval for `--for=create`.
-const POLLING: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// A parsed `--for` value.
 #[derive(Clone, Debug)]
-enum Wanted {
+enum WaitCondition {
     Created,
     Deleted,
     /// A status condition's type and expected status, in lowercase.
     Condition(String, String),
     /// A JSONPath and its expected value; `None` accepts any value.
-    Path(Template, Option<String>),
+    JsonPath(JsonPathTemplate, Option<String>),
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let finding = Finding { all: flags.is_on("all"), type_means_all: false, ..Finding::default() };
+    let find_options =
+        FindOptions { all: flags.is_on("all"), type_means_all: false, ..FindOptions::default() };
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
-    let wanted: Vec<Wanted> =
-        flags.list("for").iter().map(|text| wanted(text)).collect::<Result<_, _>>()?;
-    if wanted.is_empty() {
+    let conditions: Vec<WaitCondition> =
+        flags.list("for").iter().map(|text| parse_condition(text)).collect::<Result<_, _>>()?;
+    if conditions.is_empty() {
         return Err(Error::plain("unrecognized condition: []"));
     }
     Ok(Task::from(Wait {
         format,
-        until: None,
-        wanted,
-        walk: Walk::of(resources::find(invocation, env, finding)?),
-        found: Keys::new(),
+        deadline: None,
+        conditions,
+        walk: Walk::of(resources::find(invocation, env, find_options)?),
+        pending: Keys::new(),
         count: 0,
         timeout: flags.duration("timeout"),
     }))
 }
 
 /// Parses a `--for` value. Models conditionFuncsFor.
-fn wanted(text: &str) -> Result<Wanted, Error> {
+fn parse_condition(text: &str) -> Result<WaitCondition, Error> {
     match text.to_lowercase().as_str() {
-        "create" => return Ok(Wanted::Created),
-        "delete" => return Ok(Wanted::Deleted),
+        "create" => return Ok(WaitCondition::Created),
+        "delete" => return Ok(WaitCondition::Deleted),
         _ => {}
     }
     if let Some(condition) = text.strip_prefix("condition=") {
         let (kind, status) = condition.split_once('=').unwrap_or((condition, "true"));
-        return Ok(Wanted::Condition(kind.to_lowercase(), status.to_lowercase()));
+        return Ok(WaitCondition::Condition(kind.to_lowercase(), status.to_lowercase()));
     }
     let Some(spec) = text.strip_prefix("jsonpath=") else {
         return Err(Error::plain(format!("unrecognized condition: {}", orrery_api::quote(text))));
     };
-    let parts = parts(spec);
+    let parts = split_jsonpath_input(spec);
     let (path, value) = match &parts[..] {
         [path] => (path, None),
         [path, value] => (path, Some(value.trim_matches(['\'', '"']).to_owned())),
@@ -113,7 +114,7 @@ fn wanted(text: &str) -> Result<Wanted, Error> {
             ));
         }
     };
-    let path = relaxed(path).map_err(Error::plain)?;
+    let path = relaxed_jsonpath(path).map_err(Error::plain)?;
     if value.as_deref() == Some("") {
         return Err(Error::plain(
             "jsonpath wait has to have a value after equal sign, like \
@@ -123,11 +124,11 @@ fn wanted(text: &str) -> Result<Wanted, Error> {
     if path.is_empty() {
         return Err(Error::plain("jsonpath expression cannot be empty"));
     }
-    Ok(Wanted::Path(Template::parse(&path).map_err(Error::plain)?, value))
+    Ok(WaitCondition::JsonPath(JsonPathTemplate::parse(&path).map_err(Error::plain)?, value))
 }
 
 /// Splits at each single `=`; `==` belongs to the expression. Models splitJSONPathInput.
-fn parts(spec: &str) -> Vec<String> {
+fn split_jsonpath_input(spec: &str) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut rest = spec;
     while let Some(at) = rest.find('=') {
@@ -146,7 +147,7 @@ fn parts(spec: &str) -> Vec<String> {
     parts
 }
 
-impl Wanted {
+impl WaitCondition {
     /// Returns whether the object (`None` if it does not exist) meets the condition. An error means
     /// that it never can.
     fn is_met(&self, object: Option<&Object>) -> Result<bool, Error> {
@@ -157,9 +158,12 @@ impl Wanted {
             (Self::Condition(kind, status), Some(object)) => {
                 has_condition(&object.to_value(), kind, status)
             }
-            (Self::Path(template, wanted), Some(object)) => {
+            (Self::JsonPath(template, expected), Some(object)) => {
                 let found = template.find(&object.to_value()).unwrap_or_default();
-                return is_found(found.into_iter().flatten().collect(), wanted.as_deref());
+                return jsonpath_matches(
+                    found.into_iter().flatten().collect(),
+                    expected.as_deref(),
+                );
             }
         })
     }
@@ -169,82 +173,89 @@ impl Wanted {
 /// generation. Models ConditionalWait's checkCondition.
 fn has_condition(object: &Value, kind: &str, status: &str) -> bool {
     let conditions = object.at_path(&["status", "conditions"]).items();
-    let is_it = |condition: &&Value| condition.at("type").text().to_lowercase() == kind;
-    let Some(condition) = conditions.iter().find(is_it) else { return false };
+    let has_type = |condition: &&Value| condition.at("type").text().to_lowercase() == kind;
+    let Some(condition) = conditions.iter().find(has_type) else { return false };
     let observed = condition.at("observedGeneration").as_int();
     let observed = observed.or(object.at_path(&["status", "observedGeneration"]).as_int());
     let generation = object.at_path(&["metadata", "generation"]).as_int();
-    let is_old = observed.zip(generation).is_some_and(|(observed, now)| observed < now);
-    !is_old && condition.at("status").text().to_lowercase() == status
+    let is_stale = observed.zip(generation).is_some_and(|(observed, now)| observed < now);
+    !is_stale && condition.at("status").text().to_lowercase() == status
 }
 
 /// Returns whether JSONPath results match the expected value. Models JSONPathWait's checkCondition.
-fn is_found(found: Vec<Value>, wanted: Option<&str>) -> Result<bool, Error> {
+fn jsonpath_matches(found: Vec<Value>, expected: Option<&str>) -> Result<bool, Error> {
     let value = match &found[..] {
         [] => return Ok(false),
         [value] => value,
         _ => return Err(Error::plain("given jsonpath expression matches more than one value")),
     };
-    let Some(wanted) = wanted else { return Ok(true) };
+    let Some(expected) = expected else { return Ok(true) };
     if matches!(value, Value::Map(_) | Value::List(_)) {
         let text = "jsonpath leads to a nested object or list which is not supported";
         return Err(Error::plain(text));
     }
-    Ok(patch::printed(value).trim() == wanted.trim())
+    Ok(patch::printed(value).trim() == expected.trim())
 }
 
 impl Wait {
     /// Resolves the next target, or waits for the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some((resource, key)) = self.found.pop() {
+        if let Some((resource, key)) = self.pending.pop() {
             let outcome = self.wait(ctx, resource, &key)?;
-            self.walk.note(outcome);
+            self.walk.collect_error(outcome);
             return Ok(Next::Again);
         }
-        let is_deletion = self.waits_for(|wanted| matches!(wanted, Wanted::Deleted));
-        if let Some(target) = self.walk.target() {
-            let found = target.map_err(Stop::Failed);
-            let found = found.and_then(|target| self.find(ctx, &target, is_deletion));
-            self.walk.outlive(found)?;
+        let is_deletion = self.waits_for(|condition| matches!(condition, WaitCondition::Deleted));
+        if let Some(target) = self.walk.next_target() {
+            let resolved = target.map_err(Stop::Failed);
+            let resolved =
+                resolved.and_then(|target| self.resolve_target(ctx, &target, is_deletion));
+            self.walk.continue_on_error(resolved)?;
             return Ok(Next::Again);
         }
-        self.walk.end()?;
+        self.walk.finish()?;
         match self.count == 0 && !is_deletion {
             true => Err(Error::plain("no matching resources found").into()),
             false => Ok(Next::Exit(0)),
         }
     }
 
-    fn find(&mut self, ctx: &mut Ctx<'_>, target: &Target, is_deletion: bool) -> Flow<()> {
+    fn resolve_target(
+        &mut self,
+        ctx: &mut Ctx<'_>,
+        target: &Target,
+        is_deletion: bool,
+    ) -> Flow<()> {
         let is_named = !matches!(target, Target::Selected(_));
-        let mut keys = match self.waits_for(|wanted| matches!(wanted, Wanted::Created)) {
-            true => self.created(ctx, target)?,
+        let mut keys = match self.waits_for(|condition| matches!(condition, WaitCondition::Created))
+        {
+            true => self.wait_for_creation(ctx, target)?,
             false => self.walk.targets.keys(ctx, target)??,
         };
         if let Some((resource, key)) = keys.first().filter(|_| is_named) {
             match ctx.get(*resource, key)? {
                 // An object that is already deleted is skipped silently.
                 Err(error) if is_deletion && error.is_not_found() => keys.clear(),
-                found => _ = found?,
+                result => _ = result?,
             }
         }
         self.count += keys.len();
-        self.found = keys;
+        self.pending = keys;
         Ok(())
     }
 
-    fn waits_for(&self, what: impl Fn(&Wanted) -> bool) -> bool {
-        self.wanted.iter().any(what)
+    fn waits_for(&self, predicate: impl Fn(&WaitCondition) -> bool) -> bool {
+        self.conditions.iter().any(predicate)
     }
 
     /// Polls until the target matches an object. Creation is always awaited before other
     /// conditions.
-    fn created(&mut self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Keys> {
+    fn wait_for_creation(&mut self, ctx: &mut Ctx<'_>, target: &Target) -> Flow<Keys> {
         let now = ctx.now();
-        let end = *self.until.get_or_insert(now + self.timeout);
+        let deadline = *self.deadline.get_or_insert(now + self.timeout);
         loop {
             let keys = self.walk.targets.keys(ctx, target)??;
-            let is_there = match (target, keys.first()) {
+            let exists = match (target, keys.first()) {
                 (_, None) => false,
                 (Target::Selected(_), Some(_)) => true,
                 (_, Some((resource, key))) => match ctx.get(*resource, key)? {
@@ -253,14 +264,14 @@ impl Wait {
                     Err(error) => return Err(error.into()),
                 },
             };
-            if is_there {
+            if exists {
                 return Ok(keys);
             }
-            if ctx.now() + POLLING > end {
-                ctx.pause(end.since(ctx.now()))?;
+            if ctx.now() + POLL_INTERVAL > deadline {
+                ctx.pause(deadline.since(ctx.now()))?;
                 return Err(Error::plain("timed out waiting for the condition").into());
             }
-            ctx.pause(POLLING)?;
+            ctx.pause(POLL_INTERVAL)?;
         }
     }
 
@@ -273,20 +284,20 @@ impl Wait {
     ) -> Flow<Result<(), Error>> {
         let now = ctx.now();
         // Later objects get only the time that earlier ones left.
-        let end = *self.until.get_or_insert(now + self.timeout);
+        let deadline = *self.deadline.get_or_insert(now + self.timeout);
         let name = format!("{}/{}", resource.info().plural, key.name());
-        let late = match self.timeout.is_zero() {
+        let timeout_message = match self.timeout.is_zero() {
             true => format!("condition not met for {name}"),
             false => format!("timed out waiting for the condition on {name}"),
         };
-        if now >= end && !self.timeout.is_zero() {
-            return Ok(Err(Error::plain(late)));
+        if now >= deadline && !self.timeout.is_zero() {
+            return Ok(Err(Error::plain(timeout_message)));
         }
-        for wanted in &self.wanted {
-            let is_met = |object: Option<&Object>| wanted.is_met(object);
-            match until::wait(ctx, resource, key, end, &is_met)? {
+        for condition in &self.conditions {
+            let is_met = |object: Option<&Object>| condition.is_met(object);
+            match until::wait(ctx, resource, key, deadline, &is_met)? {
                 Ok(Some(object)) => self.report(ctx, (resource, key), object.as_ref())?,
-                Ok(None) => return Ok(Err(Error::plain(late))),
+                Ok(None) => return Ok(Err(Error::plain(timeout_message))),
                 Err(error) => return Ok(Err(error)),
             }
         }
@@ -300,7 +311,7 @@ impl Wait {
         object: Option<&Object>,
     ) -> Flow<()> {
         if self.format.is_human() {
-            ctx.say(output::named(resource, key).with(" condition met"));
+            ctx.println(output::name_link(resource, key).with(" condition met"));
         } else if let Some(object) = object {
             ctx.print(self.format.print(&[object.to_value()])?);
         }
@@ -314,10 +325,13 @@ mod tests {
     use orrery_manifest as manifest;
 
     #[test]
-    fn a_path_and_its_value_are_parted_by_a_single_sign() {
-        assert_eq!(parts("{.a}"), ["{.a}"]);
-        assert_eq!(parts("{.a[?(@.b==\"c\")].d}=e"), ["{.a[?(@.b==\"c\")].d}", "e"]);
-        assert_eq!(parts("a.b.c====d.e.f===g.h.i==="), ["a.b.c====d.e.f==", "g.h.i==", ""]);
+    fn jsonpath_input_splits_at_single_equals_signs() {
+        assert_eq!(split_jsonpath_input("{.a}"), ["{.a}"]);
+        assert_eq!(split_jsonpath_input("{.a[?(@.b==\"c\")].d}=e"), ["{.a[?(@.b==\"c\")].d}", "e"]);
+        assert_eq!(
+            split_jsonpath_input("a.b.c====d.e.f===g.h.i==="),
+            ["a.b.c====d.e.f==", "g.h.i==", ""]
+        );
     }
 
     #[test]

@@ -5,7 +5,7 @@
 //!
 //! Invariant: pure.
 
-use super::container::{all, is_sidecar};
+use super::container::{all_containers, is_sidecar};
 use orrery_api::Str;
 use orrery_api::types::{Container, Node, ObjectMeta, PodSpec, ResourceList, Taint};
 
@@ -18,25 +18,25 @@ pub struct Requests {
 }
 
 /// The reason and message of a failed admission.
-pub type Refusal = (&'static str, String);
+pub type Rejection = (&'static str, String);
 
 /// Checks whether the node admits `pod` in addition to the `others` already on it.
 pub fn check(
     pod: &PodSpec,
     node: (&ObjectMeta, &Node),
     others: &[&PodSpec],
-) -> Result<(), Refusal> {
+) -> Result<(), Rejection> {
     fits(pod, &node.1.status.allocatable, others)?;
-    let predicate = |holds: bool, name: &'static str, why: &str| match holds {
+    let predicate = |holds: bool, name: &'static str, message: &str| match holds {
         true => Ok(()),
-        false => Err((name, format!("Predicate {name} failed: {why}"))),
+        false => Err((name, format!("Predicate {name} failed: {message}"))),
     };
-    let why = "node(s) didn't match Pod's node affinity/selector";
-    predicate(pod.selects_node(&node.0.name, &node.0.labels), "NodeAffinity", why)?;
+    let message = "node(s) didn't match Pod's node affinity/selector";
+    predicate(pod.selects_node(&node.0.name, &node.0.labels), "NodeAffinity", message)?;
     let is_named = pod.node_name.is_empty() || pod.node_name == node.0.name;
     predicate(is_named, "NodeName", "node(s) didn't match the requested node name")?;
-    let why = "node(s) didn't have free ports for the requested pod ports";
-    predicate(ports_free(pod, others), "NodePorts", why)?;
+    let message = "node(s) didn't have free ports for the requested pod ports";
+    predicate(ports_free(pod, others), "NodePorts", message)?;
     let tolerates = |taint: &Taint| {
         taint.effect != "NoExecute" || pod.tolerations.iter().any(|t| t.tolerates(taint))
     };
@@ -54,18 +54,18 @@ impl Requests {
     /// time before them, and sidecars from their start to the end. Models
     /// component-helpers/resource PodRequests.
     pub fn of(spec: &PodSpec) -> Self {
-        let own = |container: &Container| Self::read(&container.resources.requests);
-        let mut sum = spec.containers.iter().map(own).fold(Self::default(), Self::plus);
+        let requests_of = |container: &Container| Self::read(&container.resources.requests);
+        let mut sum = spec.containers.iter().map(requests_of).fold(Self::default(), Self::plus);
         let (mut sidecars, mut peak) = (Self::default(), Self::default());
         for init in spec.init_containers.iter() {
-            let at_its_turn = sidecars.plus(own(init));
+            let while_running = sidecars.plus(requests_of(init));
             if is_sidecar(init) {
-                sum = sum.plus(own(init));
-                sidecars = at_its_turn;
+                sum = sum.plus(requests_of(init));
+                sidecars = while_running;
             }
-            peak = peak.or_more(at_its_turn);
+            peak = peak.max_each(while_running);
         }
-        sum.or_more(peak).plus(Self::read(&spec.overhead))
+        sum.max_each(peak).plus(Self::read(&spec.overhead))
     }
 
     fn read(list: &ResourceList) -> Self {
@@ -85,7 +85,7 @@ impl Requests {
         }
     }
 
-    fn or_more(self, other: Self) -> Self {
+    fn max_each(self, other: Self) -> Self {
         Self {
             cpu_milli: self.cpu_milli.max(other.cpu_milli),
             memory: self.memory.max(other.memory),
@@ -95,8 +95,8 @@ impl Requests {
 }
 
 /// Models noderesources Fits.
-fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Result<(), Refusal> {
-    let refuse = |reason, resource: &str, requested: i64, used: i64, capacity: i64| {
+fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Result<(), Rejection> {
+    let reject = |reason, resource: &str, requested: i64, used: i64, capacity: i64| {
         let message = format!(
             "Node didn't have enough resource: {resource}, requested: {requested}, used: {used}, \
              capacity: {capacity}"
@@ -106,10 +106,10 @@ fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Resul
     let count = others.len() as i64;
     let pods = allocatable.get("pods").map_or(0, |quantity| quantity.value());
     if count + 1 > pods {
-        return refuse("OutOfpods", "pods", 1, count, pods);
+        return reject("OutOfpods", "pods", 1, count, pods);
     }
-    let asked = others.iter().map(|other| Requests::of(other));
-    let used = asked.fold(Requests::default(), Requests::plus);
+    let requests = others.iter().map(|other| Requests::of(other));
+    let used = requests.fold(Requests::default(), Requests::plus);
     let (wanted, capacity) = (Requests::of(pod), Requests::read(allocatable));
     let checks = [
         ("OutOfcpu", "cpu", wanted.cpu_milli, used.cpu_milli, capacity.cpu_milli),
@@ -124,7 +124,7 @@ fn fits(pod: &PodSpec, allocatable: &ResourceList, others: &[&PodSpec]) -> Resul
     ];
     for (reason, resource, wanted, used, capacity) in checks {
         if wanted > 0 && wanted > capacity.saturating_sub(used) {
-            return refuse(reason, resource, wanted, used, capacity);
+            return reject(reason, resource, wanted, used, capacity);
         }
     }
     Ok(())
@@ -138,7 +138,7 @@ fn ports_free(pod: &PodSpec, others: &[&PodSpec]) -> bool {
 }
 
 fn host_ports(spec: &PodSpec) -> Vec<(i32, Str)> {
-    let ports = all(spec).flat_map(|container| container.ports.iter());
+    let ports = all_containers(spec).flat_map(|container| container.ports.iter());
     ports.filter(|port| port.host_port > 0).map(|p| (p.host_port, p.protocol.clone())).collect()
 }
 
@@ -181,23 +181,23 @@ mod tests {
     }
 
     #[track_caller]
-    fn refused(pod: &PodSpec, others: &[PodSpec], reason: &str, message: &str) {
+    fn assert_rejected(pod: &PodSpec, others: &[PodSpec], reason: &str, message: &str) {
         let (meta, node) = node();
         let others: Vec<_> = others.iter().collect();
-        let refusal = check(pod, (&meta, &node), &others).unwrap_err();
-        assert_eq!((refusal.0, refusal.1.as_str()), (reason, message));
+        let rejection = check(pod, (&meta, &node), &others).unwrap_err();
+        assert_eq!((rejection.0, rejection.1.as_str()), (reason, message));
     }
 
     #[test]
-    fn what_is_not_free_is_told_in_numbers() {
+    fn insufficient_resources_are_reported_with_amounts() {
         let big = tolerant(pod("3", "1Gi"));
-        refused(
+        assert_rejected(
             &tolerant(pod("1500m", "1Gi")),
             std::slice::from_ref(&big),
             "OutOfcpu",
             "Node didn't have enough resource: cpu, requested: 1500, used: 3000, capacity: 4000",
         );
-        refused(
+        assert_rejected(
             &tolerant(pod("1", "8Gi")),
             std::slice::from_ref(&big),
             "OutOfmemory",
@@ -205,7 +205,7 @@ mod tests {
              capacity: 8589934592",
         );
         let small = tolerant(pod("100m", "1Mi"));
-        refused(
+        assert_rejected(
             &small,
             &[small.clone(), small.clone(), small.clone()],
             "OutOfpods",
@@ -216,14 +216,14 @@ mod tests {
     }
 
     #[test]
-    fn predicates_are_told_by_name() {
-        let mut picky = tolerant(pod("1", "1Mi"));
-        picky.node_selector = StrMap::default().with("disk", "ssd");
+    fn failed_predicates_are_reported_by_name() {
+        let mut with_selector = tolerant(pod("1", "1Mi"));
+        with_selector.node_selector = StrMap::default().with("disk", "ssd");
         let message =
             "Predicate NodeAffinity failed: node(s) didn't match Pod's node affinity/selector";
-        refused(&picky, &[], "NodeAffinity", message);
+        assert_rejected(&with_selector, &[], "NodeAffinity", message);
         let message = "Predicate TaintToleration failed: node(s) had untolerated taint(s)";
-        refused(&pod("1", "1Mi"), &[], "TaintToleration", message);
+        assert_rejected(&pod("1", "1Mi"), &[], "TaintToleration", message);
         let mut listening = tolerant(pod("1", "1Mi"));
         let port = Value::map([
             ("containerPort", Value::Int(80)),
@@ -236,7 +236,7 @@ mod tests {
         listening.containers = [container].into();
         let message = "Predicate NodePorts failed: node(s) didn't have free ports for the \
                        requested pod ports";
-        refused(&listening.clone(), &[listening], "NodePorts", message);
+        assert_rejected(&listening.clone(), &[listening], "NodePorts", message);
     }
 
     #[test]

@@ -6,7 +6,7 @@
 use orrery_sim::{Duration, Time};
 
 /// The time without a failure after which the back-off resets.
-const MEMORY: Duration = Duration::from_secs(600);
+const RESET_AFTER: Duration = Duration::from_secs(600);
 
 /// The bounds of a back-off.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -39,31 +39,31 @@ struct Entry {
 impl Backoff {
     /// Returns the end and total length of the back-off for a failure at `failed`, or `None` if it
     /// is over at `now`. Models IsInBackOffSince.
-    pub fn waits_since(&self, failed: Time, now: Time) -> Option<(Time, Duration)> {
-        let entry = self.0.filter(|entry| !entry.is_forgotten(failed))?;
+    pub fn in_backoff_since(&self, failed: Time, now: Time) -> Option<(Time, Duration)> {
+        let entry = self.0.filter(|entry| !entry.has_expired(failed))?;
         let until = failed + entry.wait;
         (now < until).then_some((until, entry.wait))
     }
 
     /// Returns the end of the back-off for the last recorded failure, or `None` if it is over at
     /// `now`. Models IsInBackOffSinceUpdate.
-    pub fn waits(&self, now: Time) -> Option<Time> {
-        let entry = self.0.filter(|entry| !entry.is_forgotten(now))?;
+    pub fn in_backoff_until(&self, now: Time) -> Option<Time> {
+        let entry = self.0.filter(|entry| !entry.has_expired(now))?;
         let until = entry.updated + entry.wait;
         (now < until).then_some(until)
     }
 
     /// Records at `now` a failure that happened at `failed`, doubling the delay. Models Next.
-    pub fn note(&mut self, failed: Time, now: Time, waits: Waits) {
-        let known = self.0.filter(|entry| !entry.is_forgotten(failed));
-        let wait = known.map_or(waits.first, |entry| entry.wait * 2).min(waits.longest);
+    pub fn record_failure(&mut self, failed: Time, now: Time, waits: Waits) {
+        let previous = self.0.filter(|entry| !entry.has_expired(failed));
+        let wait = previous.map_or(waits.first, |entry| entry.wait * 2).min(waits.longest);
         self.0 = Some(Entry { wait, updated: now });
     }
 }
 
 impl Entry {
-    fn is_forgotten(&self, at: Time) -> bool {
-        at.since(self.updated) > MEMORY
+    fn has_expired(&self, at: Time) -> bool {
+        at.since(self.updated) > RESET_AFTER
     }
 }
 
@@ -81,36 +81,36 @@ mod tests {
         let (mut backoff, mut now, mut waits) = (Backoff::default(), at(0), Vec::new());
         for _ in 0..8 {
             let ended = now;
-            if let Some((until, wait)) = backoff.waits_since(ended, now) {
+            if let Some((until, wait)) = backoff.in_backoff_since(ended, now) {
                 assert_eq!(until, ended + wait);
                 now = until;
             }
-            assert_eq!(backoff.waits_since(ended, now), None);
+            assert_eq!(backoff.in_backoff_since(ended, now), None);
             waits.push(now.since(ended).as_secs());
-            backoff.note(ended, now, Waits::USUAL);
+            backoff.record_failure(ended, now, Waits::USUAL);
         }
         assert_eq!(waits, [0, 10, 20, 40, 80, 160, 300, 300]);
     }
 
     #[test]
-    fn ten_good_minutes_are_enough_to_begin_anew() {
+    fn backoff_resets_after_ten_minutes_without_failure() {
         let mut backoff = Backoff::default();
-        backoff.note(at(0), at(0), Waits::USUAL);
-        backoff.note(at(1), at(1), Waits::USUAL);
-        assert!(backoff.waits_since(at(500), at(500)).is_some());
-        assert_eq!(backoff.waits_since(at(602), at(602)), None);
-        backoff.note(at(602), at(602), Waits::USUAL);
-        assert_eq!(backoff.waits_since(at(602), at(603)), Some((at(612), Waits::USUAL.first)));
+        backoff.record_failure(at(0), at(0), Waits::USUAL);
+        backoff.record_failure(at(1), at(1), Waits::USUAL);
+        assert!(backoff.in_backoff_since(at(500), at(500)).is_some());
+        assert_eq!(backoff.in_backoff_since(at(602), at(602)), None);
+        backoff.record_failure(at(602), at(602), Waits::USUAL);
+        assert_eq!(backoff.in_backoff_since(at(602), at(603)), Some((at(612), Waits::USUAL.first)));
     }
 
     #[test]
-    fn pulls_wait_from_the_failure_on() {
+    fn pull_backoff_counts_from_the_last_failure() {
         let mut backoff = Backoff::default();
-        assert_eq!(backoff.waits(at(0)), None);
-        backoff.note(at(0), at(0), Waits::USUAL);
-        assert_eq!(backoff.waits(at(9)), Some(at(10)));
-        assert_eq!(backoff.waits(at(10)), None);
-        backoff.note(at(12), at(12), Waits::USUAL);
-        assert_eq!(backoff.waits(at(13)), Some(at(32)));
+        assert_eq!(backoff.in_backoff_until(at(0)), None);
+        backoff.record_failure(at(0), at(0), Waits::USUAL);
+        assert_eq!(backoff.in_backoff_until(at(9)), Some(at(10)));
+        assert_eq!(backoff.in_backoff_until(at(10)), None);
+        backoff.record_failure(at(12), at(12), Waits::USUAL);
+        assert_eq!(backoff.in_backoff_until(at(13)), Some(at(32)));
     }
 }

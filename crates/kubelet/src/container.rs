@@ -14,16 +14,16 @@ use orrery_sim::{Fingerprint, Time};
 
 /// A pod worker's in-memory state for one container.
 #[derive(Clone, Default, Debug)]
-pub struct Memory {
+pub struct ContainerCache {
     /// The reason the last start attempt failed. Models reasonCache.
     pub waiting: Option<Waiting>,
-    pub crash: Backoff,
+    pub restart_backoff: Backoff,
     /// The last image pull, if it failed.
     pub pull: Option<FailedPull>,
     /// The probes of the running instance.
     pub prober: Option<Box<Prober>>,
     /// The referenced ConfigMaps and Secrets as of the container's start.
-    pub given: Option<Arc<[Object]>>,
+    pub objects_at_start: Option<Arc<[Object]>>,
     /// The time at which SIGTERM is sent.
     pub term_at: Option<Time>,
     /// The exec channel of a preStop hook that is blocked on a network call.
@@ -31,11 +31,11 @@ pub struct Memory {
     /// The time at which SIGKILL is sent, once termination has begun.
     pub kill_at: Option<Time>,
     /// The status fields derived from the spec.
-    pub extras: Rest,
+    pub status_fields: Rest,
 }
 
 /// Resolves a port number or a named container port.
-pub fn port_named(value: &Value, container: &Container) -> Option<u16> {
+pub fn resolve_port(value: &Value, container: &Container) -> Option<u16> {
     let named = || container.ports.iter().find(|port| port.name == value.text());
     let number = value.as_int().or_else(|| Some(i64::from(named()?.container_port)));
     number.and_then(|port| u16::try_from(port).ok())
@@ -56,17 +56,17 @@ pub struct FailedPull {
     pub error: Str,
 }
 
-impl Memory {
+impl ContainerCache {
     pub fn new(spec: &Container) -> Self {
-        Self { extras: extras(spec), ..Self::default() }
+        Self { status_fields: status_fields(spec), ..Self::default() }
     }
 }
 
 /// Iterates over a pod's init, app and ephemeral containers. Workers index containers in this
 /// order.
-pub fn all(spec: &PodSpec) -> impl DoubleEndedIterator<Item = &Container> {
-    let own = spec.init_containers.iter().chain(spec.containers.iter());
-    own.chain(spec.ephemeral_containers.iter())
+pub fn all_containers(spec: &PodSpec) -> impl DoubleEndedIterator<Item = &Container> {
+    let regular = spec.init_containers.iter().chain(spec.containers.iter());
+    regular.chain(spec.ephemeral_containers.iter())
 }
 
 /// Returns the index of the first ephemeral container.
@@ -85,7 +85,7 @@ pub fn spec_hash(container: &Container) -> u64 {
 
 /// Returns the status fields derived from a container's spec: mounts, resources and user. Models
 /// kubelet_pods.go convertToAPIContainerStatuses.
-pub fn extras(spec: &Container) -> Rest {
+pub fn status_fields(spec: &Container) -> Rest {
     let mut fields = Fields::new();
     let mounts: Vec<Value> = spec.volume_mounts.iter().map(mount_status).collect();
     if !mounts.is_empty() {
@@ -106,25 +106,25 @@ pub fn extras(spec: &Container) -> Rest {
 
 /// Returns the pod-level resource fields of the status. Models generateAPIPodStatus and
 /// convertToAPIPodLevelResourcesStatus.
-pub fn amounts(spec: &PodSpec) -> Rest {
-    let (asked, most) = (pod_requests(spec), pod_limits(spec));
-    let counts = |name: &Str| matches!(name.as_str(), "cpu" | "memory");
+pub fn pod_resource_status(spec: &PodSpec) -> Rest {
+    let (all_requests, all_limits) = (pod_requests(spec), pod_limits(spec));
+    let is_reported = |name: &Str| matches!(name.as_str(), "cpu" | "memory");
     let is_limited = |name: &Str| {
-        let pod_level = spec.resources.as_ref().is_some_and(|own| own.limits.get(name).is_some());
-        let mut all = spec.init_containers.iter().chain(spec.containers.iter());
-        pod_level || all.all(|own| own.resources.limits.get(name).is_some())
+        let pod_level = spec.resources.as_ref().is_some_and(|item| item.limits.get(name).is_some());
+        let mut containers = spec.init_containers.iter().chain(spec.containers.iter());
+        pod_level || containers.all(|item| item.resources.limits.get(name).is_some())
     };
-    let own = |(name, amount): (&Str, Quantity)| (name.clone(), amount);
-    let requests = asked.iter().filter(|(name, _)| counts(name)).map(own).collect();
-    let limits = most.iter().filter(|(name, _)| counts(name) && is_limited(name));
-    let limits = limits.map(own).collect();
+    let item = |(name, amount): (&Str, Quantity)| (name.clone(), amount);
+    let requests = all_requests.iter().filter(|(name, _)| is_reported(name)).map(item).collect();
+    let limits = all_limits.iter().filter(|(name, _)| is_reported(name) && is_limited(name));
+    let limits = limits.map(item).collect();
     let resources = ResourceRequirements { requests, limits, ..ResourceRequirements::default() };
-    let mut amounts = Rest::default();
-    amounts.insert("resources", resources.dump());
-    if !asked.is_empty() {
-        amounts.insert("allocatedResources", asked.dump());
+    let mut pod_resource_status = Rest::default();
+    pod_resource_status.insert("resources", resources.dump());
+    if !all_requests.is_empty() {
+        pod_resource_status.insert("allocatedResources", all_requests.dump());
     }
-    amounts
+    pod_resource_status
 }
 
 fn mount_status(mount: &Value) -> Value {

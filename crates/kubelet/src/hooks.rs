@@ -3,27 +3,27 @@
 //! Models pkg/kubelet/lifecycle/handlers.go. The result of a hook that stays within its pod is
 //! computed up front; a hook that makes network calls is awaited.
 
-use super::container::port_named;
+use super::container::resolve_port;
+use super::go_format::seconds;
 use super::host::{Host, Out};
-use super::pass::Retry;
-use super::text::seconds;
-use super::worker::{PodWorker, Step, grace, nth};
+use super::resync::Retry;
+use super::worker::{PodWorker, WorkerStep, container_at, grace};
 use orrery_api::types::Container;
 use orrery_api::{HttpRequest, Value};
 use orrery_sim::{Duration, Time};
 use orrery_workload::{self as workload, Foreseen, Outcome};
 
 /// The timeout of a hook that has no other deadline.
-pub(super) const LONGEST: Duration = Duration::from_secs(3600);
+pub(super) const HOOK_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The duration of an `httpGet` hook.
-const HTTP: Duration = Duration::from_millis(20);
+const HTTP_HOOK_DURATION: Duration = Duration::from_millis(20);
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Hooked {
+pub(super) enum HookResult {
     /// The hook's duration and whether it succeeds.
-    Takes(Duration, bool),
+    Completes(Duration, bool),
     /// The hook's process, on this exec channel, is blocked on a network call.
-    Asks(u32),
+    Pending(u32),
 }
 
 /// Returns a container's lifecycle hook by name.
@@ -33,12 +33,13 @@ pub(super) fn hook<'a>(container: &'a Container, name: &str) -> Option<&'a Value
 
 impl PodWorker {
     /// Starts a container's postStart hook, if it has one.
-    pub(super) fn begin_hook(&mut self, at: usize, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_post_start(&mut self, at: usize, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
-        let Some(hook) = hook(nth(&spec, at), "postStart") else { return };
-        let hooked = self.run_hook((at, hook), LONGEST, host, out.now());
-        let takes = if let Hooked::Takes(takes, _) = hooked { takes } else { LONGEST };
-        self.take(Step::Hook(at, hooked), takes, out);
+        let Some(hook) = hook(container_at(&spec, at), "postStart") else { return };
+        let result = self.run_hook((at, hook), HOOK_TIMEOUT, host, out.now());
+        let duration =
+            if let HookResult::Completes(duration, _) = result { duration } else { HOOK_TIMEOUT };
+        self.begin_step(WorkerStep::Hook(at, result), duration, out);
     }
 
     /// Runs a `sleep`, `httpGet` or `exec` hook.
@@ -48,28 +49,33 @@ impl PodWorker {
         limit: Duration,
         host: &mut Host,
         now: Time,
-    ) -> Hooked {
+    ) -> HookResult {
         let exec = hook.at_path(&["exec", "command"]);
         if let Some(secs) = hook.at_path(&["sleep", "seconds"]).as_int() {
-            return Hooked::Takes(seconds(secs), true);
+            return HookResult::Completes(seconds(secs), true);
         }
-        self.enter(host);
+        self.start_interpreting(host);
         if exec.is_null() {
-            return Hooked::Takes(HTTP, self.visit_own((at, hook.at("httpGet")), host, now));
+            return HookResult::Completes(
+                HTTP_HOOK_DURATION,
+                self.run_http_hook((at, hook.at("httpGet")), host, now),
+            );
         }
-        let (name, words) = (&self.about.containers[at], workload::listed(exec));
-        match host.runtime.exec(self.uid(), name, &words, (now, limit)) {
-            Ok((Foreseen::Ends(Outcome { takes, code, .. }), _)) => Hooked::Takes(takes, code == 0),
-            Ok((Foreseen::Late, _)) => Hooked::Takes(limit, false),
-            Ok((Foreseen::Asks, channel)) => Hooked::Asks(channel),
-            Err(_) => Hooked::Takes(Duration::ZERO, false),
+        let (name, args) = (&self.about.containers[at], workload::listed(exec));
+        match host.runtime.exec(self.uid(), name, &args, (now, limit)) {
+            Ok((Foreseen::Ends(Outcome { takes: duration, code, .. }), _)) => {
+                HookResult::Completes(duration, code == 0)
+            }
+            Ok((Foreseen::Late, _)) => HookResult::Completes(limit, false),
+            Ok((Foreseen::Asks, channel)) => HookResult::Pending(channel),
+            Err(_) => HookResult::Completes(Duration::ZERO, false),
         }
     }
 
     /// Runs an `httpGet` hook against the pod; any response is a success. A hook with an explicit
     /// `host` is assumed to succeed.
-    fn visit_own(&self, (at, get): (usize, &Value), host: &mut Host, now: Time) -> bool {
-        let port = port_named(get.at("port"), nth(&self.pod.spec, at));
+    fn run_http_hook(&self, (at, get): (usize, &Value), host: &mut Host, now: Time) -> bool {
+        let port = resolve_port(get.at("port"), container_at(&self.pod.spec, at));
         let Some(port) = port.filter(|_| get.at("host").text().is_empty()) else {
             return !get.at("host").text().is_empty();
         };
@@ -77,49 +83,58 @@ impl PodWorker {
             "" => "/",
             path => path,
         });
-        let answer = host.runtime.within(self.uid(), now, |inside, disks| {
-            workload::visit(&mut inside.look(disks)?, port, &request, "")
+        let response = host.runtime.with_interpreter(self.uid(), now, |inside, disks| {
+            workload::visit(&mut inside.any_view(disks)?, port, &request, "")
         });
-        answer.flatten().is_some()
+        response.flatten().is_some()
     }
 
     /// Handles the end of a postStart hook, killing the container if it failed.
-    pub(super) fn on_hook(&mut self, at: usize, hooked: Hooked, host: &mut Host, out: &mut Out) {
-        let is_good = match hooked {
-            Hooked::Takes(_, is_good) => is_good,
-            Hooked::Asks(channel) => self.hook_end(channel, true, host, out) == Some(0),
+    pub(super) fn on_post_start_done(
+        &mut self,
+        at: usize,
+        result: HookResult,
+        host: &mut Host,
+        out: &mut Out,
+    ) {
+        let succeeded = match result {
+            HookResult::Completes(_, succeeded) => succeeded,
+            HookResult::Pending(channel) => {
+                self.hook_exit_code(channel, true, host, out) == Some(0)
+            }
         };
-        if is_good {
+        if succeeded {
             return;
         }
         let (object, message) = (self.container_reference(at), "PostStartHook failed");
         host.warning(out, &object, "FailedPostStartHook", message);
-        self.note_waiting(at, "PostStartHookError", message.into(), Retry::Later, out);
+        self.set_waiting(at, "PostStartHookError", message.into(), Retry::Later, out);
         let grace = grace(self.pod.spec.termination_grace_period_seconds);
-        if self.kill(at, grace, "FailedPostStartHook", host, out) {
-            self.step = Some(Step::Kill(at));
+        if self.kill_container(at, grace, "FailedPostStartHook", host, out) {
+            self.step = Some(WorkerStep::Kill(at));
         }
     }
 
     /// Checks whether hooks that were blocked on a network call have finished.
-    pub(super) fn look_at_hooks(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn poll_hooks(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
-        if let Some(Step::Hook(at, Hooked::Asks(channel))) = self.step
-            && let Some(code) = self.hook_end(channel, false, host, out)
+        if let Some(WorkerStep::Hook(at, HookResult::Pending(channel))) = self.step
+            && let Some(code) = self.hook_exit_code(channel, false, host, out)
         {
-            self.step = Some(Step::Hook(at, Hooked::Takes(Duration::ZERO, code == 0)));
+            self.step =
+                Some(WorkerStep::Hook(at, HookResult::Completes(Duration::ZERO, code == 0)));
             self.step_due = Some(now);
         }
-        for at in 0..self.memory.len() {
-            let Some(channel) = self.memory[at].pre_stop else { continue };
-            let Some(code) = self.hook_end(channel, false, host, out) else { continue };
-            self.memory[at].pre_stop = None;
+        for at in 0..self.caches.len() {
+            let Some(channel) = self.caches[at].pre_stop else { continue };
+            let Some(code) = self.hook_exit_code(channel, false, host, out) else { continue };
+            self.caches[at].pre_stop = None;
             if code != 0 {
                 let object = self.container_reference(at);
                 host.warning(out, &object, "FailedPreStopHook", "PreStopHook failed");
             }
-            if let Some(kill_at) = self.memory[at].kill_at {
-                self.memory[at].term_at = Some(now);
+            if let Some(kill_at) = self.caches[at].kill_at {
+                self.caches[at].term_at = Some(now);
                 let name = self.about.containers[at].clone();
                 host.runtime.stop(self.uid(), &name, now, kill_at);
             }
@@ -128,9 +143,16 @@ impl PodWorker {
 
     /// Returns the exit code of a hook's process, or `None` while it runs. `timed_out` kills a
     /// process that is still running.
-    fn hook_end(&self, channel: u32, is_late: bool, host: &mut Host, out: &Out) -> Option<i32> {
-        let ended =
-            host.runtime.within(self.uid(), out.now(), |inside, _| inside.ended(channel, is_late));
+    fn hook_exit_code(
+        &self,
+        channel: u32,
+        timed_out: bool,
+        host: &mut Host,
+        out: &Out,
+    ) -> Option<i32> {
+        let ended = host
+            .runtime
+            .with_interpreter(self.uid(), out.now(), |inside, _| inside.ended(channel, timed_out));
         ended.flatten().map(|(code, _)| code)
     }
 }

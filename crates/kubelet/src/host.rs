@@ -4,12 +4,12 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use super::configmap_secret::{ObjectCache, ObjectRef};
 use super::cri::Runtime;
-use super::drivers::Listed;
-use super::former::Formers;
-use super::given::{Objects, Reference};
+use super::csi_drivers::CsiNodeState;
 use super::lookups::Lookups;
 use super::sync::NETWORK_NOT_READY;
+use super::terminated_pods::TerminatedPods;
 use super::{Config, Message, Record, Timer};
 use orrery_api::rpc::Response;
 use orrery_api::types::{HostIp, ObjectReference, Uid};
@@ -24,7 +24,7 @@ const RELIST: Duration = Duration::from_secs(1);
 const JITTER: (u32, u32) = (1, 2);
 
 /// The maximum number of events queued for resending.
-const UNTOLD_MAX: usize = 200;
+const UNSENT_EVENTS_MAX: usize = 200;
 
 /// The kubelet's outbox.
 pub type Out = Outbox<Message, Timer, Record>;
@@ -66,31 +66,31 @@ pub struct Host {
     /// The main API client.
     pub client: Client<Token>,
     /// The watched ConfigMaps, Secrets and Services.
-    pub objects: Objects,
+    pub objects: ObjectCache,
     /// The results of one-off GETs.
     pub lookups: Lookups,
-    pub listed: Listed,
+    pub csi_node_state: CsiNodeState,
     /// True if `volumesInUse` may have changed since the last node status update.
-    pub has_other_disks: bool,
+    pub volumes_in_use_changed: bool,
     pub rng: Rng,
     /// The kubelet's start time.
     pub started: Time,
     /// The node's IP address, as in a pod's `status.hostIPs`.
     pub host_ips: List<HostIp>,
-    pub puller: Puller,
+    pub puller: SerialImagePuller,
     /// True if the next heartbeat must retry a pod's status update or deletion.
-    pub owes_status: bool,
-    pub formers: Formers,
+    pub needs_status_sync: bool,
+    pub terminated_pods: TerminatedPods,
     /// Pods that have just reached the front of the pull queue.
-    woken: Vec<Uid>,
-    teller: Client<Token>,
+    ready_to_pull: Vec<Uid>,
+    event_client: Client<Token>,
     /// Shared copy-on-write with checkpoints.
     recorder: Arc<Recorder>,
 }
 
 /// The queue that serializes image pulls. Models pkg/kubelet/images/puller.go serialImagePuller.
 #[derive(Clone, Default, Debug)]
-pub struct Puller {
+pub struct SerialImagePuller {
     /// The pod that is pulling, followed by those that are waiting.
     queue: VecDeque<Uid>,
 }
@@ -109,16 +109,16 @@ impl Host {
         Self {
             host_ips: [HostIp { ip: config.address.clone(), ..HostIp::default() }].into(),
             client: Client::new(server, identity(), (50, 100), 0),
-            teller: Client::new(server, identity(), (50, 100), 1).keeping(),
+            event_client: Client::new(server, identity(), (50, 100), 1).with_resend(),
             recorder: Recorder::new(source).into(),
-            objects: Objects::default(),
+            objects: ObjectCache::default(),
             lookups: Lookups::default(),
-            listed: Listed::default(),
-            has_other_disks: false,
-            puller: Puller::default(),
-            owes_status: false,
-            formers: Formers::default(),
-            woken: Vec::new(),
+            csi_node_state: CsiNodeState::default(),
+            volumes_in_use_changed: false,
+            puller: SerialImagePuller::default(),
+            needs_status_sync: false,
+            terminated_pods: TerminatedPods::default(),
+            ready_to_pull: Vec::new(),
             started: Time::default(),
             config,
             runtime,
@@ -127,17 +127,17 @@ impl Host {
     }
 
     /// Returns the client that sends events.
-    pub fn teller(&mut self) -> &mut Client<Token> {
-        &mut self.teller
+    pub fn event_client(&mut self) -> &mut Client<Token> {
+        &mut self.event_client
     }
 
     /// Resends events that were lost with a connection. Models recordToSink.
-    pub fn tell_again(&mut self, out: &mut Out) {
-        self.teller.send_lost(out, UNTOLD_MAX);
+    pub fn resend_events(&mut self, out: &mut Out) {
+        self.event_client.send_lost(out, UNSENT_EVENTS_MAX);
     }
 
     /// Handles the response to an event write.
-    pub fn on_told(&mut self, response: &Response) {
+    pub fn on_event_response(&mut self, response: &Response) {
         if response.result.is_err() {
             Arc::make_mut(&mut self.recorder).on_response(response);
         }
@@ -151,8 +151,14 @@ impl Host {
         reason: &'static str,
         message: impl Into<Str>,
     ) {
-        let told = (reason, message);
-        Arc::make_mut(&mut self.recorder).normal(&mut self.teller, out, object, told, Token::Event);
+        let event = (reason, message);
+        Arc::make_mut(&mut self.recorder).normal(
+            &mut self.event_client,
+            out,
+            object,
+            event,
+            Token::Event,
+        );
     }
 
     /// Emits a Warning event.
@@ -163,29 +169,29 @@ impl Host {
         reason: &'static str,
         message: impl Into<Str>,
     ) {
-        let told = (reason, message);
+        let event = (reason, message);
         Arc::make_mut(&mut self.recorder).warning(
-            &mut self.teller,
+            &mut self.event_client,
             out,
             object,
-            told,
+            event,
             Token::Event,
         );
     }
 
     /// Watches the objects that a pod references.
-    pub fn follow(&mut self, refers: &[Reference], out: &mut Out) {
-        self.objects.follow(refers, &mut self.client, out);
+    pub fn register_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
+        self.objects.register(refs, &mut self.client, out);
     }
 
     /// Releases the objects that a removed pod referenced.
-    pub fn leave(&mut self, refers: &[Reference], out: &mut Out) {
-        self.objects.leave(refers, &mut self.client, out);
+    pub fn unregister_refs(&mut self, refs: &[ObjectRef], out: &mut Out) {
+        self.objects.unregister(refs, &mut self.client, out);
     }
 
     /// Starts watching Services, for containers' environment variables.
-    pub fn follow_services(&mut self, out: &mut Out) {
-        self.objects.follow_services(&mut self.client, out);
+    pub fn watch_services(&mut self, out: &mut Out) {
+        self.objects.watch_services(&mut self.client, out);
     }
 
     /// Returns the time of the first PLEG relist after `time`.
@@ -196,13 +202,13 @@ impl Host {
     }
 
     /// Removes a pod from the pull queue and wakes the next one.
-    pub fn leave_puller(&mut self, pod: Uid) {
-        self.woken.extend(self.puller.leave(pod));
+    pub fn leave_pull_queue(&mut self, pod: Uid) {
+        self.ready_to_pull.extend(self.puller.leave(pod));
     }
 
     /// Takes a pod that may now begin its pull.
-    pub fn take_woken(&mut self) -> Option<Uid> {
-        self.woken.pop()
+    pub fn take_ready_to_pull(&mut self) -> Option<Uid> {
+        self.ready_to_pull.pop()
     }
 
     /// Adds random jitter to `wait`, so that retries do not coincide.
@@ -212,11 +218,11 @@ impl Host {
 
     /// Returns whether the pod network is ready at `now`.
     pub fn is_network_ready(&self, now: Time) -> bool {
-        self.runtime.trouble(now) != Some(NETWORK_NOT_READY)
+        self.runtime.not_ready_reason(now) != Some(NETWORK_NOT_READY)
     }
 }
 
-impl Puller {
+impl SerialImagePuller {
     /// Queues a pod and returns whether it may pull immediately.
     pub fn join(&mut self, pod: Uid) -> bool {
         self.queue.push_back(pod);
@@ -236,8 +242,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pulls_take_turns() {
-        let mut puller = Puller::default();
+    fn pulls_are_serialized() {
+        let mut puller = SerialImagePuller::default();
         let pod = |n: u128| Uid(n);
         assert_eq!([1, 2, 3, 4].map(|n| puller.join(pod(n))), [true, false, false, false]);
         assert_eq!(puller.leave(pod(2)), None, "a waiting pod left the queue");

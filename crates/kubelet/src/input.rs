@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::cri::{Failure, Plugins};
-use super::message::Timer;
+use super::timer::Timer;
 use orrery_api::rpc::{ToClient, ToNode};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{List, Str, Typed, volumes};

@@ -6,10 +6,10 @@
 use std::sync::Arc;
 
 use super::cri::{Container, ContainerId, Plugins, PodRuntime, Sandbox};
+use super::go_format::exec_error;
 use super::host::Out;
 use super::static_pods::KILLED;
-use super::text::exec_error;
-use super::worker::{PodWorker, Step};
+use super::worker::{PodWorker, WorkerStep};
 use super::{Config, Kubelet, Timer};
 use orrery_api::types::{Pod, Uid};
 use orrery_api::{Key, Str, Typed};
@@ -51,14 +51,14 @@ impl<'a> Seen<'a> {
     /// Returns the earliest of the pod's and its containers' start times, which stands in for the
     /// sandbox's creation time.
     pub fn since(&self) -> Time {
-        let began = self.worker.report.status().start_time.map(|at| at.time());
+        let began = self.worker.status_tracker.status().start_time.map(|at| at.time());
         let first = self.runtime.containers().iter().filter_map(|run| run.times());
         first.map(|(started, _)| started).chain(began).min().unwrap_or_default()
     }
 
     /// Returns the name, reason and message of each waiting container.
     pub fn waiting(&self) -> impl Iterator<Item = (&'a Str, &'static str, &'a Str)> + use<'a> {
-        let all = self.worker.about.containers.iter().zip(&self.worker.memory);
+        let all = self.worker.about.containers.iter().zip(&self.worker.caches);
         all.filter_map(|(name, memory)| {
             let waiting = memory.waiting.as_ref()?;
             Some((name, waiting.reason, &waiting.message))
@@ -85,33 +85,33 @@ impl Kubelet {
         &'a self,
         id: &'a str,
     ) -> impl Iterator<Item = (Seen<'a>, &'a Container)> {
-        let is_meant = move |id_of: ContainerId| id.is_empty() || id_of.to_string().starts_with(id);
+        let is_match = move |id_of: ContainerId| id.is_empty() || id_of.to_string().starts_with(id);
         let all = self.seen().flat_map(|seen| seen.containers().map(move |run| (seen, run)));
-        all.filter(move |(_, run)| is_meant(run.id))
+        all.filter(move |(_, run)| is_match(run.id))
     }
 
     /// Runs a command in a container, bypassing the API, and returns its output and exit code. A
     /// command that takes over 10 s or blocks on the network yields no output and code 0.
-    pub fn run_in(&mut self, pod: Uid, container: &str, words: &[Str], now: Time) -> (String, i32) {
-        const PATIENCE: Duration = Duration::from_secs(10);
+    pub fn run_in(&mut self, pod: Uid, container: &str, args: &[Str], now: Time) -> (String, i32) {
+        const EXEC_TIMEOUT: Duration = Duration::from_secs(10);
         if let Some(worker) = self.workers.get(&pod) {
-            worker.enter(&mut self.host);
+            worker.start_interpreting(&mut self.host);
         }
-        match self.host.runtime.exec(pod, container, words, (now, PATIENCE)) {
+        match self.host.runtime.exec(pod, container, args, (now, EXEC_TIMEOUT)) {
             Ok((Foreseen::Ends(outcome), _)) => (outcome.text, outcome.code),
             Ok((Foreseen::Late | Foreseen::Asks, _)) => (String::new(), 0),
-            Err(why) => (format!("{}\n", exec_error(&why, now.as_micros())), 1),
+            Err(error) => (format!("{}\n", exec_error(&error, now.as_micros())), 1),
         }
     }
 
     /// Handles a container that a user killed on the machine.
     pub(super) fn on_killed(&mut self, pod: Uid, container: &str, out: &mut Out) {
-        self.work(pod, out, |worker, host, out| {
-            if let Some(at) = worker.position(container) {
+        self.update_worker(pod, out, |worker, host, out| {
+            if let Some(at) = worker.container_index(container) {
                 if worker.is_process {
-                    host.runtime.processes.end(&worker.process());
+                    host.runtime.processes.end(&worker.process_name());
                 }
-                worker.end(at..at + 1, KILLED, host, out);
+                worker.exit_containers(at..at + 1, KILLED, host, out);
             }
         });
     }
@@ -119,16 +119,16 @@ impl Kubelet {
     /// Handles containerd starting or stopping. The node status follows after a delay, since the
     /// kubelet polls.
     pub(super) fn on_containerd(&mut self, runs: bool, out: &mut Out) {
-        let (lost, found) = (Duration::from_secs(30), Duration::from_secs(8));
+        let (down_delay, up_delay) = (Duration::from_secs(30), Duration::from_secs(8));
         self.set_containerd(runs, out.now());
-        out.timer(if runs { found } else { lost }, Timer::Network);
+        out.timer(if runs { up_delay } else { down_delay }, Timer::Network);
     }
 
     /// Handles a change of the CNI configuration.
     pub(super) fn on_network(&mut self, plugins: Plugins, out: &mut Out) {
-        let is_there = plugins != Plugins::Missing;
+        let is_configured = plugins != Plugins::Missing;
         self.host.runtime.plugins = plugins;
-        out.timer(Duration::from_secs(if is_there { 0 } else { 5 }), Timer::Network);
+        out.timer(Duration::from_secs(if is_configured { 0 } else { 5 }), Timer::Network);
     }
 
     /// Marks containerd as running or stopped.
@@ -141,12 +141,12 @@ impl Kubelet {
     pub fn runtime_call(&self) -> Option<(&Key, &'static str)> {
         self.workers.values().find_map(|worker| {
             let call = match worker.step.as_ref()? {
-                Step::Sandbox => "RunPodSandbox",
-                Step::StopSandbox => "StopPodSandbox",
-                Step::Pull(..) => "PullImage",
-                Step::Create(..) => "CreateContainer",
-                Step::Start(_) => "StartContainer",
-                Step::Kill(_) => "StopContainer",
+                WorkerStep::Sandbox => "RunPodSandbox",
+                WorkerStep::StopSandbox => "StopPodSandbox",
+                WorkerStep::Pull(..) => "PullImage",
+                WorkerStep::Create(..) => "CreateContainer",
+                WorkerStep::Start(_) => "StartContainer",
+                WorkerStep::Kill(_) => "StopContainer",
                 _ => return None,
             };
             Some((&worker.about.pod, call))
@@ -156,7 +156,7 @@ impl Kubelet {
     /// Advances the programs in all pods to `now`, so that their logs are complete.
     pub fn catch_up(&mut self, now: Time) {
         for pod in self.host.runtime.entered().collect::<Vec<_>>() {
-            self.host.runtime.within(pod, now, |_, _| ());
+            self.host.runtime.with_interpreter(pod, now, |_, _| ());
         }
     }
 
@@ -183,7 +183,7 @@ impl Kubelet {
 
     /// Returns the time since which Lease renewals have been failing, if they are.
     pub fn cut_off(&self) -> Option<Time> {
-        self.agent.cut_off()
+        self.agent.failing_since()
     }
 
     /// Returns the shared configuration.
@@ -192,8 +192,14 @@ impl Kubelet {
     }
 
     /// Returns whether there are pending requests to start or stop external processes.
+    pub fn has_process_requests(&self) -> bool {
+        self.host.runtime.processes.has_process_requests()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `has_process_requests`")]
     pub fn has_asked(&self) -> bool {
-        self.host.runtime.processes.has_asked()
+        self.has_process_requests()
     }
 
     /// Registers external processes that start as soon as their containers do.
@@ -204,8 +210,14 @@ impl Kubelet {
     }
 
     /// Takes the pending requests to start (`true`) or stop external processes.
+    pub fn take_process_requests(&mut self) -> Vec<(Str, bool)> {
+        self.host.runtime.processes.take_process_requests()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `take_process_requests`")]
     pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
-        self.host.runtime.processes.take_asked()
+        self.take_process_requests()
     }
 
     /// Simulates a power loss.
@@ -216,7 +228,7 @@ impl Kubelet {
     /// Returns a container instance's log up to `now`, in containerd's file format.
     pub fn log_file(&self, pod: Uid, run: &Container, now: Time) -> Str {
         let lines = self.lines_of(pod, run, now).into_iter();
-        let line = |line: super::server::Line| {
+        let line = |line: super::server::LogLine| {
             let time = orrery_api::MicroTime::at(line.time).to_string();
             let stream = if line.is_error { "stderr" } else { "stdout" };
             let end = if line.text.ends_with('\n') { "" } else { "\n" };

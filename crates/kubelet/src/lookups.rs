@@ -3,44 +3,44 @@
 //!
 //! Models pkg/kubelet/volumemanager/populator, which fetches them on demand.
 
-use super::given::Reference;
+use super::configmap_secret::ObjectRef;
 use super::host::{Host, Out, Token};
-use orrery_api::rpc::{Answer, Call, Part, Response};
+use orrery_api::rpc::{Call, Part, Response, ResponseBody};
 use orrery_api::{Object, Status};
 use orrery_sim::{Time, VecMap};
 
 /// The maximum number of cached lookups.
-const ANSWERS_MAX: usize = 256;
+const LOOKUPS_MAX: usize = 256;
 
 /// Pending and completed lookups, by ID.
 #[derive(Clone, Default, Debug)]
 pub struct Lookups {
     all: VecMap<u32, Lookup>,
-    last: u32,
+    last_id: u32,
 }
 
 #[derive(Clone, Debug)]
 struct Lookup {
-    what: Reference,
+    object_ref: ObjectRef,
     /// The response and its arrival time; `None` while the request is in flight.
-    answer: Option<(Time, Result<Object, Status>)>,
+    result: Option<(Time, Result<Object, Status>)>,
 }
 
 impl Lookups {
     /// Drops the cached result for an object.
-    pub fn forget(&mut self, what: &Reference) {
-        self.all.retain(|_, lookup| lookup.what != *what);
+    pub fn invalidate(&mut self, object_ref: &ObjectRef) {
+        self.all.retain(|_, lookup| lookup.object_ref != *object_ref);
     }
 
     /// Handles the response to a lookup. `response` is `None` if the connection was lost.
     pub fn on_response(&mut self, number: u32, response: Option<&Response>, now: Time) {
-        let answer = response.map(|response| match &response.result {
-            Ok(Answer::Object(object)) => Ok(object.clone()),
+        let result = response.map(|response| match &response.result {
+            Ok(ResponseBody::Object(object)) => Ok(object.clone()),
             Ok(_) => Err(Status::unavailable("no object in the response")),
             Err(status) => Err(status.clone()),
         });
-        match (self.all.get_mut(&number), answer) {
-            (Some(lookup), Some(answer)) => lookup.answer = Some((now, answer)),
+        match (self.all.get_mut(&number), result) {
+            (Some(lookup), Some(result)) => lookup.result = Some((now, result)),
             _ => _ = self.all.remove(&number),
         }
     }
@@ -49,17 +49,17 @@ impl Lookups {
 impl Host {
     /// Returns an object as read at `since` or later. Otherwise sends a GET, unless one is in
     /// flight, and returns `None`.
-    pub fn look_up(
+    pub fn lookup(
         &mut self,
-        what: Reference,
+        object_ref: ObjectRef,
         since: Time,
         out: &mut Out,
     ) -> Option<Result<Object, Status>> {
-        let known = self.lookups.all.iter().find(|(_, lookup)| lookup.what == what);
-        match known {
-            Some((_, Lookup { answer: None, .. })) => return None,
-            Some((_, Lookup { answer: Some((at, answer)), .. })) if *at >= since => {
-                return Some(answer.clone());
+        let cached = self.lookups.all.iter().find(|(_, lookup)| lookup.object_ref == object_ref);
+        match cached {
+            Some((_, Lookup { result: None, .. })) => return None,
+            Some((_, Lookup { result: Some((at, result)), .. })) if *at >= since => {
+                return Some(result.clone());
             }
             Some((number, _)) => {
                 let number = *number;
@@ -67,13 +67,13 @@ impl Host {
             }
             None => {}
         }
-        if self.lookups.all.len() >= ANSWERS_MAX {
+        if self.lookups.all.len() >= LOOKUPS_MAX {
             self.lookups.all.pop_first();
         }
-        self.lookups.last += 1;
-        let number = self.lookups.last;
-        let (resource, key) = what.clone();
-        self.lookups.all.insert(number, Lookup { what, answer: None });
+        self.lookups.last_id += 1;
+        let number = self.lookups.last_id;
+        let (resource, key) = object_ref.clone();
+        self.lookups.all.insert(number, Lookup { object_ref, result: None });
         self.client.call(out, Call::Get { resource, key, part: Part::Main }, Token::Lookup(number));
         None
     }

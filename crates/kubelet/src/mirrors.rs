@@ -6,11 +6,11 @@
 
 use std::sync::Arc;
 
-use super::agent::Kubelet;
 use super::cri::{Ending, Failure, NOT_STARTED, Note};
 use super::host::{Host, Out, Token};
 use super::record::PodRecord;
 use super::static_pods;
+use super::sync_loop::Kubelet;
 use super::worker::PodWorker;
 use orrery_api::rpc::{Call, DeleteOptions, Payload};
 use orrery_api::types::{Pod, Uid};
@@ -29,14 +29,14 @@ impl Kubelet {
     fn add_static_pod(&mut self, pod: Typed<Pod>, out: &mut Out) {
         let uid = pod.uid();
         let mut worker = PodWorker::new(&self.host.config.name, pod, true);
-        worker.recall_crashes(&mut self.host, out);
-        worker.is_process = self.host.config.processes.contains(&worker.process().as_str());
+        worker.restore_backoffs(&mut self.host, out);
+        worker.is_process = self.host.config.processes.contains(&worker.process_name().as_str());
         self.workers.insert(uid, Arc::new(worker));
-        self.statics.push((uid, false));
-        self.work(uid, out, |worker, host, out| {
-            worker.say(out, PodRecord::Added);
+        self.static_pods.push((uid, false));
+        self.update_worker(uid, out, |worker, host, out| {
+            worker.trace(out, PodRecord::Added);
             // The process may have exited while no kubelet was running.
-            let name = worker.process();
+            let name = worker.process_name();
             let processes = &host.runtime.processes;
             if worker.is_process && !processes.runs(&name) && !processes.waits(&name) {
                 worker.on_process(false, host, out);
@@ -57,32 +57,33 @@ impl Kubelet {
         let (name, now) = (self.host.config.name.clone(), out.now());
         let pods = manifests.iter().map(|it| static_pods::from_manifest(it, &name, now));
         let pods: Vec<Typed<Pod>> = pods.collect();
-        let is_left = |uid: &Uid| !pods.iter().any(|pod| pod.uid() == *uid);
-        let known = self.statics.iter().map(|(uid, _)| *uid);
-        for uid in known.filter(is_left).collect::<Vec<_>>() {
-            self.statics.retain(|(other, _)| *other != uid);
+        let is_removed = |uid: &Uid| !pods.iter().any(|pod| pod.uid() == *uid);
+        let known = self.static_pods.iter().map(|(uid, _)| *uid);
+        for uid in known.filter(is_removed).collect::<Vec<_>>() {
+            self.static_pods.retain(|(other, _)| *other != uid);
             if let Some(mirror) = self.workers.get(&uid).and_then(|worker| worker.mirror.clone()) {
                 self.delete_mirror(&mirror, out);
             }
-            self.work(uid, out, PodWorker::on_removed);
+            self.update_worker(uid, out, PodWorker::on_removed);
         }
-        let known = &self.statics;
+        let known = &self.static_pods;
         let is_new = |pod: &Typed<Pod>| !known.iter().any(|(uid, _)| *uid == pod.uid());
-        self.awaited = pods.into_iter().filter(is_new).collect();
-        self.add_awaited(out);
+        self.waiting_static_pods = pods.into_iter().filter(is_new).collect();
+        self.add_waiting_static_pods(out);
     }
 
     /// Adds the waiting static pods whose predecessor of the same name is gone.
-    pub(super) fn add_awaited(&mut self, out: &mut Out) {
-        for pod in std::mem::take(&mut self.awaited) {
+    pub(super) fn add_waiting_static_pods(&mut self, out: &mut Out) {
+        for pod in std::mem::take(&mut self.waiting_static_pods) {
             let key = pod.key();
-            let is_other = |worker: &Arc<PodWorker>| worker.is_static && worker.about.pod == key;
-            let has_other = self.workers.values().any(is_other);
-            match has_other {
-                true => self.awaited.push(pod),
+            let is_predecessor =
+                |worker: &Arc<PodWorker>| worker.is_static && worker.about.pod == key;
+            let has_predecessor = self.workers.values().any(is_predecessor);
+            match has_predecessor {
+                true => self.waiting_static_pods.push(pod),
                 false => {
                     self.add_static_pod(pod, out);
-                    self.make_mirrors(out);
+                    self.create_mirror_pods(out);
                 }
             }
         }
@@ -93,12 +94,12 @@ impl Kubelet {
         let is_expected = self.host.runtime.processes.set(name, running);
         let uid = self.worker_of(name).map(|worker| worker.uid());
         if let Some(uid) = uid.filter(|_| running || !is_expected) {
-            self.work(uid, out, |worker, host, out| worker.on_process(running, host, out));
+            self.update_worker(uid, out, |worker, host, out| worker.on_process(running, host, out));
         }
     }
 
     /// Stops the external processes of a pod that no longer has a manifest.
-    pub(super) fn end_processes(&mut self, pod: Uid) {
+    pub(super) fn stop_processes(&mut self, pod: Uid) {
         let runs = self.host.runtime.pod(pod).map_or(&[][..], |pod| pod.containers());
         let known = self.host.config.processes;
         let ours = runs.iter().filter(|run| run.is_running() && known.contains(&run.name.as_str()));
@@ -111,14 +112,14 @@ impl Kubelet {
     }
 
     /// Handles a static pod's external process that fails after it starts.
-    pub(super) fn on_failure(&mut self, name: &Str, failure: &Arc<Failure>, out: &mut Out) {
+    pub(super) fn on_process_failure(&mut self, name: &Str, failure: &Arc<Failure>, out: &mut Out) {
         let Some(uid) = self.worker_of(name).map(|worker| worker.uid()) else { return };
         self.host.runtime.processes.wait(name);
-        self.work(uid, out, |worker, host, out| worker.fail_process(failure, host, out));
+        self.update_worker(uid, out, |worker, host, out| worker.fail_process(failure, host, out));
     }
 
     fn worker_of(&self, name: &Str) -> Option<&Arc<PodWorker>> {
-        self.workers.values().find(|worker| worker.is_process && worker.process() == *name)
+        self.workers.values().find(|worker| worker.is_process && worker.process_name() == *name)
     }
 
     fn delete_mirror(&mut self, mirror: &Typed<Pod>, out: &mut Out) {
@@ -133,51 +134,51 @@ impl Kubelet {
 
     /// Handles a change of a mirror pod, deleting it if it is stale. Models HandleMirrorPod.
     pub(super) fn on_mirror(&mut self, key: &Key, mirror: Option<Typed<Pod>>, out: &mut Out) {
-        let known = self.statics.iter().map(|(uid, _)| *uid);
-        let is_its = |uid: &Uid| self.workers.get(uid).is_some_and(|w| w.about.pod == *key);
-        let owner = known.into_iter().find(is_its);
-        let is_right = owner
+        let known = self.static_pods.iter().map(|(uid, _)| *uid);
+        let has_key = |uid: &Uid| self.workers.get(uid).is_some_and(|w| w.about.pod == *key);
+        let owner = known.into_iter().find(has_key);
+        let is_current = owner
             .and_then(|uid| self.workers.get(&uid))
             .zip(mirror.as_ref())
             .is_some_and(|(worker, mirror)| {
                 let fits = static_pods::is_mirror_of(mirror.meta(), worker.pod.meta());
                 fits && !mirror.meta().is_deleting()
             });
-        if let Some(stray) = mirror.as_ref().filter(|_| !is_right) {
-            self.delete_mirror(stray, out);
+        if let Some(stale) = mirror.as_ref().filter(|_| !is_current) {
+            self.delete_mirror(stale, out);
         }
         if let Some(uid) = owner {
-            self.work(uid, out, |worker, host, out| worker.on_mirror(mirror, host, out));
-            self.make_mirrors(out);
+            self.update_worker(uid, out, |worker, host, out| worker.on_mirror(mirror, host, out));
+            self.create_mirror_pods(out);
         }
     }
 
     /// Creates the missing mirror pods.
-    pub(super) fn make_mirrors(&mut self, out: &mut Out) {
+    pub(super) fn create_mirror_pods(&mut self, out: &mut Out) {
         let Some(node_uid) = self.agent.registered_uid().filter(|_| self.pods.is_synced()) else {
             return;
         };
-        let mut strays = Vec::new();
-        for (uid, is_making) in &mut self.statics {
+        let mut stale_mirrors = Vec::new();
+        for (uid, is_creating) in &mut self.static_pods {
             let Some(worker) = self.workers.get(uid) else { continue };
-            if *is_making || worker.mirror.is_some() {
+            if *is_creating || worker.mirror.is_some() {
                 continue;
             }
-            let former = self.pods.get(&worker.about.pod);
-            let is_other = |it: &&Object| !static_pods::is_mirror_of(it.meta(), worker.pod.meta());
-            if let Some(former) = former.filter(is_other).and_then(Object::typed::<Pod>) {
+            let existing = self.pods.get(&worker.about.pod);
+            let is_stale = |it: &&Object| !static_pods::is_mirror_of(it.meta(), worker.pod.meta());
+            if let Some(existing) = existing.filter(is_stale).and_then(Object::typed::<Pod>) {
                 // The deletion may have been lost when the old manifest was removed.
-                strays.push(former);
+                stale_mirrors.push(existing);
                 continue;
             }
-            *is_making = true;
+            *is_creating = true;
             let object = static_pods::mirror(&worker.pod, &self.host.config.name, node_uid);
             let (resource, namespace) = (Resource::PODS, Str::from(object.namespace()));
             let body = Payload::Object(object);
             let call = Call::Create { resource, namespace, body };
             self.host.client.call(out, call, Token::Mirror(*uid));
         }
-        strays.iter().for_each(|former| self.delete_mirror(former, out));
+        stale_mirrors.iter().for_each(|existing| self.delete_mirror(existing, out));
     }
 }
 
@@ -185,7 +186,7 @@ impl PodWorker {
     /// Handles the start or stop of the pod's external process.
     pub fn on_process(&mut self, runs: bool, host: &mut Host, out: &mut Out) {
         if !runs {
-            self.finish(static_pods::KILLED, host, out);
+            self.exit_app_containers(static_pods::KILLED, host, out);
             return;
         }
         self.request_sync(out.now());
@@ -201,10 +202,10 @@ impl PodWorker {
         let Some((attempt, started)) = begun else { return };
         if failure.code == NOT_STARTED {
             // A process that never started has no log.
-            let message = failure.lines.first().map(|(_, why)| why.into()).unwrap_or_default();
-            host.runtime.leave(uid, &name, Note { reason: "StartError", message });
+            let message = failure.lines.first().map(|(_, text)| text.into()).unwrap_or_default();
+            host.runtime.set_note(uid, &name, Note { reason: "StartError", message });
         } else {
-            host.runtime.processes.fail(&self.process(), attempt, failure.clone());
+            host.runtime.processes.fail(&self.process_name(), attempt, failure.clone());
         }
         host.runtime.doom(uid, &name, Ending { at: started + failure.after, code: failure.code });
         self.on_wake(host, out);

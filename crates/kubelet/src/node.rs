@@ -13,7 +13,7 @@ use super::host::{Host, Out, Token};
 use super::node_status::{self, Transition};
 use super::record::{NodeRecord, Record};
 use super::server::UNAVAILABLE;
-use orrery_api::rpc::{Answer, Call, Part, Patch, Payload, Response};
+use orrery_api::rpc::{Call, Part, Patch, Payload, Response, ResponseBody};
 use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, ObjectReference, OwnerReference, Uid};
 use orrery_api::{Key, List, MicroTime, Object, Resource, Str, Typed};
 use orrery_client::{Client, Identity};
@@ -26,12 +26,12 @@ const HEARTBEAT_JITTER: Duration = Duration::from_millis(400);
 /// The Lease duration. Models nodeLeaseDurationSeconds.
 const LEASE_SECS: i32 = 40;
 /// The interval for reporting an unchanged status. Models nodeStatusReportFrequency.
-const REPORT: Duration = Duration::from_secs(300);
+const STATUS_REPORT_INTERVAL: Duration = Duration::from_secs(300);
 /// The container garbage collection period. Models ContainerGCPeriod.
-const COLLECTION: Duration = Duration::from_secs(60);
+const CONTAINER_GC_PERIOD: Duration = Duration::from_secs(60);
 /// The initial registration retry delay, doubled up to `MAX_RETRY`. Models registerWithAPIServer.
 const FIRST_RETRY: Duration = Duration::from_millis(100);
-const LAST_RETRY: Duration = Duration::from_secs(7);
+const MAX_RETRY: Duration = Duration::from_secs(7);
 
 /// Maintains the Node object and its Lease.
 #[derive(Clone, Debug)]
@@ -44,14 +44,14 @@ pub struct NodeAgent {
     lease: Option<Typed<Lease>>,
     is_renewing: bool,
     /// The time since which Lease renewals have been failing.
-    cut_off: Option<Time>,
+    failing_since: Option<Time>,
     is_reporting: bool,
     /// The time at which the status must be reported even if unchanged.
     report_due: Time,
     /// The time of the next container garbage collection.
-    collection_due: Time,
+    gc_due: Time,
     /// The inputs of the last status computation.
-    computed: Option<Basis>,
+    last_inputs: Option<NodeStatusInputs>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -64,19 +64,19 @@ enum Registration {
 
 /// The inputs that the node status is computed from.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct Basis {
+struct NodeStatusInputs {
     revision: u64,
     images: u32,
-    trouble: Option<&'static str>,
-    is_short: [bool; 2],
+    not_ready_reason: Option<&'static str>,
+    has_pressure: [bool; 2],
     /// A hash of `volumesInUse`.
     disks: u64,
 }
 
 impl NodeAgent {
     /// Returns the time since which Lease renewals have been failing, if they are.
-    pub fn cut_off(&self) -> Option<Time> {
-        self.cut_off
+    pub fn failing_since(&self) -> Option<Time> {
+        self.failing_since
     }
 
     /// Creates the agent of an unregistered node.
@@ -94,11 +94,11 @@ impl NodeAgent {
             failures: 0,
             lease: None,
             is_renewing: false,
-            cut_off: None,
+            failing_since: None,
             is_reporting: false,
             report_due: Time::default(),
-            collection_due: Time::default(),
-            computed: None,
+            gc_due: Time::default(),
+            last_inputs: None,
         }
     }
 
@@ -119,13 +119,13 @@ impl NodeAgent {
     }
 
     /// Emits the kubelet's startup events.
-    pub fn announce(&mut self, host: &mut Host, out: &mut Out) {
-        say(host, out, NodeRecord::Starting);
-        self.collection_due = out.now() + COLLECTION;
-        let object = reference(host);
+    pub fn emit_startup_events(&mut self, host: &mut Host, out: &mut Out) {
+        trace(host, out, NodeRecord::Starting);
+        self.gc_due = out.now() + CONTAINER_GC_PERIOD;
+        let object = node_reference(host);
         host.normal(out, &object, "Starting", "Starting kubelet.");
-        let (_, transitions) = node_status::initial(&host.config, &host.runtime, out.now());
-        tell(&transitions, host, out);
+        let (_, transitions) = node_status::initial_node(&host.config, &host.runtime, out.now());
+        emit_transitions(&transitions, host, out);
         let message = "Updated Node Allocatable limit across pods";
         host.normal(out, &object, "NodeAllocatableEnforced", message);
     }
@@ -135,9 +135,9 @@ impl NodeAgent {
         if self.registration == Registration::Done {
             return;
         }
-        say(host, out, NodeRecord::Registering);
+        trace(host, out, NodeRecord::Registering);
         self.registration = Registration::Creating;
-        let (node, _) = node_status::initial(&host.config, &host.runtime, out.now());
+        let (node, _) = node_status::initial_node(&host.config, &host.runtime, out.now());
         let (resource, namespace, body) = (Resource::NODES, Str::default(), Payload::Object(node));
         host.client.call(out, Call::Create { resource, namespace, body }, Token::Register);
     }
@@ -151,15 +151,15 @@ impl NodeAgent {
         out: &mut Out,
     ) -> Option<Duration> {
         match response.map(|response| &response.result) {
-            Some(Ok(Answer::Object(object))) => {
+            Some(Ok(ResponseBody::Object(object))) => {
                 let record = match self.registration {
                     Registration::Creating => NodeRecord::Registered,
                     _ => NodeRecord::AlreadyRegistered,
                 };
-                say(host, out, record);
+                trace(host, out, record);
                 self.registration = Registration::Done;
                 self.on_node(object.typed(), host, out);
-                self.adopt_labels(host, out);
+                self.update_default_labels(host, out);
                 None
             }
             Some(Err(status)) if status.is_already_exists() => {
@@ -170,7 +170,7 @@ impl NodeAgent {
                 None
             }
             _ => {
-                let wait = FIRST_RETRY.saturating_mul(1 << self.failures.min(10)).min(LAST_RETRY);
+                let wait = FIRST_RETRY.saturating_mul(1 << self.failures.min(10)).min(MAX_RETRY);
                 self.failures += 1;
                 Some(wait)
             }
@@ -194,23 +194,23 @@ impl NodeAgent {
     }
 
     /// Renews the Lease and updates the status. Returns the delay until the next heartbeat.
-    pub fn beat(&mut self, host: &mut Host, out: &mut Out) -> Duration {
+    pub fn on_heartbeat(&mut self, host: &mut Host, out: &mut Out) -> Duration {
         self.renew(host, out);
         self.update_status(host, out);
-        self.collect(host, out);
+        self.garbage_collect(host, out);
         HEARTBEAT + host.rng.up_to(HEARTBEAT_JITTER)
     }
 
     /// Emits `ContainerGCFailed` once per period while the runtime is down. Models
     /// StartGarbageCollection.
-    fn collect(&mut self, host: &mut Host, out: &mut Out) {
+    fn garbage_collect(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
-        if now < self.collection_due {
+        if now < self.gc_due {
             return;
         }
-        self.collection_due = now.max(self.collection_due + COLLECTION);
+        self.gc_due = now.max(self.gc_due + CONTAINER_GC_PERIOD);
         if host.runtime.stopped_at.is_some() {
-            host.warning(out, &reference(host), "ContainerGCFailed", UNAVAILABLE);
+            host.warning(out, &node_reference(host), "ContainerGCFailed", UNAVAILABLE);
         }
     }
 
@@ -223,8 +223,8 @@ impl NodeAgent {
     ) {
         self.is_renewing = false;
         match response.map(|response| &response.result) {
-            Some(Ok(Answer::Object(lease))) => {
-                (self.lease, self.cut_off) = (lease.typed(), None);
+            Some(Ok(ResponseBody::Object(lease))) => {
+                (self.lease, self.failing_since) = (lease.typed(), None);
             }
             // The Lease must be created or recreated.
             Some(Err(status)) if status.is_not_found() => {
@@ -243,8 +243,8 @@ impl NodeAgent {
             }
             Some(Ok(_)) => {}
             _ => {
-                self.cut_off.get_or_insert(out.now());
-                say(host, out, NodeRecord::LeaseFailed);
+                self.failing_since.get_or_insert(out.now());
+                trace(host, out, NodeRecord::LeaseFailed);
             }
         }
     }
@@ -257,11 +257,11 @@ impl NodeAgent {
         out: &mut Out,
     ) {
         self.is_reporting = false;
-        if let Some(Ok(Answer::Object(object))) = response.map(|response| &response.result) {
+        if let Some(Ok(ResponseBody::Object(object))) = response.map(|response| &response.result) {
             self.on_node(object.typed(), host, out);
         } else {
             // The next heartbeat retries.
-            self.computed = None;
+            self.last_inputs = None;
         }
     }
 
@@ -272,17 +272,17 @@ impl NodeAgent {
         let Some(node) = self.node.clone().filter(|_| !self.is_reporting) else { return };
         let mut disks = Fingerprint::new();
         host.runtime.in_use.iter().for_each(|disk| disks.str(disk));
-        let basis = Basis {
+        let inputs = NodeStatusInputs {
             revision: revision(&node),
             images: host.runtime.images.version(),
-            trouble: host.runtime.trouble(now),
-            is_short: host.runtime.short_until.map(|until| until.is_some()),
+            not_ready_reason: host.runtime.not_ready_reason(now),
+            has_pressure: host.runtime.short_until.map(|until| until.is_some()),
             disks: disks.finish(),
         };
-        if self.computed == Some(basis) && now < self.report_due {
+        if self.last_inputs == Some(inputs) && now < self.report_due {
             return;
         }
-        self.computed = Some(basis);
+        self.last_inputs = Some(inputs);
         let mut transitions = Vec::new();
         let status =
             node_status::status(&node.status, &host.config, &host.runtime, now, &mut transitions);
@@ -292,17 +292,17 @@ impl NodeAgent {
         }
         // After a change, the next report is randomized so that nodes do not report at the same
         // time.
-        let half = REPORT / 2;
+        let half = STATUS_REPORT_INTERVAL / 2;
         self.report_due = match is_changed {
-            true => now + half + host.rng.up_to(REPORT),
-            false => now + REPORT,
+            true => now + half + host.rng.up_to(STATUS_REPORT_INTERVAL),
+            false => now + STATUS_REPORT_INTERVAL,
         };
         if transitions.contains(&"NodeReady") {
-            say(host, out, NodeRecord::Ready);
+            trace(host, out, NodeRecord::Ready);
         } else if transitions.contains(&"NodeNotReady") {
-            say(host, out, NodeRecord::NotReady);
+            trace(host, out, NodeRecord::NotReady);
         }
-        tell(&transitions, host, out);
+        emit_transitions(&transitions, host, out);
         self.is_reporting = true;
         let spec = node.spec.clone();
         let object = Object::from(node).with_body(Node { spec, status: status.into() });
@@ -377,7 +377,7 @@ impl NodeAgent {
     }
 
     /// Adds the missing labels to a Node that already existed. Models updateDefaultLabels.
-    fn adopt_labels(&mut self, host: &mut Host, out: &mut Out) {
+    fn update_default_labels(&mut self, host: &mut Host, out: &mut Out) {
         let Some(node) = &self.node else { return };
         let wanted = node_status::labels(&host.config);
         if wanted.iter().all(|(key, value)| node.meta().labels.get(key) == Some(value)) {
@@ -413,7 +413,7 @@ fn prefix(cidr: &str) -> Option<[u8; 3]> {
 
 /// Returns the Node reference for events. Upstream puts the node name in the UID field; this leaves
 /// it empty.
-pub(super) fn reference(host: &Host) -> ObjectReference {
+pub(super) fn node_reference(host: &Host) -> ObjectReference {
     ObjectReference {
         kind: Str::new_static("Node"),
         name: host.config.name.clone(),
@@ -421,15 +421,15 @@ pub(super) fn reference(host: &Host) -> ObjectReference {
     }
 }
 
-fn tell(transitions: &[Transition], host: &mut Host, out: &mut Out) {
-    let object = reference(host);
+fn emit_transitions(transitions: &[Transition], host: &mut Host, out: &mut Out) {
+    let object = node_reference(host);
     for reason in transitions {
         let message = format!("Node {} status is now: {reason}", host.config.name);
         host.normal(out, &object, reason, message);
     }
 }
 
-fn say(host: &Host, out: &mut Out, record: NodeRecord) {
+fn trace(host: &Host, out: &mut Out, record: NodeRecord) {
     let causes = Causes::one(out.current());
     out.record_now(causes, Record::Node(host.config.name.clone(), record));
 }
@@ -439,7 +439,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_give_their_first_three_parts() {
+    fn only_slash_24_cidrs_have_a_prefix() {
         assert_eq!(prefix("10.244.3.0/24"), Some([10, 244, 3]));
         assert_eq!(prefix("10.244.0.0/16"), None);
         assert_eq!(prefix(""), None);

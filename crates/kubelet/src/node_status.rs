@@ -24,7 +24,7 @@ const PORT: i64 = 10_250;
 pub type Transition = &'static str;
 
 /// Builds the Node object to register.
-pub fn initial(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Transition>) {
+pub fn initial_node(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Transition>) {
     let mut transitions = Vec::new();
     let status = status(&NodeStatus::default(), config, runtime, now, &mut transitions);
     let meta = ObjectMeta {
@@ -49,14 +49,14 @@ pub fn initial(config: &Config, runtime: &Runtime, now: Time) -> (Object, Vec<Tr
 
 /// Returns the kubelet's default labels merged with the configured ones.
 pub fn labels(config: &Config) -> StrMap {
-    let own = [
+    let defaults = [
         ("beta.kubernetes.io/arch", "amd64"),
         ("beta.kubernetes.io/os", "linux"),
         ("kubernetes.io/arch", "amd64"),
         ("kubernetes.io/hostname", config.name.as_str()),
         ("kubernetes.io/os", "linux"),
     ];
-    own.iter().fold(config.labels.clone(), |labels, (key, value)| labels.with(*key, *value))
+    defaults.iter().fold(config.labels.clone(), |labels, (key, value)| labels.with(*key, *value))
 }
 
 /// Computes the node status at `now` from the `old` one, and appends its condition transitions.
@@ -73,10 +73,10 @@ pub fn status(
         address: address.clone(),
         ..NodeAddress::default()
     };
-    let own = [("InternalIP", &config.address), ("Hostname", &config.name)];
+    let addresses = [("InternalIP", &config.address), ("Hostname", &config.name)];
     match config.is_external {
-        false => status.addresses = own.map(address).into(),
-        true if status.addresses.is_empty() => status.addresses = [address(own[1])].into(),
+        false => status.addresses = addresses.map(address).into(),
+        true if status.addresses.is_empty() => status.addresses = [address(addresses[1])].into(),
         true => {}
     }
     status.capacity = config.capacity.clone();
@@ -94,7 +94,7 @@ pub fn status(
     }
     status.conditions = conditions(
         old,
-        (runtime.trouble(now), runtime.short_until.map(|until| until.is_some())),
+        (runtime.not_ready_reason(now), runtime.short_until.map(|until| until.is_some())),
         now,
         transitions,
     );
@@ -103,7 +103,7 @@ pub fn status(
 
 /// Returns whether two statuses are equal apart from heartbeat times. Models nodeStatusHasChanged.
 pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
-    let timeless = |status: &NodeStatus| {
+    let without_heartbeats = |status: &NodeStatus| {
         let without = |condition: &NodeCondition| NodeCondition {
             last_heartbeat_time: None,
             ..condition.clone()
@@ -111,13 +111,13 @@ pub fn is_same(a: &NodeStatus, b: &NodeStatus) -> bool {
         let conditions = status.conditions.iter().map(without).collect();
         NodeStatus { conditions, ..status.clone() }
     };
-    timeless(a) == timeless(b)
+    without_heartbeats(a) == without_heartbeats(b)
 }
 
 /// Returns capacity minus the eviction thresholds. Models cm/node_container_manager_linux.go
 /// GetNodeAllocatableAbsolute with default thresholds.
 fn allocatable(capacity: &ResourceList) -> ResourceList {
-    let less = |(name, quantity): (&Str, Quantity)| {
+    let subtract_reserved = |(name, quantity): (&Str, Quantity)| {
         let reserved = match name.as_str() {
             "memory" => MEMORY_RESERVED,
             "ephemeral-storage" => quantity.value() / 100 * STORAGE_RESERVED_PERCENT,
@@ -130,7 +130,7 @@ fn allocatable(capacity: &ResourceList) -> ResourceList {
         };
         (name.clone(), left)
     };
-    capacity.iter().map(less).collect()
+    capacity.iter().map(subtract_reserved).collect()
 }
 
 fn system_info(config: &Config, runtime: &Runtime) -> NodeSystemInfo {
@@ -180,11 +180,11 @@ pub fn versions() -> NodeSystemInfo {
 /// memory pressure, then disk pressure.
 pub fn conditions(
     old: &NodeStatus,
-    (trouble, is_short): (Option<&'static str>, [bool; 2]),
+    (not_ready_reason, has_pressure): (Option<&'static str>, [bool; 2]),
     now: Time,
     transitions: &mut Vec<Transition>,
 ) -> orrery_api::List<NodeCondition> {
-    const WELL: [(&str, &str, &str, &str); 3] = [
+    const NO_PRESSURE: [(&str, &str, &str, &str); 3] = [
         (
             "MemoryPressure",
             "KubeletHasSufficientMemory",
@@ -204,38 +204,39 @@ pub fn conditions(
             "NodeHasSufficientPID",
         ),
     ];
-    const SHORT: (&str, &str, &str) = (
+    const MEMORY_PRESSURE: (&str, &str, &str) = (
         "KubeletHasInsufficientMemory",
         "kubelet has insufficient memory available",
         "NodeHasInsufficientMemory",
     );
-    let mut own = Vec::with_capacity(4);
-    for (kind, reason, message, event) in WELL {
+    let mut owned = Vec::with_capacity(4);
+    for (kind, reason, message, event) in NO_PRESSURE {
         let (value, (reason, message, event)) = match kind {
-            "MemoryPressure" if is_short[0] => ("True", SHORT),
-            "DiskPressure" if is_short[1] => (
+            "MemoryPressure" if has_pressure[0] => ("True", MEMORY_PRESSURE),
+            "DiskPressure" if has_pressure[1] => (
                 "True",
                 ("KubeletHasDiskPressure", "kubelet has disk pressure", "NodeHasDiskPressure"),
             ),
             _ => ("False", (reason, message, event)),
         };
         let (condition, changed) = condition(old, (kind, value, reason, message), now);
-        own.push(condition);
+        owned.push(condition);
         transitions.extend(changed.then_some(event));
     }
-    let ready = match trouble {
+    let ready = match not_ready_reason {
         None => ("Ready", "True", "KubeletReady", "kubelet is posting ready status"),
-        Some(why) => ("Ready", "False", "KubeletNotReady", why),
+        Some(detail) => ("Ready", "False", "KubeletNotReady", detail),
     };
     let (condition, changed) = condition(old, ready, now);
-    own.push(condition);
+    owned.push(condition);
     // A new node that starts out not ready emits no `NodeNotReady` event.
-    let was_told = old.conditions.iter().any(|condition| condition.kind == "Ready");
-    let event = if trouble.is_none() { "NodeReady" } else { "NodeNotReady" };
-    transitions.extend((changed && (was_told || trouble.is_none())).then_some(event));
-    let is_own = |condition: &NodeCondition| own.iter().any(|o| o.kind == condition.kind);
-    let foreign = old.conditions.iter().filter(|condition| !is_own(condition)).cloned();
-    foreign.collect::<Vec<_>>().into_iter().chain(own).collect()
+    let had_ready_condition = old.conditions.iter().any(|condition| condition.kind == "Ready");
+    let event = if not_ready_reason.is_none() { "NodeReady" } else { "NodeNotReady" };
+    transitions
+        .extend((changed && (had_ready_condition || not_ready_reason.is_none())).then_some(event));
+    let is_owned = |condition: &NodeCondition| owned.iter().any(|o| o.kind == condition.kind);
+    let foreign = old.conditions.iter().filter(|condition| !is_owned(condition)).cloned();
+    foreign.collect::<Vec<_>>().into_iter().chain(owned).collect()
 }
 
 fn condition(
@@ -269,32 +270,33 @@ mod tests {
     }
 
     #[test]
-    fn conditions_tell_their_transitions_and_keep_those_of_others() {
+    fn conditions_report_transitions_and_preserve_foreign_ones() {
         let foreign =
             NodeCondition { kind: "NetworkUnavailable".into(), ..NodeCondition::default() };
         let old = NodeStatus { conditions: [foreign].into(), ..NodeStatus::default() };
-        let mut told = Vec::new();
-        let first = conditions(&old, (Some(NETWORK_NOT_READY), [false; 2]), at(0), &mut told);
+        let mut transitions = Vec::new();
+        let first =
+            conditions(&old, (Some(NETWORK_NOT_READY), [false; 2]), at(0), &mut transitions);
         let pressure = ["NodeHasSufficientMemory", "NodeHasNoDiskPressure", "NodeHasSufficientPID"];
-        assert_eq!(told, pressure);
+        assert_eq!(transitions, pressure);
         assert_eq!(first.len(), 5);
         assert_eq!(first[4].message, NETWORK_NOT_READY);
         let old = NodeStatus { conditions: first, ..NodeStatus::default() };
-        told.clear();
-        let second = conditions(&old, (None, [false; 2]), at(5), &mut told);
-        assert_eq!(told, ["NodeReady"]);
+        transitions.clear();
+        let second = conditions(&old, (None, [false; 2]), at(5), &mut transitions);
+        assert_eq!(transitions, ["NodeReady"]);
         assert_eq!(second[4].last_transition_time, Some(Timestamp::at(at(5))));
         assert_eq!(second[1].last_transition_time, Some(Timestamp::at(at(0))));
         let new = NodeStatus { conditions: second, ..NodeStatus::default() };
-        told.clear();
-        let third = conditions(&new, (None, [false; 2]), at(15), &mut told);
-        assert!(told.is_empty());
+        transitions.clear();
+        let third = conditions(&new, (None, [false; 2]), at(15), &mut transitions);
+        assert!(transitions.is_empty());
         let later = NodeStatus { conditions: third, ..NodeStatus::default() };
         assert!(is_same(&new, &later) && !is_same(&old, &new) && new != later);
     }
 
     #[test]
-    fn pods_may_ask_for_a_little_less_than_there_is() {
+    fn allocatable_excludes_eviction_thresholds() {
         let amounts = [("cpu", "4"), ("memory", "8Gi"), ("ephemeral-storage", "100Gi")];
         let capacity = amounts.map(|(name, q)| (name.into(), Quantity::parse(q).unwrap()));
         let allocatable = allocatable(&capacity.into_iter().collect());
@@ -305,14 +307,14 @@ mod tests {
     }
 
     #[test]
-    fn a_node_boots_under_another_identity_each_time() {
+    fn boot_id_changes_on_reboot() {
         let config = crate::tests::config("node-1");
         let mut runtime = Runtime::new([10, 244, 1]);
         runtime.set_up_network(at(0) + Duration::from_secs(3));
-        let (node, _) = initial(&config, &runtime, at(0));
+        let (node, _) = initial_node(&config, &runtime, at(0));
         let info = |node: &Object| node.get::<Node>().unwrap().status.node_info.clone().unwrap();
         runtime.power_off(at(1));
-        let (rebooted, _) = initial(&config, &runtime, at(1));
+        let (rebooted, _) = initial_node(&config, &runtime, at(1));
         assert_ne!(info(&node).boot_id, info(&rebooted).boot_id);
         assert_eq!(info(&node).machine_id, info(&rebooted).machine_id);
         assert_eq!(node.meta().label("kubernetes.io/hostname"), Some("node-1"));

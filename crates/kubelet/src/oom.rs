@@ -4,19 +4,19 @@
 //! Models mm/oom_kill.c oom_badness with the adjustments of pkg/kubelet/qos/policy.go, and the
 //! kubelet's OOM watcher. Departure: the check runs with the kubelet's eviction check.
 
-use super::agent::Kubelet;
-use super::container::all;
+use super::container::all_containers;
 use super::cri::{self, Note};
 use super::host::Out;
-use super::node::reference;
+use super::node::node_reference;
 use super::static_pods::KILLED;
+use super::sync_loop::Kubelet;
 use super::{Config, Used};
 use orrery_api::types::{Container, Pod, ResourceList};
 use orrery_sim::SharedSort;
 use orrery_workload::{self as workload, usage};
 
 /// Returns a container's `oom_score_adj`.
-pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
+pub fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -> i64 {
     const CRITICAL: i32 = 2_000_001_000;
     match pod.status.qos_class.as_str() {
         _ if pod.spec.priority.is_some_and(|priority| priority >= CRITICAL) => -997,
@@ -24,16 +24,17 @@ pub fn adjustment(pod: &Pod, container: &Container, config: &Config) -> i64 {
         "BestEffort" => 1000,
         _ => {
             let amount = |list: &ResourceList| list.get("memory").map_or(0, |it| it.value());
-            let (request, all) = (amount(&container.resources.requests), amount(&config.capacity));
-            (1000 - request.saturating_mul(1000) / all.max(1)).clamp(3, 999)
+            let (request, capacity) =
+                (amount(&container.resources.requests), amount(&config.capacity));
+            (1000 - request.saturating_mul(1000) / capacity.max(1)).clamp(3, 999)
         }
     }
 }
 
 /// Returns the OOM score: thousandths of the machine's memory plus the adjustment. The highest is
 /// killed first.
-fn score(bytes: u64, adjustment: i64, memory: u64) -> i64 {
-    (bytes.saturating_mul(1000) / memory) as i64 + adjustment
+fn oom_score(bytes: u64, oom_score_adj: i64, memory: u64) -> i64 {
+    (bytes.saturating_mul(1000) / memory) as i64 + oom_score_adj
 }
 
 impl Kubelet {
@@ -47,34 +48,34 @@ impl Kubelet {
     ) -> Vec<Used> {
         let mut running = Vec::new();
         for worker in self.workers.values().filter(|worker| !worker.is_process) {
-            for (at, container) in all(&worker.pod.spec).enumerate() {
-                let is_it =
+            for (at, container) in all_containers(&worker.pod.spec).enumerate() {
+                let is_match =
                     |it: &Used| it.pod == worker.about.pod && container.name == it.container;
                 let stress = usage::Stress::of(container).map_or(0, |it| it.bytes);
                 let limit = container.resources.limits.get("memory").filter(|it| it.value() > 0);
                 let limit = limit.map_or(u64::MAX, |it| it.value().unsigned_abs());
                 let bytes = limit.min(stress + usage::memory_of(&container.image));
-                let adjustment = adjustment(&worker.pod, container, &self.host.config);
-                let found = (score(bytes, adjustment, memory), worker.clone(), at, bytes);
-                running.extend(used.iter().any(is_it).then_some(found));
+                let oom_score_adj = oom_score_adj(&worker.pod, container, &self.host.config);
+                let found = (oom_score(bytes, oom_score_adj, memory), worker.clone(), at, bytes);
+                running.extend(used.iter().any(is_match).then_some(found));
             }
         }
-        running.shared_sort_by_key(|(score, ..)| *score);
-        let mut taken = running.iter().map(|(.., bytes)| *bytes).fold(0, u64::saturating_add);
-        while let Some((_, worker, at, bytes)) = running.pop().filter(|_| taken > memory) {
-            taken -= bytes;
-            let container = super::worker::nth(&worker.pod.spec, at);
+        running.shared_sort_by_key(|(oom_score, ..)| *oom_score);
+        let mut total = running.iter().map(|(.., bytes)| *bytes).fold(0, u64::saturating_add);
+        while let Some((_, worker, at, bytes)) = running.pop().filter(|_| total > memory) {
+            total -= bytes;
+            let container = super::worker::container_at(&worker.pod.spec, at);
             used.retain(|it| it.pod != worker.about.pod || container.name != it.container);
-            let program = workload::words(container, &[]).into_iter().next().unwrap_or_default();
+            let program = workload::argv(container, &[]).into_iter().next().unwrap_or_default();
             let run = self.host.runtime.pod(worker.uid()).and_then(|it| it.latest(&container.name));
             let pid = run.and_then(|run| Some(cri::pid(&run.id.to_string(), run.times()?.0)));
             let pid = pid.unwrap_or_default();
             let message = format!("System OOM encountered, victim process: {program}, pid: {pid}");
-            self.host.warning(out, &reference(&self.host), "SystemOOM", message);
+            self.host.warning(out, &node_reference(&self.host), "SystemOOM", message);
             let note = Note { reason: "OOMKilled", ..Note::default() };
-            self.host.runtime.leave(worker.uid(), &container.name, note);
-            self.work(worker.uid(), out, |worker, host, out| {
-                worker.end(at..at + 1, KILLED, host, out)
+            self.host.runtime.set_note(worker.uid(), &container.name, note);
+            self.update_worker(worker.uid(), out, |worker, host, out| {
+                worker.exit_containers(at..at + 1, KILLED, host, out)
             });
         }
         used
@@ -105,13 +106,13 @@ mod tests {
             let pod = Pod { spec: spec.into(), status: status.into() };
             let container = Container::load(&parse_json(&text).unwrap());
             let config = crate::tests::config("n");
-            assert_eq!(adjustment(&pod, &container, &config), expected, "{class} {request}");
+            assert_eq!(oom_score_adj(&pod, &container, &config), expected, "{class} {request}");
         }
     }
 
     #[test]
-    fn a_small_best_effort_container_goes_before_a_large_guaranteed_one() {
+    fn a_small_best_effort_container_is_killed_before_a_large_guaranteed_one() {
         let order = [(10, 1000), (300, 700), (100, 700), (990, -997)];
-        assert!(order.map(|(bytes, it)| score(bytes, it, 1000)).is_sorted_by(|a, b| a > b));
+        assert!(order.map(|(bytes, it)| oom_score(bytes, it, 1000)).is_sorted_by(|a, b| a > b));
     }
 }

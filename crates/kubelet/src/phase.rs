@@ -9,11 +9,11 @@ use orrery_api::types::{Container, ContainerStatus, PodSpec};
 
 /// The number of containers in each state.
 #[derive(Default)]
-struct Tally {
+struct ContainerCounts {
     waiting: usize,
     running: usize,
     stopped: usize,
-    stopped_for_good: usize,
+    stopped_permanently: usize,
     succeeded: usize,
     pending_inits: usize,
     pending_sidecars: usize,
@@ -26,57 +26,57 @@ pub fn phase(
     spec: &PodSpec,
     inits: &[ContainerStatus],
     apps: &[ContainerStatus],
-    is_ending: bool,
+    is_terminating: bool,
 ) -> &'static str {
-    let tally = Tally::of(spec, inits, apps);
+    let counts = ContainerCounts::of(spec, inits, apps);
     let any_started = apps.iter().any(has_started);
-    if tally.failed_inits > 0 {
+    if counts.failed_inits > 0 {
         return "Failed";
     }
-    let is_initializing = tally.pending_inits > 0 || (tally.pending_sidecars > 0 && !any_started);
-    if is_initializing || tally.waiting > 0 {
+    let is_initializing = counts.pending_inits > 0 || (counts.pending_sidecars > 0 && !any_started);
+    if is_initializing || counts.waiting > 0 {
         return "Pending";
     }
-    if tally.running > 0 {
+    if counts.running > 0 {
         return "Running";
     }
-    if tally.stopped == 0 {
+    if counts.stopped == 0 {
         return "Pending";
     }
-    match tally.stopped == tally.succeeded {
+    match counts.stopped == counts.succeeded {
         // Some containers will restart.
-        _ if !is_ending && tally.stopped > tally.stopped_for_good => "Running",
+        _ if !is_terminating && counts.stopped > counts.stopped_permanently => "Running",
         true => "Succeeded",
         false => "Failed",
     }
 }
 
-impl Tally {
+impl ContainerCounts {
     fn of(spec: &PodSpec, inits: &[ContainerStatus], apps: &[ContainerStatus]) -> Self {
-        let mut tally = Self::default();
+        let mut counts = Self::default();
         for (container, status) in spec.init_containers.iter().zip(inits) {
             if is_sidecar(container) {
-                tally.count_sidecar(status);
+                counts.count_sidecar(status);
             } else {
-                tally.count_init(spec, container, status);
+                counts.count_init(spec, container, status);
             }
         }
         for status in apps {
             let ended = status.state.terminated.as_ref();
             match ended.or(status.last_state.terminated.as_ref()) {
-                _ if status.state.running.is_some() => tally.running += 1,
+                _ if status.state.running.is_some() => counts.running += 1,
                 Some(last) => {
                     let container = spec.containers.iter().find(|c| c.name == status.name);
                     let restarts = last.reason == RESTARTING_ALL
                         || container.is_some_and(|c| restarts_after(spec, c, last.exit_code));
-                    tally.stopped += 1;
-                    tally.stopped_for_good += usize::from(!restarts);
-                    tally.succeeded += usize::from(ended.is_some_and(|last| last.exit_code == 0));
+                    counts.stopped += 1;
+                    counts.stopped_permanently += usize::from(!restarts);
+                    counts.succeeded += usize::from(ended.is_some_and(|last| last.exit_code == 0));
                 }
-                None => tally.waiting += 1,
+                None => counts.waiting += 1,
             }
         }
-        tally
+        counts
     }
 
     fn count_init(&mut self, spec: &PodSpec, container: &Container, status: &ContainerStatus) {
@@ -85,10 +85,10 @@ impl Tally {
         match status.state.terminated.as_ref().or(last) {
             Some(terminated) => {
                 let code = terminated.exit_code;
-                let is_lost = code != 0
+                let has_failed = code != 0
                     && terminated.reason != RESTARTING_ALL
                     && !restarts_after(spec, container, code);
-                self.failed_inits += usize::from(is_lost);
+                self.failed_inits += usize::from(has_failed);
             }
             None => self.pending_inits += 1,
         }
@@ -139,7 +139,7 @@ mod tests {
     /// Checks the phase. `notation` has the init containers (sidecars in capitals), a `|`, then the
     /// app containers.
     #[track_caller]
-    fn check(policy: &str, notation: &str, is_ending: bool, expected: &str) {
+    fn check(policy: &str, notation: &str, is_terminating: bool, expected: &str) {
         let (inits, apps) = notation.split_once('|').expect("a bar");
         let statuses = |text: &str| -> Vec<_> {
             text.split_whitespace().map(|n| container(&n.to_lowercase())).collect()
@@ -155,8 +155,8 @@ mod tests {
             containers: apps.split_whitespace().map(spec_of).collect(),
             ..PodSpec::default()
         };
-        let phase = phase(&spec, &statuses(inits), &statuses(apps), is_ending);
-        assert_eq!(phase, expected, "{policy} {notation} {is_ending}");
+        let phase = phase(&spec, &statuses(inits), &statuses(apps), is_terminating);
+        assert_eq!(phase, expected, "{policy} {notation} {is_terminating}");
     }
 
     #[test]
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_ending_ends_whatever_its_policy_says() {
+    fn a_terminating_pod_ignores_its_restart_policy() {
         check("Always", "| t0", true, "Succeeded");
         check("Always", "| t143", true, "Failed");
         check("Always", "| t0 r", true, "Running");
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn init_containers_hold_a_pod_back() {
+    fn init_containers_keep_a_pod_pending() {
         check("Always", "r | w", false, "Pending");
         check("Always", "w | w", false, "Pending");
         check("Always", "t0 | w", false, "Pending");

@@ -6,9 +6,9 @@
 //! Probe periods are counted from the pod's first sync, across container restarts, and start over
 //! whenever a probe is triggered manually.
 
-use super::container::port_named;
+use super::container::resolve_port;
 use super::cri::ContainerId;
-use super::text::seconds;
+use super::go_format::seconds;
 use orrery_api::types::Container;
 use orrery_api::{Codec, Str, Value};
 use orrery_sim::{Duration, Time};
@@ -53,7 +53,7 @@ struct Probe {
     /// The channel and deadline of an exec probe that is blocked on a network call.
     pending: Option<(u32, Time)>,
     /// True if the result depends on something outside the container.
-    asks_others: bool,
+    depends_on_network: bool,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -65,18 +65,18 @@ enum Handler {
 }
 
 /// The outcome of one probe attempt.
-enum Heard {
-    Good,
+enum ProbeOutcome {
+    Success,
     /// The probe failed with this event message.
     Failed(String),
     /// The probe could not be run, for this reason.
-    Unclear(String),
+    Error(String),
     /// The exec probe is still blocked on a network call.
-    Nothing,
+    Blocked,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Question<'a> {
+pub enum ProbeRequest<'a> {
     /// An HTTP GET of a port and path.
     Http(u16, &'a str),
     /// A TCP connection to a port.
@@ -86,34 +86,34 @@ pub enum Question<'a> {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Reply {
-    Good,
+pub enum ProbeResponse {
+    Success,
     /// An HTTP status code.
     Status(u16),
     /// The connection was refused.
     Refused,
     /// The command failed with this output.
     Failed(String),
-    Late,
+    TimedOut,
     /// The command could not be run.
-    Unclear(String),
+    Error(String),
     /// The command on this exec channel is blocked on a network call.
     Pending(u32),
 }
 
-impl Reply {
+impl ProbeResponse {
     /// Converts a command's exit code and output.
-    pub fn of(code: i32, text: &str) -> Self {
-        if code == 0 { Self::Good } else { Self::Failed(text.trim_end().to_owned()) }
+    pub fn from_exit(code: i32, text: &str) -> Self {
+        if code == 0 { Self::Success } else { Self::Failed(text.trim_end().to_owned()) }
     }
 }
 
 /// A container that can be probed.
-pub trait Patient {
-    fn reply(&mut self, question: Question<'_>) -> Reply;
+pub trait ProbeTarget {
+    fn respond(&mut self, request: ProbeRequest<'_>) -> ProbeResponse;
 
     /// Polls an exec probe that was blocked on a network call. `timed_out` kills it.
-    fn ended(&mut self, channel: u32, is_late: bool) -> Reply;
+    fn poll_exec(&mut self, channel: u32, timed_out: bool) -> ProbeResponse;
 
     /// Returns the next time at which a response may change without outside influence.
     fn next_change(&self) -> Option<Time>;
@@ -122,16 +122,16 @@ pub trait Patient {
     fn address(&self) -> &str;
 
     /// Returns whether probe failures are being injected.
-    fn is_sick(&self) -> bool;
+    fn has_injected_failure(&self) -> bool;
 }
 
 /// The results of running the probes that were due.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Round {
+pub struct ProbeRound {
     /// Failed probes, with the event message.
     pub failures: Vec<(ProbeKind, String)>,
     /// Probes that could not be run, with the reason.
-    pub unclear: Vec<(ProbeKind, String)>,
+    pub errors: Vec<(ProbeKind, String)>,
     /// Effective results that changed.
     pub changes: Vec<(ProbeKind, bool)>,
 }
@@ -178,7 +178,7 @@ impl Prober {
             // Readiness is probed as soon as the container is seen running.
             if prober.probes[at].kind == ProbeKind::Readiness {
                 prober.probes[at].anchor = now;
-                prober.probes[at].next = prober.next_of(at, now, None);
+                prober.probes[at].next = prober.next_run(at, now, None);
             }
         }
         (!prober.probes.is_empty()).then_some(prober)
@@ -200,14 +200,14 @@ impl Prober {
     }
 
     /// Returns the failed startup or liveness probe and its grace period in seconds.
-    pub fn verdict(&self) -> Option<(ProbeKind, Option<i64>)> {
+    pub fn fatal_failure(&self) -> Option<(ProbeKind, Option<i64>)> {
         let fatal =
             |probe: &&Probe| probe.kind != ProbeKind::Readiness && probe.result == Some(false);
         self.probes.iter().find(fatal).map(|probe| (probe.kind, probe.grace))
     }
 
     /// Returns whether there is a startup or readiness probe.
-    pub fn holds_back(&self) -> bool {
+    pub fn gates_readiness(&self) -> bool {
         self.probes.iter().any(|probe| probe.kind != ProbeKind::Liveness)
     }
 
@@ -226,17 +226,17 @@ impl Prober {
         self.schedule_all(now);
     }
 
-    pub fn runs_programs(&self) -> bool {
+    pub fn has_exec_probe(&self) -> bool {
         self.probes.iter().any(|probe| matches!(probe.handler, Handler::Exec(_)))
     }
 
     /// Triggers a failing readiness probe ahead of its period, on a pod sync. Models
     /// UpdatePodStatus.
-    pub fn hurry(&mut self, now: Time) {
+    pub fn trigger_readiness(&mut self, now: Time) {
         let is_started = self.is_started();
         for probe in &mut self.probes {
-            let is_meant = probe.kind == ProbeKind::Readiness && probe.result == Some(false);
-            if is_meant && is_started {
+            let is_unready = probe.kind == ProbeKind::Readiness && probe.result == Some(false);
+            if is_unready && is_started {
                 probe.anchor = now;
                 probe.next = Some(probe.round_at(now.max(self.started + probe.initial_delay)));
             }
@@ -244,23 +244,23 @@ impl Prober {
     }
 
     /// Runs the probes that are due at `now`.
-    pub fn ask(&mut self, now: Time, patient: &mut dyn Patient) -> Round {
-        let mut round = Round::default();
+    pub fn run_due(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeRound {
+        let mut round = ProbeRound::default();
         for probe in &mut self.probes {
             if probe.next.is_none_or(|next| next > now) {
                 continue;
             }
-            let failure = match probe.ask(now, patient) {
-                Heard::Good => None,
-                Heard::Failed(text) => Some(text),
+            let failure = match probe.attempt(now, target) {
+                ProbeOutcome::Success => None,
+                ProbeOutcome::Failed(text) => Some(text),
                 // An error does not count toward either threshold.
-                Heard::Unclear(why) => {
-                    round.unclear.push((probe.kind, why));
+                ProbeOutcome::Error(error) => {
+                    round.errors.push((probe.kind, error));
                     continue;
                 }
-                Heard::Nothing => continue,
+                ProbeOutcome::Blocked => continue,
             };
-            if let Some(change) = probe.hear(failure.is_none()) {
+            if let Some(change) = probe.record_attempt(failure.is_none()) {
                 round.changes.push((probe.kind, change));
             }
             round.failures.extend(failure.map(|text| (probe.kind, text)));
@@ -269,7 +269,7 @@ impl Prober {
         for at in 0..self.probes.len() {
             let is_due = self.probes[at].next.is_some_and(|next| next <= now);
             if is_due || !was_started {
-                self.probes[at].next = self.next_of(at, now, Some(&*patient));
+                self.probes[at].next = self.next_run(at, now, Some(&*target));
             }
         }
         round
@@ -283,16 +283,16 @@ impl Prober {
         for at in 0..self.probes.len() {
             // Include a period that begins exactly now.
             let just_before = now - Duration::from_micros(1);
-            self.probes[at].next = self.next_of(at, just_before, None);
+            self.probes[at].next = self.next_run(at, just_before, None);
         }
     }
 
     /// Returns the next run of probe `at` after `now`.
-    fn next_of(&self, at: usize, now: Time, patient: Option<&dyn Patient>) -> Option<Time> {
+    fn next_run(&self, at: usize, now: Time, target: Option<&dyn ProbeTarget>) -> Option<Time> {
         let probe = &self.probes[at];
         // A wake-up may bring the result, so poll immediately; otherwise wait for the timeout.
         if let Some((_, until)) = probe.pending {
-            return Some(if patient.is_some() { until } else { now + Duration::from_micros(1) });
+            return Some(if target.is_some() { until } else { now + Duration::from_micros(1) });
         }
         // A fatal failure stands until the container is replaced, and a startup probe that
         // succeeded is done.
@@ -305,10 +305,10 @@ impl Prober {
             return None;
         }
         let earliest = (now + Duration::from_micros(1)).max(self.started + probe.initial_delay);
-        let steady = probe.result == Some(true) && probe.last && !probe.asks_others;
-        match patient.filter(|patient| steady && !patient.is_sick()) {
+        let steady = probe.result == Some(true) && probe.last && !probe.depends_on_network;
+        match target.filter(|target| steady && !target.has_injected_failure()) {
             None => Some(probe.round_at(earliest)),
-            Some(patient) => Some(probe.round_at(earliest.max(patient.next_change()?))),
+            Some(target) => Some(probe.round_at(earliest.max(target.next_change()?))),
         }
     }
 }
@@ -316,9 +316,9 @@ impl Prober {
 impl Probe {
     /// Returns the first period boundary at or after `time`.
     fn round_at(&self, time: Time) -> Time {
-        let behind = time.since(self.anchor).as_micros() as u64;
+        let elapsed = time.since(self.anchor).as_micros() as u64;
         let period = self.period.as_micros() as u64;
-        self.anchor + Duration::from_micros(behind.div_ceil(period) * period)
+        self.anchor + Duration::from_micros(elapsed.div_ceil(period) * period)
     }
 
     fn load(kind: ProbeKind, container: &Container, was_ready: bool) -> Option<Self> {
@@ -346,62 +346,64 @@ impl Probe {
             run: 0,
             next: None,
             pending: None,
-            asks_others: false,
+            depends_on_network: false,
         })
     }
 
-    fn ask(&mut self, now: Time, patient: &mut dyn Patient) -> Heard {
+    fn attempt(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeOutcome {
         let pending = self.pending.take();
-        let question = match &self.handler {
-            Handler::Http { port, path } => Question::Http(*port, path),
-            Handler::Tcp(port) | Handler::Grpc(port) => Question::Port(*port),
-            Handler::Exec(argv) => Question::Exec(argv, self.timeout),
+        let request = match &self.handler {
+            Handler::Http { port, path } => ProbeRequest::Http(*port, path),
+            Handler::Tcp(port) | Handler::Grpc(port) => ProbeRequest::Port(*port),
+            Handler::Exec(argv) => ProbeRequest::Exec(argv, self.timeout),
         };
-        let reply = match (&question, patient.is_sick()) {
+        let response = match (&request, target.has_injected_failure()) {
             (_, false) => match pending {
-                Some((channel, until)) => patient.ended(channel, now >= until),
-                None => patient.reply(question),
+                Some((channel, until)) => target.poll_exec(channel, now >= until),
+                None => target.respond(request),
             },
-            (Question::Http(..), true) => Reply::Status(503),
-            (Question::Port(_), true) => Reply::Refused,
-            (Question::Exec(..), true) => Reply::Failed(String::new()),
+            (ProbeRequest::Http(..), true) => ProbeResponse::Status(503),
+            (ProbeRequest::Port(_), true) => ProbeResponse::Refused,
+            (ProbeRequest::Exec(..), true) => ProbeResponse::Failed(String::new()),
         };
-        match reply {
-            Reply::Good | Reply::Status(200..=399) => Heard::Good,
-            Reply::Status(code) => {
-                Heard::Failed(format!("HTTP probe failed with statuscode: {code}"))
+        match response {
+            ProbeResponse::Success | ProbeResponse::Status(200..=399) => ProbeOutcome::Success,
+            ProbeResponse::Status(code) => {
+                ProbeOutcome::Failed(format!("HTTP probe failed with statuscode: {code}"))
             }
-            Reply::Refused => Heard::Failed(self.handler.refused(patient.address())),
-            Reply::Failed(text) => Heard::Failed(text),
-            Reply::Late => {
+            ProbeResponse::Refused => ProbeOutcome::Failed(self.handler.refused(target.address())),
+            ProbeResponse::Failed(text) => ProbeOutcome::Failed(text),
+            ProbeResponse::TimedOut => {
                 let (command, secs) = (self.handler.command(), self.timeout.as_secs());
-                Heard::Failed(format!("command timed out: {command:?} timed out after {secs}s"))
+                ProbeOutcome::Failed(format!(
+                    "command timed out: {command:?} timed out after {secs}s"
+                ))
             }
-            Reply::Unclear(why) => Heard::Unclear(why),
-            Reply::Pending(channel) => {
+            ProbeResponse::Error(error) => ProbeOutcome::Error(error),
+            ProbeResponse::Pending(channel) => {
                 let until = pending.map_or(now + self.timeout, |(_, until)| until);
-                (self.pending, self.asks_others) = (Some((channel, until)), true);
-                Heard::Nothing
+                (self.pending, self.depends_on_network) = (Some((channel, until)), true);
+                ProbeOutcome::Blocked
             }
         }
     }
 
     /// Counts one attempt, and returns the effective result if it changed.
-    fn hear(&mut self, good: bool) -> Option<bool> {
-        self.run = if self.last == good { self.run + 1 } else { 1 };
-        self.last = good;
-        let threshold = if good { self.success_threshold } else { self.failure_threshold };
-        let changes = self.run >= threshold && self.result != Some(good);
+    fn record_attempt(&mut self, success: bool) -> Option<bool> {
+        self.run = if self.last == success { self.run + 1 } else { 1 };
+        self.last = success;
+        let threshold = if success { self.success_threshold } else { self.failure_threshold };
+        let changes = self.run >= threshold && self.result != Some(success);
         if changes {
-            self.result = Some(good);
+            self.result = Some(success);
         }
-        changes.then_some(good)
+        changes.then_some(success)
     }
 }
 
 impl Handler {
     fn load(spec: &Value, container: &Container) -> Option<Self> {
-        let port = |value: &Value| port_named(value, container);
+        let port = |value: &Value| resolve_port(value, container);
         let http = spec.at("httpGet");
         if !http.is_null() {
             let path = Str::load(http.at("path"));
@@ -452,21 +454,21 @@ mod tests {
     struct Server {
         ready: u64,
         now: Time,
-        sick: bool,
+        failing: bool,
     }
 
-    impl Patient for Server {
-        fn reply(&mut self, question: Question<'_>) -> Reply {
-            match question {
-                _ if self.now < at(self.ready) => Reply::Refused,
-                Question::Http(_, "/") | Question::Port(_) => Reply::Good,
-                Question::Http(..) => Reply::Status(404),
-                Question::Exec(..) => Reply::Late,
+    impl ProbeTarget for Server {
+        fn respond(&mut self, request: ProbeRequest<'_>) -> ProbeResponse {
+            match request {
+                _ if self.now < at(self.ready) => ProbeResponse::Refused,
+                ProbeRequest::Http(_, "/") | ProbeRequest::Port(_) => ProbeResponse::Success,
+                ProbeRequest::Http(..) => ProbeResponse::Status(404),
+                ProbeRequest::Exec(..) => ProbeResponse::TimedOut,
             }
         }
 
-        fn ended(&mut self, _: u32, _: bool) -> Reply {
-            Reply::Late
+        fn poll_exec(&mut self, _: u32, _: bool) -> ProbeResponse {
+            ProbeResponse::TimedOut
         }
 
         fn next_change(&self) -> Option<Time> {
@@ -477,8 +479,8 @@ mod tests {
             "10.244.1.2"
         }
 
-        fn is_sick(&self) -> bool {
-            self.sick
+        fn has_injected_failure(&self) -> bool {
+            self.failing
         }
     }
 
@@ -516,29 +518,29 @@ mod tests {
     fn rounds(
         container: &Container,
         (ready, until): (u64, u64),
-        sick_from: Option<u64>,
-    ) -> Vec<(u64, Round)> {
+        failing_from: Option<u64>,
+    ) -> Vec<(u64, ProbeRound)> {
         let mut prober = prober(container);
-        let mut told = Vec::new();
-        let mut was_sick = false;
+        let mut reported = Vec::new();
+        let mut was_failing = false;
         loop {
             let next = prober.next().filter(|next| *next <= at(until));
-            let sick_at = sick_from.filter(|_| !was_sick).map(at);
-            let now = match (next, sick_at) {
-                (Some(next), Some(sick)) if sick <= next => sick,
+            let failing_at = failing_from.filter(|_| !was_failing).map(at);
+            let now = match (next, failing_at) {
+                (Some(next), Some(failing)) if failing <= next => failing,
                 (Some(next), _) => next,
-                (None, Some(sick)) => sick,
-                (None, None) => return told,
+                (None, Some(failing)) => failing,
+                (None, None) => return reported,
             };
-            let sick = sick_from.is_some_and(|from| now >= at(from));
-            if sick && !was_sick {
-                was_sick = true;
+            let failing = failing_from.is_some_and(|from| now >= at(from));
+            if failing && !was_failing {
+                was_failing = true;
                 prober.wake(now);
                 continue;
             }
-            let round = prober.ask(now, &mut Server { ready, now, sick });
-            if round != Round::default() {
-                told.push((now.since(at(0)).as_secs(), round));
+            let round = prober.run_due(now, &mut Server { ready, now, failing });
+            if round != ProbeRound::default() {
+                reported.push((now.since(at(0)).as_secs(), round));
             }
         }
     }
@@ -546,17 +548,17 @@ mod tests {
     fn changes(
         container: &Container,
         times: (u64, u64),
-        sick_from: Option<u64>,
+        failing_from: Option<u64>,
     ) -> Vec<(u64, ProbeKind, bool)> {
-        let rounds = rounds(container, times, sick_from);
-        let each = |(secs, round): (u64, Round)| {
-            round.changes.into_iter().map(move |(kind, good)| (secs, kind, good))
+        let rounds = rounds(container, times, failing_from);
+        let each = |(secs, round): (u64, ProbeRound)| {
+            round.changes.into_iter().map(move |(kind, success)| (secs, kind, success))
         };
         rounds.into_iter().flat_map(each).collect()
     }
 
     #[test]
-    fn a_container_becomes_ready_when_it_answers() {
+    fn a_container_becomes_ready_when_it_responds() {
         use ProbeKind::Readiness;
         let probe = http(80, "/", &[("periodSeconds", 5)]);
         let server = container(&[("readinessProbe", probe)]);
@@ -567,7 +569,7 @@ mod tests {
     }
 
     #[test]
-    fn failures_are_told_each_round_and_count_from_the_third() {
+    fn every_failure_is_reported_and_the_third_is_fatal() {
         let server = container(&[("livenessProbe", http(80, "/healthz", &[]))]);
         let rounds = rounds(&server, (1, 60), None);
         let refused = "Get \"http://10.244.1.2:80/healthz\": dial tcp 10.244.1.2:80: connect: \
@@ -581,7 +583,7 @@ mod tests {
     }
 
     #[test]
-    fn the_startup_probe_holds_the_others_back() {
+    fn the_startup_probe_delays_the_other_probes() {
         use ProbeKind::{Readiness, Startup};
         let startup = http(3306, "/", &[("periodSeconds", 5), ("failureThreshold", 30)]);
         let probes = [("startupProbe", startup), ("readinessProbe", http(3306, "/", &[]))];
@@ -590,34 +592,34 @@ mod tests {
     }
 
     #[test]
-    fn a_healthy_container_is_left_alone_until_it_falls_sick() {
+    fn a_healthy_container_is_not_probed_until_it_fails() {
         use ProbeKind::{Liveness, Readiness};
         let probes =
             [("livenessProbe", http(80, "/", &[])), ("readinessProbe", http(80, "/", &[]))];
         let server = container(&probes);
         let mut prober = prober(&server);
-        let mut asked = 0;
+        let mut runs = 0;
         while let Some(now) = prober.next().filter(|next| *next < at(100_000)) {
-            prober.ask(now, &mut Server { ready: 1, now, sick: false });
-            asked += 1;
+            prober.run_due(now, &mut Server { ready: 1, now, failing: false });
+            runs += 1;
         }
-        assert_eq!(asked, 2, "once before the server is up and once after");
+        assert_eq!(runs, 2, "once before the server is up and once after");
         let expected = [(10, Readiness, true), (60, Liveness, false), (60, Readiness, false)];
         assert_eq!(changes(&server, (1, 100), Some(33)), expected);
     }
 
     #[test]
-    fn who_is_looked_at_is_asked_out_of_turn() {
+    fn a_sync_triggers_the_readiness_probe() {
         let server = container(&[("readinessProbe", http(80, "/", &[]))]);
         let mut prober = prober(&server);
-        let ask = |secs, prober: &mut Prober| {
-            prober.ask(at(secs), &mut Server { ready: 1, now: at(secs), sick: false });
+        let run_at = |secs, prober: &mut Prober| {
+            prober.run_due(at(secs), &mut Server { ready: 1, now: at(secs), failing: false });
             prober.is_ready()
         };
-        assert!(!ask(0, &mut prober));
-        prober.hurry(at(2));
+        assert!(!run_at(0, &mut prober));
+        prober.trigger_readiness(at(2));
         assert_eq!(prober.next(), Some(at(2)));
-        assert!(ask(2, &mut prober));
+        assert!(run_at(2, &mut prober));
     }
 
     #[test]

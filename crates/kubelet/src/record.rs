@@ -150,7 +150,7 @@ impl PodRecord {
             Self::Mounted => (7, "", 0),
             Self::SandboxChanged => (8, "", 0),
             Self::SandboxCreated => (9, "", 0),
-            Self::SandboxFailed(why) => (10, why, 0),
+            Self::SandboxFailed(error) => (10, error, 0),
             Self::SandboxStopped => (11, "", 0),
             Self::StatusChanged(phase) => (12, phase, 0),
             Self::Deleted => (13, "", 0),
@@ -170,13 +170,13 @@ impl ContainerRecord {
         let (kind, text, number): (u64, &str, u64) = match self {
             Self::Pulling(image) => (1, image, 0),
             Self::Pulled(image) => (2, image, 0),
-            Self::PullFailed(why) => (3, why, 0),
+            Self::PullFailed(error) => (3, error, 0),
             Self::Created => (4, "", 0),
             Self::Started => (5, "", 0),
-            Self::NotStarted(why) => (6, why, 0),
+            Self::NotStarted(error) => (6, error, 0),
             Self::Killing(grace) => (7, "", u64::from(*grace)),
             Self::Exited(code) => (8, "", *code as u64),
-            Self::Probed(kind, good) => (9, kind.name(), u64::from(*good)),
+            Self::Probed(kind, success) => (9, kind.name(), u64::from(*success)),
         };
         hash.u64(kind);
         hash.str(text);
@@ -226,7 +226,7 @@ impl PodRecord {
             Self::Mounted => write!(f, "All volumes are attached and mounted for pod {pod}"),
             Self::SandboxChanged => write!(f, "Sandbox of {pod} changed, need to start a new one"),
             Self::SandboxCreated => write!(f, "RunPodSandbox for {pod} returned a sandbox"),
-            Self::SandboxFailed(why) => write!(f, "RunPodSandbox for {pod} failed: {why}"),
+            Self::SandboxFailed(error) => write!(f, "RunPodSandbox for {pod} failed: {error}"),
             Self::SandboxStopped => write!(f, "StopPodSandbox for {pod} returned successfully"),
             Self::StatusChanged(phase) => write!(f, "Status of {pod} changed, phase {phase}"),
             Self::Deleted => write!(f, "Pod {pod} fully terminated and removed from etcd"),
@@ -245,16 +245,18 @@ impl ContainerRecord {
         match self {
             Self::Pulling(image) => write!(f, "PullImage {} for {pod}", quote(image)),
             Self::Pulled(image) => write!(f, "PullImage {} returned successfully", quote(image)),
-            Self::PullFailed(why) => write!(f, "PullImage for {name} of {pod} failed: {why}"),
+            Self::PullFailed(error) => write!(f, "PullImage for {name} of {pod} failed: {error}"),
             Self::Created => write!(f, "CreateContainer {name} within sandbox of {pod}"),
             Self::Started => write!(f, "StartContainer {name} of {pod} returned successfully"),
-            Self::NotStarted(why) => write!(f, "Container {name} of {pod} was not started: {why}"),
+            Self::NotStarted(error) => {
+                write!(f, "Container {name} of {pod} was not started: {error}")
+            }
             Self::Killing(grace) => {
                 write!(f, "Killing container {name} of {pod} with a grace period of {grace}s")
             }
             Self::Exited(code) => write!(f, "Container {name} of {pod} exited with {code}"),
-            Self::Probed(kind, good) => {
-                let result = if *good { "succeeded" } else { "failed" };
+            Self::Probed(kind, success) => {
+                let result = if *success { "succeeded" } else { "failed" };
                 write!(f, "{} probe of {name} of {pod} {result}", kind.name())
             }
         }
@@ -266,7 +268,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn records_are_small_and_speak() {
+    fn records_are_small_and_printable() {
         assert!(size_of::<Record>() <= 40, "{}", size_of::<Record>());
         let about = Arc::new(About {
             node: "node-1".into(),

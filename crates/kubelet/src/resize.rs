@@ -7,11 +7,11 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use super::admission::{self, Refusal, Requests};
-use super::agent::Kubelet;
-use super::container::{all, amounts, extras};
+use super::admission::{self, Rejection, Requests};
+use super::container::{all_containers, pod_resource_status, status_fields};
 use super::host::{Host, Out};
 use super::status;
+use super::sync_loop::Kubelet;
 use super::worker::PodWorker;
 use orrery_api::codec::Codec;
 use orrery_api::qos::QosClass;
@@ -26,22 +26,28 @@ const IN_PROGRESS: &str = "PodResizeInProgress";
 
 /// The progress of a pod's resize.
 #[derive(Clone, Default, Debug)]
-pub struct Resizing {
+pub struct ResizeState {
     /// The spec with the desired resources, until they are allocated.
-    pub wanted: Option<Arc<PodSpec>>,
+    pub desired: Option<Arc<PodSpec>>,
     /// The spec with the containers' actual resources, until the allocated ones are applied.
     actual: Option<Arc<PodSpec>>,
     /// The resize conditions for the pod's status.
     pub conditions: Vec<PodCondition>,
 }
 
-impl Resizing {
+impl ResizeState {
     fn condition(&self, kind: &str) -> Option<&PodCondition> {
         self.conditions.iter().find(|condition| condition.kind == kind)
     }
 
-    fn say(&mut self, kind: &'static str, about: (&'static str, Str), generation: i64, now: Time) {
-        let (reason, message) = about;
+    fn set_condition(
+        &mut self,
+        kind: &'static str,
+        detail: (&'static str, Str),
+        generation: i64,
+        now: Time,
+    ) {
+        let (reason, message) = detail;
         let since = self.condition(kind).and_then(|condition| condition.last_transition_time);
         self.conditions.retain(|condition| condition.kind != kind);
         self.conditions.push(PodCondition {
@@ -60,41 +66,41 @@ impl Resizing {
 impl PodWorker {
     /// Returns the updated pod with its previously allocated resources, and stores any change to
     /// them as desired.
-    pub(super) fn hold_resources(&mut self, pod: Typed<Pod>) -> Typed<Pod> {
-        let is_known = pod.meta().generation == self.pod.meta().generation;
-        if is_known && self.resizing.wanted.is_none() {
+    pub(super) fn keep_allocated_resources(&mut self, pod: Typed<Pod>) -> Typed<Pod> {
+        let is_same_generation = pod.meta().generation == self.pod.meta().generation;
+        if is_same_generation && self.resizing.desired.is_none() {
             return pod;
         }
         let held = with_resources_of(&pod.spec, &self.pod.spec);
         if held == *pod.spec {
-            self.resizing.wanted = None;
+            self.resizing.desired = None;
             self.resizing.conditions.retain(|condition| condition.kind != PENDING);
             return pod;
         }
-        self.resizing.wanted = Some(pod.spec.clone());
+        self.resizing.desired = Some(pod.spec.clone());
         pod.with(|pod| pod.spec = held.into())
     }
 
     /// Returns the sort key among pending resizes. Models sortPendingResizes.
     pub(super) fn resize_order(&self) -> impl Ord + use<> {
         let spec = &self.pod.spec;
-        let wanted = self.resizing.wanted.as_deref().unwrap_or(spec);
-        let grows = Requests::of(wanted).exceeds(Requests::of(spec));
+        let desired = self.resizing.desired.as_deref().unwrap_or(spec);
+        let grows = Requests::of(desired).exceeds(Requests::of(spec));
         let since = self.resizing.condition(PENDING).and_then(|c| c.last_transition_time);
         let since = since.map(Timestamp::time);
         (grows, Reverse(spec.priority), QosClass::of(spec), since.is_none(), since)
     }
 
     /// Allocates the desired resources and requests a sync.
-    pub(super) fn grant_resources(&mut self, host: &mut Host, out: &mut Out) {
-        let Some(wanted) = self.resizing.wanted.take() else { return };
+    pub(super) fn allocate_resources(&mut self, host: &mut Host, out: &mut Out) {
+        let Some(desired) = self.resizing.desired.take() else { return };
         let now = out.now();
         let before = self.pod.spec.clone();
         self.resizing.actual.get_or_insert(before);
-        self.pod = self.pod.with(|pod| pod.spec = wanted);
+        self.pod = self.pod.with(|pod| pod.spec = desired);
         let generation = self.pod.meta().generation;
         self.resizing.conditions.clear();
-        self.resizing.say(IN_PROGRESS, Default::default(), generation, now);
+        self.resizing.set_condition(IN_PROGRESS, Default::default(), generation, now);
         let text = format!("Pod resize started: {}", summary(&self.pod.spec, generation, ""));
         host.normal(out, &self.reference(), "ResizeStarted", text);
         self.request_sync(now);
@@ -102,20 +108,20 @@ impl PodWorker {
     }
 
     /// Marks the resize as deferred because it does not fit on the node.
-    pub(super) fn defer_resources(&mut self, (_, why): Refusal, host: &mut Host, out: &mut Out) {
-        let Some(wanted) = self.resizing.wanted.clone() else { return };
+    pub(super) fn defer_resize(&mut self, (_, message): Rejection, host: &mut Host, out: &mut Out) {
+        let Some(desired) = self.resizing.desired.clone() else { return };
         let generation = self.pod.meta().generation;
         let before = self.resizing.condition(PENDING);
         let is_new = before.is_none_or(|before| before.observed_generation != generation);
-        if before.is_some_and(|before| before.message == why) && !is_new {
+        if before.is_some_and(|before| before.message == message) && !is_new {
             return;
         }
         if is_new {
-            let summary = summary(&wanted, generation, &why);
+            let summary = summary(&desired, generation, &message);
             let text = format!("Pod resize Deferred: {summary}");
             host.warning(out, &self.reference(), "ResizeDeferred", text);
         }
-        self.resizing.say(PENDING, ("Deferred", why.into()), generation, out.now());
+        self.resizing.set_condition(PENDING, ("Deferred", message.into()), generation, out.now());
         self.update_status(host, out);
     }
 
@@ -124,17 +130,17 @@ impl PodWorker {
     pub(super) fn resize_containers(&mut self, host: &Host) -> Vec<usize> {
         let Some(actual) = self.resizing.actual.take() else { return Vec::new() };
         // Another sync must report the completion.
-        self.pass.is_wanted = true;
+        self.sync_state.is_requested = true;
         let spec = self.pod.spec.clone();
         let runtime = host.runtime.pod(self.uid());
-        self.amounts = amounts(&spec);
+        self.resource_status = pod_resource_status(&spec);
         let mut outdated = Vec::new();
-        for (at, container) in all(&spec).enumerate() {
-            let before = all(&actual).find(|before| before.name == container.name);
+        for (at, container) in all_containers(&spec).enumerate() {
+            let before = all_containers(&actual).find(|before| before.name == container.name);
             let Some(before) = before.filter(|b| b.resources != container.resources) else {
                 continue;
             };
-            self.memory[at].extras = extras(container);
+            self.caches[at].status_fields = status_fields(container);
             let runs = runtime.is_some_and(|runtime| runtime.is_running(&container.name));
             if runs && needs_restart(container, &before.resources) {
                 outdated.push(at);
@@ -155,41 +161,43 @@ impl PodWorker {
         host.normal(out, &self.reference(), "ResizeCompleted", text);
     }
 
-    pub(super) fn waits_for_resources(&self) -> bool {
-        self.resizing.wanted.is_some()
+    pub(super) fn has_pending_resize(&self) -> bool {
+        self.resizing.desired.is_some()
             && self.is_active()
-            && !status::is_terminal(&self.report.status().phase)
+            && !status::is_terminal(&self.status_tracker.status().phase)
     }
 }
 
 impl Kubelet {
     /// Allocates the pending resizes that fit and defers the rest. Models retryPendingResizes.
-    pub(super) fn grant_resizes(&mut self, out: &mut Out) {
+    pub(super) fn retry_pending_resizes(&mut self, out: &mut Out) {
         let mut waiting = Vec::new();
         for uid in std::mem::take(&mut self.resizing) {
-            let worker = self.workers.get(&uid).filter(|worker| worker.waits_for_resources());
+            let worker = self.workers.get(&uid).filter(|worker| worker.has_pending_resize());
             waiting.extend(worker.map(|worker| (worker.resize_order(), uid)));
         }
         waiting.shared_sort();
         for (_, uid) in waiting {
-            match self.refusal_to_resize(uid) {
-                None => self.work(uid, out, PodWorker::grant_resources),
-                Some(why) => {
+            match self.resize_rejection(uid) {
+                None => self.update_worker(uid, out, PodWorker::allocate_resources),
+                Some(message) => {
                     self.resizing.insert(uid);
-                    self.work(uid, out, |worker, host, out| worker.defer_resources(why, host, out));
+                    self.update_worker(uid, out, |worker, host, out| {
+                        worker.defer_resize(message, host, out)
+                    });
                 }
             }
         }
     }
 
     /// Returns the rejection if a pod's desired resources do not fit alongside the other pods.
-    fn refusal_to_resize(&self, uid: Uid) -> Option<Refusal> {
+    fn resize_rejection(&self, uid: Uid) -> Option<Rejection> {
         let node = self.agent.node()?;
-        let wanted = self.workers.get(&uid)?.resizing.wanted.clone()?;
+        let desired = self.workers.get(&uid)?.resizing.desired.clone()?;
         let others = self.workers.iter().filter(|(other, _)| **other != uid);
         let others = others.filter(|(_, worker)| worker.is_active());
         let others: Vec<&PodSpec> = others.map(|(_, worker)| &*worker.pod.spec).collect();
-        admission::check(&wanted, (node.meta(), node), &others).err()
+        admission::check(&desired, (node.meta(), node), &others).err()
     }
 }
 

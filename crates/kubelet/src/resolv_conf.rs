@@ -22,39 +22,39 @@ pub fn resolv_conf(pod: &Typed<Pod>) -> String {
         "" | "ClusterFirst" if pod.spec.host_network => "Default",
         policy => policy,
     };
-    let [search, server, options] = NODE.map(|words| words.split(' ').map(str::to_owned));
+    let [search, server, options] = NODE.map(|items| items.split(' ').map(str::to_owned));
     let (mut search, mut servers, mut options): (Vec<String>, Vec<String>, Vec<String>) =
         (search.collect(), server.collect(), options.collect());
     match policy {
         "Default" => {}
         "None" => [&mut search, &mut servers, &mut options].into_iter().for_each(Vec::clear),
         _ => {
-            let own = [&format!("{namespace}.svc."), "svc.", ""];
-            search.splice(0..0, own.map(|zone| format!("{zone}cluster.local")));
+            let prefixes = [&format!("{namespace}.svc."), "svc.", ""];
+            search.splice(0..0, prefixes.map(|zone| format!("{zone}cluster.local")));
             (servers, options) = (vec![CLUSTER_DNS.to_owned()], vec!["ndots:5".to_owned()]);
         }
     }
     let config = other("dnsConfig");
-    let more = |name| config.at(name).items().iter().map(|it: &Value| it.text().to_owned());
-    search.extend(more("searches"));
-    servers.extend(more("nameservers"));
+    let configured = |name| config.at(name).items().iter().map(|it: &Value| it.text().to_owned());
+    search.extend(configured("searches"));
+    servers.extend(configured("nameservers"));
     for option in config.at("options").items() {
         let (name, value) = (option.at("name").text(), option.at("value").text());
         options.retain(|known| known.split(':').next() != Some(name));
         options.push(if value.is_empty() { name.into() } else { format!("{name}:{value}") });
     }
-    for (list, most) in [(&mut search, DOMAINS_MAX), (&mut servers, SERVERS_MAX)] {
+    for (list, max) in [(&mut search, DOMAINS_MAX), (&mut servers, SERVERS_MAX)] {
         let mut seen = Vec::new();
         list.retain(|entry| {
-            !seen.contains(entry) && seen.len() < most && {
+            !seen.contains(entry) && seen.len() < max && {
                 seen.push(entry.clone());
                 true
             }
         });
     }
-    let line = |name: &str, words: &[String]| match words {
+    let line = |name: &str, items: &[String]| match items {
         [] => String::new(),
-        words => format!("{name} {}\n", words.join(" ")),
+        items => format!("{name} {}\n", items.join(" ")),
     };
     let servers: String = servers.iter().map(|server| format!("nameserver {server}\n")).collect();
     line("search", &search) + &servers + &line("options", &options)

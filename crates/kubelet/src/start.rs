@@ -5,26 +5,26 @@
 
 use std::sync::Arc;
 
+use super::configmap_secret::{self, NotSynced};
 use super::container::{FailedPull, Waiting, spec_hash};
+use super::container_env;
+use super::container_events::ContainerEvent;
 use super::cri::{Pull, Reference, StoredImage};
-use super::given::{self, Unsure};
+use super::go_format::{go_duration, truncate_to_millis};
 use super::host::{Host, Out};
-use super::pass::Retry;
 use super::record::ContainerRecord;
+use super::resync::Retry;
 use super::static_pods;
-use super::surroundings;
-use super::text::{go_duration, whole_millis};
-use super::turns::Turn;
-use super::worker::{PodWorker, Pulling, Step, nth};
+use super::worker::{PodWorker, PullRequest, WorkerStep, container_at};
 use orrery_api::{Str, Value, quote};
 use orrery_programs::Input;
 use orrery_sim::Duration;
 use orrery_workload::{self as workload, Program};
 
 /// The interval for polling whether referenced objects have been fetched.
-pub(super) const HEAR: Duration = Duration::from_millis(50);
+pub(super) const CACHE_POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// The time until probes detect that an external process has exited.
-const PROBED: Duration = Duration::from_secs(4);
+const PROBE_DETECTION_DELAY: Duration = Duration::from_secs(4);
 
 impl PodWorker {
     /// Begins to start a container, unless it is in back-off.
@@ -32,7 +32,7 @@ impl PodWorker {
         if self.is_process {
             // An external process that is already running is adopted, and one that a user stopped
             // cannot be started.
-            let name = self.process();
+            let name = self.process_name();
             if host.runtime.processes.runs(&name) {
                 self.ensure_image(at, host, out);
             }
@@ -46,51 +46,51 @@ impl PodWorker {
     }
 
     /// Begins the pull of a pod that has reached the front of the queue.
-    pub(super) fn begin_pull(&mut self, pulling: Box<Pulling>, host: &mut Host, out: &mut Out) {
+    pub(super) fn begin_pull(&mut self, pulling: Box<PullRequest>, host: &mut Host, out: &mut Out) {
         let costs = &host.config.costs;
         let latency = costs.registry_latency + host.rng.up_to(costs.registry_jitter);
         let bandwidth = costs.registry_bytes_per_second;
         let pull = host.runtime.images.plan(&pulling.reference, latency, bandwidth);
-        let takes = pull.takes;
-        self.take(Step::Pull(pulling, pull.into()), takes, out);
+        let duration = pull.takes;
+        self.begin_step(WorkerStep::Pull(pulling, pull.into()), duration, out);
     }
 
     pub(super) fn on_pulled(
         &mut self,
-        pulling: Pulling,
+        pulling: PullRequest,
         pull: Pull,
         host: &mut Host,
         out: &mut Out,
     ) {
-        host.leave_puller(self.uid());
+        host.leave_pull_queue(self.uid());
         let at = pulling.container;
-        let image = nth(&self.pod.spec, at).image.clone();
+        let image = container_at(&self.pod.spec, at).image.clone();
         let quoted = quote(&image);
         match pull.result {
             Ok(pulled) => {
                 let stored = host.runtime.images.store(&pulling.reference, &pulled);
-                let took = go_duration(whole_millis(pull.takes));
-                let waited = go_duration(whole_millis(out.now().since(pulling.since)));
+                let took = go_duration(truncate_to_millis(pull.takes));
+                let waited = go_duration(truncate_to_millis(out.now().since(pulling.since)));
                 let bytes = stored.bytes;
-                self.say_of(out, at, ContainerRecord::Pulled(image.as_str().into()));
+                self.trace_container(out, at, ContainerRecord::Pulled(image.as_str().into()));
                 let message = format!(
                     "Successfully pulled image {quoted} in {took} ({waited} including waiting). \
                      Image size: {bytes} bytes."
                 );
                 host.normal(out, &self.container_reference(at), "Pulled", message);
-                self.memory[at].pull = None;
+                self.caches[at].pull = None;
                 self.begin_create(at, stored, host, out);
             }
             Err(error) => {
-                self.say_of(out, at, ContainerRecord::PullFailed(error.0.as_str().into()));
+                self.trace_container(out, at, ContainerRecord::PullFailed(error.0.as_str().into()));
                 let message = format!("Failed to pull image {quoted}: {}", error.0);
                 host.warning(out, &self.container_reference(at), "Failed", message);
-                let known = self.memory[at].pull.take().filter(|pull| pull.image == image);
+                let known = self.caches[at].pull.take().filter(|pull| pull.image == image);
                 let mut backoff = known.map(|pull| pull.backoff).unwrap_or_default();
-                backoff.note(out.now(), out.now(), super::Waits::USUAL);
-                let remembered = format!("ErrImagePull: {}", error.0).into();
-                self.memory[at].pull = Some(FailedPull { image, backoff, error: remembered });
-                self.fail(at, "ErrImagePull", error.0, host, out);
+                backoff.record_failure(out.now(), out.now(), super::Waits::USUAL);
+                let last_error = format!("ErrImagePull: {}", error.0).into();
+                self.caches[at].pull = Some(FailedPull { image, backoff, error: last_error });
+                self.fail_image(at, "ErrImagePull", error.0, host, out);
             }
         }
     }
@@ -103,56 +103,61 @@ impl PodWorker {
         out: &mut Out,
     ) {
         let spec = self.pod.spec.clone();
-        let container = nth(&spec, at);
+        let container = container_at(&spec, at);
         host.runtime.create(self.uid(), &container.name, image, spec_hash(container));
-        self.say_of(out, at, ContainerRecord::Created);
+        self.trace_container(out, at, ContainerRecord::Created);
         host.normal(out, &self.container_reference(at), "Created", "Container created");
-        self.take(Step::Start(at), host.config.costs.start, out);
+        self.begin_step(WorkerStep::Start(at), host.config.costs.start, out);
     }
 
     pub(super) fn on_started(&mut self, at: usize, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
-        let container = nth(&spec, at);
-        let has_given = !self.refers.is_empty();
-        self.memory[at].given = has_given.then(|| host.objects.snapshot(&self.refers));
-        let known = match self.is_process {
-            true => Some(static_pods::program(&self.process())),
+        let container = container_at(&spec, at);
+        let has_refs = !self.object_refs.is_empty();
+        self.caches[at].objects_at_start =
+            has_refs.then(|| host.objects.snapshot(&self.object_refs));
+        let known_program = match self.is_process {
+            true => Some(static_pods::program(&self.process_name())),
             false => Program::known(container, &spec),
         };
-        if let Some(program) = known {
+        if let Some(program) = known_program {
             host.runtime.start(self.uid(), &container.name, program.into(), out.now());
             // Once one container of a pod is interpreted, all of them are.
             if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
-                self.enter(host);
+                self.start_interpreting(host);
             }
         } else {
             // The program may connect to the pod's other containers.
-            self.enter(host);
-            let scene = self.scene(at, host, out.now());
-            let words = workload::words(container, &scene.env);
+            self.start_interpreting(host);
+            let process_env = self.process_env(at, host, out.now());
+            let args = workload::argv(container, &process_env.env);
             let is_open = container.other("stdin").and_then(Value::as_bool) == Some(true);
-            let input = if is_open { Input::Open } else { Input::Nothing };
-            if let Err(why) = host.runtime.start_inside(self.uid(), scene, &words, &input) {
-                let told = format!("Error: {why}");
-                host.warning(out, &self.container_reference(at), "Failed", told);
-                self.note_waiting(at, "RunContainerError", why.into(), Retry::Later, out);
-                self.on_change(host, out.now());
+            let input = if is_open { Input::Open } else { Input::Null };
+            if let Err(error) = host.runtime.start_inside(self.uid(), process_env, &args, &input) {
+                let text = format!("Error: {error}");
+                host.warning(out, &self.container_reference(at), "Failed", text);
+                self.set_waiting(at, "RunContainerError", error.into(), Retry::Later, out);
+                self.on_runtime_change(host, out.now());
                 return;
             }
         }
-        self.say_of(out, at, ContainerRecord::Started);
-        host.runtime.turns.push(Turn::Begun(self.uid(), container.name.clone(), out.current()));
+        self.trace_container(out, at, ContainerRecord::Started);
+        host.runtime.turns.push(ContainerEvent::Started(
+            self.uid(),
+            container.name.clone(),
+            out.current(),
+        ));
         host.normal(out, &self.container_reference(at), "Started", "Container started");
-        let memory = &mut self.memory[at];
-        (memory.waiting, memory.prober) = (None, None);
-        (memory.term_at, memory.kill_at, memory.pre_stop) = (None, None, None);
-        self.on_change(host, out.now());
+        let cache = &mut self.caches[at];
+        (cache.waiting, cache.prober) = (None, None);
+        (cache.term_at, cache.kill_at, cache.pre_stop) = (None, None, None);
+        self.on_runtime_change(host, out.now());
         if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
-            self.watch_storage(host, out);
+            self.schedule_storage_check(host, out);
         }
-        self.begin_hook(at, host, out);
+        self.begin_post_start(at, host, out);
         if self.is_process {
-            let name = self.process();
+            let name = self.process_name();
             match (host.runtime.processes.runs(&name), host.runtime.processes.waits(&name)) {
                 (true, _) => {}
                 (false, true) => host.runtime.processes.begin(&name),
@@ -162,7 +167,7 @@ impl PodWorker {
     }
 
     /// Returns the name of a static pod's external process.
-    pub(super) fn process(&self) -> Str {
+    pub(super) fn process_name(&self) -> Str {
         let name = self.pod.meta().name.as_str();
         name.strip_suffix(&*format!("-{}", self.about.node)).unwrap_or(name).into()
     }
@@ -170,15 +175,16 @@ impl PodWorker {
     /// Models doBackOff.
     fn must_back_off(&mut self, at: usize, host: &mut Host, out: &mut Out) -> bool {
         let name = self.about.containers[at].clone();
-        let (now, began) = (out.now(), self.pass.began);
+        let (now, began) = (out.now(), self.sync_state.began);
         // This sync does not yet see the exits that it caused, so a container killed by a probe can
         // restart without back-off more than once.
         let runs = host.runtime.pod(self.uid()).map_or(&[][..], |runtime| runtime.containers());
         let ended = runs.iter().rev().filter(|run| run.name == name && !run.is_removed);
         let mut known = ended.filter_map(|run| run.exited()).filter(|ending| ending.at <= began);
         let Some(ending) = known.next() else { return false };
-        let Some((until, wait)) = self.memory[at].crash.waits_since(ending.at, now) else {
-            self.memory[at].crash.note(ending.at, now, host.config.restarts);
+        let Some((until, wait)) = self.caches[at].restart_backoff.in_backoff_since(ending.at, now)
+        else {
+            self.caches[at].restart_backoff.record_failure(ending.at, now, host.config.restarts);
             return false;
         };
         let (namespace, pod) = (self.about.pod.namespace(), self.about.pod.name());
@@ -188,24 +194,24 @@ impl PodWorker {
         let wait = go_duration(wait);
         let message = format!("back-off {wait} restarting failed container={name} pod={full}");
         // The failing probes of an exited external process trigger another sync.
-        let is_told = self.is_process && self.memory[at].waiting.is_none();
-        let again = if is_told { until.min(now + PROBED) } else { until };
-        self.note_waiting(at, "CrashLoopBackOff", message.into(), Retry::At(again), out);
+        let probes_resync = self.is_process && self.caches[at].waiting.is_none();
+        let retry_at = if probes_resync { until.min(now + PROBE_DETECTION_DELAY) } else { until };
+        self.set_waiting(at, "CrashLoopBackOff", message.into(), Retry::At(retry_at), out);
         true
     }
 
     /// Models EnsureImageExists.
     fn ensure_image(&mut self, at: usize, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
-        let container = nth(&spec, at);
+        let container = container_at(&spec, at);
         let quoted = quote(&container.image);
         let reference = match Reference::parse(&container.image) {
             Ok(reference) => reference,
-            Err(why) => {
-                let message = format!("Failed to apply default image tag {quoted}: {why}");
+            Err(error) => {
+                let message = format!("Failed to apply default image tag {quoted}: {error}");
                 let object = self.container_reference(at);
                 host.warning(out, &object, "InspectFailed", message.clone());
-                self.fail(at, "InvalidImageName", message.into(), host, out);
+                self.fail_image(at, "InvalidImageName", message.into(), host, out);
                 return;
             }
         };
@@ -216,7 +222,7 @@ impl PodWorker {
                     format!("Container image {quoted} is not present with pull policy of Never");
                 let object = self.container_reference(at);
                 host.warning(out, &object, "ErrImageNeverPull", message.clone());
-                self.fail(at, "ErrImageNeverPull", message.into(), host, out);
+                self.fail_image(at, "ErrImageNeverPull", message.into(), host, out);
             }
             ("Always", _) | (_, None) => self.pull(at, reference, host, out),
             (_, Some(stored)) => {
@@ -231,24 +237,26 @@ impl PodWorker {
     }
 
     fn pull(&mut self, at: usize, reference: Reference, host: &mut Host, out: &mut Out) {
-        let image = nth(&self.pod.spec, at).image.clone();
+        let image = container_at(&self.pod.spec, at).image.clone();
         let quoted = quote(&image);
-        let failed = self.memory[at].pull.as_ref().filter(|pull| pull.image == image);
-        if let Some(failed) = failed.filter(|pull| pull.backoff.waits(out.now()).is_some()) {
+        let failed = self.caches[at].pull.as_ref().filter(|pull| pull.image == image);
+        if let Some(failed) =
+            failed.filter(|pull| pull.backoff.in_backoff_until(out.now()).is_some())
+        {
             let message = format!("Back-off pulling image {quoted}");
             let in_full = format!("{message}: {}", failed.error).into();
             host.normal(out, &self.container_reference(at), "BackOff", message);
-            self.fail(at, "ImagePullBackOff", in_full, host, out);
+            self.fail_image(at, "ImagePullBackOff", in_full, host, out);
             return;
         }
-        self.say_of(out, at, ContainerRecord::Pulling(image.as_str().into()));
+        self.trace_container(out, at, ContainerRecord::Pulling(image.as_str().into()));
         let message = format!("Pulling image {quoted}");
         host.normal(out, &self.container_reference(at), "Pulling", message);
-        let pulling = Box::new(Pulling { container: at, reference, since: out.now() });
+        let pulling = Box::new(PullRequest { container: at, reference, since: out.now() });
         if host.puller.join(self.uid()) {
             self.begin_pull(pulling, host, out);
         } else {
-            self.step = Some(Step::Turn(pulling));
+            self.step = Some(WorkerStep::PullQueued(pulling));
         }
     }
 
@@ -262,35 +270,37 @@ impl PodWorker {
         out: &mut Out,
     ) {
         let spec = self.pod.spec.clone();
-        let container = nth(&spec, at);
+        let container = container_at(&spec, at);
         let needs_services = !self.is_process && Program::known(container, &spec).is_none();
         let missing = match self.is_static {
             true => Ok(None),
-            false => given::missing_in_env(&self.pod, container, &host.objects),
+            false => configmap_secret::missing_in_env(&self.pod, container, &host.objects),
         };
-        let is_heard = !needs_services || host.objects.services().is_some();
-        let Ok(missing) = missing.and_then(|it| if is_heard { Ok(it) } else { Err(Unsure) }) else {
+        let has_services = !needs_services || host.objects.services().is_some();
+        let Ok(missing) = missing.and_then(|it| if has_services { Ok(it) } else { Err(NotSynced) })
+        else {
             // An ephemeral container may reference objects that the pod did not before.
-            let refers = given::references(&self.pod);
-            let new: Vec<_> = refers.into_iter().filter(|it| !self.refers.contains(it)).collect();
-            host.follow(&new, out);
-            host.follow_services(out);
-            self.refers.extend(new);
-            return self.take(Step::Settings(at, image), HEAR, out);
+            let refs = configmap_secret::references(&self.pod);
+            let new: Vec<_> =
+                refs.into_iter().filter(|it| !self.object_refs.contains(it)).collect();
+            host.register_refs(&new, out);
+            host.watch_services(out);
+            self.object_refs.extend(new);
+            return self.begin_step(WorkerStep::AwaitObjects(at, image), CACHE_POLL_INTERVAL, out);
         };
-        match missing.or_else(|| surroundings::refused_root(&self.pod, container)) {
-            Some(why) => {
-                let told = format!("Error: {why}");
-                host.warning(out, &self.container_reference(at), "Failed", told);
+        match missing.or_else(|| container_env::verify_run_as_non_root(&self.pod, container)) {
+            Some(error) => {
+                let text = format!("Error: {error}");
+                host.warning(out, &self.container_reference(at), "Failed", text);
                 let reason = "CreateContainerConfigError";
-                self.note_waiting(at, reason, why.into(), Retry::Later, out);
+                self.set_waiting(at, reason, error.into(), Retry::Later, out);
             }
-            None => self.take(Step::Create(at, image), host.config.costs.create, out),
+            None => self.begin_step(WorkerStep::Create(at, image), host.config.costs.create, out),
         }
     }
 
     /// Reports that the image is unavailable and marks the container as waiting.
-    fn fail(
+    fn fail_image(
         &mut self,
         at: usize,
         reason: &'static str,
@@ -298,14 +308,14 @@ impl PodWorker {
         host: &mut Host,
         out: &mut Out,
     ) {
-        let told = format!("Error: {reason}");
-        host.warning(out, &self.container_reference(at), "Failed", told);
-        self.note_waiting(at, reason, message, Retry::Later, out);
+        let text = format!("Error: {reason}");
+        host.warning(out, &self.container_reference(at), "Failed", text);
+        self.set_waiting(at, reason, message, Retry::Later, out);
     }
 
     /// Records why a container did not start. If it is an init container, the rest of the sync is
     /// dropped.
-    pub(super) fn note_waiting(
+    pub(super) fn set_waiting(
         &mut self,
         at: usize,
         reason: &'static str,
@@ -313,9 +323,9 @@ impl PodWorker {
         retry: Retry,
         out: &mut Out,
     ) {
-        self.say_of(out, at, ContainerRecord::NotStarted(reason));
-        self.memory[at].waiting = Some(Waiting { reason, message });
-        self.note_failure(retry);
+        self.trace_container(out, at, ContainerRecord::NotStarted(reason));
+        self.caches[at].waiting = Some(Waiting { reason, message });
+        self.record_failure(retry);
         if at < self.pod.spec.init_containers.len() {
             self.tasks.clear();
         }

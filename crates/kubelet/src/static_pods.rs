@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mirrors_carry_what_they_stand_for() {
+    fn mirror_pods_carry_the_hash_of_their_static_pod() {
         let meta = ObjectMeta {
             name: "etcd".into(),
             namespace: "kube-system".into(),

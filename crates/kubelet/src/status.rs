@@ -5,11 +5,11 @@
 //!
 //! Invariant: pure; the same spec, runtime and worker state give the same status.
 
-use super::actions;
-use super::container::{Memory, first_ephemeral, is_sidecar};
+use super::container::{ContainerCache, first_ephemeral, is_sidecar};
 use super::cri::{self, PodRuntime, Run};
+use super::go_format::go_list;
 use super::phase::phase;
-use super::text::go_list;
+use super::pod_actions;
 use orrery_api::codec::Rest;
 use orrery_api::restarts::could_restart_all;
 use orrery_api::types::{
@@ -21,19 +21,20 @@ use orrery_api::{List, Str, Timestamp, quote};
 use orrery_sim::{SharedSort, Time};
 
 /// The conditions that the kubelet owns. Models pkg/kubelet/types PodConditionByKubelet.
-const OWN: [&str; 5] =
+const KUBELET_CONDITIONS: [&str; 5] =
     ["PodReadyToStartContainers", "Initialized", "Ready", "ContainersReady", "PodScheduled"];
 
 /// The reason of a container that was removed by a RestartAllContainers rule.
 pub const RESTARTING_ALL: &str = "RestartingAllContainers";
 /// The message for `RESTARTING_ALL`.
-const REMOVED: &str = "The container is removed because RestartAllContainers in place";
+const RESTARTING_ALL_MESSAGE: &str =
+    "The container is removed because RestartAllContainers in place";
 
 /// The condition type of pods that have a RestartAllContainers rule.
 const ALL_RESTARTING: &str = "AllContainersRestarting";
 
 /// Other status fields that the kubelet does not own.
-const FOREIGN: [&str; 3] = [
+const FOREIGN_FIELDS: [&str; 3] = [
     "extendedResourceClaimStatus",
     "nodeAllocatableResourceClaimStatuses",
     "resourceClaimStatuses",
@@ -41,66 +42,66 @@ const FOREIGN: [&str; 3] = [
 
 /// The inputs that a pod status is generated from.
 #[derive(Clone, Copy)]
-pub struct View<'a> {
+pub struct PodStatusInputs<'a> {
     pub meta: &'a ObjectMeta,
     /// The pod from the API, or a static pod's manifest.
     pub pod: &'a Pod,
     /// The pod's state in the runtime.
     pub runtime: Option<&'a PodRuntime>,
     /// The worker's state for each container, init containers first.
-    pub memory: &'a [Memory],
+    pub caches: &'a [ContainerCache],
     /// The previous status.
     pub old: &'a PodStatus,
     /// The sandbox's IP address, if it has one.
     pub address: Option<&'a Str>,
     pub host_ips: &'a List<HostIp>,
     /// True if no container will restart, regardless of the restart policy.
-    pub is_ending: bool,
+    pub is_terminating: bool,
     pub is_static: bool,
     /// The reason and message of a pod-level failure, such as an eviction.
     pub failure: Option<&'a (&'static str, Str)>,
     /// The resize conditions.
     pub resizing: &'a [PodCondition],
     /// The pod-level resource fields.
-    pub amounts: &'a Rest,
+    pub resource_status: &'a Rest,
 }
 
 /// Generates a pod's status at `now`. Models generateAPIPodStatus.
-pub fn generate(view: View<'_>, now: Time) -> PodStatus {
-    let spec = &*view.pod.spec;
-    let mut status = PodStatus { rest: view.amounts.clone(), ..view.old.clone() };
-    let (apps, added) = (spec.init_containers.len(), first_ephemeral(spec));
-    let old = view.old;
+pub fn generate(inputs: PodStatusInputs<'_>, now: Time) -> PodStatus {
+    let spec = &*inputs.pod.spec;
+    let mut status = PodStatus { rest: inputs.resource_status.clone(), ..inputs.old.clone() };
+    let (apps, ephemeral) = (spec.init_containers.len(), first_ephemeral(spec));
+    let old = inputs.old;
     status.init_container_statuses =
-        container_statuses(view, (0, &spec.init_containers), &old.init_container_statuses);
+        container_statuses(inputs, (0, &spec.init_containers), &old.init_container_statuses);
     status.container_statuses =
-        container_statuses(view, (apps, &spec.containers), &old.container_statuses);
+        container_statuses(inputs, (apps, &spec.containers), &old.container_statuses);
     status.ephemeral_container_statuses = container_statuses(
-        view,
-        (added, &spec.ephemeral_containers),
+        inputs,
+        (ephemeral, &spec.ephemeral_containers),
         &old.ephemeral_container_statuses,
     );
     let (inits, apps) = (&status.init_container_statuses, &status.container_statuses);
-    let mut phase = phase(spec, inits, apps, view.is_ending && !view.is_static);
-    if let Some((reason, message)) = view.failure {
+    let mut phase = phase(spec, inits, apps, inputs.is_terminating && !inputs.is_static);
+    if let Some((reason, message)) = inputs.failure {
         (phase, status.reason, status.message) = ("Failed", (*reason).into(), message.clone());
-    } else if is_terminal(&view.old.phase) {
+    } else if is_terminal(&inputs.old.phase) {
         // A terminal phase never changes.
-        phase = if view.old.phase == "Failed" { "Failed" } else { "Succeeded" };
-    } else if phase != view.old.phase {
+        phase = if inputs.old.phase == "Failed" { "Failed" } else { "Succeeded" };
+    } else if phase != inputs.old.phase {
         (status.reason, status.message) = (Str::default(), Str::default());
     }
     status.phase = Str::new_static(phase);
-    status.observed_generation = view.meta.generation;
+    status.observed_generation = inputs.meta.generation;
     status.start_time = status.start_time.or(Some(Timestamp::at(now)));
-    status.host_ip = view.host_ips.first().map(|host| host.ip.clone()).unwrap_or_default();
-    status.host_ips = view.host_ips.clone();
-    let address = if spec.host_network { Some(&status.host_ip) } else { view.address };
+    status.host_ip = inputs.host_ips.first().map(|host| host.ip.clone()).unwrap_or_default();
+    status.host_ips = inputs.host_ips.clone();
+    let address = if spec.host_network { Some(&status.host_ip) } else { inputs.address };
     if let Some(address) = address.cloned().filter(|address| *address != status.pod_ip) {
         status.pod_ips = [HostIp { ip: address.clone(), ..HostIp::default() }].into();
         status.pod_ip = address;
     }
-    status.conditions = conditions(view, &status, now);
+    status.conditions = conditions(inputs, &status, now);
     status
 }
 
@@ -123,7 +124,7 @@ pub fn rejected(
 
 /// Returns the final status of a stopped pod. Models status_manager.go TerminatePod.
 pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodStatus {
-    let lost = |status: &ContainerStatus| {
+    let mark_unknown = |status: &ContainerStatus| {
         let mut status = status.clone();
         if status.state.terminated.is_none() {
             let terminated = ContainerStateTerminated {
@@ -142,7 +143,7 @@ pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodSta
     let mut status = status.clone();
     let any_started = status.container_statuses.iter().any(has_started);
     if spec.init_containers.is_empty() || any_started {
-        status.container_statuses = status.container_statuses.iter().map(lost).collect();
+        status.container_statuses = status.container_statuses.iter().map(mark_unknown).collect();
     }
     if !is_static && !is_terminal(&status.phase) {
         status.phase = Str::new_static("Failed");
@@ -152,11 +153,11 @@ pub fn terminated(status: &PodStatus, spec: &PodSpec, is_static: bool) -> PodSta
 
 /// Merges the kubelet's status with the fields and conditions in `api` that others own. Models
 /// status_manager.go mergePodStatus.
-pub fn merge(api: &PodStatus, own: &PodStatus) -> PodStatus {
+pub fn merge(api: &PodStatus, local: &PodStatus) -> PodStatus {
     let foreign = api.conditions.iter().filter(is_foreign);
-    let ours = own.conditions.iter().filter(|condition| !is_foreign(condition));
-    let mut rest = own.rest.clone();
-    for name in FOREIGN {
+    let ours = local.conditions.iter().filter(|condition| !is_foreign(condition));
+    let mut rest = local.rest.clone();
+    for name in FOREIGN_FIELDS {
         if let Some(value) = api.rest.get(name) {
             rest.insert(name, value.clone());
         }
@@ -166,7 +167,7 @@ pub fn merge(api: &PodStatus, own: &PodStatus) -> PodStatus {
         nominated_node_name: api.nominated_node_name.clone(),
         qos_class: api.qos_class.clone(),
         rest,
-        ..own.clone()
+        ..local.clone()
     }
 }
 
@@ -177,33 +178,33 @@ pub fn is_terminal(phase: &str) -> bool {
 /// Returns the statuses of one container list, which begins at index `first`. Models
 /// kubelet_pods.go convertToAPIContainerStatuses.
 fn container_statuses(
-    view: View<'_>,
+    inputs: PodStatusInputs<'_>,
     (first, containers): (usize, &[Container]),
     old: &[ContainerStatus],
 ) -> List<ContainerStatus> {
     let status = |(at, container): (usize, &Container)| {
         let old = old.iter().find(|status| status.name == container.name);
-        container_status(view, container, first + at, old)
+        container_status(inputs, container, first + at, old)
     };
     let mut statuses: Vec<_> = containers.iter().enumerate().map(status).collect();
     // Init containers keep their spec order; the others are sorted by name.
-    if first >= view.pod.spec.init_containers.len() {
+    if first >= inputs.pod.spec.init_containers.len() {
         statuses.shared_sort_by(|a, b| a.name.cmp(&b.name));
     }
     statuses.into()
 }
 
 fn container_status(
-    view: View<'_>,
+    inputs: PodStatusInputs<'_>,
     spec: &Container,
     at: usize,
     old: Option<&ContainerStatus>,
 ) -> ContainerStatus {
-    let is_init = at < view.pod.spec.init_containers.len();
-    let memory = &view.memory[at];
-    let latest = view.runtime.and_then(|runtime| runtime.latest(&spec.name));
-    let Some(latest) = latest else { return never_run(view, spec, memory, old) };
-    let previous = view.runtime.and_then(|runtime| runtime.previous(&spec.name));
+    let is_init = at < inputs.pod.spec.init_containers.len();
+    let cache = &inputs.caches[at];
+    let latest = inputs.runtime.and_then(|runtime| runtime.latest(&spec.name));
+    let Some(latest) = latest else { return status_without_instance(inputs, spec, cache, old) };
+    let previous = inputs.runtime.and_then(|runtime| runtime.previous(&spec.name));
     let mut status = ContainerStatus {
         name: spec.name.clone(),
         container_id: latest.url.clone(),
@@ -212,12 +213,12 @@ fn container_status(
         restart_count: latest.attempt as i32,
         state: state(latest),
         last_state: previous.map(last_state).unwrap_or_default(),
-        rest: memory.extras.clone(),
+        rest: cache.status_fields.clone(),
         ..ContainerStatus::default()
     };
     let is_running = latest.is_running();
-    let prober = memory.prober.as_ref().filter(|prober| prober.container() == latest.id);
-    if at >= first_ephemeral(&view.pod.spec) {
+    let prober = cache.prober.as_ref().filter(|prober| prober.container() == latest.id);
+    if at >= first_ephemeral(&inputs.pod.spec) {
         // Ephemeral containers are neither probed nor restarted.
         return status;
     }
@@ -228,8 +229,8 @@ fn container_status(
     } else {
         started && prober.is_none_or(|prober| prober.is_ready())
     };
-    let is_waiting = actions::should_start(&view.pod.spec, spec, is_init, Some(latest));
-    if let Some(waiting) = memory.waiting.as_ref().filter(|_| is_waiting && !view.is_ending) {
+    let is_waiting = pod_actions::should_start(&inputs.pod.spec, spec, is_init, Some(latest));
+    if let Some(waiting) = cache.waiting.as_ref().filter(|_| is_waiting && !inputs.is_terminating) {
         if status.state.terminated.is_some() {
             status.last_state = std::mem::take(&mut status.state);
         }
@@ -239,31 +240,31 @@ fn container_status(
 }
 
 /// Returns the status of a container that has no instance in the runtime.
-fn never_run(
-    view: View<'_>,
+fn status_without_instance(
+    inputs: PodStatusInputs<'_>,
     spec: &Container,
-    memory: &Memory,
+    cache: &ContainerCache,
     old: Option<&ContainerStatus>,
 ) -> ContainerStatus {
-    let last = view.runtime.and_then(|runtime| runtime.last(&spec.name));
+    let last = inputs.runtime.and_then(|runtime| runtime.last(&spec.name));
     if let Some(last) = last {
         return ContainerStatus {
             name: spec.name.clone(),
             image: spec.image.clone(),
-            state: state_waiting(RESTARTING_ALL, Str::new_static(REMOVED)),
+            state: state_waiting(RESTARTING_ALL, Str::new_static(RESTARTING_ALL_MESSAGE)),
             last_state: last_state(last),
             started: Some(false),
             restart_count: last.attempt as i32 + 1,
-            rest: memory.extras.clone(),
+            rest: cache.status_fields.clone(),
             ..ContainerStatus::default()
         };
     }
     if let Some(old) = old.filter(|old| old.state.terminated.is_some()) {
         return old.clone();
     }
-    let has_inits = !view.pod.spec.init_containers.is_empty();
+    let has_inits = !inputs.pod.spec.init_containers.is_empty();
     let by_default = if has_inits { "PodInitializing" } else { "ContainerCreating" };
-    let (reason, message) = match &memory.waiting {
+    let (reason, message) = match &cache.waiting {
         Some(waiting) => (waiting.reason, waiting.message.clone()),
         None => (by_default, Str::default()),
     };
@@ -274,7 +275,7 @@ fn never_run(
         started: Some(false),
         restart_count: old.map_or(0, |old| old.restart_count),
         last_state: old.map(|old| old.last_state.clone()).unwrap_or_default(),
-        rest: memory.extras.clone(),
+        rest: cache.status_fields.clone(),
         ..ContainerStatus::default()
     }
 }
@@ -285,7 +286,7 @@ fn last_state(container: &cri::Container) -> ContainerState {
     match container.is_removed {
         true => state_terminated(ContainerStateTerminated {
             reason: Str::new_static(RESTARTING_ALL),
-            message: Str::new_static(REMOVED),
+            message: Str::new_static(RESTARTING_ALL_MESSAGE),
             exit_code: 137,
             ..ContainerStateTerminated::default()
         }),
@@ -341,89 +342,90 @@ pub fn has_started(status: &ContainerStatus) -> bool {
 }
 
 /// A condition's status, reason and message.
-struct Finding {
-    holds: bool,
+struct ConditionValue {
+    is_true: bool,
     reason: &'static str,
     message: Str,
 }
 
-impl Finding {
+impl ConditionValue {
     const fn yes() -> Self {
-        Self { holds: true, reason: "", message: Str::new_static("") }
+        Self { is_true: true, reason: "", message: Str::new_static("") }
     }
 
     fn no(reason: &'static str, message: impl Into<Str>) -> Self {
-        Self { holds: false, reason, message: message.into() }
+        Self { is_true: false, reason, message: message.into() }
     }
 }
 
-fn conditions(view: View<'_>, status: &PodStatus, now: Time) -> List<PodCondition> {
-    let sandbox = match view.runtime.is_some_and(PodRuntime::has_sandbox) {
-        true => Finding::yes(),
-        false => Finding::no("", ""),
+fn conditions(inputs: PodStatusInputs<'_>, status: &PodStatus, now: Time) -> List<PodCondition> {
+    let sandbox = match inputs.runtime.is_some_and(PodRuntime::has_sandbox) {
+        true => ConditionValue::yes(),
+        false => ConditionValue::no("", ""),
     };
-    let containers = containers_ready(&view.pod.spec, status);
-    let findings = [
+    let containers = containers_ready(&inputs.pod.spec, status);
+    let results = [
         sandbox,
-        initialized(&view.pod.spec, status),
-        ready(view, &containers),
+        initialized(&inputs.pod.spec, status),
+        ready(inputs, &containers),
         containers,
-        Finding::yes(),
+        ConditionValue::yes(),
     ];
-    let foreign = view.pod.status.conditions.iter().filter(is_foreign).cloned();
-    let restarting = could_restart_all(&view.pod.spec)
-        .then(|| (ALL_RESTARTING, all_restarting(view, &status.phase)));
-    let own = OWN.into_iter().zip(findings).chain(restarting).map(|(kind, finding)| {
-        let value = if finding.holds { "True" } else { "False" };
-        let before = view.old.conditions.iter().find(|condition| condition.kind == kind);
-        let since = before.filter(|condition| condition.status == value);
-        PodCondition {
-            kind: Str::new_static(kind),
-            status: Str::new_static(value),
-            reason: Str::new_static(finding.reason),
-            message: finding.message,
-            observed_generation: view.meta.generation,
-            last_transition_time: since
-                .and_then(|condition| condition.last_transition_time)
-                .or(Some(Timestamp::at(now))),
-            ..PodCondition::default()
-        }
-    });
-    let resizing = view.resizing.iter().filter(|_| !view.is_ending).cloned();
-    foreign.chain(resizing).chain(own).collect()
+    let foreign = inputs.pod.status.conditions.iter().filter(is_foreign).cloned();
+    let restarting = could_restart_all(&inputs.pod.spec)
+        .then(|| (ALL_RESTARTING, all_restarting(inputs, &status.phase)));
+    let owned =
+        KUBELET_CONDITIONS.into_iter().zip(results).chain(restarting).map(|(kind, result)| {
+            let value = if result.is_true { "True" } else { "False" };
+            let before = inputs.old.conditions.iter().find(|condition| condition.kind == kind);
+            let since = before.filter(|condition| condition.status == value);
+            PodCondition {
+                kind: Str::new_static(kind),
+                status: Str::new_static(value),
+                reason: Str::new_static(result.reason),
+                message: result.message,
+                observed_generation: inputs.meta.generation,
+                last_transition_time: since
+                    .and_then(|condition| condition.last_transition_time)
+                    .or(Some(Timestamp::at(now))),
+                ..PodCondition::default()
+            }
+        });
+    let resizing = inputs.resizing.iter().filter(|_| !inputs.is_terminating).cloned();
+    foreign.chain(resizing).chain(owned).collect()
 }
 
 /// Models status/generate.go GenerateAllContainersRestartingCondition.
-fn all_restarting(view: View<'_>, phase: &str) -> Finding {
-    let is_due = view.runtime.is_some_and(|pod| actions::restarts_all(&view.pod.spec, pod));
+fn all_restarting(inputs: PodStatusInputs<'_>, phase: &str) -> ConditionValue {
+    let is_due = inputs.runtime.is_some_and(|pod| pod_actions::restarts_all(&inputs.pod.spec, pod));
     match phase {
-        "Succeeded" => Finding::no("PodCompleted", ""),
-        "Failed" => Finding::no("PodFailed", ""),
-        _ if is_due => Finding {
+        "Succeeded" => ConditionValue::no("PodCompleted", ""),
+        "Failed" => ConditionValue::no("PodFailed", ""),
+        _ if is_due => ConditionValue {
             reason: "RestartAllContainersStarted",
             message: Str::new_static("container exited with restart policy rule"),
-            ..Finding::yes()
+            ..ConditionValue::yes()
         },
-        _ => Finding::no("", ""),
+        _ => ConditionValue::no("", ""),
     }
 }
 
 /// Returns whether a component other than the kubelet owns the condition.
 fn is_foreign(condition: &&PodCondition) -> bool {
     let kind = condition.kind.as_str();
-    !OWN.contains(&kind)
+    !KUBELET_CONDITIONS.contains(&kind)
         && kind != ALL_RESTARTING
         && !kind.starts_with("PodResize")
         && condition.reason != "TerminationByKubelet"
 }
 
 /// Models status/generate.go GeneratePodInitializedCondition.
-fn initialized(spec: &PodSpec, status: &PodStatus) -> Finding {
+fn initialized(spec: &PodSpec, status: &PodStatus) -> ConditionValue {
     if status.phase == "Succeeded" {
-        return Finding { reason: "PodCompleted", ..Finding::yes() };
+        return ConditionValue { reason: "PodCompleted", ..ConditionValue::yes() };
     }
     if status.container_statuses.iter().any(has_started) {
-        return Finding::yes();
+        return ConditionValue::yes();
     }
     let is_done = |(container, status): &(&Container, &ContainerStatus)| match is_sidecar(container)
     {
@@ -434,17 +436,17 @@ fn initialized(spec: &PodSpec, status: &PodStatus) -> Finding {
     let incomplete: Vec<Str> =
         pairs.filter(|pair| !is_done(pair)).map(|(container, _)| container.name.clone()).collect();
     if incomplete.is_empty() {
-        return Finding::yes();
+        return ConditionValue::yes();
     }
     let message = format!("containers with incomplete status: {}", go_list(&incomplete));
-    Finding::no("ContainersNotInitialized", message)
+    ConditionValue::no("ContainersNotInitialized", message)
 }
 
 /// Models status/generate.go GenerateContainersReadyCondition.
-fn containers_ready(spec: &PodSpec, status: &PodStatus) -> Finding {
+fn containers_ready(spec: &PodSpec, status: &PodStatus) -> ConditionValue {
     match status.phase.as_str() {
-        "Succeeded" => return Finding::no("PodCompleted", ""),
-        "Failed" => return Finding::no("PodFailed", ""),
+        "Succeeded" => return ConditionValue::no("PodCompleted", ""),
+        "Failed" => return ConditionValue::no("PodFailed", ""),
         _ => {}
     }
     let inits = spec.init_containers.iter().zip(status.init_container_statuses.iter());
@@ -455,35 +457,35 @@ fn containers_ready(spec: &PodSpec, status: &PodStatus) -> Finding {
     let unready: Vec<Str> =
         sidecars.chain(apps).filter(|s| !s.ready).map(|s| s.name.clone()).collect();
     if unready.is_empty() {
-        return Finding::yes();
+        return ConditionValue::yes();
     }
     let message = format!("containers with unready status: {}", go_list(&unready));
-    Finding::no("ContainersNotReady", message)
+    ConditionValue::no("ContainersNotReady", message)
 }
 
 /// Models status/generate.go GeneratePodReadyCondition.
-fn ready(view: View<'_>, containers: &Finding) -> Finding {
-    if !containers.holds {
-        return Finding::no(containers.reason, containers.message.clone());
+fn ready(inputs: PodStatusInputs<'_>, containers: &ConditionValue) -> ConditionValue {
+    if !containers.is_true {
+        return ConditionValue::no(containers.reason, containers.message.clone());
     }
-    let mut complaints = Vec::new();
-    for gate in view.pod.spec.readiness_gates.iter() {
+    let mut messages = Vec::new();
+    for gate in inputs.pod.spec.readiness_gates.iter() {
         let name = quote(&gate.condition_type);
-        match view.pod.condition(&gate.condition_type) {
-            None => complaints.push(format!(
+        match inputs.pod.condition(&gate.condition_type) {
+            None => messages.push(format!(
                 "corresponding condition of pod readiness gate {name} does not exist."
             )),
-            Some(condition) if condition.status != "True" => complaints.push(format!(
+            Some(condition) if condition.status != "True" => messages.push(format!(
                 "the status of pod readiness gate {name} is not \"True\", but {}",
                 condition.status
             )),
             Some(_) => {}
         }
     }
-    if complaints.is_empty() {
-        return Finding::yes();
+    if messages.is_empty() {
+        return ConditionValue::yes();
     }
-    Finding::no("ReadinessGatesNotReady", complaints.join(", "))
+    ConditionValue::no("ReadinessGatesNotReady", messages.join(", "))
 }
 
 #[cfg(test)]
@@ -491,7 +493,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn others_keep_their_part_of_a_status() {
+    fn merge_preserves_fields_owned_by_others() {
         let condition = |kind: &str, status: &str| PodCondition {
             kind: kind.into(),
             status: status.into(),

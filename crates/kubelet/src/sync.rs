@@ -3,16 +3,16 @@
 //! Models pkg/kubelet/kubelet.go SyncPod and pkg/kubelet/kuberuntime/kuberuntime_manager.go
 //! SyncPod.
 
-use super::actions::{self, KillReason};
-use super::claims::Hold;
-use super::container::all;
-use super::given;
+use super::configmap_secret;
+use super::container::all_containers;
 use super::host::{Host, Out};
-use super::pass::Retry;
+use super::pod_actions::{self, KillReason};
 use super::record::PodRecord;
-use super::start::HEAR;
+use super::resync::Retry;
+use super::start::CACHE_POLL_INTERVAL;
 use super::status;
-use super::worker::{PodWorker, Stage, Step, Task, grace};
+use super::volume_manager::MountError;
+use super::worker::{PodWorker, SyncTask, WorkerStage, WorkerStep, grace};
 use orrery_sim::Duration;
 
 /// The runtime's status message while no CNI plugin is configured.
@@ -30,64 +30,64 @@ const RESYNC: Duration = Duration::from_secs(60);
 
 impl PodWorker {
     /// Begins a sync: updates the status and queues the sync's tasks.
-    pub(super) fn begin_pass(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn sync_pod(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
-        self.pass = self.pass.next(now);
+        self.sync_state = self.sync_state.next(now);
         self.attach_probers(host, now);
-        self.write_volumes(host, now);
+        self.refresh_volumes(host, now);
         self.finish_resize(host, out);
         self.update_status(host, out);
         self.set_deadline();
-        if status::is_terminal(&self.report.status().phase) && !self.is_static {
+        if status::is_terminal(&self.status_tracker.status().phase) && !self.is_static {
             let grace = grace(self.pod.spec.termination_grace_period_seconds);
             self.begin_stopping(grace, host, out);
             return;
         }
         if host.runtime.stopped_at.is_some() {
             // Without a runtime, no container can be started or stopped.
-            self.pass.end(now, host.relist_after(now));
+            self.sync_state.end(now, host.relist_after(now));
             self.sync_due = Some(now + host.jittered(RETRY));
             return;
         }
         if !self.pod.spec.host_network && !host.is_network_ready(now) {
-            self.say(out, PodRecord::NetworkNotReady);
+            self.trace(out, PodRecord::NetworkNotReady);
             let message = format!("network is not ready: {NETWORK_NOT_READY}");
             host.warning(out, &self.reference(), "NetworkNotReady", message);
-            self.pass.end(now, host.relist_after(now));
+            self.sync_state.end(now, host.relist_after(now));
             self.sync_due = Some(now + host.jittered(RETRY_TRANSIENT));
             return;
         }
-        if self.has_volumes {
-            self.tasks.push_back(Task::Volumes);
+        if self.needs_mount {
+            self.tasks.push_back(SyncTask::Volumes);
         }
-        self.tasks.push_back(Task::Plan);
-        self.run(host, out);
+        self.tasks.push_back(SyncTask::Plan);
+        self.run_tasks(host, out);
     }
 
     /// Completes the current step and continues with the next.
     pub(super) fn on_step_done(&mut self, host: &mut Host, out: &mut Out) {
         let Some(step) = self.step.take() else { return };
         match step {
-            Step::Volumes => self.on_volumes(host, out),
-            Step::Sandbox => self.on_sandbox(host, out),
-            Step::StopSandbox => {
+            WorkerStep::Volumes => self.on_volumes(host, out),
+            WorkerStep::Sandbox => self.on_sandbox(host, out),
+            WorkerStep::StopSandbox => {
                 host.runtime.stop_sandbox(self.uid());
-                self.say(out, PodRecord::SandboxStopped);
-                self.on_change(host, out.now());
+                self.trace(out, PodRecord::SandboxStopped);
+                self.on_runtime_change(host, out.now());
             }
             // This step waits for the container's exit, not for a timer.
-            Step::Kill(at) => self.step = Some(Step::Kill(at)),
-            Step::Turn(pulling) => self.begin_pull(pulling, host, out),
-            Step::Pull(pulling, pull) => self.on_pulled(*pulling, *pull, host, out),
-            Step::Settings(at, image) => self.begin_create(at, image, host, out),
-            Step::Create(at, image) => self.on_created(at, image, host, out),
-            Step::Start(at) => self.on_started(at, host, out),
-            Step::Hook(at, hooked) => self.on_hook(at, hooked, host, out),
+            WorkerStep::Kill(at) => self.step = Some(WorkerStep::Kill(at)),
+            WorkerStep::PullQueued(pulling) => self.begin_pull(pulling, host, out),
+            WorkerStep::Pull(pulling, pull) => self.on_pulled(*pulling, *pull, host, out),
+            WorkerStep::AwaitObjects(at, image) => self.begin_create(at, image, host, out),
+            WorkerStep::Create(at, image) => self.on_created(at, image, host, out),
+            WorkerStep::Start(at) => self.on_started(at, host, out),
+            WorkerStep::Hook(at, result) => self.on_post_start_done(at, result, host, out),
         }
         match self.stage {
-            Stage::Running => self.run(host, out),
-            Stage::Stopping => self.continue_stopping(host, out),
-            Stage::Stopped => {}
+            WorkerStage::Running => self.run_tasks(host, out),
+            WorkerStage::Stopping => self.continue_stopping(host, out),
+            WorkerStage::Stopped => {}
         }
     }
 
@@ -95,50 +95,53 @@ impl PodWorker {
     /// nestedpendingoperations.
     fn on_volumes(&mut self, host: &mut Host, out: &mut Out) {
         if !self.is_static {
-            match self.find_volumes(host, out) {
+            match self.resolve_volumes(host, out) {
                 Ok(()) => {}
-                Err(Hold::Waits(wait)) => return self.take(Step::Volumes, wait, out),
-                Err(Hold::Fails(why)) => return self.mount_again(why, host, out),
+                Err(MountError::Pending(wait)) => {
+                    return self.begin_step(WorkerStep::Volumes, wait, out);
+                }
+                Err(MountError::Failed(detail)) => return self.retry_mount(detail, host, out),
             }
         }
         let missing = match self.is_static {
             true => Ok(None),
-            false => given::missing_in_volume(&self.pod, &host.objects),
+            false => configmap_secret::missing_in_volume(&self.pod, &host.objects),
         };
         match missing {
-            Err(_) => self.take(Step::Volumes, HEAR, out),
-            Ok(Some((volume, why))) => {
-                let message = format!("MountVolume.SetUp failed for volume \"{volume}\" : {why}");
-                self.mount_again(message, host, out);
+            Err(_) => self.begin_step(WorkerStep::Volumes, CACHE_POLL_INTERVAL, out),
+            Ok(Some((volume, detail))) => {
+                let message =
+                    format!("MountVolume.SetUp failed for volume \"{volume}\" : {detail}");
+                self.retry_mount(message, host, out);
             }
             Ok(None) => {
-                let has_given = !self.refers.is_empty();
-                self.mounted = has_given.then(|| host.objects.snapshot(&self.refers));
-                self.has_volumes = false;
-                self.say(out, PodRecord::Mounted);
+                let has_refs = !self.object_refs.is_empty();
+                self.mounted_objects = has_refs.then(|| host.objects.snapshot(&self.object_refs));
+                self.needs_mount = false;
+                self.trace(out, PodRecord::Mounted);
             }
         }
     }
 
     /// Emits `FailedMount` and retries with exponential back-off.
-    fn mount_again(&mut self, message: String, host: &mut Host, out: &mut Out) {
+    fn retry_mount(&mut self, message: String, host: &mut Host, out: &mut Out) {
         host.warning(out, &self.reference(), "FailedMount", message);
-        let wait = MOUNT_RETRY.saturating_mul(1 << self.mounts_failed.min(8));
-        self.mounts_failed += 1;
-        self.searching = None;
-        self.take(Step::Volumes, wait.min(MOUNT_RETRY_MAX), out);
+        let wait = MOUNT_RETRY.saturating_mul(1 << self.mount_failures.min(8));
+        self.mount_failures += 1;
+        self.resolving_since = None;
+        self.begin_step(WorkerStep::Volumes, wait.min(MOUNT_RETRY_MAX), out);
     }
 
     /// Resumes a sync or termination that was waiting for a container to exit.
-    pub(super) fn on_ended(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn on_container_exited(&mut self, host: &mut Host, out: &mut Out) {
         match (self.stage, &self.step) {
-            (Stage::Stopping, _) => self.continue_stopping(host, out),
-            (Stage::Running, Some(Step::Kill(at))) => {
+            (WorkerStage::Stopping, _) => self.continue_stopping(host, out),
+            (WorkerStage::Running, Some(WorkerStep::Kill(at))) => {
                 let runtime = host.runtime.pod(self.uid());
                 let name = &self.about.containers[*at];
                 if !runtime.is_some_and(|runtime| runtime.is_running(name)) {
                     self.step = None;
-                    self.run(host, out);
+                    self.run_tasks(host, out);
                 }
             }
             _ => {}
@@ -146,32 +149,34 @@ impl PodWorker {
     }
 
     /// Runs tasks until one takes time or the sync is complete.
-    pub(super) fn run(&mut self, host: &mut Host, out: &mut Out) {
+    pub(super) fn run_tasks(&mut self, host: &mut Host, out: &mut Out) {
         while self.step.is_none() {
             let Some(task) = self.tasks.pop_front() else {
-                self.end_pass(host, out);
+                self.complete_sync(host, out);
                 return;
             };
-            self.perform(task, host, out);
+            self.run_task(task, host, out);
         }
     }
 
     /// Begins a step that completes after `duration`.
-    pub(super) fn take(&mut self, step: Step, takes: Duration, out: &Out) {
+    pub(super) fn begin_step(&mut self, step: WorkerStep, duration: Duration, out: &Out) {
         self.step = Some(step);
-        self.step_due = Some(out.now() + takes);
+        self.step_due = Some(out.now() + duration);
     }
 
-    fn perform(&mut self, task: Task, host: &mut Host, out: &mut Out) {
+    fn run_task(&mut self, task: SyncTask, host: &mut Host, out: &mut Out) {
         let costs = &host.config.costs;
-        self.pass.has_acted |= !matches!(task, Task::Volumes | Task::Plan);
+        self.sync_state.has_acted |= !matches!(task, SyncTask::Volumes | SyncTask::Plan);
         match task {
-            Task::Volumes => self.take(Step::Volumes, costs.volumes, out),
-            Task::Sandbox => self.take(Step::Sandbox, costs.sandbox, out),
-            Task::StopSandbox => self.take(Step::StopSandbox, costs.stop_sandbox, out),
-            Task::Plan => self.plan(host, out),
-            Task::Kill(at, reason) => self.kill_unwanted(at, reason, host, out),
-            Task::Start(at) => self.begin_start(at, host, out),
+            SyncTask::Volumes => self.begin_step(WorkerStep::Volumes, costs.volumes, out),
+            SyncTask::Sandbox => self.begin_step(WorkerStep::Sandbox, costs.sandbox, out),
+            SyncTask::StopSandbox => {
+                self.begin_step(WorkerStep::StopSandbox, costs.stop_sandbox, out)
+            }
+            SyncTask::Plan => self.plan(host, out),
+            SyncTask::Kill(at, reason) => self.kill_for_reason(at, reason, host, out),
+            SyncTask::Start(at) => self.begin_start(at, host, out),
         }
     }
 
@@ -179,29 +184,29 @@ impl PodWorker {
     fn plan(&mut self, host: &mut Host, out: &mut Out) {
         self.probed_since.get_or_insert(out.now());
         let spec = self.pod.spec.clone();
-        if host.runtime.pod(self.uid()).is_some_and(|pod| actions::restarts_all(&spec, pod)) {
-            return self.reset(host, out);
+        if host.runtime.pod(self.uid()).is_some_and(|pod| pod_actions::restarts_all(&spec, pod)) {
+            return self.restart_all_containers(host, out);
         }
         let resized = self.resize_containers(host);
         let runtime = host.runtime.pod(self.uid());
-        let mut actions = actions::compute(&spec, runtime, &self.memory);
+        let mut actions = pod_actions::compute_pod_actions(&spec, runtime, &self.caches);
         actions.restart(&resized, KillReason::Resized);
-        if actions.clean_up && runtime.is_some_and(|runtime| runtime.sandbox.is_some()) {
-            if actions.sandbox {
-                self.say(out, PodRecord::SandboxChanged);
+        if actions.kill_sandbox && runtime.is_some_and(|runtime| runtime.sandbox.is_some()) {
+            if actions.create_sandbox {
+                self.trace(out, PodRecord::SandboxChanged);
                 let message = "Pod sandbox changed, it will be killed and re-created.";
                 host.normal(out, &self.reference(), "SandboxChanged", message);
             }
-            self.tasks.push_back(Task::StopSandbox);
+            self.tasks.push_back(SyncTask::StopSandbox);
         }
-        self.tasks.extend(actions.kill.iter().map(|(at, reason)| Task::Kill(*at, *reason)));
-        self.tasks.extend(actions.sandbox.then_some(Task::Sandbox));
-        self.tasks.extend(actions.start.iter().map(|at| Task::Start(*at)));
+        self.tasks.extend(actions.kill.iter().map(|(at, reason)| SyncTask::Kill(*at, *reason)));
+        self.tasks.extend(actions.create_sandbox.then_some(SyncTask::Sandbox));
+        self.tasks.extend(actions.start.iter().map(|at| SyncTask::Start(*at)));
     }
 
     /// Removes all containers without a grace period, so that the next sync restarts them from the
     /// first.
-    fn reset(&mut self, host: &mut Host, out: &mut Out) {
+    fn restart_all_containers(&mut self, host: &mut Host, out: &mut Out) {
         for at in (0..self.about.containers.len()).rev() {
             let runtime = host.runtime.pod(self.uid());
             if runtime.is_some_and(|runtime| runtime.is_running(&self.about.containers[at])) {
@@ -209,63 +214,64 @@ impl PodWorker {
             }
         }
         host.runtime.reset(self.uid(), out.now());
-        self.pass.is_wanted = true;
+        self.sync_state.is_requested = true;
     }
 
-    fn kill_unwanted(&mut self, at: usize, reason: KillReason, host: &mut Host, out: &mut Out) {
+    fn kill_for_reason(&mut self, at: usize, reason: KillReason, host: &mut Host, out: &mut Out) {
         let spec = self.pod.spec.clone();
-        let own = spec.termination_grace_period_seconds;
+        let pod_grace = spec.termination_grace_period_seconds;
         let name = &self.about.containers[at];
-        let (why, seconds) = match reason {
-            KillReason::Unneeded => {
+        let (detail, seconds) = match reason {
+            KillReason::AppsFinished => {
                 let message = format!("Stopping container {name}");
-                if self.kill(at, grace(own), &message, host, out) {
-                    self.step = Some(Step::Kill(at));
+                if self.kill_container(at, grace(pod_grace), &message, host, out) {
+                    self.step = Some(WorkerStep::Kill(at));
                 }
                 return;
             }
-            KillReason::Outdated => ("definition changed".to_owned(), own),
-            KillReason::Resized => ("resize requires restart".to_owned(), own),
+            KillReason::SpecChanged => ("definition changed".to_owned(), pod_grace),
+            KillReason::Resized => ("resize requires restart".to_owned(), pod_grace),
             KillReason::Unhealthy(probe, seconds) => {
                 let name = probe.name().to_lowercase();
-                (format!("failed {name} probe"), seconds.or(own))
+                (format!("failed {name} probe"), seconds.or(pod_grace))
             }
         };
-        let restarts = self.tasks.contains(&Task::Start(at));
-        let is_told = restarts && reason != KillReason::Resized;
-        let then = if is_told { ", will be restarted" } else { "" };
-        let message = format!("Container {name} {why}{then}");
-        if self.kill(at, grace(seconds), &message, host, out) {
-            self.step = Some(Step::Kill(at));
+        let restarts = self.tasks.contains(&SyncTask::Start(at));
+        let mentions_restart = restarts && reason != KillReason::Resized;
+        let suffix = if mentions_restart { ", will be restarted" } else { "" };
+        let message = format!("Container {name} {detail}{suffix}");
+        if self.kill_container(at, grace(seconds), &message, host, out) {
+            self.step = Some(WorkerStep::Kill(at));
         }
     }
 
     fn on_sandbox(&mut self, host: &mut Host, out: &mut Out) {
         match host.runtime.run_sandbox(self.uid(), self.pod.spec.host_network) {
             Ok(_) => {
-                self.say(out, PodRecord::SandboxCreated);
-                self.on_change(host, out.now());
+                self.trace(out, PodRecord::SandboxCreated);
+                self.on_runtime_change(host, out.now());
             }
-            Err(why) => {
-                self.say(out, PodRecord::SandboxFailed(why.as_str().into()));
-                let message = format!("Failed to create pod sandbox: {why}");
+            Err(detail) => {
+                self.trace(out, PodRecord::SandboxFailed(detail.as_str().into()));
+                let message = format!("Failed to create pod sandbox: {detail}");
                 host.warning(out, &self.reference(), "FailedCreatePodSandBox", message);
                 self.tasks.clear();
-                self.note_failure(Retry::Later);
+                self.record_failure(Retry::Later);
             }
         }
     }
 
     /// Records a failure. The earliest explicit retry time wins.
-    pub(super) fn note_failure(&mut self, retry: Retry) {
-        self.pass.retry = Some(self.pass.retry.map_or(retry, |known| known.min(retry)));
+    pub(super) fn record_failure(&mut self, retry: Retry) {
+        self.sync_state.retry =
+            Some(self.sync_state.retry.map_or(retry, |earlier| earlier.min(retry)));
     }
 
     /// Models pod_workers.go completeWork.
-    fn end_pass(&mut self, host: &mut Host, out: &mut Out) {
+    fn complete_sync(&mut self, host: &mut Host, out: &mut Out) {
         let now = out.now();
-        let next = self.pass.end(now, host.relist_after(now));
-        let again = self.pass.retry.map(|retry| {
+        let next = self.sync_state.end(now, host.relist_after(now));
+        let retry_at = self.sync_state.retry.map(|retry| {
             let wait = match retry {
                 Retry::At(at) => at.since(now).min(RESYNC),
                 Retry::Later => RETRY,
@@ -274,7 +280,7 @@ impl PodWorker {
             let at = now + host.jittered(wait);
             host.relist_after(at)
         });
-        self.sync_due = next.or(again);
-        debug_assert!(self.memory.len() == all(&self.pod.spec).count());
+        self.sync_due = next.or(retry_at);
+        debug_assert!(self.caches.len() == all_containers(&self.pod.spec).count());
     }
 }

@@ -11,19 +11,19 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
 use super::Timer;
-use super::actions::KillReason;
-use super::claims::Location;
-use super::container::{self, Memory};
+use super::configmap_secret;
+use super::container::{self, ContainerCache};
 use super::cri::{Ending, Pull, Reference, StoredImage};
-use super::given;
-use super::hooks::Hooked;
+use super::go_format::seconds;
+use super::hooks::HookResult;
 use super::host::{Host, Out};
-use super::pass::Pass;
+use super::pod_actions::KillReason;
 use super::record::{About, ContainerRecord, PodRecord, Record};
-use super::report::Report;
-use super::resize::Resizing;
+use super::resize::ResizeState;
+use super::resync::SyncState;
 use super::status;
-use super::text::seconds;
+use super::status_manager::StatusTracker;
+use super::volume_manager::VolumeLocation;
 use orrery_api::codec::Rest;
 use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
 use orrery_api::{Object, Str, Timestamp, Typed};
@@ -43,45 +43,45 @@ pub struct PodWorker {
     pub is_static: bool,
     /// True if the container stands for a process that is simulated outside the runtime.
     pub is_process: bool,
-    pub stage: Stage,
+    pub stage: WorkerStage,
     /// The latest status and the progress of sending it.
-    pub report: Report,
+    pub status_tracker: StatusTracker,
     /// True if the pod was removed from the API or the manifest directory.
-    pub is_gone: bool,
+    pub is_removed: bool,
     /// The referenced ConfigMaps and Secrets.
-    pub refers: Vec<given::Reference>,
+    pub object_refs: Vec<configmap_secret::ObjectRef>,
     /// The backing storage of the pod's persistent volumes.
-    pub(super) locations: Arc<[Location]>,
+    pub(super) locations: Arc<[VolumeLocation]>,
     /// The unique names of the CSI volumes that must be attached.
     pub(super) disks: Vec<Str>,
     /// The start of the current attempt to resolve the volumes.
-    pub(super) searching: Option<Time>,
+    pub(super) resolving_since: Option<Time>,
     /// The ConfigMaps and Secrets as of the last write to the volumes.
-    pub(super) mounted: Option<Arc<[Object]>>,
+    pub(super) mounted_objects: Option<Arc<[Object]>>,
     /// The time of the next volume refresh.
     pub(super) refresh_due: Option<Time>,
     /// The number of failed mount attempts.
-    pub(super) mounts_failed: u32,
-    pub(super) memory: Vec<Memory>,
-    pub(super) tasks: VecDeque<Task>,
-    pub(super) step: Option<Step>,
+    pub(super) mount_failures: u32,
+    pub(super) caches: Vec<ContainerCache>,
+    pub(super) tasks: VecDeque<SyncTask>,
+    pub(super) step: Option<WorkerStep>,
     pub(super) step_due: Option<Time>,
     pub(super) sync_due: Option<Time>,
-    pub(super) pass: Pass,
+    pub(super) sync_state: SyncState,
     /// The time of the next storage usage check.
     pub(super) storage_due: Option<Time>,
     /// The `DisruptionTarget` condition, if the kubelet evicted the pod under node pressure.
     pub(super) disruption: Option<PodCondition>,
     /// The time from which probe periods are counted.
     pub(super) probed_since: Option<Time>,
-    pub(super) has_volumes: bool,
+    pub(super) needs_mount: bool,
     pub(super) failure: Option<(&'static str, Str)>,
     pub(super) stop_by: Time,
-    pub(super) resizing: Resizing,
+    pub(super) resizing: ResizeState,
     /// The pod-level resource fields of the status.
-    pub(super) amounts: Rest,
+    pub(super) resource_status: Rest,
     deadline: Option<Time>,
-    pub(super) is_sick: bool,
+    pub(super) has_injected_failure: bool,
     /// True until this kubelet's first sync of the pod.
     pub(super) is_new: bool,
     armed: Option<Time>,
@@ -91,7 +91,7 @@ pub struct PodWorker {
 
 /// The lifecycle stage of a worker. Models pod_workers.go PodWorkerState.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stage {
+pub enum WorkerStage {
     /// The containers should run. Models SyncPod.
     Running,
     /// The containers are being stopped. Models TerminatingPod.
@@ -102,7 +102,7 @@ pub enum Stage {
 
 /// A queued action of the current sync.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Task {
+pub(super) enum SyncTask {
     Volumes,
     Plan,
     Kill(usize, KillReason),
@@ -113,26 +113,26 @@ pub(super) enum Task {
 
 /// The operation that a worker is waiting for.
 #[derive(Clone, Debug)]
-pub(super) enum Step {
+pub(super) enum WorkerStep {
     Volumes,
     Sandbox,
     StopSandbox,
     /// Waiting for a signaled container to exit.
     Kill(usize),
     /// Waiting in the image pull queue.
-    Turn(Box<Pulling>),
-    Pull(Box<Pulling>, Box<Pull>),
+    PullQueued(Box<PullRequest>),
+    Pull(Box<PullRequest>, Box<Pull>),
     /// Waiting for the objects that a container references.
-    Settings(usize, Arc<StoredImage>),
+    AwaitObjects(usize, Arc<StoredImage>),
     Create(usize, Arc<StoredImage>),
     Start(usize),
     /// Running a postStart hook.
-    Hook(usize, Hooked),
+    Hook(usize, HookResult),
 }
 
 /// A queued or running image pull.
 #[derive(Clone, Debug)]
-pub(super) struct Pulling {
+pub(super) struct PullRequest {
     pub container: usize,
     pub reference: Reference,
     pub since: Time,
@@ -145,40 +145,42 @@ impl PodWorker {
             node: node.clone(),
             pod: pod.key(),
             uid: pod.uid(),
-            containers: container::all(&spec).map(|container| container.name.clone()).collect(),
+            containers: container::all_containers(&spec)
+                .map(|container| container.name.clone())
+                .collect(),
         });
         Self {
             about,
-            memory: container::all(&spec).map(Memory::new).collect(),
-            report: Report::new(pod.status.clone()),
-            has_volumes: !spec.volumes.is_empty(),
+            caches: container::all_containers(&spec).map(ContainerCache::new).collect(),
+            status_tracker: StatusTracker::new(pod.status.clone()),
+            needs_mount: !spec.volumes.is_empty(),
             locations: Arc::new([]),
             disks: Vec::new(),
-            searching: None,
-            refers: if is_static { Vec::new() } else { given::references(&pod) },
-            mounted: None,
+            resolving_since: None,
+            object_refs: if is_static { Vec::new() } else { configmap_secret::references(&pod) },
+            mounted_objects: None,
             refresh_due: None,
-            mounts_failed: 0,
+            mount_failures: 0,
             pod,
             mirror: None,
             is_static,
             is_process: false,
-            stage: Stage::Running,
-            is_gone: false,
+            stage: WorkerStage::Running,
+            is_removed: false,
             tasks: VecDeque::new(),
             step: None,
             step_due: None,
             sync_due: None,
-            pass: Pass::default(),
+            sync_state: SyncState::default(),
             storage_due: None,
             disruption: None,
             probed_since: None,
             failure: None,
             stop_by: Time::default(),
-            resizing: Resizing::default(),
-            amounts: container::amounts(&spec),
+            resizing: ResizeState::default(),
+            resource_status: container::pod_resource_status(&spec),
             deadline: None,
-            is_sick: false,
+            has_injected_failure: false,
             is_new: true,
             armed: None,
             resolver: OnceLock::new(),
@@ -191,36 +193,36 @@ impl PodWorker {
 
     /// Returns whether the pod counts against the node's resources.
     pub fn is_active(&self) -> bool {
-        self.stage != Stage::Stopped
+        self.stage != WorkerStage::Stopped
     }
 
     /// Starts managing an admitted pod.
     pub fn begin(&mut self, host: &mut Host, out: &mut Out) {
         let runtime = host.runtime.pod(self.uid());
-        let is_left = runtime.is_some_and(|pod| pod.any_running() || pod.has_sandbox());
-        if status::is_terminal(&self.pod.status.phase) && !is_left {
+        let has_leftovers = runtime.is_some_and(|pod| pod.any_running() || pod.has_sandbox());
+        if status::is_terminal(&self.pod.status.phase) && !has_leftovers {
             // The pod terminated before this kubelet started, so its status is final.
-            self.refers.clear();
-            self.stage = Stage::Stopped;
-            self.settle_report(host, out);
+            self.object_refs.clear();
+            self.stage = WorkerStage::Stopped;
+            self.delete_if_terminated(host, out);
         } else if self.pod.meta().is_deleting() {
             let grace = grace(self.pod.meta().deletion_grace_period_seconds);
             self.begin_stopping(grace, host, out);
         } else {
             self.sync_due = Some(out.now());
         }
-        host.follow(&self.refers, out);
+        host.register_refs(&self.object_refs, out);
         let spec = &self.pod.spec;
         let is_known = |container: &Container| Program::known(container, spec).is_some();
-        if !self.is_process && !container::all(spec).all(is_known) {
-            host.follow_services(out);
+        if !self.is_process && !container::all_containers(spec).all(is_known) {
+            host.watch_services(out);
         }
         self.on_wake(host, out);
     }
 
     /// Handles an update of the pod from the API.
     pub fn on_update(&mut self, pod: Typed<Pod>, host: &mut Host, out: &mut Out) {
-        let pod = self.hold_resources(pod);
+        let pod = self.keep_allocated_resources(pod);
         let before = std::mem::replace(&mut self.pod, pod);
         let (old, new) = (before.meta(), self.pod.meta());
         let is_deleting = new.is_deleting();
@@ -230,21 +232,21 @@ impl PodWorker {
             && old.annotations == new.annotations;
         if is_deleting && (grace_changed || !old.is_deleting()) {
             let grace = grace(new.deletion_grace_period_seconds);
-            self.say(out, PodRecord::Deleting);
+            self.trace(out, PodRecord::Deleting);
             self.begin_stopping(grace, host, out);
         } else if !is_same {
-            self.say(out, PodRecord::Updated);
-            self.adopt_containers(host);
+            self.trace(out, PodRecord::Updated);
+            self.sync_container_list(host);
             self.request_sync(out.now());
         }
-        self.reconcile(host);
+        self.reconcile_status(host);
         self.on_wake(host, out);
     }
 
     /// Handles the removal of the pod, graceful or not.
     pub fn on_removed(&mut self, host: &mut Host, out: &mut Out) {
-        self.is_gone = true;
-        self.say(out, PodRecord::Removed);
+        self.is_removed = true;
+        self.trace(out, PodRecord::Removed);
         let grace = grace(self.pod.spec.termination_grace_period_seconds);
         self.begin_stopping(grace, host, out);
         self.on_wake(host, out);
@@ -265,29 +267,30 @@ impl PodWorker {
             self.on_deadline(host, out);
         }
         if self.storage_due.is_some_and(|due| due <= now) {
-            self.look_at_storage(host, out);
+            self.check_storage(host, out);
         }
         if self.refresh_due.is_some_and(|due| due <= now) {
             self.refresh_due = None;
-            self.mounted = Some(host.objects.snapshot(&self.refers));
-            self.write_volumes(host, now);
+            self.mounted_objects = Some(host.objects.snapshot(&self.object_refs));
+            self.refresh_volumes(host, now);
         }
         if self.sync_due.is_some_and(|due| due <= now) && self.is_idle() {
             self.sync_due = None;
-            self.begin_pass(host, out);
+            self.sync_pod(host, out);
         }
-        self.ask_probes(host, out);
-        self.arm(host, out);
+        self.run_probes(host, out);
+        self.arm_timer(host, out);
     }
 
     /// Fails a pod that was not admitted. Models kubelet.go rejectPod.
     pub fn reject(&mut self, reason: &'static str, message: &str, host: &mut Host, out: &mut Out) {
-        self.refers.clear();
-        self.say(out, PodRecord::Rejected(reason.into()));
+        self.object_refs.clear();
+        self.trace(out, PodRecord::Rejected(reason.into()));
         host.warning(out, &self.reference(), reason, message.to_owned());
-        self.stage = Stage::Stopped;
-        let told = (reason, message);
-        let status = status::rejected(self.pod.meta(), self.report.status(), told, out.now());
+        self.stage = WorkerStage::Stopped;
+        let rejection = (reason, message);
+        let status =
+            status::rejected(self.pod.meta(), self.status_tracker.status(), rejection, out.now());
         self.set_status(status, host, out);
     }
 
@@ -297,52 +300,63 @@ impl PodWorker {
         self.mirror = mirror;
         if self.mirror.is_some() && is_new {
             self.update_status(host, out);
-            self.report.owe();
+            self.status_tracker.mark_dirty();
             self.send_status(host, out);
         }
-        self.reconcile(host);
+        self.reconcile_status(host);
     }
 
     /// Starts the image pull of a pod that has reached the front of the queue.
-    pub fn on_turn(&mut self, host: &mut Host, out: &mut Out) {
+    pub fn on_pull_ready(&mut self, host: &mut Host, out: &mut Out) {
         self.step_due = Some(out.now());
         self.on_wake(host, out);
     }
 
     /// Makes all app containers exit with `code`.
-    pub fn finish(&mut self, code: i32, host: &mut Host, out: &mut Out) {
+    pub fn exit_app_containers(&mut self, code: i32, host: &mut Host, out: &mut Out) {
         let first = self.pod.spec.init_containers.len();
-        self.end(first..first + self.pod.spec.containers.len(), code, host, out);
+        self.exit_containers(first..first + self.pod.spec.containers.len(), code, host, out);
     }
 
     /// Makes the containers at `indices` exit with `code`.
-    pub fn end(&mut self, which: Range<usize>, code: i32, host: &mut Host, out: &mut Out) {
-        self.say(out, PodRecord::Finished(code));
+    pub fn exit_containers(
+        &mut self,
+        indices: Range<usize>,
+        code: i32,
+        host: &mut Host,
+        out: &mut Out,
+    ) {
+        self.trace(out, PodRecord::Finished(code));
         let ending = Ending { at: out.now(), code };
-        for name in self.about.containers.iter().skip(which.start).take(which.len()) {
+        for name in self.about.containers.iter().skip(indices.start).take(indices.len()) {
             host.runtime.end(self.uid(), name, ending);
         }
-        self.on_change(host, out.now());
-        self.on_ended(host, out);
+        self.on_runtime_change(host, out.now());
+        self.on_container_exited(host, out);
         self.on_wake(host, out);
     }
 
     /// Injects or clears probe failures.
-    pub fn sicken(&mut self, is_sick: bool, host: &mut Host, out: &mut Out) {
-        self.is_sick = is_sick;
-        self.on_news(host, out);
+    pub fn inject_probe_failure(
+        &mut self,
+        has_injected_failure: bool,
+        host: &mut Host,
+        out: &mut Out,
+    ) {
+        self.has_injected_failure = has_injected_failure;
+        self.on_container_activity(host, out);
     }
 
     /// Handles files that were changed from outside the containers' own programs.
-    pub fn on_touched(&mut self, host: &mut Host, out: &mut Out) {
-        host.runtime.within(self.uid(), out.now(), |_, _| ());
-        self.on_news(host, out);
+    pub fn on_files_changed(&mut self, host: &mut Host, out: &mut Out) {
+        host.runtime.with_interpreter(self.uid(), out.now(), |_, _| ());
+        self.on_container_activity(host, out);
     }
 
     /// Rechecks hooks and probes after a change inside the containers.
-    pub fn on_news(&mut self, host: &mut Host, out: &mut Out) {
-        self.look_at_hooks(host, out);
-        for prober in self.memory.iter_mut().filter_map(|memory| memory.prober.as_mut()) {
+    pub fn on_container_activity(&mut self, host: &mut Host, out: &mut Out) {
+        self.poll_hooks(host, out);
+        for prober in self.caches.iter_mut().filter_map(|cache| cache.prober.as_mut()) {
             prober.wake(out.now());
         }
         self.on_wake(host, out);
@@ -350,23 +364,23 @@ impl PodWorker {
 
     /// Returns whether the pod is running and no sync is in progress.
     pub(super) fn is_idle(&self) -> bool {
-        self.stage == Stage::Running && self.step.is_none() && self.tasks.is_empty()
+        self.stage == WorkerStage::Running && self.step.is_none() && self.tasks.is_empty()
     }
 
     pub(super) fn request_sync(&mut self, now: Time) {
         if self.is_idle() {
-            let due = self.pass.ask(now);
+            let due = self.sync_state.request(now);
             self.sync_due = Some(self.sync_due.map_or(due, |known| known.min(due)));
         } else {
-            self.pass.is_wanted = true;
+            self.sync_state.is_requested = true;
         }
     }
 
     /// Schedules a sync for the relist that will report a runtime change.
-    pub(super) fn on_change(&mut self, host: &Host, now: Time) {
-        let told_at = self.pass.note_change(now, host.relist_after(now));
+    pub(super) fn on_runtime_change(&mut self, host: &Host, now: Time) {
+        let reported_at = self.sync_state.record_change(now, host.relist_after(now));
         if self.is_idle() {
-            self.sync_due = Some(self.sync_due.map_or(told_at, |due| due.min(told_at)));
+            self.sync_due = Some(self.sync_due.map_or(reported_at, |due| due.min(reported_at)));
         }
     }
 
@@ -388,27 +402,27 @@ impl PodWorker {
     }
 
     /// Adds a trace record about the pod, which becomes the cause of later effects.
-    pub(super) fn say(&self, out: &mut Out, record: PodRecord) {
+    pub(super) fn trace(&self, out: &mut Out, record: PodRecord) {
         let causes = Causes::one(out.current());
         out.record_now(causes, Record::Pod(self.about.clone(), record));
     }
 
     /// Adds a trace record about a container, which becomes the cause of later effects.
-    pub(super) fn say_of(&self, out: &mut Out, at: usize, record: ContainerRecord) {
+    pub(super) fn trace_container(&self, out: &mut Out, at: usize, record: ContainerRecord) {
         let causes = Causes::one(out.current());
         out.record_now(causes, Record::Container(self.about.clone(), at as u8, record));
     }
 
     /// Returns the index of the named container.
-    pub(super) fn position(&self, name: &str) -> Option<usize> {
+    pub(super) fn container_index(&self, name: &str) -> Option<usize> {
         self.about.containers.iter().position(|container| container == name)
     }
 
     /// Adds state for new ephemeral containers. Containers are only ever appended; if an apiserver
     /// allowed any other change, the per-index state is invalid and is reset.
-    fn adopt_containers(&mut self, host: &mut Host) {
+    fn sync_container_list(&mut self, host: &mut Host) {
         let spec = self.pod.spec.clone();
-        let names = || container::all(&spec).map(|container| &container.name);
+        let names = || container::all_containers(&spec).map(|container| &container.name);
         let known = self.about.containers.clone();
         if names().eq(known.iter()) {
             return;
@@ -416,19 +430,19 @@ impl PodWorker {
         self.about =
             Arc::new(About { containers: names().cloned().collect(), ..(*self.about).clone() });
         if names().take(known.len()).eq(known.iter()) {
-            let added = container::all(&spec).skip(known.len());
-            self.memory.extend(added.map(Memory::new));
+            let added = container::all_containers(&spec).skip(known.len());
+            self.caches.extend(added.map(ContainerCache::new));
             return;
         }
-        self.memory = container::all(&spec).map(Memory::new).collect();
+        self.caches = container::all_containers(&spec).map(ContainerCache::new).collect();
         self.tasks.clear();
         (self.step, self.step_due) = (None, None);
-        host.leave_puller(self.uid());
+        host.leave_pull_queue(self.uid());
     }
 
     /// Computes the `activeDeadlineSeconds` deadline from the pod's start time.
     pub(super) fn set_deadline(&mut self) {
-        let start = self.report.status().start_time.map(Timestamp::time);
+        let start = self.status_tracker.status().start_time.map(Timestamp::time);
         let secs = self.pod.spec.active_deadline_seconds;
         let length = secs.map(seconds);
         self.deadline = start.zip(length).map(|(start, length)| start + length);
@@ -437,8 +451,8 @@ impl PodWorker {
     fn on_deadline(&mut self, host: &mut Host, out: &mut Out) {
         const MESSAGE: &str = "Pod was active on the node longer than the specified deadline";
         self.deadline = None;
-        if self.stage == Stage::Running {
-            self.say(out, PodRecord::DeadlineExceeded);
+        if self.stage == WorkerStage::Running {
+            self.trace(out, PodRecord::DeadlineExceeded);
             host.normal(out, &self.reference(), "DeadlineExceeded", MESSAGE);
             self.failure = Some(("DeadlineExceeded", MESSAGE.into()));
             let grace = grace(self.pod.spec.termination_grace_period_seconds);
@@ -452,21 +466,23 @@ impl PodWorker {
             return;
         }
         for container in &ended {
-            if let (Some(at), Some(ending)) = (self.position(&container.name), container.exited()) {
-                self.say_of(out, at, ContainerRecord::Exited(ending.code));
+            if let (Some(at), Some(ending)) =
+                (self.container_index(&container.name), container.exited())
+            {
+                self.trace_container(out, at, ContainerRecord::Exited(ending.code));
             }
         }
-        self.on_change(host, out.now());
-        self.on_ended(host, out);
+        self.on_runtime_change(host, out.now());
+        self.on_container_exited(host, out);
     }
 
     /// Sets the timer for the worker's earliest deadline.
-    pub(super) fn arm(&mut self, host: &Host, out: &mut Out) {
-        let probes = self.memory.iter().filter_map(|memory| memory.prober.as_ref()?.next());
+    pub(super) fn arm_timer(&mut self, host: &Host, out: &mut Out) {
+        let probes = self.caches.iter().filter_map(|cache| cache.prober.as_ref()?.next());
         let sync_due = self.sync_due.filter(|_| self.is_idle());
         let ends = host.runtime.next_end(self.uid());
-        let looks = [self.deadline, self.refresh_due, self.storage_due];
-        let others = [self.step_due, sync_due, ends].into_iter().chain(looks).flatten();
+        let checks = [self.deadline, self.refresh_due, self.storage_due];
+        let others = [self.step_due, sync_due, ends].into_iter().chain(checks).flatten();
         let Some(next) = probes.chain(others).min() else { return };
         if self.armed.is_none_or(|armed| next < armed) {
             self.armed = Some(next);
@@ -476,12 +492,12 @@ impl PodWorker {
 }
 
 /// Converts a grace period from the API, defaulting to 30 s.
-pub(super) fn grace(given: Option<i64>) -> Duration {
+pub(super) fn grace(secs: Option<i64>) -> Duration {
     const DEFAULT: i64 = 30;
-    seconds(given.unwrap_or(DEFAULT))
+    seconds(secs.unwrap_or(DEFAULT))
 }
 
 /// Returns the container at index `at`.
-pub(super) fn nth(spec: &orrery_api::types::PodSpec, at: usize) -> &Container {
-    container::all(spec).nth(at).expect("the container index is in range")
+pub(super) fn container_at(spec: &orrery_api::types::PodSpec, at: usize) -> &Container {
+    container::all_containers(spec).nth(at).expect("the container index is in range")
 }

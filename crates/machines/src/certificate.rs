@@ -20,16 +20,16 @@ const EXPONENT: [u8; 3] = [1, 0, 1];
 
 /// A distinguished name.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Name {
+pub struct DistinguishedName {
     /// The organization, which Kubernetes treats as a group; empty if absent.
     pub organization: String,
     /// The common name, which Kubernetes treats as the user name.
-    pub common: String,
+    pub common_name: String,
 }
 
 /// The key usage of a certificate.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Usage {
+pub enum CertUsage {
     /// A CA, which signs other certificates.
     Authority,
     /// TLS client authentication.
@@ -43,25 +43,25 @@ pub enum Usage {
 /// An X.509 certificate.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Certificate {
-    pub subject: Name,
-    pub issuer: Name,
+    pub subject: DistinguishedName,
+    pub issuer: DistinguishedName,
     pub not_before: Time,
     pub not_after: Time,
-    pub usage: Usage,
+    pub usage: CertUsage,
     /// The DNS subject alternative names.
     pub names: Vec<String>,
     /// The IP subject alternative names.
     pub addresses: Vec<[u8; 4]>,
 }
 
-impl Name {
+impl DistinguishedName {
     /// Creates a name without an organization.
-    pub fn new(common: impl Into<String>) -> Self {
-        Self { organization: String::new(), common: common.into() }
+    pub fn new(common_name: impl Into<String>) -> Self {
+        Self { organization: String::new(), common_name: common_name.into() }
     }
 
-    pub fn of(organization: &str, common: impl Into<String>) -> Self {
-        Self { organization: organization.into(), common: common.into() }
+    pub fn with_organization(organization: &str, common_name: impl Into<String>) -> Self {
+        Self { organization: organization.into(), common_name: common_name.into() }
     }
 
     fn to_der(&self) -> Vec<u8> {
@@ -74,18 +74,18 @@ impl Name {
         let organization = Some(&self.organization).filter(|text| !text.is_empty());
         let mut parts: Vec<Vec<u8>> =
             organization.map(|text| part(ORGANIZATION, text)).into_iter().collect();
-        parts.push(part(COMMON_NAME, &self.common));
+        parts.push(part(COMMON_NAME, &self.common_name));
         der::sequence(&parts)
     }
 
-    fn read(bytes: &[u8]) -> Self {
+    fn from_der(bytes: &[u8]) -> Self {
         let mut name = Self::default();
         for (_, set) in der::all(bytes) {
             let Some((_, pair, _)) = der::split(set) else { continue };
             if let [(_, kind), (_, text)] = der::all(pair)[..] {
                 let text = String::from_utf8_lossy(text).into_owned();
                 match () {
-                    () if kind == COMMON_NAME => name.common = text,
+                    () if kind == COMMON_NAME => name.common_name = text,
                     () if kind == ORGANIZATION => name.organization = text,
                     () => {}
                 }
@@ -96,7 +96,7 @@ impl Name {
 }
 
 /// Returns the label that seeds a certificate's key, given kubeadm's name for the certificate.
-pub fn label(name: &str, hostname: &str) -> String {
+pub fn key_label(name: &str, hostname: &str) -> String {
     match name.strip_suffix(".conf") {
         Some(user) => user.to_owned(),
         None => format!("{} of {hostname}", name.replacen("etcd-", "etcd/", 1)),
@@ -104,7 +104,7 @@ pub fn label(name: &str, hostname: &str) -> String {
 }
 
 /// Returns `count` random bytes with the top bit set, so that the integer has full length.
-fn luck(rng: &mut Rng, count: usize) -> Vec<u8> {
+fn random_bytes(rng: &mut Rng, count: usize) -> Vec<u8> {
     let mut bytes: Vec<u8> = (0..count).map(|_| rng.below(256) as u8).collect();
     bytes[0] |= 0x80;
     bytes
@@ -112,22 +112,22 @@ fn luck(rng: &mut Rng, count: usize) -> Vec<u8> {
 
 /// Returns the RSA modulus of the key seeded by `label`.
 fn modulus(rng: &Rng, label: &str) -> Vec<u8> {
-    luck(&mut rng.split(label), 256)
+    random_bytes(&mut rng.split(label), 256)
 }
 
 /// Returns the private key seeded by `label`, as PEM.
-pub fn key(rng: &Rng, label: &str) -> String {
-    let mut luck_of = rng.split(&format!("{label}, secret"));
+pub fn private_key_pem(rng: &Rng, label: &str) -> String {
+    let mut stream = rng.split(&format!("{label}, secret"));
     let lengths = [256, 128, 128, 128, 128, 128];
     let mut parts = vec![der::integer(&[]), der::integer(&modulus(rng, label))];
     parts.push(der::integer(&EXPONENT));
-    parts.extend(lengths.map(|count| der::integer(&luck(&mut luck_of, count))));
+    parts.extend(lengths.map(|count| der::integer(&random_bytes(&mut stream, count))));
     der::to_pem("RSA PRIVATE KEY", &der::sequence(&parts))
 }
 
 /// Returns the public key seeded by `label`, as PEM.
-pub fn public_key(rng: &Rng, label: &str) -> String {
-    der::to_pem("PUBLIC KEY", &public(&modulus(rng, label)))
+pub fn public_key_pem(rng: &Rng, label: &str) -> String {
+    der::to_pem("PUBLIC KEY", &public_key_der(&modulus(rng, label)))
 }
 
 /// Encodes an AlgorithmIdentifier.
@@ -136,18 +136,18 @@ pub fn algorithm(oid: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key with this modulus.
-pub fn public(modulus: &[u8]) -> Vec<u8> {
+pub fn public_key_der(modulus: &[u8]) -> Vec<u8> {
     let numbers = der::sequence(&[der::integer(modulus), der::integer(&EXPONENT)]);
     der::sequence(&[algorithm(&RSA), der::bits(&numbers)])
 }
 
 /// Encodes the SubjectPublicKeyInfo of the key seeded by `label`.
-pub fn public_of(rng: &Rng, label: &str) -> Vec<u8> {
-    public(&modulus(rng, label))
+pub fn public_key_der_for(rng: &Rng, label: &str) -> Vec<u8> {
+    public_key_der(&modulus(rng, label))
 }
 
 /// Encodes a UTCTime, `YYMMDDhhmmssZ`.
-pub fn utc(time: Time) -> Vec<u8> {
+pub fn utc_time(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).skip(2).collect();
     der::value(tag::UTC_TIME, format!("{digits}Z").as_bytes())
@@ -155,15 +155,20 @@ pub fn utc(time: Time) -> Vec<u8> {
 
 impl Certificate {
     /// Creates a certificate as kubeadm does at `now`: valid for one year, or ten for a CA.
-    pub fn new(subject: Name, issuer: Name, usage: Usage, now: Time) -> Self {
-        let days = if usage == Usage::Authority { 3650 } else { 365 };
+    pub fn new(
+        subject: DistinguishedName,
+        issuer: DistinguishedName,
+        usage: CertUsage,
+        now: Time,
+    ) -> Self {
+        let days = if usage == CertUsage::Authority { 3650 } else { 365 };
         let not_before = now - Duration::from_secs(300);
         let not_after = now + Duration::from_secs(days * 86_400);
         let (names, addresses) = (Vec::new(), Vec::new());
         Self { subject, issuer, not_before, not_after, usage, names, addresses }
     }
 
-    fn extensions(&self, identity: &[u8], authority: &[u8]) -> Vec<u8> {
+    fn extensions(&self, subject_key_id: &[u8], authority_key_id: &[u8]) -> Vec<u8> {
         let extension = |id: u8, is_critical: bool, body: Vec<u8>| {
             let mut parts = vec![der::value(tag::OID, &[0x55, 0x1d, id])];
             parts.extend(is_critical.then(|| der::value(tag::BOOL, &[0xff])));
@@ -171,21 +176,21 @@ impl Certificate {
             der::sequence(&parts)
         };
         let purpose = |last: u8| der::value(tag::OID, &[0x2b, 6, 1, 5, 5, 7, 3, last]);
-        let is_authority = self.usage == Usage::Authority;
+        let is_authority = self.usage == CertUsage::Authority;
         let uses = if is_authority { [2, 0xa4] } else { [5, 0xa0] };
         let mut all = vec![extension(15, true, der::value(tag::BITS, &uses))];
         let purposes = match self.usage {
-            Usage::Authority => Vec::new(),
-            Usage::Client => vec![purpose(2)],
-            Usage::Server => vec![purpose(1)],
-            Usage::Peer => vec![purpose(1), purpose(2)],
+            CertUsage::Authority => Vec::new(),
+            CertUsage::Client => vec![purpose(2)],
+            CertUsage::Server => vec![purpose(1)],
+            CertUsage::Peer => vec![purpose(1), purpose(2)],
         };
         all.extend((!purposes.is_empty()).then(|| extension(37, false, der::sequence(&purposes))));
         let basic = if is_authority { vec![der::value(tag::BOOL, &[0xff])] } else { Vec::new() };
         all.push(extension(19, true, der::sequence(&basic)));
         all.push(match is_authority {
-            true => extension(14, false, der::value(tag::OCTETS, identity)),
-            false => extension(35, false, der::sequence(&[der::value(0x80, authority)])),
+            true => extension(14, false, der::value(tag::OCTETS, subject_key_id)),
+            false => extension(35, false, der::sequence(&[der::value(0x80, authority_key_id)])),
         });
         let names = self.names.iter().map(|name| der::value(0x82, name.as_bytes()));
         let addresses = self.addresses.iter().map(|address| der::value(0x87, address));
@@ -196,40 +201,43 @@ impl Certificate {
 
     /// Encodes the certificate as PEM, with the public key seeded by `label`.
     pub fn to_pem(&self, rng: &Rng, label: &str) -> String {
-        let mut luck_of = rng.split(&format!("{label}, signed {}", self.not_before.as_micros()));
-        let serial: Vec<u8> = luck(&mut luck_of, 8).into_iter().map(|byte| byte & 0x7f).collect();
-        let hash = |whose: &Name| luck(&mut rng.split(&format!("key of {}", whose.common)), 20);
-        let inner = der::sequence(&[
+        let mut stream = rng.split(&format!("{label}, signed {}", self.not_before.as_micros()));
+        let serial: Vec<u8> =
+            random_bytes(&mut stream, 8).into_iter().map(|byte| byte & 0x7f).collect();
+        let hash = |owner: &DistinguishedName| {
+            random_bytes(&mut rng.split(&format!("key of {}", owner.common_name)), 20)
+        };
+        let tbs = der::sequence(&[
             der::value(0xa0, &der::integer(&[2])),
             der::integer(&serial),
             algorithm(&SHA256_RSA),
             self.issuer.to_der(),
-            der::sequence(&[utc(self.not_before), utc(self.not_after)]),
+            der::sequence(&[utc_time(self.not_before), utc_time(self.not_after)]),
             self.subject.to_der(),
-            public(&modulus(rng, label)),
+            public_key_der(&modulus(rng, label)),
             self.extensions(&hash(&self.subject), &hash(&self.issuer)),
         ]);
-        let signature = der::bits(&signature(&inner, &[]));
-        let whole = der::sequence(&[inner, algorithm(&SHA256_RSA), signature]);
-        der::to_pem("CERTIFICATE", &whole)
+        let signature = der::bits(&signature(&tbs, &[]));
+        let outer = der::sequence(&[tbs, algorithm(&SHA256_RSA), signature]);
+        der::to_pem("CERTIFICATE", &outer)
     }
 
     /// Parses the first certificate in a PEM file.
-    pub fn read(text: &str) -> Option<Self> {
+    pub fn from_pem(text: &str) -> Option<Self> {
         let bytes = der::from_pem("CERTIFICATE", text)?;
-        let (_, whole, _) = der::split(&bytes)?;
-        let (_, inner, _) = der::split(whole)?;
-        let parts = der::all(inner);
+        let (_, outer, _) = der::split(&bytes)?;
+        let (_, tbs, _) = der::split(outer)?;
+        let parts = der::all(tbs);
         let [_, _, _, (_, issuer), (_, times), (_, subject), _, ..] = parts[..] else {
             return None;
         };
         let [(_, not_before), (_, not_after)] = der::all(times)[..] else { return None };
         let mut certificate = Self {
-            subject: Name::read(subject),
-            issuer: Name::read(issuer),
+            subject: DistinguishedName::from_der(subject),
+            issuer: DistinguishedName::from_der(issuer),
             not_before: instant(not_before)?,
             not_after: instant(not_after)?,
-            usage: Usage::Authority,
+            usage: CertUsage::Authority,
             names: Vec::new(),
             addresses: Vec::new(),
         };
@@ -237,13 +245,13 @@ impl Certificate {
             for (_, extension) in
                 der::split(extensions).map(|it| der::all(it.1)).unwrap_or_default()
             {
-                certificate.learn(extension);
+                certificate.parse_extension(extension);
             }
         }
         Some(certificate)
     }
 
-    fn learn(&mut self, extension: &[u8]) {
+    fn parse_extension(&mut self, extension: &[u8]) {
         let parts = der::all(extension);
         let (Some((_, id)), Some((_, body))) = (parts.first(), parts.last()) else { return };
         let inside = der::split(body).map(|it| der::all(it.1)).unwrap_or_default();
@@ -258,9 +266,9 @@ impl Certificate {
         } else if *id == [0x55, 0x1d, 37] {
             let has = |last| inside.iter().any(|(_, purpose)| purpose.last() == Some(&last));
             self.usage = match (has(1), has(2)) {
-                (true, true) => Usage::Peer,
-                (true, false) => Usage::Server,
-                _ => Usage::Client,
+                (true, true) => CertUsage::Peer,
+                (true, false) => CertUsage::Server,
+                _ => CertUsage::Client,
             };
         }
     }
@@ -271,25 +279,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn certificates_are_read_as_they_were_written() {
+    fn certificates_round_trip_through_pem() {
         let rng = Rng::new(1);
         let now = Time::from_secs(1_798_000_000);
-        let authority = Name::new("kubernetes");
-        let client = Name::of("kubeadm:cluster-admins", "kubernetes-admin");
+        let authority = DistinguishedName::new("kubernetes");
+        let client =
+            DistinguishedName::with_organization("kubeadm:cluster-admins", "kubernetes-admin");
         let mut all = [
-            Certificate::new(authority.clone(), authority.clone(), Usage::Authority, now),
-            Certificate::new(client, authority.clone(), Usage::Client, now),
-            Certificate::new(Name::new("kube-apiserver"), authority, Usage::Server, now),
+            Certificate::new(authority.clone(), authority.clone(), CertUsage::Authority, now),
+            Certificate::new(client, authority.clone(), CertUsage::Client, now),
+            Certificate::new(
+                DistinguishedName::new("kube-apiserver"),
+                authority,
+                CertUsage::Server,
+                now,
+            ),
         ];
         all[2].names = vec!["kubernetes".into(), "kubernetes.default".into()];
         all[2].addresses = vec![[10, 96, 0, 1]];
         for certificate in all {
             let text = certificate.to_pem(&rng, "a");
-            assert_eq!(Certificate::read(&text), Some(certificate));
-            (0..text.len()).step_by(37).for_each(|end| _ = Certificate::read(&text[..end]));
+            assert_eq!(Certificate::from_pem(&text), Some(certificate));
+            (0..text.len()).step_by(37).for_each(|end| _ = Certificate::from_pem(&text[..end]));
         }
-        assert_eq!(Certificate::read("hello"), None);
-        assert!((1600..1700).contains(&key(&rng, "a").len()));
-        assert!((440..460).contains(&public_key(&rng, "a").len()));
+        assert_eq!(Certificate::from_pem("hello"), None);
+        assert!((1600..1700).contains(&private_key_pem(&rng, "a").len()));
+        assert!((440..460).contains(&public_key_pem(&rng, "a").len()));
     }
 }

@@ -4,16 +4,16 @@
 //! that really starts it, and searches for the line that the error refers to.
 
 use super::components::{self, values};
-use super::launch::{Launch, PROGRAMS};
-use super::tools::{Look, Service, Unit};
-use super::{Certificate, kubelet, manifest, network, text_of};
+use super::launch::{COMPONENTS, LaunchConfig};
+use super::tools::{MachineContext, Service, Unit};
+use super::{Certificate, kubelet, manifest, network, read_text};
 use orrery_api::Str;
 use orrery_kubelet::cri::Plugins;
-use orrery_programs::files::{Entry, Kind};
+use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::{SharedSort, VecMap};
 
 /// The API server's serving certificate.
-pub const CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";
+pub const APISERVER_CERT: &str = "/etc/kubernetes/pki/apiserver.crt";
 /// The kubeconfig of each component.
 const KUBECONFIGS: [(&str, &str); 3] = [
     ("kubelet", kubelet::KUBECONFIG),
@@ -23,82 +23,83 @@ const KUBECONFIGS: [(&str, &str); 3] = [
 
 /// The kind of problem, in order of decreasing severity.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Ailment {
+pub enum ProblemKind {
     /// The machine has not joined a cluster.
     NotJoined,
     /// The component's systemd unit is stopped.
     Stopped,
     /// The component fails on startup.
-    Fails,
+    StartupFailure,
     /// The kubelet cannot parse the component's static pod manifest.
-    Unreadable,
+    InvalidManifest,
     /// The component has no static pod manifest.
     NoManifest,
     /// The component's kubeconfig has the wrong API server address.
     WrongServer,
     /// The component's certificate has expired.
-    Expired,
+    ExpiredCertificate,
     /// The pod network is not configured.
     NoNetwork,
     /// The node is under disk pressure.
-    FullDisk,
+    DiskPressure,
     /// The component has a valid flag that the simulation ignores.
-    NoEffect,
+    IgnoredFlag,
 }
 
 /// A problem found on a machine.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Finding {
-    pub ailment: Ailment,
+    pub kind: ProblemKind,
     /// The affected component.
     pub program: Str,
     /// The component's error message, or the subject of the finding, such as a path or flag.
-    pub said: String,
+    pub message: String,
     /// The file and one-based line number, if known.
-    pub place: Option<(Str, usize)>,
+    pub location: Option<(Str, usize)>,
 }
 
 /// The state of one diagnosis run.
-struct Doctor<'a, 'b> {
-    look: &'a Look<'b>,
+struct Diagnoser<'a, 'b> {
+    ctx: &'a MachineContext<'b>,
     /// The machine's files as originally installed.
     installed: VecMap<Str, Entry>,
-    found: Vec<Finding>,
+    findings: Vec<Finding>,
 }
 
 /// Returns all problems of a machine, the most severe first.
-pub fn examine(look: &Look<'_>) -> Vec<Finding> {
-    let about = super::About { has_joined: true, ..look.about.clone() };
-    let mut doctor = Doctor { look, installed: super::files(&about).collect(), found: Vec::new() };
-    let lacks = |path| look.files.entry(path).is_err();
-    if !about.is_by_hand() && lacks(kubelet::CONFIG) && lacks(kubelet::KUBECONFIG) {
-        doctor.note(Ailment::NotJoined, "kubelet", "", &[]);
-        return doctor.found;
+pub fn diagnose(ctx: &MachineContext<'_>) -> Vec<Finding> {
+    let info = super::MachineInfo { has_joined: true, ..ctx.info.clone() };
+    let mut diagnoser =
+        Diagnoser { ctx, installed: super::files(&info).collect(), findings: Vec::new() };
+    let lacks = |path| ctx.files.entry(path).is_err();
+    if !info.is_manual_master() && lacks(kubelet::CONFIG) && lacks(kubelet::KUBECONFIG) {
+        diagnoser.report(ProblemKind::NotJoined, "kubelet", "", &[]);
+        return diagnoser.findings;
     }
-    doctor.services();
-    doctor.manifests();
-    if about.master.is_some() {
-        PROGRAMS.into_iter().for_each(|name| doctor.program(name));
+    diagnoser.check_services();
+    diagnoser.check_manifests();
+    if info.master_index.is_some() {
+        COMPONENTS.into_iter().for_each(|name| diagnoser.check_component(name));
     }
-    doctor.surroundings();
-    doctor.found.shared_sort_by_key(|finding| finding.ailment);
-    doctor.found
+    diagnoser.check_environment();
+    diagnoser.findings.shared_sort_by_key(|finding| finding.kind);
+    diagnoser.findings
 }
 
-impl Doctor<'_, '_> {
-    fn note(&mut self, ailment: Ailment, program: &str, said: &str, files: &[&str]) {
-        let place = self.locate(said, files);
-        self.found.push(Finding {
-            ailment,
+impl Diagnoser<'_, '_> {
+    fn report(&mut self, kind: ProblemKind, program: &str, message: &str, files: &[&str]) {
+        let location = self.locate(message, files);
+        self.findings.push(Finding {
+            kind,
             program: program.into(),
-            said: said.trim().to_owned(),
-            place,
+            message: message.trim().to_owned(),
+            location,
         });
     }
 
     /// Returns the line that an error most likely refers to, preferring changed and quoted lines.
-    fn locate(&self, said: &str, files: &[&str]) -> Option<(Str, usize)> {
-        let words = |text: &str| -> Vec<String> {
+    fn locate(&self, message: &str, files: &[&str]) -> Option<(Str, usize)> {
+        let tokenize = |text: &str| -> Vec<String> {
             let parts =
                 text.split([' ', '=', '"', ',', '\\', '\n']).map(|it| it.trim_matches([':', '-']));
             parts
@@ -106,21 +107,21 @@ impl Doctor<'_, '_> {
                 .map(|it| it.trim_start_matches("https://").to_owned())
                 .collect()
         };
-        let (quoted, mut best) = (words(said), (0, None));
+        let (quoted, mut best) = (tokenize(message), (0, None));
         for path in files {
             let before = match self.installed.get(*path).map(|entry| &entry.kind) {
-                Some(Kind::Text(text)) => text.as_str(),
+                Some(FileKind::Text(text)) => text.as_str(),
                 _ => "",
             };
-            let text = text_of(path, self.look.files).unwrap_or_default();
+            let text = read_text(path, self.ctx.files).unwrap_or_default();
             for (line, number) in text.lines().zip(1..2000) {
                 let is_new = !line.trim().is_empty() && before.lines().all(|old| old != line);
-                let is_quoted = words(line)
+                let is_quoted = tokenize(line)
                     .iter()
                     .any(|it| quoted.contains(it) && (is_new || it.contains('/')));
                 let weight = 2 * u8::from(is_quoted)
                     + 3 * u8::from(is_new)
-                    + u8::from(said.contains(&format!("line {number}:")));
+                    + u8::from(message.contains(&format!("line {number}:")));
                 if weight > best.0 {
                     best = (weight, Some((Str::from(*path), number)));
                 }
@@ -129,114 +130,136 @@ impl Doctor<'_, '_> {
         best.1
     }
 
-    fn services(&mut self) {
-        let look = self.look;
-        let (configuration, _) = super::runtime::configuration(look.about.runtime);
-        if look.lacks_cri {
-            let said = super::runtime::no_cri_at(look.about.runtime.socket());
-            self.note(Ailment::Fails, "kubelet", &said, &[configuration]);
+    fn check_services(&mut self) {
+        let ctx = self.ctx;
+        let (configuration, _) = super::runtime::configuration(ctx.info.runtime);
+        if ctx.lacks_cri {
+            let message = super::runtime::unimplemented_error(ctx.info.runtime.socket());
+            self.report(ProblemKind::StartupFailure, "kubelet", &message, &[configuration]);
         }
         // A kubelet failure caused by a runtime outage is only a symptom, so it is skipped.
-        let is_own = |it: &&Service| {
-            it.unit != Unit::Kubelet || it.trouble.is_none() || look.outage("").is_none()
+        let is_root_cause = |it: &&Service| {
+            it.unit != Unit::Kubelet || it.failure.is_none() || ctx.cri_error("").is_none()
         };
-        for service in look.services.iter().filter(|it| it.stopped.is_some()).filter(is_own) {
+        for service in ctx.services.iter().filter(|it| it.stopped.is_some()).filter(is_root_cause) {
             let name = service.unit.name();
-            match (&service.trouble, service.unit) {
+            match (&service.failure, service.unit) {
                 (None, _) => {
-                    self.note(Ailment::Stopped, name, &format!("systemctl start {name}"), &[])
+                    self.report(ProblemKind::Stopped, name, &format!("systemctl start {name}"), &[])
                 }
-                (Some(trouble), Unit::Kubelet) => {
-                    let units = look.units.files(name).iter().map(|(path, _)| path.as_str());
-                    let files: Vec<&str> =
-                        [kubelet::CONFIG].into_iter().chain(kubelet::FLAGS).chain(units).collect();
-                    self.note(Ailment::Fails, name, &trouble.why, &files);
+                (Some(failure), Unit::Kubelet) => {
+                    let units = ctx.units.files(name).iter().map(|(path, _)| path.as_str());
+                    let files: Vec<&str> = [kubelet::CONFIG]
+                        .into_iter()
+                        .chain(kubelet::FLAG_FILES)
+                        .chain(units)
+                        .collect();
+                    self.report(ProblemKind::StartupFailure, name, &failure.reason, &files);
                 }
-                (Some(trouble), Unit::Runtime(_)) => {
-                    self.note(Ailment::Fails, name, &trouble.why, &[configuration]);
+                (Some(failure), Unit::Runtime(_)) => {
+                    self.report(
+                        ProblemKind::StartupFailure,
+                        name,
+                        &failure.reason,
+                        &[configuration],
+                    );
                 }
-                (Some(_), Unit::Control(_)) => {}
+                (Some(_), Unit::ControlPlane(_)) => {}
             }
         }
     }
 
-    fn manifests(&mut self) {
-        for it in manifest::in_folder(self.look.folder, self.look.files).1 {
+    fn check_manifests(&mut self) {
+        for it in manifest::load_dir(self.ctx.static_pod_dir, self.ctx.files).1 {
             let name = it.path.rsplit('/').next().unwrap_or_default().trim_end_matches(".yaml");
-            self.note(Ailment::Unreadable, name, &it.why, &[&it.path]);
+            self.report(ProblemKind::InvalidManifest, name, &it.reason, &[&it.path]);
         }
     }
 
-    fn program(&mut self, name: &str) {
-        let look = self.look;
-        let Some(launch) = Launch::of(name, look.folder, look.units, look.files) else {
-            if self.found.iter().all(|it| it.program != name) {
-                self.note(Ailment::NoManifest, name, &format!("{}/{name}.yaml", look.folder), &[]);
+    fn check_component(&mut self, name: &str) {
+        let ctx = self.ctx;
+        let Some(launch) = LaunchConfig::find(name, ctx.static_pod_dir, ctx.units, ctx.files)
+        else {
+            if self.findings.iter().all(|it| it.program != name) {
+                self.report(
+                    ProblemKind::NoManifest,
+                    name,
+                    &format!("{}/{name}.yaml", ctx.static_pod_dir),
+                    &[],
+                );
             }
             return;
         };
-        if let Err(failure) = components::start(name, &launch.pod, look.files, look.now) {
+        if let Err(failure) = components::start(name, &launch.pod, ctx.files, ctx.now) {
             let line = failure
                 .lines
                 .iter()
                 .map(|(_, line)| line.as_str())
                 .find(|line| !line.starts_with('I'));
-            return self.note(
-                Ailment::Fails,
+            return self.report(
+                ProblemKind::StartupFailure,
                 name,
-                gist(line.unwrap_or_default()),
+                extract_error(line.unwrap_or_default()),
                 &[&launch.file],
             );
         }
-        let mut pods = look.kubelet.into_iter().flat_map(|kubelet| kubelet.seen());
-        let pod = pods.find(|seen| seen.key().name() == format!("{name}-{}", look.hostname));
-        if let Some((_, _, why)) =
+        let mut pods = ctx.kubelet.into_iter().flat_map(|kubelet| kubelet.seen());
+        let pod = pods.find(|seen| seen.key().name() == format!("{name}-{}", ctx.hostname));
+        if let Some((_, _, error)) =
             pod.and_then(|pod| pod.waiting().find(|(_, reason, _)| reason.contains("Image")))
         {
-            return self.note(Ailment::Fails, name, why, &[&launch.file]);
+            return self.report(ProblemKind::StartupFailure, name, error, &[&launch.file]);
         }
-        let Some(Kind::Text(before)) =
+        let Some(FileKind::Text(before)) =
             self.installed.get(launch.file.as_str()).map(|it| it.kind.clone())
         else {
             return;
         };
         for flag in launch.flags().iter().filter(|flag| !values::has_effect(flag)) {
-            let [joined, apart] =
+            let [joined, separate] =
                 ["=", " "].map(|sign| format!("--{}{sign}{}", flag.name, flag.value));
-            if !before.contains(&joined) && !before.contains(&apart) {
-                self.note(Ailment::NoEffect, name, joined.trim_end_matches('='), &[&launch.file]);
+            if !before.contains(&joined) && !before.contains(&separate) {
+                self.report(
+                    ProblemKind::IgnoredFlag,
+                    name,
+                    joined.trim_end_matches('='),
+                    &[&launch.file],
+                );
             }
         }
     }
 
-    fn surroundings(&mut self) {
-        let (look, about) = (self.look, self.look.about);
+    fn check_environment(&mut self) {
+        let (ctx, info) = (self.ctx, self.ctx.info);
         for (name, path) in KUBECONFIGS {
-            let Some((host, port)) = kubelet::server(path, look.files) else { continue };
+            let Some((host, port)) = kubelet::server_address(path, ctx.files) else { continue };
             let url = format!("https://{host}:{port}");
-            let is_master = about.masters.iter().any(|(name, ip)| *name == host || *ip == host);
-            if url != about.server && !(is_master && port == 6443) {
-                self.note(Ailment::WrongServer, name, &url, &[path]);
+            let is_master = info.masters.iter().any(|(name, ip)| *name == host || *ip == host);
+            if url != info.server_url && !(is_master && port == 6443) {
+                self.report(ProblemKind::WrongServer, name, &url, &[path]);
             }
         }
-        let shown = text_of(CERTIFICATE, look.files).and_then(|text| Certificate::read(&text));
-        if shown.is_some_and(|it| it.not_after < look.now) {
-            self.note(Ailment::Expired, "kube-apiserver", CERTIFICATE, &[]);
+        let serving_cert =
+            read_text(APISERVER_CERT, ctx.files).and_then(|text| Certificate::from_pem(&text));
+        if serving_cert.is_some_and(|it| it.not_after < ctx.now) {
+            self.report(ProblemKind::ExpiredCertificate, "kube-apiserver", APISERVER_CERT, &[]);
         }
-        let Some(kubelet) = look.kubelet else { return };
-        match network::plugins(look.files) {
+        let Some(kubelet) = ctx.kubelet else { return };
+        match network::cni_status(ctx.files) {
             Plugins::Work => {}
-            Plugins::Missing => self.note(Ailment::NoNetwork, "kubelet", "/etc/cni/net.d", &[]),
-            Plugins::Fail(why) => self.note(Ailment::NoNetwork, "kubelet", &why, &[]),
+            Plugins::Missing => {
+                self.report(ProblemKind::NoNetwork, "kubelet", "/etc/cni/net.d", &[])
+            }
+            Plugins::Fail(error) => self.report(ProblemKind::NoNetwork, "kubelet", &error, &[]),
         }
         if kubelet.runtime().short_until[1].is_some() {
-            self.note(Ailment::FullDisk, "kubelet", "DiskPressure", &[]);
+            self.report(ProblemKind::DiskPressure, "kubelet", "DiskPressure", &[]);
         }
     }
 }
 
 /// Extracts the error message from a log line, dropping the timestamp and source.
-pub fn gist(line: &str) -> &str {
+pub fn extract_error(line: &str) -> &str {
     let error =
         ["desc = \"", "err=\"", "\"error\":\""].iter().find_map(|mark| line.split_once(mark));
     error.map_or(line.trim(), |(_, rest)| rest.trim_end().trim_end_matches(['}', '"']))

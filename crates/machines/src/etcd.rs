@@ -5,62 +5,62 @@
 //! holds a text placeholder for the snapshot until a member starts from it.
 
 use super::components;
-use super::manifest::Visible;
+use super::manifest::ContainerFs;
 use orrery_api::Typed;
 use orrery_api::types::Pod;
-use orrery_programs::files::{Entry, Files, Kind};
+use orrery_programs::files::{Entry, FileKind, Files};
 
 /// The database path within a data directory.
 const DATABASE: &str = "member/snap/db";
 /// The write-ahead log path within a data directory.
-const LOG: &str = "member/wal/0000000000000000-0000000000000000.wal";
+const WAL: &str = "member/wal/0000000000000000-0000000000000000.wal";
 /// The size in bytes of a machine's first database; each later one is `PAGE` bytes larger.
-const LENGTH: u64 = 20 << 20;
+const BASE_SIZE: u64 = 20 << 20;
 const PAGE: u64 = 4096;
 
 /// The contents of a data directory.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Held {
+pub enum DataDirState {
     /// The database with this number, which a member has used on this machine.
     Database(u16),
     /// A snapshot restored by `etcdutl`.
-    Copy,
+    RestoredSnapshot,
     /// No database.
-    Nothing,
+    Empty,
 }
 
 /// Returns the host path of an etcd pod's `--data-dir`.
-pub fn folder(pod: &Typed<Pod>, files: &dyn Files) -> Option<String> {
+pub fn data_dir(pod: &Typed<Pod>, files: &dyn Files) -> Option<String> {
     let command = &pod.spec.containers.first()?.command;
-    let flags = components::flags(command);
-    let given = flags.iter().find(|flag| flag.name == "data-dir")?;
-    Visible { pod, files }.path(&given.value)
+    let flags = components::parse_flags(command);
+    let data_dir_flag = flags.iter().find(|flag| flag.name == "data-dir")?;
+    ContainerFs { pod, files }.path(&data_dir_flag.value)
 }
 
 /// Returns what a data directory contains.
-pub fn held(folder: &str, files: &dyn Files) -> Held {
-    match files.entry(&format!("{folder}/{DATABASE}")).map(|entry| entry.kind) {
-        Ok(Kind::Bytes(length)) => {
-            let number = length.saturating_sub(LENGTH) / PAGE;
-            Held::Database(u16::try_from(number).unwrap_or_default())
+pub fn data_dir_state(dir: &str, files: &dyn Files) -> DataDirState {
+    match files.entry(&format!("{dir}/{DATABASE}")).map(|entry| entry.kind) {
+        Ok(FileKind::Bytes(length)) => {
+            let number = length.saturating_sub(BASE_SIZE) / PAGE;
+            DataDirState::Database(u16::try_from(number).unwrap_or_default())
         }
-        Ok(Kind::Text(_)) => Held::Copy,
-        _ => Held::Nothing,
+        Ok(FileKind::Text(_)) => DataDirState::RestoredSnapshot,
+        _ => DataDirState::Empty,
     }
 }
 
 /// Returns the files of a data directory holding the database with this number.
 pub fn files(number: u16) -> [(&'static str, Entry); 2] {
-    let file = |length| Entry { kind: Kind::Bytes(length), ..Entry::text("") }.with_mode(0o600);
-    [(DATABASE, file(LENGTH + u64::from(number) * PAGE)), (LOG, file(64_000_000))]
+    let file = |length| Entry { kind: FileKind::Bytes(length), ..Entry::text("") }.with_mode(0o600);
+    [(DATABASE, file(BASE_SIZE + u64::from(number) * PAGE)), (WAL, file(64_000_000))]
 }
 
 /// Writes the files of the database with this number into a data directory.
-pub fn write(folder: &str, number: u16, files: &mut dyn Files) {
+pub fn write(dir: &str, number: u16, files: &mut dyn Files) {
     for (name, entry) in self::files(number) {
-        let path = format!("{folder}/{name}");
+        let path = format!("{dir}/{name}");
         let ends = path.match_indices('/').map(|(at, _)| at).skip(1);
-        ends.for_each(|end| _ = files.make_folder(&path[..end]));
+        ends.for_each(|end| _ = files.create_dir(&path[..end]));
         _ = files.write(&path, entry.kind);
         _ = files.set_mode(&path, entry.mode);
     }

@@ -2,21 +2,21 @@
 
 use super::components::{self, Flag};
 use super::manifest;
-use super::systemd::Units;
-use super::text_of;
+use super::read_text;
+use super::systemd::UnitFiles;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value};
-use orrery_kubelet::workload::words;
+use orrery_kubelet::workload::argv;
 use orrery_programs::files::Files;
 use orrery_sim::SharedSort;
 
 /// The control plane components.
-pub const PROGRAMS: [&str; 4] =
+pub const COMPONENTS: [&str; 4] =
     ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
 /// The launch configuration of a component.
 #[derive(Clone, Debug)]
-pub struct Launch {
+pub struct LaunchConfig {
     /// The path of the manifest or unit file.
     pub file: String,
     /// The pod. A systemd service is represented as a pod that mounts the host's root directory and
@@ -24,40 +24,40 @@ pub struct Launch {
     pub pod: Typed<Pod>,
 }
 
-impl Launch {
+impl LaunchConfig {
     /// Finds a component's systemd unit, or else its manifest in the static pod directory `dir`.
-    pub fn of(name: &str, folder: &str, units: &Units, files: &dyn Files) -> Option<Self> {
+    pub fn find(name: &str, dir: &str, units: &UnitFiles, files: &dyn Files) -> Option<Self> {
         if let Some((file, command)) = units.command(name, files) {
             let user = units.user(name, files).map_or(-1, i64::from);
             return Some(Self { file: file.into(), pod: as_pod(name, command, user)? });
         }
-        let mut texts = manifest::texts(folder, files);
+        let mut texts = manifest::read_text_files(dir, files);
         // Parsing is slow and the file is usually named after its pod, so such files are tried
         // first.
         texts.shared_sort_by_key(|(file, ..)| !file.starts_with(name));
         texts.into_iter().find_map(|(file, text, _)| {
-            let pod = manifest::read(&text).ok().filter(|pod| pod.name() == name)?;
-            Some(Self { file: format!("{folder}/{file}"), pod })
+            let pod = manifest::parse(&text).ok().filter(|pod| pod.name() == name)?;
+            Some(Self { file: format!("{dir}/{file}"), pod })
         })
     }
 
     /// Returns the component's command-line flags.
     pub fn flags(&self) -> Vec<Flag> {
         let container = self.pod.spec.containers.first();
-        container.map(|it| components::flags(&words(it, &[]))).unwrap_or_default()
+        container.map(|it| components::parse_flags(&argv(it, &[]))).unwrap_or_default()
     }
 
     /// Returns the file's text with a flag set. A new flag's line is formatted like the first
     /// flag's.
     pub fn with_flag(&self, name: &str, value: &str, files: &dyn Files) -> String {
-        let (text, flag) = (text_of(&self.file, files).unwrap_or_default(), format!("--{name}="));
+        let (text, flag) = (read_text(&self.file, files).unwrap_or_default(), format!("--{name}="));
         let mut lines: Vec<String> = text.lines().map(str::to_owned).collect();
-        let own = lines.iter().position(|line| line.contains(&flag));
-        if let Some(at) = own.or_else(|| lines.iter().position(|line| line.contains(" --"))) {
+        let existing = lines.iter().position(|line| line.contains(&flag));
+        if let Some(at) = existing.or_else(|| lines.iter().position(|line| line.contains(" --"))) {
             let start = lines[at].split("--").next().unwrap_or_default();
             let end = if lines[at].ends_with('\\') { " \\" } else { "" };
             let line = format!("{start}{flag}{value}{end}");
-            lines.splice(at..at + usize::from(own.is_some()), [line]);
+            lines.splice(at..at + usize::from(existing.is_some()), [line]);
         }
         lines.join("\n") + "\n"
     }

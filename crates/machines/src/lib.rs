@@ -24,13 +24,13 @@ mod system;
 pub mod systemd;
 pub mod tools;
 
-pub use self::certificate::{Certificate, Name, Usage};
+pub use self::certificate::{CertUsage, Certificate, DistinguishedName};
 pub use self::kubeadm::{Authority, MANIFESTS, images, manifests, objects};
-pub use self::logs::Logs;
+pub use self::logs::LogFiles;
 pub use self::packages::is_release;
 use orrery_api::Str;
 use orrery_kubelet::cri::Engine;
-use orrery_programs::files::{Entry, Files, Kind};
+use orrery_programs::files::{Entry, FileKind, Files};
 use orrery_sim::{Map, Rng, Time};
 
 /// The Kubernetes version of the packages preinstalled on every machine.
@@ -42,27 +42,27 @@ pub enum Installer {
     /// kubeadm: the control plane runs in static pods.
     Kubeadm,
     /// By hand ("the hard way"): the control plane runs as systemd services.
-    Hand,
+    Manual,
     /// Not yet: the machines have the packages, but `kubeadm init` has not run.
-    Nobody,
+    NotInstalled,
 }
 
 /// The static description of a machine, from which its files are generated.
 #[derive(Clone, Debug)]
-pub struct About {
+pub struct MachineInfo {
     /// The hostname.
     pub name: Str,
     pub ip: Str,
     /// The zero-based index among the masters; `None` on a worker.
-    pub master: Option<usize>,
+    pub master_index: Option<usize>,
     /// The hostnames and IP addresses of all masters.
     pub masters: Vec<(Str, Str)>,
     /// The API server URL that every machine uses.
-    pub server: Str,
+    pub server_url: Str,
     /// The first three octets of the node's pod CIDR.
-    pub pods: [u8; 3],
+    pub pod_prefix: [u8; 3],
     /// The time at which kubeadm ran.
-    pub installed: Time,
+    pub installed_at: Time,
     /// The Kubernetes version that kubeadm installed, such as `1.36.2`.
     pub version: Str,
     /// True if `kubeadm init` or `kubeadm join` has run on this machine.
@@ -70,37 +70,37 @@ pub struct About {
     /// True if a CNI plugin is configured.
     pub has_network: bool,
     /// True for a cloud instance, whose kubelet runs with `--cloud-provider=external`.
-    pub is_rented: bool,
+    pub is_cloud_instance: bool,
     /// The source of key material; the same for all machines of a cluster.
-    pub luck: Rng,
+    pub rng: Rng,
     pub installer: Installer,
     /// The container runtime.
     pub runtime: Engine,
 }
 
-impl About {
+impl MachineInfo {
     /// Returns whether this is a master whose control plane runs as systemd services.
-    pub fn is_by_hand(&self) -> bool {
-        self.installer == Installer::Hand && self.master.is_some()
+    pub fn is_manual_master(&self) -> bool {
+        self.installer == Installer::Manual && self.master_index.is_some()
     }
 }
 
 /// Returns the contents of a text file.
-fn text_of(path: &str, files: &dyn Files) -> Option<Str> {
+fn read_text(path: &str, files: &dyn Files) -> Option<Str> {
     match files.entry(path).ok()?.kind {
-        Kind::Text(text) => Some(text),
+        FileKind::Text(text) => Some(text),
         _ => None,
     }
 }
 
 /// A builder for a machine's file tree that creates parent directories as needed.
 #[derive(Clone, Debug)]
-struct Disk {
+struct DiskBuilder {
     entries: Map<Str, Entry>,
     now: Time,
 }
 
-impl Disk {
+impl DiskBuilder {
     /// Creates an empty disk whose entries get the modification time `now`.
     fn new(now: Time) -> Self {
         Self { entries: Map::new(), now }
@@ -114,49 +114,49 @@ impl Disk {
     /// Inserts an entry, creating missing parent directories.
     fn put(&mut self, path: &str, entry: Entry) {
         for (end, _) in path.match_indices('/') {
-            let folder = if end == 0 { "/" } else { &path[..end] };
-            if !self.entries.contains_key(folder) {
-                let entry = Entry { changed: self.now, ..Entry::folder() };
-                self.entries.insert(folder.into(), entry);
+            let dir = if end == 0 { "/" } else { &path[..end] };
+            if !self.entries.contains_key(dir) {
+                let entry = Entry { modified: self.now, ..Entry::dir() };
+                self.entries.insert(dir.into(), entry);
             }
         }
-        self.entries.insert(path.into(), Entry { changed: self.now, ..entry });
+        self.entries.insert(path.into(), Entry { modified: self.now, ..entry });
     }
 
     fn text(&mut self, path: &str, mode: u16, text: impl Into<Str>) {
         self.put(path, Entry::text(text).with_mode(mode));
     }
 
-    fn folder(&mut self, path: &str, mode: u16) {
-        self.put(path, Entry::folder().with_mode(mode));
+    fn dir(&mut self, path: &str, mode: u16) {
+        self.put(path, Entry::dir().with_mode(mode));
     }
 }
 
 /// Returns a machine's initial files, by path.
-pub fn files(about: &About) -> impl Iterator<Item = (Str, Entry)> {
-    let mut disk = Disk::new(about.installed);
-    system::install(about, &mut disk);
-    kubeadm::install(about, &mut disk);
+pub fn files(info: &MachineInfo) -> impl Iterator<Item = (Str, Entry)> {
+    let mut disk = DiskBuilder::new(info.installed_at);
+    system::install(info, &mut disk);
+    kubeadm::install(info, &mut disk);
     disk.into_entries().into_iter()
 }
 
 /// Describes the only control plane node of a cluster, for tests here and in other crates.
 #[doc(hidden)]
-pub fn sample_master() -> About {
-    About {
+pub fn sample_master() -> MachineInfo {
+    MachineInfo {
         name: "master-1".into(),
         ip: "192.168.1.11".into(),
-        master: Some(0),
+        master_index: Some(0),
         masters: vec![("master-1".into(), "192.168.1.11".into())],
-        server: "https://192.168.1.11:6443".into(),
-        pods: [10, 244, 0],
-        installed: Time::from_secs(1_767_603_600),
+        server_url: "https://192.168.1.11:6443".into(),
+        pod_prefix: [10, 244, 0],
+        installed_at: Time::from_secs(1_767_603_600),
         version: VERSION.into(),
         has_joined: true,
         has_network: true,
-        is_rented: false,
+        is_cloud_instance: false,
         installer: Installer::Kubeadm,
         runtime: Engine::Containerd,
-        luck: Rng::new(1),
+        rng: Rng::new(1),
     }
 }

@@ -8,15 +8,15 @@ use std::sync::Arc;
 use orrery_api::Str;
 use orrery_kubelet::cri::Container;
 use orrery_kubelet::{Kubelet, Seen};
-use orrery_programs::files::{Entry, Kind, Shown};
+use orrery_programs::files::{Entry, FileKind, VirtualFiles};
 use orrery_sim::{SharedSort, Time};
 
-const PODS: &str = "/var/log/pods";
-const LINKS: &str = "/var/log/containers";
+const POD_LOGS_DIR: &str = "/var/log/pods";
+const CONTAINER_LOGS_DIR: &str = "/var/log/containers";
 
 /// A view of a machine's log files at one point in time.
 #[derive(Clone, Debug)]
-pub struct Logs {
+pub struct LogFiles {
     /// The kubelet that started the containers, whether or not it is still running.
     pub kubelet: Option<Arc<Kubelet>>,
     /// The path and lines of the API server's audit log.
@@ -24,97 +24,97 @@ pub struct Logs {
     pub now: Time,
 }
 
-fn folder(seen: &Seen<'_>) -> String {
-    let key = seen.key();
-    format!("{}_{}_{}", key.namespace(), key.name(), seen.uid_text())
+fn pod_log_dir(record: &Seen<'_>) -> String {
+    let key = record.key();
+    format!("{}_{}_{}", key.namespace(), key.name(), record.uid_text())
 }
 
-fn link(seen: &Seen<'_>, run: &Container) -> (String, String) {
-    let key = seen.key();
+fn link(record: &Seen<'_>, run: &Container) -> (String, String) {
+    let key = record.key();
     let name = format!("{}_{}_{}-{}.log", key.name(), key.namespace(), run.name, run.id);
-    (name, format!("{PODS}/{}/{}/{}.log", folder(seen), run.name, run.attempt))
+    (name, format!("{POD_LOGS_DIR}/{}/{}/{}.log", pod_log_dir(record), run.name, run.attempt))
 }
 
-impl Logs {
-    fn seen(&self) -> impl Iterator<Item = Seen<'_>> {
+impl LogFiles {
+    fn pod_records(&self) -> impl Iterator<Item = Seen<'_>> {
         self.kubelet.iter().flat_map(|kubelet| kubelet.seen())
     }
 
     /// Returns the audit log if it is in `dir`.
-    fn audit_in(&self, folder: &str) -> Option<(Str, Entry)> {
+    fn audit_in(&self, dir: &str) -> Option<(Str, Entry)> {
         let (path, lines) = self.audit.as_ref()?;
-        let (_, name) = path.rsplit_once('/').filter(|(own, _)| *own == folder)?;
+        let (_, name) = path.rsplit_once('/').filter(|(audit_path, _)| *audit_path == dir)?;
         let text: String = lines.iter().map(Str::as_str).collect();
-        Some((name.into(), self.at(Entry::text(text).with_mode(0o600), self.now)))
+        Some((name.into(), self.with_mtime(Entry::text(text).with_mode(0o600), self.now)))
     }
-    fn at(&self, entry: Entry, changed: Time) -> Entry {
-        Entry { changed, ..entry }
+    fn with_mtime(&self, entry: Entry, changed: Time) -> Entry {
+        Entry { modified: changed, ..entry }
     }
 
-    fn log(&self, seen: &Seen<'_>, run: &Container) -> Entry {
+    fn log(&self, record: &Seen<'_>, run: &Container) -> Entry {
         let text = self
             .kubelet
             .as_ref()
-            .map(|it| it.log_file(seen.uid(), run, self.now))
+            .map(|it| it.log_file(record.uid(), run, self.now))
             .unwrap_or_default();
         let ended = run.times().and_then(|(_, ended)| ended);
-        self.at(Entry::text(text).with_mode(0o640), ended.unwrap_or(self.now).min(self.now))
+        self.with_mtime(Entry::text(text).with_mode(0o640), ended.unwrap_or(self.now).min(self.now))
     }
 
-    fn link(&self, seen: &Seen<'_>, run: &Container) -> (Str, Entry) {
-        let (name, target) = link(seen, run);
-        let entry = Entry { kind: Kind::Link(target.into()), ..Entry::folder() };
+    fn link(&self, record: &Seen<'_>, run: &Container) -> (Str, Entry) {
+        let (name, target) = link(record, run);
+        let entry = Entry { kind: FileKind::Link(target.into()), ..Entry::dir() };
         let started = run.times().map_or(self.now, |(started, _)| started);
-        (name.into(), self.at(entry.with_mode(0o777), started))
+        (name.into(), self.with_mtime(entry.with_mode(0o777), started))
     }
 
     /// Lists a directory, given by its path relative to /var/log/pods.
-    fn below(&self, path: &str) -> Vec<(Str, Entry)> {
-        let folder_at = |time| self.at(Entry::folder(), time);
+    fn list_pod_logs(&self, path: &str) -> Vec<(Str, Entry)> {
+        let dir_at = |time| self.with_mtime(Entry::dir(), time);
         let (pod, container) = path.split_once('/').unwrap_or((path, ""));
         if pod.is_empty() {
             return self
-                .seen()
-                .map(|seen| (folder(&seen).into(), folder_at(seen.since())))
+                .pod_records()
+                .map(|record| (pod_log_dir(&record).into(), dir_at(record.since())))
                 .collect();
         }
-        let Some(seen) = self.seen().find(|seen| folder(seen) == pod) else {
+        let Some(record) = self.pod_records().find(|record| pod_log_dir(record) == pod) else {
             return Vec::new();
         };
-        let runs = seen.containers().filter(|run| run.times().is_some());
+        let runs = record.containers().filter(|run| run.times().is_some());
         match container {
-            "" => runs.map(|run| (run.name.clone(), folder_at(seen.since()))).collect(),
+            "" => runs.map(|run| (run.name.clone(), dir_at(record.since()))).collect(),
             name => runs
                 .filter(|run| run.name == name)
-                .map(|run| (format!("{}.log", run.attempt).into(), self.log(&seen, run)))
+                .map(|run| (format!("{}.log", run.attempt).into(), self.log(&record, run)))
                 .collect(),
         }
     }
 }
 
-impl Shown for Logs {
+impl VirtualFiles for LogFiles {
     fn entry(&self, path: &str) -> Option<Entry> {
-        let (folder, name) = path.rsplit_once('/')?;
-        if !folder.starts_with("/var/log/")
-            && self.audit.as_ref().is_none_or(|(own, _)| own != path)
+        let (dir, name) = path.rsplit_once('/')?;
+        if !dir.starts_with("/var/log/")
+            && self.audit.as_ref().is_none_or(|(audit_path, _)| audit_path != path)
         {
             return None;
         }
-        let found = self.list(folder).into_iter().find(|(known, _)| known == name);
+        let found = self.list(dir).into_iter().find(|(entry_name, _)| entry_name == name);
         found.map(|(_, entry)| entry)
     }
 
     fn list(&self, path: &str) -> Vec<(Str, Entry)> {
-        let mut all = match path.strip_prefix(PODS) {
-            Some("") => self.below(""),
-            Some(rest) if rest.starts_with('/') => self.below(&rest[1..]),
-            _ if path == LINKS => {
-                let seen = self.seen();
-                let runs = |seen: Seen<'_>| {
-                    let runs = seen.containers().filter(|run| run.times().is_some());
-                    runs.map(|run| self.link(&seen, run)).collect::<Vec<_>>()
+        let mut all = match path.strip_prefix(POD_LOGS_DIR) {
+            Some("") => self.list_pod_logs(""),
+            Some(rest) if rest.starts_with('/') => self.list_pod_logs(&rest[1..]),
+            _ if path == CONTAINER_LOGS_DIR => {
+                let record = self.pod_records();
+                let runs = |record: Seen<'_>| {
+                    let runs = record.containers().filter(|run| run.times().is_some());
+                    runs.map(|run| self.link(&record, run)).collect::<Vec<_>>()
                 };
-                seen.flat_map(runs).collect()
+                record.flat_map(runs).collect()
             }
             _ => self.audit_in(path).into_iter().collect(),
         };

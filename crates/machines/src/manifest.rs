@@ -6,53 +6,53 @@
 use orrery_api::types::Pod;
 use orrery_api::{Object, Resource, Str, Typed, Value, decode, quote};
 use orrery_manifest as manifest;
-use orrery_programs::files::{Entry, Fault, Files, Kind};
+use orrery_programs::files::{Entry, FileKind, Files, FsError};
 use orrery_sim::Time;
 use orrery_validation::defaults;
 use orrery_validation::validate_create;
 
 /// A file that is not a valid pod manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Unreadable {
+pub struct BadManifest {
     pub path: String,
     /// The parse or validation error.
-    pub why: String,
+    pub reason: String,
     /// The file's modification time.
     pub since: Time,
 }
 
 /// The probes stripped from kube-system pods: simulated control plane components report their own
 /// health.
-const ASKED: [&str; 3] = ["livenessProbe", "readinessProbe", "startupProbe"];
+const PROBE_FIELDS: [&str; 3] = ["livenessProbe", "readinessProbe", "startupProbe"];
 
 /// Parses and validates a static pod manifest.
 ///
 /// # Errors
 ///
 /// Returns the kubelet's error message for an invalid manifest.
-pub fn read(text: &str) -> Result<Typed<Pod>, String> {
+pub fn parse(text: &str) -> Result<Typed<Pod>, String> {
     let (documents, error) = manifest::read(text);
     if let Some(error) = error {
         return Err(format!("couldn't parse as pod({}), please check config file", error.message));
     }
     let mut value = documents.into_iter().next().map(|document| document.value).unwrap_or_default();
-    if let Some(why) = other_kind(&value).or_else(|| mistyped(&value)) {
-        return Err(format!("couldn't parse as pod({why}), please check config file"));
+    if let Some(reason) = kind_error(&value).or_else(|| type_error(&value)) {
+        return Err(format!("couldn't parse as pod({reason}), please check config file"));
     }
     defaults::apply(Resource::PODS, &mut value);
     if value.at_path(&["metadata", "namespace"]).text() == "kube-system" {
-        without_probes(&mut value);
+        strip_probes(&mut value);
     }
     let object = Object::load(Resource::PODS, &value);
     let pod = object.typed::<Pod>().ok_or("couldn't parse as pod(it is none)")?;
     if pod.meta().name.is_empty() {
         return Err("invalid pod: name is needed for the pod".to_owned());
     }
-    let mut whole = object.to_value();
+    let mut namespaced = object.to_value();
     if pod.meta().namespace.is_empty() {
-        *whole.entry_path(&["metadata", "namespace"]) = "default".into();
+        *namespaced.entry_path(&["metadata", "namespace"]) = "default".into();
     }
-    let causes = validate_create(Resource::PODS, &whole);
+    let causes = validate_create(Resource::PODS, &namespaced);
     let causes = causes.iter().map(|cause| format!("{}: {}", cause.field, cause.message));
     match causes.collect::<Vec<_>>().join(" ") {
         causes if causes.is_empty() => Ok(pod),
@@ -61,7 +61,7 @@ pub fn read(text: &str) -> Result<Typed<Pod>, String> {
 }
 
 /// Returns the decode error if the document is not a v1 Pod.
-fn other_kind(value: &Value) -> Option<String> {
+fn kind_error(value: &Value) -> Option<String> {
     let (version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
     match (version, kind) {
         ("v1", "Pod") => None,
@@ -77,50 +77,50 @@ fn other_kind(value: &Value) -> Option<String> {
 }
 
 /// Returns the error for the first field whose type does not match the Pod schema.
-fn mistyped(value: &Value) -> Option<String> {
+fn type_error(value: &Value) -> Option<String> {
     let decoded = decode::examine(Resource::PODS.ty(), value);
-    decoded.mistake().map(|mistake| mistake.text.to_string())
+    decoded.error().map(|error| error.text.to_string())
 }
 
-fn without_probes(value: &mut Value) {
+fn strip_probes(value: &mut Value) {
     for container in value.entry_path(&["spec", "containers"]).make_list() {
         let fields = container.make_map();
-        ASKED.iter().for_each(|name| _ = fields.remove(name));
+        PROBE_FIELDS.iter().for_each(|name| _ = fields.remove(name));
     }
 }
 
 /// Returns the name, text and modification time of each non-hidden text file in `dir`.
-pub fn texts(folder: &str, files: &dyn Files) -> Vec<(Str, Str, Time)> {
-    let all = files.list(folder).unwrap_or_default().into_iter();
+pub fn read_text_files(dir: &str, files: &dyn Files) -> Vec<(Str, Str, Time)> {
+    let all = files.list(dir).unwrap_or_default().into_iter();
     let text = |(name, entry): (Str, Entry)| match entry.kind {
-        Kind::Text(text) if !name.starts_with('.') => Some((name, text, entry.changed)),
+        FileKind::Text(text) if !name.starts_with('.') => Some((name, text, entry.modified)),
         _ => None,
     };
     all.filter_map(text).collect()
 }
 
 /// Parses all manifests in `dir` into pods and invalid files.
-pub fn in_folder(folder: &str, files: &dyn Files) -> (Vec<Typed<Pod>>, Vec<Unreadable>) {
-    let (mut pods, mut unreadable) = (Vec::new(), Vec::new());
-    for (name, text, since) in texts(folder, files) {
-        match read(&text) {
+pub fn load_dir(dir: &str, files: &dyn Files) -> (Vec<Typed<Pod>>, Vec<BadManifest>) {
+    let (mut pods, mut invalid) = (Vec::new(), Vec::new());
+    for (name, text, since) in read_text_files(dir, files) {
+        match parse(&text) {
             Ok(pod) => pods.push(pod),
-            Err(why) => {
-                unreadable.push(Unreadable { path: format!("{folder}/{name}"), why, since })
+            Err(reason) => {
+                invalid.push(BadManifest { path: format!("{dir}/{name}"), reason, since })
             }
         }
     }
-    (pods, unreadable)
+    (pods, invalid)
 }
 
 /// The host files that a pod's first container sees through its hostPath mounts.
-pub struct Visible<'a> {
+pub struct ContainerFs<'a> {
     pub pod: &'a Typed<Pod>,
     /// The host file system.
     pub files: &'a dyn Files,
 }
 
-impl Visible<'_> {
+impl ContainerFs<'_> {
     /// Maps a container path to its host path, if it is under a hostPath mount.
     pub fn path(&self, path: &str) -> Option<String> {
         let container = self.pod.spec.containers.first()?;
@@ -139,19 +139,21 @@ impl Visible<'_> {
 
     /// Returns the container's UID and GID, or `None` if the user does not exist.
     pub fn user(&self) -> Option<(u32, u32)> {
-        let own = self.pod.spec.containers.first().and_then(|it| it.other("securityContext"));
+        let container_context =
+            self.pod.spec.containers.first().and_then(|it| it.other("securityContext"));
         let number = |name: &str| {
-            let mut contexts = own.into_iter().chain(self.pod.spec.other("securityContext"));
+            let mut contexts =
+                container_context.into_iter().chain(self.pod.spec.other("securityContext"));
             u32::try_from(contexts.find_map(|it| it.at(name).as_int()).unwrap_or(0)).ok()
         };
         number("runAsUser").zip(number("runAsGroup"))
     }
 
     /// Returns the entry at a container path if the container's user may read it.
-    pub fn entry(&self, path: &str) -> Result<Entry, Fault> {
-        let entry = self.files.entry(&self.path(path).ok_or(Fault::Missing)?)?;
-        let may = self.user().is_some_and(|user| entry.allows(user, &[], 4));
-        if may { Ok(entry) } else { Err(Fault::Denied) }
+    pub fn entry(&self, path: &str) -> Result<Entry, FsError> {
+        let entry = self.files.entry(&self.path(path).ok_or(FsError::NotFound)?)?;
+        let can_read = self.user().is_some_and(|user| entry.allows(user, &[], 4));
+        if can_read { Ok(entry) } else { Err(FsError::PermissionDenied) }
     }
 }
 
@@ -160,16 +162,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_no_manifest_is_refused() {
+    fn invalid_manifests_are_rejected() {
         let check = |text: &str, expected: &str| {
-            let why = read(text).map(|pod| pod.meta().name.to_string());
-            let why = why.unwrap_or_else(|why| why);
-            assert!(why.contains(expected), "{text}: {why}");
+            let reason = parse(text).map(|pod| pod.meta().name.to_string());
+            let reason = reason.unwrap_or_else(|reason| reason);
+            assert!(reason.contains(expected), "{text}: {reason}");
         };
         let pod = "apiVersion: v1\nkind: Pod\nmetadata: {name: a, namespace: b}\nspec:\n  ";
         check(&format!("{pod}containers: [{{name: a, image: b}}]"), "a");
-        let spelt = format!("{pod}contaners: [{{name: a, image: b}}]");
-        check(&spelt, "invalid pod: [spec.containers: Required value]");
+        let misspelled = format!("{pod}contaners: [{{name: a, image: b}}]");
+        check(&misspelled, "invalid pod: [spec.containers: Required value]");
         check(
             &format!("{pod}containers: 7"),
             "couldn't parse as pod(json: cannot unmarshal number",
@@ -178,11 +180,14 @@ mod tests {
         check("", "couldn't parse as pod(Object 'Kind' is missing in 'null')");
         check("kind: Pod\n", "Object 'apiVersion' is missing in '{\"kind\":\"Pod\"}'");
         check("apiVersion: v1\nkind: Pood\n", "no kind \"Pood\" is registered for version \"v1\"");
-        for odd in ["7", "[]", "{a: 1}", "{containers: 7}", "{containers: [7, {}]}", "{volumes: x}"]
+        for malformed in
+            ["7", "[]", "{a: 1}", "{containers: 7}", "{containers: [7, {}]}", "{volumes: x}"]
         {
             let kind = "apiVersion: v1\nkind: Pod\n";
-            _ = read(&format!("{kind}metadata: {{name: a}}\nspec: {odd}\n"));
-            _ = read(&format!("{kind}metadata: {odd}\nspec: {{containers: [{{name: a}}]}}\n"));
+            _ = parse(&format!("{kind}metadata: {{name: a}}\nspec: {malformed}\n"));
+            _ = parse(&format!(
+                "{kind}metadata: {malformed}\nspec: {{containers: [{{name: a}}]}}\n"
+            ));
         }
     }
 }

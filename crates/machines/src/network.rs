@@ -6,21 +6,23 @@
 use orrery_api::{Str, Value};
 use orrery_kubelet::cri::Plugins;
 use orrery_manifest as manifest;
-use orrery_programs::files::{Files, Kind};
+use orrery_programs::files::{FileKind, Files};
 
-const FOLDER: &str = "/etc/cni/net.d";
+const CONF_DIR: &str = "/etc/cni/net.d";
 /// The extensions of CNI configuration files.
-const ENDS: [&str; 3] = [".conf", ".conflist", ".json"];
+const EXTENSIONS: [&str; 3] = [".conf", ".conflist", ".json"];
 /// The directory of plugin binaries.
-const PLUGINS: &str = "/opt/cni/bin";
+const BIN_DIR: &str = "/opt/cni/bin";
 /// The file that flanneld writes and the flannel plugin reads.
-const SUBNET: &str = "/run/flannel/subnet.env";
+const FLANNEL_SUBNET_FILE: &str = "/run/flannel/subnet.env";
 
 /// Returns whether CNI is unconfigured, broken or working.
-pub fn plugins(files: &dyn Files) -> Plugins {
-    let all = files.list(FOLDER).unwrap_or_default().into_iter();
+pub fn cni_status(files: &dyn Files) -> Plugins {
+    let all = files.list(CONF_DIR).unwrap_or_default().into_iter();
     let mut texts = all.filter_map(|(name, entry)| match entry.kind {
-        Kind::Text(text) if ENDS.iter().any(|end| name.ends_with(end)) => Some(text),
+        FileKind::Text(text) if EXTENSIONS.iter().any(|extension| name.ends_with(extension)) => {
+            Some(text)
+        }
         _ => None,
     });
     let first = texts.find_map(|text| {
@@ -31,14 +33,16 @@ pub fn plugins(files: &dyn Files) -> Plugins {
     });
     let Some(types) = first else { return Plugins::Missing };
     for kind in types {
-        let why = if files.entry(&format!("{PLUGINS}/{kind}")).is_err() {
-            format!("failed to find plugin \"{kind}\" in path [{PLUGINS}]")
-        } else if kind == "flannel" && files.entry(SUBNET).is_err() {
-            format!("loadFlannelSubnetEnv failed: open {SUBNET}: no such file or directory")
+        let reason = if files.entry(&format!("{BIN_DIR}/{kind}")).is_err() {
+            format!("failed to find plugin \"{kind}\" in path [{BIN_DIR}]")
+        } else if kind == "flannel" && files.entry(FLANNEL_SUBNET_FILE).is_err() {
+            format!(
+                "loadFlannelSubnetEnv failed: open {FLANNEL_SUBNET_FILE}: no such file or directory"
+            )
         } else {
             continue;
         };
-        return Plugins::Fail(format!("type=\"{kind}\" failed (add): {why}").into());
+        return Plugins::Fail(format!("type=\"{kind}\" failed (add): {reason}").into());
     }
     Plugins::Work
 }

@@ -4,7 +4,7 @@
 //! which has one repository per minor version.
 
 use super::VERSION;
-use orrery_programs::files::{Files, Kind};
+use orrery_programs::files::{FileKind, Files};
 use orrery_sim::SharedSort;
 
 /// The dpkg status database.
@@ -36,27 +36,27 @@ pub struct Package {
 }
 
 /// Returns the initial dpkg status file.
-pub fn status() -> String {
+pub fn initial_status() -> String {
     let one = |name: &str| Package {
         name: name.to_owned(),
         version: format!("{VERSION}-1.1"),
         is_held: true,
     };
-    written(&NAMES.map(one))
+    format_status(&NAMES.map(one))
 }
 
 /// Returns the initial apt source list.
-pub fn sources() -> String {
+pub fn initial_sources() -> String {
     let minor = VERSION.rsplit_once('.').map_or(VERSION, |(minor, _)| minor);
     format!("deb [signed-by=/etc/apt/keyrings/kubernetes-apt-keyring.gpg] {URL}{minor}/deb/ /\n")
 }
 
 /// Formats packages as a dpkg status file.
-pub fn written(all: &[Package]) -> String {
+pub fn format_status(all: &[Package]) -> String {
     let one = |Package { name, version, is_held }: &Package| {
-        let wanted = if *is_held { "hold" } else { "install" };
+        let selection = if *is_held { "hold" } else { "install" };
         format!(
-            "Package: {name}\nStatus: {wanted} ok installed\nPriority: optional\nSection: \
+            "Package: {name}\nStatus: {selection} ok installed\nPriority: optional\nSection: \
              net\nMaintainer: Kubernetes Authors <dev@kubernetes.io>\nArchitecture: \
              amd64\nVersion: {version}\nHomepage: https://kubernetes.io\n"
         )
@@ -66,7 +66,7 @@ pub fn written(all: &[Package]) -> String {
 
 fn text(path: &str, files: &dyn Files) -> String {
     match files.entry(path).map(|entry| entry.kind) {
-        Ok(Kind::Text(text)) => text.to_string(),
+        Ok(FileKind::Text(text)) => text.to_string(),
         _ => String::new(),
     }
 }
@@ -103,21 +103,21 @@ pub fn available(files: &dyn Files) -> Vec<String> {
     let lines = text.lines().filter(|line| line.trim_start().starts_with("deb "));
     let minors = lines.filter_map(|line| line.split_once(URL)?.1.split('/').next());
     let patches = |minor: &str| {
-        let known = RELEASES.iter().find(|(known, _)| *known == minor);
-        let last = known.map(|(_, last)| *last);
+        let release = RELEASES.iter().find(|(release, _)| *release == minor);
+        let last = release.map(|(_, last)| *last);
         last.into_iter()
             .flat_map(|last| (0..=last).rev())
             .map(|patch| format!("{minor}.{patch}-1.1"))
             .collect::<Vec<_>>()
     };
     let mut all: Vec<String> = minors.flat_map(patches).collect();
-    all.shared_sort_by_key(|version| std::cmp::Reverse(number(version)));
+    all.shared_sort_by_key(|version| std::cmp::Reverse(parse_version(version)));
     all.dedup();
     all
 }
 
 /// Parses a version into major, minor and patch; `1.36.2-1.1` equals `v1.36.2`.
-pub fn number(version: &str) -> (u32, u32, u32) {
+pub fn parse_version(version: &str) -> (u32, u32, u32) {
     let plain = version.trim_start_matches('v').split('-').next().unwrap_or_default();
     let mut parts = plain.split('.').map(|part| part.parse().unwrap_or_default());
     let mut next = || parts.next().unwrap_or_default();

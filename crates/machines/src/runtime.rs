@@ -3,7 +3,7 @@
 //! Models how containerd, CRI-O and dockerd reject an unparsable file, and containerd's
 //! `disabled_plugins`. All other settings are ignored.
 
-use super::{Engine, text_of};
+use super::{Engine, read_text};
 use orrery_manifest as manifest;
 use orrery_programs::files::Files;
 
@@ -34,74 +34,76 @@ pub const fn configuration(engine: Engine) -> (&'static str, &'static str) {
 /// Returns the message that the runtime prints before exiting.
 pub fn start(engine: Engine, files: &dyn Files) -> Result<bool, String> {
     let (path, _) = configuration(engine);
-    let text = text_of(path, files).unwrap_or_default();
+    let text = read_text(path, files).unwrap_or_default();
     match engine {
         Engine::Containerd => {
-            let settings = toml(&text)
-                .map_err(|why| format!("containerd: failed to load TOML: {path}: {why}"))?;
-            let is_off = |(key, value): &(&str, String)| {
+            let settings = parse_toml(&text)
+                .map_err(|reason| format!("containerd: failed to load TOML: {path}: {reason}"))?;
+            let disables_cri = |(key, value): &(&str, String)| {
                 *key == "disabled_plugins" && value.split(['"', '\'', '.']).any(|it| it == "cri")
             };
-            Ok(!settings.iter().any(is_off))
+            Ok(!settings.iter().any(disables_cri))
         }
-        Engine::CriO => toml(&text)
+        Engine::CriO => parse_toml(&text)
             .map(|_| true)
-            .map_err(|why| format!("unable to decode configuration {path}: {why}")),
+            .map_err(|reason| format!("unable to decode configuration {path}: {reason}")),
         Engine::Docker if text.trim().is_empty() => Ok(true),
-        Engine::Docker => manifest::parse_json(&text).map(|_| true).map_err(|why| {
-            format!("unable to configure the Docker daemon with file {path}: {why}")
+        Engine::Docker => manifest::parse_json(&text).map(|_| true).map_err(|reason| {
+            format!("unable to configure the Docker daemon with file {path}: {reason}")
         }),
     }
 }
 
 /// Returns a CRI client's error for a socket with no listener.
-pub fn nobody_at(socket: &str) -> String {
-    let why = format!(
+pub fn dial_error(socket: &str) -> String {
+    let reason = format!(
         "Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix \
          {socket}: connect: no such file or directory\""
     );
-    refusal(socket, &why)
+    connection_error(socket, &reason)
 }
 
 /// Returns a CRI client's error for a containerd socket with the CRI plugin disabled.
-pub fn no_cri_at(socket: &str) -> String {
-    refusal(socket, "Unimplemented desc = unknown service runtime.v1.RuntimeService")
+pub fn unimplemented_error(socket: &str) -> String {
+    connection_error(socket, "Unimplemented desc = unknown service runtime.v1.RuntimeService")
 }
 
-fn refusal(socket: &str, why: &str) -> String {
+fn connection_error(socket: &str, reason: &str) -> String {
     format!(
         "validate service connection: validate CRI v1 runtime API for endpoint \
-         \"unix://{socket}\": rpc error: code = {why}"
+         \"unix://{socket}\": rpc error: code = {reason}"
     )
 }
 
 /// Parses TOML into keys and raw values. Catches common editing errors only; a full parser would
 /// add to the page's size for no benefit.
-fn toml(text: &str) -> Result<Vec<(&str, String)>, String> {
+fn parse_toml(text: &str) -> Result<Vec<(&str, String)>, String> {
     let (mut settings, mut lines) = (Vec::new(), text.lines().map(without_comment).zip(1..));
     while let Some((line, number)) = lines.next() {
-        let wrong = |why: &str| format!("toml: line {number}: {why}");
+        let syntax_error = |reason: &str| format!("toml: line {number}: {reason}");
         if line.starts_with('[') && !line.ends_with(']') {
-            return Err(wrong("expected character ]"));
+            return Err(syntax_error("expected character ]"));
         }
         if line.is_empty() || line.starts_with('[') {
             continue;
         }
-        let (key, value) = line.split_once('=').ok_or_else(|| wrong("expected character ="))?;
+        let (key, value) =
+            line.split_once('=').ok_or_else(|| syntax_error("expected character ="))?;
         let mut value = value.trim().to_owned();
         if let Some(quotes) = ["\"\"\"", "'''"].into_iter().find(|it| value.starts_with(it)) {
             while !value[quotes.len()..].ends_with(quotes) {
-                value += lines.next().ok_or_else(|| wrong("multiline string not terminated"))?.0;
+                value +=
+                    lines.next().ok_or_else(|| syntax_error("multiline string not terminated"))?.0;
             }
         }
         while value.starts_with('[') && !value.ends_with(']') {
-            value += lines.next().ok_or_else(|| wrong("array is incomplete"))?.0;
+            value += lines.next().ok_or_else(|| syntax_error("array is incomplete"))?.0;
         }
         let pairs = [('"', '"'), ('\'', '\''), ('[', ']'), ('{', '}')];
         let is_closed = |(a, b)| value.strip_prefix(a).is_some_and(|rest| rest.ends_with(b));
         let is_number = value.trim_start_matches(['-', '+']).starts_with(char::is_numeric);
         if !(pairs.into_iter().any(is_closed) || is_number || value.parse::<bool>().is_ok()) {
-            return Err(wrong(&format!("expected a value but found {value}")));
+            return Err(syntax_error(&format!("expected a value but found {value}")));
         }
         settings.push((key.trim(), value));
     }
@@ -126,11 +128,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn toml_is_read_and_mistakes_have_their_line() {
-        assert!(toml(CONTAINERD).is_ok() && toml(CRIO).is_ok());
-        let read = toml("a = [ # list\n 'x#',\n]\n[t]\nb=-1").unwrap();
+    fn toml_parses_and_errors_report_their_line() {
+        assert!(parse_toml(CONTAINERD).is_ok() && parse_toml(CRIO).is_ok());
+        let read = parse_toml("a = [ # list\n 'x#',\n]\n[t]\nb=-1").unwrap();
         assert_eq!(read, [("a", "['x#',]".to_owned()), ("b", "-1".to_owned())]);
-        assert_eq!(toml("a = \"\"\"\n[no table\n\"\"\"\nb = 1").map(|all| all.len()), Ok(2));
+        assert_eq!(parse_toml("a = \"\"\"\n[no table\n\"\"\"\nb = 1").map(|all| all.len()), Ok(2));
         for (text, expected) in [
             ("\n[plugins", "toml: line 2: expected character ]"),
             ("SystemdCgroup: true", "toml: line 1: expected character ="),
@@ -139,7 +141,7 @@ mod tests {
             ("a = True", "toml: line 1: expected a value but found True"),
             ("a = \"", "toml: line 1: expected a value but found \""),
         ] {
-            assert_eq!(toml(text).unwrap_err(), expected);
+            assert_eq!(parse_toml(text).unwrap_err(), expected);
         }
     }
 }

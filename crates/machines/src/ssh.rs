@@ -17,12 +17,12 @@ const USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-
 /// # Errors
 ///
 /// Returns the usage text if there is no destination.
-pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
+pub fn parse_args(args: &[Str]) -> Result<(String, Option<Str>), String> {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     let operands = Args::parse(&args, SYNTAX).operands;
     let [target, command @ ..] = &operands[..] else { return Err(USAGE.to_owned()) };
     let command =
-        if command.first().is_some_and(|word| *word == "--") { &command[1..] } else { command };
+        if command.first().is_some_and(|arg| *arg == "--") { &command[1..] } else { command };
     let host = target.rsplit('@').next().unwrap_or_default();
     Ok((host.to_owned(), (!command.is_empty()).then(|| command.join(" ").into())))
 }
@@ -30,18 +30,18 @@ pub fn read(args: &[Str]) -> Result<(String, Option<Str>), String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_programs::words_of;
+    use orrery_programs::split_args;
 
     #[test]
-    fn flags_are_passed_over() {
+    fn flags_are_skipped() {
         let check = |line: &str, host: &str, command: Option<&str>| {
-            let read = read(&words_of(line)).ok();
+            let parsed = parse_args(&split_args(line)).ok();
             let command = command.map(Str::from);
-            assert_eq!(read, Some((host.to_owned(), command)), "{line}");
+            assert_eq!(parsed, Some((host.to_owned(), command)), "{line}");
         };
         check("node-1", "node-1", None);
         check("root@node-1 ls -l /etc", "node-1", Some("ls -l /etc"));
         check("-i key -p22 -o A=b -tt node-1 -- uptime", "node-1", Some("uptime"));
-        assert!(read(&[]).is_err() && read(&words_of("-l root")).is_err());
+        assert!(parse_args(&[]).is_err() && parse_args(&split_args("-l root")).is_err());
     }
 }

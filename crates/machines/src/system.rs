@@ -3,8 +3,8 @@
 //! Models Debian 12 with containerd, and the packages `kubelet` and `kubernetes-cni` of
 //! pkgs.k8s.io.
 
-use super::{About, Disk, Engine, etcd, packages};
-use orrery_programs::files::{Entry, Kind};
+use super::{DiskBuilder, Engine, MachineInfo, etcd, packages};
+use orrery_programs::files::{Entry, FileKind};
 
 const OS_RELEASE: &str = "PRETTY_NAME=\"Debian GNU/Linux 12 (bookworm)\"\nNAME=\"Debian GNU/Linux\"\n\
     VERSION_ID=\"12\"\nVERSION=\"12 (bookworm)\"\nVERSION_CODENAME=bookworm\nID=debian\n\
@@ -28,8 +28,8 @@ const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n
 const PLUGINS: [&str; 6] = ["bridge", "host-local", "loopback", "portmap", "ptp", "tuning"];
 
 /// Writes the files of a freshly installed machine.
-pub fn install(about: &About, disk: &mut Disk) {
-    let folders = [
+pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
+    let dirs = [
         "/etc/cni/net.d",
         "/etc/default",
         "/etc/systemd/system",
@@ -44,12 +44,12 @@ pub fn install(about: &About, disk: &mut Disk) {
         "/var/log/containers",
         "/var/log/pods",
     ];
-    folders.into_iter().for_each(|path| disk.folder(path, 0o755));
-    let (name, ip) = (&about.name, &about.ip);
-    let masters = about.masters.iter().filter(|(_, other)| other != ip);
+    dirs.into_iter().for_each(|path| disk.dir(path, 0o755));
+    let (name, ip) = (&info.name, &info.ip);
+    let masters = info.masters.iter().filter(|(_, other)| other != ip);
     let masters: String = masters.map(|(name, ip)| format!("{ip}\t{name}\n")).collect();
     let hosts = format!("127.0.0.1\tlocalhost\n{ip}\t{name}\n{masters}");
-    let [a, b, c] = about.pods;
+    let [a, b, c] = info.pod_prefix;
     let network = format!(
         "{{\n  \"cniVersion\": \"1.0.0\",\n  \"name\": \"bridge\",\n  \"plugins\": [\n    \
          {{\"type\": \"bridge\", \"bridge\": \"cni0\", \"isDefaultGateway\": true, \"hairpinMode\": \
@@ -57,15 +57,15 @@ pub fn install(about: &About, disk: &mut Disk) {
          [[{{\"subnet\": \"{a}.{b}.{c}.0/24\"}}]]}}}},\n    {{\"type\": \"portmap\", \
          \"capabilities\": {{\"portMappings\": true}}}}\n  ]\n}}\n"
     );
-    if about.has_network {
+    if info.has_network {
         disk.text("/etc/cni/net.d/10-bridge.conflist", 0o644, network);
     }
-    let (runtime_file, runtime_text) = super::runtime::configuration(about.runtime);
+    let (runtime_file, runtime_text) = super::runtime::configuration(info.runtime);
     let texts = [
-        (packages::SOURCES, packages::sources()),
-        (packages::STATUS, packages::status()),
+        (packages::SOURCES, packages::initial_sources()),
+        (packages::STATUS, packages::initial_status()),
         (runtime_file, runtime_text.to_owned()),
-        ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), about.runtime.socket())),
+        ("/etc/crictl.yaml", CRICTL.replace(Engine::Containerd.socket(), info.runtime.socket())),
         ("/etc/group", "root:x:0:\n".to_owned()),
         ("/etc/hostname", format!("{name}\n")),
         ("/etc/hosts", hosts),
@@ -77,19 +77,19 @@ pub fn install(about: &About, disk: &mut Disk) {
     ];
     texts.into_iter().for_each(|(path, text)| disk.text(path, 0o644, text));
     for name in PLUGINS {
-        let program = Entry { kind: Kind::Bytes(4_500_000), ..Entry::text("") };
+        let program = Entry { kind: FileKind::Bytes(4_500_000), ..Entry::text("") };
         disk.put(&format!("/opt/cni/bin/{name}"), program.with_mode(0o755));
     }
-    if about.master.is_some() && about.has_joined {
+    if info.master_index.is_some() && info.has_joined {
         // The cache exists because root has already run kubectl on this master.
-        disk.folder("/root/.kube/cache", 0o750);
-        store(disk);
+        disk.dir("/root/.kube/cache", 0o750);
+        install_etcd_data(disk);
     }
 }
 
 /// Writes the initial etcd data directory.
-pub fn store(disk: &mut Disk) {
-    disk.folder("/var/lib/etcd", 0o700);
+pub fn install_etcd_data(disk: &mut DiskBuilder) {
+    disk.dir("/var/lib/etcd", 0o700);
     for (name, entry) in etcd::files(0) {
         disk.put(&format!("/var/lib/etcd/{name}"), entry);
     }

@@ -6,41 +6,41 @@
 
 use std::sync::Arc;
 
-use super::{About, Disk, manifest, text_of};
+use super::{DiskBuilder, MachineInfo, manifest, read_text};
 use orrery_api::Str;
-use orrery_programs::files::{Files, account};
-use orrery_programs::words_of;
+use orrery_programs::files::{Files, lookup_id};
+use orrery_programs::split_args;
 use orrery_sim::VecMap;
 
 /// The unit search path, highest precedence first.
-const FOLDERS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];
+const UNIT_DIRS: [&str; 2] = ["/etc/systemd/system", "/usr/lib/systemd/system"];
 /// Maximum number of arguments in a command.
-const WORDS_MAX: usize = 1000;
+const ARGS_MAX: usize = 1000;
 
 /// The loaded services: for each, the path and text of its unit file and drop-ins.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Units(Arc<VecMap<Str, Vec<(Str, Str)>>>);
+pub struct UnitFiles(Arc<VecMap<Str, Vec<(Str, Str)>>>);
 
-impl Units {
+impl UnitFiles {
     /// Loads all service units from disk.
     pub fn read(files: &dyn Files) -> Self {
-        let within = |folder: String| {
-            let all = manifest::texts(&folder, files).into_iter();
+        let list_dir = |dir: String| {
+            let all = manifest::read_text_files(&dir, files).into_iter();
             all.map(move |(name, text, _)| {
-                (name.clone(), (Str::from(format!("{folder}/{name}")), text))
+                (name.clone(), (Str::from(format!("{dir}/{name}")), text))
             })
         };
-        let both = |below: &str| -> VecMap<Str, (Str, Str)> {
-            FOLDERS.iter().rev().flat_map(|folder| within(format!("{folder}{below}"))).collect()
+        let list_merged = |subdir: &str| -> VecMap<Str, (Str, Str)> {
+            UNIT_DIRS.iter().rev().flat_map(|dir| list_dir(format!("{dir}{subdir}"))).collect()
         };
-        let unit = |(file, own): (Str, (Str, Str))| {
+        let unit = |(file, unit_file): (Str, (Str, Str))| {
             let name = Str::from(file.strip_suffix(".service")?);
-            let drop_ins = both(&format!("/{file}.d"))
+            let drop_ins = list_merged(&format!("/{file}.d"))
                 .into_values()
                 .filter(|(path, _)| path.ends_with(".conf"));
-            Some((name, std::iter::once(own).chain(drop_ins).collect()))
+            Some((name, std::iter::once(unit_file).chain(drop_ins).collect()))
         };
-        Self(Arc::new(both("").into_iter().filter_map(unit).collect()))
+        Self(Arc::new(list_merged("").into_iter().filter_map(unit).collect()))
     }
 
     /// Returns the path and text of a service's unit file and drop-ins.
@@ -52,7 +52,7 @@ impl Units {
     pub fn user(&self, name: &str, files: &dyn Files) -> Option<u32> {
         let lines = self.files(name).iter().flat_map(|(_, text)| text.lines());
         let user = lines.rev().find_map(|line| line.trim().strip_prefix("User=")).unwrap_or("root");
-        account(&text_of("/etc/passwd", files).unwrap_or_default(), user)
+        lookup_id(&read_text("/etc/passwd", files).unwrap_or_default(), user)
     }
 
     /// Returns the file with the effective `ExecStart`, and its arguments with variables expanded.
@@ -68,43 +68,43 @@ impl Units {
                 match line.trim().split_once('=') {
                     Some(("Environment", value)) => assign(value),
                     Some(("EnvironmentFile", file)) => {
-                        text_of(file.trim_start_matches('-'), files)
+                        read_text(file.trim_start_matches('-'), files)
                             .unwrap_or_default()
                             .lines()
                             .for_each(&mut assign);
                     }
-                    Some(("ExecStart", command)) => start = Some((path.clone(), words_of(command))),
+                    Some(("ExecStart", command)) => {
+                        start = Some((path.clone(), split_args(command)))
+                    }
                     _ => {}
                 }
             }
         }
-        let expand = |word: Str| match word.strip_prefix('$') {
+        let expand = |arg: Str| match arg.strip_prefix('$') {
             Some(name) => {
-                variables.get(name.trim_matches(['{', '}'])).map(words_of).unwrap_or_default()
+                variables.get(name.trim_matches(['{', '}'])).map(split_args).unwrap_or_default()
             }
-            None => vec![word],
+            None => vec![arg],
         };
-        start.map(|(path, words)| {
-            (path, words.into_iter().flat_map(expand).take(WORDS_MAX).collect())
-        })
+        start.map(|(path, args)| (path, args.into_iter().flat_map(expand).take(ARGS_MAX).collect()))
     }
 }
 
 /// systemd's error for a service whose user does not exist.
-pub const NO_USER: &str = "Failed to determine user credentials: No such process";
+pub const UNKNOWN_USER_ERROR: &str = "Failed to determine user credentials: No such process";
 
 /// Returns systemd's error if `command` does not run the executable at `installed`.
-pub fn not_found(command: &[Str], installed: &str) -> Option<String> {
+pub fn exec_error(command: &[Str], installed: &str) -> Option<String> {
     let program = command.first().map_or("", Str::as_str);
     (program != installed)
         .then(|| format!("Failed to locate executable {program}: No such file or directory"))
 }
 
 /// Installs the control plane "the hard way": as systemd services with kubeadm's flags.
-pub(super) fn install(about: &About, disk: &mut Disk) {
+pub(super) fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
-    let members = about.masters.iter().map(member).collect::<Vec<_>>().join(",");
-    for (name, text) in super::manifests(about) {
+    let members = info.masters.iter().map(member).collect::<Vec<_>>().join(",");
+    for (name, text) in super::manifests(info) {
         let flags = text.lines().filter_map(|line| line.trim().strip_prefix("- --"));
         let line = |flag: &str| match flag.split('=').next() {
             Some("initial-cluster") => {
@@ -118,6 +118,6 @@ pub(super) fn install(about: &About, disk: &mut Disk) {
              Restart=on-failure\nRestartSec=10\n\n[Install]\nWantedBy=multi-user.target\n",
             flags.map(line).collect::<String>()
         );
-        disk.text(&format!("{}/{name}.service", FOLDERS[0]), 0o644, unit);
+        disk.text(&format!("{}/{name}.service", UNIT_DIRS[0]), 0o644, unit);
     }
 }

@@ -1,6 +1,6 @@
 //! A character cursor that tracks line and column, shared by the YAML and JSON parsers.
 
-use super::place::{Pos, Span};
+use super::position::{Pos, Span};
 
 /// A zero-based position in the input.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -81,7 +81,7 @@ impl<'a> Cursor<'a> {
             return "";
         }
         // Line and paragraph separators are preserved; all other breaks become `\n`.
-        let meaning = match (length, self.byte(2)) {
+        let normalized = match (length, self.byte(2)) {
             (3, 0xa8) => "\u{2028}",
             (3, _) => "\u{2029}",
             _ => "\n",
@@ -89,7 +89,7 @@ impl<'a> Cursor<'a> {
         self.mark.offset += length;
         self.mark.line += 1;
         self.mark.column = 0;
-        meaning
+        normalized
     }
 
     /// Returns the byte length of the line break at `ahead`, or 0 if there is none.
@@ -122,7 +122,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Returns whether there is a space, a tab, a line break or the end of input at `ahead`.
-    pub(super) fn is_gap(&self, ahead: usize) -> bool {
+    pub(super) fn is_space_or_end(&self, ahead: usize) -> bool {
         self.is_blank(ahead) || self.is_break_or_end(ahead)
     }
 

@@ -12,7 +12,7 @@ mod diagnose;
 mod emit;
 mod json;
 mod number;
-mod place;
+mod position;
 mod read;
 mod yaml;
 
@@ -21,5 +21,5 @@ pub use diagnose::{Diagnoser, Diagnostic, Hint, Issue, Severity, diagnose};
 pub use emit::to_yaml;
 pub use json::{JsonError, parse_json};
 pub use orrery_api::schema::descriptions;
-pub use place::{Duplicate, Entry, Pos, Span, Spot};
-pub use read::{BYTES_MAX, Document, SyntaxError, read, read_with_words};
+pub use position::{Duplicate, Entry, Pos, Span, SpanTree};
+pub use read::{BYTES_MAX, Document, SyntaxError, read, read_with_strict_booleans};

@@ -16,7 +16,7 @@ pub(super) fn value(number: f64) -> Value {
 /// Formats `number` like Go's `strconv.FormatFloat(number, 'g', -1, bits)`: the shortest digits
 /// that round-trip, in exponent form below 1e-4 and from 1e6 up. `single` selects 32 bits.
 /// Infinities and NaN use YAML's spelling.
-pub(super) fn go_general(number: f64, single: bool) -> String {
+pub(super) fn format_go_float(number: f64, single: bool) -> String {
     if number.is_nan() {
         return ".nan".into();
     }
@@ -51,13 +51,13 @@ mod tests {
             (0.00001, "1e-05"),
             (f64::INFINITY, ".inf"),
         ] {
-            assert_eq!(go_general(number, false), text);
+            assert_eq!(format_go_float(number, false), text);
         }
-        assert_eq!(go_general(0.1, true), "0.1");
+        assert_eq!(format_go_float(0.1, true), "0.1");
     }
 
     #[test]
-    fn whole_numbers_that_fit_are_integers() {
+    fn integral_floats_in_range_become_ints() {
         assert_eq!(value(3.0), Value::Int(3));
         assert_eq!(value(-0.0), Value::Int(0));
         assert_eq!(value(3.5), Value::Float(3.5));

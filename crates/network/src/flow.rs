@@ -70,38 +70,38 @@ pub struct Flow {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Cidr {
     first: u32,
-    bits: u8,
+    prefix_len: u8,
 }
 
 impl Cidr {
     /// The range `0.0.0.0/0`.
-    pub const ALL: Self = Self { first: 0, bits: 0 };
+    pub const ALL: Self = Self { first: 0, prefix_len: 0 };
 
     /// Creates the range that contains `address` and has prefix length `bits`, capped at 32.
-    pub const fn new(address: Ipv4Addr, bits: u8) -> Self {
-        let bits = if bits > 32 { 32 } else { bits };
-        Self { first: address.to_bits() & mask(bits), bits }
+    pub const fn new(address: Ipv4Addr, prefix_len: u8) -> Self {
+        let prefix_len = if prefix_len > 32 { 32 } else { prefix_len };
+        Self { first: address.to_bits() & mask(prefix_len), prefix_len }
     }
 
     /// Parses CIDR notation. Returns `None` unless `text` is a valid IPv4 range.
     pub fn parse(text: &str) -> Option<Self> {
-        let (address, bits) = text.trim().split_once('/')?;
-        let bits = bits.parse().ok().filter(|bits| *bits <= 32)?;
-        Some(Self::new(address.parse().ok()?, bits))
+        let (address, prefix_len) = text.trim().split_once('/')?;
+        let prefix_len = prefix_len.parse().ok().filter(|prefix_len| *prefix_len <= 32)?;
+        Some(Self::new(address.parse().ok()?, prefix_len))
     }
 
     pub fn contains(self, address: Ipv4Addr) -> bool {
-        address.to_bits() & mask(self.bits) == self.first
+        address.to_bits() & mask(self.prefix_len) == self.first
     }
 
     /// Returns whether the range is a single address (`/32`).
-    pub fn is_one(self) -> bool {
-        self.bits == 32
+    pub fn is_single_address(self) -> bool {
+        self.prefix_len == 32
     }
 
     /// Returns the first and last address as integers.
-    pub fn ends(self) -> (u32, u32) {
-        (self.first, self.first | !mask(self.bits))
+    pub fn bounds(self) -> (u32, u32) {
+        (self.first, self.first | !mask(self.prefix_len))
     }
 
     /// Returns the network address.
@@ -119,7 +119,7 @@ impl From<Ipv4Addr> for Cidr {
 
 impl fmt::Display for Cidr {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.address(), self.bits)
+        write!(f, "{}/{}", self.address(), self.prefix_len)
     }
 }
 
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_hold_what_shares_their_first_bits() {
+    fn cidr_contains_addresses_with_its_prefix() {
         let check = |range: &str, address: &str, expected: bool| {
             let range = Cidr::parse(range).expect(range);
             assert_eq!(range.contains(address.parse().unwrap()), expected, "{range} {address}");
@@ -143,8 +143,8 @@ mod tests {
         check("0.0.0.0/0", "203.0.113.9", true);
         check("192.0.2.7/32", "192.0.2.7", true);
         check("192.0.2.7/32", "192.0.2.6", false);
-        for wrong in ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "fd00::/8", "", "/8"] {
-            assert_eq!(Cidr::parse(wrong), None, "{wrong}");
+        for invalid in ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "fd00::/8", "", "/8"] {
+            assert_eq!(Cidr::parse(invalid), None, "{invalid}");
         }
         assert_eq!(Cidr::parse("10.1.2.3/24").unwrap().to_string(), "10.1.2.0/24");
     }

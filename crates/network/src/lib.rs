@@ -102,7 +102,7 @@ pub struct Network<P> {
     next_rule: u32,
     stuck: Vec<Packet<P>>,
     /// Half-open streams, as (surviving endpoint, endpoint that vanished without closing).
-    abandoned: Vec<(Address, Address)>,
+    half_open: Vec<(Address, Address)>,
 }
 
 #[derive(Clone, Debug)]
@@ -136,7 +136,7 @@ impl<P> Network<P> {
     pub fn new(costs: Costs) -> Self {
         let costs = Arc::new(costs);
         let (hosts, rules) = (Vec::new(), Vec::new());
-        Self { costs, hosts, rules, next_rule: 1, stuck: Vec::new(), abandoned: Vec::new() }
+        Self { costs, hosts, rules, next_rule: 1, stuck: Vec::new(), half_open: Vec::new() }
     }
 
     /// Adds a powered-on host with no open ports. Host IDs are assigned sequentially.
@@ -169,7 +169,7 @@ impl<P> Network<P> {
             let incarnation =
                 self.hosts[usize::from(address.host.0)].port(address.port).incarnation;
             self.host_mut(peer.host).stream_mut(peer.port, address, incarnation);
-            self.abandoned.push((peer, address));
+            self.half_open.push((peer, address));
             (now + self.costs.stream_timeout, Closed::Silent(peer, address))
         });
         closed.collect()
@@ -209,10 +209,10 @@ impl<P> Network<P> {
     pub fn lift_rules(&mut self, lift: impl Fn(RuleId, &Rule) -> bool) -> Vec<Packet<P>> {
         self.rules.retain(|(id, rule)| !lift(*id, rule));
         let stuck = std::mem::take(&mut self.stuck);
-        let open = |p: &Packet<P>| self.is_open_way(p.from.host, p.through, p.to.host);
-        let (free, stuck) = stuck.into_iter().partition(open);
+        let reachable = |p: &Packet<P>| self.is_reachable(p.from.host, p.through, p.to.host);
+        let (released, stuck) = stuck.into_iter().partition(reachable);
         self.stuck = stuck;
-        free
+        released
     }
 
     /// Returns the active rules.
@@ -222,12 +222,18 @@ impl<P> Network<P> {
 
     /// Returns whether `to` is reachable from `from` via `through`, considering only cut links and
     /// power.
-    pub fn is_open_way(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
+    pub fn is_reachable(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
         let hop = |from, to| self.is_up(to) && self.passes(from, to);
         match through {
             Some(middle) => hop(from, middle) && hop(middle, to),
             None => hop(from, to),
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `is_reachable`")]
+    pub fn is_open_way(&self, from: HostId, through: Option<HostId>, to: HostId) -> bool {
+        self.is_reachable(from, through, to)
     }
 
     /// Returns whether no rule cuts the link from `from` to `to`.
@@ -239,7 +245,7 @@ impl<P> Network<P> {
     pub fn send(&mut self, depart: Time, packet: &Packet<P>) -> Verdict {
         let (from, to, through) = (packet.from, packet.to, packet.through);
         let lossy = packet.via == Transport::Messages;
-        if !self.is_open_way(from.host, through, to.host) {
+        if !self.is_reachable(from.host, through, to.host) {
             return match lossy {
                 true => Verdict::Lost,
                 false => Verdict::Stuck(self.mark_stuck(depart, from, to)),
@@ -260,7 +266,7 @@ impl<P> Network<P> {
         if stream.peer_incarnation != port.incarnation {
             // The peer has restarted since the stream was opened, so it responds with a reset.
             stream.peer_incarnation = port.incarnation;
-            self.abandoned.retain(|pair| *pair != (from, to));
+            self.half_open.retain(|pair| *pair != (from, to));
             if !lossy {
                 return Verdict::Refused(arrival + latency);
             }
@@ -272,14 +278,14 @@ impl<P> Network<P> {
     /// Drops the receiver's half-open stream when the vanished sender reconnects with `packet`.
     /// Returns whether there was such a stream.
     pub fn supersede(&mut self, packet: &Packet<P>) -> bool {
-        let (end, gone) = (packet.to, packet.from);
+        let (end, sender) = (packet.to, packet.from);
         // The packet may have been sent before its sender vanished.
-        let is_new = packet.via == Transport::Stream && self.is_open(gone);
-        let abandoned = self.abandoned.iter().position(|pair| is_new && *pair == (end, gone));
-        let Some(at) = abandoned else { return false };
-        self.abandoned.remove(at);
-        self.host_mut(end.host).streams.retain(|(key, _)| *key != (end.port, gone));
-        self.stuck.retain(|packet| (packet.from, packet.to) != (end, gone));
+        let is_new = packet.via == Transport::Stream && self.is_open(sender);
+        let half_open = self.half_open.iter().position(|pair| is_new && *pair == (end, sender));
+        let Some(at) = half_open else { return false };
+        self.half_open.remove(at);
+        self.host_mut(end.host).streams.retain(|(key, _)| *key != (end.port, sender));
+        self.stuck.retain(|packet| (packet.from, packet.to) != (end, sender));
         true
     }
 
@@ -289,7 +295,7 @@ impl<P> Network<P> {
         if self.rules.is_empty() && self.is_open(to) {
             return Arrival::Accepted;
         }
-        if !self.is_open_way(from.host, packet.through, to.host) {
+        if !self.is_reachable(from.host, packet.through, to.host) {
             return match packet.via {
                 Transport::Messages => Arrival::Lost,
                 Transport::Stream => Arrival::Stuck(self.mark_stuck(now, from, to)),
@@ -312,12 +318,12 @@ impl<P> Network<P> {
     /// endpoints to notify.
     pub fn give_up(&mut self, from: Address, to: Address) -> Vec<Broken> {
         let is_stuck = self.stuck.iter().any(|packet| (packet.from, packet.to) == (from, to));
-        let is_abandoned = self.abandoned.contains(&(from, to));
+        let is_half_open = self.half_open.contains(&(from, to));
         let stream = self.host_mut(from.host).find_stream(from.port, to);
-        if !stream.is_some_and(|stream| stream.stuck && is_stuck || is_abandoned) {
+        if !stream.is_some_and(|stream| stream.stuck && is_stuck || is_half_open) {
             return Vec::new();
         }
-        self.abandoned.retain(|pair| *pair != (from, to));
+        self.half_open.retain(|pair| *pair != (from, to));
         self.host_mut(from.host).streams.retain(|(key, _)| *key != (from.port, to));
         self.stuck.retain(|p| (p.from, p.to) != (from, to) && (p.to, p.from) != (from, to));
         self.host_mut(to.host).streams.retain(|(key, _)| *key != (to.port, from));
@@ -353,14 +359,14 @@ impl<P> Network<P> {
             host_state.streams.retain(|(key, _)| {
                 let ends = is_end(key);
                 if ends {
-                    let own = Address::new(host, key.0);
-                    peers.push(if own == address { key.1 } else { own });
+                    let local = Address::new(host, key.0);
+                    peers.push(if local == address { key.1 } else { local });
                 }
                 !ends
             });
         }
         self.stuck.retain(|packet| packet.from != address && packet.to != address);
-        self.abandoned.retain(|(end, _)| *end != address);
+        self.half_open.retain(|(end, _)| *end != address);
         peers.shared_sort();
         peers.dedup();
         peers
@@ -452,7 +458,7 @@ mod tests {
 
     /// An endpoint that is only waiting for a response also detects a vanished peer.
     #[test]
-    fn silence_is_noticed_in_the_end() {
+    fn half_open_stream_times_out() {
         let (mut network, a, b) = two_hosts();
         let send = |network: &mut Network<()>| {
             network.send(Time::default(), &packet(a, b, Transport::Stream))
@@ -473,10 +479,10 @@ mod tests {
 
     /// A peer that restarts before the timeout can send and receive on a new stream.
     #[test]
-    fn a_new_stream_ends_the_old_one() {
+    fn new_stream_replaces_half_open_stream() {
         let (mut network, a, b) = two_hosts();
-        let (there, back) = (packet(a, b, Transport::Stream), packet(b, a, Transport::Stream));
-        network.send(Time::default(), &there);
+        let (forward, back) = (packet(a, b, Transport::Stream), packet(b, a, Transport::Stream));
+        network.send(Time::default(), &forward);
         network.set_up(b.host, false);
         network.close(Time::default(), b);
         assert!(!network.supersede(&back), "the packet predates the shutdown");
@@ -484,7 +490,7 @@ mod tests {
         network.open(b);
         assert!(network.supersede(&back));
         assert!(!network.supersede(&back), "once");
-        assert!(matches!(network.send(Time::default(), &there), Verdict::Deliver(_)));
+        assert!(matches!(network.send(Time::default(), &forward), Verdict::Deliver(_)));
         assert_eq!(network.give_up(a, b), []);
     }
 
@@ -505,22 +511,22 @@ mod tests {
     }
 
     #[test]
-    fn nobody_listening_is_a_refusal_and_a_restart_a_reset() {
+    fn closed_port_refuses_until_reopened() {
         let (mut network, a, b) = two_hosts();
         let send = |network: &mut Network<()>| {
             network.send(Time::default(), &packet(a, b, Transport::Stream))
         };
         assert!(matches!(send(&mut network), Verdict::Deliver(_)));
-        let told = network.close(Time::default(), b);
-        let told: Vec<_> = told.into_iter().map(|(_, closed)| closed).collect();
-        assert_eq!(told, [Closed::Told(Broken { end: a, peer: b })]);
+        let notifications = network.close(Time::default(), b);
+        let notifications: Vec<_> = notifications.into_iter().map(|(_, closed)| closed).collect();
+        assert_eq!(notifications, [Closed::Told(Broken { end: a, peer: b })]);
         assert!(matches!(send(&mut network), Verdict::Refused(_)));
         network.open(b);
         assert!(matches!(send(&mut network), Verdict::Deliver(_)));
     }
 
     #[test]
-    fn a_cut_stream_is_stuck_until_it_heals_or_is_given_up() {
+    fn partitioned_stream_stalls_until_healed_or_timed_out() {
         let (mut network, a, b) = two_hosts();
         network.add_rule(Rule { ends: Ends::Between(a.host, b.host), action: Action::Cut });
         let send =
@@ -539,7 +545,7 @@ mod tests {
     }
 
     #[test]
-    fn loss_makes_streams_late_and_loses_messages() {
+    fn loss_delays_streams_and_drops_messages() {
         let (mut network, a, b) = two_hosts();
         let all = Action::Lose { per_million: 1_000_000 };
         network.add_rule(Rule { ends: Ends::OneWay(a.host, b.host), action: all });

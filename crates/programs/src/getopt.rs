@@ -258,7 +258,7 @@ mod tests {
 
     #[test]
     fn the_last_occurrence_wins() {
-        let line = crate::words_of("-n1 --lines=2 --quiet");
+        let line = crate::split_args("-n1 --lines=2 --quiet");
         let args = Args::coreutils(&line, "n");
         assert_eq!((args.value('n'), args.values("n|lines")), (Some("2"), vec!["1", "2"]));
         assert!(args.has('q') && !args.has("quiet|v"));

@@ -8,21 +8,20 @@
 /// Returns whether `text` contains glob syntax.
 pub fn is_pattern(text: &str) -> bool {
     // An unclosed bracket is literal, which allows the program name `[`.
-    text.contains(['*', '?'])
-        || text.split_once('[').is_some_and(|(_, behind)| behind.contains(']'))
+    text.contains(['*', '?']) || text.split_once('[').is_some_and(|(_, after)| after.contains(']'))
 }
 
 /// Returns whether all of `name` matches `pattern`. `*` and `?` do not match `/`.
 pub fn matches(pattern: &str, name: &str) -> bool {
-    fits(pattern, name, Some('/'))
+    glob_match(pattern, name, Some('/'))
 }
 
 /// Returns whether all of `text` matches `pattern`, treating `/` as an ordinary character.
 pub fn matches_text(pattern: &str, text: &str) -> bool {
-    fits(pattern, text, None)
+    glob_match(pattern, text, None)
 }
 
-fn fits(pattern: &str, name: &str, border: Option<char>) -> bool {
+fn glob_match(pattern: &str, name: &str, separator: Option<char>) -> bool {
     let (pattern, name): (Vec<char>, Vec<char>) =
         (pattern.chars().collect(), name.chars().collect());
     let (mut p, mut n) = (0, 0);
@@ -34,10 +33,10 @@ fn fits(pattern: &str, name: &str, border: Option<char>) -> bool {
             p += 1;
             continue;
         }
-        match one(&pattern[p.min(pattern.len())..], name[n], border) {
+        match match_char(&pattern[p.min(pattern.len())..], name[n], separator) {
             Some(len) => (p, n) = (p + len, n + 1),
             None => {
-                let Some((star, at)) = retry.filter(|(_, at)| Some(name[*at]) != border) else {
+                let Some((star, at)) = retry.filter(|(_, at)| Some(name[*at]) != separator) else {
                     return false;
                 };
                 retry = Some((star, at + 1));
@@ -49,9 +48,9 @@ fn fits(pattern: &str, name: &str, border: Option<char>) -> bool {
 }
 
 /// Matches `c` against the first element of `pattern` and returns that element's length.
-fn one(pattern: &[char], c: char, border: Option<char>) -> Option<usize> {
+fn match_char(pattern: &[char], c: char, separator: Option<char>) -> Option<usize> {
     match pattern.first()? {
-        '?' => (Some(c) != border).then_some(1),
+        '?' => (Some(c) != separator).then_some(1),
         '[' => {
             let close = pattern.iter().skip(2).position(|&p| p == ']')? + 2;
             let (negated, set) = match pattern[1] {
@@ -67,7 +66,7 @@ fn one(pattern: &[char], c: char, border: Option<char>) -> Option<usize> {
 }
 
 /// Translates a glob to a regex. With `lazy`, `*` is non-greedy.
-pub fn expression(pattern: &str, lazily: bool) -> String {
+pub fn to_regex(pattern: &str, lazy: bool) -> String {
     let (mut out, mut rest) = (String::new(), pattern);
     while let Some(c) = rest.chars().next() {
         let set = rest.strip_prefix('[').and_then(|inner| {
@@ -75,22 +74,22 @@ pub fn expression(pattern: &str, lazily: bool) -> String {
             let end = first.len_utf8() + inner[first.len_utf8()..].find(']')?;
             Some((&inner[..end], &inner[end + 1..]))
         });
-        if let Some((set, behind)) = set {
-            let (mark, set) = match set.strip_prefix(['!', '^']).filter(|set| !set.is_empty()) {
+        if let Some((set, after)) = set {
+            let (open, set) = match set.strip_prefix(['!', '^']).filter(|set| !set.is_empty()) {
                 Some(set) => ("[^", set),
                 None => ("[", set),
             };
-            out.push_str(mark);
+            out.push_str(open);
             for c in set.chars() {
                 out.extend((c != '-' && c.is_ascii_punctuation()).then_some('\\'));
                 out.push(c);
             }
             out.push(']');
-            rest = behind;
+            rest = after;
             continue;
         }
         match c {
-            '*' => out.push_str(if lazily { ".*?" } else { ".*" }),
+            '*' => out.push_str(if lazy { ".*?" } else { ".*" }),
             '?' => out.push('.'),
             c => out.push_str(&regex_lite::escape(c.encode_utf8(&mut [0; 4]))),
         }
@@ -123,8 +122,8 @@ mod tests {
     }
 
     #[test]
-    fn patterns_are_expressions_as_well() {
-        assert_eq!(expression("a.*[!b-d]?", false), r"a\..*[^b-d].");
-        assert_eq!(expression("*[*]", true), r".*?[\*]");
+    fn globs_translate_to_regexes() {
+        assert_eq!(to_regex("a.*[!b-d]?", false), r"a\..*[^b-d].");
+        assert_eq!(to_regex("*[*]", true), r".*?[\*]");
     }
 }

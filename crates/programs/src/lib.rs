@@ -21,10 +21,10 @@ mod tests;
 mod tools;
 
 pub use self::files::Files;
-pub use self::machine::{End, Input, Machine, Seat};
+pub use self::machine::{Attachment, ExitStatus, Input, Machine};
 use self::shell::Shell;
-pub use self::tools::file::bytes;
-pub use self::tools::{names, words_of};
+pub use self::tools::file::parse_size;
+pub use self::tools::{names, split_args};
 use orrery_api::Str;
 use orrery_sim::{Duration, Time};
 
@@ -32,7 +32,7 @@ use orrery_sim::{Duration, Time};
 pub const BYTES_MAX: usize = 4 << 20;
 
 /// Replaces every `from` with `to`. Returns `None` if the result could exceed [`BYTES_MAX`].
-pub fn replaced(text: &str, from: &str, to: &str) -> Option<String> {
+pub fn replace_bounded(text: &str, from: &str, to: &str) -> Option<String> {
     let len = text.matches(from).count().saturating_mul(to.len()).saturating_add(text.len());
     (len <= BYTES_MAX).then(|| text.replace(from, to))
 }
@@ -58,15 +58,15 @@ pub enum Flavour {
 
 /// The host and user identity under which a process runs.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Place {
+pub struct ProcessEnv {
     pub hostname: Str,
     /// The hostname with its domain.
-    pub full_name: Str,
+    pub fqdn: Str,
     /// The IP address of the host.
     pub address: Str,
-    pub user: u32,
+    pub uid: u32,
     /// The primary group ID.
-    pub group: u32,
+    pub gid: u32,
     /// Supplementary group IDs.
     pub groups: Vec<u32>,
     pub flavour: Flavour,
@@ -76,30 +76,30 @@ pub struct Place {
 
 /// The result of starting or resuming a program that the [`World`] implements.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Start {
+pub enum ProgramState {
     /// No such program exists.
-    Missing,
+    NotFound,
     /// The program ran to completion.
-    Done {
-        said: Vec<(Stream, String)>,
+    Exited {
+        output: Vec<(Stream, String)>,
         /// The exit code.
         code: i32,
     },
     /// The program keeps running.
-    Runs {
+    Running {
         /// The run time and exit code, or `None` if the program never exits by itself.
         end: Option<(Duration, i32)>,
         /// The shutdown delay and exit code after SIGTERM, or `None` if the program has no handler.
         on_term: Option<(Duration, i32)>,
     },
     /// The program exceeds its memory limit.
-    Starves,
+    OutOfMemory,
     /// The program must be started again with all of its stdin.
-    Reads,
+    NeedsStdin,
     /// The program printed this output, ending in a prompt, and expects [`World::send_line`].
-    Asks(Vec<(Stream, String)>),
+    Prompt(Vec<(Stream, String)>),
     /// The world runs the program and reports its output and exit to the [`Machine`].
-    Outside,
+    External,
 }
 
 /// The environment of processes: clock, file system, output and additional programs.
@@ -107,34 +107,34 @@ pub trait World: Files {
     fn now(&self) -> Time;
 
     /// Returns the environment of the running process.
-    fn place(&self) -> &Place;
+    fn process_env(&self) -> &ProcessEnv;
 
     /// Switches to the environment and channel of the process that is about to run.
-    fn enter(&mut self, seat: Seat);
+    fn enter(&mut self, attachment: Attachment);
 
     /// Receives process output that is not redirected.
     fn print(&mut self, stream: Stream, text: &str);
 
     /// Returns whether the standard program `program` is installed.
-    fn has(&self, program: &str) -> bool;
+    fn has_program(&self, program: &str) -> bool;
 
     /// Returns whether the world replaces a standard program with its own implementation.
-    fn has_own(&self, _program: &str) -> bool {
+    fn overrides_program(&self, _program: &str) -> bool {
         false
     }
 
     /// Starts a program that the world implements, in process `id`.
-    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, shell: &Shell) -> Start;
+    fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState;
 
     /// Starts a program that reads stdin when stdin is interactive. By default the program gets
     /// empty input, so typed text is left for the shell.
-    fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
-        self.start(id, words, Some(""), shell)
+    fn start_interactive(&mut self, id: u32, argv: &[Str], shell: &Shell) -> ProgramState {
+        self.start(id, argv, Some(""), shell)
     }
 
     /// Sends a line to a program that has prompted for one. `None` is EOF.
-    fn answer(&mut self, _id: u32, _line: Option<&str>) -> Start {
-        Start::Missing
+    fn send_line(&mut self, _id: u32, _line: Option<&str>) -> ProgramState {
+        ProgramState::NotFound
     }
 
     /// Returns the PID and command of each visible process.
@@ -142,5 +142,5 @@ pub trait World: Files {
 
     /// Returns the device, total KiB, used KiB and mount point of the file system containing
     /// `path`.
-    fn device(&self, path: &str) -> (Str, u64, u64, Str);
+    fn disk_usage(&self, path: &str) -> (Str, u64, u64, Str);
 }

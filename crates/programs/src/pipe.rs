@@ -9,15 +9,15 @@ use super::machine::Io;
 use orrery_sim::VecMap;
 
 /// Buffered bytes at which the writers of a bounded pipe block.
-const FULL: usize = 1 << 16;
+const CAPACITY: usize = 1 << 16;
 /// Pseudo-PID of a writer outside the machine.
-pub const OUTSIDE: u32 = 0;
+pub const EXTERNAL_WRITER: u32 = 0;
 
 /// The pipe table of a machine.
 #[derive(Clone, Default, Debug)]
 pub struct Pipes {
     all: VecMap<u32, Pipe>,
-    last: u32,
+    last_id: u32,
 }
 
 #[derive(Clone, Default, Debug)]
@@ -36,13 +36,13 @@ struct Pipe {
 impl Pipes {
     /// Creates an empty pipe and returns its ID.
     pub fn open(&mut self, is_bounded: bool) -> u32 {
-        self.last += 1;
-        self.all.insert(self.last, Pipe { is_bounded, ..Pipe::default() });
-        self.last
+        self.last_id += 1;
+        self.all.insert(self.last_id, Pipe { is_bounded, ..Pipe::default() });
+        self.last_id
     }
 
     /// Creates a pipe that contains `text` and is read by `reader`.
-    pub fn of(&mut self, text: String, reader: u32) -> u32 {
+    pub fn open_with_text(&mut self, text: String, reader: u32) -> u32 {
         let id = self.open(false);
         self.all.insert(id, Pipe { text, readers: vec![reader], ..Pipe::default() });
         id
@@ -50,10 +50,10 @@ impl Pipes {
 
     /// Registers a process as reader and writer of the pipes in `io`.
     pub fn hold(&mut self, process: u32, io: &Io) {
-        for id in io.sinks() {
+        for id in io.output_pipes() {
             self.add_writer(id, process);
         }
-        if let Some(pipe) = io.source().and_then(|id| self.all.get_mut(&id)) {
+        if let Some(pipe) = io.stdin_pipe().and_then(|id| self.all.get_mut(&id)) {
             pipe.readers.push(process);
         }
     }
@@ -77,38 +77,38 @@ impl Pipes {
     /// until a program [consumes the EOF](Self::consume_eof).
     pub fn close(&mut self, id: u32, reopens: bool) {
         if let Some(pipe) = self.all.get_mut(&id) {
-            pipe.writers.retain(|writer| *writer != OUTSIDE);
+            pipe.writers.retain(|writer| *writer != EXTERNAL_WRITER);
             pipe.reopens = reopens;
         }
     }
 
     /// Records that a program has read EOF, which reopens a pipe closed by Ctrl+D.
-    pub fn pass_end(&mut self, id: Option<u32>) {
+    pub fn consume_eof(&mut self, id: Option<u32>) {
         if let Some(id) = id.filter(|id| self.all.get(id).is_some_and(|pipe| pipe.reopens)) {
             self.reopen(id);
         }
     }
 
     /// Returns whether the pipe has an external writer.
-    pub fn is_typed(&self, id: u32) -> bool {
-        self.all.get(&id).is_some_and(|pipe| pipe.writers.contains(&OUTSIDE))
+    pub fn is_interactive(&self, id: u32) -> bool {
+        self.all.get(&id).is_some_and(|pipe| pipe.writers.contains(&EXTERNAL_WRITER))
     }
 
     /// Reopens the external write end.
     pub fn reopen(&mut self, id: u32) {
         self.close(id, false);
-        self.add_writer(id, OUTSIDE);
+        self.add_writer(id, EXTERNAL_WRITER);
     }
 
     /// Adds process `new` as a reader of every pipe that `old` reads.
-    pub fn share(&mut self, old: u32, new: u32) {
+    pub fn inherit_readers(&mut self, old: u32, new: u32) {
         for pipe in self.all.values_mut().filter(|pipe| pipe.readers.contains(&old)) {
             pipe.readers.push(new);
         }
     }
 
     /// Closes the read end of a process, and drops the pipe if it is then unused.
-    pub fn drop_text(&mut self, id: u32, process: u32) {
+    pub fn close_reader(&mut self, id: u32, process: u32) {
         if let Some(pipe) = self.all.get_mut(&id) {
             pipe.readers.retain(|reader| *reader != process);
             if pipe.readers.is_empty() && pipe.writers.is_empty() {
@@ -130,8 +130,8 @@ impl Pipes {
     }
 
     /// Returns whether a writer can proceed without blocking.
-    pub fn has_room(&self, id: u32) -> bool {
-        self.all.get(&id).is_none_or(|pipe| !pipe.is_bounded || pipe.text.len() < FULL)
+    pub fn has_capacity(&self, id: u32) -> bool {
+        self.all.get(&id).is_none_or(|pipe| !pipe.is_bounded || pipe.text.len() < CAPACITY)
     }
 
     /// Returns whether the pipe has no writers.

@@ -17,11 +17,12 @@ pub type Groups = Vec<Option<Range<usize>>>;
 impl Regex {
     /// Compiles an ERE, or a BRE (where `+`, `?`, `|`, parentheses and braces need a backslash).
     /// Returns `None` if it is invalid.
-    pub fn new(text: &str, extended: bool, folds: bool) -> Option<Self> {
-        let mut reader = Reader { rest: text, extended, is_start: true, out: String::new() };
-        while reader.next()?.is_some() {}
-        let flags = if folds { "(?si)" } else { "(?s)" };
-        regex_lite::Regex::new(&(flags.to_owned() + &reader.out)).ok().map(Self)
+    pub fn new(text: &str, extended: bool, ignore_case: bool) -> Option<Self> {
+        let mut translator =
+            Translator { rest: text, extended, is_start: true, out: String::new() };
+        while translator.next()?.is_some() {}
+        let flags = if ignore_case { "(?si)" } else { "(?s)" };
+        regex_lite::Regex::new(&(flags.to_owned() + &translator.out)).ok().map(Self)
     }
 
     /// Returns the first match at or after byte offset `from`.
@@ -30,13 +31,13 @@ impl Regex {
         Some(found.iter().map(|group| group.map(|group| group.range())).collect())
     }
 
-    pub fn is_in(&self, text: &str) -> bool {
+    pub fn is_match(&self, text: &str) -> bool {
         self.0.is_match(text)
     }
 }
 
 /// Translator from POSIX syntax to `regex-lite` syntax.
-struct Reader<'a> {
+struct Translator<'a> {
     rest: &'a str,
     extended: bool,
     /// Whether the position is at the start of the expression, a group or an alternative.
@@ -44,7 +45,7 @@ struct Reader<'a> {
     out: String,
 }
 
-impl Reader<'_> {
+impl Translator<'_> {
     fn take(&mut self) -> Option<char> {
         let c = self.rest.chars().next()?;
         self.rest = &self.rest[c.len_utf8()..];
@@ -57,7 +58,7 @@ impl Reader<'_> {
         let Some(c) = self.take() else { return Some(None) };
         let was_start = std::mem::replace(&mut self.is_start, false);
         match c {
-            '[' => self.set()?,
+            '[' => self.bracket_expression()?,
             '.' => self.out.push('.'),
             '*' if !was_start => self.out.push('*'),
             '^' if self.extended || was_start => {
@@ -75,11 +76,11 @@ impl Reader<'_> {
                     '<' => self.out.push_str(r"\b{start}"),
                     '>' => self.out.push_str(r"\b{end}"),
                     '1'..='9' => return None,
-                    next => self.letter(next),
+                    next => self.literal(next),
                 }
             }
             '+' | '?' | '|' | '(' | ')' | '{' if self.extended => self.operator(c)?,
-            c => self.letter(c),
+            c => self.literal(c),
         }
         Some(Some(()))
     }
@@ -89,7 +90,7 @@ impl Reader<'_> {
         self.rest.is_empty() || self.rest.starts_with(r"\)") || self.rest.starts_with(r"\|")
     }
 
-    fn letter(&mut self, c: char) {
+    fn literal(&mut self, c: char) {
         self.out.push_str(&regex_lite::escape(c.encode_utf8(&mut [0; 4])));
     }
 
@@ -107,7 +108,7 @@ impl Reader<'_> {
     }
 
     /// Translates a bracket expression, in which a backslash is literal.
-    fn set(&mut self) -> Option<()> {
+    fn bracket_expression(&mut self) -> Option<()> {
         self.out.push('[');
         if self.rest.starts_with('^') {
             self.take();
@@ -147,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn expressions_find_what_they_mean() {
+    fn bre_and_ere_match() {
         check("web", false, "a web-1", Some("web"));
         check("^web", false, "a web-1", None);
         check("[0-9]*$", false, "a web-12", Some("12"));
@@ -161,11 +162,11 @@ mod tests {
         check("Running|Pending", true, "web Pending", Some("Pending"));
         check("", true, "x", Some(""));
         assert!(Regex::new("(", true, false).is_none() && Regex::new("[a", true, false).is_none());
-        assert!(Regex::new("WEB", false, true).expect("valid regex").is_in("a Web"));
+        assert!(Regex::new("WEB", false, true).expect("valid regex").is_match("a Web"));
     }
 
     #[test]
-    fn what_only_one_kind_of_expression_means_is_a_letter_in_the_other() {
+    fn bre_and_ere_differ_in_metacharacters() {
         check("a{2}", false, "aa a{2}", Some("a{2}"));
         check("a{2}", true, "a aa", Some("aa"));
         check(r"a\{1,2\}b", false, "aaab", Some("aab"));
@@ -176,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn sets_know_no_backslash() {
+    fn backslash_is_literal_in_brackets() {
         check(r"[]\.-]*x", false, r"a].\-x", Some(r"].\-x"));
         check("[^]]", false, "]a", Some("a"));
         check("[a&&b~]+", true, "x&~b", Some("&~b"));
@@ -184,17 +185,17 @@ mod tests {
     }
 
     #[test]
-    fn a_pattern_that_would_take_others_for_ever_is_quick() {
+    fn pathological_patterns_run_in_linear_time() {
         let regex = Regex::new("(a*)*b", true, false).expect("valid regex");
-        assert!(!regex.is_in(&"a".repeat(200)));
+        assert!(!regex.is_match(&"a".repeat(200)));
         let regex = Regex::new("^(a)*$", true, false).expect("valid regex");
-        assert!(regex.is_in(&"a".repeat(40_000)));
+        assert!(regex.is_match(&"a".repeat(40_000)));
         assert!(Regex::new(&"(".repeat(10_000), true, false).is_none());
         assert!(Regex::new(r"(a)\1", true, false).is_none(), "backreferences are rejected");
     }
 
     #[test]
-    fn what_is_folded_is_found_where_it_is() {
+    fn case_insensitive_match_keeps_byte_offsets() {
         let text = "\u{130}\u{130}KX";
         let found = Regex::new("kx", false, true).expect("valid regex").find(text, 0);
         assert_eq!(

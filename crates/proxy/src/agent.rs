@@ -7,7 +7,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::directory::{Directory, owner};
+use super::index::{ServiceIndex, service_key};
 use super::{Kernel, Mode, Node, Passage, Portal, Rules, health};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Selection, ToClient, ToServer};
@@ -17,11 +17,11 @@ use orrery_network::Flow;
 use orrery_sim::{Address, Duration, Outbox, Rng, SharedSort, Time};
 
 /// The time that a rule sync takes.
-const WRITING: Duration = Duration::from_millis(30);
+const SYNC_DURATION: Duration = Duration::from_millis(30);
 /// The minimum interval between syncs. Models iptables.minSyncPeriod.
-const PAUSE: Duration = Duration::from_secs(1);
+const MIN_SYNC_PERIOD: Duration = Duration::from_secs(1);
 /// The maximum number of destinations whose rules are cached.
-const MET_MAX: usize = 16;
+const RULE_CACHE_MAX: usize = 16;
 
 /// The outbox for the process's requests, timers and records.
 pub type Out = Outbox<ToServer, Timer, Record>;
@@ -75,21 +75,21 @@ pub struct Agent {
     rng: Rng,
     informers: [Informer; 3],
     /// The changes since the last sync.
-    changed: Vec<Delta>,
-    written_at: Option<Time>,
-    is_due: bool,
-    written: Written,
+    pending_changes: Vec<Delta>,
+    last_sync: Option<Time>,
+    is_sync_scheduled: bool,
+    synced: SyncedState,
     kernel: Kernel,
 }
 
 /// The snapshot of Services and EndpointSlices taken at the last sync.
 #[derive(Clone, Default, Debug)]
-struct Written {
+struct SyncedState {
     services: Collection,
     slices: Collection,
     /// The index, built on first use.
-    directory: Option<Directory>,
-    met: Vec<(Flow, Arc<Rules>)>,
+    index: Option<ServiceIndex>,
+    rule_cache: Vec<(Flow, Arc<Rules>)>,
 }
 
 impl Agent {
@@ -99,11 +99,15 @@ impl Agent {
             user: Str::new_static("system:serviceaccount:kube-system:kube-proxy"),
             agent: Str::new_static("kube-proxy"),
         };
-        let own = FieldSelector::equal("metadata.name", node.name.clone());
-        let own = Selection { fields: own, ..Selection::all(Resource::NODES) };
+        let node_selection = FieldSelector::equal("metadata.name", node.name.clone());
+        let node_selection =
+            Selection { fields: node_selection, ..Selection::all(Resource::NODES) };
         let all = |resource| Informer::new(Selection::all(resource), &[]);
-        let informers =
-            [all(Resource::SERVICES), all(Resource::ENDPOINTSLICES), Informer::new(own, &[])];
+        let informers = [
+            all(Resource::SERVICES),
+            all(Resource::ENDPOINTSLICES),
+            Informer::new(node_selection, &[]),
+        ];
         Self {
             mode,
             node,
@@ -111,10 +115,10 @@ impl Agent {
             kernel: Kernel::new(rng.split("choices")),
             rng,
             informers,
-            changed: Vec::new(),
-            written_at: None,
-            is_due: false,
-            written: Written::default(),
+            pending_changes: Vec::new(),
+            last_sync: None,
+            is_sync_scheduled: false,
+            synced: SyncedState::default(),
         }
     }
 
@@ -125,7 +129,7 @@ impl Agent {
 
     /// Returns whether the first sync has completed.
     pub fn is_ready(&self) -> bool {
-        self.written_at.is_some()
+        self.last_sync.is_some()
     }
 
     /// Returns all rules as of the last sync.
@@ -136,7 +140,7 @@ impl Agent {
     /// Returns the response to a load balancer's health check, or `None` if `port` is not the
     /// `healthCheckNodePort` of any Service.
     pub fn health(&self, port: u16) -> Option<HttpResponse> {
-        health::answer(port, &self.portals())
+        health::respond(port, &self.portals())
     }
 
     /// Counts the LoadBalancer Services with `externalTrafficPolicy: Local` that have no ready
@@ -152,20 +156,20 @@ impl Agent {
                 .try_into()
                 .ok()
         };
-        let answers = self
-            .written
+        let responses = self
+            .synced
             .services
             .iter()
             .filter_map(port)
-            .filter_map(|port| health::answer(port, &portals));
-        answers.filter(|answer| answer.code != 200).count()
+            .filter_map(|port| health::respond(port, &portals));
+        responses.filter(|response| response.code != 200).count()
     }
 
     fn portals(&self) -> Vec<Portal> {
-        let Written { services, slices, .. } = &self.written;
-        let directory = Directory::of(&Collection::default(), slices);
+        let SyncedState { services, slices, .. } = &self.synced;
+        let index = ServiceIndex::of(&Collection::default(), slices);
         let portals = services.iter().flat_map(|service| {
-            Portal::all_of(service, &directory.slices_of(&service.key(), slices), &self.node)
+            Portal::all_of(service, &index.slices_of(&service.key(), slices), &self.node)
         });
         portals.collect()
     }
@@ -173,13 +177,13 @@ impl Agent {
     /// Returns the Service at the destination of `flow`, as of the last sync.
     pub fn service_at(&mut self, flow: Flow) -> Option<&Object> {
         let node_port = self.node.owns(flow.to).then_some(flow.port);
-        let key = self.written.directory().services_at(flow.to, node_port).into_iter().next()?;
-        self.written.services.get(&key)
+        let key = self.synced.index().services_at(flow.to, node_port).into_iter().next()?;
+        self.synced.services.get(&key)
     }
 
     /// Evaluates the node's rules on the first packet of a connection.
     pub fn pass(&mut self, now: Time, flow: Flow) -> Passage {
-        let rules = self.written.rules(flow, self.mode, &self.node);
+        let rules = self.synced.rules(flow, self.mode, &self.node);
         rules.pass(flow, &self.node, self.kernel.at(now))
     }
 
@@ -203,7 +207,7 @@ impl Agent {
                 let (informer, client, _) = self.informer(resource);
                 informer.start(client, out, resource);
             }
-            Input::Timer(Timer::Write) => self.write(out),
+            Input::Timer(Timer::Write) => self.sync_proxy_rules(out),
         }
     }
 
@@ -239,10 +243,10 @@ impl Agent {
         match progress {
             Progress::Changed(deltas) if resource == Resource::NODES => self.on_node(&deltas, out),
             Progress::Changed(deltas) => {
-                let has_changed = !deltas.is_empty() || self.written_at.is_none();
-                self.changed.extend(deltas);
+                let has_changed = !deltas.is_empty() || self.last_sync.is_none();
+                self.pending_changes.extend(deltas);
                 if has_changed {
-                    self.plan(out);
+                    self.schedule_sync(out);
                 }
             }
             Progress::Retry(after) => out.timer(after, Timer::Informer(resource)),
@@ -252,73 +256,77 @@ impl Agent {
 
     /// Tracks the node's zone label, which selects endpoints by their topology hints.
     fn on_node(&mut self, deltas: &[Delta], out: &mut Out) {
-        let own = deltas.iter().filter_map(|delta| delta.after.as_ref()).next_back();
-        let zone = own.and_then(|node| node.meta().labels.get("topology.kubernetes.io/zone"));
+        let latest = deltas.iter().filter_map(|delta| delta.after.as_ref()).next_back();
+        let zone = latest.and_then(|node| node.meta().labels.get("topology.kubernetes.io/zone"));
         let zone = zone.cloned().unwrap_or_default();
-        if own.is_some() && zone != self.node.zone {
+        if latest.is_some() && zone != self.node.zone {
             self.node.zone = zone;
-            self.plan(out);
+            self.schedule_sync(out);
         }
     }
 
     /// Schedules a sync, at most once per second and only after the Service and EndpointSlice
     /// informers have synced.
-    fn plan(&mut self, out: &mut Out) {
-        let knows_all = self.informers[..2].iter().all(Informer::is_synced);
-        if !self.is_due && knows_all {
-            self.is_due = true;
-            let soonest = self.written_at.map_or(Time::default(), |at| at + PAUSE);
-            out.timer_at(soonest.max(out.now() + WRITING), Timer::Write);
+    fn schedule_sync(&mut self, out: &mut Out) {
+        let informers_synced = self.informers[..2].iter().all(Informer::is_synced);
+        if !self.is_sync_scheduled && informers_synced {
+            self.is_sync_scheduled = true;
+            let earliest = self.last_sync.map_or(Time::default(), |at| at + MIN_SYNC_PERIOD);
+            out.timer_at(earliest.max(out.now() + SYNC_DURATION), Timer::Write);
         }
     }
 
-    fn write(&mut self, out: &mut Out) {
-        (self.is_due, self.written_at) = (false, Some(out.now()));
-        let changed = std::mem::take(&mut self.changed);
+    fn sync_proxy_rules(&mut self, out: &mut Out) {
+        (self.is_sync_scheduled, self.last_sync) = (false, Some(out.now()));
+        let pending_changes = std::mem::take(&mut self.pending_changes);
         let [services, slices, _] = &self.informers;
-        self.written.services = services.objects().clone();
-        self.written.slices = slices.objects().clone();
-        self.written.met.clear();
-        if let Some(directory) = &mut self.written.directory {
-            changed.iter().for_each(|delta| directory.follow(delta));
+        self.synced.services = services.objects().clone();
+        self.synced.slices = slices.objects().clone();
+        self.synced.rule_cache.clear();
+        if let Some(index) = &mut self.synced.index {
+            pending_changes.iter().for_each(|delta| index.apply(delta));
         }
         let service = |delta: &Delta| match delta.object().resource() {
             Resource::SERVICES => Some(delta.object().key()),
-            _ => owner(delta.object()),
+            _ => service_key(delta.object()),
         };
-        let mut services: Vec<Key> = changed.iter().filter_map(service).collect();
+        let mut services: Vec<Key> = pending_changes.iter().filter_map(service).collect();
         services.shared_sort();
         services.dedup();
         out.record(Record::Wrote(services));
     }
 }
 
-impl Written {
-    fn directory(&mut self) -> &Directory {
-        let Self { services, slices, directory, .. } = self;
-        directory.get_or_insert_with(|| Directory::of(services, slices))
+impl SyncedState {
+    fn index(&mut self) -> &ServiceIndex {
+        let Self { services, slices, index, .. } = self;
+        index.get_or_insert_with(|| ServiceIndex::of(services, slices))
     }
 
     /// Returns the rules that a packet can match: the base rules and those of the Services at its
     /// destination.
     fn rules(&mut self, flow: Flow, mode: Mode, node: &Node) -> Arc<Rules> {
-        let place = |flow: &Flow| (flow.to, flow.port);
-        if let Some((_, rules)) = self.met.iter().find(|(met, _)| place(met) == place(&flow)) {
+        let destination = |flow: &Flow| (flow.to, flow.port);
+        if let Some((_, rules)) = self
+            .rule_cache
+            .iter()
+            .find(|(rule_cache, _)| destination(rule_cache) == destination(&flow))
+        {
             return rules.clone();
         }
         let node_port = node.owns(flow.to).then_some(flow.port);
-        let keys = self.directory().services_at(flow.to, node_port);
-        let Self { services, slices, directory, met } = self;
-        let directory = directory.as_ref().expect("the index was built above");
+        let keys = self.index().services_at(flow.to, node_port);
+        let Self { services, slices, index, rule_cache } = self;
+        let index = index.as_ref().expect("the index was built above");
         let found = keys.iter().filter_map(|key| services.get(key));
         let portals = found.flat_map(|service| {
-            Portal::all_of(service, &directory.slices_of(&service.key(), slices), node)
+            Portal::all_of(service, &index.slices_of(&service.key(), slices), node)
         });
         let rules = Arc::new(Rules::new(mode, node, &portals.collect::<Vec<_>>()));
-        if met.len() == MET_MAX {
-            met.remove(0);
+        if rule_cache.len() == RULE_CACHE_MAX {
+            rule_cache.remove(0);
         }
-        met.push((flow, rules.clone()));
+        rule_cache.push((flow, rules.clone()));
         rules
     }
 }
@@ -328,21 +336,29 @@ impl Written {
 impl Agent {
     /// Returns the rules of `services` as of the last sync.
     pub fn rules_of(&self, services: &[Key]) -> Rules {
-        let Written { services: all, slices, directory, .. } = &self.written;
-        let own = || Directory::of(&Collection::default(), slices);
-        let directory = directory.clone().unwrap_or_else(own);
+        let SyncedState { services: all, slices, index, .. } = &self.synced;
+        let build_index = || ServiceIndex::of(&Collection::default(), slices);
+        let index = index.clone().unwrap_or_else(build_index);
         let portals = services.iter().filter_map(|key| all.get(key)).flat_map(|service| {
-            Portal::all_of(service, &directory.slices_of(&service.key(), slices), &self.node)
+            Portal::all_of(service, &index.slices_of(&service.key(), slices), &self.node)
         });
         Rules::new(self.mode, &self.node, &portals.collect::<Vec<_>>())
     }
 
     /// Returns the latest revision in the synced snapshot if it differs from `services` and
     /// `slices`, or `None` if the rules are current.
-    pub fn is_behind_since(&self, services: &Collection, slices: &Collection) -> Option<u64> {
-        let Written { services: known, slices: those, .. } = &self.written;
-        let is_same = (known.version(), those.version()) == (services.version(), slices.version());
-        let revisions = known.iter().chain(those.iter()).map(|object| object.revision);
+    pub fn stale_revision(&self, services: &Collection, slices: &Collection) -> Option<u64> {
+        let SyncedState { services: synced_services, slices: synced_slices, .. } = &self.synced;
+        let is_same = (synced_services.version(), synced_slices.version())
+            == (services.version(), slices.version());
+        let revisions =
+            synced_services.iter().chain(synced_slices.iter()).map(|object| object.revision);
         (!is_same).then(|| revisions.max().unwrap_or(0))
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `stale_revision`")]
+    pub fn is_behind_since(&self, services: &Collection, slices: &Collection) -> Option<u64> {
+        self.stale_revision(services, slices)
     }
 }

@@ -25,9 +25,9 @@ pub struct Endpoint {
     /// The `terminating` condition.
     pub is_terminating: bool,
     /// The `forZones` topology hints; empty if unset.
-    zones: Vec<Str>,
+    zone_hints: Vec<Str>,
     /// The `forNodes` topology hints; empty if unset.
-    nodes: Vec<Str>,
+    node_hints: Vec<Str>,
 }
 
 impl Endpoint {
@@ -44,13 +44,13 @@ impl Endpoint {
             is_ready: conditions.ready.unwrap_or(true),
             is_serving: conditions.serving.unwrap_or(true),
             is_terminating: conditions.terminating.unwrap_or(false),
-            zones: names("forZones"),
-            nodes: names("forNodes"),
+            zone_hints: names("forZones"),
+            node_hints: names("forNodes"),
         })
     }
 
     /// Returns whether the endpoint is a fallback for when none is ready.
-    fn is_last_resort(&self) -> bool {
+    fn is_serving_terminating(&self) -> bool {
         self.is_serving && self.is_terminating
     }
 }
@@ -72,11 +72,12 @@ pub fn endpoints<'a>(
     let mut found: VecMap<String, Endpoint> = VecMap::new();
     let bodies = slices.filter_map(|slice| slice.get::<EndpointSlice>()).map(|slice| &slice.body);
     for body in bodies.filter(|body| body.address_type == "IPv4") {
-        let is_its_own = |own: &&types::EndpointPort| {
-            let protocol = Protocol::parse(own.protocol.as_deref().unwrap_or(""));
-            own.name.as_ref() == Some(&port.name) && protocol == port.protocol
+        let matches_port = |slice_port: &&types::EndpointPort| {
+            let protocol = Protocol::parse(slice_port.protocol.as_deref().unwrap_or(""));
+            slice_port.name.as_ref() == Some(&port.name) && protocol == port.protocol
         };
-        let numbers = body.ports.iter().filter(is_its_own).filter_map(|own| own.port);
+        let numbers =
+            body.ports.iter().filter(matches_port).filter_map(|slice_port| slice_port.port);
         for number in numbers.filter_map(|n| u16::try_from(n).ok()).filter(|n| *n != 0) {
             let read = |endpoint| Endpoint::read(endpoint, number, node);
             for endpoint in body.endpoints.iter().filter_map(read) {
@@ -114,17 +115,17 @@ impl Reachable {
             if !ready.is_empty() {
                 return ready;
             }
-            endpoints.iter().filter(|e| e.is_last_resort() && keep(e)).cloned().collect()
+            endpoints.iter().filter(|e| e.is_serving_terminating() && keep(e)).cloned().collect()
         };
         let mut reachable = Self::default();
         if port.uses_cluster() {
-            let meant = hinted(endpoints, node);
-            reachable.cluster = usable(&|e| !e.is_ready || meant(e));
+            let matches_hints = topology_filter(endpoints, node);
+            reachable.cluster = usable(&|e| !e.is_ready || matches_hints(e));
         }
         if port.uses_local() {
             reachable.local = usable(&|e| e.is_local);
         }
-        reachable.exists = endpoints.iter().any(|e| e.is_ready || e.is_last_resort());
+        reachable.exists = endpoints.iter().any(|e| e.is_ready || e.is_serving_terminating());
         let both = reachable.cluster.iter().chain(&reachable.local);
         let both: VecMap<String, &Endpoint> = both.map(|e| (e.to_string(), e)).collect();
         reachable.all = both.into_values().cloned().collect();
@@ -134,16 +135,16 @@ impl Reachable {
 
 /// Returns a filter for the topology hints: by node if all ready endpoints have node hints and one
 /// names this node, else likewise by zone, else none. Models topologyModeFromHints.
-fn hinted<'a>(endpoints: &[Endpoint], node: &'a Node) -> impl Fn(&Endpoint) -> bool + 'a {
-    let is_followed = |hints: fn(&Endpoint) -> &Vec<Str>, own: &Str| {
+fn topology_filter<'a>(endpoints: &[Endpoint], node: &'a Node) -> impl Fn(&Endpoint) -> bool + 'a {
+    let hints_apply = |hints: fn(&Endpoint) -> &Vec<Str>, name: &Str| {
         let mut ready = endpoints.iter().filter(|endpoint| endpoint.is_ready).peekable();
-        let any = endpoints.iter().any(|e| e.is_ready && hints(e).contains(own));
+        let any = endpoints.iter().any(|e| e.is_ready && hints(e).contains(name));
         ready.peek().is_some() && ready.all(|endpoint| !hints(endpoint).is_empty()) && any
     };
-    let by_node = is_followed(|endpoint| &endpoint.nodes, &node.name);
-    let by_zone = !by_node && is_followed(|endpoint| &endpoint.zones, &node.zone);
+    let by_node = hints_apply(|endpoint| &endpoint.node_hints, &node.name);
+    let by_zone = !by_node && hints_apply(|endpoint| &endpoint.zone_hints, &node.zone);
     move |endpoint| {
-        (!by_node || endpoint.nodes.contains(&node.name))
-            && (!by_zone || endpoint.zones.contains(&node.zone))
+        (!by_node || endpoint.node_hints.contains(&node.name))
+            && (!by_zone || endpoint.zone_hints.contains(&node.zone))
     }
 }

@@ -10,12 +10,12 @@ const JSON: &str = "application/json";
 
 /// Returns the response on a Service's `healthCheckNodePort`, or `None` if none of `portals` uses
 /// `port`.
-pub fn answer(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
-    let own = |portal: &&Portal| portal.port.health_check_port == port;
-    let service = &portals.iter().find(own)?.port.service;
-    let endpoints = portals.iter().filter(own).flat_map(|portal| &portal.endpoints);
-    let here = endpoints.filter(|endpoint| endpoint.is_ready && endpoint.is_local);
-    let count = here.map(|endpoint| endpoint.ip).collect::<VecSet<_>>().len();
+pub fn respond(port: u16, portals: &[Portal]) -> Option<HttpResponse> {
+    let uses_port = |portal: &&Portal| portal.port.health_check_port == port;
+    let service = &portals.iter().find(uses_port)?.port.service;
+    let endpoints = portals.iter().filter(uses_port).flat_map(|portal| &portal.endpoints);
+    let local = endpoints.filter(|endpoint| endpoint.is_ready && endpoint.is_local);
+    let count = local.map(|endpoint| endpoint.ip).collect::<VecSet<_>>().len();
     let (namespace, name) = (service.namespace(), service.name());
     let body = format!(
         "{{\n\t\"service\": {{\n\t\t\"namespace\": \"{namespace}\",\n\t\t\"name\": \"{name}\"\n\t}},\n\

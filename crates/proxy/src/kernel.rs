@@ -36,18 +36,18 @@ impl Kernel {
     }
 
     /// Returns a random number in `0..n`.
-    pub(super) fn below(&mut self, n: u64) -> u64 {
+    pub(super) fn random_below(&mut self, n: u64) -> u64 {
         self.rng.below(n)
     }
 
     /// Returns whether `client` was added to `list` or refreshed within the last `seconds`.
-    pub(super) fn remembers(&self, list: &Str, client: Ipv4Addr, seconds: u32) -> bool {
+    pub(super) fn has_affinity(&self, list: &Str, client: Ipv4Addr, seconds: u32) -> bool {
         let since = self.clients.get(&(list.clone(), client));
         since.is_some_and(|since| self.now < *since + Duration::from_secs(seconds.into()))
     }
 
     /// Adds `client` to `list`, or refreshes its timestamp.
-    pub(super) fn remember(&mut self, list: &Str, client: Ipv4Addr) {
+    pub(super) fn update_affinity(&mut self, list: &Str, client: Ipv4Addr) {
         let key = (list.clone(), client);
         if self.clients.len() < CLIENTS_MAX || self.clients.contains_key(&key) {
             self.clients.insert(key, self.now);
@@ -102,7 +102,7 @@ impl Packet {
         Self { flow, is_marked: false, is_translated: false }
     }
 
-    pub(super) fn send_to(&mut self, endpoint: &Endpoint) {
+    pub(super) fn dnat_to(&mut self, endpoint: &Endpoint) {
         (self.flow.to, self.flow.port, self.is_translated) = (endpoint.ip, endpoint.port, true);
     }
 }

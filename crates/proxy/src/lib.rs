@@ -10,9 +10,9 @@
 //! Invariant: the printed rules alone decide where a packet goes.
 
 mod agent;
-mod directory;
 mod endpoint;
 mod health;
+mod index;
 pub mod iptables;
 mod kernel;
 mod names;

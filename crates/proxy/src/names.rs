@@ -13,14 +13,14 @@ pub fn port(port: &ServicePort) -> String {
 }
 
 /// Returns the hash in the iptables chain names of a port, or of one of its endpoints.
-pub fn short_hash(port_name: &str, port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
+pub fn iptables_hash(port_name: &str, port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     let endpoint = endpoint.map(Endpoint::to_string).unwrap_or_default();
     hash(&format!("{port_name}{}{endpoint}", port.protocol), 16)
 }
 
 /// Returns the nftables chain name suffix of a port, such as `VTHUR5WX-default/edge/tcp/`, or of
 /// one of its endpoints.
-pub fn long(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
+pub fn nftables_suffix(port: &ServicePort, endpoint: Option<&Endpoint>) -> String {
     let mut name = format!("{}/{}/{}", port.service, port.protocol, port.name);
     if let Some(endpoint) = endpoint {
         name.push_str(&format!("__{}/{}", endpoint.ip, endpoint.port));
@@ -42,7 +42,7 @@ mod tests {
     use super::hash;
 
     #[test]
-    fn hashes_are_those_of_real_chains() {
+    fn hashes_match_real_chain_names() {
         assert_eq!(hash("default/kubernetes:httpstcp", 16), "NPX46M4PTMTKRN6Y");
         assert_eq!(hash("kube-system/kube-dns:dnsudp", 16), "TCOU7JCQXEZGVUNU");
         assert_eq!(hash("default/kubernetes/tcp/https", 8), "2QRHZV4L");

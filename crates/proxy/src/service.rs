@@ -9,9 +9,9 @@ use orrery_api::{Key, Object, Str, Value};
 use orrery_network::{Cidr, Protocol};
 
 /// The default session affinity timeout, in seconds.
-const AFFINITY: u32 = 10_800;
+const DEFAULT_AFFINITY_SECONDS: u32 = 10_800;
 /// Labels that make kube-proxy ignore a Service. Models pkg/proxy/config.
-const OF_OTHERS: [&str; 2] =
+const IGNORED_LABELS: [&str; 2] =
     ["service.kubernetes.io/service-proxy-name", "service.kubernetes.io/headless"];
 
 /// One port of a Service, with all addresses that expose it.
@@ -49,24 +49,27 @@ impl ServicePort {
     pub fn all_of(object: &Object) -> Vec<Self> {
         let Some(service) = object.get::<Service>() else { return Vec::new() };
         let spec = &service.spec;
-        let is_for_others = OF_OTHERS.iter().any(|label| object.meta().labels.contains_key(label));
-        let Some(cluster_ip) = cluster_ip(service).filter(|_| !is_for_others) else {
+        let is_ignored =
+            IGNORED_LABELS.iter().any(|label| object.meta().labels.contains_key(label));
+        let Some(cluster_ip) = cluster_ip(service).filter(|_| !is_ignored) else {
             return Vec::new();
         };
         let other = |name| spec.other(name).unwrap_or(Value::null());
-        let is_open = match spec.kind.as_str() {
+        let is_external = match spec.kind.as_str() {
             "LoadBalancer" | "NodePort" => true,
             "ExternalName" => return Vec::new(),
             _ => !spec.external_ips.is_empty(),
         };
-        let external_local = is_open && other("externalTrafficPolicy").text() == "Local";
-        let is_asked = external_local && spec.kind == "LoadBalancer";
+        let external_local = is_external && other("externalTrafficPolicy").text() == "Local";
+        let needs_health_check = external_local && spec.kind == "LoadBalancer";
         let seconds = other("sessionAffinityConfig").at_path(&["clientIP", "timeoutSeconds"]);
-        let affinity = (other("sessionAffinity").text() == "ClientIP")
-            .then(|| seconds.as_int().and_then(|n| n.try_into().ok()).unwrap_or(AFFINITY));
+        let affinity = (other("sessionAffinity").text() == "ClientIP").then(|| {
+            seconds.as_int().and_then(|n| n.try_into().ok()).unwrap_or(DEFAULT_AFFINITY_SECONDS)
+        });
         let external_ips = spec.external_ips.iter().filter_map(|ip| ip.parse().ok());
         let external_ips: Vec<Ipv4Addr> = external_ips.collect();
-        let health_check_port = if is_asked { number(other("healthCheckNodePort")) } else { 0 };
+        let health_check_port =
+            if needs_health_check { number(other("healthCheckNodePort")) } else { 0 };
         let port = |port: &orrery_api::types::ServicePort| Self {
             service: object.key(),
             name: port.name.clone(),
@@ -115,8 +118,8 @@ fn cluster_ip(service: &Service) -> Option<Ipv4Addr> {
 /// Returns the ingress IPs for which the load balancer preserves the packet's destination.
 fn balancer_ips(service: &Service) -> Vec<Ipv4Addr> {
     let ingress = service.status.load_balancer.ingress.iter();
-    let kept = ingress.filter(|one| matches!(one.at("ipMode").text(), "" | "VIP"));
-    kept.filter_map(|one| one.at("ip").text().parse().ok()).collect()
+    let vips = ingress.filter(|entry| matches!(entry.at("ipMode").text(), "" | "VIP"));
+    vips.filter_map(|entry| entry.at("ip").text().parse().ok()).collect()
 }
 
 /// Parses `loadBalancerSourceRanges`. A list that contains `0.0.0.0/0` is treated as empty.

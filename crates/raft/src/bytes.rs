@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn quotes_as_go_does() {
+    fn quotes_like_go() {
         let check = |bytes: &[u8], quoted| {
             assert_eq!(Quoted(Bytes::from(bytes)).to_string(), quoted);
         };

@@ -15,22 +15,22 @@ impl<D: EntryData> Raft<D> {
     /// types.
     pub fn step_candidate(&mut self, message: Message<D>) -> Result<(), StepError> {
         use MessageType::*;
-        let awaited = match self.role {
+        let vote_response_kind = match self.role {
             Role::PreCandidate => MsgPreVoteResp,
             _ => MsgVoteResp,
         };
         let term = self.term;
         match message.kind {
             MsgProp => {
-                self.lines.say(Request::NoLeaderForProposal { term });
+                self.logger.log(Request::NoLeaderForProposal { term });
                 return Err(StepError::ProposalDropped);
             }
             MsgApp | MsgHeartbeat | MsgSnap => {
                 self.become_follower(message.term, message.from);
                 self.on_leader_message(&message);
             }
-            kind if kind == awaited => self.on_vote_response(&message),
-            MsgTimeoutNow => self.lines.say(Request::TimeoutNowIgnored {
+            kind if kind == vote_response_kind => self.on_vote_response(&message),
+            MsgTimeoutNow => self.logger.log(Request::TimeoutNowIgnored {
                 term,
                 role: self.role,
                 from: message.from,

@@ -161,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_cannot_work_is_refused() {
+    fn invalid_configs_are_rejected() {
         let check = |change: fn(&mut Config), expected| {
             let mut config = Config::new(1);
             change(&mut config);

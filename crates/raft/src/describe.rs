@@ -12,9 +12,9 @@ use super::ready::{Ready, SoftState};
 use super::storage::{HardState, Snapshot};
 
 /// Entries formatted one per line.
-struct Listed<'a, D: EntryData>(&'a [Entry<D>]);
+struct EntryLines<'a, D: EntryData>(&'a [Entry<D>]);
 struct Target(u64);
-struct List<'a>(&'a [u64]);
+struct IdList<'a>(&'a [u64]);
 struct Quoted<'a, D>(&'a D);
 struct Changes<'a, D>(&'a ConfChangeV2<D>);
 
@@ -36,10 +36,10 @@ impl Display for HardState {
 
 impl Display for ConfState {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "Voters:{} ", List(&self.voters))?;
-        write!(f, "VotersOutgoing:{} ", List(&self.voters_outgoing))?;
-        write!(f, "Learners:{} ", List(&self.learners))?;
-        write!(f, "LearnersNext:{} ", List(&self.learners_next))?;
+        write!(f, "Voters:{} ", IdList(&self.voters))?;
+        write!(f, "VotersOutgoing:{} ", IdList(&self.voters_outgoing))?;
+        write!(f, "Learners:{} ", IdList(&self.learners))?;
+        write!(f, "LearnersNext:{} ", IdList(&self.learners_next))?;
         write!(f, "AutoLeave:{}", self.auto_leave)
     }
 }
@@ -66,7 +66,7 @@ impl<D: EntryData> Display for Entry<D> {
     }
 }
 
-impl<D: EntryData> Display for Listed<'_, D> {
+impl<D: EntryData> Display for EntryLines<'_, D> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         self.0.iter().try_for_each(|entry| writeln!(f, "{entry}"))
     }
@@ -95,9 +95,9 @@ impl<D: EntryData> Message<D> {
         match &*self.entries {
             [] => {}
             [only] => write!(f, " Entries:[{only}]")?,
-            all => {
+            entries => {
                 f.write_str(" Entries:[")?;
-                all.iter().try_for_each(|entry| write!(f, "\n{indent}  {entry}"))?;
+                entries.iter().try_for_each(|entry| write!(f, "\n{indent}  {entry}"))?;
                 write!(f, "\n{indent}]")?;
             }
         }
@@ -106,10 +106,10 @@ impl<D: EntryData> Message<D> {
         }
         if !self.responses.is_empty() {
             f.write_str(" Responses:[")?;
-            let deeper = format!("{indent}  ");
+            let nested_indent = format!("{indent}  ");
             for response in &self.responses {
                 f.write_char('\n')?;
-                response.describe(&deeper, f)?;
+                response.describe(&nested_indent, f)?;
             }
             write!(f, "\n{indent}]")?;
         }
@@ -135,13 +135,13 @@ impl<D: EntryData> Display for Ready<D> {
             writeln!(f, "ReadStates [{}]", states.collect::<Vec<_>>().join(" "))?;
         }
         if !self.entries.is_empty() {
-            write!(f, "Entries:\n{}", Listed(&self.entries))?;
+            write!(f, "Entries:\n{}", EntryLines(&self.entries))?;
         }
         if let Some(snapshot) = &self.snapshot {
             writeln!(f, "Snapshot {snapshot}")?;
         }
         if !self.committed_entries.is_empty() {
-            write!(f, "CommittedEntries:\n{}", Listed(&self.committed_entries))?;
+            write!(f, "CommittedEntries:\n{}", EntryLines(&self.committed_entries))?;
         }
         if !self.messages.is_empty() {
             f.write_str("Messages:\n")?;
@@ -162,7 +162,7 @@ impl Display for Target {
     }
 }
 
-impl Display for List<'_> {
+impl Display for IdList<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_char('[')?;
         for (i, id) in self.0.iter().enumerate() {
@@ -181,6 +181,6 @@ impl<D: EntryData> Display for Quoted<'_, D> {
 
 impl<D> Display for Changes<'_, D> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        self.0.changes.iter().try_for_each(|one| write!(f, " {one}"))
+        self.0.changes.iter().try_for_each(|change| write!(f, " {change}"))
     }
 }

@@ -41,13 +41,13 @@ impl<D: EntryData> Raft<D> {
     pub fn hup(&mut self, campaign: Campaign) {
         let term = self.term;
         if self.role == Role::Leader {
-            self.lines.say(Election::AlreadyLeader);
+            self.logger.log(Election::AlreadyLeader);
         } else if !self.is_promotable() {
-            self.lines.say(Election::Unpromotable);
+            self.logger.log(Election::Unpromotable);
         } else if self.has_unapplied_conf_changes() {
-            self.lines.say(Election::PendingConfChanges { term });
+            self.logger.log(Election::PendingConfChanges { term });
         } else {
-            self.lines.say(Election::Starting { term });
+            self.logger.log(Election::Starting { term });
             self.campaign(campaign);
         }
     }
@@ -75,7 +75,7 @@ impl<D: EntryData> Raft<D> {
                 self.send(Message { to, term, ..Message::new(response) });
                 continue;
             }
-            self.lines.say(Election::SentRequest { last, kind, to, term: self.term });
+            self.logger.log(Election::SentRequest { last, kind, to, term: self.term });
             self.send(Message {
                 to,
                 term,
@@ -95,7 +95,7 @@ impl<D: EntryData> Raft<D> {
         self.reset(term);
         self.lead = lead;
         self.role = Role::Follower;
-        self.lines.say(Election::BecameFollower { term });
+        self.logger.log(Election::BecameFollower { term });
     }
 
     fn become_candidate(&mut self) {
@@ -103,7 +103,7 @@ impl<D: EntryData> Raft<D> {
         self.reset(self.term + 1);
         self.vote = self.config.id;
         self.role = Role::Candidate;
-        self.lines.say(Election::BecameCandidate { term: self.term });
+        self.logger.log(Election::BecameCandidate { term: self.term });
     }
 
     /// Becomes a pre-candidate. The term and vote stay unchanged, so a pre-vote is not disruptive.
@@ -112,7 +112,7 @@ impl<D: EntryData> Raft<D> {
         self.tracker.votes.clear();
         self.lead = NONE;
         self.role = Role::PreCandidate;
-        self.lines.say(Election::BecamePreCandidate { term: self.term });
+        self.logger.log(Election::BecamePreCandidate { term: self.term });
     }
 
     pub fn become_leader(&mut self) {
@@ -120,9 +120,9 @@ impl<D: EntryData> Raft<D> {
         self.reset(self.term);
         self.lead = self.config.id;
         self.role = Role::Leader;
-        if let Some(own) = self.tracker.progress.get_mut(&self.config.id) {
-            own.become_replicate();
-            own.recent_active = true;
+        if let Some(progress) = self.tracker.progress.get_mut(&self.config.id) {
+            progress.become_replicate();
+            progress.recent_active = true;
         }
         // The unapplied entries may include a configuration change. Waiting for all of them is safe
         // and cheaper than scanning the log.
@@ -130,15 +130,15 @@ impl<D: EntryData> Raft<D> {
         // Committing an entry of this term also commits the entries of earlier terms.
         let appended = self.append_entries(Entry::proposed(Payload::Empty).into());
         assert!(appended, "an empty entry is never dropped");
-        self.lines.say(Election::BecameLeader { term: self.term });
+        self.logger.log(Election::BecameLeader { term: self.term });
     }
 
     /// Records one vote and returns the tally.
     pub fn poll(&mut self, from: u64, kind: MessageType, granted: bool) -> Tally {
-        self.lines.say(Election::Received { kind, from, term: self.term, granted });
+        self.logger.log(Election::Received { kind, from, term: self.term, granted });
         self.tracker.record_vote(from, granted);
         let tally = self.tracker.tally_votes();
-        self.lines.say(Election::Tallied {
+        self.logger.log(Election::Tallied {
             granted: tally.granted,
             kind,
             rejected: tally.rejected,
@@ -148,20 +148,20 @@ impl<D: EntryData> Raft<D> {
 
     /// Handles a message from a different term: adopts a higher term, and responds to or drops a
     /// message from a lower one. Returns whether the caller should continue processing the message.
-    pub fn admit_other_term(&mut self, message: &Message<D>) -> bool {
+    pub fn handle_term_mismatch(&mut self, message: &Message<D>) -> bool {
         if message.term < self.term {
             self.on_lower_term(message);
             return false;
         }
         use MessageType::*;
         let kind = message.kind;
-        let asks = matches!(kind, MsgVote | MsgPreVote);
+        let is_vote_request = matches!(kind, MsgVote | MsgPreVote);
         let forced = message.context == Context::Transfer;
         let remaining = self.config.election_tick.saturating_sub(self.election_elapsed);
         let in_lease = self.config.check_quorum && self.lead != NONE && remaining > 0;
-        if asks && !forced && in_lease {
+        if is_vote_request && !forced && in_lease {
             let request = self.vote_request(message);
-            self.lines.say(Election::InLease { request, remaining });
+            self.logger.log(Election::InLease { request, remaining });
             return false;
         }
         // Pre-vote requests and grants carry a future term, which must not be adopted. Only a
@@ -169,42 +169,43 @@ impl<D: EntryData> Raft<D> {
         if kind == MsgPreVote || (kind == MsgPreVoteResp && !message.reject) {
             return true;
         }
-        self.lines.say(Election::HigherTerm {
+        self.logger.log(Election::HigherTerm {
             term: self.term,
             kind,
             from: message.from,
             theirs: message.term,
         });
-        let leads = matches!(kind, MsgApp | MsgHeartbeat | MsgSnap);
-        self.become_follower(message.term, if leads { message.from } else { NONE });
+        let is_from_leader = matches!(kind, MsgApp | MsgHeartbeat | MsgSnap);
+        self.become_follower(message.term, if is_from_leader { message.from } else { NONE });
         true
     }
 
     fn on_lower_term(&mut self, message: &Message<D>) {
         use MessageType::*;
-        let (kind, from, theirs, term) = (message.kind, message.from, message.term, self.term);
-        let leaders_wait = self.config.check_quorum || self.config.pre_vote;
+        let (kind, from, message_term, term) =
+            (message.kind, message.from, message.term, self.term);
+        let must_respond = self.config.check_quorum || self.config.pre_vote;
         match kind {
             // Other nodes ignore this node's vote requests while they have a leader in a lower
             // term. This response makes that leader step down, so that the node can rejoin.
-            MsgHeartbeat | MsgApp if leaders_wait => {
+            MsgHeartbeat | MsgApp if must_respond => {
                 self.send(Message { to: from, ..Message::new(MsgAppResp) })
             }
             // A pre-candidate learns of higher terms from rejections, so dropping its request could
             // leave it waiting forever.
             MsgPreVote => {
                 let request = self.vote_request(message);
-                self.lines.say(Election::Rejected(request));
-                self.refuse_vote(message);
+                self.logger.log(Election::Rejected(request));
+                self.reject_vote(message);
             }
             MsgStorageAppendResp => {
                 // A later append may be overwriting these entries, so they are not marked stable.
                 if message.index != 0 {
-                    self.lines.say(Store::StoredInLowerTerm { term, kind, theirs });
+                    self.logger.log(Store::StoredInLowerTerm { term, kind, theirs: message_term });
                 }
                 self.on_snapshot_stored(message);
             }
-            _ => self.lines.say(Election::LowerTerm { term, kind, from, theirs }),
+            _ => self.logger.log(Election::LowerTerm { term, kind, from, theirs: message_term }),
         }
     }
 
@@ -219,11 +220,11 @@ impl<D: EntryData> Raft<D> {
             || (is_pre_vote && message.term > self.term);
         let request = self.vote_request(message);
         if !can_vote || !self.log.is_up_to_date(request.candidate) {
-            self.lines.say(Election::Rejected(request));
-            self.refuse_vote(message);
+            self.logger.log(Election::Rejected(request));
+            self.reject_vote(message);
             return;
         }
-        self.lines.say(Election::Cast(request));
+        self.logger.log(Election::Cast(request));
         // The response uses the request's term, because a pre-candidate would ignore a response
         // with an older one.
         self.send(Message {
@@ -237,7 +238,7 @@ impl<D: EntryData> Raft<D> {
         }
     }
 
-    fn refuse_vote(&mut self, message: &Message<D>) {
+    fn reject_vote(&mut self, message: &Message<D>) {
         self.send(Message {
             to: message.from,
             term: self.term,

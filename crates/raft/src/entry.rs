@@ -61,10 +61,10 @@ pub enum Payload<D> {
 
 /// Consecutive entries, cheap to clone. The most common case, a single entry, is stored inline.
 #[derive(Clone, Debug)]
-pub struct Entries<D>(Run<D>);
+pub struct Entries<D>(EntriesRepr<D>);
 
 #[derive(Clone, Debug)]
-enum Run<D> {
+enum EntriesRepr<D> {
     None,
     One(Entry<D>),
     Many(Arc<[Entry<D>]>),
@@ -147,7 +147,7 @@ impl<D: EntryData> Payload<D> {
 
 impl<D> Entries<D> {
     pub const fn new() -> Self {
-        Self(Run::None)
+        Self(EntriesRepr::None)
     }
 
     /// Maps each entry, passing its 0-based offset in the batch.
@@ -156,9 +156,9 @@ impl<D> Entries<D> {
         D: Clone,
     {
         Self(match self.0 {
-            Run::None => Run::None,
-            Run::One(entry) => Run::One(change(0, entry)),
-            Run::Many(all) => Run::Many(
+            EntriesRepr::None => EntriesRepr::None,
+            EntriesRepr::One(entry) => EntriesRepr::One(change(0, entry)),
+            EntriesRepr::Many(all) => EntriesRepr::Many(
                 all.iter().enumerate().map(|(i, entry)| change(i, entry.clone())).collect(),
             ),
         })
@@ -173,7 +173,7 @@ impl<D> Default for Entries<D> {
 
 impl<D> From<Entry<D>> for Entries<D> {
     fn from(entry: Entry<D>) -> Self {
-        Self(Run::One(entry))
+        Self(EntriesRepr::One(entry))
     }
 }
 
@@ -181,10 +181,10 @@ impl<D> FromIterator<Entry<D>> for Entries<D> {
     fn from_iter<I: IntoIterator<Item = Entry<D>>>(entries: I) -> Self {
         let mut entries = entries.into_iter();
         Self(match (entries.next(), entries.next()) {
-            (None, _) => Run::None,
-            (Some(only), None) => Run::One(only),
+            (None, _) => EntriesRepr::None,
+            (Some(only), None) => EntriesRepr::One(only),
             (Some(first), Some(second)) => {
-                Run::Many([first, second].into_iter().chain(entries).collect())
+                EntriesRepr::Many([first, second].into_iter().chain(entries).collect())
             }
         })
     }
@@ -195,9 +195,9 @@ impl<D> Deref for Entries<D> {
 
     fn deref(&self) -> &[Entry<D>] {
         match &self.0 {
-            Run::None => &[],
-            Run::One(entry) => std::slice::from_ref(entry),
-            Run::Many(all) => all,
+            EntriesRepr::None => &[],
+            EntriesRepr::One(entry) => std::slice::from_ref(entry),
+            EntriesRepr::Many(all) => all,
         }
     }
 }
@@ -214,7 +214,7 @@ pub(super) fn payload_len<D: EntryData>(entries: &[Entry<D>]) -> u64 {
 
 /// Returns the longest prefix of `entries` that fits in `size_max` bytes. The first entry is always
 /// included.
-pub(super) fn fitting<'a, D: EntryData + 'a>(
+pub(super) fn limit_size<'a, D: EntryData + 'a>(
     entries: impl Iterator<Item = &'a Entry<D>>,
     size_max: u64,
 ) -> impl Iterator<Item = &'a Entry<D>> {
@@ -251,7 +251,7 @@ mod tests {
 
     /// The expected sizes are those of raftpb's `Entry.Size()`.
     #[test]
-    fn sizes_are_those_of_protocol_buffers() {
+    fn sizes_match_protobuf() {
         let check = |entry: Entry<Bytes>, size, payload| {
             assert_eq!((entry.encoded_len(), entry.payload.len()), (size, payload));
         };
@@ -264,28 +264,29 @@ mod tests {
     }
 
     #[test]
-    fn a_limit_never_starves() {
+    fn size_limit_always_allows_one_entry() {
         let entries = [entry(1, "aaaa"), entry(2, "bbbb"), entry(3, "cccc")];
         let size = entries[0].encoded_len();
         let check = |size_max, count| {
-            assert_eq!(fitting(entries.iter(), size_max).count(), count);
+            assert_eq!(limit_size(entries.iter(), size_max).count(), count);
         };
         check(0, 1);
         check(size, 1);
         check(2 * size - 1, 1);
         check(2 * size, 2);
         check(u64::MAX, 3);
-        assert_eq!(fitting(entries[..0].iter(), 0).count(), 0);
+        assert_eq!(limit_size(entries[..0].iter(), 0).count(), 0);
     }
 
     #[test]
-    fn runs_hold_any_number() {
+    fn entries_collect_and_map_at_any_length() {
         for count in 0..5 {
-            let run: Entries<_> = (0..count).map(|i| entry(i, "")).collect();
+            let batch: Entries<_> = (0..count).map(|i| entry(i, "")).collect();
             let moved =
-                run.clone().map(|i, entry| Entry { index: entry.index + 10 + i as u64, ..entry });
-            let indexes = |run: &[Entry<Bytes>]| run.iter().map(|e| e.index).collect::<Vec<_>>();
-            assert_eq!(indexes(&run), (0..count).collect::<Vec<_>>());
+                batch.clone().map(|i, entry| Entry { index: entry.index + 10 + i as u64, ..entry });
+            let indexes =
+                |batch: &[Entry<Bytes>]| batch.iter().map(|e| e.index).collect::<Vec<_>>();
+            assert_eq!(indexes(&batch), (0..count).collect::<Vec<_>>());
             assert_eq!(indexes(&moved), (0..count).map(|i| 2 * i + 10).collect::<Vec<_>>());
         }
     }

@@ -18,14 +18,14 @@ impl<D: EntryData> Raft<D> {
         match message.kind {
             MsgProp => {
                 if leader == NONE {
-                    self.lines.say(Request::NoLeaderForProposal { term });
+                    self.logger.log(Request::NoLeaderForProposal { term });
                     return Err(StepError::ProposalDropped);
                 }
                 if self.config.disable_proposal_forwarding {
-                    self.lines.say(Request::NotForwarding { leader, term });
+                    self.logger.log(Request::NotForwarding { leader, term });
                     return Err(StepError::ProposalDropped);
                 }
-                self.pass_on(message);
+                self.forward_to_leader(message);
             }
             MsgApp | MsgHeartbeat | MsgSnap => {
                 self.election_elapsed = 0;
@@ -33,13 +33,13 @@ impl<D: EntryData> Raft<D> {
                 self.on_leader_message(&message);
             }
             MsgTransferLeader if leader == NONE => {
-                self.lines.say(Request::NoLeaderForTransfer { term });
+                self.logger.log(Request::NoLeaderForTransfer { term });
             }
-            MsgReadIndex if leader == NONE => self.lines.say(Request::NoLeaderForRead { term }),
-            MsgTransferLeader | MsgReadIndex => self.pass_on(message),
+            MsgReadIndex if leader == NONE => self.logger.log(Request::NoLeaderForRead { term }),
+            MsgTransferLeader | MsgReadIndex => self.forward_to_leader(message),
             MsgForgetLeader => self.forget_leader(),
             MsgTimeoutNow => {
-                self.lines.say(Request::TimeoutNow { term, from });
+                self.logger.log(Request::TimeoutNow { term, from });
                 // The leader requested this election, so PreVote is skipped.
                 self.hup(Campaign::Transfer);
             }
@@ -47,7 +47,7 @@ impl<D: EntryData> Raft<D> {
                 Context::Read(request) => {
                     self.read_states.push(ReadState { index: message.index, request })
                 }
-                _ => self.lines.say(Request::InvalidReadResponse { from }),
+                _ => self.logger.log(Request::InvalidReadResponse { from }),
             },
             _ => {}
         }
@@ -55,7 +55,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Forwards a request to the leader, preserving the sender so that it gets the response.
-    fn pass_on(&mut self, message: Message<D>) {
+    fn forward_to_leader(&mut self, message: Message<D>) {
         self.send(Message { to: self.lead, ..message });
     }
 
@@ -63,10 +63,10 @@ impl<D: EntryData> Raft<D> {
     fn forget_leader(&mut self) {
         if self.config.read_only == ReadOnlyOption::LeaseBased {
             // The leader's lease relies on this follower not voting for another node.
-            self.lines.say(Request::NotForgettingLeader);
+            self.logger.log(Request::NotForgettingLeader);
         } else if self.lead != NONE {
             let (leader, term) = (self.lead, self.term);
-            self.lines.say(Request::ForgettingLeader { leader, term });
+            self.logger.log(Request::ForgettingLeader { leader, term });
             self.lead = NONE;
         }
     }
@@ -85,18 +85,18 @@ impl<D: EntryData> Raft<D> {
         if previous.index < self.log.committed {
             return self.acknowledge(message.from, self.log.committed);
         }
-        let taken =
-            self.log.maybe_append(previous, &message.entries, message.commit, &mut self.lines);
-        match taken {
+        let appended =
+            self.log.maybe_append(previous, &message.entries, message.commit, &mut self.logger);
+        match appended {
             Ok(Some(last)) => self.acknowledge(message.from, last),
-            Ok(None) => self.refuse_append(message.from, previous),
-            Err(sentence) => self.halt(sentence),
+            Ok(None) => self.reject_append(message.from, previous),
+            Err(error) => self.halt(error),
         }
     }
 
     /// Rejects a `MsgApp`, with a hint at the last entry at which the two logs could match.
-    fn refuse_append(&mut self, from: u64, previous: EntryId) {
-        self.lines.say(Store::RejectedAppend {
+    fn reject_append(&mut self, from: u64, previous: EntryId) {
+        self.logger.log(Store::RejectedAppend {
             term: self.log.term(previous.index).unwrap_or(0),
             previous,
             from,
@@ -122,8 +122,8 @@ impl<D: EntryData> Raft<D> {
     }
 
     fn on_heartbeat(&mut self, message: &Message<D>) {
-        if let Err(sentence) = self.log.commit_to(message.commit) {
-            return self.halt(sentence);
+        if let Err(error) = self.log.commit_to(message.commit) {
+            return self.halt(error);
         }
         self.send(Message {
             to: message.from,

@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn frees_what_is_acknowledged() {
+    fn frees_acknowledged_messages() {
         let mut inflights = Inflights::new(3, 40);
         let check = |inflights: &Inflights, count, bytes, full| {
             let found = (inflights.count(), inflights.bytes, inflights.is_full());

@@ -43,7 +43,7 @@ impl<D: EntryData> Raft<D> {
             kind => {
                 let from = message.from;
                 if !self.tracker.progress.contains_key(&from) {
-                    self.lines.say(Replication::NoProgress { from });
+                    self.logger.log(Replication::NoProgress { from });
                     return Ok(());
                 }
                 match kind {
@@ -62,7 +62,7 @@ impl<D: EntryData> Raft<D> {
     /// Steps down unless a quorum was recently active, then marks all peers inactive.
     fn on_check_quorum(&mut self) {
         if !self.tracker.is_quorum_active() {
-            self.lines.say(Election::QuorumInactive);
+            self.logger.log(Election::QuorumInactive);
             self.become_follower(self.term, NONE);
         }
         for (&id, progress) in &mut self.tracker.progress {
@@ -77,8 +77,8 @@ impl<D: EntryData> Raft<D> {
             return Err(StepError::ProposalDropped);
         }
         if self.lead_transferee != NONE {
-            self.lines
-                .say(Request::TransferInProgress { term: self.term, to: self.lead_transferee });
+            self.logger
+                .log(Request::TransferInProgress { term: self.term, to: self.lead_transferee });
             return Err(StepError::ProposalDropped);
         }
         let next = self.log.last_index() + 1;
@@ -99,7 +99,7 @@ impl<D: EntryData> Raft<D> {
         let Some(change) = payload.conf_change() else {
             return payload;
         };
-        match self.refusal(&change) {
+        match self.conf_change_refusal(&change) {
             Some(reason) if !self.config.disable_conf_change_validation => {
                 let refusal = ChangeRefusal {
                     change: ChangeText::of(&payload),
@@ -107,7 +107,7 @@ impl<D: EntryData> Raft<D> {
                     reason,
                 };
                 let refusal = Box::new(refusal);
-                self.lines.say(Request::ConfChangeIgnored(refusal));
+                self.logger.log(Request::ConfChangeIgnored(refusal));
                 Payload::Empty
             }
             _ => {
@@ -120,7 +120,7 @@ impl<D: EntryData> Raft<D> {
     /// Returns why `change` is invalid for the current configuration, if it is. The configuration
     /// may differ by the time the change is applied, so this check can err either way; the one at
     /// apply time is authoritative.
-    fn refusal(&self, change: &ConfChangeV2<D>) -> Option<ChangeRefusalReason> {
+    fn conf_change_refusal(&self, change: &ConfChangeV2<D>) -> Option<ChangeRefusalReason> {
         let is_joint = self.tracker.config.voters.is_joint();
         let leaves_joint = change.changes.is_empty();
         let (index, applied) = (self.pending_conf_index, self.log.applied());
@@ -136,7 +136,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Proposes the empty change that leaves a joint configuration.
-    pub fn propose_leaving_joint(&mut self) -> Result<(), StepError> {
+    pub fn propose_leave_joint(&mut self) -> Result<(), StepError> {
         self.step(Message {
             entries: Entry::proposed(Payload::ConfChangeV2(None)).into(),
             ..Message::new(MessageType::MsgProp)
@@ -160,7 +160,7 @@ impl<D: EntryData> Raft<D> {
         self.read_only.receive_ack(from, message.context);
         let voters = &self.tracker.config.voters;
         for read in self.read_only.advance(voters) {
-            self.answer_read(read);
+            self.respond_to_read(read);
         }
     }
 
@@ -197,11 +197,11 @@ impl<D: EntryData> Raft<D> {
                 self.read_only.receive_ack(self.config.id, context);
                 self.broadcast_heartbeat();
             }
-            _ => self.answer_read(read),
+            _ => self.respond_to_read(read),
         }
     }
 
-    fn answer_read(&mut self, read: PendingRead) {
+    fn respond_to_read(&mut self, read: PendingRead) {
         let PendingRead { from, request, index } = read;
         if from == NONE || from == self.config.id {
             self.read_states.push(ReadState { index, request });
@@ -225,35 +225,35 @@ impl<D: EntryData> Raft<D> {
         let progress = &self.tracker.progress[&to];
         let (is_learner, matched) = (progress.is_learner, progress.matched);
         if is_learner {
-            return self.lines.say(Request::TransferToLearner);
+            return self.logger.log(Request::TransferToLearner);
         }
         if self.lead_transferee == to {
-            return self.lines.say(Request::TransferRepeated { term, to });
+            return self.logger.log(Request::TransferRepeated { term, to });
         }
-        let before = std::mem::replace(&mut self.lead_transferee, NONE);
-        if before != NONE {
-            self.lines.say(Request::TransferAborted { term, to: before });
+        let previous = std::mem::replace(&mut self.lead_transferee, NONE);
+        if previous != NONE {
+            self.logger.log(Request::TransferAborted { term, to: previous });
         }
         if to == self.config.id {
-            return self.lines.say(Request::TransferToSelf);
+            return self.logger.log(Request::TransferToSelf);
         }
-        self.lines.say(Request::TransferStarted { term, to });
+        self.logger.log(Request::TransferStarted { term, to });
         // The transfer must finish within one election timeout.
         self.election_elapsed = 0;
         self.lead_transferee = to;
         if matched == self.log.last_index() {
             self.send_timeout_now(to);
-            self.lines.say(Request::TimeoutNowAtOnce { to });
+            self.logger.log(Request::TimeoutNowAtOnce { to });
         } else {
             self.send_append(to);
         }
     }
 
     /// Sends `MsgTimeoutNow` to `to` if it is the transferee and has caught up.
-    pub fn go_on_with_transfer(&mut self, to: u64) {
+    pub fn maybe_finish_transfer(&mut self, to: u64) {
         let matched = self.tracker.progress[&to].matched;
         if to == self.lead_transferee && matched == self.log.last_index() {
-            self.lines.say(Request::TimeoutNowCaughtUp { to });
+            self.logger.log(Request::TimeoutNowCaughtUp { to });
             self.send_timeout_now(to);
         }
     }

@@ -5,8 +5,8 @@
 
 use std::sync::Arc;
 
-use super::entry::{Entries, Entry, EntryData, EntryId, fitting};
-use super::log_line::{Lines, LogView, Store};
+use super::entry::{Entries, Entry, EntryData, EntryId, limit_size};
+use super::log_line::{LogView, Logger, Store};
 use super::storage::{Snapshot, Storage, StorageError};
 use super::unstable::Unstable;
 
@@ -136,11 +136,11 @@ impl<D: EntryData> RaftLog<D> {
         if from < self.first_index() {
             return Err(StorageError::Compacted);
         }
-        Ok(self.limited(from, end, size_max))
+        Ok(self.slice(from, end, size_max))
     }
 
-    fn limited(&self, from: u64, to: u64, size_max: u64) -> Entries<D> {
-        fitting(self.range(from, to), size_max).cloned().collect()
+    fn slice(&self, from: u64, to: u64, size_max: u64) -> Entries<D> {
+        limit_size(self.range(from, to), size_max).cloned().collect()
     }
 
     /// Returns the newest available snapshot, for a follower that needs compacted entries.
@@ -165,18 +165,18 @@ impl<D: EntryData> RaftLog<D> {
         previous: EntryId,
         entries: &[Entry<D>],
         commit: u64,
-        lines: &mut Lines,
+        logger: &mut Logger,
     ) -> Result<Option<u64>, Store> {
         if !self.matches(previous) {
             return Ok(None);
         }
-        if let Some(at) = self.find_conflict(entries, lines) {
+        if let Some(at) = self.find_conflict(entries, logger) {
             let index = entries[at].index;
             if index <= self.committed {
                 let commit = self.committed;
                 return Err(Store::ConflictWithCommitted { index, commit });
             }
-            self.append(&entries[at..], lines);
+            self.append(&entries[at..], logger);
         }
         let last = previous.index + entries.len() as u64;
         self.commit_to(commit.min(last))?;
@@ -184,19 +184,19 @@ impl<D: EntryData> RaftLog<D> {
     }
 
     /// Appends `entries`, first truncating the log at the index of the first one.
-    pub fn append(&mut self, entries: &[Entry<D>], lines: &mut Lines) {
+    pub fn append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
         if let Some(first) = entries.first() {
             assert!(first.index > self.committed, "committed entries would change");
-            self.unstable.truncate_and_append(entries, lines);
+            self.unstable.truncate_and_append(entries, logger);
         }
     }
 
     /// Returns the offset of the first of `entries` that is not in the log.
-    fn find_conflict(&self, entries: &[Entry<D>], lines: &mut Lines) -> Option<usize> {
+    fn find_conflict(&self, entries: &[Entry<D>], logger: &mut Logger) -> Option<usize> {
         let at = entries.iter().position(|entry| !self.matches(entry.id()))?;
         let Entry { term, index, .. } = entries[at];
         if index <= self.last_index() {
-            lines.say(Store::FoundConflict {
+            logger.log(Store::FoundConflict {
                 index,
                 existing: self.term(index).unwrap_or(0),
                 conflicting: term,
@@ -233,7 +233,7 @@ impl<D: EntryData> RaftLog<D> {
         }
         let to = self.appliable_index(allow_unstable) + 1;
         let size_max = self.applying_size_max - self.applying_size;
-        self.limited(self.applying + 1, to, size_max)
+        self.slice(self.applying + 1, to, size_max)
     }
 
     pub fn has_next_committed_entries(&self, allow_unstable: bool) -> bool {
@@ -290,16 +290,16 @@ impl<D: EntryData> RaftLog<D> {
     /// Commits up to `id` if it is an uncommitted entry of this log, and returns whether it did. A
     /// leader commits only entries of its own term directly; earlier ones are committed with them.
     pub fn maybe_commit(&mut self, id: EntryId) -> bool {
-        let news = id.index > self.committed && id.term != 0 && self.matches(id);
-        if news {
+        let advanced = id.index > self.committed && id.term != 0 && self.matches(id);
+        if advanced {
             self.committed = id.index;
         }
-        news
+        advanced
     }
 
     /// Replaces the log with a snapshot.
-    pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>, lines: &mut Lines) {
-        lines.say(Store::Restoring { log: Box::new(self.view()), snapshot: snapshot.last });
+    pub fn restore(&mut self, snapshot: Arc<Snapshot<D>>, logger: &mut Logger) {
+        logger.log(Store::Restoring { log: Box::new(self.view()), snapshot: snapshot.last });
         self.committed = snapshot.last.index;
         self.unstable.restore(snapshot);
     }

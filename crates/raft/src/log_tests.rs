@@ -16,8 +16,8 @@ fn id(term: u64, index: u64) -> EntryId {
     EntryId { term, index }
 }
 
-fn silent() -> Lines {
-    Lines::new(1, Level::None)
+fn null_logger() -> Logger {
+    Logger::new(1, Level::None)
 }
 
 /// Builds a log compacted up to term 1, index 1, with `stored` and `unstable` entries.
@@ -29,7 +29,7 @@ fn log(stored: &[(u64, u64)], unstable: &[(u64, u64)]) -> RaftLog<Bytes> {
     }));
     storage.append(&entries(stored));
     let mut log = RaftLog::new(storage, u64::MAX);
-    log.append(&entries(unstable), &mut silent());
+    log.append(&entries(unstable), &mut null_logger());
     log
 }
 
@@ -51,7 +51,7 @@ fn terms_are_known_from_the_entry_before_the_first_to_the_last() {
 }
 
 #[test]
-fn the_later_term_and_then_the_longer_log_is_up_to_date() {
+fn up_to_date_compares_term_then_index() {
     let log = log(&[(1, 2), (2, 3)], &[(3, 4)]);
     let check = |last, expected| assert_eq!(log.is_up_to_date(last), expected, "{last:?}");
     check(id(4, 2), true);
@@ -63,13 +63,13 @@ fn the_later_term_and_then_the_longer_log_is_up_to_date() {
 }
 
 #[test]
-fn entries_are_taken_in_only_where_they_continue_the_log() {
+fn append_requires_a_matching_previous_entry() {
     type Ids<'a> = &'a [(u64, u64)];
-    let check = |previous, new: Ids, commit, taken, all: Ids, committed| {
+    let check = |previous, new: Ids, commit, appended, all: Ids, committed| {
         let mut log = log(&[(1, 2)], &[(2, 3), (3, 4)]);
         log.committed = 2;
-        let found = log.maybe_append(previous, &entries(new), commit, &mut silent());
-        assert!(found.as_ref().is_ok_and(|found| *found == taken), "{found:?}");
+        let found = log.maybe_append(previous, &entries(new), commit, &mut null_logger());
+        assert!(found.as_ref().is_ok_and(|found| *found == appended), "{found:?}");
         assert_eq!((ids(&log).as_slice(), log.committed), (all, committed));
     };
     let same: Ids = &[(1, 2), (2, 3), (3, 4)];
@@ -94,11 +94,11 @@ fn entries_are_taken_in_only_where_they_continue_the_log() {
 }
 
 #[test]
-fn what_is_committed_does_not_change() {
+fn committed_entries_cannot_be_overwritten() {
     let mut log = log(&[(1, 2)], &[(2, 3)]);
     log.committed = 3;
-    let taken = log.maybe_append(id(1, 2), &entries(&[(3, 3)]), 3, &mut silent());
-    assert!(matches!(taken, Err(Store::ConflictWithCommitted { index: 3, commit: 3 })));
+    let appended = log.maybe_append(id(1, 2), &entries(&[(3, 3)]), 3, &mut null_logger());
+    assert!(matches!(appended, Err(Store::ConflictWithCommitted { index: 3, commit: 3 })));
     let lost = log.commit_to(4);
     assert!(matches!(lost, Err(Store::CommitOutOfRange { commit: 4, last_index: 3 })));
 }
@@ -119,12 +119,12 @@ fn conflicts_are_skipped_by_term() {
 }
 
 #[test]
-fn reading_is_limited_in_size() {
+fn entries_from_respects_the_size_limit() {
     let log = log(&[(1, 2), (1, 3)], &[(2, 4), (2, 5)]);
     let size = entries(&[(1, 2)])[0].encoded_len();
     let check = |from, size_max, expected: Result<&[u64], StorageError>| {
         let found = log.entries_from(from, size_max);
-        let found = found.map(|run| run.iter().map(|entry| entry.index).collect::<Vec<_>>());
+        let found = found.map(|batch| batch.iter().map(|entry| entry.index).collect::<Vec<_>>());
         assert_eq!(found, expected.map(<[u64]>::to_vec), "{from} {size_max}");
     };
     check(1, u64::MAX, Err(StorageError::Compacted));
@@ -161,17 +161,17 @@ fn applying_waits_for_storage_limits_and_snapshots() {
     log.applied_to(2, size);
     assert!(log.has_next_committed_entries(true), "one was applied");
     let snapshot = Snapshot { last: id(3, 9), conf_state: ConfState::of_voters([1]), data: () };
-    log.restore(Arc::new(snapshot), &mut silent());
+    log.restore(Arc::new(snapshot), &mut null_logger());
     assert!(!log.has_next_committed_entries(true), "a snapshot comes first");
     assert_eq!((log.first_index(), log.last_id()), (10, id(3, 9)));
 }
 
 #[test]
-fn only_entries_of_the_own_term_are_committed_directly() {
-    let check = |term, index, news| {
+fn maybe_commit_requires_a_matching_term() {
+    let check = |term, index, advanced| {
         let mut log = log(&[(1, 2)], &[(1, 3), (2, 4)]);
-        assert_eq!(log.maybe_commit(id(term, index)), news);
-        assert_eq!(log.committed, if news { index } else { 1 });
+        assert_eq!(log.maybe_commit(id(term, index)), advanced);
+        assert_eq!(log.committed, if advanced { index } else { 1 });
     };
     check(2, 4, true);
     check(2, 3, false);

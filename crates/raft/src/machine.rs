@@ -10,7 +10,7 @@ use super::confchange::restore;
 use super::config::{Config, ConfigError};
 use super::entry::{Entries, EntryData, EntryId, encoded_len, payload_len};
 use super::log::RaftLog;
-use super::log_line::{Line, Lines, Request, Sentence, Store};
+use super::log_line::{Line, Logger, Request, Sentence, Store};
 use super::message::{Message, MessageType, NONE};
 use super::read_only::{PendingRead, ReadOnly, ReadState};
 use super::ready::SoftState;
@@ -70,7 +70,7 @@ pub(super) struct Raft<D: EntryData> {
     pub heartbeat_elapsed: u64,
     pub randomized_election_timeout: u64,
     pub rng: Rng,
-    pub lines: Lines,
+    pub logger: Logger,
     /// The fatal error that halted the node.
     pub halted: Option<Box<Line>>,
 }
@@ -103,7 +103,7 @@ impl<D: EntryData> Raft<D> {
             heartbeat_elapsed: 0,
             randomized_election_timeout: 0,
             rng,
-            lines: Lines::new(config.id, config.log_level),
+            logger: Logger::new(config.id, config.log_level),
             halted: None,
         };
         let (members, progress) =
@@ -116,7 +116,7 @@ impl<D: EntryData> Raft<D> {
             raft.log.applied_to(config.applied, 0);
         }
         raft.become_follower(raft.term, NONE);
-        raft.lines.say(Store::NewRaft {
+        raft.logger.log(Store::NewRaft {
             peers: raft.tracker.config.voters.ids().0.into_iter().collect(),
             term: raft.term,
             commit: raft.log.committed,
@@ -155,7 +155,7 @@ impl<D: EntryData> Raft<D> {
         if self.halted.is_some() {
             return Err(StepError::Halted);
         }
-        if message.term != 0 && message.term != self.term && !self.admit_other_term(&message) {
+        if message.term != 0 && message.term != self.term && !self.handle_term_mismatch(&message) {
             return Ok(());
         }
         match message.kind {
@@ -175,7 +175,7 @@ impl<D: EntryData> Raft<D> {
     fn on_stored(&mut self, message: &Message<D>) {
         if message.index != 0 {
             let stored = EntryId { term: message.log_term, index: message.index };
-            self.log.unstable.stable_to(stored, &mut self.lines);
+            self.log.unstable.stable_to(stored, &mut self.logger);
         }
         self.on_snapshot_stored(message);
     }
@@ -207,8 +207,8 @@ impl<D: EntryData> Raft<D> {
             let config = self.tracker.config.clone();
             // The proposal may be dropped during a leadership transfer. This leader or the next one
             // retries whenever it applies entries.
-            let refused = self.propose_leaving_joint().err();
-            self.lines.say(Request::LeavingJoint { config, refused });
+            let refused = self.propose_leave_joint().err();
+            self.logger.log(Request::LeavingJoint { config, refused });
         }
     }
 
@@ -243,7 +243,7 @@ impl<D: EntryData> Raft<D> {
         self.lead = NONE;
         self.election_elapsed = 0;
         self.heartbeat_elapsed = 0;
-        self.draw_election_timeout();
+        self.reset_randomized_election_timeout();
         self.lead_transferee = NONE;
         self.tracker.votes.clear();
         let last_index = self.log.last_index();
@@ -254,7 +254,7 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Picks a random election timeout, which holds until the role or term changes.
-    pub fn draw_election_timeout(&mut self) {
+    pub fn reset_randomized_election_timeout(&mut self) {
         let width = self.config.election_spread.unwrap_or(self.config.election_tick);
         let spread = self.rng.below(width.max(1));
         self.randomized_election_timeout = self.config.election_tick + spread;
@@ -268,7 +268,7 @@ impl<D: EntryData> Raft<D> {
         // The first uncommitted proposal may be of any size. Empty entries, which Raft appends
         // itself, are never dropped.
         if self.uncommitted_size > 0 && size > 0 && total > self.config.uncommitted_size_max {
-            self.lines.say(Request::TooMuchUncommitted);
+            self.logger.log(Request::TooMuchUncommitted);
             return false;
         }
         self.uncommitted_size = total;
@@ -278,7 +278,7 @@ impl<D: EntryData> Raft<D> {
             entry.index = next + i as u64;
             entry
         });
-        self.log.append(&entries, &mut self.lines);
+        self.log.append(&entries, &mut self.logger);
         self.send(Message {
             to: self.config.id,
             index: self.log.last_index(),
@@ -288,16 +288,17 @@ impl<D: EntryData> Raft<D> {
     }
 
     /// Logs a fatal error and halts the node permanently, where etcd would exit.
-    pub fn halt(&mut self, sentence: impl Into<Sentence>) {
-        let line = Line { node: self.config.id, sentence: sentence.into() };
-        self.lines.say(line.sentence.clone());
+    pub fn halt(&mut self, error: impl Into<Sentence>) {
+        let line = Line { node: self.config.id, sentence: error.into() };
+        self.logger.log(line.sentence.clone());
         self.halted = Some(Box::new(line));
     }
 
     /// Returns whether this node can become leader: it is a voter and has no pending snapshot.
     pub fn is_promotable(&self) -> bool {
         let progress = self.tracker.progress.get(&self.config.id);
-        progress.is_some_and(|own| !own.is_learner) && self.log.unstable.snapshot().is_none()
+        progress.is_some_and(|progress| !progress.is_learner)
+            && self.log.unstable.snapshot().is_none()
     }
 }
 

@@ -59,7 +59,7 @@ impl<D: EntryData> RawNode<D> {
                 Entry { term: 1, index, payload: Payload::ConfChange(Arc::new(change)) }
             })
             .collect();
-        raft.log.append(&entries, &mut raft.lines);
+        raft.log.append(&entries, &mut raft.logger);
         raft.log.committed = count;
         // The changes take effect immediately, so the node can campaign before the application
         // applies them. Applying them again is a no-op.
@@ -138,7 +138,7 @@ impl<D: EntryData> RawNode<D> {
     /// Requests the commit index at which a read may be served. The response appears in
     /// [`Ready::read_states`] with the ID `request`. The request is dropped if there is no leader.
     pub fn read_index(&mut self, request: u64) {
-        self.step_quietly(Message {
+        self.step_ignoring_error(Message {
             context: Context::Read(request),
             ..Message::new(MessageType::MsgReadIndex)
         });
@@ -146,23 +146,26 @@ impl<D: EntryData> RawNode<D> {
 
     /// Requests a leadership transfer to `to`. A follower forwards the request to its leader.
     pub fn transfer_leader(&mut self, to: u64) {
-        self.step_quietly(Message { from: to, ..Message::new(MessageType::MsgTransferLeader) });
+        self.step_ignoring_error(Message {
+            from: to,
+            ..Message::new(MessageType::MsgTransferLeader)
+        });
     }
 
     /// Makes a follower forget its leader, so it can grant votes immediately. Use this when the
     /// leader is known to be gone before the election timeout.
     pub fn forget_leader(&mut self) {
-        self.step_quietly(Message::new(MessageType::MsgForgetLeader));
+        self.step_ignoring_error(Message::new(MessageType::MsgForgetLeader));
     }
 
     /// Reports that the last message to `id` could not be sent.
     pub fn report_unreachable(&mut self, id: u64) {
-        self.step_quietly(Message { from: id, ..Message::new(MessageType::MsgUnreachable) });
+        self.step_ignoring_error(Message { from: id, ..Message::new(MessageType::MsgUnreachable) });
     }
 
     /// Reports whether the snapshot sent to `id` was delivered.
     pub fn report_snapshot(&mut self, id: u64, succeeded: bool) {
-        self.step_quietly(Message {
+        self.step_ignoring_error(Message {
             from: id,
             reject: !succeeded,
             ..Message::new(MessageType::MsgSnapStatus)
@@ -171,7 +174,7 @@ impl<D: EntryData> RawNode<D> {
 
     /// Steps a message and discards the error. Only proposals are rejected, and [`RawNode::halted`]
     /// reports a halt.
-    fn step_quietly(&mut self, message: Message<D>) {
+    fn step_ignoring_error(&mut self, message: Message<D>) {
         let _ = self.raft.step(message);
     }
 
@@ -217,9 +220,9 @@ impl<D: EntryData> RawNode<D> {
         };
         (self.soft_state, self.hard_state) = (soft_state, hard_state);
         if raft.config.async_storage_writes {
-            self.ask_storage(&mut ready);
+            self.add_storage_messages(&mut ready);
         } else {
-            self.ask_owner(&mut ready);
+            self.prepare_advance(&mut ready);
         }
         let raft = &mut self.raft;
         raft.log.unstable.accept_in_progress();
@@ -231,7 +234,7 @@ impl<D: EntryData> RawNode<D> {
     }
 
     /// Adds the append and apply requests for the storage threads to `ready.messages`.
-    fn ask_storage(&mut self, ready: &mut Ready<D>) {
+    fn add_storage_messages(&mut self, ready: &mut Ready<D>) {
         if self.raft.needs_storage_append(ready) {
             let append = self.raft.storage_append(ready);
             ready.messages.push(append);
@@ -244,11 +247,11 @@ impl<D: EntryData> RawNode<D> {
 
     /// Adds the messages that wait for persistence to `ready.messages`, and queues the
     /// self-addressed ones for [`RawNode::advance`].
-    fn ask_owner(&mut self, ready: &mut Ready<D>) {
+    fn prepare_advance(&mut self, ready: &mut Ready<D>) {
         let raft = &mut self.raft;
-        let own = raft.config.id;
+        let self_id = raft.config.id;
         for message in raft.msgs_after_append.drain(..) {
-            if message.to == own {
+            if message.to == self_id {
                 self.steps_on_advance.push(message);
             } else {
                 ready.messages.push(message);
@@ -277,7 +280,7 @@ impl<D: EntryData> RawNode<D> {
         );
         let mut steps = std::mem::take(&mut self.steps_on_advance);
         for message in steps.drain(..) {
-            self.step_quietly(message);
+            self.step_ignoring_error(message);
         }
         self.steps_on_advance = steps;
     }
@@ -328,15 +331,15 @@ impl<D: EntryData> RawNode<D> {
         raft.config.check_quorum = config.check_quorum;
         raft.config.pre_vote = config.pre_vote;
         raft.config.size_per_msg_max = config.size_per_msg_max;
-        raft.draw_election_timeout();
+        raft.reset_randomized_election_timeout();
     }
 
     pub fn set_log_level(&mut self, level: Level) {
-        self.raft.lines.set_level(level);
+        self.raft.logger.set_level(level);
     }
 
     /// Drains the node's buffered log lines.
     pub fn drain_lines(&mut self) -> vec_deque::Drain<'_, Line> {
-        self.raft.lines.drain()
+        self.raft.logger.drain()
     }
 }

@@ -81,12 +81,12 @@ impl Progress {
     /// Switches to probing after `matched`, or after the pending snapshot if it was delivered.
     pub fn become_probe(&mut self) {
         // If the snapshot failed, the caller has already cleared `pending_snapshot`.
-        let arrived = match self.state {
+        let snapshot_index = match self.state {
             ProgressState::Snapshot => self.pending_snapshot,
             _ => 0,
         };
         self.reset_state(ProgressState::Probe);
-        self.next = self.matched.max(arrived) + 1;
+        self.next = self.matched.max(snapshot_index) + 1;
         self.sent_commit = self.sent_commit.min(self.next - 1);
     }
 
@@ -155,8 +155,8 @@ impl Progress {
             ProgressState::Replicate => self.next = self.matched + 1,
             _ if self.next - 1 != rejected => return false,
             _ => {
-                let better = rejected.min(hint.saturating_add(1));
-                self.next = better.max(self.matched + 1);
+                let hinted_next = rejected.min(hint.saturating_add(1));
+                self.next = hinted_next.max(self.matched + 1);
                 self.flow_paused = false;
             }
         }
@@ -226,7 +226,7 @@ mod tests {
     }
 
     #[test]
-    fn probing_starts_where_the_follower_is_known_to_be() {
+    fn probe_starts_after_match_or_snapshot() {
         let check = |state, pending_snapshot, next| {
             let mut progress = progress(state, 1, 5);
             progress.pending_snapshot = pending_snapshot;
@@ -239,11 +239,11 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_lowers_next_only_when_it_is_news() {
-        let check = |state, matched, next, rejected, hint, news, then| {
+    fn rejection_lowers_next_unless_stale() {
+        let check = |state, matched, next, rejected, hint, updated, expected_next| {
             let mut progress = progress(state, matched, next);
             let found = progress.maybe_decrease(rejected, hint);
-            assert_eq!((found, progress.next), (news, then), "{rejected} {hint}");
+            assert_eq!((found, progress.next), (updated, expected_next), "{rejected} {hint}");
         };
         let (probe, replicate) = (ProgressState::Probe, ProgressState::Replicate);
         check(replicate, 5, 10, 5, 5, false, 10);
@@ -260,13 +260,13 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledgement_is_news_once() {
-        let check = |index, matched, next, news: bool| {
+    fn stale_acknowledgments_are_ignored() {
+        let check = |index, matched, next, updated: bool| {
             let mut progress = progress(ProgressState::Replicate, 3, 5);
             progress.flow_paused = true;
-            assert_eq!(progress.maybe_update(index), news);
+            assert_eq!(progress.maybe_update(index), updated);
             assert_eq!((progress.matched, progress.next), (matched, next));
-            assert_eq!(progress.is_paused(), !news);
+            assert_eq!(progress.is_paused(), !updated);
         };
         check(2, 3, 5, false);
         check(3, 3, 5, false);
@@ -300,11 +300,11 @@ mod tests {
     }
 
     #[test]
-    fn a_commit_index_is_sent_when_it_can_move_the_follower() {
-        let check = |sent_commit, next, commit, can| {
+    fn commit_is_sent_only_if_it_can_advance_the_follower() {
+        let check = |sent_commit, next, commit, expected| {
             let mut progress = progress(ProgressState::Replicate, 0, next);
             progress.sent_commit = sent_commit;
-            assert_eq!(progress.can_bump_commit(commit), can);
+            assert_eq!(progress.can_bump_commit(commit), expected);
         };
         check(3, 10, 3, false);
         check(3, 10, 4, true);

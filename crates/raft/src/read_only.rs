@@ -69,10 +69,10 @@ impl ReadOnly {
     /// Removes and returns the reads that a quorum has confirmed.
     pub fn advance(&mut self, voters: &JointConfig) -> Vec<PendingRead> {
         let position = voters.committed_index(|id| self.acks.get(&id).copied());
-        let news = position.saturating_sub(self.confirmed);
-        let news = news.min(self.unconfirmed.len() as u64);
-        self.confirmed += news;
-        self.unconfirmed.drain(..news as usize).collect()
+        let count = position.saturating_sub(self.confirmed);
+        let count = count.min(self.unconfirmed.len() as u64);
+        self.confirmed += count;
+        self.unconfirmed.drain(..count as usize).collect()
     }
 
     /// Returns the heartbeat context that confirms all waiting reads.
@@ -94,12 +94,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quorum_confirms_all_reads_before_it() {
+    fn quorum_ack_confirms_all_earlier_reads() {
         let voters =
             JointConfig { incoming: [1, 2, 3].into_iter().collect(), ..JointConfig::default() };
         let mut reads = ReadOnly::new(ReadOnlyOption::Safe);
         assert_eq!(reads.heartbeat_context(), Context::None);
-        let mut check = |add: &[u64], acks: &[(u64, u64)], confirmed: &[u64], then| {
+        let mut check = |add: &[u64], acks: &[(u64, u64)], confirmed: &[u64], expected_context| {
             for &request in add {
                 reads.add(PendingRead { from: 0, request, index: 7 });
             }
@@ -110,7 +110,7 @@ mod tests {
             let found = reads.advance(&voters);
             let found: Vec<u64> = found.iter().map(|read| read.request).collect();
             assert_eq!(found, confirmed);
-            assert_eq!(reads.heartbeat_context(), then);
+            assert_eq!(reads.heartbeat_context(), expected_context);
         };
         check(&[10], &[(1, 1)], &[], Context::Read(1));
         check(&[11, 12], &[(1, 3), (2, 1)], &[10], Context::Read(3));

@@ -47,13 +47,13 @@ impl<D: EntryData> Raft<D> {
     pub fn switch_to_config(&mut self, config: Config, progress: ProgressMap) -> ConfState {
         self.tracker.switch_to(self.config.id, config, progress);
         let config = Arc::clone(&self.tracker.config);
-        self.lines.say(Store::SwitchedConfig { config: Arc::clone(&config) });
+        self.logger.log(Store::SwitchedConfig { config: Arc::clone(&config) });
         let conf_state = config.conf_state();
         if self.role != Role::Leader {
             return conf_state;
         }
-        let own = self.tracker.progress.get(&self.config.id);
-        if own.is_none_or(|own| own.is_learner) {
+        let self_progress = self.tracker.progress.get(&self.config.id);
+        if self_progress.is_none_or(|self_progress| self_progress.is_learner) {
             if self.config.step_down_on_removal {
                 self.become_follower(self.term, NONE);
             }
@@ -79,7 +79,7 @@ impl<D: EntryData> Raft<D> {
             return self.acknowledge(message.from, self.log.committed);
         };
         let restored = self.restore(snapshot);
-        self.lines.say(Store::Snapshot {
+        self.logger.log(Store::Snapshot {
             restored,
             commit: self.log.committed,
             snapshot: snapshot.last,
@@ -98,17 +98,17 @@ impl<D: EntryData> Raft<D> {
             return false;
         }
         if self.role != Role::Follower {
-            self.lines.say(Store::SnapshotAsLeader);
+            self.logger.log(Store::SnapshotAsLeader);
             self.become_follower(self.term + 1, NONE);
             return false;
         }
         if !snapshot.conf_state.contains(self.config.id) {
-            self.lines
-                .say(Store::NotInConfState { conf_state: Box::new(snapshot.conf_state.clone()) });
+            self.logger
+                .log(Store::NotInConfState { conf_state: Box::new(snapshot.conf_state.clone()) });
             return false;
         }
         if self.log.matches(snapshot.last) {
-            self.lines.say(Store::FastForwarded {
+            self.logger.log(Store::FastForwarded {
                 commit: self.log.committed,
                 last: self.log.last_id(),
                 snapshot: snapshot.last,
@@ -116,13 +116,13 @@ impl<D: EntryData> Raft<D> {
             self.log.committed = snapshot.last.index;
             return false;
         }
-        self.log.restore(Arc::clone(snapshot), &mut self.lines);
+        self.log.restore(Arc::clone(snapshot), &mut self.logger);
         let last = self.log.last_id();
         self.tracker = Tracker::new(self.tracker.limits);
         let restored = restore(&snapshot.conf_state, self.tracker.limits, last.index);
         let (config, progress) = restored.expect("a snapshot's configuration is valid");
         self.switch_to_config(config, progress);
-        self.lines.say(Store::Restored {
+        self.logger.log(Store::Restored {
             commit: self.log.committed,
             last,
             snapshot: snapshot.last,

@@ -60,7 +60,7 @@ impl<D: EntryData> Raft<D> {
     /// Sends `to` its missing entries, subject to flow control, and returns whether a message was
     /// sent. An empty message, which only carries the commit index, is sent only if `send_if_empty`
     /// is set.
-    fn maybe_send_append(&mut self, to: u64, if_empty: bool) -> bool {
+    fn maybe_send_append(&mut self, to: u64, send_if_empty: bool) -> bool {
         let progress = &self.tracker.progress[&to];
         if progress.is_paused() {
             return false;
@@ -69,14 +69,15 @@ impl<D: EntryData> Raft<D> {
         let Ok(previous_term) = self.log.term(next - 1) else {
             return self.maybe_send_snapshot(to);
         };
-        let is_open = progress.state != ProgressState::Replicate || !progress.inflights.is_full();
-        let entries = if is_open {
+        let has_capacity =
+            progress.state != ProgressState::Replicate || !progress.inflights.is_full();
+        let entries = if has_capacity {
             self.log.entries_from(next, self.config.size_per_msg_max)
         } else {
             // The response to an empty message reveals whether the earlier ones arrived.
             Ok(Entries::new())
         };
-        if !if_empty && entries.as_ref().map_or(true, |entries| entries.is_empty()) {
+        if !send_if_empty && entries.as_ref().map_or(true, |entries| entries.is_empty()) {
             return false;
         }
         let Ok(entries) = entries else {
@@ -100,19 +101,19 @@ impl<D: EntryData> Raft<D> {
     fn maybe_send_snapshot(&mut self, to: u64) -> bool {
         let progress = &self.tracker.progress[&to];
         if !progress.recent_active {
-            self.lines.say(Replication::InactiveForSnapshot { to });
+            self.logger.log(Replication::InactiveForSnapshot { to });
             return false;
         }
         let snapshot = match self.log.snapshot() {
             Ok(snapshot) => snapshot,
             Err(StorageError::SnapshotTemporarilyUnavailable) => {
-                self.lines.say(Replication::SnapshotUnavailable { to });
+                self.logger.log(Replication::SnapshotUnavailable { to });
                 return false;
             }
             Err(error) => unreachable!("unexpected snapshot error: {error}"),
         };
         assert_ne!(snapshot.last.index, 0, "need non-empty snapshot");
-        self.lines.say(Replication::SentSnapshot {
+        self.logger.log(Replication::SentSnapshot {
             first_index: self.log.first_index(),
             commit: self.log.committed,
             snapshot: snapshot.last,
@@ -122,7 +123,7 @@ impl<D: EntryData> Raft<D> {
         let progress = self.progress_mut(to);
         progress.become_snapshot(snapshot.last.index);
         let progress = progress.view();
-        self.lines.say(Replication::Paused { to, progress });
+        self.logger.log(Replication::Paused { to, progress });
         self.send(Message { to, snapshot: Some(snapshot), ..Message::new(MessageType::MsgSnap) });
         true
     }
@@ -136,7 +137,7 @@ impl<D: EntryData> Raft<D> {
     pub fn on_append_response(&mut self, message: &Message<D>) {
         self.progress_mut(message.from).recent_active = true;
         if message.reject {
-            self.on_append_refused(message);
+            self.on_append_rejected(message);
         } else {
             self.on_append_acknowledged(message);
         }
@@ -145,21 +146,21 @@ impl<D: EntryData> Raft<D> {
     /// Backs up to the last index at which the logs could match. The follower's hint names its last
     /// entry that could match. The leader also skips its own entries with a term above the hint's,
     /// since the follower's terms up to that index are no higher.
-    fn on_append_refused(&mut self, message: &Message<D>) {
+    fn on_append_rejected(&mut self, message: &Message<D>) {
         let from = message.from;
         let hint = EntryId { term: message.log_term, index: message.reject_hint };
-        self.lines.say(Replication::AppendRefused { hint, from, index: message.index });
+        self.logger.log(Replication::AppendRefused { hint, from, index: message.index });
         let next = match hint.term {
             0 => hint.index,
             _ => self.log.find_conflict_by_term(hint).index,
         };
         let progress = self.progress_mut(from);
         if progress.maybe_decrease(message.index, next) {
-            let shown = progress.view();
+            let view = progress.view();
             if progress.state == ProgressState::Replicate {
                 progress.become_probe();
             }
-            self.lines.say(Replication::Decreased { of: from, progress: shown });
+            self.logger.log(Replication::Decreased { of: from, progress: view });
             self.send_append(from);
         }
     }
@@ -168,36 +169,36 @@ impl<D: EntryData> Raft<D> {
         let from = message.from;
         let first_index = self.log.first_index();
         let progress = self.progress_mut(from);
-        let is_news = progress.maybe_update(message.index);
+        let updated = progress.maybe_update(message.index);
         // Even a stale acknowledgment ends probing if it equals the matched index.
         let ends_probe =
             progress.matched == message.index && progress.state == ProgressState::Probe;
-        if !is_news && !ends_probe {
+        if !updated && !ends_probe {
             return;
         }
         match progress.state {
             ProgressState::Probe => progress.become_replicate(),
             // Replication can resume from the log, whichever snapshot the follower applied.
             ProgressState::Snapshot if progress.matched + 1 >= first_index => {
-                let shown = progress.view();
+                let view = progress.view();
                 progress.become_probe();
                 progress.become_replicate();
-                self.lines.say(Replication::Recovered { to: from, progress: shown });
+                self.logger.log(Replication::Recovered { to: from, progress: view });
             }
             ProgressState::Snapshot => {}
             ProgressState::Replicate => progress.inflights.free_to(message.index),
         }
-        let is_other = from != self.config.id;
+        let is_peer = from != self.config.id;
         if self.maybe_commit() {
             self.release_pending_reads();
             self.broadcast_append();
-        } else if is_other && self.tracker.progress[&from].can_bump_commit(self.log.committed) {
+        } else if is_peer && self.tracker.progress[&from].can_bump_commit(self.log.committed) {
             // This delivers the commit index sooner than the next heartbeat would.
             self.send_append(from);
         }
         // The window may now have capacity for several messages.
-        while is_other && self.maybe_send_append(from, false) {}
-        self.go_on_with_transfer(from);
+        while is_peer && self.maybe_send_append(from, false) {}
+        self.maybe_finish_transfer(from);
     }
 
     /// Handles the application's report of whether a snapshot was delivered.
@@ -212,14 +213,14 @@ impl<D: EntryData> Raft<D> {
             progress.pending_snapshot = 0;
         }
         progress.become_probe();
-        let shown = progress.view();
+        let view = progress.view();
         // Replication resumes on the follower's `MsgAppResp` after a success, or on a heartbeat
         // response after a failure.
         progress.flow_paused = true;
-        self.lines.say(Replication::SnapshotReported {
+        self.logger.log(Replication::SnapshotReported {
             succeeded: !message.reject,
             to,
-            progress: shown,
+            progress: view,
         });
     }
 
@@ -231,6 +232,6 @@ impl<D: EntryData> Raft<D> {
             progress.become_probe();
         }
         let progress = progress.view();
-        self.lines.say(Replication::Unreachable { to, progress });
+        self.logger.log(Replication::Unreachable { to, progress });
     }
 }

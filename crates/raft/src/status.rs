@@ -154,7 +154,7 @@ impl<D: EntryData> RawNode<D> {
     pub fn fingerprint(&self, hash: &mut Fingerprint) {
         let raft = &self.raft;
         let last = self.last_id();
-        for word in [
+        for value in [
             self.id(),
             raft.term,
             raft.vote,
@@ -174,7 +174,7 @@ impl<D: EntryData> RawNode<D> {
             raft.msgs.len() as u64,
             raft.msgs_after_append.len() as u64,
         ] {
-            hash.u64(word);
+            hash.u64(value);
         }
         for (&id, &vote) in &raft.tracker.votes {
             hash.u64(id << 1 | u64::from(vote));

@@ -68,7 +68,7 @@ impl<D: EntryData> Storage<D> {
     /// Creates storage that contains only `snapshot`.
     pub fn from_snapshot(snapshot: Arc<Snapshot<D>>) -> Self {
         let mut storage = Self::new();
-        storage.replace_by(snapshot);
+        storage.reset_to_snapshot(snapshot);
         storage
     }
 
@@ -150,7 +150,7 @@ impl<D: EntryData> Storage<D> {
         if self.is_out_of_date(snapshot.last.index) {
             return Err(StorageError::SnapshotOutOfDate);
         }
-        self.replace_by(snapshot);
+        self.reset_to_snapshot(snapshot);
         Ok(())
     }
 
@@ -190,7 +190,7 @@ impl<D: EntryData> Storage<D> {
         newest.is_some_and(|newest| newest.last.index >= index)
     }
 
-    fn replace_by(&mut self, snapshot: Arc<Snapshot<D>>) {
+    fn reset_to_snapshot(&mut self, snapshot: Arc<Snapshot<D>>) {
         self.compacted = snapshot.last;
         self.entries = Log::starting_at(snapshot.last.index + 1);
         self.snapshot = Some(snapshot);
@@ -262,7 +262,7 @@ mod tests {
     }
 
     #[test]
-    fn appending_replaces_what_follows() {
+    fn append_truncates_conflicting_entries() {
         let check = |new: &[(u64, u64)], all: &[(u64, u64)]| {
             let mut storage = storage();
             storage.append(&entries(new));
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn compacting_keeps_a_term() {
+    fn compaction_retains_the_last_compacted_term() {
         let check = |index, result, first, last| {
             let mut storage = storage();
             assert_eq!(storage.compact(index), result);
@@ -294,16 +294,16 @@ mod tests {
     #[test]
     fn snapshots_only_get_newer() {
         let mut storage = storage();
-        let made = storage.create_snapshot(4, ConfState::of_voters([1, 2]), ());
-        let made = made.unwrap();
-        assert_eq!(made.last, EntryId { term: 4, index: 4 });
+        let created = storage.create_snapshot(4, ConfState::of_voters([1, 2]), ());
+        let created = created.unwrap();
+        assert_eq!(created.last, EntryId { term: 4, index: 4 });
         assert_eq!((storage.first_index(), storage.last_index()), (4, 5));
         let old = storage.create_snapshot(4, ConfState::default(), ());
         assert_eq!(old.unwrap_err(), StorageError::SnapshotOutOfDate);
         let missing = storage.create_snapshot(6, ConfState::default(), ());
         assert_eq!(missing.unwrap_err(), StorageError::Unavailable);
 
-        assert_eq!(storage.apply_snapshot(made), Err(StorageError::SnapshotOutOfDate));
+        assert_eq!(storage.apply_snapshot(created), Err(StorageError::SnapshotOutOfDate));
         let newer = Snapshot {
             last: EntryId { term: 6, index: 9 },
             conf_state: ConfState::of_voters([1, 2, 3]),
@@ -316,7 +316,7 @@ mod tests {
 
     /// A late hard state write cannot lower the commit index below the snapshot.
     #[test]
-    fn what_is_in_the_snapshot_stays_committed() {
+    fn commit_index_never_drops_below_the_snapshot() {
         let mut storage = storage();
         storage.create_snapshot(5, ConfState::of_voters([1]), ()).unwrap();
         let state = |commit| HardState { term: 5, vote: 1, commit };

@@ -89,20 +89,20 @@ impl Tracker {
     }
 
     /// Activates `config` on the node `self_id`.
-    pub fn switch_to(&mut self, own: u64, config: Config, progress: ProgressMap) {
+    pub fn switch_to(&mut self, self_id: u64, config: Config, progress: ProgressMap) {
         self.config = Arc::new(config);
-        self.peers = progress.keys().copied().filter(|&id| id != own).collect();
+        self.peers = progress.keys().copied().filter(|&id| id != self_id).collect();
         self.progress = progress;
     }
 
     /// Resets every member's progress to probe after `last_index`. Only `self_id` is marked as
     /// matching.
-    pub fn reset_progress(&mut self, own: u64, last_index: u64) {
+    pub fn reset_progress(&mut self, self_id: u64, last_index: u64) {
         for (&id, progress) in &mut self.progress {
             let is_learner = progress.is_learner;
             *progress = Progress::new(last_index + 1, self.limits);
             progress.is_learner = is_learner;
-            if id == own {
+            if id == self_id {
                 progress.matched = last_index;
             }
         }
@@ -206,13 +206,13 @@ mod tests {
     }
 
     #[test]
-    fn resetting_keeps_roles() {
+    fn reset_preserves_learners() {
         let mut tracker = tracker(&[1, 2], &[3]);
         tracker.reset_progress(1, 10);
-        let shown: Vec<String> =
+        let formatted: Vec<String> =
             tracker.progress.values().map(|progress| progress.view().to_string()).collect();
         assert_eq!(
-            shown,
+            formatted,
             [
                 "StateProbe match=10 next=11 inactive",
                 "StateProbe match=0 next=11 inactive",

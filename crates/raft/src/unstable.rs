@@ -8,7 +8,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use super::entry::{Entry, EntryData, EntryId};
-use super::log_line::{Lines, Store};
+use super::log_line::{Logger, Store};
 use super::storage::Snapshot;
 use orrery_sim::Log;
 
@@ -111,13 +111,13 @@ impl<D: EntryData> Unstable<D> {
 
     /// Drops the entries up to `stored`, if it matches an unstable entry. Call this only when no
     /// in-progress write can overwrite them.
-    pub fn stable_to(&mut self, stored: EntryId, lines: &mut Lines) {
+    pub fn stable_to(&mut self, stored: EntryId, logger: &mut Logger) {
         let index = stored.index;
         match self.term(index) {
-            None => lines.say(Store::StoredUnknown { index }),
-            Some(_) if index < self.offset() => lines.say(Store::StoredUnderSnapshot { index }),
+            None => logger.log(Store::StoredUnknown { index }),
+            Some(_) if index < self.offset() => logger.log(Store::StoredUnderSnapshot { index }),
             Some(term) if term != stored.term => {
-                lines.say(Store::StoredReplaced { stored, term });
+                logger.log(Store::StoredReplaced { stored, term });
             }
             Some(_) => {
                 self.entries.cut_front(index + 1);
@@ -143,17 +143,17 @@ impl<D: EntryData> Unstable<D> {
 
     /// Appends `entries`, first truncating the log at the index of the first one. They must be
     /// consecutive and non-empty.
-    pub fn truncate_and_append(&mut self, entries: &[Entry<D>], lines: &mut Lines) {
+    pub fn truncate_and_append(&mut self, entries: &[Entry<D>], logger: &mut Logger) {
         let from = entries[0].index;
         assert!(from <= self.entries.end(), "entries are missing before {from}");
         if from == self.entries.end() {
             // The entries directly follow the existing ones, so nothing is truncated.
         } else if from <= self.offset() {
-            lines.say(Store::ReplacedUnstable { index: from });
+            logger.log(Store::ReplacedUnstable { index: from });
             self.entries = Log::starting_at(from);
             self.offset_in_progress = from;
         } else {
-            lines.say(Store::TruncatedUnstable { index: from });
+            logger.log(Store::TruncatedUnstable { index: from });
             self.entries.cut_back(from);
             self.offset_in_progress = self.offset_in_progress.min(from);
         }
@@ -187,14 +187,14 @@ mod tests {
     fn unstable(ids: &[(u64, u64)], offset: u64, in_progress: u64) -> Unstable<Bytes> {
         let mut unstable = Unstable::starting_at(offset);
         if !ids.is_empty() {
-            unstable.truncate_and_append(&entries(ids), &mut silent());
+            unstable.truncate_and_append(&entries(ids), &mut null_logger());
         }
         unstable.offset_in_progress = in_progress;
         unstable
     }
 
-    fn silent() -> Lines {
-        Lines::new(1, Level::None)
+    fn null_logger() -> Logger {
+        Logger::new(1, Level::None)
     }
 
     fn ids(unstable: &Unstable<Bytes>) -> Vec<(u64, u64)> {
@@ -203,11 +203,11 @@ mod tests {
     }
 
     #[test]
-    fn appending_replaces_what_follows() {
+    fn append_truncates_conflicting_entries() {
         type Ids<'a> = &'a [(u64, u64)];
         let check = |before: (Ids, u64, u64), new: Ids, after: (Ids, u64, u64)| {
             let mut unstable = unstable(before.0, before.1, before.2);
-            unstable.truncate_and_append(&entries(new), &mut silent());
+            unstable.truncate_and_append(&entries(new), &mut null_logger());
             assert_eq!(ids(&unstable), after.0);
             let offsets = (unstable.offset(), unstable.offset_in_progress());
             assert_eq!(offsets, (after.1, after.2), "{before:?} {new:?}");
@@ -225,17 +225,17 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_here_becomes_stable() {
-        let check = |stored: (u64, u64), offset, in_progress, said: &str| {
+    fn stable_to_ignores_mismatched_entries() {
+        let check = |stored: (u64, u64), offset, in_progress, expected_line: &str| {
             let mut unstable = unstable(&[(1, 5), (2, 6)], 5, 6);
             unstable.snapshot = Some(snapshot(1, 4));
-            let mut lines = Lines::new(1, Level::Info);
+            let mut logger = Logger::new(1, Level::Info);
             let (term, index) = stored;
-            unstable.stable_to(EntryId { term, index }, &mut lines);
+            unstable.stable_to(EntryId { term, index }, &mut logger);
             let offsets = (unstable.offset(), unstable.offset_in_progress());
             assert_eq!(offsets, (offset, in_progress), "{stored:?}");
-            let line = lines.drain().next().map(|line| line.to_string());
-            assert_eq!(line.unwrap_or_default(), said);
+            let line = logger.drain().next().map(|line| line.to_string());
+            assert_eq!(line.unwrap_or_default(), expected_line);
         };
         check((1, 5), 6, 6, "");
         check((2, 6), 7, 7, "");
@@ -251,14 +251,14 @@ mod tests {
     }
 
     #[test]
-    fn everything_is_handed_out_once() {
+    fn entries_and_snapshot_are_returned_once() {
         let mut unstable = unstable(&[(1, 5), (1, 6)], 5, 5);
         unstable.snapshot = Some(snapshot(1, 4));
         assert_eq!(unstable.next_entries().count(), 2);
         assert!(unstable.next_snapshot().is_some());
         unstable.accept_in_progress();
         assert!(!unstable.has_next_entries() && unstable.next_snapshot().is_none());
-        unstable.truncate_and_append(&entries(&[(1, 7)]), &mut silent());
+        unstable.truncate_and_append(&entries(&[(1, 7)]), &mut null_logger());
         assert_eq!(unstable.next_entries().count(), 1);
         unstable.stable_snapshot_to(3);
         assert!(unstable.snapshot().is_some());

@@ -4,8 +4,8 @@
 
 use std::time::Duration;
 
-use super::words::Word;
-use super::{Action, Problem, Step};
+use super::tokens::Token;
+use super::{Action, ScriptError, Step};
 use orrery_cluster::Command;
 
 /// Add-on names, each with its manifest files.
@@ -37,11 +37,11 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
 ];
 
 /// Returns the actions that install an add-on. `is_first` means that no action precedes it.
-pub fn steps(name: Word<'_>, is_first: bool) -> Result<Vec<Action>, Problem> {
-    let known = ADDONS.iter().find(|(known, _)| *known == name.text);
-    let Some((_, manifests)) = known else {
+pub fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError> {
+    let entry = ADDONS.iter().find(|(entry, _)| *entry == name.text);
+    let Some((_, manifests)) = entry else {
         let names: Vec<&str> = ADDONS.iter().map(|(name, _)| *name).collect();
-        return Err(name.problem(format!("unknown addon; expected one of {}", names.join(", "))));
+        return Err(name.error(format!("unknown addon; expected one of {}", names.join(", "))));
     };
     let mut steps = Vec::new();
     if is_first {

@@ -6,35 +6,36 @@
 use std::time::Duration;
 
 use super::setup::Setup;
-use super::words::Words;
-use super::{Action, Problem};
+use super::tokens::Tokens;
+use super::{Action, ScriptError};
 use orrery_bundle::escape;
 use orrery_cluster::Ground;
 
 /// Parses the arguments of `cloud`. Returns `None` if the line is to be run as a command; otherwise
 /// it is cluster setup, and these actions complete it.
-pub fn read(
-    words: &mut Words<'_>,
+pub fn parse(
+    tokens: &mut Tokens<'_>,
     setup: &mut Setup,
     has_acted: bool,
-) -> Result<Option<Vec<Action>>, Problem> {
-    let what = words.need("a subcommand, such as `have node-1 node-2`,")?;
+) -> Result<Option<Vec<Action>>, ScriptError> {
+    let subcommand = tokens.require("a subcommand, such as `have node-1 node-2`,")?;
     if setup.config.ground == Ground::Own {
         setup.config.ground = Ground::Managed;
     }
-    match what.text {
-        "have" | "none" if has_acted => Err(what.problem("setup must precede actions")),
+    match subcommand.text {
+        "have" | "none" if has_acted => Err(subcommand.error("setup must precede actions")),
         "have" | "none" => {
-            let names = std::iter::from_fn(|| words.next().map(|word| escape::plain(word.text)));
-            setup.rent_only(names.collect());
-            if what.text == "none" {
+            let names =
+                std::iter::from_fn(|| tokens.next().map(|token| escape::unescape(token.text)));
+            setup.provision_only(names.collect());
+            if subcommand.text == "none" {
                 setup.config.ground = Ground::Cloud;
             }
             // The route controller runs every ten seconds.
             Ok(Some(vec![Action::Wait(Duration::from_secs(10))]))
         }
         "add" | "unmanaged" | "stranger" => {
-            setup.keep_spare(escape::plain(words.need("the name of the machine")?.text));
+            setup.keep_spare(escape::unescape(tokens.require("the name of the machine")?.text));
             Ok(None)
         }
         _ => Ok(None),

@@ -3,28 +3,28 @@
 //! Host names are resolved while parsing, so that a misspelled one is a script error rather than a
 //! step with no effect.
 
-use super::words::{Word, Words};
-use super::{Action, Problem, outside};
+use super::tokens::{Token, Tokens};
+use super::{Action, ScriptError, external};
 use orrery_bundle::escape;
 use orrery_cluster::{
-    Command, Component, Config, Grain, MemberDeed, MessageDeed, Places, Style, Tuning,
+    Command, Component, Config, MemberAction, MessageAction, StepSize, Style, Topology, Tuning,
 };
 
 /// Parses an action directive for a cluster with this configuration and topology.
 pub fn action(
     config: &Config,
-    places: &Places,
-    name: Word<'_>,
-    words: &mut Words<'_>,
-) -> Result<Action, Problem> {
+    topology: &Topology,
+    name: Token<'_>,
+    tokens: &mut Tokens<'_>,
+) -> Result<Action, ScriptError> {
     let action = match name.text {
-        "wait" => Action::Wait(words.need("a duration")?.duration()?),
-        "step" => go(false, words)?,
-        "back" => go(true, words)?,
-        "expect" => expect(words)?,
-        _ => Action::Do(command(config, places, name, words)?),
+        "wait" => Action::Wait(tokens.require("a duration")?.duration()?),
+        "step" => parse_step(false, tokens)?,
+        "back" => parse_step(true, tokens)?,
+        "expect" => expect(tokens)?,
+        _ => Action::Do(command(config, topology, name, tokens)?),
     };
-    words.end()?;
+    tokens.end()?;
     Ok(action)
 }
 
@@ -32,209 +32,211 @@ pub fn action(
 /// records what was done whether or not it worked.
 pub fn command(
     config: &Config,
-    places: &Places,
-    name: Word<'_>,
-    words: &mut Words<'_>,
-) -> Result<Command, Problem> {
+    topology: &Topology,
+    name: Token<'_>,
+    tokens: &mut Tokens<'_>,
+) -> Result<Command, ScriptError> {
     let anyway = !matches!(name.text, "type" | "send")
-        && (words.cut_last("optional") || words.cut_last("anyway"));
-    let command = Hands { config, places, anyway }.command(name, words)?;
-    words.end()?;
+        && (tokens.strip_last("optional") || tokens.strip_last("anyway"));
+    let command = CommandParser { config, topology, anyway }.command(name, tokens)?;
+    tokens.end()?;
     Ok(command)
 }
 
-fn go(back: bool, words: &mut Words<'_>) -> Result<Action, Problem> {
-    let mut word = words.need("a step count or size")?;
+fn parse_step(back: bool, tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
+    let mut token = tokens.require("a step count or size")?;
     let mut count = 1;
-    if word.text.starts_with(|c: char| c.is_ascii_digit()) {
-        count = word.number()?;
-        word = words.need("a step size")?;
+    if token.text.starts_with(|c: char| c.is_ascii_digit()) {
+        count = token.number()?;
+        token = tokens.require("a step size")?;
     }
-    let grain = match word.text.strip_suffix('s').unwrap_or(word.text) {
-        "message" => Grain::Message,
-        "tick" => Grain::Tick,
-        "phase" => Grain::Phase,
-        "term" => Grain::Term,
-        "write" => Grain::Write,
-        "commit" => Grain::Commit,
-        "action" => Grain::Action,
-        "marker" => Grain::Marker,
+    let step_size = match token.text.strip_suffix('s').unwrap_or(token.text) {
+        "message" => StepSize::Message,
+        "tick" => StepSize::Tick,
+        "phase" => StepSize::Phase,
+        "term" => StepSize::Term,
+        "write" => StepSize::Write,
+        "commit" => StepSize::Commit,
+        "action" => StepSize::Action,
+        "marker" => StepSize::Marker,
         _ => {
             return Err(
-                word.problem("expected messages, phases, commits, writes, actions or markers")
+                token.error("expected messages, phases, commits, writes, actions or markers")
             );
         }
     };
-    Ok(Action::Go { back, count, grain })
+    Ok(Action::Go { back, count, grain: step_size })
 }
 
-fn expect(words: &mut Words<'_>) -> Result<Action, Problem> {
-    let mut ahead = words.clone();
-    let present = ahead.next().is_none_or(|word| word.text != "no");
+fn expect(tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
+    let mut ahead = tokens.clone();
+    let present = ahead.next().is_none_or(|token| token.text != "no");
     if !present {
-        *words = ahead;
+        *tokens = ahead;
     }
-    Ok(Action::Expect { text: words.rest("a text")?.to_owned(), present })
+    Ok(Action::Expect { text: tokens.rest("a text")?.to_owned(), present })
 }
 
 /// The parser for faults and other user actions.
-struct Hands<'a> {
+struct CommandParser<'a> {
     config: &'a Config,
-    places: &'a Places,
+    topology: &'a Topology,
     /// Whether to accept unknown host names and invalid flags.
     anyway: bool,
 }
 
-impl Hands<'_> {
-    fn command(&self, name: Word<'_>, words: &mut Words<'_>) -> Result<Command, Problem> {
+impl CommandParser<'_> {
+    fn command(&self, name: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
         Ok(match name.text {
-            "type" => Command::Type { line: escape::plain(words.take_rest()) },
+            "type" => Command::Type { line: escape::unescape(tokens.take_rest()) },
             "interrupt" => Command::Interrupt,
-            "finish" => finish(words)?,
+            "finish" => finish(tokens)?,
             "drill" => {
-                let word = words.need("any, reveal, undo or the name of a drill")?;
-                Command::Drill { deed: word.text.parse().map_err(|why: String| word.problem(why))? }
+                let token = tokens.require("any, reveal, undo or the name of a drill")?;
+                Command::Drill {
+                    deed: token.text.parse().map_err(|error: String| token.error(error))?,
+                }
             }
-            "stop" => match self.component(words)? {
+            "stop" => match self.component(tokens)? {
                 Ok(component) => Command::Stop { component },
                 Err(host) => Command::PowerOff { host },
             },
-            "start" => match self.component(words)? {
+            "start" => match self.component(tokens)? {
                 Ok(component) => Command::Start { component },
                 Err(host) => Command::PowerOn { host },
             },
             "power" => {
-                let way = words.need("on or off")?;
-                let host = self.host(words)?;
-                match way.text {
+                let state = tokens.require("on or off")?;
+                let host = self.host(tokens)?;
+                match state.text {
                     "off" => Command::PowerOff { host },
                     "on" => Command::PowerOn { host },
-                    _ => return Err(way.problem("expected on or off")),
+                    _ => return Err(state.error("expected on or off")),
                 }
             }
-            "cut" => self.cut(words)?,
-            "degrade" | "worsen" => self.worsen(words)?,
-            "partition" => self.partition(words)?,
-            "etcd" => Command::Member { host: self.host(words)?, deed: member_deed(words)? },
-            "timers" => match words.need("align or spread")? {
-                word if word.text == "align" => Command::Timers { aligned: true },
-                word if word.text == "spread" => Command::Timers { aligned: false },
-                word => return Err(word.problem("expected align or spread")),
+            "cut" => self.cut(tokens)?,
+            "degrade" | "worsen" => self.worsen(tokens)?,
+            "partition" => self.partition(tokens)?,
+            "etcd" => Command::Member { host: self.host(tokens)?, deed: member_action(tokens)? },
+            "timers" => match tokens.require("align or spread")? {
+                token if token.text == "align" => Command::Timers { aligned: true },
+                token if token.text == "spread" => Command::Timers { aligned: false },
+                token => return Err(token.error("expected align or spread")),
             },
-            "etcd-flags" => Command::Tune { tuning: tuning(words, self.anyway)? },
+            "etcd-flags" => Command::Tune { tuning: tuning(tokens, self.anyway)? },
             "restore" => {
-                let directory = words.need("a directory that etcdutl has restored")?;
-                Command::Restore { directory: escape::plain(directory.text) }
+                let directory = tokens.require("a directory that etcdutl has restored")?;
+                Command::Restore { directory: escape::unescape(directory.text) }
             }
             "message" => Command::Message {
-                number: words.need("the number of a message")?.number()?,
-                deed: message_deed(words)?,
+                number: tokens.require("the number of a message")?.number()?,
+                deed: message_action(tokens)?,
             },
-            "send" => outside::input(words)?,
-            "hang-up" => Command::HangUp { line: words.need("a connection number")?.number()? },
-            "isolate" => Command::Isolate { host: self.host(words)? },
-            "heal" | "mend" if words.clone().next().is_some_and(|word| word.text == "all") => {
-                words.next();
+            "send" => external::input(tokens)?,
+            "hang-up" => Command::HangUp { line: tokens.require("a connection number")?.number()? },
+            "isolate" => Command::Isolate { host: self.host(tokens)? },
+            "heal" | "mend" if tokens.clone().next().is_some_and(|token| token.text == "all") => {
+                tokens.next();
                 Command::MendAll
             }
-            "heal" | "mend" => Command::Mend { a: self.host(words)?, b: self.host(words)? },
-            _ => return Err(name.problem(format!("no such directive; expected {DIRECTIVES}"))),
+            "heal" | "mend" => Command::Mend { a: self.host(tokens)?, b: self.host(tokens)? },
+            _ => return Err(name.error(format!("no such directive; expected {DIRECTIVES}"))),
         })
     }
 
-    fn cut(&self, words: &mut Words<'_>) -> Result<Command, Problem> {
-        let (a, b) = (self.host(words)?, self.host(words)?);
-        match words.next() {
+    fn cut(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+        let (a, b) = (self.host(tokens)?, self.host(tokens)?);
+        match tokens.next() {
             None => Ok(Command::Cut { a, b }),
-            Some(word) if word.text == "one-way" => Ok(Command::CutOneWay { from: a, to: b }),
-            Some(word) => Err(word.problem("expected one-way or nothing")),
+            Some(token) if token.text == "one-way" => Ok(Command::CutOneWay { from: a, to: b }),
+            Some(token) => Err(token.error("expected one-way or nothing")),
         }
     }
 
-    fn worsen(&self, words: &mut Words<'_>) -> Result<Command, Problem> {
-        let (a, b) = (self.host(words)?, self.host(words)?);
+    fn worsen(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+        let (a, b) = (self.host(tokens)?, self.host(tokens)?);
         let (mut loss_per_million, mut delay_micros, mut jitter_micros) = (0, 0, 0);
-        while let Some(word) = words.next() {
-            if let Some(loss) = word.after("loss=") {
+        while let Some(token) = tokens.next() {
+            if let Some(loss) = token.strip_prefix("loss=") {
                 loss_per_million = match loss.text.strip_suffix("ppm") {
-                    Some(parts) => Word { text: parts, ..loss }.number()?,
+                    Some(parts) => Token { text: parts, ..loss }.number()?,
                     None => {
-                        let percent = Word { text: loss.text.trim_end_matches('%'), ..loss };
+                        let percent = Token { text: loss.text.trim_end_matches('%'), ..loss };
                         percent.number::<u32>()?.min(100) * 10_000
                     }
                 };
-            } else if let Some(delay) = word.after("delay=") {
+            } else if let Some(delay) = token.strip_prefix("delay=") {
                 delay_micros = delay.duration()?.as_micros() as u64;
-            } else if let Some(jitter) = word.after("jitter=") {
+            } else if let Some(jitter) = token.strip_prefix("jitter=") {
                 jitter_micros = jitter.duration()?.as_micros() as u64;
             } else {
-                return Err(word.problem("expected loss=, delay= or jitter="));
+                return Err(token.error("expected loss=, delay= or jitter="));
             }
         }
         Ok(Command::Worsen { a, b, loss_per_million, delay_micros, jitter_micros })
     }
 
-    fn partition(&self, words: &mut Words<'_>) -> Result<Command, Problem> {
+    fn partition(&self, tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
         let mut groups = Vec::new();
-        while let Some(word) = words.next() {
-            let names = word.text.split(',').filter(|name| *name != "%");
-            let names = names.map(|name| self.known(Word { text: name, ..word }));
+        while let Some(token) = tokens.next() {
+            let names = token.text.split(',').filter(|name| *name != "%");
+            let names = names.map(|name| self.resolve_host(Token { text: name, ..token }));
             groups.push(names.collect::<Result<_, _>>()?);
         }
         Ok(Command::Partition { groups })
     }
 
-    fn host(&self, words: &mut Words<'_>) -> Result<String, Problem> {
-        self.known(words.need("the name of a host")?)
+    fn host(&self, tokens: &mut Tokens<'_>) -> Result<String, ScriptError> {
+        self.resolve_host(tokens.require("the name of a host")?)
     }
 
-    fn known(&self, word: Word<'_>) -> Result<String, Problem> {
-        let name = escape::plain(word.text);
-        match self.places.host(&name) {
-            None if !self.anyway => Err(word.problem("there is no such host")),
+    fn resolve_host(&self, token: Token<'_>) -> Result<String, ScriptError> {
+        let name = escape::unescape(token.text);
+        match self.topology.host(&name) {
+            None if !self.anyway => Err(token.error("there is no such host")),
             _ => Ok(name),
         }
     }
 
     /// Parses `COMPONENT HOST`, or `NODE` alone for its kubelet. A node with a stub kubelet has no
     /// process to stop, so its name is returned as the inner `Err`.
-    fn component(&self, words: &mut Words<'_>) -> Result<Result<Component, String>, Problem> {
-        let first = words.need("a component and its host")?;
-        let Some(second) = words.next() else {
-            let host = self.places.host(&escape::plain(first.text));
-            let host = host.ok_or_else(|| first.problem("there is no such node"))?;
+    fn component(&self, tokens: &mut Tokens<'_>) -> Result<Result<Component, String>, ScriptError> {
+        let first = tokens.require("a component and its host")?;
+        let Some(second) = tokens.next() else {
+            let host = self.topology.host(&escape::unescape(first.text));
+            let host = host.ok_or_else(|| first.error("there is no such node"))?;
             return Ok(match self.config.style {
-                Style::Bare => Err(escape::plain(first.text)),
+                Style::Bare => Err(escape::unescape(first.text)),
                 Style::Kubeadm | Style::BareControlPlane | Style::Etcd => {
                     Ok(Component::Kubelet(host))
                 }
             });
         };
-        let host = self.places.host(&escape::plain(second.text));
-        let host = host.ok_or_else(|| second.problem("there is no such host"))?;
+        let host = self.topology.host(&escape::unescape(second.text));
+        let host = host.ok_or_else(|| second.error("there is no such host"))?;
         match first.text {
             "kubelet" => return Ok(Ok(Component::Kubelet(host))),
             "kube-proxy" => return Ok(Ok(Component::Proxy(host))),
             _ => {}
         }
-        let other = OTHERS.into_iter().find(|(name, _)| *name == first.text);
+        let other = STANDALONE_COMPONENTS.into_iter().find(|(name, _)| *name == first.text);
         if let Some((_, component)) = other {
             return Ok(Ok(component));
         }
-        let master = u8::try_from(host.0).ok().filter(|_| self.places.is_master(host));
-        let at = master.ok_or_else(|| second.problem("this is not a master"))?;
+        let master = u8::try_from(host.0).ok().filter(|_| self.topology.is_master(host));
+        let at = master.ok_or_else(|| second.error("this is not a master"))?;
         Ok(Ok(match first.text {
             "etcd" => Component::Etcd(at),
             "kube-apiserver" => Component::Apiserver(at),
             "kube-scheduler" => Component::Scheduler(at),
             "kube-controller-manager" => Component::ControllerManager(at),
-            _ => return Err(first.problem("there is no such component")),
+            _ => return Err(first.error("there is no such component")),
         }))
     }
 }
 
 /// Components that run on neither a master nor a node.
-pub const OTHERS: [(&str, Component); 4] = [
+pub const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
     ("kubelets", Component::StandIns),
     ("load-balancer", Component::LoadBalancer),
     ("terminal", Component::Terminal),
@@ -247,64 +249,64 @@ const DIRECTIVES: &str = "cluster, nodes, node, masters, spares, seed, addon, fi
                           restore, drill, cloud, finish or interrupt";
 
 /// Parses etcd flags; omitted ones keep their defaults.
-fn tuning(words: &mut Words<'_>, anyway: bool) -> Result<Tuning, Problem> {
+fn tuning(tokens: &mut Tokens<'_>, anyway: bool) -> Result<Tuning, ScriptError> {
     let mut tuning = Tuning::default();
     let mut last = None;
-    while let Some(word) = words.next() {
-        last = Some(word);
-        let millis = |word: Word<'_>| word.duration().map(|time| time.as_millis() as u32);
-        let switch = |word: Word<'_>| match word.text {
+    while let Some(token) = tokens.next() {
+        last = Some(token);
+        let millis = |token: Token<'_>| token.duration().map(|time| time.as_millis() as u32);
+        let switch = |token: Token<'_>| match token.text {
             "true" => Ok(true),
             "false" => Ok(false),
-            _ => Err(word.problem("true or false")),
+            _ => Err(token.error("true or false")),
         };
-        if let Some(value) = word.after("heartbeat=") {
+        if let Some(value) = token.strip_prefix("heartbeat=") {
             tuning.heartbeat_ms = millis(value)?;
-        } else if let Some(value) = word.after("election=") {
+        } else if let Some(value) = token.strip_prefix("election=") {
             tuning.election_ms = millis(value)?;
-        } else if let Some(value) = word.after("spread=") {
+        } else if let Some(value) = token.strip_prefix("spread=") {
             tuning.spread_ms = millis(value)?;
-        } else if let Some(value) = word.after("corrupt-check=") {
+        } else if let Some(value) = token.strip_prefix("corrupt-check=") {
             tuning.corrupt_check_ms = millis(value)?;
-        } else if let Some(value) = word.after("pre-vote=") {
+        } else if let Some(value) = token.strip_prefix("pre-vote=") {
             tuning.pre_vote = switch(value)?;
-        } else if let Some(value) = word.after("check-quorum=") {
+        } else if let Some(value) = token.strip_prefix("check-quorum=") {
             tuning.check_quorum = switch(value)?;
-        } else if let Some(value) = word.after("single-entries=") {
+        } else if let Some(value) = token.strip_prefix("single-entries=") {
             tuning.single_entries = switch(value)?;
-        } else if let Some(value) = word.after("snapshot-count=") {
+        } else if let Some(value) = token.strip_prefix("snapshot-count=") {
             tuning.snapshot_count = value.number()?;
         } else {
-            return Err(word.problem(
+            return Err(token.error(
                 "expected heartbeat=, election=, spread=, corrupt-check=, pre-vote=, \
                  check-quorum=, single-entries= or snapshot-count=",
             ));
         }
     }
     match (tuning.check(), last) {
-        (Err(error), Some(word)) if !anyway => Err(word.problem(error.to_string())),
+        (Err(error), Some(token)) if !anyway => Err(token.error(error.to_string())),
         _ => Ok(tuning),
     }
 }
 
-fn member_deed(words: &mut Words<'_>) -> Result<MemberDeed, Problem> {
-    let word = words.need("an action on the member")?;
-    Ok(match word.text {
-        "pause" => MemberDeed::Pause,
-        "resume" => MemberDeed::Resume,
-        "timeout" => MemberDeed::TimeOut,
-        "crash" => MemberDeed::Crash,
+fn member_action(tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
+    let token = tokens.require("an action on the member")?;
+    Ok(match token.text {
+        "pause" => MemberAction::Pause,
+        "resume" => MemberAction::Resume,
+        "timeout" => MemberAction::TimeOut,
+        "crash" => MemberAction::Crash,
         "slow-disk" => {
-            let more = words.need("a disk delay")?.duration()?;
-            MemberDeed::SlowDisk { micros: more.as_micros() as u64 }
+            let delay = tokens.require("a disk delay")?.duration()?;
+            MemberAction::SlowDisk { micros: delay.as_micros() as u64 }
         }
-        "full-disk" => MemberDeed::FullDisk { is_full: true },
-        "free-disk" => MemberDeed::FullDisk { is_full: false },
-        "corrupt-data" => MemberDeed::CorruptData,
-        "corrupt-snapshot" => MemberDeed::CorruptSnapshot,
-        "wipe" => MemberDeed::Wipe,
+        "full-disk" => MemberAction::FullDisk { is_full: true },
+        "free-disk" => MemberAction::FullDisk { is_full: false },
+        "corrupt-data" => MemberAction::CorruptData,
+        "corrupt-snapshot" => MemberAction::CorruptSnapshot,
+        "wipe" => MemberAction::Wipe,
         _ => {
-            return Err(word.problem(
+            return Err(token.error(
                 "expected pause, resume, timeout, crash, slow-disk, full-disk, free-disk, \
                  corrupt-data, corrupt-snapshot or wipe",
             ));
@@ -312,24 +314,24 @@ fn member_deed(words: &mut Words<'_>) -> Result<MemberDeed, Problem> {
     })
 }
 
-fn message_deed(words: &mut Words<'_>) -> Result<MessageDeed, Problem> {
-    let word = words.need("an action on the message")?;
-    Ok(match word.text {
-        "deliver" => MessageDeed::Deliver,
-        "hold" => MessageDeed::Hold,
-        "drop" => MessageDeed::Drop,
-        "duplicate" => MessageDeed::Duplicate,
+fn message_action(tokens: &mut Tokens<'_>) -> Result<MessageAction, ScriptError> {
+    let token = tokens.require("an action on the message")?;
+    Ok(match token.text {
+        "deliver" => MessageAction::Deliver,
+        "hold" => MessageAction::Hold,
+        "drop" => MessageAction::Drop,
+        "duplicate" => MessageAction::Duplicate,
         "delay" => {
-            let more = words.need("a delay")?.duration()?;
-            MessageDeed::Delay { micros: more.as_micros() as u64 }
+            let delay = tokens.require("a delay")?.duration()?;
+            MessageAction::Delay { micros: delay.as_micros() as u64 }
         }
-        _ => return Err(word.problem("expected deliver, hold, drop, duplicate or delay")),
+        _ => return Err(token.error("expected deliver, hold, drop, duplicate or delay")),
     })
 }
 
-fn finish(words: &mut Words<'_>) -> Result<Command, Problem> {
-    let prefix = escape::plain(words.need("a pod name prefix")?.text);
-    let word = words.need("exit=CODE")?;
-    let code = word.after("exit=").ok_or_else(|| word.problem("exit=CODE is needed"))?;
+fn finish(tokens: &mut Tokens<'_>) -> Result<Command, ScriptError> {
+    let prefix = escape::unescape(tokens.require("a pod name prefix")?.text);
+    let token = tokens.require("exit=CODE")?;
+    let code = token.strip_prefix("exit=").ok_or_else(|| token.error("exit=CODE is needed"))?;
     Ok(Command::Finish { prefix, code: code.number()? })
 }

@@ -3,15 +3,15 @@
 //! Invariant: the script parses back to the same session, including its record hash, and serializes
 //! again to the same text.
 
-use super::directive::OTHERS;
+use super::directive::STANDALONE_COMPONENTS;
 use super::run::WARM_UP;
-use super::{Beat, beat, outside, setup};
+use super::{LessonStep, external, lesson, setup};
 use orrery_bundle::escape;
-use orrery_cluster::{Command, Component, Moment, Places, Session, Time};
+use orrery_cluster::{Command, Component, Moment, Session, Time, Topology};
 
 /// The UI state saved with a session.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Desk {
+pub struct Workspace {
     /// The open files, in order: each name, with its text unless a command already contains it.
     pub drafts: Vec<(String, Option<String>)>,
     /// A half-typed command line.
@@ -23,12 +23,12 @@ pub struct Desk {
     /// The lesson title in English and Korean.
     pub titles: [String; 2],
     /// The lesson steps, each with its moment.
-    pub beats: Vec<Beat>,
+    pub beats: Vec<LessonStep>,
 }
 
 /// The position at which a saved session opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Place {
+pub enum OpenPosition {
     /// The session's current position.
     Here,
     /// Before the first action on the active branch.
@@ -36,45 +36,45 @@ pub enum Place {
 }
 
 /// Serializes a session as a script.
-pub fn write(session: &Session, desk: &Desk, place: Place) -> String {
+pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -> String {
     let cluster = session.cluster();
-    let (start, places) = (cluster.config().start, cluster.places());
+    let (start, topology) = (cluster.config().start, cluster.topology());
     let mut out = format!("# Orrery {}\n", env!("CARGO_PKG_VERSION"));
     out += &setup::written(cluster.config());
     for branch in session.branches() {
         let mut last = Moment { position: 0, time: start };
-        let own = branch.own_commands();
+        let own_commands = branch.own_commands();
         if let Some((parent, from)) = branch.parent() {
-            let by = session.branches()[parent].given_by(from);
-            let shared = branch.commands().len() - own.len();
+            let by = session.branches()[parent].issued_by(from);
+            let shared = branch.commands().len() - own_commands.len();
             let undone = undone(by, shared);
             out += &format!("branch {parent} {}{undone}\n", moment(start, from));
             last = from;
         }
-        for given in own {
+        for given in own_commands {
             last = given.at;
-            let command = command(&given.command, places);
+            let command = command(&given.command, topology);
             out += &format!("at {} {command}\n", moment(start, given.at));
         }
         if branch.head() != last {
             out += &format!("at {}\n", moment(start, branch.head()));
         }
     }
-    out += &standing(session, place);
-    out += &beat::written(&desk.titles, &desk.beats, start);
-    if !desk.selected.is_empty() {
-        out += &format!("select {}\n", escape::line(&desk.selected));
+    out += &here_directive(session, position);
+    out += &lesson::serialize(&workspace.titles, &workspace.beats, start);
+    if !workspace.selected.is_empty() {
+        out += &format!("select {}\n", escape::line(&workspace.selected));
     }
-    for (name, text) in &desk.drafts {
+    for (name, text) in &workspace.drafts {
         let text =
             text.as_ref().map_or_else(String::new, |text| format!(" {}", escape::text(text)));
-        out += &format!("draft {}{text}\n", escape::word(name));
+        out += &format!("draft {}{text}\n", escape::escape_token(name));
     }
-    if !desk.typing.is_empty() {
-        out += &format!("typing {}\n", escape::line(&desk.typing));
+    if !workspace.typing.is_empty() {
+        out += &format!("typing {}\n", escape::line(&workspace.typing));
     }
-    if !desk.aside.is_empty() {
-        out += &format!("aside {}\n", escape::text(&desk.aside));
+    if !workspace.aside.is_empty() {
+        out += &format!("aside {}\n", escape::text(&workspace.aside));
     }
     out
 }
@@ -84,14 +84,14 @@ pub fn applied(name: &str, manifest: &str) -> String {
     // The shell would split a name that contains whitespace.
     let name = name.replace(char::is_whitespace, "-");
     let text = escape::text(manifest);
-    format!("file {} {text}\n$ kubectl apply -f {name}\n", escape::word(&name))
+    format!("file {} {text}\n$ kubectl apply -f {name}\n", escape::escape_token(&name))
 }
 
 /// Returns a lesson draft for the active branch, with one lesson step per command for the author to
 /// fill in.
-pub fn told(session: &Session) -> String {
+pub fn lesson_draft(session: &Session) -> String {
     let cluster = session.cluster();
-    let (start, places) = (cluster.config().start, cluster.places());
+    let (start, topology) = (cluster.config().start, cluster.topology());
     let mut out = "# What this shows\n".to_owned() + &setup::written(cluster.config());
     let mut last = start + WARM_UP;
     let wait = |last: Time, now: Time| match now.since(last.min(now)).as_millis() {
@@ -99,7 +99,7 @@ pub fn told(session: &Session) -> String {
         millis => format!("wait {}\n", escape::time(millis as u64 / 100 * 100_000)),
     };
     for given in session.done() {
-        let command = command(&given.command, places);
+        let command = command(&given.command, topology);
         if !matches!(*given.command, Command::Write { .. }) {
             let heading = command.lines().next().unwrap_or_default().trim_start_matches("$ ");
             out += &wait(last, given.at.time);
@@ -112,16 +112,16 @@ pub fn told(session: &Session) -> String {
 }
 
 /// Returns the `here` directive for the opening position.
-fn standing(session: &Session, place: Place) -> String {
+fn here_directive(session: &Session, position: OpenPosition) -> String {
     let (cluster, active) = (session.cluster(), session.active());
     let (start, branch) = (cluster.config().start, &session.branches()[active]);
-    let first = branch.commands().first().filter(|_| place == Place::Start);
+    let first = branch.commands().first().filter(|_| position == OpenPosition::Start);
     if let Some(first) = first {
-        let undone = undone(branch.given_by(first.at), 0);
+        let undone = undone(branch.issued_by(first.at), 0);
         return format!("here {active} {}{undone}\n", moment(start, first.at));
     }
     let here = cluster.moment();
-    let undone = undone(branch.given_by(here), session.done().len());
+    let undone = undone(branch.issued_by(here), session.done().len());
     let hash = cluster.record_hash();
     format!("here {active} {}{undone} record={hash:016x}\n", moment(start, here))
 }
@@ -141,27 +141,27 @@ pub(super) fn moment(start: Time, Moment { position, time }: Moment) -> String {
 }
 
 /// Formats a command as a directive.
-fn command(command: &Command, places: &Places) -> String {
+fn command(command: &Command, topology: &Topology) -> String {
     let mut unknown = false;
     let mut host = |name: &String| {
-        unknown |= places.host(name).is_none();
-        escape::word(name).replace(',', "%2C")
+        unknown |= topology.host(name).is_none();
+        escape::escape_token(name).replace(',', "%2C")
     };
     let text = match command {
         Command::Type { line } => {
             let is_plain = !line.is_empty() && line.trim() == line;
             let is_plain = is_plain && !line.contains(char::is_control);
-            let sign = if is_plain { "$" } else { "type" };
+            let keyword = if is_plain { "$" } else { "type" };
             let line = if is_plain { line.clone() } else { escape::line(line) };
-            return format!("{sign} {line}");
+            return format!("{keyword} {line}");
         }
         Command::Write { name, text } => {
-            return format!("file {} {}", escape::word(name), escape::text(text));
+            return format!("file {} {}", escape::escape_token(name), escape::text(text));
         }
         Command::PowerOff { host: name } => format!("power off {}", host(name)),
         Command::PowerOn { host: name } => format!("power on {}", host(name)),
-        Command::Stop { component } => format!("stop {}", process(*component, places)),
-        Command::Start { component } => format!("start {}", process(*component, places)),
+        Command::Stop { component } => format!("stop {}", process(*component, topology)),
+        Command::Start { component } => format!("start {}", process(*component, topology)),
         Command::Cut { a, b } => format!("cut {} {}", host(a), host(b)),
         Command::CutOneWay { from, to } => format!("cut {} {} one-way", host(from), host(to)),
         Command::Worsen { a, b, loss_per_million, delay_micros, jitter_micros } => format!(
@@ -182,16 +182,18 @@ fn command(command: &Command, places: &Places) -> String {
         }
         Command::Mend { a, b } => format!("mend {} {}", host(a), host(b)),
         Command::Isolate { host: name } => format!("isolate {}", host(name)),
-        Command::Member { host: name, deed } => format!("etcd {} {deed}", host(name)),
+        Command::Member { host: name, deed: action } => format!("etcd {} {action}", host(name)),
         Command::Tune { tuning } => {
             unknown = tuning.check().is_err();
             format!("etcd-flags{tuning}")
         }
-        Command::Restore { directory } => format!("restore {}", escape::word(directory)),
+        Command::Restore { directory } => format!("restore {}", escape::escape_token(directory)),
         Command::Drill { .. } => command.to_string(),
-        Command::Finish { prefix, code } => format!("finish {} exit={code}", escape::word(prefix)),
+        Command::Finish { prefix, code } => {
+            format!("finish {} exit={code}", escape::escape_token(prefix))
+        }
         Command::Http { line, number, user, request } => {
-            return outside::written((*line, *number), user, request);
+            return external::serialize((*line, *number), user, request);
         }
         Command::Input { line, number, text } => {
             return format!("send {line} {number} {}", escape::line(text));
@@ -205,8 +207,8 @@ fn command(command: &Command, places: &Places) -> String {
 }
 
 /// Formats a component with the host that it runs on.
-fn process(component: Component, places: &Places) -> String {
-    let host = places.name(places.address(component).host);
+fn process(component: Component, topology: &Topology) -> String {
+    let host = topology.name(topology.address(component).host);
     let name = match component {
         Component::Etcd(_) => "etcd",
         Component::Apiserver(_) => "kube-apiserver",
@@ -214,7 +216,10 @@ fn process(component: Component, places: &Places) -> String {
         Component::ControllerManager(_) => "kube-controller-manager",
         Component::Kubelet(_) => "kubelet",
         Component::Proxy(_) => "kube-proxy",
-        other => OTHERS.into_iter().find(|(_, it)| *it == other).map_or("", |(name, _)| name),
+        other => STANDALONE_COMPONENTS
+            .into_iter()
+            .find(|(_, it)| *it == other)
+            .map_or("", |(name, _)| name),
     };
-    format!("{name} {}", escape::word(host))
+    format!("{name} {}", escape::escape_token(host))
 }

@@ -52,35 +52,35 @@
 //! an output matches depends only on the expected and actual text.
 
 mod addons;
-mod beat;
 mod cloud;
 mod directive;
 mod document;
+mod external;
 mod goal;
+mod lesson;
 pub mod link;
 mod manifests;
 pub mod network;
 mod normalise;
-mod outside;
 mod parse;
 mod run;
 mod setup;
+mod tokens;
 mod transcript;
-mod words;
 
 use std::time::Duration;
 
-use orrery_cluster::{BranchId, Command, Config, Grain, Moment};
+use orrery_cluster::{BranchId, Command, Config, Moment, StepSize};
 
-pub use beat::{Beat, Words, with_words};
 pub use goal::Goal;
+pub use lesson::{LessonStep, LessonText, with_translations};
 
-pub use document::{Desk, Place, applied, told, write};
+pub use document::{OpenPosition, Workspace, applied, lesson_draft, write};
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
-pub use orrery_bundle::escape::{plain, word};
+pub use orrery_bundle::escape::{escape_token, unescape};
 pub use parse::Reader;
-pub use run::{Runner, run};
+pub use run::{ScriptRunner, run};
 pub use setup::written as cluster;
 pub use transcript::{Played, Transcript, Verdict};
 
@@ -95,9 +95,9 @@ pub struct Script {
     pub config: Config,
     pub steps: Vec<Step>,
     /// The lesson steps.
-    pub beats: Vec<Beat>,
+    pub beats: Vec<LessonStep>,
     /// The author's workspace state.
-    pub desk: Desk,
+    pub desk: Workspace,
 }
 
 /// One directive or comment of a script.
@@ -159,7 +159,7 @@ pub enum Action {
         back: bool,
         /// Number of steps.
         count: u32,
-        grain: Grain,
+        grain: StepSize,
     },
     /// Starts a lesson step with these goals, none of which may be met yet.
     Beat(Vec<Goal>),
@@ -177,7 +177,7 @@ pub enum Action {
 
 /// A parse error in a script.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Problem {
+pub struct ScriptError {
     /// The companion file that contains the error; empty for the script itself.
     pub file: String,
     /// The 1-based line number.
@@ -188,7 +188,7 @@ pub struct Problem {
     pub message: String,
 }
 
-impl std::fmt::Display for Problem {
+impl std::fmt::Display for ScriptError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         if !self.file.is_empty() {
             write!(f, "{}:", self.file)?;
@@ -197,26 +197,26 @@ impl std::fmt::Display for Problem {
     }
 }
 
-impl std::error::Error for Problem {}
+impl std::error::Error for ScriptError {}
 
 impl Action {
     /// Returns whether the action needs no running cluster: lesson text, setup, or writing a file.
-    pub(crate) const fn prepares(&self) -> bool {
+    pub(crate) const fn is_preparation(&self) -> bool {
         matches!(self, Self::Tell | Self::Beat(_) | Self::Do(Command::Write { .. }))
     }
 }
 
 impl Script {
     /// Parses a script. If there are errors, the valid part is still returned.
-    pub fn parse(text: &str) -> (Self, Vec<Problem>) {
+    pub fn parse(text: &str) -> (Self, Vec<ScriptError>) {
         parse::parse(text)
     }
 
     /// Returns the approximate simulated duration.
     pub fn length(&self) -> Duration {
         let start = self.config.start;
-        let before = if self.is_timed() { Duration::ZERO } else { run::WARM_UP };
-        self.steps.iter().fold(before, |so_far, step| match &step.action {
+        let warm_up = if self.is_timed() { Duration::ZERO } else { run::WARM_UP };
+        self.steps.iter().fold(warm_up, |so_far, step| match &step.action {
             Action::Wait(duration) => so_far + *duration,
             Action::At { moment, .. } => so_far.max(moment.time.since(start)),
             Action::Stand { moment, .. } => moment.time.since(start),
@@ -226,7 +226,8 @@ impl Script {
 
     /// Returns whether the script gives every action a moment, counted from power-on.
     pub fn is_timed(&self) -> bool {
-        let first = self.steps.iter().map(|step| &step.action).find(|action| !action.prepares());
+        let first =
+            self.steps.iter().map(|step| &step.action).find(|action| !action.is_preparation());
         first.is_some_and(|action| {
             matches!(action, Action::At { .. } | Action::Branch { .. } | Action::Stand { .. })
         })

@@ -5,7 +5,7 @@
 //! object that would be stored. Neither changes state, so one cluster serves any number of
 //! manifests in any order.
 
-use super::{Runner, Script, first_difference};
+use super::{Script, ScriptRunner, first_difference};
 
 /// The recorded results for one manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -20,11 +20,11 @@ pub struct Verdict {
 
 /// A cluster against which manifests are dry-run.
 #[derive(Clone, Debug)]
-pub struct Manifests(Runner);
+pub struct Manifests(ScriptRunner);
 
 impl Default for Manifests {
     fn default() -> Self {
-        Self(Runner::new(&Script::parse("nodes 1\n").0))
+        Self(ScriptRunner::new(&Script::parse("nodes 1\n").0))
     }
 }
 
@@ -42,9 +42,10 @@ impl Manifests {
             self.0.run(&format!("kubectl apply --dry-run=server -f {name}"), false);
         let verdict = difference(&recorded.output, &output).or_else(|| {
             let expected = recorded.exit;
-            let shown = |exit: Option<i32>| exit.map_or("none".to_owned(), |exit| exit.to_string());
+            let display =
+                |exit: Option<i32>| exit.map_or("none".to_owned(), |exit| exit.to_string());
             (exit != Some(expected)).then(|| {
-                format!("    expected: exit code {expected}\n    found:    {}", shown(exit))
+                format!("    expected: exit code {expected}\n    found:    {}", display(exit))
             })
         });
         let defaulted = recorded.defaulted.as_ref().and_then(|expected| {
@@ -57,8 +58,8 @@ impl Manifests {
 
 fn difference(expected: &str, found: &str) -> Option<String> {
     let (expected, found) = first_difference(expected, found)?;
-    let shown = |line: Option<String>| line.unwrap_or_else(|| "(nothing)".to_owned());
-    Some(format!("    expected: {}\n    found:    {}", shown(expected), shown(found)))
+    let display = |line: Option<String>| line.unwrap_or_else(|| "(nothing)".to_owned());
+    Some(format!("    expected: {}\n    found:    {}", display(expected), display(found)))
 }
 
 #[cfg(test)]
@@ -66,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tells_verdicts_and_defaults_apart() {
+    fn reports_apply_and_defaulting_differences_separately() {
         let mut manifests = Manifests::default();
         let text = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\n";
         let mut recorded = Verdict {

@@ -24,7 +24,7 @@ pub fn common_lines(expected: &str, output: &str) -> (usize, usize) {
     };
     let wanted = expected.lines().filter(|line| !line.is_empty());
     let matched: Vec<bool> = wanted.map(has).collect();
-    (matched.iter().filter(|is_there| **is_there).count(), matched.len())
+    (matched.iter().filter(|is_found| **is_found).count(), matched.len())
 }
 
 /// Normalizes output for comparison: replaces varying values with placeholders, collapses runs of
@@ -44,7 +44,7 @@ enum Mask {
 
 /// Compares two masked lines. A recorded `AGE` also matches a configured duration.
 fn line_matches(expected: &str, found: &str) -> bool {
-    expected == found || expected.contains("AGE") && expected == line_of(found, Mask::All)
+    expected == found || expected.contains("AGE") && expected == mask_line(found, Mask::All)
 }
 
 /// Returns whether a duration (or CPU quantity) that follows `prefix` on its line is configured.
@@ -63,8 +63,9 @@ fn is_configured(prefix: &str) -> bool {
 }
 
 fn masked(output: &str, mask: Mask) -> String {
-    let lines = output.lines().filter(|line| !is_job(line));
-    let mut lines: Vec<String> = lines.map(|line| spaces(&line_of(line, mask))).collect();
+    let lines = output.lines().filter(|line| !is_job_notice(line));
+    let mut lines: Vec<String> =
+        lines.map(|line| collapse_spaces(&mask_line(line, mask))).collect();
     lines.shared_sort_by_key(|line| line.starts_with("Handling connection for "));
     sort_logs(&mut lines);
     sort_tables(&mut lines);
@@ -91,16 +92,17 @@ pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, 
 }
 
 /// Replaces the varying values in one line with placeholders.
-fn line_of(line: &str, mask: Mask) -> String {
+fn mask_line(line: &str, mask: Mask) -> String {
     let mut out = String::with_capacity(line.len());
     let mut at = 0;
     while let Some(c) = line[at..].chars().next() {
         let before = line[..at].chars().next_back();
-        let is_kept =
-            |word: &str| word == "AGE" && mask == Mask::Elapsed && is_configured(&line[..at]);
-        match replacement(&line[at..], before).filter(|(_, word)| !is_kept(word)) {
-            Some((len, word)) => {
-                out.push_str(word);
+        let is_kept = |placeholder: &str| {
+            placeholder == "AGE" && mask == Mask::Elapsed && is_configured(&line[..at])
+        };
+        match replacement(&line[at..], before).filter(|(_, placeholder)| !is_kept(placeholder)) {
+            Some((len, placeholder)) => {
+                out.push_str(placeholder);
                 at += len;
             }
             None => {
@@ -115,15 +117,15 @@ fn line_of(line: &str, mask: Mask) -> String {
 /// Returns the length in bytes and the placeholder of a varying value at the start of `rest`.
 /// Patterns are tried in the order used for the recordings.
 fn replacement(rest: &str, before: Option<char>) -> Option<(usize, &'static str)> {
-    let starts_word = before.is_none_or(|c| !c.is_ascii_alphanumeric());
+    let at_boundary = before.is_none_or(|c| !c.is_ascii_alphanumeric());
     dashed(rest)
         .or_else(|| token_volume(rest))
-        .or_else(|| uuid(rest).filter(|_| starts_word))
-        .or_else(|| digits(rest).filter(|_| starts_word))
-        .or_else(|| volume_folder(rest))
-        .or_else(|| timestamp(rest).filter(|_| starts_word))
-        .or_else(|| log_time(rest).filter(|_| starts_word))
-        .or_else(|| address(rest).filter(|_| starts_word && before != Some('.')))
+        .or_else(|| uuid(rest).filter(|_| at_boundary))
+        .or_else(|| hex_id(rest).filter(|_| at_boundary))
+        .or_else(|| volume_dir(rest))
+        .or_else(|| timestamp(rest).filter(|_| at_boundary))
+        .or_else(|| log_time(rest).filter(|_| at_boundary))
+        .or_else(|| address(rest).filter(|_| at_boundary && before != Some('.')))
         .or_else(|| revision(rest))
         .or_else(|| age(rest, before))
 }
@@ -131,19 +133,19 @@ fn replacement(rest: &str, before: Option<char>) -> Option<(usize, &'static str)
 /// Matches `-<hash>-<random>`, `-<hash>`, a label's `=<hash>`, or `-<random>`.
 fn dashed(rest: &str) -> Option<(usize, &'static str)> {
     if let Some(after) = rest.strip_prefix("pod-template-hash=") {
-        let len = run(after, HASH);
+        let len = span_len(after, HASH);
         let len = if len == 0 && after.starts_with("HASH") { 4 } else { len };
         return (len > 0).then_some((rest.len() - after.len() + len, "pod-template-hash=HASH"));
     }
     let after = rest.strip_prefix('-')?;
-    let hash = if after.starts_with("HASH") { 4 } else { run(after, HASH) };
+    let hash = if after.starts_with("HASH") { 4 } else { span_len(after, HASH) };
     if (8..=10).contains(&hash) || after.starts_with("HASH") {
-        let behind = &after[hash..];
-        if let Some(random) = behind.strip_prefix('-').and_then(random) {
+        let remainder = &after[hash..];
+        if let Some(random) = remainder.strip_prefix('-').and_then(random) {
             return Some((1 + hash + 1 + random, "-HASH-XXXXX"));
         }
         // A `generateName` prefix ends in a dash.
-        if ends_name(behind.strip_prefix('-').unwrap_or(behind)) {
+        if ends_name(remainder.strip_prefix('-').unwrap_or(remainder)) {
             return Some((1 + hash, "-HASH"));
         }
     }
@@ -152,7 +154,7 @@ fn dashed(rest: &str) -> Option<(usize, &'static str)> {
 
 /// Matches a random name suffix or its placeholder.
 fn random(text: &str) -> Option<usize> {
-    let is_random = run(text, RANDOM) == RANDOM_LEN || text.starts_with(RANDOM_MARK);
+    let is_random = span_len(text, RANDOM) == RANDOM_LEN || text.starts_with(RANDOM_MARK);
     (is_random && ends_name(&text[RANDOM_LEN..])).then_some(RANDOM_LEN)
 }
 
@@ -160,7 +162,7 @@ fn ends_name(text: &str) -> bool {
     !text.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '-')
 }
 
-fn run(text: &str, alphabet: &[u8]) -> usize {
+fn span_len(text: &str, alphabet: &[u8]) -> usize {
     text.bytes().take_while(|b| alphabet.contains(b)).count()
 }
 
@@ -172,7 +174,7 @@ fn token_volume(rest: &str) -> Option<(usize, &'static str)> {
 
 /// Matches `pattern`, in which `0` is a digit, `a` a letter, `x` a hex digit and anything else a
 /// literal. Returns the length.
-fn shaped(text: &str, pattern: &str) -> Option<usize> {
+fn match_pattern(text: &str, pattern: &str) -> Option<usize> {
     let bytes = text.as_bytes().get(..pattern.len())?;
     let fits = |(byte, shape): (&u8, u8)| match shape {
         b'0' => byte.is_ascii_digit(),
@@ -184,45 +186,46 @@ fn shaped(text: &str, pattern: &str) -> Option<usize> {
 }
 
 fn uuid(rest: &str) -> Option<(usize, &'static str)> {
-    shaped(rest, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx").map(|len| (len, "UID"))
+    match_pattern(rest, "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx").map(|len| (len, "UID"))
 }
 
 /// Matches a container ID, sandbox ID or digest: 64 or 32 hex digits.
-fn digits(rest: &str) -> Option<(usize, &'static str)> {
+fn hex_id(rest: &str) -> Option<(usize, &'static str)> {
     let len = rest.bytes().take_while(u8::is_ascii_hexdigit).count();
     matches!(len, 64 | 32).then_some((len, "HEX"))
 }
 
 /// Matches a volume's timestamped directory, such as `..2026_12_23_17_12_03.2945546957`.
-fn volume_folder(rest: &str) -> Option<(usize, &'static str)> {
-    let len = shaped(rest, "..0000_00_00_00_00_00.0")?;
+fn volume_dir(rest: &str) -> Option<(usize, &'static str)> {
+    let len = match_pattern(rest, "..0000_00_00_00_00_00.0")?;
     let more = rest[len..].bytes().take_while(u8::is_ascii_digit).count();
     Some((len + more, "..FOLDER"))
 }
 
 /// Matches the time formats of web server logs and of `ls`.
 fn log_time(rest: &str) -> Option<(usize, &'static str)> {
-    shaped(rest, "00/aaa/0000:00:00:00 +0000")
-        .or_else(|| shaped(rest, "0000/00/00 00:00:00"))
-        .or_else(|| shaped(rest, "aaa 00 00:00"))
-        .or_else(|| shaped(rest, "aaa  0 00:00"))
+    match_pattern(rest, "00/aaa/0000:00:00:00 +0000")
+        .or_else(|| match_pattern(rest, "0000/00/00 00:00:00"))
+        .or_else(|| match_pattern(rest, "aaa 00 00:00"))
+        .or_else(|| match_pattern(rest, "aaa  0 00:00"))
         .map(|len| (len, "TIME"))
 }
 
 /// Matches RFC 3339 with any fraction, and RFC 1123 with a numeric zone.
 fn timestamp(rest: &str) -> Option<(usize, &'static str)> {
-    if let Some(mut len) = shaped(rest, "0000-00-00T00:00:00") {
+    if let Some(mut len) = match_pattern(rest, "0000-00-00T00:00:00") {
         if rest[len..].starts_with('.') {
             len += 1 + rest[len + 1..].bytes().take_while(u8::is_ascii_digit).count();
         }
         let zone = if rest[len..].starts_with('Z') {
             1
         } else {
-            shaped(&rest[len..], "+00:00").or_else(|| shaped(&rest[len..], "-00:00"))?
+            match_pattern(&rest[len..], "+00:00")
+                .or_else(|| match_pattern(&rest[len..], "-00:00"))?
         };
         return Some((len + zone, "TIME"));
     }
-    shaped(rest, "aaa, 00 aaa 0000 00:00:00 +0000").map(|len| (len, "TIME"))
+    match_pattern(rest, "aaa, 00 aaa 0000 00:00:00 +0000").map(|len| (len, "TIME"))
 }
 
 /// Matches pod IPs (10.244.0.0/16) and Service IPs (10.96.0.0/12).
@@ -249,8 +252,8 @@ fn revision(rest: &str) -> Option<(usize, &'static str)> {
     const BEFORE: &str = "resourceVersion: \"";
     let after = rest.strip_prefix(BEFORE)?;
     let digits = after.bytes().take_while(u8::is_ascii_digit).count();
-    let known = digits > 0 && after[digits..].starts_with('"');
-    known.then_some((BEFORE.len() + digits + 1, "resourceVersion: \"RV\""))
+    let is_match = digits > 0 && after[digits..].starts_with('"');
+    is_match.then_some((BEFORE.len() + digits + 1, "resourceVersion: \"RV\""))
 }
 
 /// Matches a duration that stands alone, as in `42s`, or in parentheses with a count, as in
@@ -272,7 +275,7 @@ fn age(rest: &str, before: Option<char>) -> Option<(usize, &'static str)> {
 }
 
 /// Collapses longer runs of spaces to two, and trims trailing whitespace.
-fn spaces(line: &str) -> String {
+fn collapse_spaces(line: &str) -> String {
     let mut out = String::with_capacity(line.len());
     let mut rest = line.trim_end();
     while let Some(at) = rest.find("  ") {
@@ -284,7 +287,7 @@ fn spaces(line: &str) -> String {
 
 /// Returns whether a line is a job control notice, such as `[1] 1234` or `[1]+  Done`. Only
 /// interactive shells print these, so the recordings have none.
-fn is_job(line: &str) -> bool {
+fn is_job_notice(line: &str) -> bool {
     let rest = line.strip_prefix('[').and_then(|rest| rest.split_once(']'));
     rest.is_some_and(|(number, rest)| {
         let is_number = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
@@ -320,12 +323,12 @@ fn sort_tables(lines: &mut [String]) {
 /// Returns whether a line is a table header such as `NAME  READY  UP-TO-DATE`.
 fn is_heading(line: &str) -> bool {
     let columns: Vec<_> = line.split("  ").map(str::trim).collect();
-    let is_word = |word: &str| {
-        (word.len() > 1 || columns.len() > 1)
-            && word.chars().all(|c| c.is_ascii_uppercase() || " -()/_".contains(c))
-            && word.starts_with(|c: char| c.is_ascii_uppercase())
+    let is_column_name = |text: &str| {
+        (text.len() > 1 || columns.len() > 1)
+            && text.chars().all(|c| c.is_ascii_uppercase() || " -()/_".contains(c))
+            && text.starts_with(|c: char| c.is_ascii_uppercase())
     };
-    !line.starts_with(' ') && columns.iter().all(|column| is_word(column))
+    !line.starts_with(' ') && columns.iter().all(|column| is_column_name(column))
 }
 
 /// Sorts the event rows of `kubectl describe`.
@@ -423,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_difference_is_found() {
+    fn finds_the_first_differing_line() {
         assert_eq!(first_difference("a  1s\n", "a    7m2s"), None);
         assert_eq!(first_difference("a\nb", "a\nc"), Some((Some("b".into()), Some("c".into()))));
         assert_eq!(first_difference("a", "a\nc"), Some((None, Some("c".into()))));

@@ -9,13 +9,13 @@ use std::sync::Arc;
 use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
-use super::words::{Word, Words};
-use super::{Action, Beat, Desk, Goal, Problem, Script, Step, beat, outside};
+use super::tokens::{Token, Tokens};
+use super::{Action, Goal, LessonStep, Script, ScriptError, Step, Workspace, external, lesson};
 use orrery_bundle::escape;
-use orrery_cluster::{Command, Places};
+use orrery_cluster::{Command, Topology};
 
 /// Parses a script and returns it with its errors.
-pub fn parse(text: &str) -> (Script, Vec<Problem>) {
+pub fn parse(text: &str) -> (Script, Vec<ScriptError>) {
     let mut reader = Reader::new(text);
     while reader.read(usize::MAX) {}
     reader.end()
@@ -30,19 +30,19 @@ pub struct Reader {
     line: usize,
     setup: Setup,
     /// The hosts, computed on first use.
-    places: Option<Places>,
+    topology: Option<Topology>,
     steps: Vec<Step>,
-    desk: Desk,
-    problems: Vec<Problem>,
+    workspace: Workspace,
+    errors: Vec<ScriptError>,
     /// The machine on which commands run; `None` for the user's own.
     on: Option<String>,
     /// Whether an action that needs the running cluster has been parsed.
     acted: bool,
     /// Number of branches so far.
     branches: usize,
-    beats: Vec<Beat>,
+    lesson_steps: Vec<LessonStep>,
     /// The lesson text, per language.
-    told: Vec<beat::Text>,
+    translations: Vec<lesson::Translation>,
 }
 
 impl Reader {
@@ -52,15 +52,15 @@ impl Reader {
             at: 0,
             line: 0,
             setup: Setup::new(),
-            places: None,
+            topology: None,
             steps: Vec::new(),
-            desk: Desk::default(),
-            problems: Vec::new(),
+            workspace: Workspace::default(),
+            errors: Vec::new(),
             on: None,
             acted: false,
             branches: 1,
-            beats: Vec::new(),
-            told: Vec::new(),
+            lesson_steps: Vec::new(),
+            translations: Vec::new(),
         }
     }
 
@@ -78,66 +78,81 @@ impl Reader {
 
     /// Returns the number of steps and of errors so far.
     pub fn count(&self) -> (usize, usize) {
-        (self.steps.len(), self.problems.len())
+        (self.steps.len(), self.errors.len())
     }
 
     /// Finishes parsing and returns the script with its errors.
-    pub fn end(self) -> (Script, Vec<Problem>) {
+    pub fn end(self) -> (Script, Vec<ScriptError>) {
         let title = self.text.lines().next().and_then(|line| line.strip_prefix('#'));
         let title = title.unwrap_or_default().trim().to_owned();
         let mut titles = [title.clone(), title.clone()];
-        let Self { setup, mut steps, desk, mut beats, told, mut problems, .. } = self;
+        let Self {
+            setup, mut steps, workspace, mut lesson_steps, translations, mut errors, ..
+        } = self;
         if setup.is_drill {
-            let first = steps.iter().position(|step| !step.action.prepares());
+            let first = steps.iter().position(|step| !step.action.is_preparation());
             let at = first.unwrap_or(steps.len());
-            steps.splice(at..at, setup::drilled(&setup.config));
+            steps.splice(at..at, setup::drill_steps(&setup.config));
         }
-        let mut goals = beats.iter().filter(|beat| beat.at.is_none()).map(|beat| &beat.goals);
+        let mut goals = lesson_steps
+            .iter()
+            .filter(|lesson_step| lesson_step.at.is_none())
+            .map(|lesson_step| &lesson_step.goals);
         for step in &mut steps {
-            if let Action::Beat(comes_to) = &mut step.action {
-                comes_to.extend(goals.next().into_iter().flatten().cloned());
+            if let Action::Beat(step_goals) = &mut step.action {
+                step_goals.extend(goals.next().into_iter().flatten().cloned());
             }
         }
-        for text in told {
-            problems.extend(text.put(&mut titles, &mut beats).err());
+        for text in translations {
+            errors.extend(text.apply(&mut titles, &mut lesson_steps).err());
         }
-        let mut unnamed = beats.iter_mut().filter(|beat| beat.at.is_none());
-        let mut beat = None;
+        let mut unnamed = lesson_steps.iter_mut().filter(|lesson_step| lesson_step.at.is_none());
+        let mut lesson_step = None;
         for Step { source, action, .. } in &steps {
             match action {
-                Action::Beat(_) => beat = unnamed.next(),
+                Action::Beat(_) => lesson_step = unnamed.next(),
                 Action::Tell => {}
-                _ => beat.take().into_iter().for_each(|beat| {
-                    beat.name_after(source.lines().next().unwrap_or_default());
+                _ => lesson_step.take().into_iter().for_each(|lesson_step| {
+                    lesson_step.name_after(source.lines().next().unwrap_or_default());
                 }),
             }
         }
-        (Script { title, titles, config: setup.config, steps, beats, desk }, problems)
+        (
+            Script {
+                title,
+                titles,
+                config: setup.config,
+                steps,
+                beats: lesson_steps,
+                desk: workspace,
+            },
+            errors,
+        )
     }
 
     fn directive(&mut self, text: &str, lines: &mut Lines<'_>) {
         let line = lines.line;
-        let mut words = Words::of(line, text);
-        let Some(name) = words.next().filter(|name| !name.text.starts_with('#')) else {
+        let mut tokens = Tokens::of(line, text);
+        let Some(name) = tokens.next().filter(|name| !name.text.starts_with('#')) else {
             return self.push(line, text, Action::Tell);
         };
         if let Some(command) = text.strip_prefix("$ ") {
             return self.command(line, text, command, lines);
         }
-        if let Some(said) = text.strip_prefix('>') {
-            match self.beats.last_mut() {
-                Some(beat) => beat.say(said.trim()),
-                None => self.problems.push(name.problem("text must follow a beat HEADING")),
+        if let Some(narration) = text.strip_prefix('>') {
+            match self.lesson_steps.last_mut() {
+                Some(lesson_step) => lesson_step.push_line(narration.trim()),
+                None => self.errors.push(name.error("text must follow a beat HEADING")),
             }
             return self.push(line, text, Action::Tell);
         }
         if name.text.starts_with(['|', '~']) {
-            return self.problems.push(name.problem("an output must follow its command"));
+            return self.errors.push(name.error("an output must follow its command"));
         }
         if name.text == "addon" {
-            return match self.addon(&mut words) {
+            return match self.addon(&mut tokens) {
                 Ok(()) => self.push(line, text, Action::Tell),
-                Err(problem) => self.problems.push(problem),
+                Err(error) => self.errors.push(error),
             };
         }
         if let Some((what @ ("start" | "stop"), "cloud-controller-manager")) =
@@ -146,16 +161,16 @@ impl Reader {
             return self.command(line, text, &format!("cloud manager {what}"), lines);
         }
         if name.text == "cloud" {
-            return self.cloud((line, text), &mut words, lines);
+            return self.cloud((line, text), &mut tokens, lines);
         }
         let from = lines.at;
-        let read = match self.setup.read(name, &mut words) {
-            Some(_) if self.acted => Err(name.problem("setup must precede actions")),
+        let read = match self.setup.read(name, &mut tokens) {
+            Some(_) if self.acted => Err(name.error("setup must precede actions")),
             Some(read) => {
-                self.places = None;
+                self.topology = None;
                 read.map(|()| Action::Tell)
             }
-            None => self.action(name, &mut words, lines),
+            None => self.action(name, &mut tokens, lines),
         };
         match read {
             Ok(action) => {
@@ -165,14 +180,19 @@ impl Reader {
                 let source = if from == lines.at { text } else { &format!("{text}\n{below}") };
                 self.push(line, source, action);
             }
-            Err(problem) => self.problems.push(problem),
+            Err(error) => self.errors.push(error),
         }
     }
 
     /// Parses a `cloud` directive.
-    fn cloud(&mut self, (line, text): (usize, &str), words: &mut Words<'_>, lines: &mut Lines<'_>) {
-        self.places = None;
-        match super::cloud::read(words, &mut self.setup, self.acted) {
+    fn cloud(
+        &mut self,
+        (line, text): (usize, &str),
+        tokens: &mut Tokens<'_>,
+        lines: &mut Lines<'_>,
+    ) {
+        self.topology = None;
+        match super::cloud::parse(tokens, &mut self.setup, self.acted) {
             Ok(Some(steps)) => {
                 self.push(line, text, Action::Tell);
                 self.steps.extend(steps.into_iter().map(addons::step));
@@ -182,16 +202,16 @@ impl Reader {
                 self.command(line, text, text, lines);
                 self.on = on;
             }
-            Err(problem) => self.problems.push(problem),
+            Err(error) => self.errors.push(error),
         }
     }
 
     /// Parses an `addon` directive.
-    fn addon(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let name = words.need("the name of an addon")?;
+    fn addon(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let name = tokens.require("the name of an addon")?;
         let steps = addons::steps(name, !self.acted)?;
-        words.end()?;
-        self.setup.record_with_addons();
+        tokens.end()?;
+        self.setup.adjust_for_addons();
         self.steps.extend(steps.into_iter().map(addons::step));
         self.acted = true;
         Ok(())
@@ -200,14 +220,14 @@ impl Reader {
     /// Parses any directive other than cluster setup.
     fn action(
         &mut self,
-        name: Word<'_>,
-        words: &mut Words<'_>,
+        name: Token<'_>,
+        tokens: &mut Tokens<'_>,
         lines: &mut Lines<'_>,
-    ) -> Result<Action, Problem> {
+    ) -> Result<Action, ScriptError> {
         let start = self.setup.config.start;
         let action = match name.text {
             "file" => {
-                let file = file(words, lines)?;
+                let file = file(tokens, lines)?;
                 Action::Do(match (&self.on, file) {
                     (Some(host), Command::Write { name, text }) => {
                         Command::Write { name: format!("{host}:/root/{name}"), text }
@@ -217,176 +237,183 @@ impl Reader {
             }
             "on" => {
                 let config = &self.setup.config;
-                let places = self.places.get_or_insert_with(|| Places::new(config));
-                let name = words.need("the name of a machine")?;
-                let host = places.host(name.text);
-                let host = host.ok_or_else(|| name.problem("there is no such machine"))?;
-                self.on = (host != places.person()).then(|| name.text.to_owned());
+                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
+                let name = tokens.require("the name of a machine")?;
+                let host = topology.host(name.text);
+                let host = host.ok_or_else(|| name.error("there is no such machine"))?;
+                self.on = (host != topology.user_host()).then(|| name.text.to_owned());
                 Action::Tell
             }
-            "http" => Action::Do(request(words, lines)?),
+            "http" => Action::Do(request(tokens, lines)?),
             "at" => {
-                let moment = words.need("a time since the start")?.moment(start)?;
-                Action::At { moment, command: self.done_then(words, lines)? }
+                let moment = tokens.require("a time since the start")?.moment(start)?;
+                Action::At { moment, command: self.timed_command(tokens, lines)? }
             }
             "branch" => {
-                let parent = self.branch(words)?;
-                let moment = words.need("the time of the fork")?.moment(start)?;
+                let parent = self.branch(tokens)?;
+                let moment = tokens.require("the time of the fork")?.moment(start)?;
                 self.branches += 1;
-                Action::Branch { parent, moment, undone: undone(words)? }
+                Action::Branch { parent, moment, undone: undone(tokens)? }
             }
             "here" => {
-                let branch = self.branch(words)?;
-                let moment = words.need("a time since the start")?.moment(start)?;
-                let undone = undone(words)?;
-                Action::Stand { branch, moment, undone, record: record(words)? }
+                let branch = self.branch(tokens)?;
+                let moment = tokens.require("a time since the start")?.moment(start)?;
+                let undone = undone(tokens)?;
+                Action::Stand { branch, moment, undone, record: record(tokens)? }
             }
             "beat" | "beat-at" | "told" | "show" | "goal" | "text" | "words" => {
-                self.tell(name, words, lines)?
+                self.lesson_directive(name, tokens, lines)?
             }
-            "back" if words.clone().next().is_some_and(|word| word.text == "to") => {
-                self.back_to(words)?
+            "back" if tokens.clone().next().is_some_and(|token| token.text == "to") => {
+                self.back_to(tokens)?
             }
-            "select" | "typing" | "draft" | "stash" | "aside" => self.lay(name, words, lines)?,
+            "select" | "typing" | "draft" | "stash" | "aside" => {
+                self.workspace_directive(name, tokens, lines)?
+            }
             _ => {
                 let config = &self.setup.config;
-                let places = self.places.get_or_insert_with(|| Places::new(config));
-                directive::action(config, places, name, words)?
+                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
+                directive::action(config, topology, name, tokens)?
             }
         };
-        words.end()?;
+        tokens.end()?;
         Ok(action)
     }
 
     /// Parses the lesson directives: `beat`, `told`, `show`, `goal` and `words`.
-    fn tell(
+    fn lesson_directive(
         &mut self,
-        name: Word<'_>,
-        words: &mut Words<'_>,
+        name: Token<'_>,
+        tokens: &mut Tokens<'_>,
         lines: &mut Lines<'_>,
-    ) -> Result<Action, Problem> {
+    ) -> Result<Action, ScriptError> {
         Ok(match name.text {
             "beat" => {
-                self.beats.push(Beat::new(words.take_rest()));
+                self.lesson_steps.push(LessonStep::new(tokens.take_rest()));
                 // The goals are filled in when parsing ends.
                 Action::Beat(Vec::new())
             }
             "beat-at" | "told" => {
-                let branch = self.branch(words)?;
+                let branch = self.branch(tokens)?;
                 let moment =
-                    words.need("a time since the start")?.moment(self.setup.config.start)?;
+                    tokens.require("a time since the start")?.moment(self.setup.config.start)?;
                 let at = Some((branch, moment));
-                self.beats.push(Beat { at, ..Beat::new(words.take_rest()) });
+                self.lesson_steps.push(LessonStep { at, ..LessonStep::new(tokens.take_rest()) });
                 Action::Tell
             }
-            "show" | "goal" if self.beats.is_empty() => {
-                return Err(name.problem("this must follow a beat HEADING"));
+            "show" | "goal" if self.lesson_steps.is_empty() => {
+                return Err(name.error("this must follow a beat HEADING"));
             }
             "show" => {
-                let word = words.need("a view or an object")?;
-                self.beats.last_mut().map_or(Ok(()), |beat| beat.look_at(word))?;
+                let token = tokens.require("a view or an object")?;
+                self.lesson_steps
+                    .last_mut()
+                    .map_or(Ok(()), |lesson_step| lesson_step.add_shown(token))?;
                 Action::Tell
             }
             "goal" => {
                 let config = &self.setup.config;
-                let places = self.places.get_or_insert_with(|| Places::new(config));
-                let goal = Goal::read(words, places)?;
-                self.beats.last_mut().into_iter().for_each(|beat| beat.goals.push(goal.clone()));
+                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
+                let goal = Goal::read(tokens, topology)?;
+                self.lesson_steps
+                    .last_mut()
+                    .into_iter()
+                    .for_each(|lesson_step| lesson_step.goals.push(goal.clone()));
                 Action::Await(goal)
             }
             _ => {
-                let language = words.need("en or ko")?;
-                let mut ahead = words.clone();
-                let file = ahead.next().filter(|word| word.text != "<<EOF");
+                let language = tokens.require("en or ko")?;
+                let mut ahead = tokens.clone();
+                let file = ahead.next().filter(|token| token.text != "<<EOF");
                 if file.is_some() {
-                    *words = ahead;
+                    *tokens = ahead;
                 }
                 let first = lines.line + 1;
-                let text = text(name, words, lines)?;
-                self.told.push(beat::Text::new(language, file, first, text)?);
+                let text = text(name, tokens, lines)?;
+                self.translations.push(lesson::Translation::new(language, file, first, text)?);
                 Action::Tell
             }
         })
     }
 
     /// Parses `to beat N` after `back`.
-    fn back_to(&self, words: &mut Words<'_>) -> Result<Action, Problem> {
-        words.next();
-        let what = words.need("beat")?;
+    fn back_to(&self, tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
+        tokens.next();
+        let what = tokens.require("beat")?;
         if what.text != "beat" {
-            return Err(what.problem("expected `back to beat N`"));
+            return Err(what.error("expected `back to beat N`"));
         }
-        let number = words.need("the number of a beat")?;
-        let beat = number.number()?;
+        let number = tokens.require("the number of a beat")?;
+        let index = number.number()?;
         // The last lesson step has not ended yet.
-        match (1..self.beats.len()).contains(&beat) {
-            true => Ok(Action::Return(beat)),
-            false => Err(number.problem("no such beat has ended here")),
+        match (1..self.lesson_steps.len()).contains(&index) {
+            true => Ok(Action::Return(index)),
+            false => Err(number.error("no such beat has ended here")),
         }
     }
 
     /// Parses the workspace directives: `select`, `typing`, `draft` and `aside`.
-    fn lay(
+    fn workspace_directive(
         &mut self,
-        name: Word<'_>,
-        words: &mut Words<'_>,
+        name: Token<'_>,
+        tokens: &mut Tokens<'_>,
         lines: &mut Lines<'_>,
-    ) -> Result<Action, Problem> {
+    ) -> Result<Action, ScriptError> {
         match name.text {
             "select" => {
-                self.desk.selected = escape::plain(words.take_rest());
+                self.workspace.selected = escape::unescape(tokens.take_rest());
             }
             "typing" => {
-                self.desk.typing = escape::plain(words.take_rest());
+                self.workspace.typing = escape::unescape(tokens.take_rest());
             }
             "draft" => {
-                let name = words.need("the name of the file")?;
-                let is_written = words.clone().next().is_none();
-                let text = if is_written { None } else { Some(text(name, words, lines)?) };
-                self.desk.drafts.push((escape::plain(name.text), text));
+                let name = tokens.require("the name of the file")?;
+                let is_written = tokens.clone().next().is_none();
+                let text = if is_written { None } else { Some(text(name, tokens, lines)?) };
+                self.workspace.drafts.push((escape::unescape(name.text), text));
             }
             _ => {
-                self.desk.aside = text(name, words, lines)?;
+                self.workspace.aside = text(name, tokens, lines)?;
             }
         }
         Ok(Action::Tell)
     }
 
     /// Parses the optional action of an `at` directive.
-    fn done_then(
+    fn timed_command(
         &mut self,
-        words: &mut Words<'_>,
+        tokens: &mut Tokens<'_>,
         lines: &mut Lines<'_>,
-    ) -> Result<Option<Command>, Problem> {
-        if let Some(line) = words.typed() {
+    ) -> Result<Option<Command>, ScriptError> {
+        if let Some(line) = tokens.take_command() {
             return Ok(Some(Command::Type { line: line.to_owned() }));
         }
-        let Some(name) = words.next() else { return Ok(None) };
+        let Some(name) = tokens.next() else { return Ok(None) };
         let command = match name.text {
-            "file" => file(words, lines)?,
-            "http" => request(words, lines)?,
+            "file" => file(tokens, lines)?,
+            "http" => request(tokens, lines)?,
             _ => {
                 let config = &self.setup.config;
-                let places = self.places.get_or_insert_with(|| Places::new(config));
-                directive::command(config, places, name, words)?
+                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
+                directive::command(config, topology, name, tokens)?
             }
         };
         Ok(Some(command))
     }
 
     /// Parses the number of an existing branch.
-    fn branch(&self, words: &mut Words<'_>) -> Result<usize, Problem> {
-        let word = words.need("the number of a branch")?;
-        let branch = word.number()?;
+    fn branch(&self, tokens: &mut Tokens<'_>) -> Result<usize, ScriptError> {
+        let token = tokens.require("the number of a branch")?;
+        let branch = token.number()?;
         match branch < self.branches {
             true => Ok(branch),
-            false => Err(word.problem("there is no such branch yet")),
+            false => Err(token.error("there is no such branch yet")),
         }
     }
 
     /// Parses a command and the expected output below it.
     fn command(&mut self, line: usize, source: &str, command: &str, lines: &mut Lines<'_>) {
-        let (mut expected, mut differed, mut certain) = (None, false, String::new());
+        let (mut expected, mut differed, mut stable) = (None, false, String::new());
         while let Some(next) = lines.clone().next() {
             let Some(output) = next.strip_prefix('|').or_else(|| next.strip_prefix('~')) else {
                 break;
@@ -394,7 +421,7 @@ impl Reader {
             let line = format!("{}\n", output.strip_prefix(' ').unwrap_or(output));
             match next.starts_with('~') {
                 true => differed = true,
-                false => certain += &line,
+                false => stable += &line,
             }
             expected.get_or_insert_with(String::new).push_str(&line);
             lines.next();
@@ -404,11 +431,11 @@ impl Reader {
             Some(host) => format!("ssh {host} '{}'", command.replace('\'', "'\\''")),
             None => command.to_owned(),
         };
-        self.push(line, source, Action::Run { line: typed, expected, lines: certain });
+        self.push(line, source, Action::Run { line: typed, expected, lines: stable });
     }
 
     fn push(&mut self, line: usize, source: &str, action: Action) {
-        self.acted |= !action.prepares();
+        self.acted |= !action.is_preparation();
         self.steps.push(Step { line, source: source.to_owned(), action });
     }
 }
@@ -433,71 +460,75 @@ impl<'a> Lines<'a> {
 }
 
 /// Parses the arguments of `file NAME <<EOF` and the file's contents.
-fn file(words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<Command, Problem> {
-    let name = words.need("the name of the file")?;
-    Ok(Command::Write { name: escape::plain(name.text), text: text(name, words, lines)? })
+fn file(tokens: &mut Tokens<'_>, lines: &mut Lines<'_>) -> Result<Command, ScriptError> {
+    let name = tokens.require("the name of the file")?;
+    Ok(Command::Write { name: escape::unescape(name.text), text: text(name, tokens, lines)? })
 }
 
 /// Parses an external client's request after `http`.
-fn request(words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<Command, Problem> {
-    let first = words.clone().need("a connection number")?;
-    let request = outside::request(words)?;
-    Ok(outside::with_text(request, &text(first, words, lines)?))
+fn request(tokens: &mut Tokens<'_>, lines: &mut Lines<'_>) -> Result<Command, ScriptError> {
+    let first = tokens.clone().require("a connection number")?;
+    let request = external::request(tokens)?;
+    Ok(external::with_text(request, &text(first, tokens, lines)?))
 }
 
 /// Parses `<<EOF` and the heredoc below it, which belongs to `owner`. After `<<EOF %` the text is
 /// percent-encoded.
-fn text(owner: Word<'_>, words: &mut Words<'_>, lines: &mut Lines<'_>) -> Result<String, Problem> {
-    let mark = words.need("<<EOF")?;
+fn text(
+    owner: Token<'_>,
+    tokens: &mut Tokens<'_>,
+    lines: &mut Lines<'_>,
+) -> Result<String, ScriptError> {
+    let mark = tokens.require("<<EOF")?;
     if mark.text != "<<EOF" {
-        return Err(mark.problem("<<EOF is needed"));
+        return Err(mark.error("<<EOF is needed"));
     }
-    let has_signs = words.clone().next().is_some_and(|word| word.text == "%");
-    if has_signs {
-        words.next();
+    let is_escaped = tokens.clone().next().is_some_and(|token| token.text == "%");
+    if is_escaped {
+        tokens.next();
     }
-    words.end()?;
+    tokens.end()?;
     let mut text = String::new();
     loop {
         match lines.next() {
             Some("EOF") => break,
-            Some(line) if has_signs => escape::add_line(&mut text, line),
+            Some(line) if is_escaped => escape::add_line(&mut text, line),
             Some(line) => text.extend([line, "\n"]),
-            None => return Err(owner.problem("unterminated heredoc: EOF is missing")),
+            None => return Err(owner.error("unterminated heredoc: EOF is missing")),
         }
     }
     // Writing an empty file would delete it.
-    let is_empty = text.is_empty() && !has_signs;
+    let is_empty = text.is_empty() && !is_escaped;
     Ok(if is_empty { "\n".to_owned() } else { text })
 }
 
 /// Parses an optional `undone=N`.
-fn undone(words: &mut Words<'_>) -> Result<usize, Problem> {
-    let mut ahead = words.clone();
-    let number = ahead.next().and_then(|word| word.after("undone="));
+fn undone(tokens: &mut Tokens<'_>) -> Result<usize, ScriptError> {
+    let mut ahead = tokens.clone();
+    let number = ahead.next().and_then(|token| token.strip_prefix("undone="));
     number.map_or(Ok(0), |number| {
-        *words = ahead;
+        *tokens = ahead;
         number.number()
     })
 }
 
 /// Parses an optional `record=HASH`.
-fn record(words: &mut Words<'_>) -> Result<Option<u64>, Problem> {
-    let Some(word) = words.next() else { return Ok(None) };
-    let hash = word.after("record=").ok_or_else(|| word.problem("record=HASH is needed"))?;
-    let hash = u64::from_str_radix(hash.text, 16).map_err(|_| hash.problem("invalid hash"))?;
+fn record(tokens: &mut Tokens<'_>) -> Result<Option<u64>, ScriptError> {
+    let Some(token) = tokens.next() else { return Ok(None) };
+    let hash = token.strip_prefix("record=").ok_or_else(|| token.error("record=HASH is needed"))?;
+    let hash = u64::from_str_radix(hash.text, 16).map_err(|_| hash.error("invalid hash"))?;
     Ok(Some(hash))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use orrery_cluster::{Component, Grain, Style};
+    use orrery_cluster::{Component, StepSize, Style};
 
     /// Asserts that a script's errors start with the expected texts.
     #[track_caller]
     fn check(text: &str, expected: &[&str]) {
-        let found: Vec<_> = parse(text).1.iter().map(Problem::to_string).collect();
+        let found: Vec<_> = parse(text).1.iter().map(ScriptError::to_string).collect();
         assert_eq!(found.len(), expected.len(), "{text}\n{found:#?}");
         for (found, expected) in found.iter().zip(expected) {
             assert!(found.starts_with(expected), "{text}\n{found}");
@@ -505,12 +536,12 @@ mod tests {
     }
 
     #[test]
-    fn a_recording_is_read() {
+    fn parses_a_recording() {
         let text = "# what it shows\nnodes 2 cpu=2\nnode gpu label:disk=ssd taint:a=b:NoSchedule\n\
                     file a.yaml <<EOF\nkind: Pod\n# not a comment\nEOF\n\
                     $ kubectl get pods\n| NAME\n|  x\n\n$ kubectl top\n~ once\nwait 3s\nstop node-1\n";
-        let (script, problems) = parse(text);
-        assert_eq!(problems, []);
+        let (script, errors) = parse(text);
+        assert_eq!(errors, []);
         assert_eq!(script.title, "what it shows");
         let workers = &script.config.workers;
         assert_eq!(
@@ -542,22 +573,22 @@ mod tests {
     }
 
     #[test]
-    fn faults_and_steps_are_read() {
+    fn parses_faults_and_steps() {
         let text = "cluster teaching\nseed 7\nstop kube-scheduler master-2\nstart node-3\n\
                     step 3 writes\nback message\ncut master-1 node-1\nmend all\nexpect no Pending x";
-        let (script, problems) = parse(text);
-        assert_eq!(problems, []);
+        let (script, errors) = parse(text);
+        assert_eq!(errors, []);
         assert_eq!((script.config.style, script.config.seed), (Style::Kubeadm, 7));
-        let places = orrery_cluster::Places::new(&script.config);
-        let node = Component::Kubelet(places.host("node-3").unwrap());
+        let topology = orrery_cluster::Topology::new(&script.config);
+        let node = Component::Kubelet(topology.host("node-3").unwrap());
         let actions: Vec<_> = script.steps.into_iter().skip(2).map(|step| step.action).collect();
         assert_eq!(
             actions,
             [
                 Action::Do(Command::Stop { component: Component::Scheduler(1) }),
                 Action::Do(Command::Start { component: node }),
-                Action::Go { back: false, count: 3, grain: Grain::Write },
-                Action::Go { back: true, count: 1, grain: Grain::Message },
+                Action::Go { back: false, count: 3, grain: StepSize::Write },
+                Action::Go { back: true, count: 1, grain: StepSize::Message },
                 Action::Do(Command::Cut { a: "master-1".into(), b: "node-1".into() }),
                 Action::Do(Command::MendAll),
                 Action::Expect { text: "Pending x".into(), present: false },
@@ -566,7 +597,7 @@ mod tests {
     }
 
     #[test]
-    fn mistakes_are_told_where_they_stand() {
+    fn errors_have_line_and_column() {
         check("nodse 3", &["1:1: \"nodse\": no such directive"]);
         check("nodes\nnodes x\nnodes 9999", &["1:6: a number", "2:7: \"x\"", "3:7: \"9999\""]);
         check("node a cpu=1 disc=2", &["1:14: \"disc=2\""]);

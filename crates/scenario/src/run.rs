@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use super::transcript::{Played, Transcript, Verdict};
 use super::{Action, Goal, Script, Step, common_lines, first_difference};
-use orrery_cluster::{Command, Grain, Limit, Moment, Session, Stepped, Time};
+use orrery_cluster::{Command, Limit, Moment, Session, StepSize, Stepped, Time};
 use orrery_terminal::Stream;
 
 /// Time that a cluster runs before the first command: enough for every node to be ready, as in the
@@ -22,7 +22,7 @@ const COMMAND_MAX: Duration = Duration::from_secs(600);
 /// Maximum time to wait for a goal.
 const GOAL_MAX: Duration = Duration::from_secs(600);
 /// Polling interval for goals that are expensive to check.
-const LOOK: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Limit after which stepping fails for lack of a next step.
 const STEP_LIMIT: Limit = Limit { events: 1_000_000, time: Duration::from_secs(3600) };
 
@@ -31,49 +31,49 @@ const STEP_LIMIT: Limit = Limit { events: 1_000_000, time: Duration::from_secs(3
 /// [`ScriptRunner::play`] runs a step to completion. A caller that must not block starts it with
 /// [`ScriptRunner::begin`] and drives it with [`ScriptRunner::go_on`].
 #[derive(Clone, Debug)]
-pub struct Runner {
+pub struct ScriptRunner {
     session: Session,
     /// The output of the last command.
     output: String,
-    under_way: UnderWay,
+    state: RunState,
     /// Whether the last branch has scheduled actions that have not run yet.
-    noted: bool,
+    has_scheduled: bool,
     /// The verdict of the last finished step.
     verdict: Verdict,
     /// The branch and moment at which each lesson step started.
-    beats: Vec<(usize, Moment)>,
+    lesson_step_starts: Vec<(usize, Moment)>,
     /// The goal being waited for.
     awaited: Option<Goal>,
 }
 
 /// The state of the step in progress.
 #[derive(Clone, Copy, Debug)]
-enum UnderWay {
+enum RunState {
     /// No step is in progress.
-    Nothing,
+    Idle,
     /// Advancing time until this instant.
-    Waits(Time),
+    Waiting(Time),
     /// Running a command: its start time and number.
-    Runs(Time, u64),
+    Running(Time, u64),
     /// The command with this number has exited, and the step ends at this time.
-    Ends(Time, u64),
+    Finishing(Time, u64),
     /// Stepping, with `left` steps to go; the current one must end by `until` and within `events`
     /// events.
-    Steps { back: bool, left: u32, grain: Grain, until: Time, events: u64 },
+    Stepping { back: bool, left: u32, step_size: StepSize, until: Time, events: u64 },
     /// Seeking to another moment.
-    Seeks,
+    Seeking,
     /// Waiting for a goal: the deadline and the time of the next poll.
-    Awaits(Time, Time),
+    AwaitingGoal(Time, Time),
 }
 
 /// Runs a script from start to end.
 pub fn run(script: &Script) -> Transcript {
-    let mut runner = Runner::new(script);
+    let mut runner = ScriptRunner::new(script);
     let played = script.steps.iter().map(|step| runner.play(step)).collect();
     Transcript { script: script.clone(), played }
 }
 
-impl Runner {
+impl ScriptRunner {
     /// Creates the script's cluster and warms it up for the first step.
     pub fn new(script: &Script) -> Self {
         let mut runner = Self::switched_on(script);
@@ -86,9 +86,17 @@ impl Runner {
     pub fn switched_on(script: &Script) -> Self {
         let session = Session::new(script.config.clone());
         let ready = session.cluster().now() + WARM_UP;
-        let under_way = if script.is_timed() { UnderWay::Nothing } else { UnderWay::Waits(ready) };
+        let state = if script.is_timed() { RunState::Idle } else { RunState::Waiting(ready) };
         let (output, verdict) = (String::new(), Verdict::Unchecked);
-        Self { session, output, under_way, noted: false, verdict, beats: Vec::new(), awaited: None }
+        Self {
+            session,
+            output,
+            state,
+            has_scheduled: false,
+            verdict,
+            lesson_step_starts: Vec::new(),
+            awaited: None,
+        }
     }
 
     /// Writes a file to the working directory.
@@ -99,13 +107,13 @@ impl Runner {
 
     /// Runs a command and returns its output (only stdout if `stdout_only`) and its exit code,
     /// which is `None` if it had to be interrupted.
-    pub(super) fn run(&mut self, line: &str, stdout_alone: bool) -> (String, Option<i32>) {
+    pub(super) fn run(&mut self, line: &str, stdout_only: bool) -> (String, Option<i32>) {
         let number = self.session.cluster().terminal().screen().commands_end();
         self.type_line(line);
         while !self.go_on(u64::MAX) {}
         let screen = self.session.cluster().terminal().screen();
         let code = screen.command(number).and_then(|it| it.ended).map(|(_, code)| code);
-        if !stdout_alone {
+        if !stdout_only {
             return (self.output.clone(), code);
         }
         let lines = screen.lines().map(|(_, line)| line);
@@ -148,8 +156,9 @@ impl Runner {
             }
             Action::Stand { record: Some(record), .. } => {
                 let found = self.session.cluster().record_hash();
-                let shown = |hash: u64| Some(format!("record={hash:016x}"));
-                let differs = Verdict::Differs { expected: shown(*record), found: shown(found) };
+                let display = |hash: u64| Some(format!("record={hash:016x}"));
+                let differs =
+                    Verdict::Differs { expected: display(*record), found: display(found) };
                 played.verdict = if found == *record { Verdict::Matches } else { differs };
             }
             _ => {}
@@ -161,16 +170,16 @@ impl Runner {
     /// has finished.
     pub fn begin(&mut self, step: &Step) -> bool {
         self.verdict = Verdict::Unchecked;
-        let is_told = matches!(
+        let is_declarative = matches!(
             step.action,
             Action::Tell | Action::At { .. } | Action::Branch { .. } | Action::Stand { .. }
         );
-        if !is_told && self.catch_up() {
+        if !is_declarative && self.catch_up() {
             return false;
         }
-        if matches!(step.action, Action::Beat(_)) && self.has_just_done() {
+        if matches!(step.action, Action::Beat(_)) && self.has_just_acted() {
             // The last action belongs to the previous lesson step, so it must take effect first.
-            self.step(false, 1, Grain::Message);
+            self.step(false, 1, StepSize::Message);
             return false;
         }
         match &step.action {
@@ -179,44 +188,44 @@ impl Runner {
             Action::Do(command) => self.session.execute(command.clone()),
             Action::At { moment, command } => {
                 self.session.note(*moment, command.clone());
-                self.noted = true;
+                self.has_scheduled = true;
             }
             Action::Branch { parent, moment, undone } => {
-                self.noted = self.session.note_branch(*parent, *moment, *undone);
-                if !self.noted {
-                    self.verdict = missed("too many branches");
+                self.has_scheduled = self.session.note_branch(*parent, *moment, *undone);
+                if !self.has_scheduled {
+                    self.verdict = failure("too many branches");
                 }
             }
             Action::Stand { branch, moment, undone, .. } => {
-                self.session.stand(*branch, *moment, *undone);
-                self.noted = false;
-                self.under_way = UnderWay::Seeks;
+                self.session.seek_exact(*branch, *moment, *undone);
+                self.has_scheduled = false;
+                self.state = RunState::Seeking;
             }
             Action::Beat(goals) => {
                 let cluster = self.session.cluster();
-                self.beats.push((self.session.active(), cluster.moment()));
+                self.lesson_step_starts.push((self.session.active(), cluster.moment()));
                 if goals.iter().any(|goal| goal.is_met(cluster)) {
-                    self.verdict = missed("a goal of this beat is already met");
+                    self.verdict = failure("a goal of this beat is already met");
                 }
             }
-            Action::Return(beat) => {
-                if let Some((branch, moment)) = self.beats.get(*beat).copied() {
+            Action::Return(lesson_step) => {
+                if let Some((branch, moment)) = self.lesson_step_starts.get(*lesson_step).copied() {
                     if branch != self.session.active() {
                         self.session.switch(branch);
                     }
                     self.session.seek_event(moment.position);
-                    self.under_way = UnderWay::Seeks;
+                    self.state = RunState::Seeking;
                 }
             }
             Action::Await(goal) => {
                 self.awaited = Some(goal.clone());
                 let now = self.session.cluster().now();
-                self.under_way = UnderWay::Awaits(now + GOAL_MAX, now);
+                self.state = RunState::AwaitingGoal(now + GOAL_MAX, now);
             }
             Action::Wait(duration) => {
-                self.under_way = UnderWay::Waits(self.session.cluster().now() + *duration);
+                self.state = RunState::Waiting(self.session.cluster().now() + *duration);
             }
-            Action::Go { back, count, grain } => self.step(*back, *count, *grain),
+            Action::Go { back, count, grain: step_size } => self.step(*back, *count, *step_size),
         }
         true
     }
@@ -224,36 +233,36 @@ impl Runner {
     /// Continues the work in progress for about `events_max` events at most. Returns whether it has
     /// finished.
     pub fn go_on(&mut self, events_max: u64) -> bool {
-        match self.under_way {
-            UnderWay::Nothing => {}
-            UnderWay::Waits(until) => {
-                if self.passes(until, events_max) {
-                    self.under_way = UnderWay::Nothing;
+        match self.state {
+            RunState::Idle => {}
+            RunState::Waiting(until) => {
+                if self.advance_to(until, events_max) {
+                    self.state = RunState::Idle;
                 }
             }
-            UnderWay::Runs(started, number) => self.let_run(started, number, events_max),
-            UnderWay::Ends(until, number) => {
-                if self.passes(until, events_max) {
+            RunState::Running(started, number) => self.run_command(started, number, events_max),
+            RunState::Finishing(until, number) => {
+                if self.advance_to(until, events_max) {
                     let screen = self.session.cluster().terminal().screen();
                     self.output = screen.output(number);
-                    self.under_way = UnderWay::Nothing;
+                    self.state = RunState::Idle;
                 }
             }
-            UnderWay::Steps { back, left, grain, until, events } => {
-                self.go(back, left, grain, (until, events), events_max);
+            RunState::Stepping { back, left, step_size, until, events } => {
+                self.continue_step(back, left, step_size, (until, events), events_max);
             }
-            UnderWay::Awaits(until, look) => self.wait_for(until, look, events_max),
-            UnderWay::Seeks => {
+            RunState::AwaitingGoal(until, next_poll) => self.wait_for(until, next_poll, events_max),
+            RunState::Seeking => {
                 if self.session.seek_on(events_max) {
-                    self.under_way = UnderWay::Nothing;
+                    self.state = RunState::Idle;
                 }
             }
         }
-        matches!(self.under_way, UnderWay::Nothing)
+        matches!(self.state, RunState::Idle)
     }
 
     /// Returns whether no event has been processed since the last action.
-    fn has_just_done(&self) -> bool {
+    fn has_just_acted(&self) -> bool {
         let here = self.session.cluster().moment();
         self.session.done().last().is_some_and(|given| given.at.position == here.position)
     }
@@ -262,19 +271,19 @@ impl Runner {
     /// whether it does.
     pub fn catch_up(&mut self) -> bool {
         let last = self.session.branches().len() - 1;
-        let noted = std::mem::take(&mut self.noted);
-        if noted {
+        let has_scheduled = std::mem::take(&mut self.has_scheduled);
+        if has_scheduled {
             match self.session.active() == last {
                 true => self.session.seek_head(),
                 false => self.session.switch(last),
             }
-            self.under_way = UnderWay::Seeks;
+            self.state = RunState::Seeking;
         }
-        noted
+        has_scheduled
     }
 
     /// Advances time by at most `events_max` events. Returns whether `until` was reached.
-    fn passes(&mut self, until: Time, events_max: u64) -> bool {
+    fn advance_to(&mut self, until: Time, events_max: u64) -> bool {
         let handled = self.session.play(until, events_max);
         handled < events_max && self.session.cluster().now() >= until
     }
@@ -284,45 +293,46 @@ impl Runner {
         let started = self.session.cluster().now();
         let number = self.session.cluster().terminal().screen().commands_end();
         self.session.execute(Command::Type { line: line.to_owned() });
-        self.under_way = UnderWay::Runs(started, number);
+        self.state = RunState::Running(started, number);
     }
 
     /// Advances time until the last command finishes or times out.
-    fn let_run(&mut self, started: Time, number: u64, events_max: u64) {
+    fn run_command(&mut self, started: Time, number: u64, events_max: u64) {
         for _ in 0..events_max {
             if !self.session.cluster().terminal().busy() {
                 let screen = self.session.cluster().terminal().screen();
-                let goes_on = screen.command(number).is_some_and(|it| it.typed.ends_with('&'));
-                let least = if goes_on { BACKGROUND } else { COMMAND_MIN };
-                return self.under_way = UnderWay::Ends(started + least, number);
+                let is_background =
+                    screen.command(number).is_some_and(|it| it.typed.ends_with('&'));
+                let min_duration = if is_background { BACKGROUND } else { COMMAND_MIN };
+                return self.state = RunState::Finishing(started + min_duration, number);
             }
             let left = (started + COMMAND_MAX).since(self.session.cluster().now());
             let limit = Limit { events: 1, time: left };
-            if self.session.step(Grain::Message, limit) == Stepped::Nothing {
+            if self.session.step(StepSize::Message, limit) == Stepped::Nothing {
                 self.session.execute(Command::Interrupt);
-                return self.under_way = UnderWay::Ends(started + COMMAND_MIN, number);
+                return self.state = RunState::Finishing(started + COMMAND_MIN, number);
             }
         }
     }
 
     /// Starts `left` steps, or finishes if that is zero.
-    fn step(&mut self, back: bool, left: u32, grain: Grain) {
+    fn step(&mut self, back: bool, left: u32, step_size: StepSize) {
         let until = self.session.cluster().now() + STEP_LIMIT.time;
         let events = STEP_LIMIT.events;
-        self.under_way = match left {
-            0 => UnderWay::Nothing,
-            _ => UnderWay::Steps { back, left, grain, until, events },
+        self.state = match left {
+            0 => RunState::Idle,
+            _ => RunState::Stepping { back, left, step_size, until, events },
         };
     }
 
     /// Advances time until the awaited goal is met, checking it at `next_poll`. Goals on etcd
     /// members are checked after every event.
-    fn wait_for(&mut self, until: Time, look: Time, events_max: u64) {
+    fn wait_for(&mut self, until: Time, next_poll: Time, events_max: u64) {
         let Some(goal) = &self.awaited else { return };
         if goal.is_of_members() {
             for _ in 0..events_max {
                 if goal.is_met(self.session.cluster()) {
-                    return self.under_way = UnderWay::Nothing;
+                    return self.state = RunState::Idle;
                 }
                 if self.session.play(until, 1) == 0 {
                     return self.give_up();
@@ -330,57 +340,70 @@ impl Runner {
             }
             return;
         }
-        if !self.passes(look, events_max) {
+        if !self.advance_to(next_poll, events_max) {
             return;
         }
         let cluster = self.session.cluster();
         match self.awaited.as_ref().is_none_or(|goal| goal.is_met(cluster)) {
-            true => self.under_way = UnderWay::Nothing,
-            false if look < until => self.under_way = UnderWay::Awaits(until, look + LOOK),
+            true => self.state = RunState::Idle,
+            false if next_poll < until => {
+                self.state = RunState::AwaitingGoal(until, next_poll + POLL_INTERVAL)
+            }
             false => self.give_up(),
         }
     }
 
     /// Fails the step because its goal timed out.
     fn give_up(&mut self) {
-        self.verdict = missed("the goal was not met within ten minutes");
-        self.under_way = UnderWay::Nothing;
+        self.verdict = failure("the goal was not met within ten minutes");
+        self.state = RunState::Idle;
     }
 
     /// Returns the branch and moment at which each lesson step ends, after the script has run.
     pub fn ends(&self, script: &Script) -> Vec<(usize, Moment)> {
         let now = (self.session.active(), self.session.cluster().moment());
-        let ends = self.beats.iter().skip(1).copied().chain([now]);
-        let mut ends = ends.take(self.beats.len());
-        script.beats.iter().map(|beat| beat.at.or_else(|| ends.next()).unwrap_or(now)).collect()
+        let ends = self.lesson_step_starts.iter().skip(1).copied().chain([now]);
+        let mut ends = ends.take(self.lesson_step_starts.len());
+        script
+            .beats
+            .iter()
+            .map(|lesson_step| lesson_step.at.or_else(|| ends.next()).unwrap_or(now))
+            .collect()
     }
 
     /// Takes or continues one step, which must end within the time and event count in `end`.
-    fn go(&mut self, back: bool, left: u32, grain: Grain, end: (Time, u64), events_max: u64) {
+    fn continue_step(
+        &mut self,
+        back: bool,
+        left: u32,
+        step_size: StepSize,
+        end: (Time, u64),
+        events_max: u64,
+    ) {
         let (until, events) = end;
         let limit = Limit {
             events: events_max.min(events),
             time: until.since(self.session.cluster().now()),
         };
         let stepped = match back {
-            true => self.session.step_back(grain),
-            false => self.session.step(grain, limit),
+            true => self.session.step_back(step_size),
+            false => self.session.step(step_size, limit),
         };
         match stepped {
-            Stepped::Arrived => self.step(back, left - 1, grain),
+            Stepped::Arrived => self.step(back, left - 1, step_size),
             Stepped::Underway if events > limit.events => {
                 let events = events - limit.events;
-                self.under_way = UnderWay::Steps { back, left, grain, until, events };
+                self.state = RunState::Stepping { back, left, step_size, until, events };
             }
             _ => {
-                self.verdict = missed("there is no such step");
-                self.under_way = UnderWay::Nothing;
+                self.verdict = failure("there is no such step");
+                self.state = RunState::Idle;
             }
         }
     }
 }
 
 /// Returns the verdict for a step that could not be performed.
-fn missed(why: &str) -> Verdict {
-    Verdict::Differs { expected: None, found: Some(why.to_owned()) }
+fn failure(reason: &str) -> Verdict {
+    Verdict::Differs { expected: None, found: Some(reason.to_owned()) }
 }

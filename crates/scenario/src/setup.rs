@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
-use super::words::{Word, Words};
-use super::{Action, Problem, Step};
+use super::tokens::{Token, Tokens};
+use super::{Action, ScriptError, Step};
 use orrery_api::{Quantity, Str};
 use orrery_bundle::escape;
 use orrery_cluster::{Config, Engine, Ground, Installer, Machine, Style, Time, is_release};
@@ -41,7 +41,7 @@ impl Setup {
     }
 
     /// Makes these the only cloud instances that exist at the start.
-    pub fn rent_only(&mut self, names: Vec<String>) {
+    pub fn provision_only(&mut self, names: Vec<String>) {
         names.iter().for_each(|name| self.keep_spare(name.clone()));
         for worker in &mut self.config.workers {
             worker.is_spare = !names.iter().any(|name| *name == worker.name);
@@ -58,7 +58,7 @@ impl Setup {
 
     /// Adjusts for an add-on: `cluster real` then has two nodes in two zones, unless the script
     /// specifies nodes.
-    pub fn record_with_addons(&mut self) {
+    pub fn adjust_for_addons(&mut self) {
         if self.is_real && !self.named_workers {
             let worker = self.config.workers.first().cloned().unwrap_or_else(|| Machine::new(""));
             self.config.workers = group(2, &worker, 2);
@@ -66,50 +66,54 @@ impl Setup {
     }
 
     /// Parses a setup directive. Returns `None` if `name` is not one.
-    pub fn read(&mut self, name: Word<'_>, words: &mut Words<'_>) -> Option<Result<(), Problem>> {
+    pub fn read(
+        &mut self,
+        name: Token<'_>,
+        tokens: &mut Tokens<'_>,
+    ) -> Option<Result<(), ScriptError>> {
         let read = match name.text {
-            "nodes" => self.nodes(words),
-            "node" => self.node(words),
-            "masters" => self.masters(words),
-            "master" => self.master(words),
-            "spares" => self.spares(words),
-            "image" => words.need("the name of an image").map(|word| {
+            "nodes" => self.nodes(tokens),
+            "node" => self.node(tokens),
+            "masters" => self.masters(tokens),
+            "master" => self.master(tokens),
+            "spares" => self.spares(tokens),
+            "image" => tokens.require("the name of an image").map(|token| {
                 let images = &mut self.config.images;
                 if images.len() < IMAGES_MAX {
-                    images.push(escape::plain(word.text).into());
+                    images.push(escape::unescape(token.text).into());
                 }
             }),
             "dns" => {
                 self.config.has_dns = true;
                 Ok(())
             }
-            "seed" => words.need("a number").and_then(|word| {
-                self.config.seed = word.number()?;
+            "seed" => tokens.require("a number").and_then(|token| {
+                self.config.seed = token.number()?;
                 Ok(())
             }),
-            "cluster" => self.cluster(words),
-            "started" | "began" => words.need("a start time").and_then(|word| {
-                self.config.start = Time::from_micros(word.micros()?);
+            "cluster" => self.cluster(tokens),
+            "started" | "began" => tokens.require("a start time").and_then(|token| {
+                self.config.start = Time::from_micros(token.micros()?);
                 match self.config.start.as_secs() {
                     0..=SECONDS_MAX => Ok(()),
-                    _ => Err(word.problem("must not be later than 2100")),
+                    _ => Err(token.error("must not be later than 2100")),
                 }
             }),
             _ => return None,
         };
-        Some(read.and_then(|()| words.end()))
+        Some(read.and_then(|()| tokens.end()))
     }
 
-    fn masters(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let word = words.need("a number of masters")?;
-        let masters = word.number()?;
+    fn masters(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let token = tokens.require("a number of masters")?;
+        let masters = token.number()?;
         match self.config.style {
             Style::Etcd if !(1..=MEMBERS_MAX).contains(&masters) => {
-                return Err(word.problem(format!("expected 1 to {MEMBERS_MAX} members")));
+                return Err(token.error(format!("expected 1 to {MEMBERS_MAX} members")));
             }
             Style::Etcd => {}
             _ if ![1, 3, 5].contains(&masters) => {
-                return Err(word.problem("expected 1, 3 or 5 masters"));
+                return Err(token.error("expected 1, 3 or 5 masters"));
             }
             _ => {}
         }
@@ -119,15 +123,15 @@ impl Setup {
     }
 
     /// Parses `master NAME`, which adds a named master as in a real cluster.
-    fn master(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let name = words.need("the name of the master")?;
-        let plain = escape::plain(name.text);
+    fn master(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let name = tokens.require("the name of the master")?;
+        let plain = escape::unescape(name.text);
         let named = &mut self.config.named;
         if named.iter().any(|other| *other == plain) {
-            return Err(name.problem("duplicate master name"));
+            return Err(name.error("duplicate master name"));
         }
         if named.len() == NAMED_MAX {
-            return Err(name.problem(format!("expected at most {NAMED_MAX} masters")));
+            return Err(name.error(format!("expected at most {NAMED_MAX} masters")));
         }
         named.push(plain.into());
         self.config.masters = named.len() as u8;
@@ -135,74 +139,74 @@ impl Setup {
         Ok(())
     }
 
-    fn spares(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let word = words.need("a number of spare machines")?;
-        let spares = word.number()?;
+    fn spares(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let token = tokens.require("a number of spare machines")?;
+        let spares = token.number()?;
         if spares >= self.config.masters {
-            return Err(word.problem("at least one master must not be a spare"));
+            return Err(token.error("at least one master must not be a spare"));
         }
         self.config.spares = spares;
         Ok(())
     }
 
-    fn cluster(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let word = words.need("a kind of cluster")?;
-        match word.text {
+    fn cluster(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let token = tokens.require("a kind of cluster")?;
+        match token.text {
             "bare" => self.style(Style::Bare),
             "kubelets" => self.style(Style::BareControlPlane),
             "kubeadm" => self.style(Style::Kubeadm),
             "etcd" => self.style(Style::Etcd),
             "teaching" | "real" | "drill" | "empty" | "hard-way" => {
                 let seed = self.config.seed;
-                let is_real = word.text != "teaching";
-                let teaching = match word.text {
+                let is_real = token.text != "teaching";
+                let preset = match token.text {
                     "teaching" => Config::teaching(seed),
                     "real" => Config::real(seed),
                     "empty" => Config::empty(seed),
                     "hard-way" => Config::hard_way(seed),
                     _ => Config::drill(seed),
                 };
-                (self.is_drill, self.is_real) = (word.text == "drill", word.text == "real");
+                (self.is_drill, self.is_real) = (token.text == "drill", token.text == "real");
                 let workers = std::mem::take(&mut self.config.workers);
                 let masters = self.config.masters;
                 let named = std::mem::take(&mut self.config.named);
                 let is_named = self.named_masters || !is_real;
                 self.config = Config {
-                    named: if is_named { named } else { teaching.named.clone() },
-                    masters: if self.named_masters { masters } else { teaching.masters },
-                    workers: if self.named_workers { workers } else { teaching.workers },
-                    ..teaching
+                    named: if is_named { named } else { preset.named.clone() },
+                    masters: if self.named_masters { masters } else { preset.masters },
+                    workers: if self.named_workers { workers } else { preset.workers },
+                    ..preset
                 };
             }
             _ => {
-                return Err(word.problem(
+                return Err(token.error(
                     "expected bare, kubelets, kubeadm, teaching, empty, hard-way, real, drill \
                      or etcd",
                 ));
             }
         }
-        while let Some(word) = words.clone().next() {
-            words.next();
-            self.installed(word)?;
+        while let Some(token) = tokens.clone().next() {
+            tokens.next();
+            self.cluster_option(token)?;
         }
         Ok(())
     }
 
     /// Parses an option of `cluster`: `version=`, `cni=`, `joined=` or `cloud=`.
-    fn installed(&mut self, word: Word<'_>) -> Result<(), Problem> {
-        if let Some(word) = word.after("version=") {
-            self.config.version = version(word)?;
-        } else if let Some(word) = word.after("cni=") {
-            self.config.has_network = is_yes(word)?;
-        } else if let Some(word) = word.after("joined=") {
-            let has_joined = is_yes(word)?;
+    fn cluster_option(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
+        if let Some(token) = token.strip_prefix("version=") {
+            self.config.version = version(token)?;
+        } else if let Some(token) = token.strip_prefix("cni=") {
+            self.config.has_network = is_yes(token)?;
+        } else if let Some(token) = token.strip_prefix("joined=") {
+            let has_joined = is_yes(token)?;
             self.config.workers.iter_mut().for_each(|worker| worker.has_joined = has_joined);
-        } else if let Some(word) = word.after("cloud=") {
-            let found = GROUNDS.into_iter().find(|(name, _)| *name == word.text);
+        } else if let Some(token) = token.strip_prefix("cloud=") {
+            let found = CLOUD_MODES.into_iter().find(|(name, _)| *name == token.text);
             self.config.ground =
-                found.ok_or_else(|| word.problem("expected yes, no or unmanaged"))?.1;
+                found.ok_or_else(|| token.error("expected yes, no or unmanaged"))?.1;
         } else {
-            return Err(word.problem("expected version=, cni=, joined= or cloud="));
+            return Err(token.error("expected version=, cni=, joined= or cloud="));
         }
         Ok(())
     }
@@ -212,21 +216,21 @@ impl Setup {
         self.config.installer = Installer::Kubeadm;
     }
 
-    fn nodes(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let word = words.need("a number of nodes")?;
-        let count: usize = word.number()?;
+    fn nodes(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let token = tokens.require("a number of nodes")?;
+        let count: usize = token.number()?;
         if count > WORKERS_MAX {
-            return Err(word.problem(format!("expected at most {WORKERS_MAX} nodes")));
+            return Err(token.error(format!("expected at most {WORKERS_MAX} nodes")));
         }
         let (mut machine, mut zones) = (Machine::new(""), 0);
-        while let Some(word) = words.next() {
-            if let Some(number) = word.after("zones=") {
+        while let Some(token) = tokens.next() {
+            if let Some(number) = token.strip_prefix("zones=") {
                 zones = number.number()?;
                 if !(1..=ZONES_MAX).contains(&zones) {
-                    return Err(number.problem(format!("expected 1 to {ZONES_MAX} zones")));
+                    return Err(number.error(format!("expected 1 to {ZONES_MAX} zones")));
                 }
             } else {
-                amount(&mut machine, word)?;
+                machine_option(&mut machine, token)?;
             }
         }
         group(count, &machine, zones).into_iter().for_each(|machine| self.add(machine));
@@ -234,36 +238,36 @@ impl Setup {
         Ok(())
     }
 
-    fn node(&mut self, words: &mut Words<'_>) -> Result<(), Problem> {
-        let name = words.need("the name of the node")?;
-        let plain = escape::plain(name.text);
+    fn node(&mut self, tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+        let name = tokens.require("the name of the node")?;
+        let plain = escape::unescape(name.text);
         // A preset's workers are about to be replaced, so they do not count as duplicates.
         if self.named_workers && self.config.workers.iter().any(|worker| worker.name == plain) {
-            return Err(name.problem("duplicate node name"));
+            return Err(name.error("duplicate node name"));
         }
         let mut machine = Machine::new(plain);
-        while let Some(word) = words.next() {
-            if let Some(label) = word.after("label:") {
+        while let Some(token) = tokens.next() {
+            if let Some(label) = token.strip_prefix("label:") {
                 let (key, value) = pair(label)?;
-                machine.labels.push((escape::plain(key).into(), escape::plain(value).into()));
-            } else if let Some(taint) = word.after("taint:") {
+                machine.labels.push((escape::unescape(key).into(), escape::unescape(value).into()));
+            } else if let Some(taint) = token.strip_prefix("taint:") {
                 let (taint, effect) = taint
                     .text
                     .rsplit_once(':')
-                    .ok_or_else(|| taint.problem("a taint is KEY=VALUE:EFFECT"))?;
+                    .ok_or_else(|| taint.error("a taint is KEY=VALUE:EFFECT"))?;
                 let (key, value) = taint.split_once('=').unwrap_or((taint, ""));
                 machine.taints.push((
-                    escape::plain(key).into(),
-                    escape::plain(value).into(),
-                    escape::plain(effect).into(),
+                    escape::unescape(key).into(),
+                    escape::unescape(value).into(),
+                    escape::unescape(effect).into(),
                 ));
-            } else if let Some(ip) = word.after("ip=") {
+            } else if let Some(ip) = token.strip_prefix("ip=") {
                 machine.ip = address(ip)?;
                 if self.config.workers.iter().any(|worker| worker.ip == machine.ip) {
-                    return Err(ip.problem("another node has this address"));
+                    return Err(ip.error("another node has this address"));
                 }
             } else {
-                amount(&mut machine, word)?;
+                machine_option(&mut machine, token)?;
             }
         }
         self.add(machine);
@@ -281,17 +285,17 @@ impl Setup {
 
 /// The age of `cluster drill`. Its worker's last heartbeat is then a few seconds old, as it was
 /// when the recordings measured how long a node stays Ready without a kubelet.
-const AGE: Duration = Duration::from_secs(245);
+const DRILL_AGE: Duration = Duration::from_secs(245);
 
 /// Returns the steps that prepare `cluster drill`. Without a pod network they only wait.
-pub fn drilled(config: &Config) -> Vec<Step> {
+pub fn drill_steps(config: &Config) -> Vec<Step> {
     let line = "kubectl create deployment web --image=busybox:1.37 --replicas=2 -- sleep 100000";
     let step = |action| Step { line: 0, source: String::new(), action };
     if !config.has_network {
         return vec![step(Action::Wait(Duration::from_secs(60)))];
     }
     let run = Action::Run { line: line.to_owned(), expected: None, lines: String::new() };
-    vec![step(run), step(Action::Wait(AGE))]
+    vec![step(run), step(Action::Wait(DRILL_AGE))]
 }
 
 /// Returns `count` identical workers named from `node-1`, spread over `zones` zones if that is not
@@ -311,97 +315,102 @@ fn group(count: usize, machine: &Machine, zones: u8) -> Vec<Machine> {
 /// Serializes a configuration as setup directives.
 pub fn written(config: &Config) -> String {
     let Config { seed, start, masters, named, spares, workers, images, style, .. } = config;
-    let usual = Config::teaching(*seed);
-    let is_usual = (usual.style, usual.masters, &usual.named) == (*style, *masters, named)
-        && usual.workers == *workers
+    let default = Config::teaching(*seed);
+    let is_default = (default.style, default.masters, &default.named) == (*style, *masters, named)
+        && default.workers == *workers
         && images.is_empty()
         && config.installer == Installer::Kubeadm;
-    let mut said = String::new();
-    if config.version != usual.version {
-        said += &format!(" version={}", config.version);
+    let mut options = String::new();
+    if config.version != default.version {
+        options += &format!(" version={}", config.version);
     }
     if !config.has_network {
-        said += " cni=no";
-    } else if config.installer == Installer::Nobody {
-        said += " cni=yes";
+        options += " cni=no";
+    } else if config.installer == Installer::NotInstalled {
+        options += " cni=yes";
     }
-    if let Some((word, _)) = GROUNDS[1..].iter().find(|(_, ground)| *ground == config.ground) {
-        said += &format!(" cloud={word}");
+    if let Some((value, _)) = CLOUD_MODES[1..].iter().find(|(_, ground)| *ground == config.ground) {
+        options += &format!(" cloud={value}");
     }
     let kind = match style {
-        _ if is_usual => "teaching",
-        _ if config.installer == Installer::Nobody => "empty",
-        _ if config.installer == Installer::Hand => "hard-way",
+        _ if is_default => "teaching",
+        _ if config.installer == Installer::NotInstalled => "empty",
+        _ if config.installer == Installer::Manual => "hard-way",
         Style::Kubeadm => "kubeadm",
         Style::Bare => "bare",
         Style::BareControlPlane => "kubelets",
         Style::Etcd => "etcd",
     };
-    let mut out = format!("cluster {kind}{said}\n");
-    if !is_usual {
+    let mut out = format!("cluster {kind}{options}\n");
+    if !is_default {
         out += &match named[..] {
             [] => format!("masters {masters}\n"),
-            _ => named.iter().map(|name| format!("master {}\n", escape::word(name))).collect(),
+            _ => named
+                .iter()
+                .map(|name| format!("master {}\n", escape::escape_token(name)))
+                .collect(),
         };
-        out += &workers_written(workers);
+        out += &serialize_workers(workers);
     }
-    out.extend(images.iter().map(|image| format!("image {}\n", escape::word(image))));
+    out.extend(images.iter().map(|image| format!("image {}\n", escape::escape_token(image))));
     if config.has_dns && *style != Style::Kubeadm {
         out += "dns\n";
     }
     if *spares > 0 {
         out += &format!("spares {spares}\n");
     }
-    if *start != usual.start {
+    if *start != default.start {
         out += &format!("began {}\n", escape::time(start.as_micros()));
     }
     out + &format!("seed {seed}\n")
 }
 
-fn workers_written(workers: &[Machine]) -> String {
+fn serialize_workers(workers: &[Machine]) -> String {
     let Some(first) = workers.first() else { return String::new() };
     let zones = workers.iter().flat_map(|worker| &worker.labels).filter(|(key, _)| *key == ZONE);
     let zones = zones.map(|(_, zone)| zone).collect::<VecSet<_>>().len();
-    let alike = Machine { labels: Vec::new(), ..first.clone() };
+    let template = Machine { labels: Vec::new(), ..first.clone() };
     let zones = u8::try_from(zones).unwrap_or(u8::MAX);
-    if zones <= ZONES_MAX && group(workers.len(), &alike, zones) == workers {
+    if zones <= ZONES_MAX && group(workers.len(), &template, zones) == workers {
         let zones = if zones > 0 { format!(" zones={zones}") } else { String::new() };
-        return format!("nodes {}{}{zones}\n", workers.len(), amounts(&alike));
+        return format!("nodes {}{}{zones}\n", workers.len(), machine_options(&template));
     }
     let one = |worker: &Machine| {
-        let word = |text: &Str| escape::word(text);
-        let labels = worker.labels.iter().map(|(k, v)| format!(" label:{}={}", word(k), word(v)));
+        let escaped = |text: &Str| escape::escape_token(text);
+        let labels =
+            worker.labels.iter().map(|(k, v)| format!(" label:{}={}", escaped(k), escaped(v)));
         let taints = worker.taints.iter();
-        let taints = taints.map(|(k, v, e)| format!(" taint:{}={}:{}", word(k), word(v), word(e)));
+        let taints =
+            taints.map(|(k, v, e)| format!(" taint:{}={}:{}", escaped(k), escaped(v), escaped(e)));
         let more: String = labels.chain(taints).collect();
-        format!("node {}{}{more}\n", word(&worker.name), amounts(worker))
+        format!("node {}{}{more}\n", escaped(&worker.name), machine_options(worker))
     };
     workers.iter().map(one).collect()
 }
 
 /// Formats the options in which a machine differs from the default.
-fn amounts(machine: &Machine) -> String {
-    let usual = Machine::new("");
+fn machine_options(machine: &Machine) -> String {
+    let default = Machine::new("");
     let mut out = String::new();
-    if machine.ip != usual.ip {
-        out += &format!(" ip={}", escape::word(&machine.ip));
+    if machine.ip != default.ip {
+        out += &format!(" ip={}", escape::escape_token(&machine.ip));
     }
-    if machine.cpu != usual.cpu {
-        out += &format!(" cpu={}", escape::word(&machine.cpu));
+    if machine.cpu != default.cpu {
+        out += &format!(" cpu={}", escape::escape_token(&machine.cpu));
     }
-    if machine.memory != usual.memory {
-        out += &format!(" memory={}", escape::word(&machine.memory));
+    if machine.memory != default.memory {
+        out += &format!(" memory={}", escape::escape_token(&machine.memory));
     }
-    if machine.disk != usual.disk {
-        out += &format!(" disk={}", escape::word(&machine.disk));
+    if machine.disk != default.disk {
+        out += &format!(" disk={}", escape::escape_token(&machine.disk));
     }
-    if machine.pods != usual.pods {
+    if machine.pods != default.pods {
         out += &format!(" pods={}", machine.pods);
     }
     if !machine.has_joined {
         out += " joined=no";
     }
-    if machine.runtime != usual.runtime {
+    if machine.runtime != default.runtime {
         out += &format!(" runtime={}", machine.runtime.name());
     }
     if machine.is_spare {
@@ -411,7 +420,7 @@ fn amounts(machine: &Machine) -> String {
 }
 
 /// The values of `cloud=`.
-const GROUNDS: [(&str, Ground); 3] =
+const CLOUD_MODES: [(&str, Ground); 3] =
     [("no", Ground::Own), ("yes", Ground::Managed), ("unmanaged", Ground::Cloud)];
 /// Maximum number of pre-pulled images.
 const IMAGES_MAX: usize = 100;
@@ -426,67 +435,69 @@ const SECONDS_MAX: u64 = 4_102_444_800;
 /// Maximum number of workers: the documented limit of Kubernetes.
 const WORKERS_MAX: usize = 5000;
 
-fn pair(word: Word<'_>) -> Result<(&str, &str), Problem> {
-    word.text.split_once('=').ok_or_else(|| word.problem("KEY=VALUE is needed"))
+fn pair(token: Token<'_>) -> Result<(&str, &str), ScriptError> {
+    token.text.split_once('=').ok_or_else(|| token.error("KEY=VALUE is needed"))
 }
 
 /// Parses `yes` or `no`.
-fn is_yes(word: Word<'_>) -> Result<bool, Problem> {
-    match word.text {
+fn is_yes(token: Token<'_>) -> Result<bool, ScriptError> {
+    match token.text {
         "yes" => Ok(true),
         "no" => Ok(false),
-        _ => Err(word.problem("expected yes or no")),
+        _ => Err(token.error("expected yes or no")),
     }
 }
 
 /// Parses a supported Kubernetes version.
-fn version(word: Word<'_>) -> Result<Str, Problem> {
-    let plain = word.text.strip_prefix('v').unwrap_or(word.text);
+fn version(token: Token<'_>) -> Result<Str, ScriptError> {
+    let plain = token.text.strip_prefix('v').unwrap_or(token.text);
     match is_release(plain) {
         true => Ok(plain.into()),
-        false => Err(word.problem("versions are 1.34.0 to 1.36.2")),
+        false => Err(token.error("versions are 1.34.0 to 1.36.2")),
     }
 }
 
-fn quantity(word: Word<'_>) -> Result<Str, Problem> {
-    let text = escape::plain(word.text);
+fn quantity(token: Token<'_>) -> Result<Str, ScriptError> {
+    let text = escape::unescape(token.text);
     match Quantity::parse(&text) {
-        Some(amount) if !amount.is_negative() => Ok(text.into()),
-        _ => Err(word.problem("an amount such as 2 or 4Gi is needed")),
+        Some(parsed) if !parsed.is_negative() => Ok(text.into()),
+        _ => Err(token.error("an amount such as 2 or 4Gi is needed")),
     }
 }
 
 /// Parses an address in the user-assignable range of the node network.
-fn address(word: Word<'_>) -> Result<Str, Problem> {
-    let text = escape::plain(word.text);
+fn address(token: Token<'_>) -> Result<Str, ScriptError> {
+    let text = escape::unescape(token.text);
     let last = text.strip_prefix("192.168.1.").and_then(|last| last.parse::<u8>().ok());
     match last {
         Some(20..=100) => Ok(text.into()),
-        _ => Err(word.problem("addresses to choose from are 192.168.1.20 to 192.168.1.100")),
+        _ => Err(token.error("addresses to choose from are 192.168.1.20 to 192.168.1.100")),
     }
 }
 
 /// Parses one machine option, such as `cpu=` or `runtime=`.
-fn amount(machine: &mut Machine, word: Word<'_>) -> Result<(), Problem> {
-    if let Some(cpu) = word.after("cpu=") {
+fn machine_option(machine: &mut Machine, token: Token<'_>) -> Result<(), ScriptError> {
+    if let Some(cpu) = token.strip_prefix("cpu=") {
         machine.cpu = quantity(cpu)?;
-    } else if let Some(memory) = word.after("memory=") {
+    } else if let Some(memory) = token.strip_prefix("memory=") {
         machine.memory = quantity(memory)?;
-    } else if let Some(disk) = word.after("disk=") {
+    } else if let Some(disk) = token.strip_prefix("disk=") {
         machine.disk = quantity(disk)?;
-    } else if let Some(pods) = word.after("pods=") {
+    } else if let Some(pods) = token.strip_prefix("pods=") {
         machine.pods = pods.number()?;
-    } else if let Some(joined) = word.after("joined=") {
+    } else if let Some(joined) = token.strip_prefix("joined=") {
         machine.has_joined = is_yes(joined)?;
-    } else if let Some(rented) = word.after("provisioned=").or_else(|| word.after("rented=")) {
-        machine.is_spare = !is_yes(rented)?;
-    } else if let Some(name) = word.after("runtime=") {
+    } else if let Some(provisioned) =
+        token.strip_prefix("provisioned=").or_else(|| token.strip_prefix("rented="))
+    {
+        machine.is_spare = !is_yes(provisioned)?;
+    } else if let Some(name) = token.strip_prefix("runtime=") {
         let found = Engine::ALL.into_iter().find(|engine| engine.name() == name.text);
         machine.runtime =
-            found.ok_or_else(|| name.problem("a runtime is containerd, cri-o or docker"))?;
+            found.ok_or_else(|| name.error("a runtime is containerd, cri-o or docker"))?;
     } else {
         return Err(
-            word.problem("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime=")
+            token.error("expected cpu=, memory=, disk=, pods=, joined=, rented= or runtime=")
         );
     }
     Ok(())
@@ -505,13 +516,13 @@ mod tests {
     fn check(config: &Config, expected: &str) {
         let text = written(config);
         assert_eq!(text, expected);
-        let (script, problems) = Script::parse(&text);
-        assert_eq!(problems, []);
+        let (script, errors) = Script::parse(&text);
+        assert_eq!(errors, []);
         assert_eq!(format!("{:?}", script.config), format!("{config:?}"));
     }
 
     #[test]
-    fn every_cluster_is_read_as_it_was_written() {
+    fn cluster_configs_round_trip() {
         check(&Config::teaching(7), "cluster teaching\nseed 7\n");
         check(
             &Config::real(2),

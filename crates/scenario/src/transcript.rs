@@ -82,13 +82,14 @@ impl Transcript {
         self.steps().filter_map(move |(step, played)| {
             command += usize::from(matches!(step.action, Action::Run { .. }));
             let Verdict::Differs { expected, found } = &played.verdict else { return None };
-            let shown = |line: &Option<String>| line.clone().unwrap_or_else(|| "(nothing)".into());
+            let display =
+                |line: &Option<String>| line.clone().unwrap_or_else(|| "(nothing)".into());
             let first = step.source.lines().next().unwrap_or_default();
             let text = format!(
                 "line {}: {first}\n    expected: {}\n    found:    {}",
                 step.line,
-                shown(expected),
-                shown(found)
+                display(expected),
+                display(found)
             );
             Some((command, text))
         })
@@ -130,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_record_is_written_down() {
+    fn transcript_has_the_actual_record_hash() {
         let text = "cluster bare\nat 1s\nhere 0 1s record=1\n";
         let transcript = run(&Script::parse(text).0).to_string();
         let (before, record) = transcript.split_once("record=").expect("a record");
@@ -145,8 +146,8 @@ mod tests {
     fn a_transcript_repeats_its_script() {
         let text = "# nothing happens\nnodes 1\nfile a <<EOF\n# x\nEOF\nwait 1s\nexpect no error\n\
                     expect something\n";
-        let (script, problems) = Script::parse(text);
-        assert_eq!(problems, []);
+        let (script, errors) = Script::parse(text);
+        assert_eq!(errors, []);
         let transcript = run(&script);
         assert_eq!(transcript.to_string(), text);
         assert_eq!(transcript.score(), (0, 0));

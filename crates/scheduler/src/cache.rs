@@ -15,7 +15,7 @@ use orrery_api::{Str, Typed, Uid};
 use orrery_sim::{Log, Map};
 
 use super::node_info::NodeInfo;
-use super::pod::{LabelSetId, Needs, Placed, PodInfo, asks_the_same};
+use super::pod::{LabelSetId, Needs, Placed, PodInfo, has_same_needs};
 
 /// Nodes and the pods on them.
 #[derive(Clone, Debug, Default)]
@@ -97,8 +97,8 @@ impl Cache {
 
     /// Returns the distinct label sets of the pods in `namespace`.
     pub fn label_sets_in(&self, namespace: &Str) -> impl Iterator<Item = (LabelSetId, &StrMap)> {
-        let (least, most) = (LabelSetId(0), LabelSetId(u64::MAX));
-        let bounds = (namespace.clone(), least)..=(namespace.clone(), most);
+        let (min, max) = (LabelSetId(0), LabelSetId(u64::MAX));
+        let bounds = (namespace.clone(), min)..=(namespace.clone(), max);
         self.label_sets.range(bounds).map(|((_, id), set)| (*id, &set.labels))
     }
 
@@ -137,9 +137,10 @@ impl Cache {
                 None => zones.push((key, vec![slot])),
             }
         }
-        let most = zones.iter().map(|(_, slots)| slots.len()).max().unwrap_or(0);
-        let turns = (0..most).flat_map(|turn| zones.iter().map(move |(_, slots)| slots.get(turn)));
-        self.order = turns.flatten().copied().collect();
+        let max_len = zones.iter().map(|(_, slots)| slots.len()).max().unwrap_or(0);
+        let interleaved =
+            (0..max_len).flat_map(|round| zones.iter().map(move |(_, slots)| slots.get(round)));
+        self.order = interleaved.flatten().copied().collect();
         self.is_arranged = true;
     }
 
@@ -152,11 +153,11 @@ impl Cache {
                 self.images.entry_or(name.clone(), new).nodes += 1;
             }
         }
-        let info = self.make(node.meta().name.clone());
-        let before = info.node().is_some().then(|| owned(info.zone_key()));
+        let info = self.get_or_insert(node.meta().name.clone());
+        let before = info.node().is_some().then(|| owned_zone_key(info.zone_key()));
         info.set_node(Some(node));
-        let stays = before.is_some_and(|zone| zone == owned(info.zone_key()));
-        self.is_arranged &= stays;
+        let same_zone = before.is_some_and(|zone| zone == owned_zone_key(info.zone_key()));
+        self.is_arranged &= same_zone;
     }
 
     /// Removes a node. Its entry is kept until its pods are removed too.
@@ -166,7 +167,7 @@ impl Cache {
         let info = self.info_mut(slot);
         info.set_node(None);
         self.is_arranged = false;
-        self.forget_if_empty(slot);
+        self.free_slot_if_unused(slot);
     }
 
     /// Adds an assigned pod, which confirms it if it was assumed.
@@ -183,11 +184,11 @@ impl Cache {
     /// Updates an assigned pod. Status-only changes, the most common kind, are a no-op.
     pub fn update_pod(&mut self, before: &Typed<Pod>, after: &Typed<Pod>) {
         let moved = before.spec.node_name != after.spec.node_name;
-        let same_life = before.meta().is_deleting() == after.meta().is_deleting();
+        let same_deletion_state = before.meta().is_deleting() == after.meta().is_deleting();
         if moved {
             self.remove_pod(before);
         }
-        if moved || !same_life || !asks_the_same(before, after) {
+        if moved || !same_deletion_state || !has_same_needs(before, after) {
             self.add_pod(after);
         }
     }
@@ -213,11 +214,11 @@ impl Cache {
 
     /// Adds a pod to a node, which need not exist, without marking the pod as assumed.
     pub fn put(&mut self, mut pod: Placed, node: Str) {
-        pod.needs = self.shared(pod.needs);
-        let info = self.make(node);
+        pod.needs = self.intern(pod.needs);
+        let info = self.get_or_insert(node);
         let before = info.put(pod.clone());
         if let Some(before) = before {
-            self.discount(&before);
+            self.uncount(&before);
         }
         self.count(&pod);
     }
@@ -226,8 +227,8 @@ impl Cache {
     pub fn take(&mut self, uid: Uid, node: &str) {
         let Some(&slot) = self.slots.get(node) else { return };
         if let Some(pod) = self.info_mut(slot).take(uid) {
-            self.discount(&pod);
-            self.forget_if_empty(slot);
+            self.uncount(&pod);
+            self.free_slot_if_unused(slot);
         }
     }
 
@@ -242,7 +243,7 @@ impl Cache {
         }
     }
 
-    fn discount(&mut self, pod: &Placed) {
+    fn uncount(&mut self, pod: &Placed) {
         let key = (Str::from(pod.key.namespace()), pod.needs.labels);
         let set = self.label_sets.get_mut(&key).expect("the pod was counted when it was added");
         set.pods -= 1;
@@ -255,7 +256,7 @@ impl Cache {
         }
     }
 
-    fn shared(&mut self, needs: Arc<Needs>) -> Arc<Needs> {
+    fn intern(&mut self, needs: Arc<Needs>) -> Arc<Needs> {
         match &self.last_needs {
             Some(last) if Arc::ptr_eq(last, &needs) || **last == *needs => last.clone(),
             _ => self.last_needs.insert(needs).clone(),
@@ -263,7 +264,7 @@ impl Cache {
     }
 
     /// Returns the entry of the node `name`, creating it if needed.
-    fn make(&mut self, name: Str) -> &mut NodeInfo {
+    fn get_or_insert(&mut self, name: Str) -> &mut NodeInfo {
         let slot = match self.slots.get(&name) {
             Some(&slot) => slot,
             None => {
@@ -280,7 +281,7 @@ impl Cache {
     }
 
     /// Frees the slot of a deleted node that has no pods, by moving the last node into it.
-    fn forget_if_empty(&mut self, slot: u64) {
+    fn free_slot_if_unused(&mut self, slot: u64) {
         let info = &self.nodes.get(slot).expect("slots come from the cache");
         if info.node().is_some() || !info.pods().is_empty() {
             return;
@@ -310,7 +311,7 @@ impl Cache {
     }
 }
 
-fn owned((region, zone): (&str, &str)) -> (Str, Str) {
+fn owned_zone_key((region, zone): (&str, &str)) -> (Str, Str) {
     (region.into(), zone.into())
 }
 
@@ -324,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn zones_take_turns() {
+    fn zones_are_interleaved() {
         let node = |name: &str, zone: &str| {
             testing::node(&format!(
                 "{{metadata: {{name: {name}, labels: {{topology.kubernetes.io/zone: {zone}}}}}}}"
@@ -340,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn pods_outlive_their_node_and_are_there_when_it_comes_back() {
+    fn pods_are_kept_while_their_node_is_missing() {
         let pod = testing::pod("{metadata: {name: p}, spec: {nodeName: n, containers: [{}]}}");
         let mut cache = cache(&[plain_node("m", "")], std::slice::from_ref(&pod));
         assert_eq!((names(&cache), cache.node("n").is_none()), (vec!["m"], true));
@@ -394,7 +395,7 @@ mod tests {
 
     /// After any sequence of operations, the cache equals one built from the final state.
     #[test]
-    fn equals_a_cache_built_anew() {
+    fn equals_a_rebuilt_cache() {
         let mut rng = orrery_sim::Rng::new(5);
         let mut built = Cache::default();
         let (mut nodes, mut pods) = (Map::new(), Map::new());
@@ -412,8 +413,8 @@ mod tests {
                     built.remove_node(&name);
                 }
                 2 => {
-                    if let Some(gone) = pods.remove(&pod) {
-                        built.remove_pod(&gone);
+                    if let Some(removed) = pods.remove(&pod) {
+                        built.remove_pod(&removed);
                     }
                 }
                 _ => {
@@ -432,11 +433,11 @@ mod tests {
         built.arrange();
         let nodes: Vec<_> = nodes.values().cloned().collect();
         let pods: Vec<_> = pods.values().cloned().collect();
-        let anew = cache(&nodes, &pods);
+        let rebuilt = cache(&nodes, &pods);
         let show = |cache: &Cache| {
             let nodes: Vec<_> = cache.iter().map(|node| format!("{node:?}")).collect();
             (nodes, format!("{:?}", cache.label_sets), cache.nodes.len())
         };
-        assert_eq!(show(&built), show(&anew));
+        assert_eq!(show(&built), show(&rebuilt));
     }
 }

@@ -65,12 +65,12 @@ struct Cluster {
     cache: Cache,
     pods: Collection,
     services: Collection,
-    nothing: Collection,
+    empty: Collection,
     budgets: Vec<Budget>,
     priorities: VecMap<Str, i32>,
     nominations: Nominations,
     algorithm: Algorithm,
-    named: u64,
+    uid_counter: u64,
 }
 
 impl Cluster {
@@ -83,14 +83,14 @@ impl Cluster {
             cache: Cache::default(),
             pods: Collection::default(),
             services: services.map(|s| namespaced(Object::load(Resource::SERVICES, s))).collect(),
-            nothing: Collection::default(),
+            empty: Collection::default(),
             budgets: scenario.at("pdbs").items().iter().map(budget).collect(),
             priorities: (priorities.into_iter().flat_map(|classes| classes.iter()))
                 .map(|(name, value)| (name.clone(), value.as_int().unwrap_or_default() as i32))
                 .collect(),
             nominations: Nominations::default(),
             algorithm: Algorithm::new(DEFAULT, 100),
-            named: 0,
+            uid_counter: 0,
         };
         for node in scenario.at("nodes").items() {
             let node = Object::load(Resource::NODES, node).typed::<Node>();
@@ -98,15 +98,15 @@ impl Cluster {
         }
         for pod in scenario.at("existing").items() {
             let pod = cluster.admit(pod);
-            cluster.place(&pod);
+            cluster.add_assigned(&pod);
         }
         cluster
     }
 
     /// Applies what admission would: namespace, UID, priority and preemption policy.
     fn admit(&mut self, value: &Value) -> Typed<Pod> {
-        self.named += 1;
-        let uid = Uid::random(self.named, self.named);
+        self.uid_counter += 1;
+        let uid = Uid::random(self.uid_counter, self.uid_counter);
         let object = Object::load(Resource::PODS, value).with_meta(|meta| {
             meta.namespace = "default".into();
             meta.uid = uid;
@@ -123,7 +123,7 @@ impl Cluster {
         })
     }
 
-    fn place(&mut self, pod: &Typed<Pod>) {
+    fn add_assigned(&mut self, pod: &Typed<Pod>) {
         self.cache.add_pod(pod);
         self.pods.insert(pod.object().clone());
     }
@@ -131,8 +131,8 @@ impl Cluster {
     fn step(&mut self, step: &Value, scenario: &str, report: &mut Report) {
         let pod = self.admit(step.at("pod"));
         let name = format!("{scenario} {}", pod.name());
-        match gap(&pod) {
-            Some(gap) => report.gaps.push(format!("{name}: {gap}")),
+        match unsupported_feature(&pod) {
+            Some(feature) => report.gaps.push(format!("{name}: {feature}")),
             None => self.compare(&pod, step, &name, report),
         }
         if let Some(nominated) = step.at("nominatedNodeName").as_str() {
@@ -145,7 +145,7 @@ impl Cluster {
             self.compare_decision(&PodInfo::new(pod), step, &name, report);
         }
         if let Some(node) = step.at("node").as_str() {
-            self.place(&pod.with(|pod| {
+            self.add_assigned(&pod.with(|pod| {
                 let mut spec = (*pod.spec).clone();
                 spec.node_name = node.into();
                 pod.spec = spec.into();
@@ -158,41 +158,46 @@ impl Cluster {
         if step.at("nominatedNodeName").is_null() {
             self.compare_decision(&info, step, name, report);
         } else {
-            self.compare_room(&info, step, name, report);
+            self.compare_preemption(&info, step, name, report);
         }
     }
 
     fn compare_decision(&mut self, pod: &PodInfo, step: &Value, name: &str, report: &mut Report) {
-        let recorded = Recorded { step, name };
+        let recorded = RecordedStep { step, name };
         let differences = self.decide(pod, 0, |outcome| {
             let mut differences = recorded.check_decision(outcome, &mut report.decisions);
             differences.extend(recorded.check_scores(outcome, &mut report.scores));
             differences
         });
-        report.describe(differences);
+        report.add_differences(differences);
     }
 
-    fn compare_room(&mut self, pod: &PodInfo, step: &Value, name: &str, report: &mut Report) {
-        let recorded = Recorded { step, name };
+    fn compare_preemption(&mut self, pod: &PodInfo, step: &Value, name: &str, report: &mut Report) {
+        let recorded = RecordedStep { step, name };
         let tries = 0..TRIES;
-        let mut tried = tries.map(|seed| self.decide(pod, seed, |o| recorded.check_room(o)));
+        let mut tried = tries.map(|seed| self.decide(pod, seed, |o| recorded.check_preemption(o)));
         let first = tried.next().expect("there is more than one try");
         let matched = first.is_empty() || tried.any(|differences| differences.is_empty());
         report.preemptions.of += 1;
         report.preemptions.matched += usize::from(matched);
-        report.describe(if matched { Vec::new() } else { first });
+        report.add_differences(if matched { Vec::new() } else { first });
     }
 
-    fn decide<R>(&mut self, pod: &PodInfo, seed: u64, look: impl FnOnce(&Outcome<'_>) -> R) -> R {
+    fn decide<R>(
+        &mut self,
+        pod: &PodInfo,
+        seed: u64,
+        inspect: impl FnOnce(&Outcome<'_>) -> R,
+    ) -> R {
         self.cache.arrange();
         let listers = Listers {
             services: &self.services,
             pods: &self.pods,
             budgets: &self.budgets,
-            ..Listers::of(&self.nothing)
+            ..Listers::of(&self.empty)
         };
         let ctx = Ctx { pod, cache: &self.cache, listers };
-        look(&self.algorithm.schedule(ctx, &self.nominations, &mut Rng::new(seed)))
+        inspect(&self.algorithm.schedule(ctx, &self.nominations, &mut Rng::new(seed)))
     }
 
     fn evict(&mut self, name: &str) {
@@ -204,12 +209,12 @@ impl Cluster {
 }
 
 /// One recorded step of a scenario.
-struct Recorded<'a> {
+struct RecordedStep<'a> {
     step: &'a Value,
     name: &'a str,
 }
 
-impl Recorded<'_> {
+impl RecordedStep<'_> {
     fn check_decision(&self, outcome: &Outcome<'_>, tally: &mut Tally) -> Vec<String> {
         tally.of += 1;
         let problem = match (self.step.at("node").as_str(), &outcome.verdict) {
@@ -240,7 +245,7 @@ impl Recorded<'_> {
                 .map(|(plugin, score)| (plugin.to_string(), score.as_int().unwrap_or_default()));
             (node.to_string(), (scores.collect(), total))
         });
-        let (theirs, ours): (Table, Table) = (theirs.collect(), table(outcome));
+        let (theirs, ours): (ScoreTable, ScoreTable) = (theirs.collect(), score_table(outcome));
         if theirs == ours {
             tally.matched += 1;
             return Vec::new();
@@ -254,7 +259,7 @@ impl Recorded<'_> {
         differing.take(1).map(describe).collect()
     }
 
-    fn check_room(&self, outcome: &Outcome<'_>) -> Vec<String> {
+    fn check_preemption(&self, outcome: &Outcome<'_>) -> Vec<String> {
         let (theirs, ours) = (self.step.at("message").text(), outcome.diagnosis.message());
         let node = self.step.at("nominatedNodeName").text();
         let victims: VecSet<_> = self.step.at("victims").items().iter().map(Value::text).collect();
@@ -276,10 +281,10 @@ impl Recorded<'_> {
 }
 
 /// The weighted score of each plugin and their total, by node.
-type Table = VecMap<String, (VecMap<String, i64>, i64)>;
+type ScoreTable = VecMap<String, (VecMap<String, i64>, i64)>;
 
-fn table(outcome: &Outcome<'_>) -> Table {
-    let Some(scores) = &outcome.scores else { return Table::new() };
+fn score_table(outcome: &Outcome<'_>) -> ScoreTable {
+    let Some(scores) = &outcome.scores else { return ScoreTable::new() };
     let count = outcome.feasible.len();
     let row = |at: usize| {
         let plugins = scores.plugins.iter().enumerate();
@@ -301,7 +306,7 @@ fn is_best(outcome: &Outcome<'_>, node: &str) -> bool {
 }
 
 /// Returns the unsupported feature that a pod uses, if any.
-fn gap(pod: &Pod) -> Option<&'static str> {
+fn unsupported_feature(pod: &Pod) -> Option<&'static str> {
     let claims = |volume: &Value| {
         !volume.at("persistentVolumeClaim").is_null() || !volume.at("ephemeral").is_null()
     };
@@ -317,9 +322,9 @@ fn budget(value: &Value) -> Budget {
 }
 
 impl Report {
-    fn describe(&mut self, differences: Vec<String>) {
-        let room = DIFFERENCES_MAX.saturating_sub(self.differences.len());
-        self.differences.extend(differences.into_iter().take(room));
+    fn add_differences(&mut self, differences: Vec<String>) {
+        let capacity = DIFFERENCES_MAX.saturating_sub(self.differences.len());
+        self.differences.extend(differences.into_iter().take(capacity));
     }
 }
 
@@ -341,7 +346,7 @@ impl fmt::Display for Report {
         writeln!(f, "decisions {}", self.decisions)?;
         writeln!(f, "score tables {}", self.scores)?;
         writeln!(f, "preemptions {}", self.preemptions)?;
-        self.gaps.iter().try_for_each(|gap| writeln!(f, "gap {gap}"))?;
+        self.gaps.iter().try_for_each(|feature| writeln!(f, "gap {feature}"))?;
         self.differences.iter().try_for_each(|difference| writeln!(f, "{difference}"))
     }
 }

@@ -8,15 +8,17 @@ use orrery_api::Str;
 use orrery_sim::Rng;
 
 use super::cache::Cache;
-use super::framework::{Ctx, Diagnosis, Filters, Framework, Help, Preemption, Scores, Status};
+use super::framework::{
+    Ctx, Diagnosis, Filters, Framework, PostFilterContext, Preemption, Scores, Status,
+};
 use super::node_info::NodeInfo;
 use super::nominations::Nominations;
 
 /// The minimum number of feasible nodes to find before filtering may stop early.
-const ENOUGH_NODES: usize = 100;
+const MIN_FEASIBLE_NODES_TO_FIND: usize = 100;
 
 /// The lower bound of the adaptive percentage of nodes to find.
-const LEAST_PERCENTAGE: usize = 5;
+const MIN_FEASIBLE_PERCENTAGE: usize = 5;
 
 /// The scheduling algorithm: its settings and the start index of the next search.
 #[derive(Clone, Debug)]
@@ -81,23 +83,23 @@ impl Algorithm {
         }
         let search = Search { framework: self.framework, nominations };
         let feasible = match self.framework.pre_filter(&ctx, &mut diagnosis) {
-            Some(filters) => self.find(&search, &ctx, &filters, &mut diagnosis),
+            Some(filters) => self.find_feasible_nodes(&search, &ctx, &filters, &mut diagnosis),
             None => Vec::new(),
         };
         let scores = (feasible.len() > 1).then(|| self.framework.score(&ctx, &feasible));
         let chosen = match &scores {
-            Some(scores) => Some(best(&scores.totals, rng)),
+            Some(scores) => Some(select_host(&scores.totals, rng)),
             None => (!feasible.is_empty()).then_some(0),
         };
         let verdict = match chosen {
             Some(at) => Verdict::Chosen(feasible[at].name.clone()),
-            None => Verdict::Unfit(self.help(&search, ctx, &mut diagnosis, rng)),
+            None => Verdict::Unfit(self.run_post_filter(&search, ctx, &mut diagnosis, rng)),
         };
         Outcome { verdict, feasible, chosen, scores, diagnosis }
     }
 
     /// Finds feasible nodes, trying the pod's nominated node first. Models findNodesThatFitPod.
-    fn find<'a>(
+    fn find_feasible_nodes<'a>(
         &mut self,
         search: &Search<'_>,
         ctx: &Ctx<'a>,
@@ -111,18 +113,18 @@ impl Algorithm {
         let narrowed: Option<Vec<u32>> = (filters.only.as_ref())
             .map(|names| names.iter().filter_map(|name| ctx.cache.slot(name)).collect());
         let slots = narrowed.as_deref().unwrap_or(ctx.cache.order());
-        let enough = self.enough(slots.len());
-        let mut feasible = Vec::with_capacity(enough);
+        let limit = self.num_nodes_to_find(slots.len());
+        let mut feasible = Vec::with_capacity(limit);
         let (before, from) = slots.split_at(self.next_start.checked_rem(slots.len()).unwrap_or(0));
         let mut nodes = from.iter().chain(before).map(|slot| (*slot, ctx.cache.at(*slot)));
-        let first: Vec<_> = nodes.by_ref().take(enough).collect();
+        let first: Vec<_> = nodes.by_ref().take(limit).collect();
         first.iter().for_each(|(_, node)| node.warm());
         for (slot, node) in first.into_iter().chain(nodes) {
             match search.passes(ctx, filters, node) {
                 Ok(()) => feasible.push(node),
                 Err(status) => diagnosis.refuse(slot, status),
             }
-            if feasible.len() == enough {
+            if feasible.len() == limit {
                 break;
             }
         }
@@ -132,30 +134,30 @@ impl Algorithm {
     }
 
     /// Returns how many feasible nodes to find before stopping. Models numFeasibleNodesToFind.
-    fn enough(&self, nodes: usize) -> usize {
-        if nodes < ENOUGH_NODES {
+    fn num_nodes_to_find(&self, nodes: usize) -> usize {
+        if nodes < MIN_FEASIBLE_NODES_TO_FIND {
             return nodes;
         }
         let percentage = match self.percentage {
-            0 => 50usize.saturating_sub(nodes / 125).max(LEAST_PERCENTAGE),
+            0 => 50usize.saturating_sub(nodes / 125).max(MIN_FEASIBLE_PERCENTAGE),
             set => set.into(),
         };
-        (nodes * percentage / 100).max(ENOUGH_NODES).min(nodes)
+        (nodes * percentage / 100).max(MIN_FEASIBLE_NODES_TO_FIND).min(nodes)
     }
 
     /// Runs the PostFilter plugins for a pod that has no feasible node.
-    fn help(
+    fn run_post_filter(
         &self,
         search: &Search<'_>,
         ctx: Ctx<'_>,
         diagnosis: &mut Diagnosis,
         rng: &mut Rng,
     ) -> Option<Preemption> {
-        let help = Help { ctx, search, diagnosis, rng };
-        match self.framework.post_filter(help) {
+        let post_filter_ctx = PostFilterContext { ctx, search, diagnosis, rng };
+        match self.framework.post_filter(post_filter_ctx) {
             Ok(preemption) => Some(preemption),
-            Err((words, keeps_nomination)) => {
-                diagnosis.post_filter = words;
+            Err((message, keeps_nomination)) => {
+                diagnosis.post_filter = message;
                 diagnosis.keeps_nomination = keeps_nomination;
                 None
             }
@@ -215,12 +217,12 @@ impl Search<'_> {
 /// Up to 1.34 kube-scheduler broke ties at random. Since 1.35 the first best node in search order
 /// wins, which depends on thread timing and which upstream calls unintended (pull request 141024
 /// restores the random choice). The RNG here is seeded, so the random choice is kept.
-fn best(totals: &[i64], rng: &mut Rng) -> usize {
-    let most = totals.iter().copied().max().expect("there are several nodes to choose from");
-    let ties = totals.iter().filter(|total| **total == most).count();
-    let lot = if ties == 1 { 0 } else { rng.below(ties as u64) as usize };
-    let mut best = totals.iter().enumerate().filter(|(_, total)| **total == most);
-    best.nth(lot).expect("the pick is below the number of ties").0
+fn select_host(totals: &[i64], rng: &mut Rng) -> usize {
+    let max = totals.iter().copied().max().expect("there are several nodes to choose from");
+    let ties = totals.iter().filter(|total| **total == max).count();
+    let pick = if ties == 1 { 0 } else { rng.below(ties as u64) as usize };
+    let mut tied = totals.iter().enumerate().filter(|(_, total)| **total == max);
+    tied.nth(pick).expect("the pick is below the number of ties").0
 }
 
 #[cfg(test)]
@@ -240,7 +242,7 @@ mod tests {
     }
 
     #[test]
-    fn how_many_nodes_are_enough() {
+    fn nodes_to_find_depends_on_cluster_size_and_percentage() {
         for (percentage, nodes, expected) in [
             (0, 0, 0),
             (0, 99, 99),
@@ -252,8 +254,8 @@ mod tests {
             (30, 200, 100),
             (100, 1000, 1000),
         ] {
-            let enough = Algorithm::new(DEFAULT, percentage).enough(nodes);
-            assert_eq!(enough, expected, "{percentage} % of {nodes}");
+            let limit = Algorithm::new(DEFAULT, percentage).num_nodes_to_find(nodes);
+            assert_eq!(limit, expected, "{percentage} % of {nodes}");
         }
     }
 
@@ -269,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn says_why_there_is_no_node() {
+    fn unschedulable_message_lists_reasons() {
         let check = |spec: &str, nodes: usize, expected: &str| {
             let nodes: Vec<_> = (0..nodes).map(|n| plain_node(&format!("n{n}"), "")).collect();
             let text = format!("{{metadata: {{name: p}}, spec: {{{spec}}}}}");
@@ -305,15 +307,15 @@ mod tests {
     }
 
     #[test]
-    fn without_nodes_nothing_is_asked() {
+    fn empty_cluster_yields_no_nodes() {
         let (verdict, _) =
             schedule(&mut Algorithm::new(DEFAULT, 0), "{metadata: {name: p}}", &cache(&[], &[]));
         assert_eq!(verdict, Verdict::NoNodes);
     }
 
     #[test]
-    fn room_made_for_another_is_not_taken_by_the_less_important() {
-        let asks = |name: &str, priority: i32, more: &str| {
+    fn nominated_pod_reserves_capacity_unless_outranked() {
+        let pod_requesting = |name: &str, priority: i32, more: &str| {
             pod(&format!(
                 "{{metadata: {{name: {name}}}, {more} spec: {{priority: {priority},
                containers: [{{resources: {{requests: {{cpu: '3'}}}}}}]}}}}"
@@ -321,9 +323,9 @@ mod tests {
         };
         let cache = cache(&[plain_node("n", "")], &[]);
         let mut nominations = Nominations::default();
-        nominations.add(&PodInfo::new(asks("first", 5, "")), "n".into());
+        nominations.add(&PodInfo::new(pod_requesting("first", 5, "")), "n".into());
         let check = |name: &str, priority: i32, expected: bool| {
-            let pod = asks(name, priority, "status: {nominatedNodeName: n},");
+            let pod = pod_requesting(name, priority, "status: {nominatedNodeName: n},");
             let verdict = with_ctx(&pod, &cache, |ctx| {
                 let mut algorithm = Algorithm::new(DEFAULT, 0);
                 algorithm.schedule(*ctx, &nominations, &mut Rng::new(1)).verdict
@@ -336,11 +338,11 @@ mod tests {
     }
 
     #[test]
-    fn lots_are_drawn_among_the_best_only() {
+    fn ties_are_broken_at_random_among_the_best() {
         let mut rng = Rng::new(3);
         let mut wins = [0; 4];
         for _ in 0..400 {
-            wins[best(&[7, 3, 7, 7], &mut rng)] += 1;
+            wins[select_host(&[7, 3, 7, 7], &mut rng)] += 1;
         }
         assert!(wins[1] == 0 && [0, 2, 3].iter().all(|at| wins[*at] > 80), "{wins:?}");
     }

@@ -124,9 +124,10 @@ impl Decision {
         let diagnosis = &outcome.diagnosis;
         let result = match &outcome.verdict {
             Verdict::Chosen(node) => Decided::Chosen(node.clone()),
-            Verdict::Unfit(help) => {
-                let room = help.as_ref().map(|p| (p.node.clone(), p.victims.len() as u32));
-                Decided::Unschedulable(message.cloned().unwrap_or_default(), room)
+            Verdict::Unfit(preemption) => {
+                let nomination =
+                    preemption.as_ref().map(|p| (p.node.clone(), p.victims.len() as u32));
+                Decided::Unschedulable(message.cloned().unwrap_or_default(), nomination)
             }
             Verdict::NoNodes => Decided::Unschedulable(message.cloned().unwrap_or_default(), None),
         };
@@ -195,8 +196,8 @@ impl fmt::Display for Decision {
                 "Attempting to bind pod to node pod=\"{pod}\" node=\"{node}\" \
                  evaluatedNodes={evaluated} feasibleNodes={feasible}"
             ),
-            Decided::Unschedulable(why, None) => {
-                write!(f, "Unable to schedule pod; no fit; waiting pod=\"{pod}\" err=\"{why}\"")
+            Decided::Unschedulable(message, None) => {
+                write!(f, "Unable to schedule pod; no fit; waiting pod=\"{pod}\" err=\"{message}\"")
             }
             Decided::Unschedulable(_, Some((node, victims))) => write!(
                 f,
@@ -216,8 +217,8 @@ fn verdicts(
     let all = outcome.feasible.len() + refused.len();
     let kept = if all <= SMALL_CLUSTER { all } else { NODES_KEPT };
     let mut verdicts = scored(outcome, kept, last);
-    let left = kept - verdicts.len();
-    verdicts.extend(refused.iter().take(left).map(|(slot, status)| {
+    let remaining = kept - verdicts.len();
+    verdicts.extend(refused.iter().take(remaining).map(|(slot, status)| {
         let node = ctx.cache.at(*slot);
         let short_of = match status.plugin {
             "NodeResourcesFit" => shortages(&ctx.pod.needs.requests, node)
@@ -249,15 +250,15 @@ fn scored(outcome: &Outcome<'_>, kept: usize, last: &mut List<PluginScore>) -> V
     }
     order.shared_sort_by_key(rank);
     let score = |at: usize, plugin: usize| {
-        let place = plugin * nodes.len() + at;
-        let small = |score: i64| score.clamp(i32::MIN.into(), i32::MAX.into()) as i32;
-        let (raw, normalized) = (scores.raw[place], scores.normalized[place]);
-        PluginScore { raw: small(raw), normalized: small(normalized) }
+        let index = plugin * nodes.len() + at;
+        let to_i32 = |score: i64| score.clamp(i32::MIN.into(), i32::MAX.into()) as i32;
+        let (raw, normalized) = (scores.raw[index], scores.normalized[index]);
+        PluginScore { raw: to_i32(raw), normalized: to_i32(normalized) }
     };
     let verdict = |at: usize| {
-        let own = || (0..scores.plugins.len()).map(|plugin| score(at, plugin));
-        if !last.iter().copied().eq(own()) {
-            *last = own().collect();
+        let node_scores = || (0..scores.plugins.len()).map(|plugin| score(at, plugin));
+        if !last.iter().copied().eq(node_scores()) {
+            *last = node_scores().collect();
         }
         let verdict = OnNode::Scored { total: scores.totals[at], scores: last.clone() };
         NodeVerdict { node: nodes[at].name.clone(), verdict }
@@ -270,11 +271,12 @@ fn refusals(outcome: &Outcome<'_>) -> List<Refusal> {
     let mut count = |status: &Status, nodes: u32| {
         for reason in status.reasons() {
             let is_final = status.code == Code::UnschedulableAndUnresolvable;
-            let same = |known: &&mut Refusal| {
-                (known.plugin, &known.reason, known.is_final) == (status.plugin, reason, is_final)
+            let same = |existing: &&mut Refusal| {
+                (existing.plugin, &existing.reason, existing.is_final)
+                    == (status.plugin, reason, is_final)
             };
             match refusals.iter_mut().find(same) {
-                Some(known) => known.nodes += nodes,
+                Some(existing) => existing.nodes += nodes,
                 None => refusals.push(Refusal {
                     plugin: status.plugin,
                     reason: reason.clone(),
@@ -304,15 +306,15 @@ mod tests {
     use orrery_sim::Rng;
 
     /// Schedules a pod that requests 1 CPU among `schedulable` nodes and `cordoned` nodes.
-    fn decide(free: usize, full: usize) -> Decision {
-        decide_for("'1'", free, full)
+    fn decide(schedulable: usize, cordoned: usize) -> Decision {
+        decide_for("'1'", schedulable, cordoned)
     }
 
-    fn decide_for(cpu: &str, free: usize, full: usize) -> Decision {
-        let free = (0..free).map(|n| plain_node(&format!("f{n:02}"), ""));
-        let full =
-            (0..full).map(|n| plain_node(&format!("x{n:02}"), "spec: {unschedulable: true}"));
-        let cache = cache(&free.chain(full).collect::<Vec<_>>(), &[]);
+    fn decide_for(cpu: &str, schedulable: usize, cordoned: usize) -> Decision {
+        let schedulable = (0..schedulable).map(|n| plain_node(&format!("f{n:02}"), ""));
+        let cordoned =
+            (0..cordoned).map(|n| plain_node(&format!("x{n:02}"), "spec: {unschedulable: true}"));
+        let cache = cache(&schedulable.chain(cordoned).collect::<Vec<_>>(), &[]);
         let pod = pod(&format!(
             "{{metadata: {{name: p}}, spec: {{containers: [{{resources:
                         {{requests: {{cpu: {cpu}}}}}}}]}}}}"
@@ -331,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn tells_of_every_node_of_a_small_cluster() {
+    fn keeps_every_node_of_a_small_cluster() {
         let decision = decide(3, 2);
         let Decided::Chosen(chosen) = &decision.result else { panic!("{decision:?}") };
         assert_eq!((decision.verdicts.len(), &decision.verdicts[0].node), (5, chosen));
@@ -345,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn says_how_much_is_lacking() {
+    fn reports_insufficient_resources() {
         let decision = decide_for("4500m", 1, 1);
         let short_of = |at: usize| match &decision.verdicts[at].verdict {
             OnNode::Refused(refused) => refused.short_of.to_vec(),
@@ -356,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_little_of_a_large_one() {
+    fn keeps_few_nodes_of_a_large_cluster() {
         let decision = decide(30, 60);
         let Decided::Chosen(chosen) = decision.result.clone() else { panic!("{decision:?}") };
         assert_eq!((decision.verdicts.len(), &decision.verdicts[0].node), (NODES_KEPT, &chosen));

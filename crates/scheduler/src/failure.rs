@@ -7,7 +7,7 @@
 use super::framework::{Event, PluginSet, Preemption};
 use super::pod::PodInfo;
 use super::queue::Queued;
-use super::work::{Desk, Work};
+use super::work::{SchedulerEnv, Work};
 use super::{NAME, Token, Watched};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
 use orrery_api::types::{Pod, PodCondition, PodStatus};
@@ -25,12 +25,12 @@ pub struct Failure {
     pub reason: &'static str,
     /// The plugins that rejected the pod; empty after an error.
     pub rejectors: PluginSet,
-    pub nomination: Nomination,
+    pub nomination: NominationUpdate,
 }
 
 /// The change to a pod's `status.nominatedNodeName`.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Nomination {
+pub enum NominationUpdate {
     Keep,
     Clear,
     Set(Str),
@@ -43,73 +43,81 @@ impl Failure {
             message,
             reason: "SchedulerError",
             rejectors: PluginSet::default(),
-            nomination: Nomination::Clear,
+            nomination: NominationUpdate::Clear,
         }
     }
 }
 
 impl Work {
     /// Requeues the pod if it is still pending, emits `FailedScheduling` and updates its status.
-    pub(super) fn fail(&mut self, mut queued: Queued, failure: Failure, desk: &mut Desk<'_>) {
+    pub(super) fn handle_failure(
+        &mut self,
+        mut queued: Queued,
+        failure: Failure,
+        env: &mut SchedulerEnv<'_>,
+    ) {
         self.counts.count_failed(failure.reason);
-        desk.tell_failure(&queued.pod, failure.message.clone());
-        let cached = desk.cached(&queued.pod);
-        let waits = cached.as_ref().is_some_and(|pod| !pod.is_assigned() && !pod.is_terminal());
+        env.emit_failed_scheduling(&queued.pod, failure.message.clone());
+        let cached = env.cached(&queued.pod);
+        let is_pending =
+            cached.as_ref().is_some_and(|pod| !pod.is_assigned() && !pod.is_terminal());
         if let Some(pod) = cached {
             queued.pod = queued.pod.updated(pod);
         }
         let pod = queued.pod.clone();
-        if waits {
-            let (now, why) = (desk.out.now(), desk.out.current());
-            self.queue.retry(queued, failure.rejectors, now, why);
+        if is_pending {
+            let (now, cause) = (env.out.now(), env.out.current());
+            self.queue.retry(queued, failure.rejectors, now, cause);
         } else {
             self.queue.done();
         }
         match &failure.nomination {
-            Nomination::Set(node) if waits => self.nominations.add(&pod, node.clone()),
-            Nomination::Set(_) | Nomination::Clear => _ = self.nominations.remove(&pod.key),
-            Nomination::Keep => {}
+            NominationUpdate::Set(node) if is_pending => self.nominations.add(&pod, node.clone()),
+            NominationUpdate::Set(_) | NominationUpdate::Clear => {
+                _ = self.nominations.remove(&pod.key)
+            }
+            NominationUpdate::Keep => {}
         }
-        desk.write_status(&pod, &failure);
+        env.write_status(&pod, &failure);
     }
 
     /// Deletes the victims of `pod`, and clears the nominations of lower-priority pods on the same
     /// node so that they are rescheduled.
-    pub(super) fn make_room(
+    pub(super) fn preempt(
         &mut self,
         pod: &PodInfo,
         preemption: &Preemption,
-        desk: &mut Desk<'_>,
+        env: &mut SchedulerEnv<'_>,
     ) {
-        let waiting = self.nominations.others_on(&preemption.node, &pod.key);
-        let lesser: Vec<_> = waiting
+        let nominated = self.nominations.others_on(&preemption.node, &pod.key);
+        let lower_priority: Vec<_> = nominated
             .filter(|other| other.priority < pod.priority())
             .map(|o| o.key.clone())
             .collect();
-        for key in lesser {
+        for key in lower_priority {
             self.nominations.remove(&key);
-            let object = desk.caches.objects(Watched::Pods).get(&key);
+            let object = env.informers.objects(Watched::Pods).get(&key);
             if let Some(other) = object.and_then(|object| object.typed::<Pod>()) {
                 let clear = |status: &mut PodStatus| status.nominated_node_name = Str::default();
-                desk.patch_status(&other, clear);
-                self.on_event(&Event::AssignedPodDeleted(&other), desk);
+                env.patch_status(&other, clear);
+                self.on_event(&Event::AssignedPodDeleted(&other), env);
             }
         }
         for key in &preemption.victims {
-            let object = desk.caches.objects(Watched::Pods).get(key);
+            let object = env.informers.objects(Watched::Pods).get(key);
             let victim = object.and_then(|object| object.typed::<Pod>());
             if let Some(victim) = victim.filter(|victim| !victim.meta().is_deleting()) {
-                desk.evict(&victim, pod, &preemption.node);
+                env.evict(&victim, pod, &preemption.node);
             }
         }
     }
 }
 
-impl Desk<'_> {
+impl SchedulerEnv<'_> {
     /// Emits a `FailedScheduling` event.
-    pub(super) fn tell_failure(&mut self, pod: &PodInfo, message: Str) {
-        let words = truncated(message);
-        self.tell(pod, ("Warning", "FailedScheduling", "Scheduling"), words);
+    pub(super) fn emit_failed_scheduling(&mut self, pod: &PodInfo, message: Str) {
+        let note = truncate_message(message);
+        self.emit_event(pod, ("Warning", "FailedScheduling", "Scheduling"), note);
     }
 
     /// Sets the `PodScheduled` condition and the nominated node, unless they are unchanged.
@@ -126,9 +134,9 @@ impl Desk<'_> {
         self.patch_status(pod.object(), |status| {
             status.set_condition(condition, now);
             match &failure.nomination {
-                Nomination::Keep => {}
-                Nomination::Clear => status.nominated_node_name = Str::default(),
-                Nomination::Set(node) => status.nominated_node_name = node.clone(),
+                NominationUpdate::Keep => {}
+                NominationUpdate::Clear => status.nominated_node_name = Str::default(),
+                NominationUpdate::Set(node) => status.nominated_node_name = node.clone(),
             }
         });
     }
@@ -146,10 +154,10 @@ impl Desk<'_> {
         self.patch_status(victim, |status| status.set_condition(condition, now));
         let (resource, key) = (Resource::PODS, victim.key());
         let options = DeleteOptions { uid: Some(victim.uid()), ..DeleteOptions::default() };
-        self.api.call(self.out, Call::Delete { resource, key, options }, Token::Aside);
-        let words = format!("Preempted by pod {} on node {node}", preemptor.uid());
+        self.api.call(self.out, Call::Delete { resource, key, options }, Token::Ignored);
+        let note = format!("Preempted by pod {} on node {node}", preemptor.uid());
         let victim = PodInfo::new(victim.clone());
-        self.tell(&victim, ("Normal", "Preempted", "Preempting"), words.into());
+        self.emit_event(&victim, ("Normal", "Preempted", "Preempting"), note.into());
     }
 
     /// Patches the status of a pod, unless `change` is a no-op.
@@ -162,12 +170,12 @@ impl Desk<'_> {
         let patch = Patch::Status(pod.with(|pod| pod.status = status.into()).into());
         let (resource, key) = (Resource::PODS, pod.key());
         let call = Call::Patch { resource, key, part: Part::Status, patch };
-        self.api.call(self.out, call, Token::Aside);
+        self.api.call(self.out, call, Token::Ignored);
     }
 }
 
 /// Models schedule_one.go truncateMessage.
-fn truncated(message: Str) -> Str {
+fn truncate_message(message: Str) -> Str {
     const SUFFIX: &str = " ...";
     if message.len() <= NOTE_MAX {
         return message;
@@ -181,9 +189,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_messages_are_cut_between_characters() {
+    fn long_messages_are_truncated_at_char_boundaries() {
         let check = |message: String, length: usize| {
-            let cut = truncated(message.into());
+            let cut = truncate_message(message.into());
             assert_eq!(cut.len(), length);
             assert_eq!(cut.ends_with(" ..."), length > 10);
         };

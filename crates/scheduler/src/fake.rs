@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::{Config, Input, Record, Scheduler, Timer};
 use orrery_api::rpc::{
-    Answer, Call, ListMeta, Patch, Payload, Request, Response, Selection, ToClient, ToServer,
+    Call, ListMeta, Patch, Payload, Request, Response, ResponseBody, Selection, ToClient, ToServer,
     WatchEvent,
 };
 use orrery_api::types::{Event, Pod};
@@ -17,30 +17,30 @@ const LATENCY: Duration = Duration::from_millis(1);
 
 /// A fake apiserver and its schedulers.
 #[derive(Clone)]
-pub struct World {
+pub struct FakeCluster {
     pub now: Time,
     pub schedulers: Vec<Scheduler>,
     /// All records, each with its time and the index of its scheduler.
     pub records: Vec<(Time, usize, Record)>,
     /// If set, the error returned for every binding.
-    pub refuse_bindings: Option<Status>,
+    pub binding_error: Option<Status>,
     /// The schedulers that are partitioned from the apiserver.
-    pub cut_off: BTreeSet<usize>,
-    queue: Queue<Happening>,
+    pub partitioned: BTreeSet<usize>,
+    queue: Queue<Delivery>,
     objects: BTreeMap<Resource, Collection>,
     watches: Vec<(usize, u32, Selection)>,
     changes: Vec<Arc<Change>>,
     revision: u64,
-    asked: usize,
+    request_count: usize,
 }
 
 #[derive(Clone)]
-enum Happening {
-    Asked(usize, ToServer),
-    Told(usize, Input),
+enum Delivery {
+    ToApiserver(usize, ToServer),
+    ToScheduler(usize, Input),
 }
 
-impl World {
+impl FakeCluster {
     /// Creates a cluster and starts `schedulers` schedulers.
     pub fn new(schedulers: usize) -> Self {
         let rng = Rng::new(42);
@@ -48,33 +48,34 @@ impl World {
             let config = Config::on(format!("master-{n}"));
             Scheduler::new(config, Address::default(), rng.split(&format!("scheduler-{n}")))
         };
-        let mut world = Self {
+        let mut cluster = Self {
             now: Time::from_secs(1_000_000),
             schedulers: (0..schedulers).map(start).collect(),
             records: Vec::new(),
-            refuse_bindings: None,
-            cut_off: BTreeSet::new(),
+            binding_error: None,
+            partitioned: BTreeSet::new(),
             queue: Queue::new(),
             objects: BTreeMap::new(),
             watches: Vec::new(),
             changes: Vec::new(),
             revision: 1,
-            asked: 0,
+            request_count: 0,
         };
-        (0..schedulers)
-            .for_each(|n| _ = world.queue.push(world.now, Happening::Told(n, Input::Start)));
-        world
+        (0..schedulers).for_each(|n| {
+            _ = cluster.queue.push(cluster.now, Delivery::ToScheduler(n, Input::Start))
+        });
+        cluster
     }
 
     /// Advances the simulation by `time`.
     pub fn run(&mut self, time: Duration) {
         let until = self.now + time;
         while self.queue.next_time().is_some_and(|at| at <= until) {
-            let Some((at, _, happening)) = self.queue.pop() else { break };
+            let Some((at, _, delivery)) = self.queue.pop() else { break };
             self.now = at;
-            match happening {
-                Happening::Asked(n, message) => self.on_asked(n, message),
-                Happening::Told(n, input) => self.on_told(n, input),
+            match delivery {
+                Delivery::ToApiserver(n, message) => self.on_server_message(n, message),
+                Delivery::ToScheduler(n, input) => self.on_scheduler_input(n, input),
             }
         }
         self.now = until;
@@ -83,7 +84,7 @@ impl World {
     /// Drops a scheduler's connection; its in-flight requests may still take effect.
     pub fn disconnect(&mut self, n: usize) {
         self.watches.retain(|(watcher, ..)| *watcher != n);
-        self.queue.push(self.now, Happening::Told(n, Input::Disconnected));
+        self.queue.push(self.now, Delivery::ToScheduler(n, Input::Disconnected));
     }
 
     /// Creates or replaces an object.
@@ -112,27 +113,27 @@ impl World {
     pub fn events(&self, name: &str) -> Vec<(Str, Str)> {
         let objects = self.objects.get(&Resource::EVENTS).into_iter().flat_map(|o| o.iter());
         let bodies = objects.filter_map(|object| Some(&object.get::<Event>()?.body));
-        let about = bodies.filter(|event| event.involved_object.name == name);
-        about.map(|event| (event.reason.clone(), event.message.clone())).collect()
+        let matching = bodies.filter(|event| event.involved_object.name == name);
+        matching.map(|event| (event.reason.clone(), event.message.clone())).collect()
     }
 
     /// Returns the log lines of scheduler `n`.
     pub fn log(&self, n: usize) -> Vec<String> {
-        let own = self.records.iter().filter(|(_, who, _)| *who == n);
-        own.map(|(_, _, record)| record.to_string()).collect()
+        let records = self.records.iter().filter(|(_, scheduler, _)| *scheduler == n);
+        records.map(|(_, _, record)| record.to_string()).collect()
     }
 
     /// Returns the number of messages sent to the apiserver.
-    pub fn asked(&self) -> usize {
-        self.asked
+    pub fn request_count(&self) -> usize {
+        self.request_count
     }
 
     fn get(&self, resource: Resource, key: &Key) -> Option<Object> {
         self.objects.get(&resource)?.get(key).cloned()
     }
 
-    fn on_told(&mut self, n: usize, input: Input) {
-        if self.cut_off.contains(&n) && matches!(input, Input::Message(_)) {
+    fn on_scheduler_input(&mut self, n: usize, input: Input) {
+        if self.partitioned.contains(&n) && matches!(input, Input::Message(_)) {
             return;
         }
         let mut out = Outbox::new();
@@ -141,94 +142,95 @@ impl World {
         for effect in out.drain() {
             match effect {
                 Effect::Send { after, message, .. } => {
-                    self.queue.push(self.now + after + LATENCY, Happening::Asked(n, message));
+                    self.queue.push(self.now + after + LATENCY, Delivery::ToApiserver(n, message));
                 }
                 Effect::Timer { at, token, .. } => {
                     let token: Timer = token;
-                    self.queue.push(at, Happening::Told(n, Input::Timer(token)));
+                    self.queue.push(at, Delivery::ToScheduler(n, Input::Timer(token)));
                 }
                 Effect::Record { payload, .. } => self.records.push((self.now, n, payload)),
             }
         }
     }
 
-    fn on_asked(&mut self, n: usize, message: ToServer) {
-        self.asked += 1;
+    fn on_server_message(&mut self, n: usize, message: ToServer) {
+        self.request_count += 1;
         match message {
-            _ if self.cut_off.contains(&n) => {}
+            _ if self.partitioned.contains(&n) => {}
             ToServer::Input(..) => {}
             ToServer::Cancel(id) => {
-                self.watches.retain(|(who, watch, _)| (*who, *watch) != (n, id))
+                self.watches.retain(|(scheduler, watch, _)| (*scheduler, *watch) != (n, id))
             }
             ToServer::Request(id, request) => {
-                let result = self.answer(n, id, &request);
+                let result = self.serve(n, id, &request);
                 let response = Response { result, warnings: [].into() };
-                self.tell(n, ToClient::Response(id, response.into()));
+                self.send(n, ToClient::Response(id, response.into()));
             }
         }
     }
 
-    fn answer(&mut self, n: usize, id: u32, request: &Request) -> Result<Answer, Status> {
+    fn serve(&mut self, n: usize, id: u32, request: &Request) -> Result<ResponseBody, Status> {
         let resource = request.call.resource();
-        let find = |world: &Self, key: &Key| {
-            world.get(resource, key).ok_or_else(|| Status::not_found(resource, key.name()))
+        let find = |cluster: &Self, key: &Key| {
+            cluster.get(resource, key).ok_or_else(|| Status::not_found(resource, key.name()))
         };
         match &request.call {
-            Call::Get { key, .. } => Ok(Answer::Object(find(self, key)?)),
+            Call::Get { key, .. } => Ok(ResponseBody::Object(find(self, key)?)),
             Call::List(_) => {
                 let objects = self.objects.get(&resource).cloned().unwrap_or_default();
-                Ok(Answer::List(resource, objects, ListMeta::complete(self.revision)))
+                Ok(ResponseBody::List(resource, objects, ListMeta::complete(self.revision)))
             }
             Call::Watch { selection, from, .. } => {
                 self.watches.push((n, id, selection.clone()));
                 let missed = self.changes.iter().filter(|change| change.revision > *from);
-                let events: Vec<_> = missed.filter_map(|c| told(id, c, selection)).collect();
-                events.into_iter().for_each(|event| self.tell(n, event));
-                Ok(Answer::Watching)
+                let events: Vec<_> =
+                    missed.filter_map(|c| watch_message(id, c, selection)).collect();
+                events.into_iter().for_each(|event| self.send(n, event));
+                Ok(ResponseBody::Watching)
             }
             Call::Create { body: Payload::Object(object), .. } => {
                 if self.get(resource, &object.key()).is_some() {
                     return Err(Status::already_exists(resource, object.name()));
                 }
-                Ok(Answer::Object(self.write(None, Some(object.clone()))))
+                Ok(ResponseBody::Object(self.write(None, Some(object.clone()))))
             }
             Call::Update { key, body: Payload::Object(object), .. } => {
                 let before = find(self, key)?;
                 if object.revision != before.revision {
                     return Err(Status::modified(resource, key.name()));
                 }
-                Ok(Answer::Object(self.write(Some(before), Some(object.clone()))))
+                Ok(ResponseBody::Object(self.write(Some(before), Some(object.clone()))))
             }
             Call::Patch { key, patch: Patch::Status(object), .. } => {
                 let before = find(self, key)?;
                 let status = object.get::<Pod>().map(|pod| pod.status.clone());
                 let pod = before.typed::<Pod>().expect("only pods have their status patched");
                 let after = pod.with(|pod| pod.status = status.expect("the patch is a pod"));
-                Ok(Answer::Object(self.write(Some(before), Some(after.into()))))
+                Ok(ResponseBody::Object(self.write(Some(before), Some(after.into()))))
             }
-            Call::Patch { key, .. } => Ok(Answer::Object(find(self, key)?)),
+            Call::Patch { key, .. } => Ok(ResponseBody::Object(find(self, key)?)),
             Call::Delete { key, .. } => {
                 let before = find(self, key)?;
-                Ok(Answer::Object(self.write(Some(before), None)))
+                Ok(ResponseBody::Object(self.write(Some(before), None)))
             }
             Call::Bind { key, uid, node } => self.bind(find(self, key)?, *uid, node),
             other => unreachable!("a scheduler does not send {other:?}"),
         }
     }
 
-    fn bind(&mut self, before: Object, uid: Uid, node: &Str) -> Result<Answer, Status> {
-        if let Some(status) = &self.refuse_bindings {
+    fn bind(&mut self, before: Object, uid: Uid, node: &Str) -> Result<ResponseBody, Status> {
+        if let Some(status) = &self.binding_error {
             return Err(status.clone());
         }
         let pod = before.typed::<Pod>().expect("only pods are bound");
         assert_eq!(pod.uid(), uid, "the binding is for another pod of that name");
         if pod.is_assigned() {
-            let why = format!("pod {} is already assigned to a node", pod.name());
-            return Err(Status::conflict(Resource::PODS, pod.name(), &why));
+            let reason = format!("pod {} is already assigned to a node", pod.name());
+            return Err(Status::conflict(Resource::PODS, pod.name(), &reason));
         }
         let after = pod.with(|pod| Arc::make_mut(&mut pod.spec).node_name = node.clone());
         self.write(Some(before), Some(after.into()));
-        Ok(Answer::Done)
+        Ok(ResponseBody::Done)
     }
 
     fn write(&mut self, before: Option<Object>, after: Option<Object>) -> Object {
@@ -243,22 +245,22 @@ impl World {
         let change = Change::new(self.revision, before, after);
         self.changes.push(change.clone());
         for (n, id, selection) in self.watches.clone() {
-            if let Some(event) = told(id, &change, &selection) {
-                self.tell(n, event);
+            if let Some(event) = watch_message(id, &change, &selection) {
+                self.send(n, event);
             }
         }
         object
     }
 
-    fn tell(&mut self, n: usize, message: ToClient) {
-        let told = Happening::Told(n, Input::Message(message));
-        self.queue.push(self.now + LATENCY, told);
+    fn send(&mut self, n: usize, message: ToClient) {
+        let delivery = Delivery::ToScheduler(n, Input::Message(message));
+        self.queue.push(self.now + LATENCY, delivery);
     }
 }
 
 /// Returns the watch event for `change`, if the watch selects it.
-fn told(id: u32, change: &Arc<Change>, selection: &Selection) -> Option<ToClient> {
-    let concerns = change.object().resource() == selection.resource;
-    let event = WatchEvent::of(change, selection).filter(|_| concerns)?;
+fn watch_message(id: u32, change: &Arc<Change>, selection: &Selection) -> Option<ToClient> {
+    let same_resource = change.object().resource() == selection.resource;
+    let event = WatchEvent::of(change, selection).filter(|_| same_resource)?;
     Some(ToClient::Events(id, [event].into()))
 }

@@ -2,10 +2,10 @@
 //!
 //! Models pkg/scheduler/eventhandlers.go.
 
-use super::caches::Watched;
 use super::framework::Event;
-use super::pod::{PodInfo, asks_the_same};
-use super::work::{Desk, Work};
+use super::informers::Watched;
+use super::pod::{PodInfo, has_same_needs};
+use super::work::{SchedulerEnv, Work};
 use super::{NAME, Out};
 use orrery_api::types::{Node, Pod};
 use orrery_api::{Object, Typed};
@@ -13,12 +13,14 @@ use orrery_client::Delta;
 
 impl Work {
     /// Dispatches one informer delta.
-    pub(super) fn on_delta(&mut self, watched: Watched, delta: &Delta, desk: &mut Desk<'_>) {
+    pub(super) fn on_delta(&mut self, watched: Watched, delta: &Delta, env: &mut SchedulerEnv<'_>) {
         match watched {
-            Watched::Pods => self.on_pod(alive(&delta.before), alive(&delta.after), desk),
+            Watched::Pods => {
+                self.on_pod(non_terminal(&delta.before), non_terminal(&delta.after), env)
+            }
             Watched::Nodes => {
                 let node = |object: &Option<Object>| object.as_ref()?.typed::<Node>();
-                self.on_node(node(&delta.before), node(&delta.after), desk);
+                self.on_node(node(&delta.before), node(&delta.after), env);
             }
             // Plugins read these during a cycle, but changes to them requeue no pods.
             Watched::Namespaces
@@ -28,8 +30,8 @@ impl Work {
             | Watched::Budgets => {}
             Watched::Claims | Watched::Volumes | Watched::Classes | Watched::Drivers => {
                 if let Some(object) = &delta.after {
-                    self.on_event(&Event::StorageChanged(object), desk);
-                    self.go_on_binding(desk);
+                    self.on_event(&Event::StorageChanged(object), env);
+                    self.resume_bindings(env);
                 }
             }
         }
@@ -37,13 +39,13 @@ impl Work {
 
     /// Adds a newly observed pod to the cache or the queue. Returns whether it was added to the
     /// cache.
-    pub(super) fn take_up(&mut self, pod: &Typed<Pod>, out: &Out) -> bool {
+    pub(super) fn add_pod(&mut self, pod: &Typed<Pod>, out: &Out) -> bool {
         if pod.is_terminal() {
             return false;
         }
         if pod.is_assigned() {
             self.cache.add_pod(pod);
-        } else if is_ours(pod) {
+        } else if is_responsible_for(pod) {
             let info = PodInfo::new(pod.clone());
             let node = &pod.status.nominated_node_name;
             if !node.is_empty() {
@@ -58,21 +60,21 @@ impl Work {
         &mut self,
         before: Option<Typed<Node>>,
         after: Option<Typed<Node>>,
-        desk: &mut Desk<'_>,
+        env: &mut SchedulerEnv<'_>,
     ) {
         match (&before, &after) {
             (None, Some(node)) => {
                 self.cache.set_node(node.clone());
-                self.on_event(&Event::NodeAdded(node), desk);
+                self.on_event(&Event::NodeAdded(node), env);
             }
             (Some(before), Some(after)) => {
                 self.cache.set_node(after.clone());
                 if node_changed(before, after) {
-                    self.on_event(&Event::NodeUpdated { before, after }, desk);
+                    self.on_event(&Event::NodeUpdated { before, after }, env);
                 }
             }
             (Some(node), None) => {
-                self.on_event(&Event::NodeDeleted(node), desk);
+                self.on_event(&Event::NodeDeleted(node), env);
                 self.cache.remove_node(node.name());
             }
             (None, None) => {}
@@ -83,101 +85,106 @@ impl Work {
         &mut self,
         before: Option<Typed<Pod>>,
         after: Option<Typed<Pod>>,
-        desk: &mut Desk<'_>,
+        env: &mut SchedulerEnv<'_>,
     ) {
         match (&before, &after) {
             (Some(before), Some(after)) if before.uid() == after.uid() => {
-                self.on_pod_changed(before, after, desk);
+                self.on_pod_updated(before, after, env);
             }
             _ => {
                 if let Some(pod) = &before {
-                    self.on_pod_gone(pod, desk);
+                    self.on_pod_deleted(pod, env);
                 }
                 if let Some(pod) = &after
-                    && self.take_up(pod, desk.out)
+                    && self.add_pod(pod, env.out)
                 {
-                    self.on_event(&Event::AssignedPodAdded(pod), desk);
+                    self.on_event(&Event::AssignedPodAdded(pod), env);
                 }
             }
         }
     }
 
-    fn on_pod_changed(&mut self, before: &Typed<Pod>, after: &Typed<Pod>, desk: &mut Desk<'_>) {
+    fn on_pod_updated(
+        &mut self,
+        before: &Typed<Pod>,
+        after: &Typed<Pod>,
+        env: &mut SchedulerEnv<'_>,
+    ) {
         if before.is_assigned() {
             self.cache.update_pod(before, after);
-            if !asks_the_same(before, after) {
-                self.on_event(&Event::AssignedPodUpdated { before, after }, desk);
+            if !has_same_needs(before, after) {
+                self.on_event(&Event::AssignedPodUpdated { before, after }, env);
             }
         } else if after.is_assigned() {
             let key = after.key();
             self.cache.add_pod(after);
             self.queue.remove(&key);
             self.nominations.remove(&key);
-            self.on_event(&Event::AssignedPodAdded(after), desk);
-        } else if is_ours(before) {
-            self.on_waiting_pod_changed(before, after, desk);
+            self.on_event(&Event::AssignedPodAdded(after), env);
+        } else if is_responsible_for(before) {
+            self.on_pending_pod_updated(before, after, env);
         }
     }
 
-    fn on_waiting_pod_changed(
+    fn on_pending_pod_updated(
         &mut self,
         before: &Typed<Pod>,
         after: &Typed<Pod>,
-        desk: &mut Desk<'_>,
+        env: &mut SchedulerEnv<'_>,
     ) {
         if self.cache.assumed(after.uid()).is_some() {
             if after.meta().is_deleting() && !before.meta().is_deleting() {
-                self.forget(after, desk);
+                self.on_assumed_pod_deleted(after, env);
             }
             return;
         }
-        let (now, current) = (desk.out.now(), desk.out.current());
-        if let Some(place) = self.queue.update(before, after, now, current) {
-            desk.tell_of_move(after.key(), place, "UnscheduledPodUpdate");
+        let (now, current) = (env.out.now(), env.out.current());
+        if let Some(sub_queue) = self.queue.update(before, after, now, current) {
+            env.record_move(after.key(), sub_queue, "UnscheduledPodUpdate");
         }
-        let [was, is] = [before, after].map(|pod| &pod.status.nominated_node_name);
-        if !is.is_empty() {
-            self.nominations.add(&PodInfo::new(after.clone()), is.clone());
-        } else if !was.is_empty() {
+        let [old_node, new_node] = [before, after].map(|pod| &pod.status.nominated_node_name);
+        if !new_node.is_empty() {
+            self.nominations.add(&PodInfo::new(after.clone()), new_node.clone());
+        } else if !old_node.is_empty() {
             self.nominations.remove(&after.key());
         }
-        if !was.is_empty() && was != is {
+        if !old_node.is_empty() && old_node != new_node {
             // To lower-priority pods, the nominated pod occupied that node.
-            self.on_event(&Event::AssignedPodDeleted(before), desk);
+            self.on_event(&Event::AssignedPodDeleted(before), env);
         }
     }
 
-    fn on_pod_gone(&mut self, pod: &Typed<Pod>, desk: &mut Desk<'_>) {
+    fn on_pod_deleted(&mut self, pod: &Typed<Pod>, env: &mut SchedulerEnv<'_>) {
         if pod.is_assigned() {
             self.cache.remove_pod(pod);
-            self.on_event(&Event::AssignedPodDeleted(pod), desk);
-        } else if is_ours(pod) {
+            self.on_event(&Event::AssignedPodDeleted(pod), env);
+        } else if is_responsible_for(pod) {
             let key = pod.key();
             self.queue.remove(&key);
             let nominated = self.nominations.remove(&key).is_some();
             if self.cache.assumed(pod.uid()).is_some() {
-                self.forget(pod, desk);
+                self.on_assumed_pod_deleted(pod, env);
             } else if nominated {
-                self.on_event(&Event::AssignedPodDeleted(pod), desk);
+                self.on_event(&Event::AssignedPodDeleted(pod), env);
             }
         }
     }
 
     /// Handles the deletion of an assumed pod. Models handleAssumedPodDeletion.
-    fn forget(&mut self, pod: &Typed<Pod>, desk: &mut Desk<'_>) {
+    fn on_assumed_pod_deleted(&mut self, pod: &Typed<Pod>, env: &mut SchedulerEnv<'_>) {
         self.cache.forget(pod.uid());
-        self.on_event(&Event::AssignedPodDeleted(pod), desk);
+        self.on_event(&Event::AssignedPodDeleted(pod), env);
         // If the pod was waiting in PreBind, it can stop waiting.
-        self.go_on_binding(desk);
+        self.resume_bindings(env);
     }
 }
 
 /// Returns the pod unless it is terminal: terminal pods use no resources and count as deleted.
-fn alive(object: &Option<Object>) -> Option<Typed<Pod>> {
+fn non_terminal(object: &Option<Object>) -> Option<Typed<Pod>> {
     object.as_ref()?.typed::<Pod>().filter(|pod| !pod.is_terminal())
 }
 
-fn is_ours(pod: &Pod) -> bool {
+fn is_responsible_for(pod: &Pod) -> bool {
     pod.spec.scheduler_name == NAME
 }
 

@@ -21,7 +21,6 @@
 //! be stale.
 
 pub mod cache;
-mod caches;
 pub mod conform;
 pub mod cycle;
 pub mod explain;
@@ -30,6 +29,7 @@ mod failure;
 mod fake;
 pub mod framework;
 mod handlers;
+mod informers;
 pub mod metrics;
 pub mod node_info;
 pub mod nominations;
@@ -44,7 +44,7 @@ mod testing;
 mod tests;
 mod work;
 
-pub use caches::Watched;
+pub use informers::Watched;
 pub use record::{Binding, Move, Record};
 pub use work::Work;
 
@@ -57,8 +57,8 @@ use orrery_client::{
 };
 use orrery_sim::{Address, Duration, Outbox, Rng, Time};
 
-use caches::Caches;
-use work::Desk;
+use informers::Informers;
+use work::SchedulerEnv;
 
 /// The name of the leader election Lease in kube-system.
 pub const LEASE: &str = "kube-scheduler";
@@ -69,10 +69,10 @@ pub const NAME: &str = "default-scheduler";
 
 /// The number of API clients. As in kube-scheduler, scheduling, events and leader election each
 /// have their own, so that they do not throttle each other.
-const CLIENTS: u8 = 3;
+const CLIENT_COUNT: u8 = 3;
 
 /// The number of restarts after which request IDs are reused.
-const LIVES_APART: u32 = 80;
+const INCARNATION_WRAP: u32 = 80;
 
 /// The configuration of a scheduler.
 #[derive(Clone, PartialEq, Debug)]
@@ -119,7 +119,7 @@ pub enum Input {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Timer {
     /// The incarnation that set the timer; later incarnations ignore it.
-    life: u32,
+    incarnation: u32,
     /// The purpose of the timer.
     pub wake: Wake,
 }
@@ -149,7 +149,7 @@ enum Token {
     /// A PreBind or Bind request for a pod.
     Bind(Uid),
     /// A request whose response is ignored.
-    Aside,
+    Ignored,
 }
 
 type Out = Outbox<ToServer, Timer, Record>;
@@ -159,18 +159,18 @@ type Out = Outbox<ToServer, Timer, Record>;
 pub struct Scheduler {
     config: Arc<Config>,
     /// The number of times the process has restarted.
-    life: u32,
+    incarnation: u32,
     rng: Rng,
     /// The `holderIdentity` for leader election.
     holder: Str,
     /// The first of the request ID spaces of the three clients.
-    space: u8,
+    id_space: u8,
     api: Client<Token>,
     events: Client<()>,
     leases: Client<()>,
     recorder: Recorder,
     elector: Elector,
-    caches: Caches,
+    informers: Informers,
     /// The leader's scheduling state; `None` on a standby.
     work: Option<Work>,
 }
@@ -205,7 +205,7 @@ impl Config {
 impl Scheduler {
     /// Creates a scheduler that connects to `server` once it is started.
     pub fn new(config: Config, server: Address, rng: Rng) -> Self {
-        Self::in_life(0, config.into(), server, rng)
+        Self::with_incarnation(0, config.into(), server, rng)
     }
 
     /// Handles one input at time `now`.
@@ -215,19 +215,27 @@ impl Scheduler {
             Input::Start => self.start(out),
             Input::Message(message) => self.on_message(message, out),
             Input::Disconnected => self.on_disconnected(out),
-            Input::Timer(timer) if timer.life == self.life => self.on_timer(timer.wake, out),
+            Input::Timer(timer) if timer.incarnation == self.incarnation => {
+                self.on_timer(timer.wake, out)
+            }
             Input::Timer(_) => {}
             Input::Terminate => self.elector.release(&mut self.leases, out, ()),
         }
-        let life = self.life;
+        let incarnation = self.incarnation;
         if let Some(work) = &mut self.work {
-            work.arm(out, |wake| Timer { life, wake });
+            work.arm_timers(out, |wake| Timer { incarnation, wake });
         }
     }
 
     /// Returns how many times the process has exited after losing its Lease.
+    pub fn incarnation(&self) -> u32 {
+        self.incarnation
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `incarnation`")]
     pub fn life(&self) -> u32 {
-        self.life
+        self.incarnation()
     }
 
     /// Returns whether this scheduler holds the Lease.
@@ -245,10 +253,15 @@ impl Scheduler {
         self.work.as_ref()
     }
 
-    fn in_life(life: u32, config: Arc<Config>, server: Address, mut rng: Rng) -> Self {
+    fn with_incarnation(
+        incarnation: u32,
+        config: Arc<Config>,
+        server: Address,
+        mut rng: Rng,
+    ) -> Self {
         // Each incarnation has its own request IDs, so late responses to an earlier one are
         // ignored.
-        let space = (life % LIVES_APART) as u8 * CLIENTS;
+        let id_space = (incarnation % INCARNATION_WRAP) as u8 * CLIENT_COUNT;
         let (identity, rate) = (Identity::component("kube-scheduler"), config.costs.rate);
         let holder = format!("{}_{}", config.host, Uid::random(rng.next_u64(), rng.next_u64()));
         let holder = Str::from(holder);
@@ -258,15 +271,15 @@ impl Scheduler {
             series: true,
         };
         Self {
-            life,
-            space,
-            api: Client::new(server, identity.clone(), rate, space),
-            events: Client::new(server, identity.clone(), rate, space + 1),
-            leases: Client::new(server, identity, rate, space + 2),
+            incarnation,
+            id_space,
+            api: Client::new(server, identity.clone(), rate, id_space),
+            events: Client::new(server, identity.clone(), rate, id_space + 1),
+            leases: Client::new(server, identity, rate, id_space + 2),
             recorder: Recorder::new(source),
             elector: Elector::new(config.election.clone(), LEASE, holder.clone()),
             holder,
-            caches: Caches::new(),
+            informers: Informers::new(),
             work: None,
             config,
             rng,
@@ -275,14 +288,14 @@ impl Scheduler {
 
     fn start(&mut self, out: &mut Out) {
         for watched in Watched::ALL {
-            self.caches.start(watched, &mut self.api, out);
+            self.informers.start(watched, &mut self.api, out);
         }
         self.elect(out);
     }
 
     fn on_message(&mut self, message: ToClient, out: &mut Out) {
-        match Client::<()>::space_of(&message).checked_sub(self.space) {
-            Some(0) => self.on_answer(message, out),
+        match Client::<()>::space_of(&message).checked_sub(self.id_space) {
+            Some(0) => self.on_api_message(message, out),
             Some(1) => {
                 if let Some(Inbound::Response((), response)) = self.events.receive(message) {
                     self.recorder.on_response(&response);
@@ -298,16 +311,16 @@ impl Scheduler {
         }
     }
 
-    fn on_answer(&mut self, message: ToClient, out: &mut Out) {
+    fn on_api_message(&mut self, message: ToClient, out: &mut Out) {
         match self.api.receive(message) {
             Some(Inbound::Response(token, response)) => self.on_response(token, &response, out),
             Some(Inbound::Events(Token::Watch(watched), events)) => {
-                let deltas = self.caches.on_events(watched, &events);
+                let deltas = self.informers.on_events(watched, &events);
                 self.on_deltas(watched, &deltas, out);
             }
             Some(Inbound::WatchClosed(Token::Watch(watched), status)) => {
                 let status = status.as_deref();
-                let progress = self.caches.on_watch_closed(watched, status, &mut self.rng);
+                let progress = self.informers.on_watch_closed(watched, status, &mut self.rng);
                 self.on_progress(watched, progress, out);
             }
             _ => {}
@@ -317,15 +330,15 @@ impl Scheduler {
     fn on_response(&mut self, token: Token, response: &Response, out: &mut Out) {
         match token {
             Token::Watch(watched) => {
-                let Self { caches, api, rng, .. } = self;
-                let progress = caches.on_response(watched, response, api, out, rng);
+                let Self { informers, api, rng, .. } = self;
+                let progress = informers.on_response(watched, response, api, out, rng);
                 self.on_progress(watched, progress, out);
             }
             Token::Bind(uid) => {
                 let result = response.result.as_ref().map(drop).map_err(|s| s.message.clone());
-                self.while_leading(out, |work, desk| work.on_binding(uid, result, desk));
+                self.while_leading(out, |work, env| work.on_binding(uid, result, env));
             }
-            Token::Aside => {}
+            Token::Ignored => {}
         }
     }
 
@@ -333,7 +346,7 @@ impl Scheduler {
         match progress {
             Progress::Changed(deltas) => {
                 self.on_deltas(watched, &deltas, out);
-                self.begin_if_ready(out);
+                self.run_if_ready(out);
             }
             Progress::Retry(after) => self.wake_after(after, Wake::Relist(watched), out),
             Progress::Nothing => {}
@@ -341,9 +354,9 @@ impl Scheduler {
     }
 
     fn on_deltas(&mut self, watched: Watched, deltas: &[Delta], out: &mut Out) {
-        self.while_leading(out, |work, desk| {
-            deltas.iter().for_each(|delta| work.on_delta(watched, delta, desk));
-            work.schedule(desk);
+        self.while_leading(out, |work, env| {
+            deltas.iter().for_each(|delta| work.on_delta(watched, delta, env));
+            work.schedule(env);
         });
     }
 
@@ -353,14 +366,14 @@ impl Scheduler {
         for token in self.api.disconnected(out.now()) {
             match token {
                 Token::Watch(watched) => {
-                    let progress = self.caches.on_failure(watched, &mut self.rng);
+                    let progress = self.informers.on_failure(watched, &mut self.rng);
                     self.on_progress(watched, progress, out);
                 }
                 Token::Bind(uid) => {
                     let lost = Err(Str::new_static("http2: client connection lost"));
-                    self.while_leading(out, |work, desk| work.on_binding(uid, lost, desk));
+                    self.while_leading(out, |work, env| work.on_binding(uid, lost, env));
                 }
-                Token::Aside => {}
+                Token::Ignored => {}
             }
         }
     }
@@ -368,21 +381,21 @@ impl Scheduler {
     fn on_timer(&mut self, wake: Wake, out: &mut Out) {
         match wake {
             Wake::Elect => self.elect(out),
-            Wake::Relist(watched) => self.caches.start(watched, &mut self.api, out),
+            Wake::Relist(watched) => self.informers.start(watched, &mut self.api, out),
             Wake::Restart => {
                 out.record(Record::Restarted);
                 self.start(out);
             }
-            Wake::CycleDone => self.while_leading(out, |work, desk| work.finish_cycle(desk)),
-            Wake::Flush => self.while_leading(out, |work, desk| work.flush(desk)),
-            Wake::Sweep => self.while_leading(out, |work, desk| work.sweep(desk)),
+            Wake::CycleDone => self.while_leading(out, |work, env| work.finish_cycle(env)),
+            Wake::Flush => self.while_leading(out, |work, env| work.flush(env)),
+            Wake::Sweep => self.while_leading(out, |work, env| work.sweep(env)),
         }
     }
 
     fn elect(&mut self, out: &mut Out) {
         let Self { elector, leases, rng, .. } = self;
-        let (step, pause) = elector.attempt(leases, out, (), rng);
-        self.wake_after(pause, Wake::Elect, out);
+        let (step, delay) = elector.attempt(leases, out, (), rng);
+        self.wake_after(delay, Wake::Elect, out);
         self.on_election(step, out);
     }
 
@@ -391,54 +404,58 @@ impl Scheduler {
             ElectorStep::Unchanged => {}
             ElectorStep::Won => {
                 out.record(Record::Leading(self.identity().clone()));
-                self.begin_if_ready(out);
+                self.run_if_ready(out);
             }
             ElectorStep::Lost => {
                 out.record(Record::Lost(self.identity().clone()));
-                self.end(out);
+                self.exit(out);
             }
         }
     }
 
     /// Starts scheduling once this is the leader and all informers have synced.
-    fn begin_if_ready(&mut self, out: &mut Out) {
-        if self.work.is_some() || !self.is_leading() || !self.caches.are_synced() {
+    fn run_if_ready(&mut self, out: &mut Out) {
+        if self.work.is_some() || !self.is_leading() || !self.informers.are_synced() {
             return;
         }
         let percentage = self.config.percentage_of_nodes_to_score;
-        self.work = Some(Work::new(&self.caches, percentage, out));
-        self.while_leading(out, |work, desk| work.schedule(desk));
+        self.work = Some(Work::new(&self.informers, percentage, out));
+        self.while_leading(out, |work, env| work.schedule(env));
     }
 
     /// Exits the process after losing the Lease, because another scheduler may have taken over.
     /// Models cmd/kube-scheduler/app/server.go OnStoppedLeading.
-    fn end(&mut self, out: &mut Out) {
+    fn exit(&mut self, out: &mut Out) {
         self.api.abandon(out, |_| true);
         self.events.abandon(out, |()| true);
         self.leases.abandon(out, |()| true);
         let (config, server) = (self.config.clone(), self.api.server());
         let restart = config.costs.restart;
-        *self = Self::in_life(self.life + 1, config, server, self.rng.clone());
+        *self = Self::with_incarnation(self.incarnation + 1, config, server, self.rng.clone());
         self.wake_after(restart, Wake::Restart, out);
     }
 
     fn wake_after(&self, after: Duration, wake: Wake, out: &mut Out) {
-        out.timer(after, Timer { life: self.life, wake });
+        out.timer(after, Timer { incarnation: self.incarnation, wake });
     }
 
     /// Runs `action` on the scheduling state, if this is the leader.
-    fn while_leading(&mut self, out: &mut Out, what: impl FnOnce(&mut Work, &mut Desk<'_>)) {
+    fn while_leading(
+        &mut self,
+        out: &mut Out,
+        action: impl FnOnce(&mut Work, &mut SchedulerEnv<'_>),
+    ) {
         let Some(work) = &mut self.work else { return };
-        let mut desk = Desk {
+        let mut env = SchedulerEnv {
             api: &mut self.api,
             events: &mut self.events,
             recorder: &mut self.recorder,
-            caches: &self.caches,
+            informers: &self.informers,
             rng: &mut self.rng,
             costs: &self.config.costs,
-            life: self.life,
+            incarnation: self.incarnation,
             out,
         };
-        what(work, &mut desk);
+        action(work, &mut env);
     }
 }

@@ -3,7 +3,7 @@
 use orrery_api::prometheus::{Histogram, Page};
 
 /// The buckets of `scheduler_pod_scheduling_attempts`.
-const ATTEMPTS: [f64; 5] = [1.0, 2.0, 4.0, 8.0, 16.0];
+const ATTEMPT_BUCKETS: [f64; 5] = [1.0, 2.0, 4.0, 8.0, 16.0];
 
 /// Counters of scheduling attempts, by result.
 #[derive(Clone, Debug, Default)]
@@ -17,7 +17,7 @@ pub struct Counts {
 impl Counts {
     /// Counts a pod that was bound on attempt number `attempt`.
     pub(super) fn count_bound(&mut self, attempt: u32) {
-        self.bound.observe(&ATTEMPTS, attempt.into());
+        self.bound.observe(&ATTEMPT_BUCKETS, attempt.into());
     }
 
     /// Counts a failed attempt by the reason of the `PodScheduled` condition.
@@ -28,7 +28,7 @@ impl Counts {
     /// Writes the metrics to `page`.
     pub fn write(&self, page: &mut Page) {
         let mut attempts = page.histogram("scheduler_pod_scheduling_attempts", "");
-        attempts.add_histogram(&[], &ATTEMPTS, &self.bound);
+        attempts.add_histogram(&[], &ATTEMPT_BUCKETS, &self.bound);
         let mut total = page.counter("scheduler_schedule_attempts_total", "");
         let counts = [self.errors, self.bound.count(), self.unschedulable];
         for (result, count) in ["error", "scheduled", "unschedulable"].into_iter().zip(counts) {

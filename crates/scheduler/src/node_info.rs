@@ -107,11 +107,11 @@ impl NodeInfo {
         };
         if !unchanged {
             self.node = node;
-            self.read_node();
+            self.refresh_from_node();
         }
     }
 
-    fn read_node(&mut self) {
+    fn refresh_from_node(&mut self) {
         let empty = Node::default();
         let node = self.node.as_deref().unwrap_or(&empty);
         self.allocatable = Resources::of(&node.status.allocatable);
@@ -181,9 +181,9 @@ impl NodeInfo {
 
     /// Counts the non-terminating pods that have one of the sorted label sets `labels`.
     pub fn count_staying(&self, labels: &[LabelSetId]) -> i64 {
-        let meant =
+        let matching =
             self.by_labels.iter().filter(|count| labels.binary_search(&count.labels).is_ok());
-        meant.map(|count| i64::from(count.staying)).sum()
+        matching.map(|count| i64::from(count.staying)).sum()
     }
 
     /// Returns the pods with inter-pod affinity or anti-affinity terms.
@@ -210,10 +210,10 @@ impl NodeInfo {
 
     /// Adds or replaces a pod, and returns the replaced entry.
     pub fn put(&mut self, pod: Placed) -> Option<Placed> {
-        match self.pods.binary_search_by_key(&pod.uid, |known| known.uid) {
+        match self.pods.binary_search_by_key(&pod.uid, |existing| existing.uid) {
             Ok(at) => {
                 let before = std::mem::replace(&mut self.pods[at], pod.clone());
-                self.discount(&before);
+                self.uncount(&before);
                 self.count(&pod);
                 Some(before)
             }
@@ -229,15 +229,15 @@ impl NodeInfo {
 
     /// Removes the pod `uid`.
     pub fn take(&mut self, uid: Uid) -> Option<Placed> {
-        let at = self.pods.binary_search_by_key(&uid, |known| known.uid).ok()?;
+        let at = self.pods.binary_search_by_key(&uid, |existing| existing.uid).ok()?;
         let pod = self.pods.remove(at);
-        self.discount(&pod);
+        self.uncount(&pod);
         Some(pod)
     }
 
     /// Returns the pod `uid`, if it is on this node.
     pub fn pod(&self, uid: Uid) -> Option<&Placed> {
-        let at = self.pods.binary_search_by_key(&uid, |known| known.uid).ok()?;
+        let at = self.pods.binary_search_by_key(&uid, |existing| existing.uid).ok()?;
         Some(&self.pods[at])
     }
 
@@ -260,7 +260,7 @@ impl NodeInfo {
         }
     }
 
-    fn discount(&mut self, pod: &Placed) {
+    fn uncount(&mut self, pod: &Placed) {
         let needs = &pod.needs;
         self.requested.subtract(&needs.requests);
         self.used.subtract(needs.used);
@@ -314,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn sums_are_those_of_the_pods_that_are_there() {
+    fn aggregates_track_added_and_removed_pods() {
         let mut node = NodeInfo::new("n".into());
         let empty = format!("{node:?}");
         let web = "labels: {app: web}}, spec: {containers: [{resources: {requests: {cpu: '1'}},

@@ -25,9 +25,9 @@ impl Nominations {
     /// Removes the pod's nomination and returns its node.
     pub fn remove(&mut self, pod: &Key) -> Option<Str> {
         let node = self.nodes.remove(pod)?;
-        let waiting = self.by_node.get_mut(&node)?;
-        waiting.remove(pod);
-        if waiting.is_empty() {
+        let nominated = self.by_node.get_mut(&node)?;
+        nominated.remove(pod);
+        if nominated.is_empty() {
             self.by_node.remove(&node);
         }
         Some(node)
@@ -44,8 +44,8 @@ impl Nominations {
 
     /// Returns the pods nominated to `node`, except `pod`.
     pub fn others_on(&self, node: &str, pod: &Key) -> impl Iterator<Item = &Placed> {
-        let waiting = self.by_node.get(node).into_iter().flat_map(|waiting| waiting.values());
-        waiting.filter(move |other| other.key != *pod)
+        let nominated = self.by_node.get(node).into_iter().flat_map(|nominated| nominated.values());
+        nominated.filter(move |other| other.key != *pod)
     }
 }
 
@@ -55,7 +55,7 @@ mod tests {
     use crate::testing::pod;
 
     #[test]
-    fn a_pod_waits_on_one_node_at_most() {
+    fn a_pod_is_nominated_to_at_most_one_node() {
         let [a, b] = ["a", "b"].map(|n| PodInfo::new(pod(&format!("{{metadata: {{name: {n}}}}}"))));
         let mut nominations = Nominations::default();
         nominations.add(&a, "n".into());

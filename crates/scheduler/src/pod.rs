@@ -99,7 +99,7 @@ impl PodInfo {
     /// changed.
     #[must_use]
     pub fn updated(&self, object: Typed<Pod>) -> Self {
-        if asks_the_same(&self.object, &object) {
+        if has_same_needs(&self.object, &object) {
             return Self { object, key: self.key.clone(), needs: self.needs.clone() };
         }
         Self::new(object)
@@ -160,7 +160,7 @@ impl Needs {
 
 /// Returns whether `before` and `after` have the same [`Needs`]. Shared parts are compared by
 /// pointer.
-pub fn asks_the_same(before: &Typed<Pod>, after: &Typed<Pod>) -> bool {
+pub fn has_same_needs(before: &Typed<Pod>, after: &Typed<Pod>) -> bool {
     let same_labels = before.meta().labels.same(&after.meta().labels)
         || before.meta().labels == after.meta().labels;
     let (a, b) = (&before.spec, &after.spec);
@@ -210,9 +210,9 @@ impl Affinities {
 impl AffinityTerm {
     /// Returns whether the term selects a pod with `labels` in `namespace`, which has
     /// `namespace_labels`.
-    pub fn matches(&self, labels: &StrMap, namespace: &str, of_namespace: &StrMap) -> bool {
+    pub fn matches(&self, labels: &StrMap, namespace: &str, namespace_labels: &StrMap) -> bool {
         let in_scope = self.namespaces.iter().any(|name| name == namespace)
-            || self.namespace_selector.matches(of_namespace);
+            || self.namespace_selector.matches(namespace_labels);
         in_scope && self.selector.matches(labels)
     }
 
@@ -272,7 +272,7 @@ mod tests {
     use crate::testing::pod;
 
     #[test]
-    fn a_bound_pod_asks_what_it_asked_before() {
+    fn needs_are_reused_after_binding() {
         let pending = pod("{metadata: {name: a, labels: {app: web}}, spec: {containers: [{}]}}");
         let info = PodInfo::new(pending.clone());
         let bound = pending.with(|pod| {
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn terms_reach_their_own_namespace_unless_they_name_others() {
+    fn terms_default_to_the_pods_namespace() {
         let check = |scope: &str, namespace: &str, team: &'static str, expected: bool| {
             let term = format!(
                 "{{topologyKey: zone, labelSelector: {{matchLabels: {{app: web}}}}{scope}}}"
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn takes_host_ports_of_containers_and_sidecars() {
+    fn collects_host_ports_of_containers_and_sidecars() {
         let pod = pod("{metadata: {name: a}, spec: {
             initContainers: [{ports: [{hostPort: 1}]},
                              {restartPolicy: Always, ports: [{hostPort: 2, protocol: UDP}]}],

@@ -132,12 +132,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fits_into_a_few_words_of_memory() {
+    fn record_is_at_most_40_bytes() {
         assert!(size_of::<Record>() <= 40);
     }
 
     #[test]
-    fn says_what_the_log_says() {
+    fn displays_as_upstream_log_lines() {
         let binding = |error: &str| {
             Arc::new(Binding { pod: Key::new("d", "p"), node: "n".into(), error: error.into() })
         };

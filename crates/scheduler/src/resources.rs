@@ -47,12 +47,12 @@ impl Resources {
     /// Computes a pod's effective requests: the sum over its long-running containers, or the peak
     /// during initialization if that is higher.
     pub fn requested_by(spec: &PodSpec) -> Self {
-        total(spec, |container| Self::of(&container.resources.requests))
+        pod_requests(spec, |container| Self::of(&container.resources.requests))
     }
 
     /// Returns the amount of a scalar resource, or 0.
     pub fn scalar(&self, name: &str) -> i64 {
-        let at = self.scalars.binary_search_by(|(known, _)| known.as_str().cmp(name));
+        let at = self.scalars.binary_search_by(|(existing, _)| existing.as_str().cmp(name));
         at.map_or(0, |at| self.scalars[at].1)
     }
 
@@ -90,8 +90,8 @@ impl Resources {
         self.memory = with(self.memory, other.memory);
         self.ephemeral_storage = with(self.ephemeral_storage, other.ephemeral_storage);
         for (name, amount) in &other.scalars {
-            let mine = self.scalar_mut(name);
-            *mine = with(*mine, *amount);
+            let current = self.scalar_mut(name);
+            *current = with(*current, *amount);
         }
     }
 
@@ -106,10 +106,12 @@ impl Resources {
     }
 
     fn scalar_mut(&mut self, name: &Str) -> &mut i64 {
-        let at = self.scalars.binary_search_by(|(known, _)| known.cmp(name)).unwrap_or_else(|at| {
-            self.scalars.insert(at, (name.clone(), 0));
-            at
-        });
+        let at = self.scalars.binary_search_by(|(existing, _)| existing.cmp(name)).unwrap_or_else(
+            |at| {
+                self.scalars.insert(at, (name.clone(), 0));
+                at
+            },
+        );
         &mut self.scalars[at].1
     }
 }
@@ -129,7 +131,7 @@ impl CpuMemory {
             }
             resources
         };
-        total(spec, with_defaults).cpu_memory()
+        pod_requests(spec, with_defaults).cpu_memory()
     }
 
     pub fn add(&mut self, other: Self) {
@@ -145,27 +147,27 @@ impl CpuMemory {
 }
 
 /// Models component-helpers/resource/helpers.go PodRequests.
-fn total(spec: &PodSpec, requests: impl Fn(&Container) -> Resources) -> Resources {
+fn pod_requests(spec: &PodSpec, requests: impl Fn(&Container) -> Resources) -> Resources {
     let mut running = Resources::default();
     for container in spec.containers.iter() {
         running.add(&requests(container));
     }
     let mut sidecars = Resources::default();
-    let mut most = Resources::default();
+    let mut init_peak = Resources::default();
     for container in spec.init_containers.iter() {
-        let own = requests(container);
+        let resources = requests(container);
         if container.restart_policy.as_deref() == Some("Always") {
-            running.add(&own);
-            sidecars.add(&own);
-            most.raise(&sidecars);
+            running.add(&resources);
+            sidecars.add(&resources);
+            init_peak.raise(&sidecars);
         } else {
-            let mut together = sidecars.clone();
-            together.add(&own);
-            most.raise(&together);
+            let mut with_sidecars = sidecars.clone();
+            with_sidecars.add(&resources);
+            init_peak.raise(&with_sidecars);
         }
     }
-    running.raise(&most);
-    for (name, quantity) in spec.resources.iter().flat_map(|own| own.requests.iter()) {
+    running.raise(&init_peak);
+    for (name, quantity) in spec.resources.iter().flat_map(|resources| resources.requests.iter()) {
         if is_pod_level_resource(name) {
             running.set(name, quantity);
         }
@@ -187,9 +189,9 @@ mod tests {
 
     fn check(spec: &str, requested: (i64, i64), used: (i64, i64)) {
         let spec = PodSpec::load(&yaml(spec));
-        let (real, shown) = (Resources::requested_by(&spec), CpuMemory::used_by(&spec));
-        assert_eq!((real.milli_cpu, real.memory >> 20), requested, "requested");
-        assert_eq!((shown.milli_cpu, shown.memory >> 20), used, "used");
+        let (actual, scored) = (Resources::requested_by(&spec), CpuMemory::used_by(&spec));
+        assert_eq!((actual.milli_cpu, actual.memory >> 20), requested, "requested");
+        assert_eq!((scored.milli_cpu, scored.memory >> 20), used, "used");
     }
 
     #[test]
@@ -218,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn counts_extended_resources_and_not_made_up_ones() {
+    fn counts_extended_resources_and_ignores_others() {
         let requests = Value::map([("example.com/gpu", Value::from("2")), ("pods", "1".into())]);
         let mut resources = Resources::of(&ResourceList::load(&requests));
         assert_eq!((resources.scalar("example.com/gpu"), resources.scalar("pods")), (2, 0));

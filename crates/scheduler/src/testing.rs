@@ -55,17 +55,17 @@ pub fn cache(nodes: &[Typed<Node>], pods: &[Typed<Pod>]) -> Cache {
 }
 
 /// Calls `run` with a plugin context for `pod` and `cache`, with empty listers.
-pub fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, look: impl FnOnce(&Ctx<'_>) -> R) -> R {
-    let nothing = orrery_api::Collection::default();
-    let listers = Listers::of(&nothing);
+pub fn with_ctx<R>(pod: &Typed<Pod>, cache: &Cache, run: impl FnOnce(&Ctx<'_>) -> R) -> R {
+    let empty = orrery_api::Collection::default();
+    let listers = Listers::of(&empty);
     let pod = PodInfo::new(pod.clone());
-    look(&Ctx { pod: &pod, cache, listers })
+    run(&Ctx { pod: &pod, cache, listers })
 }
 
 fn convert(value: &serde_yaml::Value) -> Value {
     match value {
         serde_yaml::Value::Null => Value::Null,
-        serde_yaml::Value::Bool(truth) => Value::Bool(*truth),
+        serde_yaml::Value::Bool(flag) => Value::Bool(*flag),
         serde_yaml::Value::Number(number) => number
             .as_i64()
             .map_or_else(|| Value::Float(number.as_f64().unwrap_or_default()), Value::Int),

@@ -1,6 +1,6 @@
 //! End-to-end tests of the scheduler against a fake apiserver.
 
-use super::fake::World;
+use super::fake::FakeCluster;
 use super::testing::{plain_node, pod};
 use super::{Record, Scheduler};
 use orrery_api::{Key, Resource, Status, Str};
@@ -9,33 +9,33 @@ use orrery_sim::Duration;
 const SECOND: Duration = Duration::from_secs(1);
 
 /// Builds a pod for the default scheduler with the given spec fields.
-fn ours(name: &str, spec: &str) -> orrery_api::Typed<orrery_api::types::Pod> {
+fn pending_pod(name: &str, spec: &str) -> orrery_api::Typed<orrery_api::types::Pod> {
     let spec = format!("schedulerName: default-scheduler, {spec}");
     pod(&format!("{{metadata: {{name: {name}, generation: 1}}, spec: {{{spec}}}}}"))
 }
 
-fn cpu(name: &str, cpu: u32) -> orrery_api::Typed<orrery_api::types::Pod> {
-    ours(name, &format!("containers: [{{resources: {{requests: {{cpu: '{cpu}'}}}}}}]"))
+fn pod_with_cpu(name: &str, cores: u32) -> orrery_api::Typed<orrery_api::types::Pod> {
+    pending_pod(name, &format!("containers: [{{resources: {{requests: {{cpu: '{cores}'}}}}}}]"))
 }
 
 /// Starts a cluster with one elected scheduler and nodes of 4 CPUs each.
-fn cluster(nodes: &[&str]) -> World {
-    let mut world = World::new(1);
+fn cluster(nodes: &[&str]) -> FakeCluster {
+    let mut world = FakeCluster::new(1);
     nodes.iter().for_each(|name| world.put(plain_node(name, "")));
     world.run(SECOND);
     assert!(world.schedulers[0].is_leading());
     world
 }
 
-fn message(world: &World, name: &str) -> Str {
+fn message(world: &FakeCluster, name: &str) -> Str {
     let pod = world.pod(name).expect("the pod is there");
     pod.condition("PodScheduled").map(|c| c.message.clone()).unwrap_or_default()
 }
 
 #[test]
-fn binds_and_says_so() {
+fn binds_and_emits_scheduled() {
     let mut world = cluster(&["n"]);
-    world.put(cpu("p", 1));
+    world.put(pod_with_cpu("p", 1));
     world.run(SECOND);
     assert_eq!(world.node_of("p"), "n");
     let assigned = ("Scheduled".into(), "Successfully assigned default/p to n".into());
@@ -51,9 +51,9 @@ fn binds_and_says_so() {
 }
 
 #[test]
-fn says_why_not_and_tries_again_when_something_happens() {
+fn reports_unschedulable_and_retries_on_a_relevant_event() {
     let mut world = cluster(&["n"]);
-    world.put(ours("p", "nodeSelector: {disk: ssd}"));
+    world.put(pending_pod("p", "nodeSelector: {disk: ssd}"));
     world.run(10 * SECOND);
     let expected = "0/1 nodes are available: 1 node(s) didn't match Pod's node affinity/selector. \
                     no new claims to deallocate, preemption: 0/1 nodes are available: 1 \
@@ -73,45 +73,45 @@ fn says_why_not_and_tries_again_when_something_happens() {
 }
 
 #[test]
-fn without_nodes_it_tries_less_and_less_often() {
+fn backs_off_when_there_are_no_nodes() {
     let mut world = cluster(&[]);
-    world.put(cpu("p", 1));
+    world.put(pod_with_cpu("p", 1));
     world.run(30 * SECOND);
     assert_eq!(message(&world, "p"), "no nodes available to schedule pods");
     let tries = world.records.iter().filter(|(.., record)| record.is_action()).count();
     assert_eq!(tries, 6, "at 0, 1, 3, 7, 15 and 25 seconds");
     // Writing the condition creates a new version of the pod, which gets its own event.
-    let told = ("FailedScheduling".into(), "no nodes available to schedule pods".into());
-    assert_eq!(world.events("p"), [told.clone(), told]);
+    let event = ("FailedScheduling".into(), "no nodes available to schedule pods".into());
+    assert_eq!(world.events("p"), [event.clone(), event]);
 }
 
 #[test]
-fn a_pod_that_cannot_be_bound_gives_its_room_back() {
+fn failed_binding_releases_assumed_resources() {
     let mut world = cluster(&["n"]);
-    world.refuse_bindings = Some(Status::timeout("the server is slow"));
-    world.put(cpu("p", 4));
+    world.binding_error = Some(Status::timeout("the server is slow"));
+    world.put(pod_with_cpu("p", 4));
     world.run(SECOND / 2);
-    let why = r#"running Bind plugin "DefaultBinder": the server is slow"#;
-    assert_eq!(message(&world, "p"), why);
+    let error = r#"running Bind plugin "DefaultBinder": the server is slow"#;
+    assert_eq!(message(&world, "p"), error);
     assert_eq!(world.pod("p").unwrap().condition("PodScheduled").unwrap().reason, "SchedulerError");
     let node = |scheduler: &Scheduler| {
         let info = scheduler.work().unwrap().cache.node("n").cloned();
         info.map(|info| info.requested.milli_cpu)
     };
     assert_eq!(node(&world.schedulers[0]), Some(0));
-    world.refuse_bindings = None;
+    world.binding_error = None;
     world.run(2 * SECOND);
     assert_eq!((world.node_of("p"), node(&world.schedulers[0])), ("n".into(), Some(4000)));
 }
 
 #[test]
-fn one_pod_is_decided_about_at_a_time_while_others_are_being_bound() {
+fn cycles_are_serial_and_bindings_concurrent() {
     let mut world = cluster(&["a", "b", "c"]);
-    (0..30).for_each(|n| world.put(ours(&format!("p{n:02}"), "containers: [{}]")));
+    (0..30).for_each(|n| world.put(pending_pod(&format!("p{n:02}"), "containers: [{}]")));
     world.run(SECOND);
-    let times = |is_it: fn(&Record) -> bool| {
-        let meant = world.records.iter().filter(move |(.., record)| is_it(record));
-        meant.map(|(at, ..)| *at).collect::<Vec<_>>()
+    let times = |predicate: fn(&Record) -> bool| {
+        let matching = world.records.iter().filter(move |(.., record)| predicate(record));
+        matching.map(|(at, ..)| *at).collect::<Vec<_>>()
     };
     let decided = times(|record| matches!(record, Record::Decided(_)));
     let bound = times(|record| matches!(record, Record::Bound(_)));
@@ -125,11 +125,11 @@ fn one_pod_is_decided_about_at_a_time_while_others_are_being_bound() {
 }
 
 #[test]
-fn leaves_alone_what_is_not_its_to_schedule() {
+fn skips_foreign_gated_and_terminal_pods() {
     let mut world = cluster(&["n"]);
     world.put(pod("{metadata: {name: other}, spec: {schedulerName: another}}"));
-    world.put(ours("gated", "schedulingGates: [{name: x}]"));
-    world.put(ours("ended", "").with(|pod| {
+    world.put(pending_pod("gated", "schedulingGates: [{name: x}]"));
+    world.put(pending_pod("ended", "").with(|pod| {
         let status = orrery_api::types::PodStatus { phase: "Failed".into(), ..Default::default() };
         pod.status = status.into();
     }));
@@ -137,15 +137,17 @@ fn leaves_alone_what_is_not_its_to_schedule() {
     for name in ["other", "gated", "ended"] {
         assert_eq!((world.node_of(name), world.events(name)), ("".into(), vec![]), "{name}");
     }
-    world.put(ours("gated", ""));
+    world.put(pending_pod("gated", ""));
     world.run(SECOND);
     assert_eq!(world.node_of("gated"), "n");
 }
 
 #[test]
-fn does_not_schedule_what_is_being_deleted() {
+fn skips_terminating_pods() {
     let mut world = cluster(&["n"]);
-    world.put(ours("p", "").with_meta(|meta| meta.deletion_timestamp = Some(Default::default())));
+    world.put(
+        pending_pod("p", "").with_meta(|meta| meta.deletion_timestamp = Some(Default::default())),
+    );
     world.run(SECOND);
     assert_eq!(world.node_of("p"), "");
     let skipped = ("FailedScheduling".into(), "skip schedule deleting pod: default/p".into());
@@ -153,11 +155,11 @@ fn does_not_schedule_what_is_being_deleted() {
 }
 
 #[test]
-fn makes_room_for_the_important() {
+fn preempts_lower_priority_pods() {
     let mut world = cluster(&["a", "b"]);
     let low = |name: &str, node: &str| {
         let spec = "containers: [{resources: {requests: {cpu: '3'}}}]";
-        ours(name, &format!("{spec}, priority: 1, nodeName: {node}"))
+        pending_pod(name, &format!("{spec}, priority: 1, nodeName: {node}"))
     };
     world.put(low("low-a", "a"));
     world.put(low("low-b", "b").with(|pod| {
@@ -167,7 +169,7 @@ fn makes_room_for_the_important() {
     }));
     world.run(SECOND);
     let spec = "priority: 100, containers: [{resources: {requests: {cpu: '2'}}}]";
-    world.put(ours("vip", spec));
+    world.put(pending_pod("vip", spec));
     world.run(Duration::from_millis(20));
     assert!(world.pod("low-a").is_none() && world.pod("low-b").is_some());
     let preempted = world.events("low-a");
@@ -182,12 +184,12 @@ fn makes_room_for_the_important() {
 #[test]
 fn a_lost_connection_loses_no_pod() {
     let mut world = cluster(&["n"]);
-    world.put(cpu("p", 1));
+    world.put(pod_with_cpu("p", 1));
     // The connection drops while the binding's response is in flight.
     world.run(Duration::from_micros(3300));
     assert_eq!(world.node_of("p"), "n");
     world.disconnect(0);
-    world.put(cpu("q", 1));
+    world.put(pod_with_cpu("q", 1));
     world.run(30 * SECOND);
     assert_eq!((world.node_of("p"), world.node_of("q")), ("n".into(), "n".into()));
     let work = world.schedulers[0].work().unwrap();
@@ -196,11 +198,11 @@ fn a_lost_connection_loses_no_pod() {
 }
 
 #[test]
-fn one_leads_and_another_takes_over() {
-    let mut world = World::new(3);
+fn standby_takes_over_from_a_partitioned_leader() {
+    let mut world = FakeCluster::new(3);
     world.put(plain_node("n", ""));
     world.run(5 * SECOND);
-    let leader = |world: &World| {
+    let leader = |world: &FakeCluster| {
         let leading: Vec<_> = (0..3).filter(|n| world.schedulers[*n].is_leading()).collect();
         leading.try_into().map(|[n]: [usize; 1]| n).expect("exactly one leader")
     };
@@ -208,10 +210,10 @@ fn one_leads_and_another_takes_over() {
     for n in (0..3).filter(|n| *n != first) {
         assert!(world.schedulers[n].work().is_none(), "a standby builds no cache");
     }
-    world.put(cpu("p", 1));
+    world.put(pod_with_cpu("p", 1));
     world.run(SECOND);
-    world.cut_off.insert(first);
-    world.put(cpu("q", 1));
+    world.partitioned.insert(first);
+    world.put(pod_with_cpu("q", 1));
     world.run(9 * SECOND);
     assert_eq!((world.node_of("p"), world.node_of("q")), ("n".into(), "".into()));
     world.run(20 * SECOND);
@@ -222,7 +224,7 @@ fn one_leads_and_another_takes_over() {
     assert_eq!(work.cache.node("n").map(|node| node.requested.milli_cpu), Some(2000));
     let end = world.log(first);
     assert_eq!(end[end.len() - 2..], ["Leaderelection lost", "Starting Kubernetes Scheduler"]);
-    world.cut_off.clear();
+    world.partitioned.clear();
     world.run(60 * SECOND);
     assert_eq!(leader(&world), second, "the old leader returns as a standby");
     assert!(world.schedulers[first].work().is_none());
@@ -231,18 +233,18 @@ fn one_leads_and_another_takes_over() {
 #[test]
 fn an_idle_scheduler_only_renews_its_lease() {
     let mut world = cluster(&["n"]);
-    world.put(cpu("p", 1));
-    world.put(cpu("large", 9));
+    world.put(pod_with_cpu("p", 1));
+    world.put(pod_with_cpu("large", 9));
     world.run(10 * SECOND);
-    let before = (world.records.len(), world.asked());
+    let before = (world.records.len(), world.request_count());
     world.run(60 * SECOND);
-    assert_eq!((world.records.len(), world.asked()), (before.0, before.1 + 30));
+    assert_eq!((world.records.len(), world.request_count()), (before.0, before.1 + 30));
 }
 
 #[test]
-fn a_copy_lives_the_same_life() {
+fn a_clone_behaves_identically() {
     let mut world = cluster(&["a", "b", "c", "d"]);
-    (0..20).for_each(|n| world.put(ours(&format!("p{n}"), "containers: [{}]")));
+    (0..20).for_each(|n| world.put(pending_pod(&format!("p{n}"), "containers: [{}]")));
     world.run(Duration::from_millis(4));
     let mut copy = world.clone();
     for world in [&mut world, &mut copy] {

@@ -20,9 +20,9 @@ impl Fingerprint {
     }
 
     /// Hashes one `u64`.
-    pub fn u64(&mut self, word: u64) {
-        let product = u128::from(self.0 ^ word) * u128::from(MULTIPLIER);
-        self.0 = (product >> 64) as u64 ^ (product as u64).rotate_left(23) ^ word;
+    pub fn u64(&mut self, value: u64) {
+        let product = u128::from(self.0 ^ value) * u128::from(MULTIPLIER);
+        self.0 = (product >> 64) as u64 ^ (product as u64).rotate_left(23) ^ value;
     }
 
     /// Hashes `bytes` with a length prefix, so that the boundaries between inputs affect the

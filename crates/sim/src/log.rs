@@ -146,13 +146,14 @@ impl<T: Clone> Log<T> {
             self.base += BLOCK * Self::CHUNK;
         }
         // Truncated chunks in the first block become empty placeholders, so offsets stay valid.
-        let gone = (self.start - self.base) / Self::CHUNK;
+        let truncated = (self.start - self.base) / Self::CHUNK;
         if let Some(first) = blocks.front_mut() {
-            let gone = first.len().min(gone as usize);
-            if first[..gone].last().is_some_and(|chunk| !chunk.is_empty()) {
+            let truncated = first.len().min(truncated as usize);
+            if first[..truncated].last().is_some_and(|chunk| !chunk.is_empty()) {
                 let first = Arc::make_mut(first);
-                let left = first[..gone].iter_mut().rev().take_while(|chunk| !chunk.is_empty());
-                left.for_each(|chunk| *chunk = Arc::default());
+                let to_clear =
+                    first[..truncated].iter_mut().rev().take_while(|chunk| !chunk.is_empty());
+                to_clear.for_each(|chunk| *chunk = Arc::default());
             }
         }
     }
@@ -234,8 +235,8 @@ mod tests {
             assert_eq!(log.last(), model.back());
             let half = log.partition_point(|&item| item < step / 2);
             assert_eq!((half - first) as usize, model.partition_point(|&item| item < step / 2));
-            let some = rng.below(1 + model.len() as u64);
-            assert_eq!(log.get(first + some), model.get(some as usize));
+            let offset = rng.below(1 + model.len() as u64);
+            assert_eq!(log.get(first + offset), model.get(offset as usize));
         }
         assert!(log.iter().eq(model.iter()));
         assert_eq!(log.get(first.wrapping_sub(1)), None);
@@ -248,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn clones_do_not_see_each_other() {
+    fn clones_are_independent() {
         let mut log = Log::default();
         (0..100).for_each(|i| _ = log.push(i));
         let before = log.clone();

@@ -12,12 +12,12 @@ use std::sync::Mutex;
 /// This is purely a cache: clearing it never changes an outcome, so it may sit behind a lock in
 /// otherwise immutable data. States are identified by a version that the caller derives from their
 /// content.
-pub struct Memo<S>(Mutex<Option<Box<Followed<S>>>>);
+pub struct Memo<S>(Mutex<Option<Box<Transition<S>>>>);
 
-struct Followed<S> {
+struct Transition<S> {
     from: u64,
     to: S,
-    adoptions_left: u32,
+    reuses_left: u32,
 }
 
 impl<S: Clone> Memo<S> {
@@ -28,13 +28,13 @@ impl<S: Clone> Memo<S> {
     /// Returns the successor of the state with version `from`. On a cache miss, computes it with
     /// `follow` and caches it until `replicas - 1` other callers have reused it.
     pub fn follow(&self, from: u64, replicas: u32, follow: impl FnOnce() -> S) -> S {
-        if let Some(known) = self.adopt(from) {
-            return known;
+        if let Some(cached) = self.reuse(from) {
+            return cached;
         }
         let to = follow();
         if replicas > 1 {
-            let remembered = Followed { from, to: to.clone(), adoptions_left: replicas - 1 };
-            *self.slot() = Some(Box::new(remembered));
+            let transition = Transition { from, to: to.clone(), reuses_left: replicas - 1 };
+            *self.slot() = Some(Box::new(transition));
         }
         to
     }
@@ -45,18 +45,18 @@ impl<S: Clone> Memo<S> {
         *self.slot() = None;
     }
 
-    fn adopt(&self, from: u64) -> Option<S> {
+    fn reuse(&self, from: u64) -> Option<S> {
         let mut slot = self.slot();
-        let followed = slot.as_mut().filter(|followed| followed.from == from)?;
-        let to = followed.to.clone();
-        followed.adoptions_left -= 1;
-        if followed.adoptions_left == 0 {
+        let transition = slot.as_mut().filter(|transition| transition.from == from)?;
+        let to = transition.to.clone();
+        transition.reuses_left -= 1;
+        if transition.reuses_left == 0 {
             *slot = None;
         }
         Some(to)
     }
 
-    fn slot(&self) -> std::sync::MutexGuard<'_, Option<Box<Followed<S>>>> {
+    fn slot(&self) -> std::sync::MutexGuard<'_, Option<Box<Transition<S>>>> {
         self.0.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
     }
 }
@@ -78,7 +78,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn is_adopted_by_equals_and_forgotten_after_the_last() {
+    fn reuses_state_for_the_same_version_until_the_last_replica() {
         let memo = Memo::new();
         let mut computed = 0;
         let mut follow = |from| {

@@ -212,7 +212,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn effects_know_their_cause() {
+    fn effects_are_tagged_with_their_cause() {
         let mut out: Outbox<&str, (), &str> = Outbox::new();
         out.open(Time::from_secs(1), RecordId(10));
         out.send(Address::default(), "first");

@@ -25,7 +25,7 @@ struct Entry<E> {
 }
 
 /// The longest delay for which an event goes into the small heap.
-const SOON: super::Duration = super::Duration::from_millis(150);
+const NEAR_HORIZON: super::Duration = super::Duration::from_millis(150);
 
 impl<E> Queue<E> {
     pub fn new() -> Self {
@@ -36,19 +36,19 @@ impl<E> Queue<E> {
     pub fn push(&mut self, time: Time, event: E) -> u64 {
         let seq = self.next_seq;
         self.next_seq += 1;
-        self.heaps[usize::from(time > self.now + SOON)].push(Entry { time, seq, event });
+        self.heaps[usize::from(time > self.now + NEAR_HORIZON)].push(Entry { time, seq, event });
         seq
     }
 
     /// Removes the next event and returns it with its time and sequence number.
     pub fn pop(&mut self) -> Option<(Time, u64, E)> {
-        let entry = self.heaps[self.first()].pop()?;
+        let entry = self.heaps[self.next_heap()].pop()?;
         self.now = entry.time;
         Some((entry.time, entry.seq, entry.event))
     }
 
     /// Returns the index of the heap that holds the next event.
-    fn first(&self) -> usize {
+    fn next_heap(&self) -> usize {
         usize::from(self.heaps[1].peek() > self.heaps[0].peek())
     }
 
@@ -64,11 +64,11 @@ impl<E> Queue<E> {
 
     /// Returns the time of the next event.
     pub fn next_time(&self) -> Option<Time> {
-        self.heaps[self.first()].peek().map(|entry| entry.time)
+        self.heaps[self.next_heap()].peek().map(|entry| entry.time)
     }
 
     pub fn peek(&self) -> Option<(Time, &E)> {
-        self.heaps[self.first()].peek().map(|entry| (entry.time, &entry.event))
+        self.heaps[self.next_heap()].peek().map(|entry| (entry.time, &entry.event))
     }
 
     /// Iterates over all events in no particular order.
@@ -117,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn orders_by_time_then_by_entry() {
+    fn orders_by_time_then_by_insertion() {
         let mut queue = Queue::new();
         for (secs, name) in [(2, "c"), (1, "a"), (2, "d"), (1, "b")] {
             queue.push(Time::from_secs(secs), name);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn takes_out_what_is_named_and_leaves_the_rest_in_order() {
+    fn take_removes_one_event_and_preserves_order() {
         let mut queue = Queue::new();
         let numbers: Vec<u64> =
             [3, 1, 2].into_iter().map(|secs| queue.push(Time::from_secs(secs), secs)).collect();

@@ -61,15 +61,15 @@ mod tests {
     #[test]
     fn split_depends_on_seed_and_label_alone() {
         let root = Rng::new(7);
-        let mut drawn = root.clone();
-        drawn.next_u64();
-        assert_eq!(root.split("etcd").next_u64(), drawn.split("etcd").next_u64());
+        let mut advanced = root.clone();
+        advanced.next_u64();
+        assert_eq!(root.split("etcd").next_u64(), advanced.split("etcd").next_u64());
         assert_ne!(root.split("etcd").next_u64(), root.split("kubelet").next_u64());
         assert_ne!(Rng::new(8).split("etcd").next_u64(), root.split("etcd").next_u64());
     }
 
     #[test]
-    fn below_stays_below() {
+    fn below_is_in_range_and_roughly_uniform() {
         let mut rng = Rng::new(1);
         let mut seen = [0; 5];
         for _ in 0..1000 {

@@ -111,7 +111,7 @@ mod tests {
     use crate::Rng;
 
     #[test]
-    fn it_orders_like_the_stable_sort_of_the_standard_library() {
+    fn matches_the_standard_stable_sort() {
         let mut rng = Rng::new(1);
         for len in (0..40).chain([1000]) {
             for distinct in [1, 3, 10_000] {

@@ -6,21 +6,21 @@
 use std::sync::Arc;
 
 use super::curl;
-use super::program::Program;
-use super::world::{Begun, World};
+use super::program::ClientProgram;
+use super::world::{ClientLaunch, Workstation};
 use super::{Out, Record};
-use crate::trust;
+use crate::tls;
 use orrery_api::{Str, quote};
 use orrery_cli_runtime::files::{Files, HOME};
-use orrery_cli_runtime::screen::{Piece, Stream};
-use orrery_cli_runtime::{Event, Saved, Step};
-use orrery_etcdctl::snapshot::copies::{self, Copies};
+use orrery_cli_runtime::screen::{OutputChunk, Stream};
+use orrery_cli_runtime::{ProcessEvent, ProcessStep, SnapshotFile};
+use orrery_etcdctl::snapshot::registry::{self, SnapshotRegistry};
 use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::config::KubeConfig;
-use orrery_kubectl::process::{self as kubectl, Start};
-use orrery_programs::files::{Files as _, Kind, folder_of, whole};
+use orrery_kubectl::process::{self as kubectl, ProcessSpec};
+use orrery_programs::files::{FileKind, Files as _, absolute_path, parent_dir};
 use orrery_programs::shell::Shell;
-use orrery_programs::{self as programs, Input, Machine, Seat, World as _, words_of};
+use orrery_programs::{self as programs, Attachment, Input, Machine, World as _, split_args};
 use orrery_sim::{Address, Duration, Map};
 
 /// The time kubectl takes to load its configuration and discovery data. Every command therefore
@@ -33,8 +33,8 @@ pub struct Client {
     /// The process ID.
     pub id: u32,
     /// The environment ID of the machine it runs on.
-    place: u16,
-    pub program: Program,
+    env_id: u16,
+    pub program: ClientProgram,
     /// The editor it has launched: process ID, editor command and temporary file.
     editor: Option<(u32, Str, String)>,
 }
@@ -44,13 +44,13 @@ pub struct Client {
 pub struct Clients {
     pub all: Vec<Client>,
     /// The etcd snapshots that files refer to.
-    pub copies: Copies,
+    pub snapshots: SnapshotRegistry,
     /// The workstation's kubeconfig.
     pub config: Arc<KubeConfig>,
     /// The number of kubectl and etcdctl processes started so far.
     pub started: u32,
     /// The files in etcd containers, by host.
-    inside: Map<Str, Files>,
+    container_files: Map<Str, Files>,
     hosts: Hosts,
     /// API server addresses by kubeconfig URL.
     servers: Arc<[(Str, Address)]>,
@@ -61,10 +61,10 @@ impl Clients {
     pub fn new((url, server): (&'static str, Address), hosts: Hosts) -> Self {
         Self {
             all: Vec::new(),
-            copies: Copies::default(),
+            snapshots: SnapshotRegistry::default(),
             config: Arc::new(KubeConfig::administrator(url)),
             started: 0,
-            inside: Map::default(),
+            container_files: Map::default(),
             hosts,
             servers: [(Str::new_static(url), server)].into(),
         }
@@ -83,97 +83,106 @@ impl Clients {
     /// Returns the file open in the editor, relative to the home directory if it is below it.
     pub fn editing(&self) -> Option<&Str> {
         self.all.iter().find_map(|client| match &client.program {
-            Program::Editor(name) => Some(name),
+            ClientProgram::Editor(name) => Some(name),
             _ => None,
         })
     }
 
     /// Saves the edited text and exits the editor.
-    pub fn edited(&mut self, text: Str, machine: &mut Machine, world: &mut World) {
-        let is_editor = |client: &Client| matches!(client.program, Program::Editor(_));
+    pub fn finish_editing(&mut self, text: Str, machine: &mut Machine, world: &mut Workstation) {
+        let is_editor = |client: &Client| matches!(client.program, ClientProgram::Editor(_));
         let Some(at) = self.all.iter().position(is_editor) else { return };
         let Client { id, program, .. } = self.all.remove(at);
-        let Program::Editor(name) = program else { return };
-        let (place, path) = world.find(&name);
-        let written = world.files_at_mut(place).put(&whole(HOME, path), text);
+        let ClientProgram::Editor(name) = program else { return };
+        let (env_id, path) = world.find(&name);
+        let written = world.files_at_mut(env_id).put(&absolute_path(HOME, path), text);
         machine.finish(id, i32::from(written.is_err()));
     }
 
     /// Passes an event to every client.
-    pub fn tell(&mut self, event: &Event, machine: &mut Machine, world: &mut World, out: &mut Out) {
+    pub fn dispatch(
+        &mut self,
+        event: &ProcessEvent,
+        machine: &mut Machine,
+        world: &mut Workstation,
+        out: &mut Out,
+    ) {
         for id in self.all.iter().map(|client| client.id).collect::<Vec<_>>() {
-            self.tell_one(id, event.clone(), machine, world, out);
+            self.dispatch_to(id, event.clone(), machine, world, out);
         }
     }
 
-    fn tell_one(
+    fn dispatch_to(
         &mut self,
         id: u32,
-        event: Event,
+        event: ProcessEvent,
         machine: &mut Machine,
-        world: &mut World,
+        world: &mut Workstation,
         out: &mut Out,
     ) {
         let now = world.now();
         let Some(client) = self.get(id) else { return };
-        let Step { printed, exit, exec, edits, saved } = client.program.handle(now, event, out);
-        printed.iter().for_each(|piece| say(id, piece, machine, world));
+        let ProcessStep { printed, exit, exec, edits, saved } =
+            client.program.handle(now, event, out);
+        printed.iter().for_each(|piece| print(id, piece, machine, world));
         if let Some((name, text)) = edits {
             return self.edit(id, (name, text), machine, world, out);
         }
         let Some(code) = exit else { return };
         let Some(at) = self.all.iter().position(|client| client.id == id) else { return };
-        let Client { program: ended, place, .. } = self.all.remove(at);
+        let Client { program: ended, env_id, .. } = self.all.remove(at);
         match ended.config() {
-            Some(config) if place == 0 => self.config = config.clone(),
-            Some(config) => world.write_kubeconfig(place, config),
+            Some(config) if env_id == 0 => self.config = config.clone(),
+            Some(config) => world.write_kubeconfig(env_id, config),
             None => {}
         }
-        saved.into_iter().for_each(|saved| self.keep((ended.inside(), place), saved, world));
+        saved
+            .into_iter()
+            .for_each(|saved| self.save_snapshot((ended.container_host(), env_id), saved, world));
         let Some(exec) = exec else { return machine.finish(id, code) };
-        let Some(host) = &exec.host else { return machine.go_on(id, &exec.words) };
+        let Some(host) = &exec.host else { return machine.exec(id, &exec.args) };
         self.started += 1;
-        let start = etcdctl::Start {
-            words: exec.words.clone(),
+        let start = etcdctl::ProcessSpec {
+            args: exec.args.clone(),
             host: self.hosts.find(host),
             variables: Map::new(),
-            files: self.inside.get(host).cloned().unwrap_or_default(),
-            copies: self.copies.clone(),
+            files: self.container_files.get(host).cloned().unwrap_or_default(),
+            snapshots: self.snapshots.clone(),
             hosts: self.hosts.clone(),
             stdin: ended.stdin().filter(|_| exec.stdin),
             number: self.started,
             needs_certificates: false,
             inside: Some(host.clone()),
         };
-        let program = Program::Etcdctl(etcdctl::Process::start(start, now, out));
-        self.all.push(Client { id, place, program, editor: None });
+        let program = ClientProgram::Etcdctl(etcdctl::Process::start(start, now, out));
+        self.all.push(Client { id, env_id, program, editor: None });
     }
 
     /// Stores an etcd snapshot and writes the file that refers to it, on a machine or in a host's
     /// container.
-    fn keep(
+    fn save_snapshot(
         &mut self,
-        (inside, place): (Option<&Str>, u16),
-        (name, copy): Saved,
-        world: &mut World,
+        (container_host, env_id): (Option<&Str>, u16),
+        (name, snapshot): SnapshotFile,
+        world: &mut Workstation,
     ) {
-        let files = match inside {
-            None => world.files_at_mut(place),
-            Some(host) => self.inside.entry_or(host.clone(), Files::default),
+        let files = match container_host {
+            None => world.files_at_mut(env_id),
+            Some(host) => self.container_files.entry_or(host.clone(), Files::default),
         };
         // On a full disk the file is not written, and the unreferenced snapshot is dropped below.
-        _ = files.put(&name, copies::text_of(&copy));
-        if let Some(folder) = name.strip_suffix(copies::DATABASE) {
-            for beside in copies::BESIDE {
-                let path = files.path(&format!("{folder}{beside}"));
-                _ = files.make_folder(folder_of(&path));
-                _ = files.write(&path, Kind::Bytes(64_000));
+        _ = files.put(&name, registry::placeholder_text(&snapshot));
+        if let Some(dir) = name.strip_suffix(registry::DATABASE) {
+            for sibling in registry::OTHER_RESTORED_FILES {
+                let path = files.path(&format!("{dir}{sibling}"));
+                _ = files.create_dir(parent_dir(&path));
+                _ = files.write(&path, FileKind::Bytes(64_000));
             }
         }
-        self.copies.keep(copy);
+        self.snapshots.insert(snapshot);
         let hosts = world.hosts.values().map(|host| &host.files);
-        let all = self.inside.values().chain([&world.files]).chain(hosts);
-        self.copies.forget(all.flat_map(Files::texts));
+        let all = self.container_files.values().chain([&world.files]).chain(hosts);
+        self.snapshots.prune(all.flat_map(Files::texts));
     }
 
     /// Launches `$KUBE_EDITOR`, `$EDITOR` or `vi` on a temporary file for a client.
@@ -182,7 +191,7 @@ impl Clients {
         id: u32,
         (name, text): (Str, Str),
         machine: &mut Machine,
-        world: &mut World,
+        world: &mut Workstation,
         out: &mut Out,
     ) {
         let Some(shell) = machine.shell(id).cloned() else { return };
@@ -190,22 +199,28 @@ impl Clients {
             |name: &&str| shell.exported().find(|(known, it)| known == name && !it.is_empty());
         let editor = ["KUBE_EDITOR", "EDITOR"].iter().find_map(named);
         let editor = editor.map_or(Str::new_static("vi"), |(_, editor)| editor.clone());
-        let place = machine.place(id);
-        let path = whole(if place == 0 { HOME } else { "/tmp" }, &name);
+        let env_id = machine.env_id(id);
+        let path = absolute_path(if env_id == 0 { HOME } else { "/tmp" }, &name);
         let line = format!("{editor} {path}");
         // The editor command goes through a shell only if it has quotes or backslashes.
-        let words = match editor.contains(['"', '\'', '\\']) {
+        let argv = match editor.contains(['"', '\'', '\\']) {
             true => vec!["bash".into(), "-c".into(), line.into()],
-            false => words_of(line),
+            false => split_args(line),
         };
-        let is_file = world.files_at(place).entry(&whole(&shell.here, &words[0])).is_ok();
-        if !world.has(&words[0]) && !is_file {
-            let why = format!("unable to launch the editor {}", quote(&editor));
-            return self.tell_one(id, Event::EditorFailed(why.into()), machine, world, out);
+        let is_file = world.files_at(env_id).entry(&absolute_path(&shell.cwd, &argv[0])).is_ok();
+        if !world.has_program(&argv[0]) && !is_file {
+            let reason = format!("unable to launch the editor {}", quote(&editor));
+            return self.dispatch_to(
+                id,
+                ProcessEvent::EditorFailed(reason.into()),
+                machine,
+                world,
+                out,
+            );
         }
-        _ = world.files_at_mut(place).put(&path, text);
-        let seat = Seat { place, ..Seat::default() };
-        let process = machine.start(seat, shell, &words, &Input::Nothing);
+        _ = world.files_at_mut(env_id).put(&path, text);
+        let attachment = Attachment { env_id, ..Attachment::default() };
+        let process = machine.start(attachment, shell, &argv, &Input::Null);
         if let Some(client) = self.get(id) {
             client.editor = Some((process, editor, path));
         }
@@ -213,36 +228,46 @@ impl Clients {
 
     /// Starts the requested clients, stops the abandoned ones and collects exited editors. Returns
     /// whether anything changed.
-    pub fn tend(&mut self, machine: &mut Machine, world: &mut World, out: &mut Out) -> bool {
-        let (begun, before) = (std::mem::take(&mut world.begun), self.all.len());
+    pub fn reconcile(
+        &mut self,
+        machine: &mut Machine,
+        world: &mut Workstation,
+        out: &mut Out,
+    ) -> bool {
+        let (requested, before) = (std::mem::take(&mut world.launches), self.all.len());
         let mut has_ended = false;
         for client in std::mem::take(&mut self.all) {
-            let is_over = !machine.is_outside(client.id);
-            if is_over || begun.iter().any(|begun| begun.id == client.id) {
-                self.leave(client, machine, world, out);
+            let is_abandoned = !machine.is_external(client.id);
+            if is_abandoned || requested.iter().any(|requested| requested.id == client.id) {
+                self.stop(client, machine, world, out);
             } else {
                 self.all.push(client);
             }
         }
         let edits = self.all.iter_mut().filter_map(|client| {
-            let end = machine.take_end(client.editor.as_ref()?.0)?;
-            Some((client.id, client.place, end.code, client.editor.take()?))
+            let end = machine.take_exit_status(client.editor.as_ref()?.0)?;
+            Some((client.id, client.env_id, end.code, client.editor.take()?))
         });
-        for (id, place, code, (_, editor, path)) in edits.collect::<Vec<_>>() {
-            let files = world.files_at_mut(place);
+        for (id, env_id, code, (_, editor, path)) in edits.collect::<Vec<_>>() {
+            let files = world.files_at_mut(env_id);
             let text = files.get(&path).cloned().unwrap_or_default();
             _ = files.remove(&path);
-            let why = || format!("there was a problem with the editor {}", quote(&editor)).into();
-            let event = if code == 0 { Event::Edited(text) } else { Event::EditorFailed(why()) };
-            self.tell_one(id, event, machine, world, out);
+            let reason =
+                || format!("there was a problem with the editor {}", quote(&editor)).into();
+            let event = if code == 0 {
+                ProcessEvent::Edited(text)
+            } else {
+                ProcessEvent::EditorFailed(reason())
+            };
+            self.dispatch_to(id, event, machine, world, out);
             has_ended = true;
         }
-        let is_busy = has_ended || !begun.is_empty() || self.all.len() != before;
-        for begun in begun {
-            let Some(shell) = machine.shell(begun.id).cloned() else { continue };
-            let (id, place) = (begun.id, begun.place);
-            let program = self.start(begun, &shell, machine, world, out);
-            self.all.push(Client { id, place, program, editor: None });
+        let is_busy = has_ended || !requested.is_empty() || self.all.len() != before;
+        for requested in requested {
+            let Some(shell) = machine.shell(requested.id).cloned() else { continue };
+            let (id, env_id) = (requested.id, requested.env_id);
+            let program = self.start(requested, &shell, machine, world, out);
+            self.all.push(Client { id, env_id, program, editor: None });
         }
         let serving = |client: &Client| client.program.serving().cloned();
         world.served = self.all.iter().filter_map(serving).collect();
@@ -250,108 +275,115 @@ impl Clients {
     }
 
     /// Stops a client whose process no longer waits for it.
-    fn leave(&self, mut client: Client, machine: &mut Machine, world: &mut World, out: &mut Out) {
+    fn stop(
+        &self,
+        mut client: Client,
+        machine: &mut Machine,
+        world: &mut Workstation,
+        out: &mut Out,
+    ) {
         client.program.hang_up(out);
         if let Some((editor, _, path)) = client.editor {
             machine.signal(editor, "KILL", false);
-            _ = world.files_at_mut(client.place).remove(&path);
+            _ = world.files_at_mut(client.env_id).remove(&path);
         }
     }
 
     /// Makes the `kubectl port-forward` on `port` log a new connection.
-    fn tell_forwarded(&self, port: u16, machine: &mut Machine, world: &mut World) {
+    fn log_forwarded_connection(&self, port: u16, machine: &mut Machine, world: &mut Workstation) {
         let forwards =
             |client: &&Client| client.program.serving().is_some_and(|it| it.port() == port);
         if let Some(client) = self.all.iter().find(forwards) {
-            let line = Piece::out(format!("Handling connection for {port}\n"));
-            say(client.id, &line, machine, world);
+            let line = OutputChunk::out(format!("Handling connection for {port}\n"));
+            print(client.id, &line, machine, world);
         }
     }
 
     fn start(
         &mut self,
-        Begun { place, words, input, .. }: Begun,
+        ClientLaunch { env_id, argv, input, .. }: ClientLaunch,
         shell: &Shell,
         machine: &mut Machine,
-        world: &mut World,
+        world: &mut Workstation,
         out: &mut Out,
-    ) -> Program {
+    ) -> ClientProgram {
         let now = world.now();
-        let mut files = world.files_at(place).clone();
-        files.here = shell.here.clone();
+        let mut files = world.files_at(env_id).clone();
+        files.cwd = shell.cwd.clone();
         let piped = input.iter().map(|text| ("/dev/stdin".to_owned(), text));
-        for (path, text) in shell.all_given().chain(piped) {
+        for (path, text) in shell.all_fd_files().chain(piped) {
             _ = files.put(&path, text.clone());
         }
-        let name = words[0].rsplit('/').next().unwrap_or_default();
+        let name = argv[0].rsplit('/').next().unwrap_or_default();
         if matches!(name, "nano" | "vi" | "vim") {
-            return editor(&files.path(words.last().map_or("", Str::as_str)), place, world);
+            return editor(&files.path(argv.last().map_or("", Str::as_str)), env_id, world);
         }
         self.started += 1;
-        out.record(Record::Started { words: words.join(" ").into() });
+        out.record(Record::Started { words: argv.join(" ").into() });
         if etcdctl::is_program(name) {
             let exported = shell.exported().map(|(name, value)| (name.clone(), value.clone()));
-            let start = etcdctl::Start {
-                words: words.iter().map(Str::to_string).collect(),
-                host: Some(world.hosts.get(&place).map_or(self.hosts.own, |host| host.id)),
+            let start = etcdctl::ProcessSpec {
+                args: argv.iter().map(Str::to_string).collect(),
+                host: Some(world.hosts.get(&env_id).map_or(self.hosts.own, |host| host.id)),
                 variables: exported.collect(),
                 files,
-                copies: self.copies.clone(),
+                snapshots: self.snapshots.clone(),
                 hosts: self.hosts.clone(),
                 stdin: input,
                 number: self.started,
-                needs_certificates: place > 0,
+                needs_certificates: env_id > 0,
                 inside: None,
             };
-            return Program::Etcdctl(etcdctl::Process::start(start, now, out));
+            return ClientProgram::Etcdctl(etcdctl::Process::start(start, now, out));
         }
-        let mut args: Vec<String> = words[1..].iter().map(Str::to_string).collect();
+        let mut args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
         let mut curls = None;
         if name == "curl"
-            && let Some(aim) = curl::aim(&words[1..], &world.served)
+            && let Some(target) = curl::local_target(&argv[1..], &world.served)
         {
-            args = vec!["get".to_owned(), "--raw".to_owned(), aim.fetch.request.path.to_string()];
-            curls = Some(Arc::new(aim.fetch));
-            if let Some(port) = aim.forwards {
-                self.tell_forwarded(port, machine, world);
+            args =
+                vec!["get".to_owned(), "--raw".to_owned(), target.fetch.request.path.to_string()];
+            curls = Some(Arc::new(target.fetch));
+            if let Some(port) = target.forwarded_port {
+                self.log_forwarded_connection(port, machine, world);
             }
         }
-        let (config, servers) = match world.hosts.get(&place) {
+        let (config, servers) = match world.hosts.get(&env_id) {
             Some(host) => (host.kubeconfig(shell).into(), host.servers.clone()),
             None => (self.config.clone(), self.servers.clone()),
         };
-        let start = Start {
+        let start = ProcessSpec {
             args,
             stdin: input,
             files,
             config,
             servers,
-            certificates: trust::certificates(&world.hosts),
+            certificates: tls::certificates(&world.hosts),
             number: self.started,
             startup: if curls.is_some() { Duration::from_millis(1) } else { STARTUP },
-            curls,
-            taken: world.served.iter().map(|served| served.port()).collect(),
+            curl_fetch: curls,
+            ports_in_use: world.served.iter().map(|served| served.port()).collect(),
         };
-        Program::Kubectl(kubectl::Process::start(start, now, out))
+        ClientProgram::Kubectl(kubectl::Process::start(start, now, out))
     }
 }
 
 /// Opens the page's editor on a file of the machine `env_id`.
-fn editor(path: &str, place: u16, world: &World) -> Program {
-    if let Some(host) = world.hosts.get(&place) {
-        return Program::Editor(format!("{}:{path}", host.place.hostname).into());
+fn editor(path: &str, env_id: u16, world: &Workstation) -> ClientProgram {
+    if let Some(host) = world.hosts.get(&env_id) {
+        return ClientProgram::Editor(format!("{}:{path}", host.env.hostname).into());
     }
     let below = path.strip_prefix(HOME).and_then(|path| path.strip_prefix('/'));
-    Program::Editor(below.unwrap_or(path).into())
+    ClientProgram::Editor(below.unwrap_or(path).into())
 }
 
 /// Writes a client's output to the streams of its process.
-fn say(id: u32, piece: &Piece, machine: &mut Machine, world: &mut World) {
+fn print(id: u32, piece: &OutputChunk, machine: &mut Machine, world: &mut Workstation) {
     let stream = match piece.stream {
         Stream::Err => programs::Stream::Err,
         Stream::Out | Stream::Typed => programs::Stream::Out,
     };
-    world.said = Some(piece.text.clone());
-    machine.tell(id, stream, piece.text.as_str(), world);
-    world.said = None;
+    world.rich_text = Some(piece.text.clone());
+    machine.write_output(id, stream, piece.text.as_str(), world);
+    world.rich_text = None;
 }

@@ -12,9 +12,9 @@ use orrery_kubectl::help;
 use orrery_sim::SharedSort;
 
 /// The source of completion candidates other than commands and flags.
-pub trait Known {
+pub trait CompletionSource {
     /// Returns the files and directories that start with `prefix`.
-    fn files(&self, typed: &str) -> Vec<String>;
+    fn files(&self, prefix: &str) -> Vec<String>;
     /// Returns the objects of a resource.
     fn objects(&self, resource: Resource) -> Vec<Key>;
     /// Returns the names of the kubeconfig contexts.
@@ -36,14 +36,14 @@ pub struct Completion {
 const OPTIONS_MAX: usize = 200;
 
 /// Completes `line`, with the cursor at its end.
-pub fn complete(line: &str, known: &dyn Known) -> Completion {
+pub fn complete(line: &str, source: &dyn CompletionSource) -> Completion {
     // Only the last command of the line is completed.
     let start = line.rfind(['|', ';', '&', '(']).map_or(0, |at| at + 1);
-    let words: Vec<&str> = line[start..].split_whitespace().collect();
+    let tokens: Vec<&str> = line[start..].split_whitespace().collect();
     let is_new = line.is_empty() || line.ends_with([' ', '|', ';', '&', '(']);
-    let last = if is_new { "" } else { words.last().copied().unwrap_or_default() };
-    let before = if is_new { &words[..] } else { &words[..words.len() - 1] };
-    let (prefix, mut options) = candidates(before, last, known);
+    let last = if is_new { "" } else { tokens.last().copied().unwrap_or_default() };
+    let before = if is_new { &tokens[..] } else { &tokens[..tokens.len() - 1] };
+    let (prefix, mut options) = candidates(before, last, source);
     options.retain(|option| option.starts_with(prefix));
     options.shared_sort();
     options.dedup();
@@ -55,12 +55,12 @@ pub fn complete(line: &str, known: &dyn Known) -> Completion {
             let space = if one.ends_with(['=', '/', ',']) { "" } else { " " };
             Completion { line: format!("{head}{one}{space}"), options: Vec::new() }
         }
-        many => Completion { line: format!("{head}{}", common(many)), options },
+        many => Completion { line: format!("{head}{}", common_prefix(many)), options },
     }
 }
 
 /// Returns the longest common prefix of `options`.
-fn common(options: &[String]) -> &str {
+fn common_prefix(options: &[String]) -> &str {
     let first = options[0].as_str();
     let len = options.iter().map(|other| {
         let mut pairs = first.chars().zip(other.chars());
@@ -71,39 +71,47 @@ fn common(options: &[String]) -> &str {
 }
 
 /// Returns the part of the last word to replace, and the candidates for it.
-fn candidates<'a>(before: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Vec<String>) {
+fn candidates<'a>(
+    before: &[&str],
+    last: &'a str,
+    source: &dyn CompletionSource,
+) -> (&'a str, Vec<String>) {
     match before.split_first() {
         None => (last, world::names().map(str::to_owned).collect()),
-        Some((&("kubectl" | "k"), words)) => kubectl(words, last, known),
-        Some((program, words)) if etcdctl::is_program(program) => {
-            (last, etcdctl::names_within(program, words))
+        Some((&("kubectl" | "k"), tokens)) => kubectl(tokens, last, source),
+        Some((program, tokens)) if etcdctl::is_program(program) => {
+            (last, etcdctl::subcommand_names(program, tokens))
         }
-        Some(_) => (last, known.files(last)),
+        Some(_) => (last, source.files(last)),
     }
 }
 
-fn kubectl<'a>(words: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Vec<String>) {
-    let (path, args) = command_of(words);
+fn kubectl<'a>(
+    tokens: &[&str],
+    last: &'a str,
+    source: &dyn CompletionSource,
+) -> (&'a str, Vec<String>) {
+    let (path, args) = command_of(tokens);
     let options = |names: Vec<Str>| names.iter().map(Str::to_string).collect::<Vec<_>>();
-    if let Some(flag) = words.last().and_then(|word| flag_name(word, &path))
-        && let Some(values) = values_of(flag, last, known)
+    if let Some(flag) = tokens.last().and_then(|token| flag_name(token, &path))
+        && let Some(values) = values_of(flag, last, source)
     {
         return (last, values);
     }
     if let Some((flag, value)) = last.split_once('=').filter(|(flag, _)| flag.starts_with("--")) {
-        return (value, values_of(&flag[2..], value, known).unwrap_or_default());
+        return (value, values_of(&flag[2..], value, source).unwrap_or_default());
     }
     if last.starts_with('-') {
         let flags = help::flags_of(&path);
         return (last, flags.map(|flag| format!("--{}", flag.name)).collect());
     }
-    let inside = help::names_within(&path);
-    if !inside.is_empty() && args.is_empty() {
-        return (last, inside.into_iter().map(str::to_owned).collect());
+    let subcommands = help::subcommand_names(&path);
+    if !subcommands.is_empty() && args.is_empty() {
+        return (last, subcommands.into_iter().map(str::to_owned).collect());
     }
-    let namespace = namespace_of(words, known);
+    let namespace = namespace_of(tokens, source);
     let names = |resource: Resource| {
-        let all = known.objects(resource).into_iter();
+        let all = source.objects(resource).into_iter();
         let here = all.filter(|key| !resource.info().namespaced || key.namespace() == namespace);
         here.map(|key| key.name().to_owned()).collect::<Vec<_>>()
     };
@@ -113,8 +121,8 @@ fn kubectl<'a>(words: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Ve
             (last, names(Resource::PODS))
         }
         ("cordon" | "uncordon" | "drain", _) => (last, names(Resource::NODES)),
-        ("config", _) => (last, options(known.contexts())),
-        ("kustomize", _) => (last, known.files(last)),
+        ("config", _) => (last, options(source.contexts())),
+        ("kustomize", _) => (last, source.files(last)),
         (
             "explain" | "get" | "describe" | "delete" | "edit" | "label" | "annotate" | "patch"
             | "scale" | "autoscale" | "expose" | "wait" | "set" | "rollout" | "taint" | "apply",
@@ -133,53 +141,53 @@ fn kubectl<'a>(words: &[&str], last: &'a str, known: &dyn Known) -> (&'a str, Ve
 }
 
 /// Splits kubectl's arguments into the subcommand path and the positional arguments.
-fn command_of<'w>(words: &[&'w str]) -> (String, Vec<&'w str>) {
-    let plain: Vec<&str> = words.iter().copied().filter(|word| !word.starts_with('-')).collect();
+fn command_of<'w>(tokens: &[&'w str]) -> (String, Vec<&'w str>) {
+    let plain: Vec<&str> = tokens.iter().copied().filter(|token| !token.starts_with('-')).collect();
     let mut path = String::new();
     let mut taken = 0;
-    for word in &plain {
-        let inside = help::names_within(&path);
-        if !inside.contains(word) {
+    for token in &plain {
+        let subcommands = help::subcommand_names(&path);
+        if !subcommands.contains(token) {
             break;
         }
-        path = if path.is_empty() { (*word).to_owned() } else { format!("{path} {word}") };
+        path = if path.is_empty() { (*token).to_owned() } else { format!("{path} {token}") };
         taken += 1;
     }
     let is_value = |at: usize| {
-        let before = words.iter().position(|word| std::ptr::eq(*word, plain[at]));
+        let before = tokens.iter().position(|token| std::ptr::eq(*token, plain[at]));
         before
             .and_then(|at| at.checked_sub(1))
-            .is_some_and(|at| flag_name(words[at], &path).is_some())
+            .is_some_and(|at| flag_name(tokens[at], &path).is_some())
     };
     let args = (taken..plain.len()).filter(|at| !is_value(*at)).map(|at| plain[at]).collect();
     (path, args)
 }
 
 /// Returns the long name of the flag `token`, if it takes the next token as its value.
-fn flag_name(word: &str, path: &str) -> Option<&'static str> {
-    let takes = orrery_kubectl::flags::takes_next(help::tables_of(path), word);
+fn flag_name(token: &str, path: &str) -> Option<&'static str> {
+    let takes = orrery_kubectl::flags::takes_next(help::tables_of(path), token);
     let mut all = help::flags_of(path);
-    let found = all.find(|flag| match word.strip_prefix("--") {
+    let found = all.find(|flag| match token.strip_prefix("--") {
         Some(name) => flag.name == name,
         None => {
             flag.short.is_some()
-                && word.strip_prefix('-').map(str::chars).and_then(|mut c| c.next()) == flag.short
+                && token.strip_prefix('-').map(str::chars).and_then(|mut c| c.next()) == flag.short
         }
     });
     found.filter(|_| takes).map(|flag| flag.name)
 }
 
 /// Returns the candidate values of a flag.
-fn values_of(flag: &str, typed: &str, known: &dyn Known) -> Option<Vec<String>> {
+fn values_of(flag: &str, prefix: &str, source: &dyn CompletionSource) -> Option<Vec<String>> {
     let fixed = |all: &[&str]| Some(all.iter().map(|text| (*text).to_owned()).collect());
     match flag {
         "namespace" => {
-            let all = known.objects(Resource::NAMESPACES);
+            let all = source.objects(Resource::NAMESPACES);
             Some(all.iter().map(|key| key.name().to_owned()).collect())
         }
-        "context" => Some(known.contexts().iter().map(Str::to_string).collect()),
+        "context" => Some(source.contexts().iter().map(Str::to_string).collect()),
         "filename" | "kustomize" | "from-file" | "from-env-file" | "patch-file" => {
-            Some(known.files(typed))
+            Some(source.files(prefix))
         }
         "output" => fixed(&[
             "json",
@@ -200,14 +208,14 @@ fn values_of(flag: &str, typed: &str, known: &dyn Known) -> Option<Vec<String>> 
 }
 
 /// Returns the namespace from `-n` or `--namespace`, or else the current one.
-fn namespace_of(words: &[&str], known: &dyn Known) -> Str {
-    let given = words.iter().enumerate().find_map(|(at, word)| match *word {
-        "-n" | "--namespace" => words.get(at + 1).copied(),
-        word => word
+fn namespace_of(tokens: &[&str], source: &dyn CompletionSource) -> Str {
+    let given = tokens.iter().enumerate().find_map(|(at, token)| match *token {
+        "-n" | "--namespace" => tokens.get(at + 1).copied(),
+        token => token
             .strip_prefix("--namespace=")
-            .or_else(|| word.strip_prefix("-n").filter(|n| !n.is_empty())),
+            .or_else(|| token.strip_prefix("-n").filter(|n| !n.is_empty())),
     });
-    given.map_or_else(|| known.namespace(), Str::from)
+    given.map_or_else(|| source.namespace(), Str::from)
 }
 
 /// Returns the plural names of the served resources.
@@ -220,9 +228,9 @@ fn kinds() -> Vec<String> {
 mod tests {
     use super::*;
 
-    struct World;
+    struct FakeSource;
 
-    impl Known for World {
+    impl CompletionSource for FakeSource {
         fn files(&self, _: &str) -> Vec<String> {
             vec!["pod.yaml".into(), "파드.yaml".into()]
         }
@@ -248,16 +256,16 @@ mod tests {
 
     #[track_caller]
     fn check(line: &str, expected: &str, options: &[&str]) {
-        let found = complete(line, &World);
+        let found = complete(line, &FakeSource);
         assert_eq!((found.line.as_str(), found.options), (expected, strings(options)), "{line}");
     }
 
-    fn strings(words: &[&str]) -> Vec<String> {
-        words.iter().map(|word| (*word).to_owned()).collect()
+    fn strings(tokens: &[&str]) -> Vec<String> {
+        tokens.iter().map(|token| (*token).to_owned()).collect()
     }
 
     #[test]
-    fn words_become_what_they_can_be() {
+    fn commands_and_resources_are_completed() {
         check("kubec", "kubectl ", &[]);
         check("kubectl desc", "kubectl describe ", &[]);
         check("kubectl ro", "kubectl rollout ", &[]);
@@ -271,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_are_those_of_the_namespace() {
+    fn object_names_come_from_the_namespace() {
         check("kubectl get pods w", "kubectl get pods web-", &["web-1", "web-2"]);
         check("kubectl get pods -n dev ", "kubectl get pods -n dev db ", &[]);
         check("kubectl delete pod/web-1", "kubectl delete pod/web-1 ", &[]);
@@ -285,7 +293,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_and_their_values() {
+    fn flags_and_their_values_are_completed() {
         check("kubectl get pods --all-n", "kubectl get pods --all-namespaces ", &[]);
         check("kubectl get pods -n de", "kubectl get pods -n de", &["default", "dev"]);
         check("kubectl apply -f po", "kubectl apply -f pod.yaml ", &[]);

@@ -2,28 +2,28 @@
 //! `kubectl port-forward`.
 
 use orrery_api::Str;
-use orrery_kubectl::script::Serving;
+use orrery_kubectl::step::LocalListener;
 use orrery_programs::net::Fetch;
 
 /// A `curl` request translated into a request to the API server.
-pub struct Aim {
+pub struct LocalTarget {
     /// The request, with the API server path.
     pub fetch: Fetch,
     /// The local port if it belongs to `port-forward`; `None` for `proxy`.
-    pub forwards: Option<u16>,
+    pub forwarded_port: Option<u16>,
 }
 
 /// Translates `curl` arguments if their URL names a locally served port.
-pub fn aim(args: &[Str], served: &[Serving]) -> Option<Aim> {
+pub fn local_target(args: &[Str], served: &[LocalListener]) -> Option<LocalTarget> {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
-    let mut fetch = Fetch::read("curl", &args).ok()?;
-    let is_here = matches!(fetch.whom(), "127.0.0.1" | "localhost" | "[::1]");
-    let served = served.iter().find(|served| is_here && served.port() == fetch.port)?;
-    let Serving::Forward(port, pod, remote) = served else {
-        return Some(Aim { fetch, forwards: None });
+    let mut fetch = Fetch::parse("curl", &args).ok()?;
+    let is_local = matches!(fetch.connect_host(), "127.0.0.1" | "localhost" | "[::1]");
+    let served = served.iter().find(|served| is_local && served.port() == fetch.port)?;
+    let LocalListener::Forward(port, pod, remote) = served else {
+        return Some(LocalTarget { fetch, forwarded_port: None });
     };
     let (namespace, name, path) = (pod.namespace(), pod.name(), &fetch.request.path);
     fetch.request.path =
         format!("/api/v1/namespaces/{namespace}/pods/{name}:{remote}/proxy{path}").into();
-    Some(Aim { fetch, forwards: Some(*port) })
+    Some(LocalTarget { fetch, forwarded_port: Some(*port) })
 }

@@ -6,13 +6,13 @@
 
 use std::sync::Arc;
 
-use super::world::World;
+use super::world::Workstation;
 use orrery_api::Str;
 use orrery_cli_runtime::files::Files;
 use orrery_kubectl::config::KubeConfig;
 use orrery_manifest as manifest;
 use orrery_programs::shell::{Dialect, Shell};
-use orrery_programs::{Place, Stream};
+use orrery_programs::{ProcessEnv, Stream};
 use orrery_sim::{Address, HostId, Time};
 
 /// Root's home directory.
@@ -20,7 +20,7 @@ pub const HOME: &str = "/root";
 /// Root's kubeconfig.
 const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that run as a [`HostRequest`].
-const TOOLS: [&str; 26] = [
+const HOST_TOOLS: [&str; 26] = [
     "apt",
     "apt-cache",
     "apt-get",
@@ -54,7 +54,7 @@ const TOOLS: [&str; 26] = [
 pub struct Host {
     pub id: HostId,
     /// The hostname, address and user that its processes see.
-    pub place: Place,
+    pub env: ProcessEnv,
     pub files: Files,
     /// API server addresses by kubeconfig URL, as resolved from this machine.
     pub servers: Arc<[(Str, Address)]>,
@@ -62,105 +62,105 @@ pub struct Host {
 
 /// A command that the owner of the machines must execute.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Errand {
+pub struct HostRequest {
     /// The ID of the waiting process.
     pub id: u32,
     /// The environment ID of the machine it runs on.
-    pub place: u16,
-    pub words: Arc<[Str]>,
+    pub env_id: u16,
+    pub argv: Arc<[Str]>,
     /// The working directory.
-    pub here: Str,
+    pub cwd: Str,
     /// The piped input.
-    pub input: Option<Str>,
+    pub stdin: Option<Str>,
 }
 
 /// The result of a [`HostRequest`].
 #[derive(Clone, PartialEq, Debug)]
-pub enum Upshot {
+pub enum HostResult {
     /// The command exited with this output and exit code.
     Done(Vec<(Stream, String)>, i32),
     /// The process continues as a shell on the machine with this environment ID. It runs the given
     /// script, or is interactive for `None`.
-    Visit(u16, Option<Str>),
+    Login(u16, Option<Str>),
 }
 
 /// Host requests in progress.
 #[derive(Clone, Default, Debug)]
-pub struct Errands {
+pub struct HostRequests {
     /// Requests that have not been taken yet.
-    pub begun: Vec<Errand>,
+    pub pending: Vec<HostRequest>,
     /// Results, each with its delivery time and process ID.
-    pub done: Vec<(Time, u32, Upshot)>,
+    pub done: Vec<(Time, u32, HostResult)>,
 }
 
 /// Returns the environment ID of a host. The workstation's is 0.
-pub fn place_of(host: HostId) -> u16 {
+pub fn env_id_of(host: HostId) -> u16 {
     host.0.saturating_add(1)
 }
 
 /// Returns the host with this environment ID, or `None` for the workstation.
-pub fn host_at(place: u16) -> Option<HostId> {
-    place.checked_sub(1).map(HostId)
+pub fn host_at(env_id: u16) -> Option<HostId> {
+    env_id.checked_sub(1).map(HostId)
 }
 
 /// Returns whether a program exists on cluster machines but not on the workstation.
-pub fn has(program: &str) -> bool {
+pub fn has_program(program: &str) -> bool {
     is_tool(program) || program == "sudo"
 }
 
 /// Returns whether a program runs as a [`HostRequest`].
 pub fn is_tool(program: &str) -> bool {
-    TOOLS.contains(&program)
+    HOST_TOOLS.contains(&program)
 }
 
 /// Returns whether `openssl` reads stdin with these arguments.
-pub fn reads(args: &[Str]) -> bool {
+pub fn openssl_reads_stdin(args: &[Str]) -> bool {
     const READERS: [&str; 4] = ["pkey", "req", "rsa", "x509"];
-    let has = |flag: &str| args.iter().any(|arg| arg == flag);
+    let has_flag = |flag: &str| args.iter().any(|arg| arg == flag);
     let is_reader = args.first().is_some_and(|name| READERS.contains(&name.as_str()));
-    is_reader && !has("-in") && !has("-new") && !has("-newkey")
+    is_reader && !has_flag("-in") && !has_flag("-new") && !has_flag("-newkey")
 }
 
 /// Returns a root shell, interactive or for one script.
-pub fn shell(hostname: &Str, is_typed: bool) -> Shell {
+pub fn shell(hostname: &Str, is_interactive: bool) -> Shell {
     let mut shell = Shell {
-        dialect: if is_typed { Dialect::Typed } else { Dialect::Bash },
+        dialect: if is_interactive { Dialect::Interactive } else { Dialect::Bash },
         name: "bash".into(),
-        here: HOME.into(),
+        cwd: HOME.into(),
         ..Shell::default()
     };
-    let known = [
+    let defaults = [
         ("HOME", HOME),
         ("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"),
         ("PWD", HOME),
         ("SHELL", "/bin/bash"),
         ("USER", "root"),
     ];
-    for (name, value) in known {
+    for (name, value) in defaults {
         shell.set(name, value);
         shell.export(name);
     }
     shell.set("HOSTNAME", hostname);
-    if is_typed {
+    if is_interactive {
         shell.aliases.insert("k".into(), "kubectl".into());
     }
     shell
 }
 
-impl World {
+impl Workstation {
     /// Writes root's kubeconfig on a machine after kubectl has changed it.
-    pub fn write_kubeconfig(&mut self, place: u16, config: &KubeConfig) {
+    pub fn write_kubeconfig(&mut self, env_id: u16, config: &KubeConfig) {
         let text = manifest::to_yaml(&config.to_value(true));
-        _ = self.files_at_mut(place).put(KUBECONFIG, text.into());
+        _ = self.files_at_mut(env_id).put(KUBECONFIG, text.into());
     }
 }
 
 impl Host {
     /// Returns the shell prompt for a working directory.
-    pub fn prompt(&self, here: &str) -> String {
-        let below = here.strip_prefix(HOME).filter(|rest| rest.is_empty() || rest.starts_with('/'));
-        let shown = below.map_or_else(|| here.to_owned(), |rest| format!("~{rest}"));
-        format!("root@{}:{shown}# ", self.place.hostname)
+    pub fn prompt(&self, cwd: &str) -> String {
+        let below = cwd.strip_prefix(HOME).filter(|rest| rest.is_empty() || rest.starts_with('/'));
+        let dir = below.map_or_else(|| cwd.to_owned(), |rest| format!("~{rest}"));
+        format!("root@{}:{dir}# ", self.env.hostname)
     }
 
     /// Loads the kubeconfig from `$KUBECONFIG` or root's default. Without one, the result has no

@@ -16,16 +16,16 @@ mod curl;
 mod etcdctl_tests;
 mod host;
 mod program;
+mod sessions;
 #[cfg(test)]
 mod tests;
-mod trust;
-mod visits;
+mod tls;
 mod world;
 
 use std::sync::{Arc, OnceLock};
 
-pub use completion::{Completion, Known};
-pub use host::{Errand, HOME as ROOT_HOME, Host, Upshot, host_at, place_of};
+pub use completion::{Completion, CompletionSource};
+pub use host::{HOME as ROOT_HOME, Host, HostRequest, HostResult, env_id_of, host_at};
 pub use orrery_cli_runtime::files::{Files, ROOT};
 pub use orrery_cli_runtime::record::Record;
 pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};
@@ -37,24 +37,24 @@ use clients::{Client, Clients};
 use orrery_api::rpc::ToClient;
 use orrery_api::{Key, Resource, Stored, Str};
 use orrery_cli_runtime::files::HOME;
-use orrery_cli_runtime::{Event, Out};
+use orrery_cli_runtime::{Out, ProcessEvent};
 use orrery_etcd::Backup;
 use orrery_etcd::rpc as store;
 use orrery_etcdctl as etcdctl;
-use orrery_etcdctl::snapshot::copies::{Content, DATABASE};
-use orrery_programs::files::whole;
-use orrery_programs::net::{Heard, Want};
-use orrery_programs::shell::{Dialect, parse_typed};
-use orrery_programs::{Machine, Seat};
+use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
+use orrery_programs::files::absolute_path;
+use orrery_programs::net::{NetRequest, NetResult};
+use orrery_programs::shell::{Dialect, parse_interactive};
+use orrery_programs::{Attachment, Machine};
 use orrery_sim::{Address, HostId, Log, Map, Time};
-use world::{Asked, World};
+use world::{NetCall, Workstation};
 
 /// The workstation's shell prompt.
 pub const PROMPT: &str = "$ ";
 /// Maximum number of queued lines.
-const TYPED_MAX: usize = 100;
+const QUEUED_MAX: usize = 100;
 /// The line that stands for Ctrl+D.
-const END: &str = "^D";
+const EOF_LINE: &str = "^D";
 /// The API server's URL in the kubeconfig.
 const SERVER: &str = "https://127.0.0.1:6443";
 
@@ -94,7 +94,7 @@ pub const MACHINE: Timer = Timer(0);
 /// The user's terminal on the workstation.
 #[derive(Clone, Debug)]
 pub struct Terminal {
-    world: World,
+    world: Workstation,
     /// All processes, including the shell.
     machine: Machine,
     /// The client programs that those processes wait for.
@@ -102,15 +102,15 @@ pub struct Terminal {
     /// The process ID of the user's shell.
     shell: u32,
     /// Lines waiting to be run.
-    typed: Log<Str>,
+    queued: Log<Str>,
     /// The lines so far of an incomplete command.
-    begun: Option<String>,
+    partial_command: Option<String>,
     /// The command line that is running.
-    runs: Option<Str>,
+    current_command: Option<Str>,
     /// Processes that were moved to the background so that another line could run.
-    behind: Vec<u32>,
+    background: Vec<u32>,
     /// The time for which the [`MACHINE`] timer is set.
-    alarm: Option<Time>,
+    timer_at: Option<Time>,
     /// The map that the deprecated `files` returns, cached until the next input.
     home_files: OnceLock<Map<Str, Str>>,
 }
@@ -122,27 +122,27 @@ impl Terminal {
         let mut machine = Machine::default();
         let variables = [(etcdctl::ENDPOINTS, hosts.endpoints())];
         Self {
-            world: World::default(),
-            shell: machine.open_shell(Seat::default(), world::shell(variables)),
+            world: Workstation::default(),
+            shell: machine.open_shell(Attachment::default(), world::shell(variables)),
             machine,
             clients: Clients::new((SERVER, server), hosts),
-            typed: Log::default(),
-            begun: None,
-            runs: None,
-            behind: Vec::new(),
-            alarm: None,
+            queued: Log::default(),
+            partial_command: None,
+            current_command: None,
+            background: Vec::new(),
+            timer_at: None,
             home_files: OnceLock::new(),
         }
     }
 
     /// Returns the etcd snapshot in a file, or the one that a data directory was restored from.
     pub fn backup(&self, name: &str) -> Option<Arc<Backup<Stored>>> {
-        let (place, path) = self.world.find(name);
-        let files = self.world.files_at(place);
+        let (env_id, path) = self.world.find(name);
+        let files = self.world.files_at(env_id);
         let text = files.get(path).or_else(|| files.get(&format!("{path}/{DATABASE}")))?;
-        match self.clients.copies.read(text) {
-            Content::Whole(copy) => Some(copy),
-            Content::Altered(_) | Content::Other => None,
+        match self.clients.snapshots.read(text) {
+            SnapshotFile::Intact(copy) => Some(copy),
+            SnapshotFile::Corrupted(_) | SnapshotFile::Invalid => None,
         }
     }
 
@@ -152,14 +152,14 @@ impl Terminal {
 
     /// Returns the text of a file, by a path relative to the home directory or `HOST:/PATH`.
     pub fn file(&self, name: &str) -> Option<&Str> {
-        let (place, path) = self.world.find(name);
-        self.world.files_at(place).get(&whole(HOME, path))
+        let (env_id, path) = self.world.find(name);
+        self.world.files_at(env_id).get(&absolute_path(HOME, path))
     }
 
     /// Returns the text files below the home directory, by their relative paths.
     #[deprecated(note = "use `Terminal::file`")]
     pub fn files(&self) -> &Map<Str, Str> {
-        let files = || self.world.files.below(HOME).into_iter();
+        let files = || self.world.files.read_recursive(HOME).into_iter();
         self.home_files.get_or_init(|| files().map(|(path, text)| (path.into(), text)).collect())
     }
 
@@ -167,38 +167,38 @@ impl Terminal {
     /// not: it moves to the background, as if the next line were typed in another terminal. Neither
     /// does one that is waiting for input.
     pub fn busy(&self) -> bool {
-        let rests = self.machine.is_resting(self.shell);
-        !rests && !self.makes_room() && self.machine.awaits(self.shell).is_none()
+        let is_idle = self.machine.is_idle(self.shell);
+        !is_idle && !self.can_background() && self.machine.awaits_input(self.shell).is_none()
     }
 
     /// Returns whether the next line goes to a program in a container, unless it is a workstation
     /// command.
     pub fn is_in_container(&self) -> bool {
-        self.prompt_inside().is_some()
+        self.container_prompt().is_some()
     }
 
     /// Returns the prompt of the program in a container that is waiting for input.
-    pub fn prompt_inside(&self) -> Option<&Str> {
+    pub fn container_prompt(&self) -> Option<&Str> {
         self.clients.all.iter().find_map(|client| client.program.prompt())
     }
 
     /// Returns the prompt of the cluster machine that the user is logged in to, if any.
-    pub fn prompt_away(&self) -> Option<String> {
-        let (place, shell) = self.machine.reader(self.shell)?;
-        Some(self.world.hosts.get(&place)?.prompt(&shell.here))
+    pub fn remote_prompt(&self) -> Option<String> {
+        let (env_id, shell) = self.machine.stdin_reader(self.shell)?;
+        Some(self.world.hosts.get(&env_id)?.prompt(&shell.cwd))
     }
 
     /// Tab-completes `line`. `objects` lists the objects of a resource.
     pub fn complete(&self, line: &str, objects: &dyn Fn(Resource) -> Vec<Key>) -> Completion {
-        struct With<'a>(&'a Terminal, &'a dyn Fn(Resource) -> Vec<Key>);
-        impl Known for With<'_> {
-            fn files(&self, typed: &str) -> Vec<String> {
-                let Some((place, shell)) = self.0.machine.reader(self.0.shell) else {
-                    return self.0.world.files.begun(typed);
+        struct Source<'a>(&'a Terminal, &'a dyn Fn(Resource) -> Vec<Key>);
+        impl CompletionSource for Source<'_> {
+            fn files(&self, prefix: &str) -> Vec<String> {
+                let Some((env_id, shell)) = self.0.machine.stdin_reader(self.0.shell) else {
+                    return self.0.world.files.completions(prefix);
                 };
-                let mut files = self.0.world.files_at(place).clone();
-                files.here = shell.here.clone();
-                files.begun(typed)
+                let mut files = self.0.world.files_at(env_id).clone();
+                files.cwd = shell.cwd.clone();
+                files.completions(prefix)
             }
             fn objects(&self, resource: Resource) -> Vec<Key> {
                 self.1(resource)
@@ -209,11 +209,12 @@ impl Terminal {
             }
             fn namespace(&self) -> Str {
                 let config = &self.0.clients.config;
-                let current = config.context(&config.current).map_or("", |c| c.text("namespace"));
+                let current =
+                    config.context(&config.current_context).map_or("", |c| c.text("namespace"));
                 if current.is_empty() { Str::new_static("default") } else { current.into() }
             }
         }
-        completion::complete(line, &With(self, objects))
+        completion::complete(line, &Source(self, objects))
     }
 
     /// Returns the file that a waiting program has opened in the editor, if any.
@@ -237,32 +238,34 @@ impl Terminal {
     }
 
     /// Takes the new network calls: each with its number, source host and request.
-    pub fn take_calls(&mut self) -> Vec<(u32, Option<HostId>, Want)> {
-        let made = std::mem::take(&mut self.world.calls);
-        let taken = made.iter().map(|call| (call.number, call.from, call.want.clone())).collect();
-        self.world.asked.extend(made);
+    pub fn take_calls(&mut self) -> Vec<(u32, Option<HostId>, NetRequest)> {
+        let calls = std::mem::take(&mut self.world.calls);
+        let taken =
+            calls.iter().map(|call| (call.number, call.from, call.request.clone())).collect();
+        self.world.inflight.extend(calls);
         taken
     }
 
     /// Records the result of a call. Its process receives it on the [`MACHINE`] timer at `at`.
-    pub fn hear(&mut self, number: u32, at: Time, heard: Heard) {
-        if let Some(call) = self.world.asked.iter_mut().find(|call| call.number == number) {
-            call.heard = Some((at, heard));
+    pub fn complete_call(&mut self, number: u32, at: Time, result: NetResult) {
+        if let Some(call) = self.world.inflight.iter_mut().find(|call| call.number == number) {
+            call.result = Some((at, result));
         }
     }
 
     /// Delivers the call results that are due.
-    fn learn(&mut self, now: Time) {
-        let is_due = |call: &mut Asked| call.heard.as_ref().is_some_and(|(at, _)| *at <= now);
-        for call in self.world.asked.extract_if(.., is_due).collect::<Vec<_>>() {
-            let Some((_, heard)) = call.heard.filter(|_| self.machine.is_outside(call.id)) else {
+    fn deliver_call_results(&mut self, now: Time) {
+        let is_due = |call: &mut NetCall| call.result.as_ref().is_some_and(|(at, _)| *at <= now);
+        for call in self.world.inflight.extract_if(.., is_due).collect::<Vec<_>>() {
+            let Some((_, result)) = call.result.filter(|_| self.machine.is_external(call.id))
+            else {
                 continue;
             };
-            let here = self.machine.shell(call.id).map(|shell| shell.here.clone());
-            let here = here.unwrap_or_default();
-            let (said, code) = call.want.outcome(&heard, (&here, &mut self.world));
-            for (stream, text) in said {
-                self.machine.tell(call.id, stream, &text, &mut self.world);
+            let cwd = self.machine.shell(call.id).map(|shell| shell.cwd.clone());
+            let cwd = cwd.unwrap_or_default();
+            let (output, code) = call.request.render(&result, (&cwd, &mut self.world));
+            for (stream, text) in output {
+                self.machine.write_output(call.id, stream, &text, &mut self.world);
             }
             self.machine.finish(call.id, code);
         }
@@ -273,73 +276,80 @@ impl Terminal {
         self.home_files.take();
         self.world.files.now = now;
         self.world.hosts.values_mut().for_each(|host| host.files.now = now);
-        self.learn(now);
-        self.come_back(now);
+        self.deliver_call_results(now);
+        self.deliver_host_results(now);
         match input {
             Input::Start | Input::Timer(MACHINE) => {}
-            Input::Message(message) => self.tell(&Event::Message(message), out),
-            Input::Disconnected => self.tell(&Event::Disconnected, out),
-            Input::Answer(id, response) => self.tell(&Event::Answer(id, response), out),
-            Input::Changes(id, changes) => self.tell(&Event::Changes(id, changes), out),
-            Input::StoreGone(member) => self.tell(&Event::StoreGone(member), out),
-            Input::Timer(Timer(timer)) => self.tell(&Event::Timer(timer), out),
-            Input::File { name, text } if self.editing() == Some(&name) => {
-                self.clients.edited(text, &mut self.machine, &mut self.world);
+            Input::Message(message) => self.dispatch(&ProcessEvent::Message(message), out),
+            Input::Disconnected => self.dispatch(&ProcessEvent::Disconnected, out),
+            Input::Answer(id, response) => {
+                self.dispatch(&ProcessEvent::StoreResponse(id, response), out)
             }
-            Input::File { name, text } => self.world.keep(&name, text),
+            Input::Changes(id, changes) => {
+                self.dispatch(&ProcessEvent::StoreWatch(id, changes), out)
+            }
+            Input::StoreGone(member) => {
+                self.dispatch(&ProcessEvent::StoreDisconnected(member), out)
+            }
+            Input::Timer(Timer(timer)) => self.dispatch(&ProcessEvent::Timer(timer), out),
+            Input::File { name, text } if self.editing() == Some(&name) => {
+                self.clients.finish_editing(text, &mut self.machine, &mut self.world);
+            }
+            Input::File { name, text } => self.world.save_file(&name, text),
             Input::Line(line) => {
                 // A program that reads input receives pasted text one line at a time.
-                let is_read = self.is_in_container() || self.machine.awaits(self.shell).is_some();
-                let is_cut = is_read && !is_for_this_machine(&line);
-                for line in line.split(|c| c == '\n' && is_cut) {
-                    if self.typed.len() < TYPED_MAX {
-                        self.typed.push(line.into());
+                let has_reader =
+                    self.is_in_container() || self.machine.awaits_input(self.shell).is_some();
+                let splits_lines = has_reader && !is_workstation_command(&line);
+                for line in line.split(|c| c == '\n' && splits_lines) {
+                    if self.queued.len() < QUEUED_MAX {
+                        self.queued.push(line.into());
                     }
                 }
             }
             Input::Interrupt => self.interrupt(now, out),
         }
-        self.go_on(now, out);
+        self.run(now, out);
     }
 
-    fn tell(&mut self, event: &Event, out: &mut Out) {
-        self.clients.tell(event, &mut self.machine, &mut self.world, out);
+    fn dispatch(&mut self, event: &ProcessEvent, out: &mut Out) {
+        self.clients.dispatch(event, &mut self.machine, &mut self.world, out);
     }
 
     /// Runs processes, clients and queued lines until nothing is due, then sets the timer.
-    fn go_on(&mut self, now: Time, out: &mut Out) {
+    fn run(&mut self, now: Time, out: &mut Out) {
         loop {
             let running = self.machine.processes(0).map(|(id, command)| (id, command.clone()));
             self.world.running = running.collect();
             self.machine.run(&mut self.world);
-            let is_busy = self.clients.tend(&mut self.machine, &mut self.world, out);
-            if !is_busy && !self.end_line(now, out) && !self.begin_line(now, out) {
+            let is_busy = self.clients.reconcile(&mut self.machine, &mut self.world, out);
+            if !is_busy && !self.finish_command(now, out) && !self.run_next_line(now, out) {
                 break;
             }
         }
-        let next = self.machine.next();
-        if let Some(next) = next.filter(|_| next != self.alarm) {
+        let next = self.machine.next_wakeup();
+        if let Some(next) = next.filter(|_| next != self.timer_at) {
             out.timer_at(next.max(now), MACHINE);
         }
-        self.alarm = next;
+        self.timer_at = next;
     }
 
     /// Finishes the current command if the shell is idle or has exited. Returns whether it made
     /// progress.
-    fn end_line(&mut self, now: Time, out: &mut Out) -> bool {
-        let end = self.machine.take_end(self.shell);
+    fn finish_command(&mut self, now: Time, out: &mut Out) -> bool {
+        let end = self.machine.take_exit_status(self.shell);
         if end.is_some() {
             // Exiting the outermost shell opens a new one.
             self.machine.clear(0);
             let variables = [(etcdctl::ENDPOINTS, self.clients.endpoints())];
-            self.shell = self.machine.open_shell(Seat::default(), world::shell(variables));
-        } else if !self.machine.is_resting(self.shell) {
+            self.shell = self.machine.open_shell(Attachment::default(), world::shell(variables));
+        } else if !self.machine.is_idle(self.shell) {
             return false;
         }
         let Some(shell) = self.machine.shell(self.shell) else { return false };
-        self.world.files.here = shell.here.clone();
+        self.world.files.cwd = shell.cwd.clone();
         let code = end.map_or(shell.code, |end| end.code);
-        if self.runs.take().is_none() {
+        if self.current_command.take().is_none() {
             return end.is_some();
         }
         self.world.screen.end(now, code);
@@ -348,129 +358,136 @@ impl Terminal {
     }
 
     /// Echoes a line on the screen as a new command.
-    fn begin(&mut self, now: Time, prompt: &str, line: &str) {
-        if self.runs.is_some() {
+    fn echo_command(&mut self, now: Time, prompt: &str, line: &str) {
+        if self.current_command.is_some() {
             self.world.screen.end(now, 0);
         }
         self.world.screen.begin(now, prompt, line);
     }
 
     /// Runs the oldest queued line if possible, and returns whether it did.
-    fn begin_line(&mut self, now: Time, out: &mut Out) -> bool {
-        let Some(line) = self.typed.get(self.typed.start()).cloned() else { return false };
-        let away = self.prompt_away();
-        let is_ours = is_for_this_machine(&line) && (away.is_none() || self.names_file(&line));
-        let shell = |client: &Client| Some((client.id, client.program.waits()?));
-        let inside = self.clients.all.iter().filter(|_| !is_ours).find_map(shell);
-        let reader = self.machine.awaits(self.shell).filter(|_| !is_ours);
-        let rests = self.machine.is_resting(self.shell);
-        match (inside, reader) {
+    fn run_next_line(&mut self, now: Time, out: &mut Out) -> bool {
+        let Some(line) = self.queued.get(self.queued.start()).cloned() else { return false };
+        let remote_prompt = self.remote_prompt();
+        let is_local =
+            is_workstation_command(&line) && (remote_prompt.is_none() || self.names_file(&line));
+        let shell = |client: &Client| Some((client.id, client.program.awaits_input()?));
+        let in_container = self.clients.all.iter().filter(|_| !is_local).find_map(shell);
+        let reader = self.machine.awaits_input(self.shell).filter(|_| !is_local);
+        let is_idle = self.machine.is_idle(self.shell);
+        match (in_container, reader) {
             (Some((id, waits)), _) => {
-                let is_in_front = self.machine.front(self.shell).contains(&id);
-                if !waits || !is_in_front && !rests {
+                let is_foreground = self.machine.foreground_pids(self.shell).contains(&id);
+                if !waits || !is_foreground && !is_idle {
                     return false;
                 }
-                if !is_in_front {
-                    self.runs = self.machine.resume(self.shell, id);
+                if !is_foreground {
+                    self.current_command = self.machine.bring_to_foreground(self.shell, id);
                 }
-                self.begin(now, &self.prompt_inside().cloned().unwrap_or_default(), &line);
+                self.echo_command(
+                    now,
+                    &self.container_prompt().cloned().unwrap_or_default(),
+                    &line,
+                );
                 if let Some(client) = self.clients.get(id) {
-                    client.program.type_line((line != END).then_some(&line), out);
+                    client.program.type_line((line != EOF_LINE).then_some(&line), out);
                 }
             }
             (None, Some(is_shell)) => {
-                let prompt = away.as_deref().unwrap_or(PROMPT);
-                self.begin(now, if is_shell { prompt } else { "" }, &line);
+                let prompt = remote_prompt.as_deref().unwrap_or(PROMPT);
+                self.echo_command(now, if is_shell { prompt } else { "" }, &line);
                 match line.as_str() {
-                    END => self.machine.end_input(self.shell),
+                    EOF_LINE => self.machine.send_eof(self.shell),
                     line => self.machine.write(self.shell, &format!("{line}\n")),
                 }
             }
             // Ctrl+D does not exit the outermost shell.
-            (None, None) if line == END && rests => {}
+            (None, None) if line == EOF_LINE && is_idle => {}
             (None, None) => {
-                if !rests && !self.make_room() {
+                if !is_idle && !self.background_command() {
                     return false;
                 }
-                self.hand(now, &line);
+                self.submit(now, &line);
             }
         }
-        self.typed.cut_front(self.typed.start() + 1);
+        self.queued.cut_front(self.queued.start() + 1);
         true
     }
 
     /// Returns whether a line names a workstation file, as lines typed by the page do.
     fn names_file(&self, line: &str) -> bool {
-        line.split_whitespace().any(|word| self.world.files.get(&whole(HOME, word)).is_some())
+        line.split_whitespace().any(|arg| self.world.files.get(&absolute_path(HOME, arg)).is_some())
     }
 
     /// Submits a line to the shell, or holds it until the command is complete.
-    fn hand(&mut self, now: Time, line: &str) {
-        let (prompt, text) = match self.begun.take() {
-            Some(begun) => ("> ", format!("{begun}\n{line}")),
+    fn submit(&mut self, now: Time, line: &str) {
+        let (prompt, text) = match self.partial_command.take() {
+            Some(partial) => ("> ", format!("{partial}\n{line}")),
             None => (PROMPT, line.to_owned()),
         };
-        self.begin(now, prompt, line);
-        let is_cut = parse_typed(&text, Dialect::Typed).is_err_and(|problem| problem.is_end());
-        if is_cut || text.ends_with('\\') {
-            self.begun = Some(text);
-            self.runs = None;
+        self.echo_command(now, prompt, line);
+        let is_incomplete = parse_interactive(&text, Dialect::Interactive)
+            .is_err_and(|error| error.is_unexpected_eof());
+        if is_incomplete || text.ends_with('\\') {
+            self.partial_command = Some(text);
+            self.current_command = None;
             self.world.screen.end(now, 0);
         } else {
-            self.runs = Some(text.as_str().into());
-            self.machine.hand(self.shell, text.into());
+            self.current_command = Some(text.as_str().into());
+            self.machine.submit(self.shell, text.into());
         }
     }
 
     /// Returns whether the foreground command would move to the background for the next line. One
     /// that serves a port does, and so does a shell in a container for a workstation command.
-    fn makes_room(&self) -> bool {
-        let front = self.machine.front(self.shell);
+    fn can_background(&self) -> bool {
+        let front = self.machine.foreground_pids(self.shell);
         self.clients.all.iter().any(|client| {
-            let waits = client.program.serving().is_some() || client.program.waits() == Some(true);
+            let waits =
+                client.program.serving().is_some() || client.program.awaits_input() == Some(true);
             waits && front.contains(&client.id)
         })
     }
 
     /// Moves the foreground command to the background if it yields or is waiting for input. Returns
     /// whether it did.
-    fn make_room(&mut self) -> bool {
-        if !self.makes_room() && self.machine.awaits(self.shell).is_none() {
+    fn background_command(&mut self) -> bool {
+        if !self.can_background() && self.machine.awaits_input(self.shell).is_none() {
             return false;
         }
-        let line = self.runs.clone().unwrap_or_default();
-        let parted = self.machine.put_behind(self.shell, line, &mut self.world);
-        if let (Some(id), Some(client)) = (parted, self.clients.get(self.shell)) {
+        let line = self.current_command.clone().unwrap_or_default();
+        let detached = self.machine.send_to_background(self.shell, line, &mut self.world);
+        if let (Some(id), Some(client)) = (detached, self.clients.get(self.shell)) {
             client.id = id;
         }
-        self.behind.extend(parted);
+        self.background.extend(detached);
         true
     }
 
     fn interrupt(&mut self, now: Time, out: &mut Out) {
-        self.typed.cut_front(self.typed.end());
-        let rests = self.machine.is_resting(self.shell);
-        let front = self.machine.front(self.shell);
-        let prompt = self.prompt_inside().cloned().unwrap_or_default();
-        let inside = self.clients.all.iter_mut().find_map(|client| {
-            let waits = client.program.waits()?;
-            let is_meant = rests || front.contains(&client.id);
-            is_meant.then(|| (client.id, waits, client.program.interrupt(out)))
+        self.queued.cut_front(self.queued.end());
+        let is_idle = self.machine.is_idle(self.shell);
+        let front = self.machine.foreground_pids(self.shell);
+        let prompt = self.container_prompt().cloned().unwrap_or_default();
+        let in_container = self.clients.all.iter_mut().find_map(|client| {
+            let waits = client.program.awaits_input()?;
+            let is_target = is_idle || front.contains(&client.id);
+            is_target.then(|| (client.id, waits, client.program.interrupt(out)))
         });
-        match inside {
-            Some((_, true, true)) => return self.begin(now, &prompt, "^C"),
+        match in_container {
+            Some((_, true, true)) => return self.echo_command(now, &prompt, "^C"),
             Some((_, false, true)) => return self.world.screen.interrupted(),
-            Some((id, _, false)) if rests => return self.machine.interrupt(id, &mut self.world),
-            _ if !rests => {
+            Some((id, _, false)) if is_idle => return self.machine.interrupt(id, &mut self.world),
+            _ if !is_idle => {
                 self.world.screen.interrupted();
                 return self.machine.interrupt(self.shell, &mut self.world);
             }
             _ => {}
         }
-        let prompt = if self.begun.take().is_some() { "> " } else { PROMPT };
-        self.begin(now, prompt, "^C");
+        let prompt = if self.partial_command.take().is_some() { "> " } else { PROMPT };
+        self.echo_command(now, prompt, "^C");
         self.world.screen.end(now, 130);
-        if let Some(id) = self.behind.pop() {
+        if let Some(id) = self.background.pop() {
             self.machine.signal(id, "INT", false);
         }
     }
@@ -479,7 +496,7 @@ impl Terminal {
 /// Returns whether a line starts a program that containers lack. Such a line runs on the
 /// workstation even while a container shell is open, as if typed in another terminal. The page
 /// types such lines too, including `clear`.
-fn is_for_this_machine(line: &str) -> bool {
+fn is_workstation_command(line: &str) -> bool {
     const PROGRAMS: [&str; 5] = ["kubectl", "k", "etcdctl", "etcdutl", "clear"];
     line.split_whitespace().next().is_some_and(|program| PROGRAMS.contains(&program))
 }

@@ -6,16 +6,16 @@
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_cli_runtime::{Event, Out, Step};
+use orrery_cli_runtime::{Out, ProcessEvent, ProcessStep};
 use orrery_etcdctl as etcdctl;
 use orrery_kubectl as kubectl;
 use orrery_kubectl::config::KubeConfig;
-use orrery_kubectl::script::Serving;
+use orrery_kubectl::step::LocalListener;
 use orrery_sim::Time;
 
 /// A running client program.
 #[derive(Clone, Debug)]
-pub enum Program {
+pub enum ClientProgram {
     Kubectl(kubectl::process::Process),
     /// etcdctl or etcdutl.
     Etcdctl(etcdctl::Process),
@@ -23,20 +23,20 @@ pub enum Program {
     Editor(Str),
 }
 
-impl Program {
-    pub fn handle(&mut self, now: Time, event: Event, out: &mut Out) -> Step {
+impl ClientProgram {
+    pub fn handle(&mut self, now: Time, event: ProcessEvent, out: &mut Out) -> ProcessStep {
         match self {
             Self::Kubectl(process) => process.handle(now, event, out),
             Self::Etcdctl(process) => process.handle(now, event, out),
-            Self::Editor(_) => Step::default(),
+            Self::Editor(_) => ProcessStep::default(),
         }
     }
 
     /// Closes the program's connections.
     pub fn hang_up(&mut self, out: &mut Out) {
         match self {
-            Self::Kubectl(process) => process.hang_up(out),
-            Self::Etcdctl(process) => process.hang_up(out),
+            Self::Kubectl(process) => process.disconnect(out),
+            Self::Etcdctl(process) => process.close_connections(out),
             Self::Editor(_) => {}
         }
     }
@@ -51,14 +51,14 @@ impl Program {
     }
 
     /// Returns the local port it serves, if any. Such a program does not exit on its own.
-    pub fn serving(&self) -> Option<&Serving> {
-        self.kubectl()?.serving()
+    pub fn serving(&self) -> Option<&LocalListener> {
+        self.kubectl()?.listener()
     }
 
     /// Returns whether the program in a container is waiting for a line, or `None` if it reads no
     /// input.
-    pub fn waits(&self) -> Option<bool> {
-        self.kubectl()?.waits()
+    pub fn awaits_input(&self) -> Option<bool> {
+        self.kubectl()?.awaits_input()
     }
 
     /// Returns the prompt of the program in a container while it waits for a line.
@@ -72,7 +72,7 @@ impl Program {
     }
 
     /// Returns the host in whose container etcdctl runs, if any.
-    pub fn inside(&self) -> Option<&Str> {
+    pub fn container_host(&self) -> Option<&Str> {
         if let Self::Etcdctl(process) = self { process.inside() } else { None }
     }
 

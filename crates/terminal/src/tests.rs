@@ -10,13 +10,13 @@ use orrery_api::rpc::Response;
 use orrery_api::rpc::ToServer;
 use orrery_kubectl::flags;
 use orrery_kubectl::task::COMMANDS;
-use orrery_programs::Place;
+use orrery_programs::ProcessEnv;
 use orrery_programs::files::Entry;
 use orrery_sim::{Duration, Effect, HostId, RecordId, SharedSort};
 
 /// The behavior of the stub server.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Server {
+enum StubServer {
     /// Connections fail.
     Gone,
     /// Every request returns NotFound.
@@ -26,18 +26,18 @@ enum Server {
 }
 
 /// A terminal with its stub server and pending timers.
-struct World {
+struct Fixture {
     terminal: Terminal,
     now: Time,
-    server: Server,
+    server: StubServer,
     timers: Vec<(Time, Timer)>,
 }
 
 /// More steps than any command needs against these servers, and far fewer than a hang.
 const STEPS_MAX: usize = 2000;
 
-impl World {
-    fn new(server: Server) -> Self {
+impl Fixture {
+    fn new(server: StubServer) -> Self {
         let terminal = Terminal::new(Address::default(), Hosts::default());
         Self { terminal, now: Time::from_secs(1_767_603_600), server, timers: Vec::new() }
     }
@@ -55,9 +55,9 @@ impl World {
                     Effect::Send {
                         message: Message::Server(ToServer::Request(id, request)),
                         ..
-                    } => inputs.extend(self.answer(id, request.call.resource())),
+                    } => inputs.extend(self.respond(id, request.call.resource())),
                     Effect::Send { to, message: Message::Store(..), .. } => {
-                        if self.server != Server::Silent {
+                        if self.server != StubServer::Silent {
                             inputs.push(Input::StoreGone(to));
                         }
                     }
@@ -67,12 +67,12 @@ impl World {
         }
     }
 
-    fn answer(&self, id: u32, resource: orrery_api::Resource) -> Option<Input> {
+    fn respond(&self, id: u32, resource: orrery_api::Resource) -> Option<Input> {
         let refused = || Arc::new(Response::refused(Status::not_found(resource, "x")));
         match self.server {
-            Server::Gone => Some(Input::Disconnected),
-            Server::Empty => Some(Input::Message(ToClient::Response(id, refused()))),
-            Server::Silent => None,
+            StubServer::Gone => Some(Input::Disconnected),
+            StubServer::Empty => Some(Input::Message(ToClient::Response(id, refused()))),
+            StubServer::Silent => None,
         }
     }
 
@@ -95,8 +95,9 @@ impl World {
         self.type_line(line);
         if self.terminal.busy() {
             // `watch` and `snapshot save` retry until a member responds or they are interrupted.
-            let asks_on = ["etcdctl watch", "etcdctl snapshot save"];
-            let waits = self.server == Server::Silent || asks_on.iter().any(|it| line.contains(it));
+            let retrying = ["etcdctl watch", "etcdctl snapshot save"];
+            let waits =
+                self.server == StubServer::Silent || retrying.iter().any(|it| line.contains(it));
             assert!(waits, "{line} does not end");
             self.handle(Input::Interrupt);
         }
@@ -112,14 +113,14 @@ impl World {
 
 #[track_caller]
 fn check(line: &str, expected: &str) {
-    let mut world = World::new(Server::Gone);
+    let mut fixture = Fixture::new(StubServer::Gone);
     let (name, text) = ("a.txt".into(), "one\ntwo\n".into());
-    world.handle(Input::File { name, text });
-    assert_eq!(world.output(line), expected, "{line}");
+    fixture.handle(Input::File { name, text });
+    assert_eq!(fixture.output(line), expected, "{line}");
 }
 
 #[test]
-fn small_programs() {
+fn basic_commands_work() {
     check("foo bar", "bash: foo: command not found\n");
     check("ls", "a.txt\n");
     check("cat a.txt | grep -v one", "two\n");
@@ -195,60 +196,60 @@ fn scripts_run() {
 }
 
 #[test]
-fn what_is_typed_can_be_read() {
-    let mut world = World::new(Server::Gone);
-    world.run("read name; echo hi $name");
-    assert_eq!(world.output("Ada"), "hi Ada\n");
+fn programs_read_typed_input() {
+    let mut fixture = Fixture::new(StubServer::Gone);
+    fixture.run("read name; echo hi $name");
+    assert_eq!(fixture.output("Ada"), "hi Ada\n");
     for line in ["cat > f", "a", "b", "^D"] {
-        world.run(line);
+        fixture.run(line);
     }
-    assert_eq!(world.output("cat f"), "a\nb\n");
+    assert_eq!(fixture.output("cat f"), "a\nb\n");
     // Ctrl+D ends the input of one program, not that of the next.
     for line in ["cat > g; cat > h", "c", "^D", "d", "^D"] {
-        world.run(line);
+        fixture.run(line);
     }
-    assert_eq!(world.output("cat h g"), "d\nc\n");
+    assert_eq!(fixture.output("cat h g"), "d\nc\n");
     for line in ["for i in 1 2", "do", "  echo $i"] {
-        assert_eq!(world.output(line), "");
+        assert_eq!(fixture.output(line), "");
     }
-    assert_eq!(world.output("done"), "1\n2\n");
-    world.run("cat <<EOF");
-    world.run("x");
-    assert_eq!(world.output("EOF"), "x\n");
+    assert_eq!(fixture.output("done"), "1\n2\n");
+    fixture.run("cat <<EOF");
+    fixture.run("x");
+    assert_eq!(fixture.output("EOF"), "x\n");
     // A line typed by the page is never read as input, and it ends the program that is reading.
-    world.run("cat");
-    assert_eq!(world.output("kubectl config current-context; echo $?").lines().nth(1), Some("0"));
+    fixture.run("cat");
+    assert_eq!(fixture.output("kubectl config current-context; echo $?").lines().nth(1), Some("0"));
 }
 
 #[test]
-fn editors_are_the_pages() {
-    let mut world = World::new(Server::Gone);
+fn editors_open_in_the_page() {
+    let mut fixture = Fixture::new(StubServer::Gone);
     for (line, name) in [("vi notes", "notes"), ("cd /tmp; nano b; cat b", "/tmp/b")] {
-        world.handle(Input::Line(line.into()));
-        assert_eq!(world.terminal.editing().map(Str::as_str), Some(name));
-        assert!(world.terminal.busy());
-        world.handle(Input::File { name: name.into(), text: "x\n".into() });
-        assert!(!world.terminal.busy() && world.terminal.editing().is_none());
-        assert_eq!(world.terminal.file(name).map(Str::as_str), Some("x\n"));
+        fixture.handle(Input::Line(line.into()));
+        assert_eq!(fixture.terminal.editing().map(Str::as_str), Some(name));
+        assert!(fixture.terminal.busy());
+        fixture.handle(Input::File { name: name.into(), text: "x\n".into() });
+        assert!(!fixture.terminal.busy() && fixture.terminal.editing().is_none());
+        assert_eq!(fixture.terminal.file(name).map(Str::as_str), Some("x\n"));
     }
-    world.handle(Input::Line("vi notes".into()));
-    world.handle(Input::Interrupt);
-    assert!(!world.terminal.busy() && world.terminal.editing().is_none());
+    fixture.handle(Input::Line("vi notes".into()));
+    fixture.handle(Input::Interrupt);
+    assert!(!fixture.terminal.busy() && fixture.terminal.editing().is_none());
 }
 
 #[test]
 fn endless_loops_can_be_interrupted() {
     for line in ["while :; do echo x; done", "yes", "while :; do kubectl version --client; done"] {
-        let mut world = World::new(Server::Gone);
-        world.handle(Input::Line(line.into()));
-        assert!(world.terminal.busy(), "{line}");
-        world.handle(Input::Interrupt);
-        assert_eq!(world.output("echo on"), "on\n");
+        let mut fixture = Fixture::new(StubServer::Gone);
+        fixture.handle(Input::Line(line.into()));
+        assert!(fixture.terminal.busy(), "{line}");
+        fixture.handle(Input::Interrupt);
+        assert_eq!(fixture.output("echo on"), "on\n");
     }
 }
 
 #[test]
-fn kubectl_says_what_is_wrong() {
+fn kubectl_reports_errors() {
     // Only the server knows whether a resource type exists.
     for line in ["kubectl get pods", "kubectl get nosuch"] {
         check(
@@ -268,43 +269,43 @@ fn kubectl_says_what_is_wrong() {
 }
 
 #[test]
-fn a_person_can_interrupt() {
-    let mut world = World::new(Server::Silent);
-    world.handle(Input::Line("kubectl get pods".into()));
-    world.handle(Input::Line("echo never".into()));
-    assert!(world.terminal.busy());
-    world.handle(Input::Interrupt);
-    assert!(!world.terminal.busy());
+fn interrupt_stops_the_command_and_drops_queued_lines() {
+    let mut fixture = Fixture::new(StubServer::Silent);
+    fixture.handle(Input::Line("kubectl get pods".into()));
+    fixture.handle(Input::Line("echo never".into()));
+    assert!(fixture.terminal.busy());
+    fixture.handle(Input::Interrupt);
+    assert!(!fixture.terminal.busy());
     let lines: Vec<String> =
-        world.terminal.screen().lines_since(0).map(|(_, line)| line.text.to_string()).collect();
+        fixture.terminal.screen().lines_since(0).map(|(_, line)| line.text.to_string()).collect();
     assert_eq!(lines, ["$ kubectl get pods", "^C"]);
-    assert_eq!(world.output("echo on"), "on\n");
+    assert_eq!(fixture.output("echo on"), "on\n");
 }
 
 #[test]
 fn a_watch_of_etcd_without_members_waits_until_it_is_interrupted() {
-    for server in [Server::Gone, Server::Empty] {
-        let mut world = World::new(server);
-        world.type_line("etcdctl watch k");
-        assert!(world.terminal.busy(), "{server:?}");
-        world.handle(Input::Interrupt);
-        assert_eq!(world.output("echo on"), "on\n");
+    for server in [StubServer::Gone, StubServer::Empty] {
+        let mut fixture = Fixture::new(server);
+        fixture.type_line("etcdctl watch k");
+        assert!(fixture.terminal.busy(), "{server:?}");
+        fixture.handle(Input::Interrupt);
+        assert_eq!(fixture.output("echo on"), "on\n");
     }
 }
 
 #[test]
 fn lines_typed_ahead_wait() {
-    let mut world = World::new(Server::Gone);
-    world.handle(Input::Line("kubectl version --client".into()));
-    world.run("echo next");
+    let mut fixture = Fixture::new(StubServer::Gone);
+    fixture.handle(Input::Line("kubectl version --client".into()));
+    fixture.run("echo next");
     let typed: Vec<String> =
-        world.terminal.screen().lines().map(|(_, line)| line.text.to_string()).collect();
+        fixture.terminal.screen().lines().map(|(_, line)| line.text.to_string()).collect();
     assert_eq!(typed.first().map(String::as_str), Some("$ kubectl version --client"));
     assert_eq!(typed.last().map(String::as_str), Some("next"));
 }
 
 /// Generates command names, flags and other known tokens, mixed with random strings.
-fn word() -> impl Strategy<Value = String> {
+fn token() -> impl Strategy<Value = String> {
     let mut known: Vec<String> = COMMANDS.iter().map(|command| command.path.to_owned()).collect();
     for command in COMMANDS {
         for flag in flags::all(command.flags) {
@@ -331,17 +332,17 @@ proptest! {
 
     #[test]
     fn no_line_makes_it_panic_or_hang(
-        words in proptest::collection::vec(word(), 0..10),
-        server in proptest::sample::select(vec![Server::Gone, Server::Empty, Server::Silent]),
+        tokens in proptest::collection::vec(token(), 0..10),
+        server in proptest::sample::select(vec![StubServer::Gone, StubServer::Empty, StubServer::Silent]),
         plain in any::<bool>(),
     ) {
-        let mut world = World::new(server);
+        let mut fixture = Fixture::new(server);
         let text = "apiVersion: v1\nkind: Pod\nmetadata: {name: a}\n---\nkind: List\n---\n- x\n";
-        world.handle(Input::File { name: "a.yaml".into(), text: text.into() });
+        fixture.handle(Input::File { name: "a.yaml".into(), text: text.into() });
         let start = if plain { "" } else { "kubectl " };
-        world.run(&format!("{start}{}", words.join(" ")));
-        prop_assert!(world.terminal.screen().lines().count() <= LINES_MAX + 1);
-        prop_assert!(!world.terminal.busy());
+        fixture.run(&format!("{start}{}", tokens.join(" ")));
+        prop_assert!(fixture.terminal.screen().lines().count() <= LINES_MAX + 1);
+        prop_assert!(!fixture.terminal.busy());
     }
 }
 
@@ -422,40 +423,44 @@ proptest! {
 
     #[test]
     fn no_template_makes_it_panic_or_hang(text in template()) {
-        use orrery_cli_runtime::printers::custom_columns::Columns;
+        use orrery_cli_runtime::printers::custom_columns::CustomColumnsPrinter;
         use orrery_cli_runtime::printers::go_template::GoTemplate;
-        use orrery_cli_runtime::printers::jsonpath::Template;
+        use orrery_cli_runtime::printers::jsonpath::JsonPathTemplate;
         let value = orrery_testkit::document(
             "{items: [{a: 1, metadata: {name: x}}, {a: [1, 2]}], kind: List}",
         );
         for text in [text.clone(), format!("{{{text}}}"), format!("{{.items[*]{text}}}")] {
-            let _ = Template::parse(&text).map(|template| template.print(&value));
+            let _ = JsonPathTemplate::parse(&text).map(|template| template.print(&value));
         }
-        let _ = Columns::parse(&text);
+        let _ = CustomColumnsPrinter::parse(&text);
         let _ = GoTemplate::parse(&text).map(|template| template.print(&value));
     }
 }
 
 /// Logs in to a minimal machine and types the lines there.
-fn typed_on_a_machine(lines: &[&str]) -> World {
-    let mut world = World::new(Server::Gone);
-    let folders = ["/", "/etc", "/root", "/tmp"].map(|path| (path.into(), Entry::folder()));
-    let files = Files::of(folders.into_iter(), ROOT_HOME, ROOT);
-    let place = Place { hostname: "node-1".into(), ..Place::default() };
-    world.terminal.introduce(Host { id: HostId(3), place, files, servers: [].into() });
-    world.handle(Input::Line("ssh node-1".into()));
-    let errand = world.terminal.take_errands().remove(0);
-    assert_eq!((errand.place, errand.words.join(" ").as_str()), (0, "ssh node-1"));
-    world.terminal.report(errand.id, world.now, Upshot::Visit(place_of(HostId(3)), None));
-    world.handle(Input::Timer(MACHINE));
-    lines.iter().for_each(|line| world.handle(Input::Line((*line).into())));
-    world
+fn type_over_ssh(lines: &[&str]) -> Fixture {
+    let mut fixture = Fixture::new(StubServer::Gone);
+    let dirs = ["/", "/etc", "/root", "/tmp"].map(|path| (path.into(), Entry::dir()));
+    let files = Files::with_entries(dirs.into_iter(), ROOT_HOME, ROOT);
+    let env = ProcessEnv { hostname: "node-1".into(), ..ProcessEnv::default() };
+    fixture.terminal.add_host(Host { id: HostId(3), env, files, servers: [].into() });
+    fixture.handle(Input::Line("ssh node-1".into()));
+    let request = fixture.terminal.take_host_requests().remove(0);
+    assert_eq!((request.env_id, request.argv.join(" ").as_str()), (0, "ssh node-1"));
+    fixture.terminal.complete_host_request(
+        request.id,
+        fixture.now,
+        HostResult::Login(env_id_of(HostId(3)), None),
+    );
+    fixture.handle(Input::Timer(MACHINE));
+    lines.iter().for_each(|line| fixture.handle(Input::Line((*line).into())));
+    fixture
 }
 
 #[test]
-fn who_logs_in_finds_another_machine() {
-    let world = typed_on_a_machine(&["cd /etc", "echo a > b", "hostname"]);
-    let screen = world.terminal.screen();
+fn ssh_session_uses_the_remote_machine() {
+    let fixture = type_over_ssh(&["cd /etc", "echo a > b", "hostname"]);
+    let screen = fixture.terminal.screen();
     let typed = screen.lines().map(|(_, line)| line.text.as_str()).collect::<Vec<_>>();
     assert_eq!(
         typed[1..],
@@ -466,27 +471,27 @@ fn who_logs_in_finds_another_machine() {
             "node-1",
         ]
     );
-    assert_eq!(world.terminal.file("node-1:/etc/b").map(Str::as_str), Some("a\n"));
-    assert_eq!(world.terminal.file("/etc/b"), None);
-    let options = world.terminal.complete("cat /e", &|_| Vec::new());
+    assert_eq!(fixture.terminal.file("node-1:/etc/b").map(Str::as_str), Some("a\n"));
+    assert_eq!(fixture.terminal.file("/etc/b"), None);
+    let options = fixture.terminal.complete("cat /e", &|_| Vec::new());
     assert_eq!(options.line, "cat /etc/");
 }
 
 #[test]
 fn editors_on_a_machine_edit_its_files() {
-    let mut world = typed_on_a_machine(&["vi /etc/b"]);
+    let mut fixture = type_over_ssh(&["vi /etc/b"]);
     let name = Str::from("node-1:/etc/b");
-    assert_eq!(world.terminal.editing(), Some(&name));
-    world.handle(Input::File { name: name.clone(), text: "new\n".into() });
-    assert_eq!(world.terminal.file(&name).map(Str::as_str), Some("new\n"));
-    assert!(!world.terminal.busy());
+    assert_eq!(fixture.terminal.editing(), Some(&name));
+    fixture.handle(Input::File { name: name.clone(), text: "new\n".into() });
+    assert_eq!(fixture.terminal.file(&name).map(Str::as_str), Some("new\n"));
+    assert!(!fixture.terminal.busy());
 }
 
 #[test]
-fn who_is_on_a_machine_that_loses_its_power_is_back() {
-    let mut world = typed_on_a_machine(&["sleep 100"]);
-    assert!(world.terminal.busy());
-    world.terminal.throw_out(HostId(3));
-    world.handle(Input::Timer(MACHINE));
-    assert_eq!(world.output("hostname"), "workstation\n");
+fn power_loss_ends_the_ssh_session() {
+    let mut fixture = type_over_ssh(&["sleep 100"]);
+    assert!(fixture.terminal.busy());
+    fixture.terminal.disconnect_host(HostId(3));
+    fixture.handle(Input::Timer(MACHINE));
+    assert_eq!(fixture.output("hostname"), "workstation\n");
 }

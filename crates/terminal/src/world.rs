@@ -7,92 +7,92 @@
 use std::net::Ipv4Addr;
 
 use super::curl;
-use super::host::{self, Errand, Errands, Host};
-use crate::trust;
+use super::host::{self, Host, HostRequest, HostRequests};
+use crate::tls;
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
-use orrery_cli_runtime::screen::{Piece, Screen, Stream};
+use orrery_cli_runtime::screen::{OutputChunk, Screen, Stream};
 use orrery_cli_runtime::text::Text;
-use orrery_kubectl::script::Serving;
-use orrery_programs::files::{Entry, Fault, Kind};
-use orrery_programs::net::{Heard, Want};
+use orrery_kubectl::step::LocalListener;
+use orrery_programs::files::{Entry, FileKind, FsError};
+use orrery_programs::net::{NetRequest, NetResult};
 use orrery_programs::shell::{Dialect, Shell};
-use orrery_programs::{self as programs, Flavour, Place, Seat, Start};
+use orrery_programs::{self as programs, Attachment, Flavour, ProcessEnv, ProgramState};
 use orrery_sim::{HostId, Time, VecMap};
 
 /// The programs that the terminal implements itself.
-const OWN: [&str; 15] = [
+const TERMINAL_PROGRAMS: [&str; 15] = [
     "cloud", "curl", "etcdctl", "etcdutl", "help", "history", "kubectl", "nano", "nc", "ping",
     "ssh", "telnet", "vi", "vim", "wget",
 ];
 /// Shells and process utilities, in addition to the common programs.
-const TIMED: [&str; 10] =
+const PROCESS_UTILS: [&str; 10] =
     ["bash", "dash", "nice", "nohup", "sh", "sleep", "timeout", "watch", "xargs", "yes"];
 /// The escape sequences that clear the screen and then the scrollback.
 const CLEAR: [&str; 2] = ["\u{1b}[2J", "\u{1b}[3J"];
 
 /// A client program that is waiting to be started.
 #[derive(Clone, Debug)]
-pub struct Begun {
+pub struct ClientLaunch {
     /// The ID of the waiting process.
     pub id: u32,
     /// The environment ID of the machine it runs on.
-    pub place: u16,
-    pub words: Vec<Str>,
+    pub env_id: u16,
+    pub argv: Vec<Str>,
     /// The piped input.
     pub input: Option<Str>,
 }
 
 /// A network request that a process is blocked on.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct NetCall {
     /// The ID of the waiting process.
     pub id: u32,
     /// The call number.
     pub number: u32,
-    pub want: Want,
+    pub request: NetRequest,
     /// The cluster machine it runs on; `None` for the workstation.
     pub from: Option<HostId>,
     /// The result and its delivery time, once known.
-    pub heard: Option<(Time, Heard)>,
+    pub result: Option<(Time, NetResult)>,
 }
 
 /// The workstation, and the machines that the user has logged in to.
 #[derive(Clone, Debug)]
-pub struct World {
+pub struct Workstation {
     pub screen: Screen,
     /// The workstation's files.
     pub files: Files,
     /// Client programs waiting to be started.
-    pub begun: Vec<Begun>,
+    pub launches: Vec<ClientLaunch>,
     /// Calls that have not been taken yet.
-    pub calls: Vec<Asked>,
+    pub calls: Vec<NetCall>,
     /// Calls that have been taken and await their results.
-    pub asked: Vec<Asked>,
+    pub inflight: Vec<NetCall>,
     /// The number of the latest call.
-    called: u32,
+    last_call: u32,
     /// The text being printed, with its links.
-    pub said: Option<Text>,
+    pub rich_text: Option<Text>,
     /// The local ports that kubectl serves, which `curl` can reach.
-    pub served: Vec<Serving>,
+    pub served: Vec<LocalListener>,
     /// The ID and command of each workstation process.
     pub running: Vec<(u32, Str)>,
     /// The machines that the user has logged in to, by environment ID.
     pub hosts: VecMap<u16, Host>,
-    pub errands: Errands,
-    place: Place,
+    pub host_requests: HostRequests,
+    env: ProcessEnv,
     /// The environment ID of the process that is currently running.
-    at: u16,
+    current_env_id: u16,
 }
 
-impl Default for World {
+impl Default for Workstation {
     fn default() -> Self {
-        let place = Place {
+        let env = ProcessEnv {
             hostname: "workstation".into(),
-            full_name: "workstation".into(),
+            fqdn: "workstation".into(),
             address: "127.0.1.1".into(),
-            user: USER,
-            group: USER,
+            uid: USER,
+            gid: USER,
             groups: Vec::new(),
             flavour: Flavour::Gnu,
             // The page handles echo and prompts itself.
@@ -101,17 +101,17 @@ impl Default for World {
         Self {
             screen: Screen::default(),
             files: Files::default(),
-            begun: Vec::new(),
+            launches: Vec::new(),
             calls: Vec::new(),
-            asked: Vec::new(),
-            called: 0,
-            said: None,
+            inflight: Vec::new(),
+            last_call: 0,
+            rich_text: None,
             served: Vec::new(),
             running: Vec::new(),
             hosts: VecMap::new(),
-            errands: Errands::default(),
-            place,
-            at: 0,
+            host_requests: HostRequests::default(),
+            env,
+            current_env_id: 0,
         }
     }
 }
@@ -119,91 +119,92 @@ impl Default for World {
 /// Returns the names of all programs and builtins.
 pub fn names() -> impl Iterator<Item = &'static str> {
     let common = programs::names().filter(|name| *name != "[");
-    common.chain(programs::shell::names()).chain(TIMED).chain(OWN)
+    common.chain(programs::shell::names()).chain(PROCESS_UTILS).chain(TERMINAL_PROGRAMS)
 }
 
 /// Returns whether kubectl or an etcd tool reads stdin with these arguments.
-fn reads(program: &str, args: &[Str]) -> bool {
-    let own = args.iter().take_while(|arg| *arg != "--");
+fn reads_stdin(program: &str, args: &[Str]) -> bool {
+    let before_dashes = args.iter().take_while(|arg| *arg != "--");
     if program == "kubectl" {
         const FLAGS: [&str; 7] = ["-", "-f-", "--filename=-", "-i", "-it", "-ti", "--stdin"];
-        let mut own = own;
-        return own.any(|arg| FLAGS.contains(&arg.as_str()) || arg.ends_with("/dev/stdin"));
+        let mut before_dashes = before_dashes;
+        return before_dashes
+            .any(|arg| FLAGS.contains(&arg.as_str()) || arg.ends_with("/dev/stdin"));
     }
-    let words: Vec<&Str> = own.filter(|arg| !arg.starts_with('-')).collect();
-    matches!(&words[..], [verb, ..] if *verb == "txn")
-        || matches!(&words[..], [verb] | [verb, _] if *verb == "put")
+    let operands: Vec<&Str> = before_dashes.filter(|arg| !arg.starts_with('-')).collect();
+    matches!(&operands[..], [verb, ..] if *verb == "txn")
+        || matches!(&operands[..], [verb] | [verb, _] if *verb == "put")
 }
 
-impl World {
+impl Workstation {
     /// Returns the files of the machine `env_id`.
-    pub fn files_at(&self, place: u16) -> &Files {
-        self.hosts.get(&place).map_or(&self.files, |host| &host.files)
+    pub fn files_at(&self, env_id: u16) -> &Files {
+        self.hosts.get(&env_id).map_or(&self.files, |host| &host.files)
     }
 
-    pub fn files_at_mut(&mut self, place: u16) -> &mut Files {
-        self.hosts.get_mut(&place).map_or(&mut self.files, |host| &mut host.files)
+    pub fn files_at_mut(&mut self, env_id: u16) -> &mut Files {
+        self.hosts.get_mut(&env_id).map_or(&mut self.files, |host| &mut host.files)
     }
 
     /// Splits a name such as `node-1:/etc/hosts` into environment ID and path. Other names are on
     /// the workstation.
     pub fn find<'a>(&self, name: &'a str) -> (u16, &'a str) {
-        let away = name.split_once(':').filter(|(_, path)| path.starts_with('/'));
-        let known = away.and_then(|(host, path)| {
+        let remote = name.split_once(':').filter(|(_, path)| path.starts_with('/'));
+        let known = remote.and_then(|(host, path)| {
             let mut hosts = self.hosts.iter();
-            Some((*hosts.find(|(_, it)| it.place.hostname == host)?.0, path))
+            Some((*hosts.find(|(_, it)| it.env.hostname == host)?.0, path))
         });
         known.unwrap_or((0, name))
     }
 
     /// Saves a file from the page. Empty text deletes it.
-    pub fn keep(&mut self, name: &str, text: Str) {
+    pub fn save_file(&mut self, name: &str, text: Str) {
         use programs::Files as _;
-        let (place, name) = self.find(name);
-        let files = self.files_at_mut(place);
+        let (env_id, name) = self.find(name);
+        let files = self.files_at_mut(env_id);
         let path = files.path(name);
         _ = if text.is_empty() { files.remove(&path) } else { files.put(&path, text) };
     }
 
     /// Checks that an editor's arguments name a file and not a directory.
-    fn edited(&self, args: &[Str]) -> Result<(), String> {
+    fn check_editor_args(&self, args: &[Str]) -> Result<(), String> {
         let name = args.last().filter(|arg| !arg.starts_with(['-', '+']));
         let name = name.ok_or("name the file, such as vi web.yaml")?;
-        if self.files_at(self.at).is_folder(name) {
-            return Err(format!("{name}: {}", Fault::IsFolder.text()));
+        if self.files_at(self.current_env_id).is_dir(name) {
+            return Err(format!("{name}: {}", FsError::IsDir.message()));
         }
         Ok(())
     }
 
     /// Blocks a process on a network call. A call to the workstation's localhost is refused at
     /// once.
-    fn call(&mut self, id: u32, want: Want) -> Start {
-        let host = want.host().unwrap_or_default();
-        let from = self.hosts.get(&self.at).map(|host| host.id);
+    fn call(&mut self, id: u32, request: NetRequest) -> ProgramState {
+        let host = request.host().unwrap_or_default();
+        let from = self.hosts.get(&self.current_env_id).map(|host| host.id);
         if from.is_none() && matches!(host, "localhost" | "127.0.0.1" | "[::1]") {
-            let heard = Heard::Refused(Ipv4Addr::LOCALHOST);
-            let here = self.files_at(self.at).here.clone();
-            let (said, code) = want.outcome(&heard, (&here, self));
-            return Start::Done { said, code };
+            let result = NetResult::Refused(Ipv4Addr::LOCALHOST);
+            let cwd = self.files_at(self.current_env_id).cwd.clone();
+            let (output, code) = request.render(&result, (&cwd, self));
+            return ProgramState::Exited { output, code };
         }
-        self.called = self.called.wrapping_add(1);
-        self.asked.retain(|call| call.id != id);
-        self.calls.push(Asked { id, number: self.called, want, from, heard: None });
-        Start::Outside
+        self.last_call = self.last_call.wrapping_add(1);
+        self.inflight.retain(|call| call.id != id);
+        self.calls.push(NetCall { id, number: self.last_call, request, from, result: None });
+        ProgramState::External
     }
 
     /// Blocks a process on a host request.
-    fn run_errand(&mut self, id: u32, words: &[Str], input: Option<&str>) -> Start {
+    fn request_from_host(&mut self, id: u32, argv: &[Str], input: Option<&str>) -> ProgramState {
         // Results of the process's abandoned requests are discarded.
-        self.errands.done.retain(|(_, other, _)| *other != id);
-        self.errands.begun.push(Errand {
+        self.host_requests.done.retain(|(_, other, _)| *other != id);
+        self.host_requests.pending.push(HostRequest {
             id,
-            place: self.at,
-            words: words.into(),
-            here: Str::default(),
-            input: input.map(Str::from),
+            env_id: self.current_env_id,
+            argv: argv.into(),
+            cwd: Str::default(),
+            stdin: input.map(Str::from),
         });
-        Start::Outside
+        ProgramState::External
     }
 
     /// Returns the output of `history`.
@@ -214,33 +215,33 @@ impl World {
     }
 }
 
-impl programs::Files for World {
-    fn entry(&self, path: &str) -> Result<Entry, Fault> {
-        self.files_at(self.at).entry(path)
+impl programs::Files for Workstation {
+    fn entry(&self, path: &str) -> Result<Entry, FsError> {
+        self.files_at(self.current_env_id).entry(path)
     }
 
-    fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, Fault> {
-        self.files_at(self.at).list(path)
+    fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, FsError> {
+        self.files_at(self.current_env_id).list(path)
     }
 
-    fn write(&mut self, path: &str, kind: Kind) -> Result<(), Fault> {
-        self.files_at_mut(self.at).write(path, kind)
+    fn write(&mut self, path: &str, kind: FileKind) -> Result<(), FsError> {
+        self.files_at_mut(self.current_env_id).write(path, kind)
     }
 
-    fn make_folder(&mut self, path: &str) -> Result<(), Fault> {
-        self.files_at_mut(self.at).make_folder(path)
+    fn create_dir(&mut self, path: &str) -> Result<(), FsError> {
+        self.files_at_mut(self.current_env_id).create_dir(path)
     }
 
-    fn remove(&mut self, path: &str) -> Result<(), Fault> {
-        self.files_at_mut(self.at).remove(path)
+    fn remove(&mut self, path: &str) -> Result<(), FsError> {
+        self.files_at_mut(self.current_env_id).remove(path)
     }
 
-    fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault> {
-        self.files_at_mut(self.at).set_mode(path, mode)
+    fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), FsError> {
+        self.files_at_mut(self.current_env_id).set_mode(path, mode)
     }
 
-    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), Fault> {
-        self.files_at_mut(self.at).set_owner(path, owner, group)
+    fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), FsError> {
+        self.files_at_mut(self.current_env_id).set_owner(path, owner, group)
     }
 
     fn version(&self) -> u64 {
@@ -248,17 +249,17 @@ impl programs::Files for World {
     }
 }
 
-impl programs::World for World {
+impl programs::World for Workstation {
     fn now(&self) -> Time {
         self.files.now
     }
 
-    fn place(&self) -> &Place {
-        self.hosts.get(&self.at).map_or(&self.place, |host| &host.place)
+    fn process_env(&self) -> &ProcessEnv {
+        self.hosts.get(&self.current_env_id).map_or(&self.env, |host| &host.env)
     }
 
-    fn enter(&mut self, seat: Seat) {
-        self.at = seat.place;
+    fn enter(&mut self, attachment: Attachment) {
+        self.current_env_id = attachment.env_id;
     }
 
     fn print(&mut self, stream: programs::Stream, text: &str) {
@@ -266,68 +267,74 @@ impl programs::World for World {
             programs::Stream::Out => Stream::Out,
             programs::Stream::Err => Stream::Err,
         };
-        let mut text = self.said.take().unwrap_or_else(|| text.into());
+        let mut text = self.rich_text.take().unwrap_or_else(|| text.into());
         if let Some((_, rest)) = text.as_str().rsplit_once(CLEAR[0]) {
             text = rest.trim_start_matches(CLEAR[1]).into();
             self.screen.clear();
         }
         if !text.is_empty() {
-            self.screen.print(&Piece { stream, text });
+            self.screen.print(&OutputChunk { stream, text });
         }
     }
 
-    fn has(&self, program: &str) -> bool {
-        names().any(|name| name == program) || self.at > 0 && host::has(program)
+    fn has_program(&self, program: &str) -> bool {
+        names().any(|name| name == program) || self.current_env_id > 0 && host::has_program(program)
     }
 
-    fn has_own(&self, program: &str) -> bool {
-        self.at > 0 && host::is_tool(program)
+    fn overrides_program(&self, program: &str) -> bool {
+        self.current_env_id > 0 && host::is_tool(program)
     }
 
     fn processes(&self) -> Vec<(u32, Str)> {
         self.running.clone()
     }
 
-    fn device(&self, _: &str) -> (Str, u64, u64, Str) {
-        let Some(host) = self.hosts.get(&self.at) else {
+    fn disk_usage(&self, _: &str) -> (Str, u64, u64, Str) {
+        let Some(host) = self.hosts.get(&self.current_env_id) else {
             return ("/dev/sda1".into(), 61_255_492, 18_482_284, "/".into());
         };
-        ("/dev/sda1".into(), host.files.room >> 10, host.files.used() >> 10, "/".into())
+        ("/dev/sda1".into(), host.files.capacity >> 10, host.files.used() >> 10, "/".into())
     }
 
-    fn start(&mut self, id: u32, words: &[Str], input: Option<&str>, _: &Shell) -> Start {
-        let done = |said, code| Start::Done { said: vec![said], code };
-        let name = words[0].rsplit('/').next().unwrap_or_default();
-        let args = &words[1..];
+    fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, _: &Shell) -> ProgramState {
+        let done = |output, code| ProgramState::Exited { output: vec![output], code };
+        let name = argv[0].rsplit('/').next().unwrap_or_default();
+        let args = &argv[1..];
         match name {
-            _ if name != words[0] && !words[0].starts_with("/usr/") => return Start::Missing,
-            "kubectl" | "etcdctl" | "etcdutl" if input.is_none() && reads(name, args) => {
-                return Start::Reads;
+            _ if name != argv[0] && !argv[0].starts_with("/usr/") => return ProgramState::NotFound,
+            "kubectl" | "etcdctl" | "etcdutl" if input.is_none() && reads_stdin(name, args) => {
+                return ProgramState::NeedsStdin;
             }
             "kubectl" | "etcdctl" | "etcdutl" => {}
-            "curl" if curl::aim(args, &self.served).is_some() => {}
+            "curl" if curl::local_target(args, &self.served).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
-                let distrust = trust::curl(args, &self.hosts, self.files.now);
-                if let Some(why) = distrust.filter(|_| name == "curl") {
-                    return done((programs::Stream::Err, why), 60);
+                let tls_error = tls::curl_error(args, &self.hosts, self.files.now);
+                if let Some(reason) = tls_error.filter(|_| name == "curl") {
+                    return done((programs::Stream::Err, reason), 60);
                 }
-                return match Want::read(words) {
-                    Some(Ok(want)) => self.call(id, want),
+                return match NetRequest::parse(argv) {
+                    Some(Ok(request)) => self.call(id, request),
                     Some(Err(start)) => start,
-                    None => Start::Missing,
+                    None => ProgramState::NotFound,
                 };
             }
             "nano" | "vi" | "vim" => {
-                if let Err(why) = self.edited(args) {
-                    return done((programs::Stream::Err, format!("{name}: {why}\n")), 1);
+                if let Err(reason) = self.check_editor_args(args) {
+                    return done((programs::Stream::Err, format!("{name}: {reason}\n")), 1);
                 }
             }
-            "ssh" => return self.run_errand(id, words, None),
-            "cloud" => return self.run_errand(id, words, None),
-            "openssl" if self.at > 0 && input.is_none() && host::reads(args) => {
-                return Start::Reads;
+            "ssh" => return self.request_from_host(id, argv, None),
+            "cloud" => return self.request_from_host(id, argv, None),
+            "openssl"
+                if self.current_env_id > 0
+                    && input.is_none()
+                    && host::openssl_reads_stdin(args) =>
+            {
+                return ProgramState::NeedsStdin;
             }
-            _ if self.at > 0 && host::is_tool(name) => return self.run_errand(id, words, input),
+            _ if self.current_env_id > 0 && host::is_tool(name) => {
+                return self.request_from_host(id, argv, input);
+            }
             "history" => return done((programs::Stream::Out, self.history()), 0),
             "help" => {
                 let names = names().collect::<Vec<_>>().join(", ");
@@ -337,18 +344,23 @@ impl programs::World for World {
                 );
                 return done((programs::Stream::Out, text), 0);
             }
-            _ => return Start::Missing,
+            _ => return ProgramState::NotFound,
         }
         let input = input.filter(|text| name == "kubectl" || !text.is_empty()).map(Str::from);
-        self.begun.push(Begun { id, place: self.at, words: words.to_vec(), input });
-        Start::Outside
+        self.launches.push(ClientLaunch {
+            id,
+            env_id: self.current_env_id,
+            argv: argv.to_vec(),
+            input,
+        });
+        ProgramState::External
     }
 
-    fn start_typed(&mut self, id: u32, words: &[Str], shell: &Shell) -> Start {
-        let start = self.start(id, words, Some(""), shell);
+    fn start_interactive(&mut self, id: u32, argv: &[Str], shell: &Shell) -> ProgramState {
+        let start = self.start(id, argv, Some(""), shell);
         // An interactive stdin is not an empty one: kubectl forwards the typed lines.
-        if let Some(begun) = self.begun.last_mut().filter(|begun| begun.id == id) {
-            begun.input = None;
+        if let Some(launch) = self.launches.last_mut().filter(|launch| launch.id == id) {
+            launch.input = None;
         }
         start
     }
@@ -357,12 +369,12 @@ impl programs::World for World {
 /// Returns the user's interactive shell.
 pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell {
     let mut shell = Shell {
-        dialect: Dialect::Typed,
+        dialect: Dialect::Interactive,
         name: "bash".into(),
-        here: orrery_cli_runtime::files::HOME.into(),
+        cwd: orrery_cli_runtime::files::HOME.into(),
         ..Default::default()
     };
-    let known = [
+    let defaults = [
         ("HOME", orrery_cli_runtime::files::HOME),
         ("PATH", "/usr/local/bin:/usr/bin:/bin"),
         ("PWD", orrery_cli_runtime::files::HOME),
@@ -370,8 +382,8 @@ pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell 
         ("TERM", "xterm-256color"),
         ("USER", "user"),
     ];
-    let known = known.map(|(name, value)| (name, Str::new_static(value)));
-    for (name, value) in known.into_iter().chain(variables) {
+    let defaults = defaults.map(|(name, value)| (name, Str::new_static(value)));
+    for (name, value) in defaults.into_iter().chain(variables) {
         shell.set(name, &value);
         shell.export(name);
     }

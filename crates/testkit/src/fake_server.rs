@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use orrery_api::rpc::{
-    Answer, Call, DeleteOptions, ListMeta, Patch, Payload, Response, Selection, ToClient, ToServer,
-    WatchEvent,
+    Call, DeleteOptions, ListMeta, Patch, Payload, Response, ResponseBody, Selection, ToClient,
+    ToServer, WatchEvent,
 };
 use orrery_api::types::{Node, Pod, PodCondition, Uid};
 use orrery_api::{Body, Change, Collection, Key, Object, Resource, Status, Timestamp, Value};
@@ -41,7 +41,7 @@ impl FakeServer {
             ToServer::Request(id, request) => {
                 let result = match self.is_down {
                     true => Err(Status::unavailable("the server is down")),
-                    false => self.answer(now, id, &request.call),
+                    false => self.execute(now, id, &request.call),
                 };
                 let response = Response { result, warnings: [].into() };
                 self.outbox.push(ToClient::Response(id, response.into()));
@@ -66,18 +66,18 @@ impl FakeServer {
     }
 
     /// Executes a call as if the client had sent it.
-    pub fn answer(&mut self, now: Time, id: u32, call: &Call) -> Result<Answer, Status> {
+    pub fn execute(&mut self, now: Time, id: u32, call: &Call) -> Result<ResponseBody, Status> {
         match call {
-            Call::Get { resource, key, .. } => Ok(Answer::Object(self.find(*resource, key)?)),
+            Call::Get { resource, key, .. } => Ok(ResponseBody::Object(self.find(*resource, key)?)),
             Call::List(selection) => {
                 let all = self.objects(selection.resource);
                 let selected = all.iter().filter(|object| selection.matches(object)).cloned();
                 let meta = ListMeta::complete(self.revision);
-                Ok(Answer::List(selection.resource, selected.collect(), meta))
+                Ok(ResponseBody::List(selection.resource, selected.collect(), meta))
             }
             Call::Watch { selection, .. } => {
                 self.watches.push((id, selection.clone()));
-                Ok(Answer::Watching)
+                Ok(ResponseBody::Watching)
             }
             Call::Create { resource, body: Payload::Object(object), namespace } => {
                 self.create(now, *resource, namespace, object)
@@ -87,7 +87,7 @@ impl FakeServer {
                 if object.revision != 0 && object.revision != old.revision {
                     return Err(Status::modified(*resource, key.name()));
                 }
-                Ok(Answer::Object(self.write(Some(old), Some(object.clone()))))
+                Ok(ResponseBody::Object(self.write(Some(old), Some(object.clone()))))
             }
             Call::Patch { resource, key, patch, .. } => self.patch(*resource, key, patch),
             Call::Delete { resource, key, options } => self.delete(now, *resource, key, options),
@@ -106,7 +106,7 @@ impl FakeServer {
         resource: Resource,
         namespace: &str,
         object: &Object,
-    ) -> Result<Answer, Status> {
+    ) -> Result<ResponseBody, Status> {
         let key = Key::new(namespace, object.name());
         if self.get(resource, &key).is_some() {
             return Err(Status::already_exists(resource, object.name()));
@@ -118,10 +118,15 @@ impl FakeServer {
             meta.creation_timestamp = Some(Timestamp::at(now));
             meta.generation = 1;
         });
-        Ok(Answer::Object(self.write(None, Some(object))))
+        Ok(ResponseBody::Object(self.write(None, Some(object))))
     }
 
-    fn patch(&mut self, resource: Resource, key: &Key, patch: &Patch) -> Result<Answer, Status> {
+    fn patch(
+        &mut self,
+        resource: Resource,
+        key: &Key,
+        patch: &Patch,
+    ) -> Result<ResponseBody, Status> {
         let old = self.find(resource, key)?;
         let new = match patch {
             Patch::Status(object) if object.uid() != old.uid() => {
@@ -144,7 +149,7 @@ impl FakeServer {
             }
             other => panic!("{other:?} is not supported by the fake server"),
         };
-        Ok(Answer::Object(self.write(Some(old), Some(new))))
+        Ok(ResponseBody::Object(self.write(Some(old), Some(new))))
     }
 
     fn delete(
@@ -153,7 +158,7 @@ impl FakeServer {
         resource: Resource,
         key: &Key,
         options: &DeleteOptions,
-    ) -> Result<Answer, Status> {
+    ) -> Result<ResponseBody, Status> {
         let old = self.find(resource, key)?;
         if options.uid.is_some_and(|uid| uid != old.uid()) {
             return Err(Status::conflict(resource, key.name(), "uid mismatch"));
@@ -166,17 +171,17 @@ impl FakeServer {
         };
         let Some(grace) = grace.filter(|grace| *grace > 0) else {
             self.write(Some(old.clone()), None);
-            return Ok(Answer::Object(old));
+            return Ok(ResponseBody::Object(old));
         };
         let new = old.with_meta(|meta| {
             meta.deletion_timestamp = Some(Timestamp(Timestamp::at(now).0 + grace));
             meta.deletion_grace_period_seconds = Some(grace);
             meta.generation += 1;
         });
-        Ok(Answer::Object(self.write(Some(old), Some(new))))
+        Ok(ResponseBody::Object(self.write(Some(old), Some(new))))
     }
 
-    fn bind(&mut self, now: Time, key: &Key, node: &str) -> Result<Answer, Status> {
+    fn bind(&mut self, now: Time, key: &Key, node: &str) -> Result<ResponseBody, Status> {
         let old = self.find(Resource::PODS, key)?;
         let mut pod = old.get::<Pod>().expect("it is a pod").clone();
         let scheduled = PodCondition {
@@ -190,7 +195,7 @@ impl FakeServer {
         let status = Arc::make_mut(&mut pod.status);
         (status.phase, status.conditions) = ("Pending".into(), [scheduled].into());
         self.write(Some(old.clone()), Some(old.with_body(pod)));
-        Ok(Answer::Done)
+        Ok(ResponseBody::Done)
     }
 
     /// Stores a change and notifies the matching watches.
@@ -207,22 +212,22 @@ impl FakeServer {
         self.changes.push(change.clone());
         for (id, selection) in &self.watches {
             if selection.resource == object.resource() {
-                self.outbox.extend(told(*id, &change, selection));
+                self.outbox.extend(watch_message(*id, &change, selection));
             }
         }
         object
     }
 
     fn replay(&mut self, id: u32, selection: &Selection, from: u64) {
-        let is_meant = |change: &&Arc<Change>| {
+        let is_missed = |change: &&Arc<Change>| {
             change.revision > from && change.object().resource() == selection.resource
         };
-        let missed = self.changes.iter().filter(is_meant);
-        self.outbox.extend(missed.filter_map(|change| told(id, change, selection)));
+        let missed = self.changes.iter().filter(is_missed);
+        self.outbox.extend(missed.filter_map(|change| watch_message(id, change, selection)));
     }
 }
 
-fn told(id: u32, change: &Arc<Change>, selection: &Selection) -> Option<ToClient> {
+fn watch_message(id: u32, change: &Arc<Change>, selection: &Selection) -> Option<ToClient> {
     WatchEvent::of(change, selection).map(|event| ToClient::Events(id, [event].into()))
 }
 

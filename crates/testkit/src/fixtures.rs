@@ -8,7 +8,7 @@ use orrery_api::{Resource, Value};
 /// Returns the directory of this project's own recordings of `kind`: under `$ORRERY_CONFORMANCE` if
 /// it exists there, otherwise under `tests/recordings`.
 pub fn recordings(kind: &str) -> PathBuf {
-    named(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
+    conformance_override(kind).unwrap_or_else(|| checkout().join("tests/recordings").join(kind))
 }
 
 /// Returns the directory of third-party test data, which is not part of the repository.
@@ -16,9 +16,9 @@ pub fn recordings(kind: &str) -> PathBuf {
 /// It is below `$ORRERY_CONFORMANCE`, by default `../shared/conformance`;
 /// `tests/recordings/outside.sha256` lists its files. Without it, the calling test is reported as
 /// skipped, unless CI asked for the data by setting the variable.
-pub fn outside(kind: &str) -> Option<PathBuf> {
-    let beside = checkout().join("../shared/conformance").join(kind);
-    let found = named(kind).or_else(|| Some(beside).filter(|folder| folder.is_dir()));
+pub fn third_party_data(kind: &str) -> Option<PathBuf> {
+    let default_dir = checkout().join("../shared/conformance").join(kind);
+    let found = conformance_override(kind).or_else(|| Some(default_dir).filter(|dir| dir.is_dir()));
     if found.is_none() {
         let is_set = |name: &str| std::env::var_os(name).is_some();
         assert!(!(is_set("CI") && is_set("ORRERY_CONFORMANCE")), "ORRERY_CONFORMANCE lacks {kind}");
@@ -30,9 +30,9 @@ pub fn outside(kind: &str) -> Option<PathBuf> {
     found
 }
 
-fn named(kind: &str) -> Option<PathBuf> {
+fn conformance_override(kind: &str) -> Option<PathBuf> {
     let root = std::env::var_os("ORRERY_CONFORMANCE").map(PathBuf::from)?;
-    Some(root.join(kind)).filter(|folder| folder.is_dir())
+    Some(root.join(kind)).filter(|dir| dir.is_dir())
 }
 
 /// Returns the root of the checkout.
@@ -62,9 +62,9 @@ pub fn json(text: &str) -> Value {
 pub fn from_json(value: &serde_json::Value) -> Value {
     match value {
         serde_json::Value::Null => Value::Null,
-        serde_json::Value::Bool(truth) => Value::Bool(*truth),
+        serde_json::Value::Bool(boolean) => Value::Bool(*boolean),
         serde_json::Value::Number(number) => match number.as_i64() {
-            Some(whole) => Value::Int(whole),
+            Some(integer) => Value::Int(integer),
             None => Value::Float(number.as_f64().expect("a number")),
         },
         serde_json::Value::String(text) => text.as_str().into(),
@@ -79,9 +79,9 @@ pub fn from_json(value: &serde_json::Value) -> Value {
 fn from_yaml(value: serde_yaml::Value) -> Value {
     match value {
         serde_yaml::Value::Null => Value::Null,
-        serde_yaml::Value::Bool(truth) => Value::Bool(truth),
+        serde_yaml::Value::Bool(boolean) => Value::Bool(boolean),
         serde_yaml::Value::Number(number) => match number.as_i64() {
-            Some(whole) => Value::Int(whole),
+            Some(integer) => Value::Int(integer),
             None => Value::Float(number.as_f64().expect("a number")),
         },
         serde_yaml::Value::String(text) => text.into(),
@@ -104,7 +104,7 @@ pub fn resource_of(object: &Value) -> Option<Resource> {
 }
 
 /// One command of a recorded case, with its output.
-pub struct Step {
+pub struct RecordedStep {
     /// The command after the `$`.
     pub command: String,
     /// The output; `None` if it differed between two recordings.
@@ -114,8 +114,8 @@ pub struct Step {
 }
 
 /// Parses the commands of a recorded case.
-pub fn steps(text: &str) -> Vec<Step> {
-    let (mut steps, mut files) = (Vec::<Step>::new(), Vec::new());
+pub fn steps(text: &str) -> Vec<RecordedStep> {
+    let (mut steps, mut files) = (Vec::<RecordedStep>::new(), Vec::new());
     let mut lines = text.lines();
     while let Some(line) = lines.next() {
         if let Some(rest) = line.strip_prefix("file ") {
@@ -125,7 +125,7 @@ pub fn steps(text: &str) -> Vec<Step> {
             files.push((name, body.join("\n")));
         } else if let Some(command) = line.strip_prefix("$ ") {
             let (command, output) = (command.to_owned(), Some(String::new()));
-            steps.push(Step { command, output, files: files.clone() });
+            steps.push(RecordedStep { command, output, files: files.clone() });
         } else if let Some(step) = steps.last_mut() {
             if line.starts_with('~') {
                 step.output = None;

@@ -22,7 +22,7 @@ pub trait Payload: Clone {
     fn hash_into(&self, hash: &mut Fingerprint);
 
     /// Returns the step sizes at which this record counts as a step.
-    fn grains(&self) -> &'static [Grain];
+    fn grains(&self) -> &'static [StepSize];
 
     /// Returns the store revision written, if this record reports a write.
     fn written_revision(&self) -> Option<u64>;
@@ -36,7 +36,7 @@ pub trait Payload: Clone {
 
 /// The granularity of stepping through the simulation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Grain {
+pub enum StepSize {
     /// A message or timer.
     Message,
     /// A tick of a Raft member's clock.
@@ -55,7 +55,7 @@ pub enum Grain {
     Marker,
 }
 
-impl Grain {
+impl StepSize {
     /// The number of variants.
     pub const COUNT: usize = 8;
 }

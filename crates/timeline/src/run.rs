@@ -42,8 +42,8 @@ impl<P: Payload> Run<P> {
 
     /// Returns this run's share of the bytes, dividing each segment equally among its owners.
     pub fn bytes_shared(&self) -> usize {
-        let part = |segment: &Arc<Segment<P>>| segment.bytes() / Arc::strong_count(segment);
-        self.segments.iter().map(part).sum()
+        let share = |segment: &Arc<Segment<P>>| segment.bytes() / Arc::strong_count(segment);
+        self.segments.iter().map(share).sum()
     }
 
     pub fn push(&mut self, record: Record<P>) {

@@ -7,12 +7,12 @@ use orrery_sim::Log;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Steps {
     offsets: Log<u16>,
-    stretches: Log<Stretch>,
+    buckets: Log<Bucket>,
 }
 
 /// An aligned range of 65,536 positions that contains at least one step.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct Stretch {
+struct Bucket {
     /// The first position in the range.
     start: u64,
     /// The index in `offsets` of this bucket's first step.
@@ -22,10 +22,10 @@ struct Stretch {
 impl Steps {
     /// Appends `position`, unless it equals the last one.
     pub fn push(&mut self, position: u64) {
-        let start = start_of(position);
+        let start = bucket_start(position);
         let offset = (position - start) as u16;
-        if self.stretches.last().is_none_or(|last| last.start != start) {
-            self.stretches.push(Stretch { start, first: self.offsets.end() });
+        if self.buckets.last().is_none_or(|last| last.start != start) {
+            self.buckets.push(Bucket { start, first: self.offsets.end() });
         } else if self.offsets.last() == Some(&offset) {
             return;
         }
@@ -50,22 +50,22 @@ impl Steps {
     pub fn cut(&mut self, position: u64) {
         let end = self.first_from(position);
         self.offsets.cut_back(end);
-        self.stretches.cut_back(self.stretches.partition_point(|stretch| stretch.first < end));
+        self.buckets.cut_back(self.buckets.partition_point(|bucket| bucket.first < end));
     }
 
     fn at(&self, index: u64) -> Option<u64> {
         let offset = self.offsets.get(index)?;
-        let next = self.stretches.partition_point(|stretch| stretch.first <= index);
-        Some(self.stretches.get(next - 1)?.start + u64::from(*offset))
+        let next = self.buckets.partition_point(|bucket| bucket.first <= index);
+        Some(self.buckets.get(next - 1)?.start + u64::from(*offset))
     }
 
     /// Returns the index of the first step at or after `position`.
     fn first_from(&self, position: u64) -> u64 {
-        let start = start_of(position);
-        let at = self.stretches.partition_point(|stretch| stretch.start < start);
-        let begin = |at| self.stretches.get(at).map_or(self.offsets.end(), |it| it.first);
-        match self.stretches.get(at) {
-            Some(stretch) if stretch.start == start => {
+        let start = bucket_start(position);
+        let at = self.buckets.partition_point(|bucket| bucket.start < start);
+        let begin = |at| self.buckets.get(at).map_or(self.offsets.end(), |it| it.first);
+        match self.buckets.get(at) {
+            Some(bucket) if bucket.start == start => {
                 let is_before = |offset: &u16| start + u64::from(*offset) < position;
                 self.offsets.partition_point_in(begin(at)..begin(at + 1), is_before)
             }
@@ -74,7 +74,7 @@ impl Steps {
     }
 }
 
-fn start_of(position: u64) -> u64 {
+fn bucket_start(position: u64) -> u64 {
     position & !u64::from(u16::MAX)
 }
 
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_steps_within_and_across_stretches() {
+    fn finds_steps_within_and_across_buckets() {
         let positions = [0, 1, 65_535, 65_536, 65_540, 400_000, 5_000_000_000, 5_000_000_001];
         let mut steps = Steps::default();
         positions.iter().for_each(|position| (0..2).for_each(|_| steps.push(*position)));
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_cut_can_be_taken_another_way() {
+    fn steps_can_be_pushed_after_a_cut() {
         let filled = |steps: &[u64]| {
             let mut all = Steps::default();
             steps.iter().for_each(|step| all.push(*step));

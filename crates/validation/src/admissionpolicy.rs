@@ -14,8 +14,8 @@ pub(super) const RULES: Rules =
 pub(super) const BINDING_RULES: Rules =
     Rules { create: binding, update: update_binding, status: update_binding };
 
-const ANNOTATIONS_MAX: usize = 20;
-const ANNOTATION_BYTES_MAX: usize = 5 * 1024;
+const AUDIT_ANNOTATIONS_MAX: usize = 20;
+const VALUE_EXPRESSION_BYTES_MAX: usize = 5 * 1024;
 
 /// Models validateValidatingAdmissionPolicySpec and validateMutatingAdmissionPolicySpec.
 fn policy(policy: &Field, errors: &mut Errors) {
@@ -24,7 +24,7 @@ fn policy(policy: &Field, errors: &mut Errors) {
     let spec = policy.at("spec");
     one_of_if_set(&spec.at("failurePolicy"), &["Fail", "Ignore"], errors);
     if spec.at("paramKind").is_set() {
-        parameters(&spec.at("paramKind"), errors);
+        param_kind(&spec.at("paramKind"), errors);
     }
     let (constraints, mutates) = (spec.at("matchConstraints"), is_mutating(policy));
     match constraints.is_set() {
@@ -59,24 +59,24 @@ fn is_mutating(object: &Field) -> bool {
 }
 
 /// Models validateParamKind.
-fn parameters(parameters: &Field, errors: &mut Errors) {
-    let (version, kind) = (parameters.at("apiVersion"), parameters.at("kind"));
+fn param_kind(param_kind: &Field, errors: &mut Errors) {
+    let (version, kind) = (param_kind.at("apiVersion"), param_kind.at("kind"));
     let text = version.text();
     match text.rsplit_once('/').unwrap_or(("", text)) {
         _ if text.is_empty() => errors.required(&version, ""),
         (group, _) if group.contains('/') => {
             errors.invalid(&version, text, format!("unexpected GroupVersion string: {text}"));
         }
-        (group, number) => {
+        (group, api_version) => {
             let messages = text::dns1123_subdomain(group);
             if !group.is_empty() && !messages.is_empty() {
                 errors.invalid(&version, group, messages.join(","));
             }
-            let messages = text::dns1035_label(number);
-            if number.is_empty() {
+            let messages = text::dns1035_label(api_version);
+            if api_version.is_empty() {
                 errors.invalid(&version, text, "version must be specified");
             } else if !messages.is_empty() {
-                errors.invalid(&version, number, messages.join(","));
+                errors.invalid(&version, api_version, messages.join(","));
             }
         }
     }
@@ -127,13 +127,13 @@ fn names(names: &Field, errors: &mut Errors) {
 /// Models validateVariable.
 fn variable(variable: &Field, errors: &mut Errors) {
     let (name, expression) = (variable.at("name"), variable.at("expression"));
-    let is_word = |text: &str| {
+    let is_identifier = |text: &str| {
         let starts = text.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
         starts && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'_')
     };
     match name.text() {
         text if text.trim().is_empty() => errors.required(&name, "name is not specified"),
-        text if !is_word(text) || crate::RESERVED_IN_CEL.contains(&text) => {
+        text if !is_identifier(text) || crate::RESERVED_IN_CEL.contains(&text) => {
             errors.invalid(&name, text, "must be a valid CEL identifier");
         }
         _ => {}
@@ -144,7 +144,7 @@ fn variable(variable: &Field, errors: &mut Errors) {
 }
 
 /// Validates `validations` and `auditAnnotations`; `policy_name` prefixes the annotation keys.
-fn validations(spec: &Field, policy: &str, errors: &mut Errors) {
+fn validations(spec: &Field, policy_name: &str, errors: &mut Errors) {
     let (validations, annotations) = (spec.at("validations"), spec.at("auditAnnotations"));
     if validations.is_empty() && annotations.is_empty() {
         let detail = "validations or auditAnnotations must contain at least one item";
@@ -152,23 +152,24 @@ fn validations(spec: &Field, policy: &str, errors: &mut Errors) {
         errors.required(&annotations, detail);
     }
     validations.items().for_each(|validation| self::validation(&validation, errors));
-    if annotations.len() > ANNOTATIONS_MAX {
-        let detail = format!("must not have more than {ANNOTATIONS_MAX} auditAnnotations");
+    if annotations.len() > AUDIT_ANNOTATIONS_MAX {
+        let detail = format!("must not have more than {AUDIT_ANNOTATIONS_MAX} auditAnnotations");
         errors.invalid(&annotations, &annotations, detail);
     }
     let mut seen = VecSet::new();
     for annotation in annotations.items() {
         let (key, value) = (annotation.at("key"), annotation.at("valueExpression"));
-        let whole = format!("{policy}/{}", key.text());
-        match policy.is_empty() {
+        let full_key = format!("{policy_name}/{}", key.text());
+        match policy_name.is_empty() {
             true => errors.invalid(&key, key.text(), "requires metadata.name be non-empty"),
-            false => errors.each_of(&key, &whole, text::qualified_name(&whole)),
+            false => errors.each_of(&key, &full_key, text::qualified_name(&full_key)),
         }
         match value.text().trim().len() {
             0 => errors.required(&value, "valueExpression is not specified"),
-            1..=ANNOTATION_BYTES_MAX => {}
+            1..=VALUE_EXPRESSION_BYTES_MAX => {}
             _ => {
-                let detail = format!("must not exceed {ANNOTATION_BYTES_MAX} bytes in length");
+                let detail =
+                    format!("must not exceed {VALUE_EXPRESSION_BYTES_MAX} bytes in length");
                 errors.required(&value, &detail);
             }
         }
@@ -197,13 +198,13 @@ fn validation(validation: &Field, errors: &mut Errors) {
 
 /// Validates `mutations` and `reinvocationPolicy`. Models validateMutation.
 fn mutations(spec: &Field, errors: &mut Errors) {
-    let (mutations, again) = (spec.at("mutations"), spec.at("reinvocationPolicy"));
+    let (mutations, reinvocation) = (spec.at("mutations"), spec.at("reinvocationPolicy"));
     if mutations.is_empty() {
         errors.required(&mutations, "mutations must contain at least one item");
     }
     for mutation in mutations.items() {
         let kind = mutation.at("patchType");
-        let (own, other) = match kind.text() {
+        let (patch_field, other) = match kind.text() {
             "JSONPatch" => ("jsonPatch", "applyConfiguration"),
             "ApplyConfiguration" => ("applyConfiguration", "jsonPatch"),
             "" => {
@@ -215,7 +216,7 @@ fn mutations(spec: &Field, errors: &mut Errors) {
                 continue;
             }
         };
-        let patch = mutation.at(own);
+        let patch = mutation.at(patch_field);
         if !patch.is_set() {
             let detail = format!("must be specified when patchType is {}", kind.text());
             errors.required(&patch, &detail);
@@ -227,9 +228,9 @@ fn mutations(spec: &Field, errors: &mut Errors) {
             errors.invalid(&mutation.at(other), &format!("{{{other}}}"), detail);
         }
     }
-    match again.is_empty() {
-        true => errors.required(&again, ""),
-        false => one_of(&again, &["IfNeeded", "Never"], errors),
+    match reinvocation.is_empty() {
+        true => errors.required(&reinvocation, ""),
+        false => one_of(&reinvocation, &["IfNeeded", "Never"], errors),
     }
 }
 
@@ -243,7 +244,7 @@ fn binding(binding: &Field, errors: &mut Errors) {
         false => errors.each(&policy, text::dns1123_subdomain(policy.text())),
     }
     if spec.at("paramRef").is_set() {
-        reference(&spec.at("paramRef"), errors);
+        param_ref(&spec.at("paramRef"), errors);
     }
     resources(&spec.at("matchResources"), mutates, errors);
     if !mutates {
@@ -257,12 +258,12 @@ fn update_binding(binding: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Models validateParamRef.
-fn reference(reference: &Field, errors: &mut Errors) {
-    let (name, selector) = (reference.at("name"), reference.at("selector"));
+fn param_ref(param_ref: &Field, errors: &mut Errors) {
+    let (name, selector) = (param_ref.at("name"), param_ref.at("selector"));
     errors.each(&name, text::name_is_path_segment(name.text(), false));
     match (name.is_empty(), selector.is_set()) {
         (true, false) => {
-            errors.required(reference, "one of name or selector must be specified");
+            errors.required(param_ref, "one of name or selector must be specified");
         }
         (false, true) => {
             for field in [&name, &selector] {
@@ -271,10 +272,10 @@ fn reference(reference: &Field, errors: &mut Errors) {
         }
         _ => selector::label_selector(&selector, errors),
     }
-    let missing = reference.at("parameterNotFoundAction");
-    match missing.is_empty() {
-        true => errors.required(&missing, ""),
-        false => one_of(&missing, &["Deny", "Allow"], errors),
+    let not_found_action = param_ref.at("parameterNotFoundAction");
+    match not_found_action.is_empty() {
+        true => errors.required(&not_found_action, ""),
+        false => one_of(&not_found_action, &["Deny", "Allow"], errors),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Validation of admission webhook configurations, including the rules and match conditions that
 //! admission policies share. Models pkg/apis/admissionregistration/validation/validation.go.
 
-use super::common::{all_or_some, distinct, one_of, one_of_if_set};
+use super::common::{distinct, exclusive_wildcard, one_of, one_of_if_set};
 use super::{Errors, Field, Rules, meta, selector, webhook};
 use orrery_api::Value;
 use orrery_api::formats as text;
@@ -36,7 +36,7 @@ fn update_webhooks(configuration: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateValidatingWebhook and validateMutatingWebhook.
 fn webhook(webhook: &Field, errors: &mut Errors) {
-    qualified(&webhook.at("name"), errors);
+    fully_qualified_name(&webhook.at("name"), errors);
     webhook.at("rules").items().for_each(|rule| self::rule(&rule, errors));
     one_of_if_set(&webhook.at("failurePolicy"), &["Fail", "Ignore"], errors);
     one_of_if_set(&webhook.at("matchPolicy"), &["Equivalent", "Exact"], errors);
@@ -58,7 +58,7 @@ fn webhook(webhook: &Field, errors: &mut Errors) {
 }
 
 /// Models IsFullyQualifiedName.
-fn qualified(name: &Field, errors: &mut Errors) {
+fn fully_qualified_name(name: &Field, errors: &mut Errors) {
     if name.is_empty() {
         return errors.required(name, "");
     }
@@ -75,11 +75,11 @@ fn qualified(name: &Field, errors: &mut Errors) {
 /// Models validateRuleWithOperations and validateRule.
 pub(super) fn rule(rule: &Field, errors: &mut Errors) {
     let operations = rule.at("operations");
-    needs_all_or_some(&operations, "operations", errors);
+    require_wildcard_or_items(&operations, "operations", errors);
     operations.items().for_each(|operation| one_of(&operation, &OPERATIONS, errors));
-    needs_all_or_some(&rule.at("apiGroups"), "API groups", errors);
+    require_wildcard_or_items(&rule.at("apiGroups"), "API groups", errors);
     let versions = rule.at("apiVersions");
-    needs_all_or_some(&versions, "API versions", errors);
+    require_wildcard_or_items(&versions, "API versions", errors);
     for version in versions.items().filter(Field::is_empty) {
         errors.required(&version, "");
     }
@@ -88,14 +88,14 @@ pub(super) fn rule(rule: &Field, errors: &mut Errors) {
 }
 
 /// Requires a non-empty list in which `*`, if present, is the only item.
-fn needs_all_or_some(list: &Field, nouns: &str, errors: &mut Errors) {
+fn require_wildcard_or_items(list: &Field, nouns: &str, errors: &mut Errors) {
     if list.is_empty() {
         errors.required(list, "");
     }
-    all_or_some(list, nouns, errors);
+    exclusive_wildcard(list, nouns, errors);
 }
 
-fn holds(list: &Field, text: &str) -> bool {
+fn contains(list: &Field, text: &str) -> bool {
     list.value.items().iter().any(|item| item.text() == text)
 }
 
@@ -105,30 +105,30 @@ fn resources(resources: &Field, errors: &mut Errors) {
         errors.required(resources, "");
     }
     // `wildcards` holds the `resource/*` and `*/subresource` entries seen so far.
-    let mut open = VecSet::new();
+    let mut wildcards = VecSet::new();
     for resource in resources.items() {
         let text = resource.text();
         if text.is_empty() {
             errors.required(&resource, "");
         }
-        let Some((whole, part)) = text.split_once('/') else { continue };
-        for wider in [format!("{whole}/*"), format!("*/{part}")] {
-            if open.contains(&wider) {
-                let detail = format!("if '{wider}' is present, must not specify {text}");
+        let Some((base, subresource)) = text.split_once('/') else { continue };
+        for wildcard in [format!("{base}/*"), format!("*/{subresource}")] {
+            if wildcards.contains(&wildcard) {
+                let detail = format!("if '{wildcard}' is present, must not specify {text}");
                 errors.invalid(&resource, text, detail);
             }
         }
-        if whole == "*" || part == "*" {
-            open.insert(text.to_owned());
+        if base == "*" || subresource == "*" {
+            wildcards.insert(text.to_owned());
         }
     }
-    if resources.len() > 1 && holds(resources, "*/*") {
+    if resources.len() > 1 && contains(resources, "*/*") {
         let detail = "if '*/*' is present, must not specify other resources";
         errors.invalid(resources, resources, detail);
     }
-    let is_whole =
+    let is_plain_resource =
         |resource: &Value| !matches!(resource.text(), "" | "*") && !resource.text().contains('/');
-    if holds(resources, "*") && resources.value.items().iter().any(is_whole) {
+    if contains(resources, "*") && resources.value.items().iter().any(is_plain_resource) {
         let detail = "if '*' is present, must not specify other resources without subresources";
         errors.invalid(resources, resources, detail);
     }

@@ -13,7 +13,7 @@ pub(super) const RULES: Rules = Rules { create, update, status: update };
 const DOMAIN_MAX: usize = 253;
 /// Maximum length of a signer name, `<domain>/<namespace>.<name>`.
 const SIGNER_MAX: usize = 253 + 1 + 63 + 1 + 253;
-const SECONDS_MIN: i64 = 600;
+const EXPIRATION_SECONDS_MIN: i64 = 600;
 const REQUEST: &str = "CERTIFICATE REQUEST";
 const CERTIFICATE: &str = "CERTIFICATE";
 const APPROVED: &str = "Approved";
@@ -50,15 +50,15 @@ fn create(request: &Field, errors: &mut Errors) {
     meta::create(&request.at("metadata"), false, any_name, errors);
     let spec = request.at("spec");
     let text = spec.at("request");
-    if let Some(detail) = request_problem(text.text()) {
+    if let Some(detail) = request_error(text.text()) {
         errors.invalid(&text, &text, detail);
     }
     usages(&spec.at("usages"), errors);
     signer(&spec.at("signerName"), errors);
-    let lives = spec.at("expirationSeconds");
-    if let Some(seconds) = lives.int().filter(|seconds| *seconds < SECONDS_MIN) {
+    let expiration = spec.at("expirationSeconds");
+    if let Some(seconds) = expiration.int().filter(|seconds| *seconds < EXPIRATION_SECONDS_MIN) {
         let detail = "may not specify a duration less than 600 seconds (10 minutes)";
-        errors.invalid(&lives, seconds, detail);
+        errors.invalid(&expiration, seconds, detail);
     }
     status(&request.at("status"), errors);
     // Any name that is a valid path segment is allowed. This check runs last.
@@ -71,20 +71,20 @@ fn create(request: &Field, errors: &mut Errors) {
 /// Models validateCertificateSigningRequestUpdate. The spec cannot change, so it is not
 /// revalidated.
 fn update(request: &Field, old: &Field, errors: &mut Errors) {
-    let (now, before) = (request.at("status"), old.at("status"));
-    status(&now, errors);
-    let conditions = now.at("conditions");
+    let (new_status, before) = (request.at("status"), old.at("status"));
+    status(&new_status, errors);
+    let conditions = new_status.at("conditions");
     for kind in [APPROVED, DENIED, "Failed"] {
         let count = |status: &Field| {
             let all = status.value.at("conditions").items();
             all.iter().filter(|condition| condition.at("type").text() == kind).count()
         };
-        if count(&now) < count(&before) {
+        if count(&new_status) < count(&before) {
             let detail = format!("updates may not remove a condition of type {}", quote(kind));
             errors.forbidden(&conditions, &detail);
         }
     }
-    let (certificate, before) = (now.at("certificate"), before.at("certificate"));
+    let (certificate, before) = (new_status.at("certificate"), before.at("certificate"));
     if !before.is_empty() && certificate.text() != before.text() {
         let detail = "updates may not modify existing certificate content";
         errors.forbidden(&certificate, detail);
@@ -134,8 +134,8 @@ fn signer(signer: &Field, errors: &mut Errors) {
 
 /// Reports the first dot-separated label in `part` that fails `check`.
 fn labels(signer: &Field, part: &str, check: fn(&str) -> Messages, errors: &mut Errors) {
-    let wrong = part.split('.').map(|label| (label, check(label)));
-    if let Some((label, messages)) = wrong.into_iter().find(|(_, found)| !found.is_empty()) {
+    let results = part.split('.').map(|label| (label, check(label)));
+    if let Some((label, messages)) = results.into_iter().find(|(_, found)| !found.is_empty()) {
         for message in messages {
             errors.invalid(signer, part, format!("validating label {}: {message}", quote(label)));
         }
@@ -146,17 +146,17 @@ fn labels(signer: &Field, part: &str, check: fn(&str) -> Messages, errors: &mut 
 fn status(status: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for condition in status.at("conditions").items() {
-        let (kind, truth) = (condition.at("type"), condition.at("status"));
+        let (kind, condition_status) = (condition.at("type"), condition.at("status"));
         if kind.is_empty() {
             errors.required(&kind, "");
         }
-        let known: &[&str] = match kind.text() {
+        let allowed: &[&str] = match kind.text() {
             APPROVED | DENIED | "Failed" => &["True"],
             _ => &["False", "True", "Unknown"],
         };
-        match truth.is_empty() {
-            true => errors.required(&truth, ""),
-            false => one_of(&truth, known, errors),
+        match condition_status.is_empty() {
+            true => errors.required(&condition_status, ""),
+            false => one_of(&condition_status, allowed, errors),
         }
         let other = if kind.text() == APPROVED { DENIED } else { APPROVED };
         if matches!(kind.text(), APPROVED | DENIED) && seen.contains(other) {
@@ -167,7 +167,7 @@ fn status(status: &Field, errors: &mut Errors) {
     }
     let certificate = status.at("certificate");
     if !certificate.is_empty() {
-        let detail = match block(certificate.text()) {
+        let detail = match decode_pem(certificate.text()) {
             Some((kind, _)) if kind == CERTIFICATE => return,
             Some((kind, _)) => {
                 format!("only CERTIFICATE PEM blocks are allowed, found {}", quote(&kind))
@@ -180,8 +180,8 @@ fn status(status: &Field, errors: &mut Errors) {
 
 /// Returns the parse error of a base64-encoded PEM request, if any. Checks only the PEM type and
 /// the outermost ASN.1 length. Models ParseCSR and encoding/asn1 Unmarshal.
-fn request_problem(text: &str) -> Option<&'static str> {
-    let Some((_, bytes)) = block(text).filter(|(kind, _)| kind == REQUEST) else {
+fn request_error(text: &str) -> Option<&'static str> {
+    let Some((_, bytes)) = decode_pem(text).filter(|(kind, _)| kind == REQUEST) else {
         return Some("PEM block type must be CERTIFICATE REQUEST");
     };
     let (start, length) = match &bytes[..] {
@@ -203,7 +203,7 @@ fn request_problem(text: &str) -> Option<&'static str> {
 
 /// Returns the type and bytes of the first PEM block in base64-encoded data. Models encoding/pem
 /// Decode.
-fn block(encoded: &str) -> Option<(String, Vec<u8>)> {
+fn decode_pem(encoded: &str) -> Option<(String, Vec<u8>)> {
     let text = String::from_utf8(base64::decode(encoded).ok()?).ok()?;
     let (before, rest) = text.split_once("-----BEGIN ")?;
     let (kind, rest) = rest.split_once("-----")?;

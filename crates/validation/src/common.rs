@@ -23,9 +23,9 @@ pub fn one_of_if_set(field: &Field, values: &[&str], errors: &mut Errors) {
 }
 
 /// Requires each named field of `parent` to be non-empty.
-pub fn needs(holder: &Field, names: &[&str], errors: &mut Errors) {
+pub fn require_fields(parent: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
-        let field = holder.at(name);
+        let field = parent.at(name);
         if field.is_empty() {
             errors.required(&field, "");
         }
@@ -41,9 +41,9 @@ pub fn path_segment(field: &Field, errors: &mut Errors) {
 }
 
 /// Requires each named field to equal its value in `old`. Models ValidateImmutableField.
-pub fn fixed(holder: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
+pub fn require_immutable(parent: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
     for name in names {
-        let (field, before) = (holder.at(name), old.at(name));
+        let (field, before) = (parent.at(name), old.at(name));
         if !super::semantically_equal(field.value, before.value) {
             errors.invalid(&field, &field, super::meta::IMMUTABLE);
         }
@@ -51,30 +51,30 @@ pub fn fixed(holder: &Field, old: &Field, names: &[&str], errors: &mut Errors) {
 }
 
 /// Requires a non-negative integer or a percentage. Models ValidatePositiveIntOrPercent.
-pub fn count_or_percent(field: &Field, errors: &mut Errors) {
+pub fn int_or_percent(field: &Field, errors: &mut Errors) {
     match field.value {
-        Value::Str(share) => errors.each(field, text::percent(share)),
+        Value::Str(percent) => errors.each(field, text::percent(percent)),
         _ => not_negative(field, errors),
     }
 }
 
 /// Models IsNotMoreThan100Percent.
-pub fn at_most_all(field: &Field, errors: &mut Errors) {
-    if field.text().ends_with('%') && number(field.value) > 100 {
+pub fn at_most_100_percent(field: &Field, errors: &mut Errors) {
+    if field.text().ends_with('%') && int_or_percent_value(field.value) > 100 {
         errors.invalid(field, field, "must not be greater than 100%");
     }
 }
 
 /// Returns the integer or percentage, or 0 if it does not parse. Models getIntOrPercentValue.
-pub fn number(value: &Value) -> i64 {
+pub fn int_or_percent_value(value: &Value) -> i64 {
     match value {
-        Value::Str(share) => share.strip_suffix('%').unwrap_or(share).parse().unwrap_or(0),
+        Value::Str(percent) => percent.strip_suffix('%').unwrap_or(percent).parse().unwrap_or(0),
         other => other.as_int().unwrap_or(0),
     }
 }
 
 /// Requires a quantity, if set, to be greater than zero. Models ValidatePositiveQuantityValue.
-pub fn positive_amount(field: &Field, detail: &str, errors: &mut Errors) {
+pub fn positive_quantity(field: &Field, detail: &str, errors: &mut Errors) {
     let Some(amount) = Quantity::parse(field.text()) else { return };
     if amount.is_zero() || amount.is_negative() {
         errors.invalid(field, amount, detail);
@@ -83,15 +83,15 @@ pub fn positive_amount(field: &Field, detail: &str, errors: &mut Errors) {
 
 /// Like [`require_immutable`] for one struct field, which the error prints as the Go struct
 /// `go_type`.
-pub fn fixed_struct(
-    holder: &Field,
+pub fn require_immutable_struct(
+    parent: &Field,
     old: &Field,
-    (name, form): (&str, &'static go::Struct),
+    (name, go_type): (&str, &'static go::Struct),
     errors: &mut Errors,
 ) {
-    let (field, before) = (holder.at(name), old.at(name));
+    let (field, before) = (parent.at(name), old.at(name));
     if !super::semantically_equal(field.value, before.value) {
-        errors.invalid(&field, Json(go::compact(form, field.value)), super::meta::IMMUTABLE);
+        errors.invalid(&field, Json(go::compact(go_type, field.value)), super::meta::IMMUTABLE);
     }
 }
 
@@ -136,11 +136,11 @@ pub fn distinct(field: &Field, seen: &mut VecSet<String>, errors: &mut Errors) {
 }
 
 /// Requires `*`, if present, to be the only item in `list`. Returns whether it is present.
-pub fn all_or_some(list: &Field, nouns: &str, errors: &mut Errors) -> bool {
-    let is_all = list.value.items().iter().any(|item| item.text() == "*");
-    if is_all && list.len() > 1 {
+pub fn exclusive_wildcard(list: &Field, nouns: &str, errors: &mut Errors) -> bool {
+    let has_wildcard = list.value.items().iter().any(|item| item.text() == "*");
+    if has_wildcard && list.len() > 1 {
         let detail = format!("if '*' is present, must not specify other {nouns}");
         errors.invalid(list, list, detail);
     }
-    is_all
+    has_wildcard
 }

@@ -54,8 +54,8 @@ fn schedule(schedule: &Field, errors: &mut Errors) {
     if text.is_empty() {
         return errors.required(schedule, "");
     }
-    if let Err(why) = Schedule::parse(text, Zone::default()) {
-        errors.invalid(schedule, text, why);
+    if let Err(error) = Schedule::parse(text, Zone::default()) {
+        errors.invalid(schedule, text, error);
     }
     if text.contains("TZ") {
         let detail = "cannot use TZ or CRON_TZ in schedule, use timeZone field instead";
@@ -71,11 +71,11 @@ fn time_zone(zone: &Field, errors: &mut Errors) {
         return errors.invalid(zone, name, detail);
     }
     let is_valid = |part: &str| {
-        let fits = |c: char| c.is_ascii_alphanumeric() || "+-_.".contains(c);
+        let is_allowed = |c: char| c.is_ascii_alphanumeric() || "+-_.".contains(c);
         !matches!(part, "." | "..")
             && !part.starts_with('-')
             && (1..=14).contains(&part.len())
-            && part.chars().all(fits)
+            && part.chars().all(is_allowed)
     };
     if !name.split('/').all(is_valid) {
         return errors.invalid(zone, name, format!("unknown time zone {name}"));
@@ -85,7 +85,7 @@ fn time_zone(zone: &Field, errors: &mut Errors) {
                       https://www.iana.org/time-zones";
         errors.invalid(zone, name, detail);
     }
-    if let Err(why) = Zone::named(name) {
-        errors.invalid(zone, name, why);
+    if let Err(error) = Zone::named(name) {
+        errors.invalid(zone, name, error);
     }
 }

@@ -2,7 +2,7 @@
 //! apiextensions-apiserver/pkg/apis/apiextensions/validation/validation.go.
 
 use super::admissionpolicy::kind_name;
-use super::common::{distinct, fixed, needs, one_of};
+use super::common::{distinct, one_of, require_fields, require_immutable};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, schema, semantically_equal, webhook};
 use orrery_api::Value;
@@ -11,16 +11,16 @@ use orrery_sim::VecSet;
 
 pub(super) const RULES: Rules = Rules { create, update, status };
 
-const APPROVED: &str = "api-approved.kubernetes.io";
+const APPROVAL_ANNOTATION: &str = "api-approved.kubernetes.io";
 /// Per-version fields, each with the top-level field of the internal spec that holds its value when
 /// all versions agree.
-const SHARED: [(&str, &str); 4] = [
+const PER_VERSION_FIELDS: [(&str, &str); 4] = [
     ("schema", "validation"),
     ("subresources", "subresources"),
     ("additionalPrinterColumns", "additionalPrinterColumns"),
     ("selectableFields", "selectableFields"),
 ];
-const WARNING_MAX: usize = 256;
+const DEPRECATION_WARNING_MAX: usize = 256;
 
 fn create(definition: &Field, errors: &mut Errors) {
     let metadata = definition.at("metadata");
@@ -31,34 +31,34 @@ fn create(definition: &Field, errors: &mut Errors) {
     if !name.is_empty() && name.text() != required {
         errors.invalid(&name, name.text(), "must be spec.names.plural+\".\"+spec.group");
     }
-    self::spec(&definition.called("spec", &internal(spec)), errors);
-    rest(definition, errors);
+    self::spec(&definition.called("spec", &to_internal(spec)), errors);
+    remaining_fields(definition, errors);
 }
 
 /// Models ValidateCustomResourceDefinitionUpdate.
 fn update(definition: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&definition.at("metadata"), &old.at("metadata"), errors);
     let (spec, before) = (definition.at("spec"), old.at("spec"));
-    self::spec(&definition.called("spec", &internal(spec.value)), errors);
+    self::spec(&definition.called("spec", &to_internal(spec.value)), errors);
     let (names, names_before) = (spec.at("names"), before.at("names"));
     let conditions = old.value.at_path(&["status", "conditions"]).items();
     let is_established = conditions.iter().any(|condition| {
         condition.at("type").text() == "Established" && condition.at("status").text() == "True"
     });
     if is_established {
-        fixed(&spec, &before, &["scope"], errors);
-        fixed(&names, &names_before, &["kind"], errors);
+        require_immutable(&spec, &before, &["scope"], errors);
+        require_immutable(&names, &names_before, &["kind"], errors);
     }
-    fixed(&spec, &before, &["group"], errors);
-    fixed(&names, &names_before, &["plural"], errors);
-    rest(definition, errors);
+    require_immutable(&spec, &before, &["group"], errors);
+    require_immutable(&names, &names_before, &["plural"], errors);
+    remaining_fields(definition, errors);
 }
 
 /// Validates accepted names, stored versions, API approval and `preserveUnknownFields`, which
 /// create and update both check after the spec.
-fn rest(definition: &Field, errors: &mut Errors) {
+fn remaining_fields(definition: &Field, errors: &mut Errors) {
     names(&definition.at("status").at("acceptedNames"), errors);
-    stored(definition, errors);
+    stored_versions(definition, errors);
     approval(definition, errors);
     let spec = definition.at("spec");
     let unknown = spec.at("preserveUnknownFields");
@@ -76,18 +76,20 @@ fn status(definition: &Field, old: &Field, errors: &mut Errors) {
 
 /// Converts a v1 spec to the internal form, on which upstream's validation runs. Models
 /// apiextensions/v1/conversion.go Convert_v1_CustomResourceDefinitionSpec_To_apiextensions.
-fn internal(spec: &Value) -> Value {
+fn to_internal(spec: &Value) -> Value {
     let mut spec = spec.clone();
     let versions = spec.at("versions").items().to_vec();
     let Some(first) = versions.first() else { return spec };
-    for (own, shared) in SHARED {
-        let said = first.at(own);
-        if said.is_null() || !versions.iter().all(|it| semantically_equal(it.at(own), said)) {
+    for (per_version, top_level) in PER_VERSION_FIELDS {
+        let value = first.at(per_version);
+        if value.is_null()
+            || !versions.iter().all(|it| semantically_equal(it.at(per_version), value))
+        {
             continue;
         }
-        *spec.entry(shared) = said.clone();
+        *spec.entry(top_level) = value.clone();
         for version in spec.entry("versions").make_list() {
-            version.make_map().remove(own);
+            version.make_map().remove(per_version);
         }
     }
     *spec.entry("version") = first.at("name").clone();
@@ -106,65 +108,65 @@ fn spec(spec: &Field, errors: &mut Errors) {
     if spec.value.at_path(&["validation", "openAPIV3Schema"]).is_null() {
         for version in versions.items() {
             let schema = version.at("schema");
-            needs_schema(&schema.at("openAPIV3Schema"), errors);
+            require_schema(&schema.at("openAPIV3Schema"), errors);
         }
     }
     for version in versions.items() {
-        joined(&version.at("name"), text::dns1035_label, errors);
+        check_joined(&version.at("name"), text::dns1035_label, errors);
         deprecation(&version, errors);
         let has_status = [&version, spec].iter().any(|it| has_status(it.value));
-        said(&version, "schema", has_status, errors);
+        per_version_fields(&version, "schema", has_status, errors);
     }
-    storage(&versions, errors);
+    version_list(&versions, errors);
     if !spec.at("version").is_empty() {
-        joined(&spec.at("version"), text::dns1035_label, errors);
+        check_joined(&spec.at("version"), text::dns1035_label, errors);
     }
     let names = spec.at("names");
-    needs(&names, &["plural", "singular", "kind", "listKind"], errors);
+    require_fields(&names, &["plural", "singular", "kind", "listKind"], errors);
     self::names(&names, errors);
     let has_status = has_status(spec.value) || versions.value.items().iter().any(self::has_status);
-    said(spec, "validation", has_status, errors);
+    per_version_fields(spec, "validation", has_status, errors);
     conversion(&spec.at("conversion"), errors);
 }
 
-fn needs_schema(schema: &Field, errors: &mut Errors) {
+fn require_schema(schema: &Field, errors: &mut Errors) {
     if !schema.is_set() {
         errors.required(schema, "");
     }
 }
 
-fn has_status(holder: &Value) -> bool {
-    !holder.at_path(&["subresources", "status"]).is_null()
+fn has_status(parent: &Value) -> bool {
+    !parent.at_path(&["subresources", "status"]).is_null()
 }
 
 /// Validates the schema, subresources, printer columns and selectable fields of `parent`, which is
 /// one version or, for values shared by all versions, the spec.
-fn said(holder: &Field, schema: &str, has_status: bool, errors: &mut Errors) {
-    let schema = holder.at(schema);
+fn per_version_fields(parent: &Field, schema: &str, has_status: bool, errors: &mut Errors) {
+    let schema = parent.at(schema);
     let schema = schema.at("openAPIV3Schema");
     if schema.is_set() {
         schema::check(&schema, has_status, errors);
     }
-    let parts = holder.at("subresources");
+    let parts = parent.at("subresources");
     if parts.at("scale").is_set() {
         scale(&parts, errors);
     }
-    holder.at("additionalPrinterColumns").items().for_each(|it| column(&it, errors));
-    selectable(&holder.at("selectableFields"), schema.value, errors);
+    parent.at("additionalPrinterColumns").items().for_each(|it| column(&it, errors));
+    selectable_fields(&parent.at("selectableFields"), schema.value, errors);
 }
 
 /// Models ValidateCustomResourceSelectableFields.
-fn selectable(fields: &Field, schema: &Value, errors: &mut Errors) {
+fn selectable_fields(fields: &Field, schema: &Value, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for field in fields.items() {
         let path = field.at("jsonPath");
         let text = path.text();
-        match property(schema, text) {
+        match property_type(schema, text) {
             _ if text.is_empty() => {
                 errors.required(&path, "");
                 continue;
             }
-            Err(why) => errors.invalid(&path, text, format!("is an invalid path: {why}")),
+            Err(error) => errors.invalid(&path, text, format!("is an invalid path: {error}")),
             Ok("string" | "boolean" | "integer") => {}
             Ok(_) => {
                 let detail = "must point to a field of type string, boolean or integer. Enum \
@@ -178,17 +180,17 @@ fn selectable(fields: &Field, schema: &Value, errors: &mut Errors) {
 
 /// Returns the type of the property at `path`, or why the path is invalid. Models schema/cel
 /// ValidFieldPath.
-pub fn property<'a>(schema: &'a Value, path: &str) -> Result<&'a str, String> {
-    let Some(steps) = path.strip_prefix('.') else {
+pub fn property_type<'a>(schema: &'a Value, path: &str) -> Result<&'a str, String> {
+    let Some(segments) = path.strip_prefix('.') else {
         let start = path.split(['.', '[']).next().unwrap_or_default();
         return Err(format!("expected [ or . but got: {start}"));
     };
     let mut schema = schema;
-    for step in steps.split('.') {
-        let (name, rest) = step.split_at(step.find('[').unwrap_or(step.len()));
-        let more = schema.at("additionalProperties");
+    for segment in segments.split('.') {
+        let (name, rest) = segment.split_at(segment.find('[').unwrap_or(segment.len()));
+        let additional = schema.at("additionalProperties");
         schema = match schema.at_path(&["properties", name]) {
-            Value::Null if more.as_map().is_some() => more,
+            Value::Null if additional.as_map().is_some() => additional,
             Value::Null => return Err("does not refer to a valid field".into()),
             found => found,
         };
@@ -211,7 +213,7 @@ fn group(group: &Field, errors: &mut Errors) {
 }
 
 /// Runs `check` on the field, if set, and reports all its messages as one comma-separated error.
-fn joined(field: &Field, check: fn(&str) -> text::Messages, errors: &mut Errors) {
+fn check_joined(field: &Field, check: fn(&str) -> text::Messages, errors: &mut Errors) {
     let messages = check(field.text());
     if field.is_set() && !messages.is_empty() {
         errors.invalid(field, field.text(), messages.join(","));
@@ -229,8 +231,12 @@ fn deprecation(version: &Field, errors: &mut Errors) {
         let detail = "can only be set for deprecated versions";
         return errors.invalid(&warning, text, detail);
     }
-    if text.len() > WARNING_MAX {
-        errors.invalid(&warning, text, format!("must be <= {WARNING_MAX} characters long"));
+    if text.len() > DEPRECATION_WARNING_MAX {
+        errors.invalid(
+            &warning,
+            text,
+            format!("must be <= {DEPRECATION_WARNING_MAX} characters long"),
+        );
     }
     if text.is_empty() {
         errors.invalid(&warning, text, "must not be an empty string");
@@ -245,34 +251,34 @@ fn deprecation(version: &Field, errors: &mut Errors) {
 }
 
 /// Requires unique version names and exactly one storage version.
-fn storage(versions: &Field, errors: &mut Errors) {
+fn version_list(versions: &Field, errors: &mut Errors) {
     let all = versions.value.items();
-    let shown = || match versions.is_set() {
+    let bad_value = || match versions.is_set() {
         true => Json(go::list(&go::RESOURCE_VERSION, versions.value)),
         false => Json("null".into()),
     };
     let names: VecSet<&str> = all.iter().map(|version| version.at("name").text()).collect();
     if names.len() < all.len() {
-        errors.invalid(versions, shown(), "must contain unique version names");
+        errors.invalid(versions, bad_value(), "must contain unique version names");
     }
-    if all.iter().filter(|version| is_stored(version)).count() != 1 {
+    if all.iter().filter(|version| is_storage_version(version)).count() != 1 {
         let detail = "must have exactly one version marked as storage version";
-        errors.invalid(versions, shown(), detail);
+        errors.invalid(versions, bad_value(), detail);
     }
 }
 
-fn is_stored(version: &Value) -> bool {
+fn is_storage_version(version: &Value) -> bool {
     version.at("storage").as_bool() == Some(true)
 }
 
 /// Models ValidateCustomResourceDefinitionNames.
 fn names(names: &Field, errors: &mut Errors) {
     let labels = |list: &str, errors: &mut Errors| {
-        names.at(list).items().for_each(|name| joined(&name, text::dns1035_label, errors));
+        names.at(list).items().for_each(|name| check_joined(&name, text::dns1035_label, errors));
     };
     for name in ["plural", "singular"].map(|name| names.at(name)) {
         if !name.is_empty() {
-            joined(&name, text::dns1035_label, errors);
+            check_joined(&name, text::dns1035_label, errors);
         }
     }
     let (kind, list) = (names.at("kind"), names.at("listKind"));
@@ -291,7 +297,7 @@ fn column(column: &Field, errors: &mut Errors) {
     const TYPES: [&str; 5] = ["boolean", "date", "integer", "number", "string"];
     const FORMATS: [&str; 8] =
         ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
-    needs(column, &["name"], errors);
+    require_fields(column, &["name"], errors);
     let (kind, format) = (column.at("type"), column.at("format"));
     let detail = format!("must be one of {}", TYPES.join(","));
     if kind.is_empty() {
@@ -325,16 +331,16 @@ fn scale(subresources: &Field, errors: &mut Errors) {
             "either .spec or .status",
         ),
     ];
-    for (shown, name, starts, place) in paths {
-        let path = subresources.called(shown, scale.at(name));
+    for (error_path, name, prefixes, location) in paths {
+        let path = subresources.called(error_path, scale.at(name));
         if path.is_empty() {
             if name != "labelSelectorPath" {
                 errors.required(&path, "");
             }
         } else if simple_path(&path, errors)
-            && !starts.iter().any(|start| path.text().starts_with(start))
+            && !prefixes.iter().any(|prefix| path.text().starts_with(prefix))
         {
-            let detail = format!("should be a json path under {place}");
+            let detail = format!("should be a json path under {location}");
             errors.invalid(&path, path.text(), detail);
         }
     }
@@ -357,10 +363,10 @@ fn conversion(conversion: &Field, errors: &mut Errors) {
         true => errors.required(&strategy, ""),
         false => one_of(&strategy, &["None", "Webhook"], errors),
     }
-    let given = conversion.value.at("webhook");
-    let client = conversion.called("webhookClientConfig", given.at("clientConfig"));
-    let versions =
-        conversion.called("conversionReviewVersions", given.at("conversionReviewVersions"));
+    let webhook_config = conversion.value.at("webhook");
+    let client = conversion.called("webhookClientConfig", webhook_config.at("clientConfig"));
+    let versions = conversion
+        .called("conversionReviewVersions", webhook_config.at("conversionReviewVersions"));
     if strategy.text() == "Webhook" {
         match client.is_set() {
             true => webhook::client(&client, errors),
@@ -374,28 +380,32 @@ fn conversion(conversion: &Field, errors: &mut Errors) {
 }
 
 /// Validates `status.storedVersions`. Models ValidateCustomResourceDefinitionStoredVersions.
-fn stored(definition: &Field, errors: &mut Errors) {
+fn stored_versions(definition: &Field, errors: &mut Errors) {
     let status = definition.at("status");
-    let stored = status.at("storedVersions");
-    if stored.is_empty() {
-        return errors.invalid(&stored, &stored, "must have at least one stored version");
+    let stored_versions = status.at("storedVersions");
+    if stored_versions.is_empty() {
+        return errors.invalid(
+            &stored_versions,
+            &stored_versions,
+            "must have at least one stored version",
+        );
     }
     let versions = definition.value.at_path(&["spec", "versions"]).items();
     // Each spec version removes one matching name; the names that remain are missing from the spec.
-    let mut left: Vec<&Value> = stored.value.items().iter().collect();
+    let mut unmatched: Vec<&Value> = stored_versions.value.items().iter().collect();
     for version in versions {
         let name = version.at("name");
-        match left.iter().position(|other| *other == name) {
-            Some(at) => drop(left.remove(at)),
-            None if is_stored(version) => {
+        match unmatched.iter().position(|other| *other == name) {
+            Some(at) => drop(unmatched.remove(at)),
+            None if is_storage_version(version) => {
                 let detail = format!("must have the storage version {}", name.text());
-                errors.invalid(&stored, &stored, detail);
+                errors.invalid(&stored_versions, &stored_versions, detail);
             }
             None => {}
         }
     }
-    for name in stored.items() {
-        if left.contains(&name.value) {
+    for name in stored_versions.items() {
+        if unmatched.contains(&name.value) {
             let version = name.text();
             let detail = format!(
                 "missing from spec.versions; {version} was previously a storage version, and must \
@@ -410,12 +420,12 @@ fn stored(definition: &Field, errors: &mut Errors) {
 /// Models validateAPIApproval.
 fn approval(definition: &Field, errors: &mut Errors) {
     let group = definition.value.at_path(&["spec", "group"]).text();
-    let is_protected = ["k8s.io", "kubernetes.io"].iter().any(|own| {
-        group.strip_suffix(own).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
+    let is_protected = ["k8s.io", "kubernetes.io"].iter().any(|domain| {
+        group.strip_suffix(domain).is_some_and(|rest| rest.is_empty() || rest.ends_with('.'))
     });
     let metadata = definition.at("metadata");
     let annotations = metadata.at("annotations");
-    let approval = annotations.key(APPROVED);
+    let approval = annotations.key(APPROVAL_ANNOTATION);
     const NEED: &str =
         "protected groups must have approval annotation \"api-approved.kubernetes.io\"";
     const SEE: &str = "see https://github.com/kubernetes/enhancements/pull/1111";
@@ -434,13 +444,13 @@ fn approval(definition: &Field, errors: &mut Errors) {
 /// Calls `visit` on each schema in a CRD's `spec`. A schema shared by all versions is visited once,
 /// at `spec.validation`, its path from when CRDs had a single version.
 pub fn schemas(spec: &Field, visit: &mut dyn FnMut(&Field)) {
-    let whole = internal(spec.value);
-    let shared = spec.called("validation", whole.at("validation"));
+    let internal = to_internal(spec.value);
+    let shared = spec.called("validation", internal.at("validation"));
     let shared = shared.at("openAPIV3Schema");
     if shared.is_set() {
         return visit(&shared);
     }
-    for version in spec.called("versions", whole.at("versions")).items() {
+    for version in spec.called("versions", internal.at("versions")).items() {
         visit(&version.at("schema").at("openAPIV3Schema"));
     }
 }

@@ -1,6 +1,6 @@
 //! Validation of DaemonSets. Models pkg/apis/apps/validation/validation.go ValidateDaemonSet.
 
-use super::common::{at_most_all, count_or_percent, number};
+use super::common::{at_most_100_percent, int_or_percent, int_or_percent_value};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, go, meta, pod, replicaset, selector};
@@ -15,7 +15,7 @@ fn create(set: &Field, errors: &mut Errors) {
 
 fn update(set: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&set.at("metadata"), &old.at("metadata"), errors);
-    replicaset::fixed_selector(set, old, errors);
+    replicaset::immutable_selector(set, old, errors);
     spec(&set.at("spec"), errors);
 }
 
@@ -44,11 +44,11 @@ fn spec(spec: &Field, errors: &mut Errors) {
     selector::label_selector(&selector, errors);
     // An invalid selector gets no additional error for not matching the template.
     if errors.len() == before {
-        selector::selects(&selector, &template, errors);
+        selector::matches_template(&selector, &template, errors);
     }
     selector::not_empty(&selector, "empty selector is invalid for daemonset", errors);
     pod::template(&template, errors);
-    replicaset::endless(&template.at("spec"), "DaemonSet", errors);
+    replicaset::long_running_pod_spec(&template.at("spec"), "DaemonSet", errors);
     not_negative(&spec.at("minReadySeconds"), errors);
     strategy(&spec.at("updateStrategy"), errors);
     not_negative(&spec.at("revisionHistoryLimit"), errors);
@@ -62,8 +62,8 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
         "RollingUpdate" if !rolling.is_set() => errors.required(&rolling, ""),
         "RollingUpdate" => rolling_update(&rolling, errors),
         _ => {
-            let shown = Json(go::compact(&go::DAEMON_SET_STRATEGY, strategy.value));
-            errors.not_supported(strategy, shown, &["RollingUpdate", "OnDelete"]);
+            let bad_value = Json(go::compact(&go::DAEMON_SET_STRATEGY, strategy.value));
+            errors.not_supported(strategy, bad_value, &["RollingUpdate", "OnDelete"]);
         }
     }
 }
@@ -72,12 +72,12 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
 fn rolling_update(rolling: &Field, errors: &mut Errors) {
     let (unavailable, surge) = (rolling.at("maxUnavailable"), rolling.at("maxSurge"));
     for field in [&unavailable, &surge] {
-        count_or_percent(field, errors);
+        int_or_percent(field, errors);
     }
     for field in [&unavailable, &surge] {
-        at_most_all(field, errors);
+        at_most_100_percent(field, errors);
     }
-    match (number(unavailable.value) != 0, number(surge.value) != 0) {
+    match (int_or_percent_value(unavailable.value) != 0, int_or_percent_value(surge.value) != 0) {
         (true, true) => {
             errors.invalid(&surge, &surge, "may not be set when maxUnavailable is non-zero");
         }

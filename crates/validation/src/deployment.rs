@@ -1,6 +1,6 @@
 //! Validation of Deployments. Models pkg/apis/apps/validation/validation.go ValidateDeployment.
 
-use super::common::{at_most_all, count_or_percent, number};
+use super::common::{at_most_100_percent, int_or_percent, int_or_percent_value};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, go, meta, replicaset, selector};
@@ -17,7 +17,7 @@ fn create(deployment: &Field, errors: &mut Errors) {
 fn update(deployment: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&deployment.at("metadata"), &old.at("metadata"), errors);
     spec(&deployment.at("spec"), errors);
-    replicaset::fixed_selector(deployment, old, errors);
+    replicaset::immutable_selector(deployment, old, errors);
 }
 
 /// Models ValidateDeploymentStatusUpdate.
@@ -56,7 +56,7 @@ fn status(deployment: &Field, old: &Field, errors: &mut Errors) {
 /// Models ValidateDeploymentSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
     not_negative(&spec.at("replicas"), errors);
-    if selector::of_workload(&spec.at("selector"), errors) {
+    if selector::workload_selector(&spec.at("selector"), errors) {
         replicaset::template(spec, errors);
     }
     strategy(&spec.at("strategy"), errors);
@@ -86,8 +86,8 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
         }
         "RollingUpdate" => rolling_update(&rolling, errors),
         _ => {
-            let shown = Json(go::compact(&go::DEPLOYMENT_STRATEGY, strategy.value));
-            errors.not_supported(strategy, shown, &["Recreate", "RollingUpdate"]);
+            let bad_value = Json(go::compact(&go::DEPLOYMENT_STRATEGY, strategy.value));
+            errors.not_supported(strategy, bad_value, &["Recreate", "RollingUpdate"]);
         }
     }
 }
@@ -95,10 +95,10 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
 /// Models ValidateRollingUpdateDeployment.
 fn rolling_update(rolling: &Field, errors: &mut Errors) {
     let (unavailable, surge) = (rolling.at("maxUnavailable"), rolling.at("maxSurge"));
-    count_or_percent(&unavailable, errors);
-    count_or_percent(&surge, errors);
-    if number(unavailable.value) == 0 && number(surge.value) == 0 {
+    int_or_percent(&unavailable, errors);
+    int_or_percent(&surge, errors);
+    if int_or_percent_value(unavailable.value) == 0 && int_or_percent_value(surge.value) == 0 {
         errors.invalid(&unavailable, &unavailable, "may not be 0 when `maxSurge` is 0");
     }
-    at_most_all(&unavailable, errors);
+    at_most_100_percent(&unavailable, errors);
 }

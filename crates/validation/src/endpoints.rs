@@ -54,8 +54,8 @@ fn port(port: &Field, needs_name: bool, errors: &mut Errors) {
     let value = number.int().unwrap_or(0);
     text::port_number(value).into_iter().for_each(|text| errors.invalid(&number, value, text));
     pod::protocol(&port.at("protocol"), errors);
-    let application = port.at("appProtocol");
-    if application.is_set() {
-        errors.each(&application, text::qualified_name(application.text()));
+    let app_protocol = port.at("appProtocol");
+    if app_protocol.is_set() {
+        errors.each(&app_protocol, text::qualified_name(app_protocol.text()));
     }
 }

@@ -18,11 +18,11 @@ const HINTS_MAX: usize = 8;
 
 fn create(slice: &Field, errors: &mut Errors) {
     meta::create(&slice.at("metadata"), true, text::name_is_subdomain, errors);
-    parts(slice, slice.at("addressType").text(), errors);
+    contents(slice, slice.at("addressType").text(), errors);
 }
 
 /// Validates `addressType`, ports and endpoints. Addresses must be of `address_type`.
-fn parts(slice: &Field, family: &str, errors: &mut Errors) {
+fn contents(slice: &Field, address_type: &str, errors: &mut Errors) {
     let kind = slice.at("addressType");
     if kind.is_empty() {
         errors.required(&kind, "");
@@ -30,13 +30,13 @@ fn parts(slice: &Field, family: &str, errors: &mut Errors) {
         errors.not_supported(&kind, kind.text(), &ADDRESS_TYPES);
     }
     ports(&slice.at("ports"), errors);
-    endpoints(&slice.at("endpoints"), family, errors);
+    endpoints(&slice.at("endpoints"), address_type, errors);
 }
 
 fn update(slice: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&slice.at("metadata"), &old.at("metadata"), errors);
     let (kind, before) = (slice.at("addressType"), old.value.at("addressType").text());
-    parts(slice, before, errors);
+    contents(slice, before, errors);
     if kind.text() != before {
         errors.invalid(&kind, kind.text(), meta::IMMUTABLE);
     }
@@ -150,9 +150,9 @@ fn ports(ports: &Field, errors: &mut Errors) {
             }
             _ => {}
         }
-        let application = item.at("appProtocol");
-        if application.is_set() {
-            errors.each(&application, text::qualified_name(application.text()));
+        let app_protocol = item.at("appProtocol");
+        if app_protocol.is_set() {
+            errors.each(&app_protocol, text::qualified_name(app_protocol.text()));
         }
     }
 }

@@ -108,7 +108,7 @@ impl Errors {
     }
 
     /// Reports an invalid value that has no field path; the path prints as `<nil>`.
-    pub fn unplaced(&mut self, value: impl Shown, detail: &str) {
+    pub fn invalid_without_path(&mut self, value: impl Shown, detail: &str) {
         let message = format!("Invalid value: {}: {detail}", value.shown());
         self.add("FieldValueInvalid", message, Str::new_static("<nil>"));
     }
@@ -231,7 +231,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn speaks_as_kubernetes_does() {
+    fn messages_match_upstream() {
         let value = Value::map([("a", Value::from("x")), ("n", Value::Int(3))]);
         let root = Field::root(&value);
         let (a, n) = (root.at("a"), root.at("n"));

@@ -23,18 +23,22 @@ fn update(event: &Field, old: &Field, errors: &mut Errors) {
 fn legacy(event: &Field, errors: &mut Errors) {
     let involved = event.at("involvedObject");
     let namespace = event.value.at_path(&["metadata", "namespace"]);
-    let about = involved.at("namespace");
-    let is_new = event.at("eventTime").is_set();
-    let agrees = match (is_new, about.text()) {
+    let involved_namespace = involved.at("namespace");
+    let has_event_time = event.at("eventTime").is_set();
+    let namespace_matches = match (has_event_time, involved_namespace.text()) {
         (false, "") => matches!(namespace.text(), "" | "default"),
-        (false, about) => about == namespace.text(),
+        (false, involved_namespace) => involved_namespace == namespace.text(),
         (true, "") => matches!(namespace.text(), "default" | "kube-system"),
         (true, _) => true,
     };
-    if !agrees {
-        errors.invalid(&about, about.text(), "does not match event.namespace");
+    if !namespace_matches {
+        errors.invalid(
+            &involved_namespace,
+            involved_namespace.text(),
+            "does not match event.namespace",
+        );
     }
-    if is_new {
+    if has_event_time {
         new_fields(event, errors);
     }
     let field = event.called("namespace", namespace);

@@ -11,65 +11,71 @@ use orrery_api::{Fields, Str, Value};
 /// A value and its path from the root object.
 #[derive(Clone, Copy)]
 pub struct Field<'a> {
-    above: Option<&'a Field<'a>>,
-    step: Step<'a>,
+    parent: Option<&'a Field<'a>>,
+    segment: PathSegment<'a>,
     /// The field's value; `Null` if the field is absent.
     pub value: &'a Value,
 }
 
 #[derive(Clone, Copy)]
-enum Step<'a> {
+enum PathSegment<'a> {
     Root,
     Name(&'a str),
     Key(&'a str),
     Index(usize),
 }
 
-static NOTHING: Value = Value::Null;
+static NULL: Value = Value::Null;
 
 impl<'a> Field<'a> {
     /// Returns a cursor on `value` with an empty path.
     pub fn root(value: &'a Value) -> Self {
-        Self { above: None, step: Step::Root, value }
+        Self { parent: None, segment: PathSegment::Root, value }
     }
 
     /// Returns the child field `name`.
     pub fn at<'b>(&'b self, name: &'b str) -> Field<'b> {
-        Field { above: Some(self), step: Step::Name(name), value: self.value.at(name) }
+        Field { parent: Some(self), segment: PathSegment::Name(name), value: self.value.at(name) }
     }
 
     /// Returns the map entry for `key`; its path ends in `[key]`.
     pub fn key<'b>(&'b self, key: &'b str) -> Field<'b> {
-        Field { above: Some(self), step: Step::Key(key), value: self.value.at(key) }
+        Field { parent: Some(self), segment: PathSegment::Key(key), value: self.value.at(key) }
     }
 
     /// Returns the list item at `index`.
     pub fn index(&self, index: usize) -> Field<'_> {
-        let value = self.value.items().get(index).unwrap_or(&NOTHING);
-        Field { above: Some(self), step: Step::Index(index), value }
+        let value = self.value.items().get(index).unwrap_or(&NULL);
+        Field { parent: Some(self), segment: PathSegment::Index(index), value }
     }
 
     /// Returns a child with path `name` and an explicit `value`, for errors whose upstream path
     /// does not match the object's structure.
     pub fn called<'b>(&'b self, name: &'b str, value: &'b Value) -> Field<'b> {
-        Field { above: Some(self), step: Step::Name(name), value }
+        Field { parent: Some(self), segment: PathSegment::Name(name), value }
     }
 
     /// Like [`Field::called`], but the path ends in `[key]`.
     pub fn key_called<'b>(&'b self, key: &'b str, value: &'b Value) -> Field<'b> {
-        Field { above: Some(self), step: Step::Key(key), value }
+        Field { parent: Some(self), segment: PathSegment::Key(key), value }
     }
 
     /// Iterates over the items of a list.
     pub fn items(&self) -> impl Iterator<Item = Field<'_>> {
         let items = self.value.items().iter().enumerate();
-        items.map(|(index, value)| Field { above: Some(self), step: Step::Index(index), value })
+        items.map(|(index, value)| Field {
+            parent: Some(self),
+            segment: PathSegment::Index(index),
+            value,
+        })
     }
 
     /// Iterates over the entries of a map; their paths end in `[key]`.
     pub fn entries(&self) -> impl Iterator<Item = (&Str, Field<'_>)> {
         let entries = self.value.as_map().into_iter().flat_map(Fields::iter);
-        entries.map(|(key, value)| (key, Field { above: Some(self), step: Step::Key(key), value }))
+        entries.map(|(key, value)| {
+            (key, Field { parent: Some(self), segment: PathSegment::Key(key), value })
+        })
     }
 
     /// Returns whether the field is present and not null.
@@ -109,19 +115,19 @@ impl<'a> Field<'a> {
 /// Writes the path: `spec.containers[0].resources.limits[cpu]`.
 impl fmt::Display for Field<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let below_something = match self.above {
-            Some(above) => {
-                above.fmt(f)?;
-                !matches!(above.step, Step::Root)
+        let needs_dot = match self.parent {
+            Some(parent) => {
+                parent.fmt(f)?;
+                !matches!(parent.segment, PathSegment::Root)
             }
             None => false,
         };
-        match self.step {
-            Step::Root => Ok(()),
-            Step::Name(name) if below_something => write!(f, ".{name}"),
-            Step::Name(name) => f.write_str(name),
-            Step::Key(key) => write!(f, "[{key}]"),
-            Step::Index(index) => write!(f, "[{index}]"),
+        match self.segment {
+            PathSegment::Root => Ok(()),
+            PathSegment::Name(name) if needs_dot => write!(f, ".{name}"),
+            PathSegment::Name(name) => f.write_str(name),
+            PathSegment::Key(key) => write!(f, "[{key}]"),
+            PathSegment::Index(index) => write!(f, "[{index}]"),
         }
     }
 }
@@ -129,7 +135,7 @@ impl fmt::Display for Field<'_> {
 /// Returns whether two values are equal, treating null, empty lists and empty maps alike. Models
 /// apimachinery/pkg/api/equality Semantic.DeepEqual.
 pub fn semantically_equal(a: &Value, b: &Value) -> bool {
-    let bare = |value: &Value| match value {
+    let is_null_or_empty = |value: &Value| match value {
         Value::Null => true,
         Value::List(items) => items.is_empty(),
         Value::Map(fields) => fields.is_empty(),
@@ -139,14 +145,14 @@ pub fn semantically_equal(a: &Value, b: &Value) -> bool {
         (Value::Map(x), Value::Map(y)) => {
             std::sync::Arc::ptr_eq(x, y)
                 || x.iter().all(|(key, value)| semantically_equal(value, b.at(key)))
-                    && y.iter().all(|(key, value)| x.contains_key(key) || bare(value))
+                    && y.iter().all(|(key, value)| x.contains_key(key) || is_null_or_empty(value))
         }
         (Value::List(x), Value::List(y)) => {
             std::sync::Arc::ptr_eq(x, y)
                 || x.len() == y.len()
                     && x.iter().zip(y.iter()).all(|(x, y)| semantically_equal(x, y))
         }
-        _ => a == b || bare(a) && bare(b),
+        _ => a == b || is_null_or_empty(a) && is_null_or_empty(b),
     }
 }
 
@@ -175,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_equals_what_is_empty() {
+    fn null_equals_empty_collections() {
         let full = Value::map([("a", Value::Int(1)), ("b", vec![].into())]);
         assert!(semantically_equal(&full, &Value::map([("a", Value::Int(1))])));
         assert!(semantically_equal(&Value::map([("a", Value::Int(1))]), &full));

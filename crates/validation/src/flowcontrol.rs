@@ -1,7 +1,7 @@
 //! API Priority and Fairness: validation of FlowSchemas and PriorityLevelConfigurations. Models
 //! pkg/apis/flowcontrol/validation/validation.go.
 
-use super::common::{all_or_some, distinct, needs, one_of};
+use super::common::{distinct, exclusive_wildcard, one_of, require_fields};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, semantically_equal};
 use orrery_api::Value;
@@ -31,7 +31,9 @@ fn schema(schema: &Field, errors: &mut Errors) {
     meta::create(&metadata, false, text::name_is_subdomain, errors);
     let (name, spec) = (metadata.at("name"), schema.at("spec"));
     schema_spec(&spec, name.text(), errors);
-    if fixed_schema(name.text()).is_some_and(|fixed| !semantically_equal(spec.value, &fixed)) {
+    if mandatory_schema_spec(name.text())
+        .is_some_and(|fixed| !semantically_equal(spec.value, &fixed))
+    {
         let detail = format!("spec of '{}' must equal the fixed value", name.text());
         errors.invalid(&spec, Json(go::compact(&go::FLOW_SCHEMA, spec.value)), detail);
     }
@@ -61,8 +63,8 @@ fn schema_spec(spec: &Field, name: &str, errors: &mut Errors) {
     let method = spec.at("distinguisherMethod");
     const METHODS: [&str; 2] = ["ByNamespace", "ByUser"];
     if method.is_set() && !METHODS.contains(&method.at("type").text()) {
-        let shown = Json(go::compact(&go::DISTINGUISHER, method.value));
-        errors.not_supported(&method.at("type"), shown, &METHODS);
+        let bad_value = Json(go::compact(&go::DISTINGUISHER, method.value));
+        errors.not_supported(&method.at("type"), bad_value, &METHODS);
     }
     let level = spec.at("priorityLevelConfiguration");
     let level = level.at("name");
@@ -80,31 +82,32 @@ fn rule(rule: &Field, errors: &mut Errors) {
         errors.required(&subjects, "subjects must contain at least one value");
     }
     subjects.items().for_each(|subject| self::subject(&subject, errors));
-    let (resources, others) = (rule.at("resourceRules"), rule.at("nonResourceRules"));
-    if resources.is_empty() && others.is_empty() {
+    let (resources, non_resources) = (rule.at("resourceRules"), rule.at("nonResourceRules"));
+    if resources.is_empty() && non_resources.is_empty() {
         let detail = "at least one of resourceRules and nonResourceRules has to be non-empty";
         errors.required(rule, detail);
     }
     resources.items().for_each(|rule| resource_rule(&rule, errors));
-    others.items().for_each(|rule| path_rule(&rule, errors));
+    non_resources.items().for_each(|rule| non_resource_rule(&rule, errors));
 }
 
 /// Models ValidateFlowSchemaSubject.
 fn subject(subject: &Field, errors: &mut Errors) {
     let kind = subject.at("kind");
-    let Some((_, own)) = SUBJECTS.iter().find(|(name, _)| *name == kind.text()) else {
+    let Some((_, subject_field)) = SUBJECTS.iter().find(|(name, _)| *name == kind.text()) else {
         return errors.not_supported(&kind, kind.text(), &["Group", "ServiceAccount", "User"]);
     };
-    let who = subject.at(own);
-    match who.is_set() {
+    let identity = subject.at(subject_field);
+    match identity.is_set() {
         false => {
-            let detail = format!("{own} is required when subject kind is '{}'", kind.text());
-            errors.required(&who, &detail);
+            let detail =
+                format!("{subject_field} is required when subject kind is '{}'", kind.text());
+            errors.required(&identity, &detail);
         }
-        true if *own == "serviceAccount" => service_account(&who, errors),
-        true => needs(&who, &["name"], errors),
+        true if *subject_field == "serviceAccount" => service_account(&identity, errors),
+        true => require_fields(&identity, &["name"], errors),
     }
-    for (kind, other) in SUBJECTS.iter().filter(|(_, other)| other != own) {
+    for (kind, other) in SUBJECTS.iter().filter(|(_, other)| other != subject_field) {
         if subject.at(other).is_set() {
             let detail = format!("{other} is forbidden when subject kind is not '{kind}'");
             errors.forbidden(&subject.at(other), &detail);
@@ -134,7 +137,7 @@ fn resource_rule(rule: &Field, errors: &mut Errors) {
         if list.is_empty() {
             errors.required(&list, &format!("resource rules must supply at least one {noun}"));
         }
-        all_or_some(&list, &format!("{noun}s"), errors);
+        exclusive_wildcard(&list, &format!("{noun}s"), errors);
     }
     let namespaces = rule.at("namespaces");
     if namespaces.is_empty() && !rule.at("clusterScope").is_true() {
@@ -142,7 +145,7 @@ fn resource_rule(rule: &Field, errors: &mut Errors) {
                       namespace";
         errors.required(&namespaces, detail);
     }
-    if all_or_some(&namespaces, "namespaces", errors) {
+    if exclusive_wildcard(&namespaces, "namespaces", errors) {
         return;
     }
     for namespace in namespaces.items() {
@@ -155,31 +158,31 @@ fn resource_rule(rule: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateFlowSchemaNonResourcePolicyRule.
-fn path_rule(rule: &Field, errors: &mut Errors) {
+fn non_resource_rule(rule: &Field, errors: &mut Errors) {
     verbs(&rule.at("verbs"), errors);
     let paths = rule.at("nonResourceURLs");
     if paths.is_empty() {
         errors.required(&paths, "nonResourceURLs must contain at least one value");
     }
-    if all_or_some(&paths, "non-resource URLs", errors) {
+    if exclusive_wildcard(&paths, "non-resource URLs", errors) {
         return;
     }
     for path in paths.items() {
-        if let Some(detail) = path_problem(path.text()) {
+        if let Some(detail) = path_error(path.text()) {
             errors.invalid(&path, path.text(), detail);
         }
     }
 }
 
 /// Models ValidateNonResourceURLPath.
-fn path_problem(path: &str) -> Option<&'static str> {
-    let open = path.matches('*').count();
+fn path_error(path: &str) -> Option<&'static str> {
+    let wildcards = path.matches('*').count();
     match path {
         "" => Some("must not be empty"),
         _ if !path.starts_with('/') => Some("must start with slash"),
         _ if path.contains(' ') => Some("must not contain white-space"),
         _ if path.contains("//") => Some("must not contain double slash"),
-        _ if open > 1 || open == 1 && !path.ends_with("/*") => {
+        _ if wildcards > 1 || wildcards == 1 && !path.ends_with("/*") => {
             Some("wildcard can only do suffix matching")
         }
         _ => None,
@@ -191,7 +194,7 @@ fn verbs(verbs: &Field, errors: &mut Errors) {
         return errors.required(verbs, "verbs must contain at least one value");
     }
     let is_known = |verb: &Value| VERBS.contains(&verb.text());
-    if !all_or_some(verbs, "verbs", errors) && !verbs.value.items().iter().all(is_known) {
+    if !exclusive_wildcard(verbs, "verbs", errors) && !verbs.value.items().iter().all(is_known) {
         errors.not_supported(verbs, verbs, &VERBS);
     }
 }
@@ -202,16 +205,16 @@ fn level(level: &Field, errors: &mut Errors) {
     meta::create(&metadata, false, text::name_is_subdomain, errors);
     let (name, spec) = (metadata.at("name"), level.at("spec"));
     level_spec(&spec, name.text(), errors);
-    let (same, but) = match name.text() {
+    let (is_unchanged, exception) = match name.text() {
         "exempt" => {
-            let open = spec.at("type").text() == "Exempt" && !spec.at("limited").is_set();
-            (open, " except the 'spec.exempt' field")
+            let is_exempt = spec.at("type").text() == "Exempt" && !spec.at("limited").is_set();
+            (is_exempt, " except the 'spec.exempt' field")
         }
-        "catch-all" => (semantically_equal(spec.value, &catch_all()), ""),
+        "catch-all" => (semantically_equal(spec.value, &catch_all_level_spec()), ""),
         _ => (true, ""),
     };
-    if !same {
-        let detail = format!("spec of '{}'{but} must equal the fixed value", name.text());
+    if !is_unchanged {
+        let detail = format!("spec of '{}'{exception} must equal the fixed value", name.text());
         errors.invalid(&spec, Json(go::compact(&go::PRIORITY_LEVEL, spec.value)), detail);
     }
     conditions(level, errors);
@@ -251,21 +254,21 @@ fn level_spec(spec: &Field, name: &str, errors: &mut Errors) {
 
 /// Validates `nominalConcurrencyShares` and `lendablePercent`.
 fn shares(level: &Field, errors: &mut Errors) {
-    let (shares, lent) = (level.at("nominalConcurrencyShares"), level.at("lendablePercent"));
+    let (shares, lendable) = (level.at("nominalConcurrencyShares"), level.at("lendablePercent"));
     if let Some(number) = shares.int().filter(|number| *number < 0) {
         errors.invalid(&shares, number, "must be a non-negative integer");
     }
-    for message in text::in_range(lent.int().unwrap_or(0), 0, 100) {
-        errors.invalid(&lent, &lent, message);
+    for message in text::in_range(lendable.int().unwrap_or(0), 0, 100) {
+        errors.invalid(&lendable, &lendable, message);
     }
 }
 
 /// Models ValidateLimitedPriorityLevelConfiguration and ValidateLimitResponse.
 fn limited(limited: &Field, errors: &mut Errors) {
     shares(limited, errors);
-    let borrowed = limited.at("borrowingLimitPercent");
-    if let Some(number) = borrowed.int().filter(|number| *number < 0) {
-        errors.invalid(&borrowed, number, "if specified, must be a non-negative integer");
+    let borrowing_limit = limited.at("borrowingLimitPercent");
+    if let Some(number) = borrowing_limit.int().filter(|number| *number < 0) {
+        errors.invalid(&borrowing_limit, number, "if specified, must be a non-negative integer");
     }
     let response = limited.at("limitResponse");
     let (kind, queuing) = (response.at("type"), response.at("queuing"));
@@ -286,35 +289,39 @@ fn limited(limited: &Field, errors: &mut Errors) {
 /// Models ValidatePriorityLevelQueuingConfiguration.
 fn queues(queuing: &Field, errors: &mut Errors) {
     const POSITIVE: &str = "must be positive";
-    let (limit, queues, hand) =
+    let (limit, queues, hand_size_field) =
         (queuing.at("queueLengthLimit"), queuing.at("queues"), queuing.at("handSize"));
     let number = |field: &Field| field.int().unwrap_or(0);
     if number(&limit) <= 0 {
         errors.invalid(&limit, number(&limit), POSITIVE);
     }
-    let (all, some) = (number(&queues), number(&hand));
-    if all <= 0 {
-        errors.invalid(&queues, all, POSITIVE);
-    } else if all > QUEUES_MAX {
-        errors.invalid(&queues, all, format!("must not be greater than {QUEUES_MAX}"));
+    let (deck_size, hand_size) = (number(&queues), number(&hand_size_field));
+    if deck_size <= 0 {
+        errors.invalid(&queues, deck_size, POSITIVE);
+    } else if deck_size > QUEUES_MAX {
+        errors.invalid(&queues, deck_size, format!("must not be greater than {QUEUES_MAX}"));
     }
-    if some <= 0 {
-        errors.invalid(&hand, some, POSITIVE);
-    } else if some > all {
-        errors.invalid(&hand, some, format!("should not be greater than queues ({all})"));
-    } else if hands(all, some).is_none_or(|hands| hands > 1 << HASH_BITS) {
+    if hand_size <= 0 {
+        errors.invalid(&hand_size_field, hand_size, POSITIVE);
+    } else if hand_size > deck_size {
+        errors.invalid(
+            &hand_size_field,
+            hand_size,
+            format!("should not be greater than queues ({deck_size})"),
+        );
+    } else if count_deals(deck_size, hand_size).is_none_or(|deals| deals > 1 << HASH_BITS) {
         let detail = format!(
-            "required entropy bits of deckSize {all} and handSize {some} should not be greater \
+            "required entropy bits of deckSize {deck_size} and handSize {hand_size} should not be greater \
              than {HASH_BITS}"
         );
-        errors.invalid(&hand, some, detail);
+        errors.invalid(&hand_size_field, hand_size, detail);
     }
 }
 
 /// Returns the number of ways to deal `hand_size` of `deck_size` queues with repetition, or `None`
 /// on overflow.
-fn hands(all: i64, some: i64) -> Option<i64> {
-    all.checked_pow(u32::try_from(some).ok()?)
+fn count_deals(deck_size: i64, hand_size: i64) -> Option<i64> {
+    deck_size.checked_pow(u32::try_from(hand_size).ok()?)
 }
 
 /// Validates the status conditions of a FlowSchema or priority level.
@@ -338,7 +345,7 @@ fn update_status(object: &Field, old: &Field, errors: &mut Errors) {
 /// Returns the fixed spec of the mandatory FlowSchema `name`, if there is one. These schemas ensure
 /// that every request has a priority level. Models apiserver/pkg/apis/flowcontrol/bootstrap
 /// MandatoryFlowSchemas.
-fn fixed_schema(name: &str) -> Option<Value> {
+fn mandatory_schema_spec(name: &str) -> Option<Value> {
     let (precedence, method, groups) = match name {
         "exempt" => (1, Value::Null, &["system:masters"][..]),
         "catch-all" => {
@@ -373,7 +380,7 @@ fn fixed_schema(name: &str) -> Option<Value> {
 
 /// Returns the fixed spec of the `catch-all` priority level, for requests that match no other
 /// schema.
-fn catch_all() -> Value {
+fn catch_all_level_spec() -> Value {
     let limited = Value::map([
         ("nominalConcurrencyShares", Value::Int(5)),
         ("lendablePercent", Value::Int(0)),

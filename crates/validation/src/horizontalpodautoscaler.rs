@@ -1,7 +1,7 @@
 //! Validation of HorizontalPodAutoscalers. Models pkg/apis/autoscaling/validation/validation.go
 //! ValidateHorizontalPodAutoscaler.
 
-use super::common::{one_of, path_segment, positive_amount};
+use super::common::{one_of, path_segment, positive_quantity};
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, meta, quantity};
 use orrery_api::formats as text;
@@ -43,22 +43,23 @@ fn status(autoscaler: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateHorizontalPodAutoscalerSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    let (least, most) = (spec.at("minReplicas"), spec.at("maxReplicas"));
-    let replicas_max = most.int().unwrap_or(0);
-    if let Some(number) = least.int().filter(|number| *number < 1) {
-        errors.invalid(&least, number, "must be greater than or equal to 1");
+    let (min, max) = (spec.at("minReplicas"), spec.at("maxReplicas"));
+    let replicas_max = max.int().unwrap_or(0);
+    if let Some(number) = min.int().filter(|number| *number < 1) {
+        errors.invalid(&min, number, "must be greater than or equal to 1");
     }
     if replicas_max < 1 {
-        errors.required(&most, "must be set and greater than 0");
+        errors.required(&max, "must be set and greater than 0");
     }
-    if least.int().is_some_and(|number| replicas_max < number) {
-        errors.invalid(&most, replicas_max, "must be greater than or equal to `minReplicas`");
+    if min.int().is_some_and(|number| replicas_max < number) {
+        errors.invalid(&max, replicas_max, "must be greater than or equal to `minReplicas`");
     }
     reference(&spec.at("scaleTargetRef"), true, errors);
     let metrics = spec.at("metrics");
     metrics.items().for_each(|metric| self::metric(&metric, errors));
-    let is_outside = |metric: Field| ["Object", "External"].contains(&metric.at("type").text());
-    if least.int() == Some(0) && !metrics.items().any(is_outside) {
+    let is_object_or_external =
+        |metric: Field| ["Object", "External"].contains(&metric.at("type").text());
+    if min.int() == Some(0) && !metrics.items().any(is_object_or_external) {
         let detail = "must specify at least one Object or External metric to support scaling to \
                       zero replicas";
         errors.forbidden(&metrics, detail);
@@ -185,11 +186,11 @@ fn target(target: &Field, errors: &mut Errors) {
     if !["Utilization", "Value", "AverageValue"].contains(&kind.text()) {
         errors.invalid(&kind, kind.text(), "must be either Utilization, Value, or AverageValue");
     }
-    positive_amount(&target.at("value"), "must be positive", errors);
-    positive_amount(&target.at("averageValue"), "must be positive", errors);
+    positive_quantity(&target.at("value"), "must be positive", errors);
+    positive_quantity(&target.at("averageValue"), "must be positive", errors);
     let utilization = target.at("averageUtilization");
-    if let Some(share) = utilization.int().filter(|share| *share < 1) {
-        errors.invalid(&utilization, share, "must be greater than 0");
+    if let Some(percent) = utilization.int().filter(|percent| *percent < 1) {
+        errors.invalid(&utilization, percent, "must be greater than 0");
     }
 }
 

@@ -1,7 +1,7 @@
 //! Validation of Ingresses and IngressClasses. Models pkg/apis/networking/validation/validation.go
 //! ValidateIngress and ValidateIngressClass.
 
-use super::common::{domain_prefixed_path, fixed, one_of, path_segment};
+use super::common::{domain_prefixed_path, one_of, path_segment, require_immutable};
 use super::{Errors, Field, Rules, ip, meta};
 use orrery_api::formats as text;
 
@@ -15,7 +15,7 @@ pub(super) const CLASS_RULES: Rules =
 const CONTROLLER_MAX: usize = 250;
 
 fn create(ingress: &Field, errors: &mut Errors) {
-    valid(ingress, errors);
+    metadata_and_spec(ingress, errors);
     let class = ingress.value.at_path(&["spec", "ingressClassName"]);
     let key = "kubernetes.io/ingress.class";
     let annotation = ingress.value.at_path(&["metadata", "annotations", key]);
@@ -29,7 +29,7 @@ fn create(ingress: &Field, errors: &mut Errors) {
 
 fn update(ingress: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&ingress.at("metadata"), &old.at("metadata"), errors);
-    valid(ingress, errors);
+    metadata_and_spec(ingress, errors);
 }
 
 /// Models ValidateIngressStatusUpdate.
@@ -37,20 +37,20 @@ fn status(ingress: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&ingress.at("metadata"), &old.at("metadata"), errors);
     let status = ingress.at("status");
     let balancer = status.at("loadBalancer");
-    for point in balancer.at("ingress").items() {
-        let (address, name) = (point.at("ip"), point.at("hostname"));
+    for entry in balancer.at("ingress").items() {
+        let (address, name) = (entry.at("ip"), entry.at("hostname"));
         if !address.is_empty() {
             ip::check(&address, errors);
         }
         if !name.is_empty() {
             errors.each(&name, text::dns1123_subdomain(name.text()));
-            no_address(&name, errors);
+            not_an_ip(&name, errors);
         }
     }
 }
 
 /// Models validateIngress.
-fn valid(ingress: &Field, errors: &mut Errors) {
+fn metadata_and_spec(ingress: &Field, errors: &mut Errors) {
     meta::create(&ingress.at("metadata"), true, text::name_is_subdomain, errors);
     let spec = ingress.at("spec");
     let (rules, default) = (spec.at("rules"), spec.at("defaultBackend"));
@@ -63,7 +63,7 @@ fn valid(ingress: &Field, errors: &mut Errors) {
     for rule in rules.items() {
         let name = rule.at("host");
         if !name.is_empty() {
-            no_address(&name, errors);
+            not_an_ip(&name, errors);
             host(&name, errors);
         }
         let http = rule.at("http");
@@ -84,7 +84,7 @@ fn valid(ingress: &Field, errors: &mut Errors) {
     }
 }
 
-fn no_address(name: &Field, errors: &mut Errors) {
+fn not_an_ip(name: &Field, errors: &mut Errors) {
     if ip::parse(name.text()).is_some() {
         errors.invalid(name, name.text(), "must be a DNS name, not an IP address");
     }
@@ -109,13 +109,13 @@ fn paths(paths: &Field, errors: &mut Errors) {
             errors.required(&kind, "pathType must be specified");
             continue;
         }
-        path_text(&path.at("path"), &kind, errors);
+        http_path(&path.at("path"), &kind, errors);
         backend(&path.at("backend"), errors);
     }
 }
 
 /// Models validateHTTPIngressPath.
-fn path_text(path: &Field, kind: &Field, errors: &mut Errors) {
+fn http_path(path: &Field, kind: &Field, errors: &mut Errors) {
     let text = path.text();
     let exact = matches!(kind.text(), "Exact" | "Prefix");
     match kind.text() {
@@ -167,8 +167,8 @@ fn backend(backend: &Field, errors: &mut Errors) {
                 (false, _) => errors.each(&name, text::port_name(name.text())),
                 (true, 0) => errors.required(backend, "port name or number is required"),
                 (true, other) => {
-                    let wrong = text::port_number(other);
-                    wrong.into_iter().for_each(|text| errors.invalid(&number, other, text));
+                    let messages = text::port_number(other);
+                    messages.into_iter().for_each(|text| errors.invalid(&number, other, text));
                 }
             }
         }
@@ -220,6 +220,6 @@ fn class(class: &Field, errors: &mut Errors) {
 
 fn update_class(class: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&class.at("metadata"), &old.at("metadata"), errors);
-    fixed(&class.at("spec"), &old.at("spec"), &["controller"], errors);
+    require_immutable(&class.at("spec"), &old.at("spec"), &["controller"], errors);
     self::class(class, errors);
 }

@@ -39,68 +39,68 @@ pub fn is_dual_stack<'a>(texts: impl Iterator<Item = &'a str>) -> bool {
 
 /// Requires a valid IP address. Models IsValidIPForLegacyField.
 pub fn check(field: &Field, errors: &mut Errors) {
-    if let Some(detail) = address_problem(field.text()) {
+    if let Some(detail) = ip_error(field.text()) {
         errors.invalid(field, field.text(), detail);
     }
 }
 
 /// Returns an error message unless `text` is a valid IP address in canonical form. Models
 /// IsValidIP.
-pub fn canonical_problem(text: &str) -> Option<Cow<'static, str>> {
-    address_problem(text).map(Cow::Borrowed).or_else(|| written_otherwise(text, parse(text)?))
+pub fn canonical_ip_error(text: &str) -> Option<Cow<'static, str>> {
+    ip_error(text).map(Cow::Borrowed).or_else(|| non_canonical_error(text, parse(text)?))
 }
 
 /// Returns an error message if `text` is not an IP address or is ambiguous between parsers. Models
 /// parseIP.
-fn address_problem(text: &str) -> Option<&'static str> {
+fn ip_error(text: &str) -> Option<&'static str> {
     match parse(text) {
         None => Some("must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"),
         Some(_) if has_leading_zeros(text) => Some("must not have leading 0s"),
-        Some(address) if is_mapped(address) => Some("must not be an IPv4-mapped IPv6 address"),
+        Some(address) if is_ipv4_mapped(address) => Some("must not be an IPv4-mapped IPv6 address"),
         Some(_) => None,
     }
 }
 
 /// Requires a valid CIDR. Models IsValidCIDRForLegacyField.
-pub fn check_range(field: &Field, text: &str, errors: &mut Errors) {
-    if let Some(detail) = range_problem(text) {
+pub fn check_cidr(field: &Field, text: &str, errors: &mut Errors) {
+    if let Some(detail) = cidr_error(text) {
         errors.invalid(field, text, detail);
     }
 }
 
 /// Requires a valid CIDR in canonical form. Models IsValidCIDR.
-pub fn check_canonical_range(field: &Field, errors: &mut Errors) {
+pub fn check_canonical_cidr(field: &Field, errors: &mut Errors) {
     let text = field.text();
-    let canonical = || range(text).map(|(start, bits)| format!("{start}/{bits}"));
-    let problem = range_problem(text).map(Cow::Borrowed);
-    if let Some(detail) = problem.or_else(|| written_otherwise(text, canonical()?)) {
+    let canonical = || parse_cidr(text).map(|(start, bits)| format!("{start}/{bits}"));
+    let error = cidr_error(text).map(Cow::Borrowed);
+    if let Some(detail) = error.or_else(|| non_canonical_error(text, canonical()?)) {
         errors.invalid(field, text, detail);
     }
 }
 
 /// Returns an error message if `text` is not a CIDR or is ambiguous between parsers. Models
 /// parseCIDR.
-fn range_problem(text: &str) -> Option<&'static str> {
-    let Some((start, bits)) = range(text) else {
+fn cidr_error(text: &str) -> Option<&'static str> {
+    let Some((start, bits)) = parse_cidr(text) else {
         return Some("must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)");
     };
     let (address, length) = text.split_once('/')?;
-    let rest = match start {
+    let left_aligned = match start {
         IpAddr::V4(start) => u128::from(u32::from(start)) << 96,
         IpAddr::V6(start) => u128::from(start),
     };
     if has_leading_zeros(address) || length.len() > 1 && length.starts_with('0') {
         Some("must not have leading 0s in IP or prefix length")
-    } else if is_mapped(start) {
+    } else if is_ipv4_mapped(start) {
         Some("must not have an IPv4-mapped IPv6 address")
-    } else if rest.checked_shl(bits).unwrap_or(0) != 0 {
+    } else if left_aligned.checked_shl(bits).unwrap_or(0) != 0 {
         Some("must not have bits set beyond the prefix length")
     } else {
         None
     }
 }
 
-fn written_otherwise(text: &str, canonical: impl ToString) -> Option<Cow<'static, str>> {
+fn non_canonical_error(text: &str, canonical: impl ToString) -> Option<Cow<'static, str>> {
     let canonical = canonical.to_string();
     (canonical != text)
         .then(|| format!("must be in canonical form ({})", orrery_api::quote(&canonical)).into())
@@ -108,11 +108,11 @@ fn written_otherwise(text: &str, canonical: impl ToString) -> Option<Cow<'static
 
 /// Returns whether an IPv4 octet has a leading zero, which some parsers read as octal.
 fn has_leading_zeros(address: &str) -> bool {
-    let has = |part: &str| part.len() > 1 && part.starts_with('0');
-    !address.contains(':') && address.split('.').any(has)
+    let has_leading_zero = |part: &str| part.len() > 1 && part.starts_with('0');
+    !address.contains(':') && address.split('.').any(has_leading_zero)
 }
 
-fn is_mapped(address: IpAddr) -> bool {
+fn is_ipv4_mapped(address: IpAddr) -> bool {
     matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some())
 }
 
@@ -146,25 +146,25 @@ pub fn check_not_special(field: &Field, errors: &mut Errors) {
 
 /// Returns whether `inner` is a strict subset of `outer`, or `None` if either is not a CIDR.
 pub fn is_strictly_within(inner: &str, outer: &str) -> Option<bool> {
-    let (inner_start, inner_bits) = range(inner)?;
-    let (outer_start, outer_bits) = range(outer)?;
+    let (inner_start, inner_bits) = parse_cidr(inner)?;
+    let (outer_start, outer_bits) = parse_cidr(outer)?;
     let (a, b, width) = match (inner_start, outer_start) {
         (IpAddr::V4(a), IpAddr::V4(b)) => (u32::from(a).into(), u32::from(b).into(), 32),
         (IpAddr::V6(a), IpAddr::V6(b)) => (u128::from(a), u128::from(b), 128),
         _ => return Some(false),
     };
-    let free = width - outer_bits;
-    let same = free == 128 || a >> free == b >> free;
+    let host_bits = width - outer_bits;
+    let same = host_bits == 128 || a >> host_bits == b >> host_bits;
     Some(same && inner_bits > outer_bits)
 }
 
 /// Parses a CIDR into its address (not masked) and prefix length.
-pub fn range(text: &str) -> Option<(IpAddr, u32)> {
-    let (address, bits) = text.split_once('/').filter(|_| is_range(text))?;
+pub fn parse_cidr(text: &str) -> Option<(IpAddr, u32)> {
+    let (address, bits) = text.split_once('/').filter(|_| is_cidr(text))?;
     Some((parse(address)?, bits.parse().ok()?))
 }
 
-fn is_range(text: &str) -> bool {
+fn is_cidr(text: &str) -> bool {
     let Some((address, bits)) = text.split_once('/') else {
         return false;
     };
@@ -178,15 +178,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_addresses() {
+    fn parses_ips_and_cidrs() {
         for good in ["10.0.0.1", "010.000.0.1", "::1", "2001:db8::ffff"] {
             assert!(parse(good).is_some(), "{good}");
         }
         for bad in ["", "10.0.0", "10.0.0.256", "10.0.0.1.2", "a.b.c.d", "1.2.3.", "+1.2.3.4"] {
             assert!(parse(bad).is_none(), "{bad}");
         }
-        assert!(is_range("10.0.0.0/8") && is_range("::/0"));
-        assert!(!is_range("10.0.0.0/33") && !is_range("10.0.0.0") && !is_range("10.0.0.0/+1"));
+        assert!(is_cidr("10.0.0.0/8") && is_cidr("::/0"));
+        assert!(!is_cidr("10.0.0.0/33") && !is_cidr("10.0.0.0") && !is_cidr("10.0.0.0/+1"));
         assert_eq!(is_strictly_within("10.1.0.0/16", "10.0.0.0/8"), Some(true));
         assert_eq!(is_strictly_within("10.0.0.0/8", "10.0.0.0/8"), Some(false));
         assert_eq!(is_strictly_within("11.0.0.0/16", "10.0.0.0/8"), Some(false));
@@ -198,18 +198,18 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_programs_read_differently() {
-        for (text, problem) in [
+    fn rejects_ambiguous_ips_and_cidrs() {
+        for (text, error) in [
             ("10.0.0.1", None),
             ("FE80::1", None),
             ("010.0.0.1", Some("must not have leading 0s")),
             ("::ffff:10.0.0.1", Some("must not be an IPv4-mapped IPv6 address")),
         ] {
-            assert_eq!(address_problem(text), problem, "{text}");
+            assert_eq!(ip_error(text), error, "{text}");
         }
         let bits = Some("must not have bits set beyond the prefix length");
         let zeros = Some("must not have leading 0s in IP or prefix length");
-        for (text, problem) in [
+        for (text, error) in [
             ("0.0.0.0/0", None),
             ("::/0", None),
             ("10.9.8.7/32", None),
@@ -222,10 +222,10 @@ mod tests {
             ("10.9.8.0/024", zeros),
             ("::ffff:10.0.0.0/104", Some("must not have an IPv4-mapped IPv6 address")),
         ] {
-            assert_eq!(range_problem(text), problem, "{text}");
+            assert_eq!(cidr_error(text), error, "{text}");
         }
-        let written = canonical_problem("2001:DB8:0::1").unwrap();
-        assert_eq!(written, r#"must be in canonical form ("2001:db8::1")"#);
-        assert_eq!(canonical_problem("2001:db8::1"), None);
+        let message = canonical_ip_error("2001:DB8:0::1").unwrap();
+        assert_eq!(message, r#"must be in canonical form ("2001:db8::1")"#);
+        assert_eq!(canonical_ip_error("2001:db8::1"), None);
     }
 }

@@ -32,17 +32,17 @@ mod job;
 mod lease;
 mod limitrange;
 mod meta;
+mod misc;
 mod namespace;
 mod networkpolicy;
 mod node;
-mod pattern;
 mod persistentvolume;
-mod plain;
 mod pod;
 mod poddisruptionbudget;
 mod priorityclass;
 mod quantity;
 mod rbac;
+mod regexp;
 mod replicaset;
 mod replicationcontroller;
 mod resourcequota;
@@ -86,12 +86,12 @@ struct Rules {
 /// Returns the validators for `resource`. Kinds without their own get metadata validation only.
 fn rules(resource: Resource) -> &'static Rules {
     match resource {
-        Resource::APISERVICES => &plain::API_RULES,
+        Resource::APISERVICES => &misc::API_SERVICE_RULES,
         Resource::CERTIFICATESIGNINGREQUESTS => &certificates::RULES,
         Resource::CLUSTERROLEBINDINGS | Resource::ROLEBINDINGS => &rbac::BINDING_RULES,
         Resource::CLUSTERROLES | Resource::ROLES => &rbac::ROLE_RULES,
         Resource::CONFIGMAPS => &configmap::RULES,
-        Resource::CONTROLLERREVISIONS => &plain::REVISION_RULES,
+        Resource::CONTROLLERREVISIONS => &misc::CONTROLLER_REVISION_RULES,
         Resource::CRONJOBS => &cronjob::RULES,
         Resource::CSIDRIVERS => &storage::DRIVER_RULES,
         Resource::CSINODES => &storage::NODE_RULES,
@@ -126,13 +126,13 @@ fn rules(resource: Resource) -> &'static Rules {
         Resource::PERSISTENTVOLUMES => &persistentvolume::RULES,
         Resource::PODDISRUPTIONBUDGETS => &poddisruptionbudget::RULES,
         Resource::PODS => &pod::RULES,
-        Resource::PODTEMPLATES => &plain::POD_TEMPLATE_RULES,
+        Resource::PODTEMPLATES => &misc::POD_TEMPLATE_RULES,
         Resource::PRIORITYLEVELCONFIGURATIONS => &flowcontrol::LEVEL_RULES,
         Resource::PRIORITYCLASSES => &priorityclass::RULES,
         Resource::REPLICASETS => &replicaset::RULES,
         Resource::REPLICATIONCONTROLLERS => &replicationcontroller::RULES,
         Resource::RESOURCEQUOTAS => &resourcequota::RULES,
-        Resource::RUNTIMECLASSES => &plain::RUNTIME_CLASS_RULES,
+        Resource::RUNTIMECLASSES => &misc::RUNTIME_CLASS_RULES,
         Resource::SECRETS => &secret::RULES,
         Resource::SERVICECIDRS => &servicecidr::RULES,
         Resource::SERVICES => &service::RULES,
@@ -140,14 +140,14 @@ fn rules(resource: Resource) -> &'static Rules {
         Resource::STORAGECLASSES => &storageclass::RULES,
         Resource::VOLUMEATTACHMENTS => &storage::ATTACHMENT_RULES,
         Resource::VOLUMEATTRIBUTESCLASSES => &storageclass::ATTRIBUTES_RULES,
-        _ => &plain::RULES,
+        _ => &misc::RULES,
     }
 }
 
 /// Returns an empty error list for `resource`. Only kinds that use pkg/apis/core's metadata
 /// validation upstream require finalizer names to be standard or fully qualified.
-fn complaints(resource: Resource) -> Errors {
-    const OTHERS: [Resource; 13] = [
+fn new_errors(resource: Resource) -> Errors {
+    const ANY_FINALIZER_RESOURCES: [Resource; 13] = [
         Resource::APISERVICES,
         Resource::CLUSTERROLEBINDINGS,
         Resource::CLUSTERROLES,
@@ -163,21 +163,21 @@ fn complaints(resource: Resource) -> Errors {
         Resource::VALIDATINGWEBHOOKCONFIGURATIONS,
     ];
     let mut errors = Errors::default();
-    errors.any_finalizer = resource.is_custom() || OTHERS.contains(&resource);
+    errors.any_finalizer = resource.is_custom() || ANY_FINALIZER_RESOURCES.contains(&resource);
     errors
 }
 
 /// Validates an object on create; an empty result means it is valid. The name must already be
 /// generated and the namespace set.
 pub fn validate_create(resource: Resource, object: &Value) -> Vec<Cause> {
-    let mut errors = complaints(resource);
+    let mut errors = new_errors(resource);
     (rules(resource).create)(&Field::root(object), &mut errors);
     errors.into_causes()
 }
 
 /// Validates an update from `old` to `object`.
 pub fn validate_update(resource: Resource, object: &Value, old: &Value) -> Vec<Cause> {
-    let mut errors = complaints(resource);
+    let mut errors = new_errors(resource);
     (rules(resource).update)(&Field::root(object), &Field::root(old), &mut errors);
     errors.into_causes()
 }
@@ -198,7 +198,7 @@ pub fn validate_resize_update(pod: &Value, old: &Value) -> Vec<Cause> {
 
 /// Validates an update of the `status` subresource.
 pub fn validate_status_update(resource: Resource, object: &Value, old: &Value) -> Vec<Cause> {
-    let mut errors = complaints(resource);
+    let mut errors = new_errors(resource);
     (rules(resource).status)(&Field::root(object), &Field::root(old), &mut errors);
     errors.into_causes()
 }

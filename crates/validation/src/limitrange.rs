@@ -29,9 +29,9 @@ fn update(range: &Field, old: &Field, errors: &mut Errors) {
 /// Models validateLimitRangeTypeName.
 fn type_name(kind: &Field, errors: &mut Errors) {
     let name = kind.text();
-    let wrong = text::qualified_name(name);
-    if !wrong.is_empty() {
-        return errors.each(kind, wrong);
+    let messages = text::qualified_name(name);
+    if !messages.is_empty() {
+        return errors.each(kind, messages);
     }
     let standard = ["Pod", "Container", "PersistentVolumeClaim"];
     if !name.contains('/') && !standard.contains(&name) {
@@ -65,12 +65,12 @@ fn item(item: &Field, kind: &str, errors: &mut Errors) {
     }
     names.shared_sort();
     names.dedup();
-    names.iter().for_each(|name| relations(item, name, errors));
+    names.iter().for_each(|name| check_bounds(item, name, errors));
 }
 
 /// Validates the ordering of one resource's min, max and defaults, and that its ratio is at
 /// least 1.
-fn relations(item: &Field, name: &str, errors: &mut Errors) {
+fn check_bounds(item: &Field, name: &str, errors: &mut Errors) {
     let amount = |list: &str| Quantity::parse(item.value.at(list).at(name).text());
     let [min, max, default, request, ratio] =
         ["min", "max", "default", "defaultRequest", "maxLimitRequestRatio"].map(amount);
@@ -89,12 +89,12 @@ fn relations(item: &Field, name: &str, errors: &mut Errors) {
         ("default", (min, "min value"), (default, "default value"), true),
         ("default", (default, "default value"), (max, "max value"), false),
     ];
-    for (list, (great, great_name), (small, small_name), shows_great) in rules {
-        let (Some(great), Some(small)) = (great, small) else { continue };
-        if great > small {
-            let detail = format!("{great_name} {great} is greater than {small_name} {small}");
-            let shown = if shows_great { great } else { small };
-            errors.invalid(&item.at(list).key(name), shown, detail);
+    for (list, (lower, lower_name), (upper, upper_name), report_lower) in rules {
+        let (Some(lower), Some(upper)) = (lower, upper) else { continue };
+        if lower > upper {
+            let detail = format!("{lower_name} {lower} is greater than {upper_name} {upper}");
+            let bad_value = if report_lower { lower } else { upper };
+            errors.invalid(&item.at(list).key(name), bad_value, detail);
         }
     }
     let Some(ratio) = ratio else { return };

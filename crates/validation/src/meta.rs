@@ -57,7 +57,7 @@ pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
     if generation.int().unwrap_or(0) < old.at("generation").int().unwrap_or(0) {
         errors.invalid(&generation, &generation, "must not be decremented");
     }
-    const FIXED: [&str; 6] = [
+    const IMMUTABLE_FIELDS: [&str; 6] = [
         "name",
         "namespace",
         "uid",
@@ -65,7 +65,7 @@ pub fn update(meta: &Field, old: &Field, errors: &mut Errors) {
         "deletionTimestamp",
         "deletionGracePeriodSeconds",
     ];
-    for (at, name) in FIXED.into_iter().enumerate() {
+    for (at, name) in IMMUTABLE_FIELDS.into_iter().enumerate() {
         let (new, old) = (meta.at(name), old.at(name));
         if new.value != old.value {
             // The first three fields are strings, so an unset value prints as `""`, not `null`.
@@ -209,7 +209,7 @@ fn owner_reference(owners: &Field, owner: &Field, errors: &mut Errors) {
         }
     }
     if api_version == "v1" && value.at("kind").text() == "Event" {
-        let shown = Json(go::compact(&go::OWNER_REFERENCE, value));
-        errors.invalid(owners, shown, "/v1, Kind=Event is disallowed from being an owner");
+        let bad_value = Json(go::compact(&go::OWNER_REFERENCE, value));
+        errors.invalid(owners, bad_value, "/v1, Kind=Event is disallowed from being an owner");
     }
 }

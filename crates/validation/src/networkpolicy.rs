@@ -54,8 +54,8 @@ fn port(port: &Field, errors: &mut Errors) {
                 // The error is reported on `endPort` but prints the value of `port`.
                 errors.invalid(&last, *number, "must be greater than or equal to `port`");
             }
-            let wrong = text::port_number(last_port);
-            wrong.into_iter().for_each(|text| errors.invalid(&last, last_port, text));
+            let messages = text::port_number(last_port);
+            messages.into_iter().for_each(|text| errors.invalid(&last, last_port, text));
         }
         (Value::Str(name), last_port) => {
             if let Some(last_port) = last_port {
@@ -90,14 +90,14 @@ fn peer(peer: &Field, errors: &mut Errors) {
 
 /// Models ValidateIPBlock.
 fn ip_block(block: &Field, errors: &mut Errors) {
-    let range = block.at("cidr");
-    if range.is_empty() {
-        return errors.required(&range, "");
+    let cidr = block.at("cidr");
+    if cidr.is_empty() {
+        return errors.required(&cidr, "");
     }
-    ip::check_range(&range, range.text(), errors);
+    ip::check_cidr(&cidr, cidr.text(), errors);
     for except in block.at("except").items() {
-        ip::check_range(&except, except.text(), errors);
-        if ip::is_strictly_within(except.text(), range.text()) == Some(false) {
+        ip::check_cidr(&except, except.text(), errors);
+        if ip::is_strictly_within(except.text(), cidr.text()) == Some(false) {
             errors.invalid(&except, except.text(), "must be a strict subset of `cidr`");
         }
     }

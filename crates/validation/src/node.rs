@@ -13,7 +13,7 @@ fn create(node: &Field, errors: &mut Errors) {
     let spec = node.at("spec");
     taints(&metadata.called("taints", spec.value.at("taints")), errors);
     resources(&node.at("status"), errors);
-    pod_ranges(&spec.at("podCIDRs"), errors);
+    pod_cidrs(&spec.at("podCIDRs"), errors);
 }
 
 /// Models ValidateNodeUpdate, which also validates the status.
@@ -25,15 +25,15 @@ fn update(node: &Field, old: &Field, errors: &mut Errors) {
     let (addresses, mut seen) = (status.at("addresses"), VecSet::new());
     for (index, address) in addresses.value.items().iter().enumerate() {
         if !seen.insert((address.at("type").text(), address.at("address").text())) {
-            let shown = Json(go::compact(&go::NODE_ADDRESS, address));
-            errors.duplicate(&addresses.index(index), shown, "");
+            let bad_value = Json(go::compact(&go::NODE_ADDRESS, address));
+            errors.duplicate(&addresses.index(index), bad_value, "");
         }
     }
     let old_spec = old.value.at("spec");
-    let (ranges, old_ranges) = (spec.at("podCIDRs"), old_spec.at("podCIDRs").items());
-    if !old_ranges.is_empty() && ranges.value.items() != old_ranges {
+    let (cidrs, old_cidrs) = (spec.at("podCIDRs"), old_spec.at("podCIDRs").items());
+    if !old_cidrs.is_empty() && cidrs.value.items() != old_cidrs {
         let detail = "node updates may not change podCIDR except from \"\" to valid";
-        errors.forbidden(&ranges, detail);
+        errors.forbidden(&cidrs, detail);
     }
     let (provider, old_provider) = (spec.at("providerID"), old_spec.at("providerID"));
     if !old_provider.is_empty() && provider.value != old_provider {
@@ -51,11 +51,11 @@ fn taints(taints: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for (index, value) in taints.value.items().iter().enumerate() {
         let taint = taints.index(index);
-        let (key, own, effect) = (taint.at("key"), taint.at("value"), taint.at("effect"));
+        let (key, taint_value, effect) = (taint.at("key"), taint.at("value"), taint.at("effect"));
         errors.each(&key, text::qualified_name(key.text()));
-        let messages = text::label_value(own.text());
+        let messages = text::label_value(taint_value.text());
         if !messages.is_empty() {
-            errors.invalid(&own, own.text(), messages.join(";"));
+            errors.invalid(&taint_value, taint_value.text(), messages.join(";"));
         }
         if effect.is_empty() {
             errors.required(&effect, "");
@@ -63,8 +63,8 @@ fn taints(taints: &Field, errors: &mut Errors) {
             pod::taint_effect(&effect, errors);
         }
         if !seen.insert((value.at("key").text(), value.at("effect").text())) {
-            let shown = Json(go::compact(&go::TAINT, value));
-            errors.duplicate(&taint, shown, "taints must be unique by key and effect pair");
+            let bad_value = Json(go::compact(&go::TAINT, value));
+            errors.duplicate(&taint, bad_value, "taints must be unique by key and effect pair");
         }
     }
 }
@@ -74,31 +74,31 @@ fn resources(status: &Field, errors: &mut Errors) {
     for list in ["capacity", "allocatable"] {
         let amounts = status.at(list);
         for (name, _) in amounts.entries() {
-            quantity::resource_amount(&amounts.at(name), name, errors);
+            quantity::resource_quantity(&amounts.at(name), name, errors);
         }
     }
 }
 
-fn pod_ranges(ranges: &Field, errors: &mut Errors) {
-    for range in ranges.items() {
-        ip::check_range(&range, range.text(), errors);
+fn pod_cidrs(cidrs: &Field, errors: &mut Errors) {
+    for cidr in cidrs.items() {
+        ip::check_cidr(&cidr, cidr.text(), errors);
     }
-    if ranges.len() <= 1 {
+    if cidrs.len() <= 1 {
         return;
     }
-    let addresses = ranges
+    let addresses = cidrs
         .value
         .items()
         .iter()
-        .map(|range| range.text().split_once('/').map_or(range.text(), |(address, _)| address));
-    if !ip::is_dual_stack(addresses) || ranges.len() > 2 {
+        .map(|cidr| cidr.text().split_once('/').map_or(cidr.text(), |(address, _)| address));
+    if !ip::is_dual_stack(addresses) || cidrs.len() > 2 {
         let detail = "may specify no more than one CIDR for each IP family";
-        errors.invalid(ranges, ranges, detail);
+        errors.invalid(cidrs, cidrs, detail);
     }
     let mut seen = VecSet::new();
-    for range in ranges.items() {
-        if !seen.insert(range.value.text()) {
-            errors.duplicate(&range, range.text(), "");
+    for cidr in cidrs.items() {
+        if !seen.insert(cidr.value.text()) {
+            errors.duplicate(&cidr, cidr.text(), "");
         }
     }
 }

@@ -2,7 +2,7 @@
 //! pkg/apis/core/validation/validation.go ValidatePersistentVolume and
 //! ValidatePersistentVolumeClaim.
 
-use super::common::{csi_driver_name, needs, one_of, one_of_if_set, positive_amount};
+use super::common::{csi_driver_name, one_of, one_of_if_set, positive_quantity, require_fields};
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, meta, pod, quantity, selector, semantically_equal};
 use orrery_api::diff::unified as unified_diff;
@@ -62,17 +62,17 @@ fn update(volume: &Field, old: &Field, errors: &mut Errors) {
     };
     if !semantically_equal(&sources(spec.value), &sources(old_spec.value)) {
         let source = spec.called("persistentvolumesource", spec.value);
-        let shown = |spec: &Field| go::indented(&go::VOLUME_SOURCE, spec.value);
-        let difference = unified_diff(&shown(&old_spec), &shown(&spec));
-        let why = "spec.persistentvolumesource is immutable after creation";
-        errors.forbidden(&source, &format!("{why}\n{difference}"));
+        let render = |spec: &Field| go::indented(&go::VOLUME_SOURCE, spec.value);
+        let diff = unified_diff(&render(&old_spec), &render(&spec));
+        let reason = "spec.persistentvolumesource is immutable after creation";
+        errors.forbidden(&source, &format!("{reason}\n{diff}"));
     }
-    super::common::fixed(&spec, &old_spec, &["volumeMode"], errors);
+    super::common::require_immutable(&spec, &old_spec, &["volumeMode"], errors);
     let (affinity, before) = (spec.at("nodeAffinity"), old_spec.at("nodeAffinity"));
     if before.is_set() && !semantically_equal(affinity.value, before.value) {
-        let shown = Json(go::compact(&go::VOLUME_NODE_AFFINITY, affinity.value));
+        let render = Json(go::compact(&go::VOLUME_NODE_AFFINITY, affinity.value));
         let detail = "field is immutable, except for updating from beta label to GA";
-        errors.invalid(&volume.called("nodeAffinity", affinity.value), shown, detail);
+        errors.invalid(&volume.called("nodeAffinity", affinity.value), render, detail);
     }
     meta::update(&volume.at("metadata"), &old.at("metadata"), errors);
 }
@@ -81,7 +81,7 @@ fn status(object: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&object.at("metadata"), &old.at("metadata"), errors);
     let status = object.at("status");
     for (name, amount) in status.at("capacity").entries() {
-        quantity::resource_amount(&amount, name, errors);
+        quantity::resource_quantity(&amount, name, errors);
     }
 }
 
@@ -102,7 +102,7 @@ pub(super) fn spec(spec: &Field, is_inline: bool, errors: &mut Errors) {
         if !matches!(reclaim.text(), "" | "Retain") {
             errors.forbidden(&reclaim, "may only be Retain in the context of inline volumes");
         }
-        not_inline(&affinity, errors);
+        forbid_inline(&affinity, errors);
     } else {
         capacity(&spec.at("capacity"), errors);
         if !reclaim.is_empty() {
@@ -123,15 +123,15 @@ pub(super) fn spec(spec: &Field, is_inline: bool, errors: &mut Errors) {
 }
 
 fn inline(spec: &Field, errors: &mut Errors) {
-    not_inline(&spec.at("claimRef"), errors);
-    not_inline(&spec.at("capacity"), errors);
+    forbid_inline(&spec.at("claimRef"), errors);
+    forbid_inline(&spec.at("capacity"), errors);
     let driver = spec.at("csi");
     if !driver.is_set() {
         errors.required(&driver, "has to be specified in the context of inline volumes");
     }
 }
 
-fn not_inline(field: &Field, errors: &mut Errors) {
+fn forbid_inline(field: &Field, errors: &mut Errors) {
     if !field.is_empty() {
         errors.forbidden(field, "may not be specified in the context of inline volumes");
     }
@@ -143,10 +143,11 @@ fn access_modes(modes: &Field, errors: &mut Errors) {
             errors.not_supported(modes, mode.text(), &ACCESS_MODES);
         }
     }
-    let is_given =
-        |modes_of: &[&str]| modes.value.items().iter().any(|mode| modes_of.contains(&mode.text()));
+    let has_any = |candidates: &[&str]| {
+        modes.value.items().iter().any(|mode| candidates.contains(&mode.text()))
+    };
     let [shared @ .., exclusive] = &ACCESS_MODES;
-    if is_given(&[exclusive]) && is_given(shared) {
+    if has_any(&[exclusive]) && has_any(shared) {
         errors.forbidden(modes, "may not use ReadWriteOncePod with other access modes");
     }
 }
@@ -159,10 +160,11 @@ fn capacity(capacity: &Field, errors: &mut Errors) {
         errors.not_supported(capacity, capacity, &["storage"]);
     }
     for (_, amount) in capacity.entries() {
-        if let Some(debt) = Quantity::parse(amount.text()).filter(|amount| amount.is_negative()) {
-            errors.invalid(&amount, debt.value(), "must be a valid resource quantity");
+        if let Some(negative) = Quantity::parse(amount.text()).filter(|amount| amount.is_negative())
+        {
+            errors.invalid(&amount, negative.value(), "must be a valid resource quantity");
         }
-        positive_amount(&amount, "must be greater than zero", errors);
+        positive_quantity(&amount, "must be greater than zero", errors);
     }
 }
 
@@ -176,19 +178,19 @@ fn node_affinity(affinity: &Field, errors: &mut Errors) {
 }
 
 fn sources(spec: &Field, has_affinity: bool, errors: &mut Errors) {
-    let mut given = false;
-    for (name, called, required) in SOURCES {
-        let source = spec.called(called, spec.value.at(name));
+    let mut has_source = false;
+    for (name, error_path, required) in SOURCES {
+        let source = spec.called(error_path, spec.value.at(name));
         if !source.is_set() {
             continue;
         }
-        if std::mem::replace(&mut given, true) {
+        if std::mem::replace(&mut has_source, true) {
             let source = spec.called(name, source.value);
             errors.forbidden(&source, "may not specify more than 1 volume type");
             continue;
         }
         match required {
-            Some(fields) => needs(&source, fields, errors),
+            Some(fields) => require_fields(&source, fields, errors),
             None => pod::volume_source(name, &source, errors),
         }
         match name {
@@ -199,7 +201,7 @@ fn sources(spec: &Field, has_affinity: bool, errors: &mut Errors) {
             _ => {}
         }
     }
-    if !given {
+    if !has_source {
         errors.required(spec, "must specify a volume type");
     }
 }
@@ -213,9 +215,9 @@ fn csi(source: &Field, errors: &mut Errors) {
         "nodeExpandSecretRef",
     ];
     csi_driver_name(&source.at("driver"), errors);
-    needs(source, &["volumeHandle"], errors);
+    require_fields(source, &["volumeHandle"], errors);
     for secret in SECRETS.map(|name| source.at(name)).iter().filter(|secret| secret.is_set()) {
-        needs(secret, &["name"], errors);
+        require_fields(secret, &["name"], errors);
         let (name, namespace) = (secret.at("name"), secret.at("namespace"));
         if !name.is_empty() {
             errors.each(&name, text::dns1123_subdomain(name.text()));
@@ -244,26 +246,26 @@ fn update_claim(claim: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&claim.at("metadata"), &old.at("metadata"), errors);
     create_claim(claim, errors);
     let (spec, old_spec) = (claim.at("spec"), old.at("spec").value);
-    let mut given = old_spec.clone();
-    let mut wanted = spec.value.clone();
+    let mut old_masked = old_spec.clone();
+    let mut new_masked = spec.value.clone();
     // The binder may set `volumeName` once.
     if old_spec.at("volumeName").is_empty() {
-        copy(spec.value, &["volumeName"], &mut given);
+        copy_path(spec.value, &["volumeName"], &mut old_masked);
     }
     if old.value.at_path(&["status", "phase"]).text() == "Bound" {
-        copy(old_spec, &["resources", "requests", "storage"], &mut wanted);
-        copy(old_spec, &["volumeAttributesClassName"], &mut wanted);
+        copy_path(old_spec, &["resources", "requests", "storage"], &mut new_masked);
+        copy_path(old_spec, &["volumeAttributesClassName"], &mut new_masked);
     }
     // A claim that never specified a storage class may be assigned one.
     if !volumes::has_class(old.value) {
-        copy(old_spec, &["storageClassName"], &mut wanted);
+        copy_path(old_spec, &["storageClassName"], &mut new_masked);
     }
-    if !semantically_equal(&wanted, &given) {
-        let shown = |spec: &Value| go::indented(&go::CLAIM_SPEC, spec);
-        let difference = unified_diff(&shown(&given), &shown(&wanted));
-        let why = "spec is immutable after creation except resources.requests and \
+    if !semantically_equal(&new_masked, &old_masked) {
+        let render = |spec: &Value| go::indented(&go::CLAIM_SPEC, spec);
+        let diff = unified_diff(&render(&old_masked), &render(&new_masked));
+        let reason = "spec is immutable after creation except resources.requests and \
                    volumeAttributesClassName for bound claims";
-        errors.forbidden(&spec, &format!("{why}\n{difference}"));
+        errors.forbidden(&spec, &format!("{reason}\n{diff}"));
     }
     let amount = |object: &Value, path: &[&str]| Quantity::parse(object.at_path(path).text());
     let storage = ["resources", "requests", "storage"];
@@ -282,7 +284,7 @@ fn data_source(source: &Field, errors: &mut Errors) {
     if !source.is_set() {
         return;
     }
-    needs(source, &["name", "kind"], errors);
+    require_fields(source, &["name", "kind"], errors);
     let (group, kind) = (source.at("apiGroup"), source.at("kind").text());
     match group.is_empty() {
         true if kind != "PersistentVolumeClaim" => {
@@ -295,12 +297,12 @@ fn data_source(source: &Field, errors: &mut Errors) {
 }
 
 /// Copies the value at `path` from `from` to `to`, or removes it from `to` if `from` has none.
-fn copy(from: &Value, path: &[&str], to: &mut Value) {
+fn copy_path(from: &Value, path: &[&str], to: &mut Value) {
     match from.at_path(path) {
         Value::Null => {
-            let (last, above) = path.split_last().expect("paths have a last part");
+            let (last, parent) = path.split_last().expect("paths have a last part");
             if !to.at_path(path).is_null() {
-                to.entry_path(above).make_map().remove(last);
+                to.entry_path(parent).make_map().remove(last);
             }
         }
         value => *to.entry_path(path) = value.clone(),
@@ -322,9 +324,9 @@ pub(super) fn claim_spec(spec: &Field, errors: &mut Errors) {
         false => errors.required(&storage, ""),
         true => {
             let before = errors.len();
-            positive_amount(&storage, "must be greater than zero", errors);
+            positive_quantity(&storage, "must be greater than zero", errors);
             if errors.len() == before {
-                quantity::resource_amount(&storage, "storage", errors);
+                quantity::resource_quantity(&storage, "storage", errors);
             }
         }
     }
@@ -348,19 +350,19 @@ mod tests {
     use orrery_testkit::document;
 
     #[test]
-    fn a_bound_claim_grows_and_gives_up_growing_but_does_not_shrink() {
-        let claim = |asked: &str| {
+    fn bound_claim_request_can_change_only_above_capacity() {
+        let claim = |requested: &str| {
             document(&format!(
                 "{{metadata: {{name: c, namespace: n, resourceVersion: '7'}}, spec: {{accessModes: \
-                 [ReadWriteOnce], resources: {{requests: {{storage: {asked}}}}}}}, status: \
+                 [ReadWriteOnce], resources: {{requests: {{storage: {requested}}}}}}}, status: \
                  {{phase: Bound, capacity: {{storage: 2Gi}}}}}}"
             ))
         };
-        let check = |asked, expected: &str| {
+        let check = |requested, expected: &str| {
             let claims = Resource::PERSISTENTVOLUMECLAIMS;
-            let causes = validate_update(claims, &claim(asked), &claim("4Gi"));
+            let causes = validate_update(claims, &claim(requested), &claim("4Gi"));
             let causes: Vec<String> = causes.iter().map(ToString::to_string).collect();
-            assert_eq!(causes.join("\n"), expected, "{asked}");
+            assert_eq!(causes.join("\n"), expected, "{requested}");
         };
         let shrinks = "spec.resources.requests.storage: Forbidden: field can not be less than \
                        status.capacity";

@@ -1,7 +1,7 @@
 //! Validation of PodDisruptionBudgets. Models pkg/apis/policy/validation/validation.go
 //! ValidatePodDisruptionBudget.
 
-use super::common::{at_most_all, count_or_percent, one_of_if_set};
+use super::common::{at_most_100_percent, int_or_percent, one_of_if_set};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, go, meta, selector};
@@ -33,14 +33,14 @@ fn status(budget: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models ValidatePodDisruptionBudgetSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    let (least, most) = (spec.at("minAvailable"), spec.at("maxUnavailable"));
-    if least.is_set() && most.is_set() {
-        let shown = Json(go::compact(&go::DISRUPTION_BUDGET, spec.value));
-        errors.invalid(spec, shown, "minAvailable and maxUnavailable cannot be both set");
+    let (min_available, max_unavailable) = (spec.at("minAvailable"), spec.at("maxUnavailable"));
+    if min_available.is_set() && max_unavailable.is_set() {
+        let bad_value = Json(go::compact(&go::DISRUPTION_BUDGET, spec.value));
+        errors.invalid(spec, bad_value, "minAvailable and maxUnavailable cannot be both set");
     }
-    for share in [&least, &most] {
-        count_or_percent(share, errors);
-        at_most_all(share, errors);
+    for field in [&min_available, &max_unavailable] {
+        int_or_percent(field, errors);
+        at_most_100_percent(field, errors);
     }
     selector::label_selector(&spec.at("selector"), errors);
     let policy = spec.at("unhealthyPodEvictionPolicy");

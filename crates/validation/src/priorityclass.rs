@@ -1,6 +1,6 @@
 //! Validation of PriorityClasses. Models pkg/apis/scheduling/validation/validation.go.
 
-use super::common::{fixed, one_of};
+use super::common::{one_of, require_immutable};
 use super::{Errors, Field, Rules, meta};
 use orrery_api::formats as text;
 
@@ -20,17 +20,17 @@ fn create(class: &Field, errors: &mut Errors) {
     let number = value.int().unwrap_or(0);
     if name.text().starts_with("system-") {
         let known = SYSTEM.iter().find(|(known, _)| *known == name.text());
-        let why = match known {
+        let reason = match known {
             None => format!("{} is not a known system priority class", name.text()),
-            Some((_, own)) if *own != number => {
-                format!("value of {} PriorityClass must be {own}", name.text())
+            Some((_, expected)) if *expected != number => {
+                format!("value of {} PriorityClass must be {expected}", name.text())
             }
             Some(_) => String::new(),
         };
-        if !why.is_empty() {
+        if !reason.is_empty() {
             let detail = "priority class names with 'system-' prefix are reserved for system use \
                           only. error: ";
-            errors.forbidden(&name, &[detail, &why].concat());
+            errors.forbidden(&name, &[detail, &reason].concat());
         }
     } else if number > VALUE_MAX {
         let detail = format!("maximum allowed value of a user defined priority is {VALUE_MAX}");
@@ -50,5 +50,5 @@ fn update(class: &Field, old: &Field, errors: &mut Errors) {
     if value.value != old.value.at("value") {
         errors.forbidden(&value, "may not be changed in an update.");
     }
-    fixed(class, old, &["preemptionPolicy"], errors);
+    require_immutable(class, old, &["preemptionPolicy"], errors);
 }

@@ -11,7 +11,7 @@ use orrery_api::formats as text;
 pub type ResourceNameCheck = fn(field: &Field, name: &str, errors: &mut Errors);
 
 /// Standard resource names.
-const STANDARD: [&str; 20] = [
+const STANDARD_RESOURCES: [&str; 20] = [
     "cpu",
     "memory",
     "ephemeral-storage",
@@ -35,7 +35,7 @@ const STANDARD: [&str; 20] = [
 ];
 
 /// Standard resources whose quantities must be integers.
-const COUNTED: [&str; 9] = [
+const INTEGER_RESOURCES: [&str; 9] = [
     "pods",
     "resourcequotas",
     "services",
@@ -48,14 +48,14 @@ const COUNTED: [&str; 9] = [
 ];
 
 /// Parses the field as a quantity. Returns `None` if it is absent or malformed.
-pub fn amount(field: &Field) -> Option<Quantity> {
+pub fn parse(field: &Field) -> Option<Quantity> {
     Quantity::parse(field.text())
 }
 
 /// Requires a non-negative quantity, and an integer for countable resources. Models
 /// ValidateResourceQuantityValue.
-pub fn resource_amount(field: &Field, resource: &str, errors: &mut Errors) {
-    let Some(quantity) = amount(field) else {
+pub fn resource_quantity(field: &Field, resource: &str, errors: &mut Errors) {
+    let Some(quantity) = parse(field) else {
         return;
     };
     not_negative(field, quantity, errors);
@@ -118,7 +118,7 @@ pub fn is_huge_page(name: &str) -> bool {
 
 /// Returns whether `quantity` is a multiple of the page size in `name`. Models
 /// IsHugePageResourceValueDivisible.
-pub fn is_whole_pages(name: &str, quantity: Quantity) -> bool {
+pub fn is_page_size_multiple(name: &str, quantity: Quantity) -> bool {
     let size = name.strip_prefix("hugepages-").and_then(Quantity::parse).map_or(0, Quantity::value);
     size > 0 && quantity.is_whole() && quantity.value() % size == 0
 }
@@ -135,13 +135,13 @@ fn resource_name(field: &Field, name: &str, errors: &mut Errors) {
 }
 
 fn is_standard(name: &str) -> bool {
-    let standard = STANDARD.contains(&name);
+    let standard = STANDARD_RESOURCES.contains(&name);
     standard || is_huge_page(name) || name.starts_with("requests.hugepages-")
 }
 
 /// Models IsIntegerResourceName.
 fn is_integer(name: &str) -> bool {
-    COUNTED.contains(&name) || is_extended(name)
+    INTEGER_RESOURCES.contains(&name) || is_extended(name)
 }
 
 /// Models IsNativeResource.

@@ -120,7 +120,7 @@ fn update_binding(binding: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&binding.at("metadata"), &old.at("metadata"), errors);
     let role = binding.at("roleRef");
     if role.value != old.value.at("roleRef") {
-        let shown = Json(go::compact(&go::ROLE_REF, role.value));
-        errors.invalid(&role, shown, "cannot change roleRef");
+        let bad_value = Json(go::compact(&go::ROLE_REF, role.value));
+        errors.invalid(&role, bad_value, "cannot change roleRef");
     }
 }

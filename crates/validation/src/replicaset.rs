@@ -15,7 +15,7 @@ fn create(set: &Field, errors: &mut Errors) {
 fn update(set: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&set.at("metadata"), &old.at("metadata"), errors);
     spec(&set.at("spec"), errors);
-    fixed_selector(set, old, errors);
+    immutable_selector(set, old, errors);
 }
 
 /// Models ValidateReplicaSetStatus. Also used for ReplicationControllers.
@@ -45,11 +45,11 @@ pub(super) fn status(set: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Rejects changes to `spec.selector`, which would orphan existing pods.
-pub(super) fn fixed_selector(object: &Field, old: &Field, errors: &mut Errors) {
+pub(super) fn immutable_selector(object: &Field, old: &Field, errors: &mut Errors) {
     let spec = object.at("spec");
     let selector = spec.at("selector");
     if !semantically_equal(selector.value, old.value.at_path(&["spec", "selector"])) {
-        errors.invalid(&selector, selector::shown(&selector), meta::IMMUTABLE);
+        errors.invalid(&selector, selector::to_json(&selector), meta::IMMUTABLE);
     }
 }
 
@@ -57,20 +57,20 @@ pub(super) fn fixed_selector(object: &Field, old: &Field, errors: &mut Errors) {
 /// ValidatePodTemplateSpecForReplicaSet.
 pub(super) fn template(spec: &Field, errors: &mut Errors) {
     let template = spec.at("template");
-    selector::selects(&spec.at("selector"), &template, errors);
+    selector::matches_template(&spec.at("selector"), &template, errors);
     pod::template(&template, errors);
-    endless(&template.at("spec"), "ReplicaSet", errors);
+    long_running_pod_spec(&template.at("spec"), "ReplicaSet", errors);
 }
 
 /// Requires a pod spec to have `restartPolicy: Always` and no `activeDeadlineSeconds`.
-pub(super) fn endless(spec: &Field, owner: &str, errors: &mut Errors) {
+pub(super) fn long_running_pod_spec(spec: &Field, owner_kind: &str, errors: &mut Errors) {
     let policy = spec.at("restartPolicy");
     if policy.text() != "Always" {
         errors.not_supported(&policy, policy.text(), &["Always"]);
     }
     let deadline = spec.at("activeDeadlineSeconds");
     if deadline.is_set() {
-        let detail = format!("activeDeadlineSeconds in {owner} is not Supported");
+        let detail = format!("activeDeadlineSeconds in {owner_kind} is not Supported");
         errors.forbidden(&deadline, &detail);
     }
 }
@@ -79,7 +79,7 @@ pub(super) fn endless(spec: &Field, owner: &str, errors: &mut Errors) {
 fn spec(spec: &Field, errors: &mut Errors) {
     not_negative(&spec.at("replicas"), errors);
     not_negative(&spec.at("minReadySeconds"), errors);
-    if selector::of_workload(&spec.at("selector"), errors) {
+    if selector::workload_selector(&spec.at("selector"), errors) {
         template(spec, errors);
     }
 }

@@ -39,5 +39,5 @@ fn spec(spec: &Field, errors: &mut Errors) {
         errors.invalid(&labels, &labels, "`selector` does not match template `labels`");
     }
     pod::template(&template, errors);
-    replicaset::endless(&template.at("spec"), "ReplicationController", errors);
+    replicaset::long_running_pod_spec(&template.at("spec"), "ReplicationController", errors);
 }

@@ -22,7 +22,7 @@ const SCOPES: [&str; 7] = [
 fn create(quota: &Field, errors: &mut Errors) {
     meta::create(&quota.at("metadata"), true, text::name_is_subdomain, errors);
     spec(&quota.at("spec"), errors);
-    amounts(&quota.at("status"), &["hard", "used"], errors);
+    resource_lists(&quota.at("status"), &["hard", "used"], errors);
 }
 
 fn update(quota: &Field, old: &Field, errors: &mut Errors) {
@@ -44,12 +44,12 @@ fn update(quota: &Field, old: &Field, errors: &mut Errors) {
 
 fn status(quota: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&quota.at("metadata"), &old.at("metadata"), errors);
-    amounts(&quota.at("status"), &["hard", "used"], errors);
+    resource_lists(&quota.at("status"), &["hard", "used"], errors);
 }
 
 /// Models ValidateResourceQuotaSpec.
 fn spec(spec: &Field, errors: &mut Errors) {
-    amounts(spec, &["hard"], errors);
+    resource_lists(spec, &["hard"], errors);
     let hard = spec.value.at("hard");
     let scopes = spec.at("scopes");
     let names: Vec<&str> = scopes.value.items().iter().map(Value::text).collect();
@@ -61,18 +61,18 @@ fn spec(spec: &Field, errors: &mut Errors) {
             errors.invalid(&scopes, &scopes, "unsupported scope applied to resource");
         }
     }
-    conflicting(&names, &scopes, &scopes, errors);
+    conflicting_scopes(&names, &scopes, &scopes, errors);
     let selector = spec.at("scopeSelector");
     if selector.is_set() {
         scope_selector(&selector, hard, &scopes, errors);
     }
 }
 
-fn amounts(holder: &Field, lists: &[&str], errors: &mut Errors) {
+fn resource_lists(parent: &Field, lists: &[&str], errors: &mut Errors) {
     for list in lists {
-        for (name, field) in holder.at(list).entries() {
+        for (name, field) in parent.at(list).entries() {
             quantity::quota_resource_name(&field, name, errors);
-            quantity::resource_amount(&field, name, errors);
+            quantity::resource_quantity(&field, name, errors);
         }
     }
 }
@@ -82,20 +82,20 @@ fn amounts(holder: &Field, lists: &[&str], errors: &mut Errors) {
 fn out_of_scope<'a>(scope: &'a str, hard: &'a Value) -> impl Iterator<Item = &'a str> {
     let compute =
         ["cpu", "memory", "limits.cpu", "limits.memory", "requests.cpu", "requests.memory"];
-    let fits = move |name: &str| match scope {
+    let is_supported = move |name: &str| match scope {
         "BestEffort" => name == "pods",
         "VolumeAttributesClass" => matches!(name, "persistentvolumeclaims" | "requests.storage"),
         _ if SCOPES.contains(&scope) => name == "pods" || compute.contains(&name),
         _ => true,
     };
     let names = hard.as_map().into_iter().flat_map(|map| map.iter()).map(|(name, _)| name.as_str());
-    names.filter(move |name| quantity::is_standard_quota(name) && !fits(name))
+    names.filter(move |name| quantity::is_standard_quota(name) && !is_supported(name))
 }
 
-fn conflicting(names: &[&str], at: &Field, shown: &Field, errors: &mut Errors) {
+fn conflicting_scopes(names: &[&str], at: &Field, bad_value: &Field, errors: &mut Errors) {
     for pair in [["BestEffort", "NotBestEffort"], ["NotTerminating", "Terminating"]] {
         if pair.iter().all(|scope| names.contains(scope)) {
-            errors.invalid(at, shown, "conflicting scopes");
+            errors.invalid(at, bad_value, "conflicting scopes");
         }
     }
 }
@@ -111,8 +111,8 @@ fn scope_selector(selector: &Field, hard: &Value, scopes: &Field, errors: &mut E
             errors.invalid(&scope, scope.text(), "unsupported scope");
         }
         for _ in out_of_scope(scope.text(), hard) {
-            let shown = Json(go::compact(&go::SCOPE_SELECTOR, selector.value));
-            errors.invalid(&list, shown, "unsupported scope applied to resource");
+            let bad_value = Json(go::compact(&go::SCOPE_SELECTOR, selector.value));
+            errors.invalid(&list, bad_value, "unsupported scope applied to resource");
         }
         let exists_only = SCOPES[..4].contains(&scope.text()) || scope.text() == SCOPES[5];
         if exists_only && operator.text() != "Exists" {
@@ -138,5 +138,5 @@ fn scope_selector(selector: &Field, hard: &Value, scopes: &Field, errors: &mut E
         }
         names.push(expression.at("scopeName").text());
     }
-    conflicting(&names, &list, scopes, errors);
+    conflicting_scopes(&names, &list, scopes, errors);
 }

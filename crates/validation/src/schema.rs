@@ -6,7 +6,7 @@
 //! constraints.
 
 use super::common::{one_of, one_of_if_set};
-use super::customresourcedefinition::property;
+use super::customresourcedefinition::property_type;
 use super::errors::Json;
 use super::{Errors, Field, go, structural};
 use orrery_api::Value;
@@ -17,16 +17,16 @@ pub const DEPTH_MAX: usize = 100;
 /// Supported values of `type`.
 const TYPES: [&str; 6] = ["array", "boolean", "integer", "number", "object", "string"];
 /// JSON Schema keywords that CRDs do not support.
-pub const UNKNOWN: [&str; 6] =
+pub const UNSUPPORTED_KEYWORDS: [&str; 6] =
     ["id", "additionalItems", "patternProperties", "definitions", "dependencies", "$ref"];
 /// Logical junctors that take a list of schemas.
-pub const COMBINED: [&str; 3] = ["allOf", "oneOf", "anyOf"];
+pub const JUNCTORS: [&str; 3] = ["allOf", "oneOf", "anyOf"];
 
 /// The TypeMeta and ObjectMeta fields of a resource.
-const META: [&str; 3] = ["apiVersion", "kind", "metadata"];
+const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 /// Keywords forbidden at the root when the status subresource is enabled, since they would be lost
 /// when the status is validated on its own.
-const NOT_AT_ROOT: [&str; 15] = [
+const FORBIDDEN_AT_ROOT: [&str; 15] = [
     "additionalProperties",
     "allOf",
     "anyOf",
@@ -48,22 +48,22 @@ const NOT_AT_ROOT: [&str; 15] = [
 /// enabled.
 pub fn check(root: &Field, has_status: bool, errors: &mut Errors) {
     if has_status {
-        status_apart(root, errors);
+        root_with_status(root, errors);
     }
     if root.at("nullable").is_true() {
         errors.forbidden(&root.at("nullable"), "nullable cannot be true at the root");
     }
     structural::check(root, errors);
-    generic(root, Place::default(), 0, errors);
+    check_recursive(root, SchemaContext::default(), 0, errors);
 }
 
-fn status_apart(root: &Field, errors: &mut Errors) {
+fn root_with_status(root: &Field, errors: &mut Errors) {
     let kind = root.at("type");
     if !matches!(kind.text(), "" | "object") {
         let detail = "only \"object\" is allowed as the type at the root of the schema if the \
                       status subresource is enabled";
         errors.invalid(&kind, kind.text(), detail);
-    } else if NOT_AT_ROOT.iter().any(|name| !root.at(name).is_empty()) {
+    } else if FORBIDDEN_AT_ROOT.iter().any(|name| !root.at(name).is_empty()) {
         let detail = "only [Description Type Format Title Maximum ExclusiveMaximum Minimum \
                       ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems \
                       MultipleOf Required Items Properties ExternalDocs Example \
@@ -75,45 +75,46 @@ fn status_apart(root: &Field, errors: &mut Errors) {
 
 /// State that a schema inherits from its ancestors.
 #[derive(Clone, Copy, Default)]
-struct Place<'a> {
+struct SchemaContext<'a> {
     /// Whether the schema is under a resource's `apiVersion`, `kind` or `metadata`.
     in_meta: bool,
     /// The reason `default` is forbidden here, or `None` if it is allowed.
-    no_default: Option<&'a str>,
+    no_default_reason: Option<&'a str>,
 }
 
 /// Recursively applies the checks that hold for every schema. Models
 /// ValidateCustomResourceDefinitionOpenAPISchema.
-fn generic(schema: &Field, place: Place, depth: usize, errors: &mut Errors) {
+fn check_recursive(schema: &Field, ctx: SchemaContext, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX || schema.value.as_map().is_none() {
         return;
     }
-    parts(schema, place, errors);
-    let (items, more) = (schema.at("items"), schema.at("additionalProperties"));
+    keywords(schema, ctx, errors);
+    let (items, additional) = (schema.at("items"), schema.at("additionalProperties"));
     if schema.at("uniqueItems").is_true() {
         let detail = "uniqueItems cannot be set to true since the runtime complexity becomes \
                       quadratic";
         errors.forbidden(&schema.at("uniqueItems"), detail);
     }
-    if more.is_set() && !more.is_true() && !schema.at("properties").is_empty() {
-        errors.forbidden(&more, "additionalProperties and properties are mutual exclusive");
+    if additional.is_set() && !additional.is_true() && !schema.at("properties").is_empty() {
+        errors.forbidden(&additional, "additionalProperties and properties are mutual exclusive");
     }
     let inside = Some("inside additionalProperties applying to object metadata");
-    let no_default = if place.in_meta { inside } else { place.no_default };
-    generic(&more, Place { no_default, ..place }, depth + 1, errors);
+    let no_default_reason = if ctx.in_meta { inside } else { ctx.no_default_reason };
+    check_recursive(&additional, SchemaContext { no_default_reason, ..ctx }, depth + 1, errors);
     for (name, property) in schema.at("properties").entries() {
-        let is_meta = META.contains(&name.as_str())
+        let is_meta = META_FIELDS.contains(&name.as_str())
             && (depth == 0 || schema.at("x-kubernetes-embedded-resource").is_true());
-        let why = format!("in top-level {name}");
-        let no_default = if is_meta && depth == 0 { Some(why.as_str()) } else { place.no_default };
-        let place = Place { in_meta: place.in_meta || is_meta, no_default };
-        generic(&property, place, depth + 1, errors);
+        let reason = format!("in top-level {name}");
+        let no_default_reason =
+            if is_meta && depth == 0 { Some(reason.as_str()) } else { ctx.no_default_reason };
+        let ctx = SchemaContext { in_meta: ctx.in_meta || is_meta, no_default_reason };
+        check_recursive(&property, ctx, depth + 1, errors);
     }
-    generic(&schema.at("not"), place, depth + 1, errors);
-    for name in COMBINED {
-        schema.at(name).items().for_each(|part| generic(&part, place, depth + 1, errors));
+    check_recursive(&schema.at("not"), ctx, depth + 1, errors);
+    for name in JUNCTORS {
+        schema.at(name).items().for_each(|part| check_recursive(&part, ctx, depth + 1, errors));
     }
-    generic(&items, place, depth + 1, errors);
+    check_recursive(&items, ctx, depth + 1, errors);
     extensions(schema, errors);
     schema
         .at("x-kubernetes-validations")
@@ -122,15 +123,15 @@ fn generic(schema: &Field, place: Place, depth: usize, errors: &mut Errors) {
 }
 
 /// Rejects unsupported JSON Schema keywords and values. Models specStandardValidatorV3 validate.
-fn parts(schema: &Field, place: Place, errors: &mut Errors) {
+fn keywords(schema: &Field, ctx: SchemaContext, errors: &mut Errors) {
     let (kind, default, items) = (schema.at("type"), schema.at("default"), schema.at("items"));
     if !kind.is_empty() {
         one_of(&kind, &TYPES, errors);
     }
-    if let (true, Some(why)) = (default.is_set(), place.no_default) {
-        errors.forbidden(&default, &format!("must not be set {why}"));
+    if let (true, Some(reason)) = (default.is_set(), ctx.no_default_reason) {
+        errors.forbidden(&default, &format!("must not be set {reason}"));
     }
-    for name in UNKNOWN.iter().filter(|name| !schema.at(name).is_empty()) {
+    for name in UNSUPPORTED_KEYWORDS.iter().filter(|name| !schema.at(name).is_empty()) {
         errors.forbidden(&schema.at(name), &format!("{name} is not supported"));
     }
     if kind.text() == "null" {
@@ -141,7 +142,7 @@ fn parts(schema: &Field, place: Place, errors: &mut Errors) {
         errors.forbidden(&items, "items must be a schema object and not an array");
     }
     let embedded = schema.at("x-kubernetes-embedded-resource");
-    if place.in_meta && embedded.is_true() {
+    if ctx.in_meta && embedded.is_true() {
         errors.forbidden(&embedded, "must not be used inside of resource meta");
     }
 }
@@ -150,14 +151,14 @@ fn parts(schema: &Field, place: Place, errors: &mut Errors) {
 /// evaluates it, not here.
 fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
     let (expression, message) = (rule.at("rule"), rule.at("message"));
-    let breaks = |text: &str| text.trim().contains(['\n', '\r']);
+    let has_line_breaks = |text: &str| text.trim().contains(['\n', '\r']);
     if expression.text().trim().is_empty() {
         errors.required(&expression, "rule is not specified");
     } else if !message.text().is_empty() && message.text().trim().is_empty() {
         errors.invalid(&message, message.text(), "must be non-empty if specified");
-    } else if breaks(message.text()) {
+    } else if has_line_breaks(message.text()) {
         errors.invalid(&message, message.text(), "must not contain line breaks");
-    } else if breaks(expression.text()) && message.is_empty() {
+    } else if has_line_breaks(expression.text()) && message.is_empty() {
         errors.required(&message, "message must be specified if rule contains line breaks");
     }
     const REASONS: [&str; 4] =
@@ -167,7 +168,7 @@ fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
     // Paths in bracket notation are not resolved.
     if !path.text().is_empty()
         && !path.text().contains('[')
-        && property(schema, path.text()).is_err()
+        && property_type(schema, path.text()).is_err()
     {
         errors.invalid(&path, path.text(), "must be a valid path");
     }
@@ -175,14 +176,14 @@ fn rule(rule: &Field, schema: &Value, errors: &mut Errors) {
 
 /// Validates the `x-kubernetes-*` extensions.
 fn extensions(schema: &Field, errors: &mut Errors) {
-    let unknown = schema.at("x-kubernetes-preserve-unknown-fields");
-    if unknown.value.as_bool() == Some(false) {
-        errors.invalid(&unknown, false, "must be true or undefined");
+    let preserve_unknown = schema.at("x-kubernetes-preserve-unknown-fields");
+    if preserve_unknown.value.as_bool() == Some(false) {
+        errors.invalid(&preserve_unknown, false, "must be true or undefined");
     }
-    of_type(schema, "x-kubernetes-map-type", "object", errors);
+    require_type(schema, "x-kubernetes-map-type", "object", errors);
     let map = schema.at("x-kubernetes-map-type");
     one_of_if_set(&map, &["atomic", "granular"], errors);
-    of_type(schema, "x-kubernetes-list-type", "array", errors);
+    require_type(schema, "x-kubernetes-list-type", "array", errors);
     let list = schema.at("x-kubernetes-list-type");
     if list.text() == "set" && schema.at("type").text() == "array" {
         set_items(&schema.at("items"), errors);
@@ -205,25 +206,25 @@ fn extensions(schema: &Field, errors: &mut Errors) {
         errors.forbidden(&items.at("nullable"), &detail);
     }
     if list.text() == "map" {
-        key_values(&items, &keys, errors);
+        list_map_keys(&items, &keys, errors);
     }
 }
 
 /// Requires a schema that sets the extension `name` to have the type `expected`.
-fn of_type(schema: &Field, name: &str, wanted: &str, errors: &mut Errors) {
+fn require_type(schema: &Field, name: &str, expected: &str, errors: &mut Errors) {
     let kind = schema.at("type");
-    let detail = format!("must be {wanted} if {name} is specified");
+    let detail = format!("must be {expected} if {name} is specified");
     match kind.text() {
         _ if !schema.at(name).is_set() => {}
         "" => errors.required(&kind, &detail),
-        text if text != wanted => errors.invalid(&kind, text, detail),
+        text if text != expected => errors.invalid(&kind, text, detail),
         _ => {}
     }
 }
 
 /// Requires the array or object items of a `set` list to be atomic.
 fn set_items(items: &Field, errors: &mut Errors) {
-    let (name, is_whole) = match items.at("type").text() {
+    let (name, is_atomic) = match items.at("type").text() {
         "array" => (
             "x-kubernetes-list-type",
             matches!(items.at("x-kubernetes-list-type").text(), "" | "atomic"),
@@ -231,11 +232,11 @@ fn set_items(items: &Field, errors: &mut Errors) {
         "object" => ("x-kubernetes-map-type", items.at("x-kubernetes-map-type").text() == "atomic"),
         _ => return,
     };
-    if !is_whole {
+    if !is_atomic {
         // Upstream prints the list type even when the error is about the map type.
-        let shown = items.value.at("x-kubernetes-list-type");
+        let bad_value = items.value.at("x-kubernetes-list-type");
         let detail = "must be atomic as item of a list with x-kubernetes-list-type=set";
-        errors.invalid(&items.at(name), shown, detail);
+        errors.invalid(&items.at(name), bad_value, detail);
     }
 }
 
@@ -254,33 +255,34 @@ fn list_map(schema: &Field, keys: &Field, errors: &mut Errors) {
         return errors.invalid(&kind, kind.text(), detail);
     }
     let properties = items.at("properties");
-    let (mut seen, mut unknown, mut twice) = (VecSet::new(), false, false);
+    let (mut seen, mut has_unknown, mut has_duplicate) = (VecSet::new(), false, false);
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);
-        unknown |= !property.is_set();
-        twice |= !seen.insert(key);
+        has_unknown |= !property.is_set();
+        has_duplicate |= !seen.insert(key);
         if matches!(property.at("type").text(), "array" | "object") {
             let detail = "must be a scalar type if parent array's x-kubernetes-list-type is map";
             errors.invalid(&property.at("type"), kind.text(), detail);
         }
     }
-    if unknown {
+    if has_unknown {
         errors.invalid(keys, keys, "entries must all be names of item properties");
     }
-    if twice {
+    if has_duplicate {
         errors.invalid(keys, keys, "must not contain duplicate entries");
     }
 }
 
 /// Requires each list map key to be non-nullable and either required or defaulted. Models
 /// validateMapListKeysMapSet.
-fn key_values(items: &Field, keys: &Field, errors: &mut Errors) {
-    let needed: VecSet<&str> = items.value.at("required").items().iter().map(Value::text).collect();
+fn list_map_keys(items: &Field, keys: &Field, errors: &mut Errors) {
+    let required: VecSet<&str> =
+        items.value.at("required").items().iter().map(Value::text).collect();
     let properties = items.at("properties");
     for key in keys.value.items().iter().map(Value::text) {
         let property = properties.key(key);
         let (default, nullable) = (property.at("default"), property.at("nullable"));
-        if property.is_set() && !needed.contains(key) && !default.is_set() {
+        if property.is_set() && !required.contains(key) && !default.is_set() {
             let detail = "this property is in x-kubernetes-list-map-keys, so it must have a \
                           default or be a required property";
             errors.required(&default, detail);

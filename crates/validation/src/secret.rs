@@ -21,12 +21,12 @@ fn create(secret: &Field, errors: &mut Errors) {
     if bytes > BYTES_MAX {
         errors.too_long(&data, BYTES_MAX);
     }
-    of_type(secret, &metadata, &data, errors);
+    type_specific_fields(secret, &metadata, &data, errors);
 }
 
 /// Validates the keys and annotations that the Secret's `type` requires.
-fn of_type(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) {
-    let mut need = |keys: &[&str]| {
+fn type_specific_fields(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) {
+    let mut require = |keys: &[&str]| {
         for key in keys.iter().map(|key| data.key(key)).filter(|field| !field.is_set()) {
             errors.required(&key, "");
         }
@@ -39,28 +39,28 @@ fn of_type(secret: &Field, metadata: &Field, data: &Field, errors: &mut Errors) 
                 errors.required(&name, "");
             }
         }
-        "kubernetes.io/dockercfg" => json(&data.key(".dockercfg"), errors),
-        "kubernetes.io/dockerconfigjson" => json(&data.key(".dockerconfigjson"), errors),
+        "kubernetes.io/dockercfg" => require_json(&data.key(".dockercfg"), errors),
+        "kubernetes.io/dockerconfigjson" => require_json(&data.key(".dockerconfigjson"), errors),
         // Either key is sufficient.
         "kubernetes.io/basic-auth"
             if ["username", "password"].iter().all(|k| !data.at(k).is_set()) =>
         {
-            need(&["username", "password"]);
+            require(&["username", "password"]);
         }
-        "kubernetes.io/ssh-auth" => need(&["ssh-privatekey"]),
-        "kubernetes.io/tls" => need(&["tls.crt", "tls.key"]),
+        "kubernetes.io/ssh-auth" => require(&["ssh-privatekey"]),
+        "kubernetes.io/tls" => require(&["tls.crt", "tls.key"]),
         _ => {}
     }
 }
 
 /// Requires a value that decodes to valid JSON. The error redacts the value.
-fn json(field: &Field, errors: &mut Errors) {
+fn require_json(field: &Field, errors: &mut Errors) {
     if !field.is_set() {
         return errors.required(field, "");
     }
     let bytes = base64::decode(field.text()).unwrap_or_default();
-    if let Err(why) = orrery_api::json::check(&bytes) {
-        errors.invalid(field, "<secret contents redacted>", why);
+    if let Err(error) = orrery_api::json::check(&bytes) {
+        errors.invalid(field, "<secret contents redacted>", error);
     }
 }
 

@@ -21,7 +21,7 @@ pub fn label_selector(selector: &Field, errors: &mut Errors) {
 /// Requires a workload's selector to be set, valid and non-empty. Returns `false` only if it is
 /// malformed, in which case callers skip the template. Models the common part of
 /// ValidateDeploymentSpec and ValidateReplicaSetSpec.
-pub fn of_workload(selector: &Field, errors: &mut Errors) -> bool {
+pub fn workload_selector(selector: &Field, errors: &mut Errors) -> bool {
     if !selector.is_set() {
         errors.required(selector, "");
         return true;
@@ -31,16 +31,16 @@ pub fn of_workload(selector: &Field, errors: &mut Errors) -> bool {
     let valid = errors.len() == before;
     not_empty(selector, "empty selector is invalid for deployment", errors);
     if !valid {
-        errors.invalid(selector, shown(selector), "invalid label selector");
+        errors.invalid(selector, to_json(selector), "invalid label selector");
     }
     valid
 }
 
 /// Requires the selector to match the labels of the pod template.
-pub fn selects(selector: &Field, template: &Field, errors: &mut Errors) {
+pub fn matches_template(selector: &Field, template: &Field, errors: &mut Errors) {
     let metadata = template.at("metadata");
     let labels = metadata.at("labels");
-    if misses(selector, &labels) {
+    if does_not_match(selector, &labels) {
         errors.invalid(&labels, &labels, "`selector` does not match template `labels`");
     }
 }
@@ -48,13 +48,13 @@ pub fn selects(selector: &Field, template: &Field, errors: &mut Errors) {
 /// Requires a selector, if set, to have at least one requirement.
 pub fn not_empty(selector: &Field, detail: &str, errors: &mut Errors) {
     if selector.is_set() && is_empty(selector) {
-        errors.invalid(selector, shown(selector), detail);
+        errors.invalid(selector, to_json(selector), detail);
     }
 }
 
 /// Returns whether the selector fails to match `labels`. An absent selector matches nothing; an
 /// empty one matches everything and is rejected by [`not_empty`].
-pub fn misses(selector: &Field, labels: &Field) -> bool {
+pub fn does_not_match(selector: &Field, labels: &Field) -> bool {
     if !selector.is_set() {
         return true;
     }
@@ -63,7 +63,7 @@ pub fn misses(selector: &Field, labels: &Field) -> bool {
 }
 
 /// Formats the selector as it appears in validation errors.
-pub fn shown(selector: &Field) -> Json {
+pub fn to_json(selector: &Field) -> Json {
     match selector.value.is_null() {
         true => Json("null".to_owned()),
         false => Json(go::compact(&go::LABEL_SELECTOR, selector.value)),

@@ -19,31 +19,31 @@ fn update_metadata(object: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateServiceCIDR.
-fn create(range: &Field, errors: &mut Errors) {
-    meta::create(&range.at("metadata"), false, text::name_is_subdomain, errors);
-    let spec = range.at("spec");
-    let ranges = spec.at("cidrs");
-    match ranges.value.items() {
-        [] => errors.required(&ranges, "at least one CIDR required"),
+fn create(service_cidr: &Field, errors: &mut Errors) {
+    meta::create(&service_cidr.at("metadata"), false, text::name_is_subdomain, errors);
+    let spec = service_cidr.at("spec");
+    let cidrs = spec.at("cidrs");
+    match cidrs.value.items() {
+        [] => errors.required(&cidrs, "at least one CIDR required"),
         [_, _, _, ..] => {
-            let shown = Json(format!("{{\"CIDRs\":{}}}", ranges.value.to_json()));
-            errors.invalid(&ranges, shown, "may only hold up to 2 values");
+            let bad_value = Json(format!("{{\"CIDRs\":{}}}", cidrs.value.to_json()));
+            errors.invalid(&cidrs, bad_value, "may only hold up to 2 values");
         }
-        _ => families(&ranges, errors),
+        _ => cidr_list(&cidrs, errors),
     }
 }
 
 /// Requires canonical CIDRs, at most one per IP family.
-fn families(ranges: &Field, errors: &mut Errors) {
-    for range in ranges.items() {
-        ip::check_canonical_range(&range, errors);
+fn cidr_list(cidrs: &Field, errors: &mut Errors) {
+    for cidr in cidrs.items() {
+        ip::check_canonical_cidr(&cidr, errors);
     }
-    let family = |range: &Field| ip::range(range.text()).map(|(start, _)| start.is_ipv6());
-    let first = family(&ranges.index(0));
-    if ranges.len() == 2 && first.is_some() && first == family(&ranges.index(1)) {
+    let family = |cidr: &Field| ip::parse_cidr(cidr.text()).map(|(start, _)| start.is_ipv6());
+    let first = family(&cidrs.index(0));
+    if cidrs.len() == 2 && first.is_some() && first == family(&cidrs.index(1)) {
         let detail = "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and \
                       2001:db8::/64";
-        errors.invalid(ranges, ranges, detail);
+        errors.invalid(cidrs, cidrs, detail);
     }
 }
 
@@ -52,12 +52,12 @@ fn update(range: &Field, old: &Field, errors: &mut Errors) {
     update_metadata(range, old, errors);
     create(range, errors);
     let spec = range.at("spec");
-    let (ranges, before) = (spec.at("cidrs"), old.value.at_path(&["spec", "cidrs"]).items());
-    let extended = before.len() == 1 && ranges.len() == 2;
-    if ranges.len() != before.len() && !extended {
-        return errors.invalid(&ranges, &ranges, IMMUTABLE);
+    let (cidrs, before) = (spec.at("cidrs"), old.value.at_path(&["spec", "cidrs"]).items());
+    let extended = before.len() == 1 && cidrs.len() == 2;
+    if cidrs.len() != before.len() && !extended {
+        return errors.invalid(&cidrs, &cidrs, IMMUTABLE);
     }
-    for (range, before) in ranges.items().zip(before) {
+    for (range, before) in cidrs.items().zip(before) {
         if range.value != before {
             errors.invalid(&range, &range, IMMUTABLE);
         }
@@ -66,7 +66,7 @@ fn update(range: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models ValidateIPAddress.
 fn address(address: &Field, errors: &mut Errors) {
-    meta::create(&address.at("metadata"), false, name_is_address, errors);
+    meta::create(&address.at("metadata"), false, name_is_ip, errors);
     let spec = address.at("spec");
     let parent = spec.at("parentRef");
     if !parent.is_set() {
@@ -85,8 +85,8 @@ fn address(address: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateIPAddressName.
-fn name_is_address(name: &str, _prefix: bool) -> Messages {
-    ip::canonical_problem(name).into_iter().collect()
+fn name_is_ip(name: &str, _prefix: bool) -> Messages {
+    ip::canonical_ip_error(name).into_iter().collect()
 }
 
 fn update_address(address: &Field, old: &Field, errors: &mut Errors) {
@@ -95,7 +95,7 @@ fn update_address(address: &Field, old: &Field, errors: &mut Errors) {
     let spec = address.at("spec");
     let parent = spec.at("parentRef");
     if !semantically_equal(parent.value, old.value.at_path(&["spec", "parentRef"])) {
-        let shown = Json(go::compact(&go::PARENT_REFERENCE, parent.value));
-        errors.invalid(&parent, shown, IMMUTABLE);
+        let bad_value = Json(go::compact(&go::PARENT_REFERENCE, parent.value));
+        errors.invalid(&parent, bad_value, IMMUTABLE);
     }
 }

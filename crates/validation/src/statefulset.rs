@@ -1,6 +1,6 @@
 //! Validation of StatefulSets. Models pkg/apis/apps/validation/validation.go ValidateStatefulSet.
 
-use super::common::{at_most_all, count_or_percent, number, one_of};
+use super::common::{at_most_100_percent, int_or_percent, int_or_percent_value, one_of};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{
@@ -14,20 +14,20 @@ pub(super) const RULES: Rules = Rules { create, update, status };
 fn create(set: &Field, errors: &mut Errors) {
     // The name must be a DNS label, since pod names and hostnames derive from it.
     meta::create(&set.at("metadata"), true, text::name_is_label, errors);
-    spec(&set.at("spec"), Scope { is_new: true, template: true }, errors);
+    spec(&set.at("spec"), SpecOptions { is_create: true, check_pod_spec: true }, errors);
 }
 
 /// Options that select which parts of a spec are validated.
 #[derive(Clone, Copy)]
-struct Scope {
+struct SpecOptions {
     /// Whether to validate the immutable `volumeClaimTemplates` and `serviceName`.
-    is_new: bool,
+    is_create: bool,
     /// Whether to validate the template's pod spec as well as its metadata.
-    template: bool,
+    check_pod_spec: bool,
 }
 
 /// Spec fields that an update may change.
-const CHANGEABLE: [&str; 7] = [
+const MUTABLE_FIELDS: [&str; 7] = [
     "replicas",
     "ordinals",
     "template",
@@ -39,18 +39,24 @@ const CHANGEABLE: [&str; 7] = [
 
 /// Models ValidateStatefulSetUpdate.
 fn update(set: &Field, old: &Field, errors: &mut Errors) {
-    let mut before = Errors::default();
-    spec(&old.at("spec"), Scope { is_new: false, template: true }, &mut before);
+    let mut old_errors = Errors::default();
+    spec(&old.at("spec"), SpecOptions { is_create: false, check_pod_spec: true }, &mut old_errors);
     // A StatefulSet that was already invalid must remain scalable and deletable.
-    spec(&set.at("spec"), Scope { is_new: false, template: before.is_empty() }, errors);
+    spec(
+        &set.at("spec"),
+        SpecOptions { is_create: false, check_pod_spec: old_errors.is_empty() },
+        errors,
+    );
     meta::update(&set.at("metadata"), &old.at("metadata"), errors);
-    let fixed = |spec: &Value| {
+    let immutable = |spec: &Value| {
         let fields = spec.as_map().into_iter().flat_map(Fields::iter);
-        let fixed = fields.filter(|(name, _)| !CHANGEABLE.contains(&name.as_str()));
-        Value::from(fixed.map(|(name, value)| (name.clone(), value.clone())).collect::<Fields>())
+        let immutable = fields.filter(|(name, _)| !MUTABLE_FIELDS.contains(&name.as_str()));
+        Value::from(
+            immutable.map(|(name, value)| (name.clone(), value.clone())).collect::<Fields>(),
+        )
     };
     let spec = set.at("spec");
-    if !semantically_equal(&fixed(spec.value), &fixed(old.value.at("spec"))) {
+    if !semantically_equal(&immutable(spec.value), &immutable(old.value.at("spec"))) {
         let detail = "updates to statefulset spec for fields other than 'replicas', 'ordinals', \
                       'template', 'updateStrategy', 'revisionHistoryLimit', \
                       'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -82,7 +88,7 @@ fn status(set: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateStatefulSetSpec.
-fn spec(spec: &Field, scope: Scope, errors: &mut Errors) {
+fn spec(spec: &Field, options: SpecOptions, errors: &mut Errors) {
     let policy = spec.at("podManagementPolicy");
     match policy.text() {
         "OrderedReady" | "Parallel" => {}
@@ -91,10 +97,10 @@ fn spec(spec: &Field, scope: Scope, errors: &mut Errors) {
     }
     strategy(&spec.at("updateStrategy"), errors);
     let retention = spec.at("persistentVolumeClaimRetentionPolicy");
-    for moment in ["whenDeleted", "whenScaled"] {
-        one_of(&retention.at(moment), &["Delete", "Retain"], errors);
+    for name in ["whenDeleted", "whenScaled"] {
+        one_of(&retention.at(name), &["Delete", "Retain"], errors);
     }
-    if scope.is_new {
+    if options.is_create {
         for claim in spec.at("volumeClaimTemplates").items() {
             persistentvolume::claim_spec(&claim.at("spec"), errors);
         }
@@ -103,7 +109,7 @@ fn spec(spec: &Field, scope: Scope, errors: &mut Errors) {
     not_negative(&spec.at("minReadySeconds"), errors);
     not_negative(&spec.at("ordinals").at("start"), errors);
     let service = spec.at("serviceName");
-    if scope.is_new && !service.is_empty() {
+    if options.is_create && !service.is_empty() {
         errors.each(&service, text::dns1123_label(service.text()));
     }
     let (selector, template) = (spec.at("selector"), spec.at("template"));
@@ -112,24 +118,24 @@ fn spec(spec: &Field, scope: Scope, errors: &mut Errors) {
     }
     let before = errors.len();
     selector::label_selector(&selector, errors);
-    let is_selector = errors.len() == before;
+    let is_selector_valid = errors.len() == before;
     selector::not_empty(&selector, "empty selector is invalid for statefulset", errors);
-    if is_selector {
-        selector::selects(&selector, &template, errors);
-        if scope.template {
-            pod::template(&spec.called("template", &as_made(spec)), errors);
+    if is_selector_valid {
+        selector::matches_template(&selector, &template, errors);
+        if options.check_pod_spec {
+            pod::template(&spec.called("template", &effective_template(spec)), errors);
         } else {
             pod::template_metadata(&template, errors);
         }
     } else {
-        errors.invalid(&selector, selector::shown(&selector), "");
+        errors.invalid(&selector, selector::to_json(&selector), "");
     }
-    replicaset::endless(&template.at("spec"), "StatefulSet", errors);
+    replicaset::long_running_pod_spec(&template.at("spec"), "StatefulSet", errors);
 }
 
 /// Returns the template as the controller will use it: with a volume for each claim template, and
 /// without `hostname` and `subdomain`, which the controller sets.
-fn as_made(spec: &Field) -> Value {
+fn effective_template(spec: &Field) -> Value {
     let mut template = spec.value.at("template").clone();
     let claims = spec.value.at("volumeClaimTemplates").items();
     let pod = template.entry("spec").make_map();
@@ -137,15 +143,16 @@ fn as_made(spec: &Field) -> Value {
     pod.remove("hostname");
     if !claims.is_empty() {
         let name_of = |claim: &Value| claim.at_path(&["metadata", "name"]).clone();
-        let of_claim = |claim: &Value| {
+        let volume_for = |claim: &Value| {
             let source = Value::map([("claimName", name_of(claim))]);
             Value::map([("name", name_of(claim)), ("persistentVolumeClaim", source)])
         };
         let volumes = pod.entry("volumes").make_list();
         volumes.retain(|volume| claims.iter().all(|claim| name_of(claim) != *volume.at("name")));
         let is_first = |at: usize| !claims[..at].iter().any(|c| name_of(c) == name_of(&claims[at]));
-        let firsts = (0..claims.len()).filter(|at| is_first(*at)).map(|at| of_claim(&claims[at]));
-        volumes.splice(0..0, firsts);
+        let claim_volumes =
+            (0..claims.len()).filter(|at| is_first(*at)).map(|at| volume_for(&claims[at]));
+        volumes.splice(0..0, claim_volumes);
     }
     template
 }
@@ -155,24 +162,24 @@ fn strategy(strategy: &Field, errors: &mut Errors) {
     match strategy.at("type").text() {
         "" => errors.required(strategy, ""),
         "OnDelete" if rolling.is_set() => {
-            let shown = Json(go::compact(&go::ROLLING_STATEFUL_SET, rolling.value));
-            errors.invalid(&rolling, shown, "only allowed for updateStrategy 'RollingUpdate'");
+            let bad_value = Json(go::compact(&go::ROLLING_STATEFUL_SET, rolling.value));
+            errors.invalid(&rolling, bad_value, "only allowed for updateStrategy 'RollingUpdate'");
         }
         "OnDelete" => {}
         "RollingUpdate" => {
             not_negative(&rolling.at("partition"), errors);
             let unavailable = rolling.at("maxUnavailable");
             if unavailable.is_set() {
-                count_or_percent(&unavailable, errors);
-                if number(unavailable.value) == 0 {
+                int_or_percent(&unavailable, errors);
+                if int_or_percent_value(unavailable.value) == 0 {
                     errors.invalid(&unavailable, &unavailable, "cannot be 0");
                 }
-                at_most_all(&unavailable, errors);
+                at_most_100_percent(&unavailable, errors);
             }
         }
         _ => {
-            let shown = Json(go::compact(&go::STATEFUL_SET_STRATEGY, strategy.value));
-            errors.invalid(strategy, shown, "must be 'RollingUpdate' or 'OnDelete'");
+            let bad_value = Json(go::compact(&go::STATEFUL_SET_STRATEGY, strategy.value));
+            errors.invalid(strategy, bad_value, "must be 'RollingUpdate' or 'OnDelete'");
         }
     }
 }

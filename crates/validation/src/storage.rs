@@ -1,7 +1,7 @@
 //! Validation of CSIDrivers, CSINodes, CSIStorageCapacities and VolumeAttachments. Models
 //! pkg/apis/storage/validation/validation.go.
 
-use super::common::{csi_driver_name, distinct, fixed, one_of};
+use super::common::{csi_driver_name, distinct, one_of, require_immutable};
 use super::errors::Json;
 use super::meta::{IMMUTABLE, not_negative};
 use super::{
@@ -49,7 +49,7 @@ fn update_driver(driver: &Field, old: &Field, errors: &mut Errors) {
         // Upstream misspells the field in the error path.
         errors.invalid(&spec.at("attachedRequired"), &attach, IMMUTABLE);
     }
-    fixed(&spec, &old_spec, &["volumeLifecycleModes"], errors);
+    require_immutable(&spec, &old_spec, &["volumeLifecycleModes"], errors);
 }
 
 /// Models validateCSIDriverSpec, without its checks for required fields, which are all defaulted.
@@ -85,13 +85,13 @@ fn token_requests(requests: &Field, errors: &mut Errors) {
             errors.duplicate(&audience, audience.text(), "");
             continue;
         }
-        let Some(asked) = seconds.int() else { continue };
-        if asked < TOKEN_SECONDS_MIN {
-            errors.invalid(&seconds, asked, "may not specify a duration less than 10 minutes");
+        let Some(requested) = seconds.int() else { continue };
+        if requested < TOKEN_SECONDS_MIN {
+            errors.invalid(&seconds, requested, "may not specify a duration less than 10 minutes");
         }
-        if asked > TOKEN_SECONDS_MAX {
+        if requested > TOKEN_SECONDS_MAX {
             let detail = "may not specify a duration larger than 2^32 seconds";
-            errors.invalid(&seconds, asked, detail);
+            errors.invalid(&seconds, requested, detail);
         }
     }
 }
@@ -137,17 +137,17 @@ fn update_node(node: &Field, old: &Field, errors: &mut Errors) {
     let (spec, old_spec) = (node.at("spec"), old.value.at("spec"));
     let before = old_spec.at("drivers").items().iter();
     let before: VecMap<_, _> =
-        before.map(|driver| (driver.at("name").text(), without_room(driver))).collect();
+        before.map(|driver| (driver.at("name").text(), without_allocatable(driver))).collect();
     let drivers = spec.at("drivers");
     for driver in drivers.value.items() {
-        let driver = without_room(driver);
+        let driver = without_allocatable(driver);
         if before.get(driver.at("name").text()).is_some_and(|old| *old != driver) {
             errors.invalid(&drivers, Json(go::compact(&go::NODE_DRIVER, &driver)), IMMUTABLE);
         }
     }
 }
 
-fn without_room(driver: &Value) -> Value {
+fn without_allocatable(driver: &Value) -> Value {
     let mut driver = driver.clone();
     driver.make_map().remove("allocatable");
     driver
@@ -159,9 +159,9 @@ fn capacity(capacity: &Field, errors: &mut Errors) {
     selector::label_selector(&capacity.at("nodeTopology"), errors);
     let class = capacity.at("storageClassName");
     errors.each(&class, text::dns1123_subdomain(class.text()));
-    let room = capacity.at("capacity");
-    if let Some(amount) = quantity::amount(&room) {
-        quantity::not_negative(&room, amount, errors);
+    let total = capacity.at("capacity");
+    if let Some(amount) = quantity::parse(&total) {
+        quantity::not_negative(&total, amount, errors);
     }
 }
 
@@ -169,7 +169,7 @@ fn capacity(capacity: &Field, errors: &mut Errors) {
 fn update_capacity(capacity: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&capacity.at("metadata"), &old.at("metadata"), errors);
     self::capacity(capacity, errors);
-    fixed(capacity, old, &["nodeTopology", "storageClassName"], errors);
+    require_immutable(capacity, old, &["nodeTopology", "storageClassName"], errors);
 }
 
 /// Models ValidateVolumeAttachment.
@@ -178,7 +178,7 @@ fn attachment(attachment: &Field, errors: &mut Errors) {
     let spec = attachment.at("spec");
     csi_driver_name(&spec.at("attacher"), errors);
     let source = spec.at("source");
-    attached(&source, errors);
+    attachment_source(&source, errors);
     let node = spec.at("nodeName");
     errors.each(&node, text::dns1123_subdomain(node.text()));
     attachment_status(&attachment.at("status"), errors);
@@ -189,12 +189,13 @@ fn attachment(attachment: &Field, errors: &mut Errors) {
 }
 
 /// Models validateVolumeAttachmentSource.
-fn attached(source: &Field, errors: &mut Errors) {
-    const ONE: &str = "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
+fn attachment_source(source: &Field, errors: &mut Errors) {
+    const EXACTLY_ONE: &str =
+        "must specify exactly one of inlineVolumeSpec and persistentVolumeName";
     let (inline, name) = (source.at("inlineVolumeSpec"), source.at("persistentVolumeName"));
     match (inline.is_set(), name.is_set()) {
-        (false, false) => errors.required(source, ONE),
-        (true, true) => errors.forbidden(source, ONE),
+        (false, false) => errors.required(source, EXACTLY_ONE),
+        (true, true) => errors.forbidden(source, EXACTLY_ONE),
         (true, false) => persistentvolume::spec(&inline, true, errors),
         (false, true) if name.is_empty() => {
             errors.required(&name, "must specify non empty persistentVolumeName");
@@ -227,7 +228,7 @@ fn update_attachment(attachment: &Field, old: &Field, errors: &mut Errors) {
     self::attachment(attachment, errors);
     let spec = attachment.at("spec");
     if !semantically_equal(spec.value, old.value.at("spec")) {
-        let shown = Json(go::compact(&go::ATTACHMENT_SPEC, spec.value));
-        errors.invalid(&spec, shown, IMMUTABLE);
+        let bad_value = Json(go::compact(&go::ATTACHMENT_SPEC, spec.value));
+        errors.invalid(&spec, bad_value, IMMUTABLE);
     }
 }

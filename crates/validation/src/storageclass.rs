@@ -1,7 +1,7 @@
 //! Validation of StorageClasses and VolumeAttributesClasses. Models
 //! pkg/apis/storage/validation/validation.go.
 
-use super::common::{distinct, fixed, one_of};
+use super::common::{distinct, one_of, require_immutable};
 use super::{Errors, Field, Rules, meta, semantically_equal};
 use orrery_api::formats as text;
 use orrery_sim::{VecMap, VecSet};
@@ -30,15 +30,16 @@ fn create(class: &Field, errors: &mut Errors) {
         true => one_of(&binding, &["Immediate", "WaitForFirstConsumer"], errors),
         false => errors.required(&binding, ""),
     }
-    topologies(&class.at("allowedTopologies"), errors);
+    allowed_topologies(&class.at("allowedTopologies"), errors);
 }
 
 /// Models ValidateStorageClassUpdate.
 fn update(class: &Field, old: &Field, errors: &mut Errors) {
-    const FIXED: [&str; 4] = ["parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"];
+    const IMMUTABLE_FIELDS: [&str; 4] =
+        ["parameters", "provisioner", "reclaimPolicy", "volumeBindingMode"];
     meta::update(&class.at("metadata"), &old.at("metadata"), errors);
     create(class, errors);
-    fixed(class, old, &FIXED, errors);
+    require_immutable(class, old, &IMMUTABLE_FIELDS, errors);
 }
 
 /// Models ValidateVolumeAttributesClass.
@@ -93,10 +94,10 @@ fn parameters(parameters: &Field, errors: &mut Errors) {
 }
 
 /// Validates each term and rejects duplicates. Models validateAllowedTopologies.
-fn topologies(terms: &Field, errors: &mut Errors) {
+fn allowed_topologies(terms: &Field, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for term in terms.items() {
-        let labels = topology(&term, errors);
+        let labels = topology_term(&term, errors);
         // An empty term counts as a duplicate, since upstream's list of seen terms starts with
         // empty entries.
         if labels.is_empty() || !seen.insert(labels) {
@@ -107,19 +108,19 @@ fn topologies(terms: &Field, errors: &mut Errors) {
 
 /// Validates a term and returns its label keys with their values. Models
 /// ValidateTopologySelectorTerm.
-fn topology(term: &Field, errors: &mut Errors) -> VecMap<String, VecSet<String>> {
+fn topology_term(term: &Field, errors: &mut Errors) -> VecMap<String, VecSet<String>> {
     let mut labels = VecMap::new();
     for requirement in term.at("matchLabelExpressions").items() {
         let (key, values) = (requirement.at("key"), requirement.at("values"));
         if values.is_empty() {
             errors.required(&values, "");
         }
-        let mut wanted = VecSet::new();
+        let mut allowed = VecSet::new();
         for value in values.items() {
-            distinct(&value, &mut wanted, errors);
+            distinct(&value, &mut allowed, errors);
         }
         errors.each(&key, text::qualified_name(key.text()));
-        if labels.insert(key.text().to_owned(), wanted).is_some() {
+        if labels.insert(key.text().to_owned(), allowed).is_some() {
             errors.duplicate(&key, key.text(), "");
         }
     }

@@ -2,12 +2,12 @@
 //! junctors such as `allOf` only constrain fields that are specified outside them. Models
 //! apiextensions-apiserver/pkg/apiserver/schema/{validation,complete,convert}.go.
 
-use super::schema::{COMBINED, DEPTH_MAX, UNKNOWN};
-use super::{Errors, Field, pattern};
+use super::schema::{DEPTH_MAX, JUNCTORS, UNSUPPORTED_KEYWORDS};
+use super::{Errors, Field, regexp};
 use orrery_api::{Fields, Str, Value};
 
 const EMBEDDED: &str = "x-kubernetes-embedded-resource";
-const OPEN: &str = "x-kubernetes-preserve-unknown-fields";
+const PRESERVE_UNKNOWN: &str = "x-kubernetes-preserve-unknown-fields";
 const INT_OR_STRING: &str = "x-kubernetes-int-or-string";
 
 /// The position of a schema within its parent.
@@ -25,7 +25,7 @@ pub fn check(root: &Field, errors: &mut Errors) {
     }
     let mut found = Errors::default();
     structural(root, Level::Root, 0, &mut found);
-    complete(root, root, 0, &mut found);
+    completeness(root, root, 0, &mut found);
     errors.append_sorted(found);
 }
 
@@ -33,11 +33,11 @@ pub fn check(root: &Field, errors: &mut Errors) {
 /// structural checks are skipped. Models NewStructural.
 fn is_convertible(schema: &Value, depth: usize) -> bool {
     let Some(fields) = schema.as_map().filter(|_| depth <= DEPTH_MAX) else { return true };
-    let is_out = UNKNOWN.iter().any(|name| !schema.at(name).is_empty())
+    let is_unsupported = UNSUPPORTED_KEYWORDS.iter().any(|name| !schema.at(name).is_empty())
         || schema.at("type").text() == "null"
         || !schema.at("items").items().is_empty()
-        || schema.at(OPEN).as_bool() == Some(false);
-    !is_out
+        || schema.at(PRESERVE_UNKNOWN).as_bool() == Some(false);
+    !is_unsupported
         && fields.iter().all(|(name, part)| match name.as_str() {
             "properties" => {
                 let mut all = part.as_map().into_iter().flat_map(Fields::iter);
@@ -61,44 +61,44 @@ fn structural(schema: &Field, level: Level, depth: usize, errors: &mut Errors) {
         errors.required(&items, "must be specified");
     }
     structural(&items, Level::Item, depth + 1, errors);
-    let (properties, more) = (schema.at("properties"), schema.at("additionalProperties"));
+    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
     for (_, property) in properties.entries() {
         structural(&property, Level::Field, depth + 1, errors);
     }
     let is_embedded = schema.at(EMBEDDED).is_true();
-    if more.is_set() && level == Level::Root {
-        errors.forbidden(&more, "must not be used at the root");
+    if additional.is_set() && level == Level::Root {
+        errors.forbidden(&additional, "must not be used at the root");
     }
-    if more.is_set() && is_embedded {
-        errors.forbidden(&more, &format!("must not be used if {EMBEDDED} is set"));
+    if additional.is_set() && is_embedded {
+        errors.forbidden(&additional, &format!("must not be used if {EMBEDDED} is set"));
     }
-    structural(&more, Level::Field, depth + 1, errors);
-    for other in [OPEN, EMBEDDED].map(|name| schema.at(name)) {
+    structural(&additional, Level::Field, depth + 1, errors);
+    for other in [PRESERVE_UNKNOWN, EMBEDDED].map(|name| schema.at(name)) {
         if schema.at(INT_OR_STRING).is_true() && other.is_true() {
             errors.invalid(&other, true, format!("must be false if {INT_OR_STRING} is true"));
         }
     }
-    narrowing(schema, true, depth, errors);
-    typed(schema, level, errors);
+    value_validation(schema, true, depth, errors);
+    require_type(schema, level, errors);
     if level == Level::Root || is_embedded {
         metadata(&properties, level == Level::Root, errors);
     }
-    if is_embedded && !schema.at(OPEN).is_true() && properties.is_empty() {
-        let detail = format!("must not be empty if {EMBEDDED} is true without {OPEN}");
+    if is_embedded && !schema.at(PRESERVE_UNKNOWN).is_true() && properties.is_empty() {
+        let detail = format!("must not be empty if {EMBEDDED} is true without {PRESERVE_UNKNOWN}");
         errors.required(&properties, &detail);
     }
 }
 
 /// Requires a `type`, unless the schema is int-or-string or preserves unknown fields.
-fn typed(schema: &Field, level: Level, errors: &mut Errors) {
-    let (kind, is_on) = (schema.at("type"), |name| schema.at(name).is_true());
-    if is_on(EMBEDDED) && kind.text() != "object" {
+fn require_type(schema: &Field, level: Level, errors: &mut Errors) {
+    let (kind, is_enabled) = (schema.at("type"), |name| schema.at(name).is_true());
+    if is_enabled(EMBEDDED) && kind.text() != "object" {
         let detail = format!("must be object if {EMBEDDED} is true");
         match kind.text() {
             "" => errors.required(&kind, &detail),
             other => errors.invalid(&kind, other, detail),
         }
-    } else if kind.is_empty() && !is_on(INT_OR_STRING) && !is_on(OPEN) {
+    } else if kind.is_empty() && !is_enabled(INT_OR_STRING) && !is_enabled(PRESERVE_UNKNOWN) {
         let detail = match level {
             Level::Root => "must not be empty at the root",
             Level::Item => "must not be empty for specified array items",
@@ -114,20 +114,21 @@ fn typed(schema: &Field, level: Level, errors: &mut Errors) {
 /// Validates the schemas of `kind`, `apiVersion` and `metadata`. At the root, `metadata` may
 /// constrain only `name` and `generateName`. Models validateStructuralMetadataInvariants.
 fn metadata(properties: &Field, is_root: bool, errors: &mut Errors) {
-    for (name, wanted) in [("kind", "string"), ("apiVersion", "string"), ("metadata", "object")] {
+    for (name, expected) in [("kind", "string"), ("apiVersion", "string"), ("metadata", "object")] {
         let property = properties.key(name);
         let kind = property.at("type");
-        if property.is_set() && kind.text() != wanted {
-            errors.invalid(&kind, kind.text(), format!("must be {wanted}"));
+        if property.is_set() && kind.text() != expected {
+            errors.invalid(&kind, kind.text(), format!("must be {expected}"));
         }
     }
     let metadata = properties.key("metadata");
     let is_name = |(name, _): (&Str, Field)| matches!(name.as_str(), "name" | "generateName");
-    let is_more = |(name, part): (&Str, Field)| {
+    let is_extra_keyword = |(name, part): (&Str, Field)| {
         !matches!(name.as_str(), "type" | "properties" | "default") && !part.is_empty()
     };
     if is_root
-        && (metadata.entries().any(is_more) || !metadata.at("properties").entries().all(is_name))
+        && (metadata.entries().any(is_extra_keyword)
+            || !metadata.at("properties").entries().all(is_name))
     {
         let detail = "must not specify anything other than name and generateName, but metadata is \
                       implicitly specified";
@@ -137,20 +138,25 @@ fn metadata(properties: &Field, is_root: bool, errors: &mut Errors) {
 
 /// Validates a schema's logical junctors and `pattern`. `allow_int_or_string` permits an `anyOf` of
 /// integer and string. Models validateValueValidation.
-fn narrowing(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors) {
-    for name in COMBINED {
+fn value_validation(schema: &Field, allow_int_or_string: bool, depth: usize, errors: &mut Errors) {
+    for name in JUNCTORS {
         let parts = schema.at(name);
-        if name == "anyOf" && may_be_either && is_int_or_string(parts.value) {
+        if name == "anyOf" && allow_int_or_string && is_int_or_string(parts.value) {
             continue;
         }
         for (at, part) in parts.items().enumerate() {
-            nested(&part, may_be_either && name == "allOf" && at == 0, depth + 1, errors);
+            nested_value_validation(
+                &part,
+                allow_int_or_string && name == "allOf" && at == 0,
+                depth + 1,
+                errors,
+            );
         }
     }
-    nested(&schema.at("not"), false, depth + 1, errors);
+    nested_value_validation(&schema.at("not"), false, depth + 1, errors);
     let pattern = schema.at("pattern");
-    if let Some(why) = pattern::problem(pattern.text()) {
-        let detail = format!("must be a valid regular expression, but isn't: {why}");
+    if let Some(error) = regexp::syntax_error(pattern.text()) {
+        let detail = format!("must be a valid regular expression, but isn't: {error}");
         errors.invalid(&pattern, pattern.text(), detail);
     }
 }
@@ -161,25 +167,32 @@ fn is_int_or_string(parts: &Value) -> bool {
 }
 
 /// Models validateNestedValueValidation.
-fn nested(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors) {
+fn nested_value_validation(
+    schema: &Field,
+    allow_int_or_string: bool,
+    depth: usize,
+    errors: &mut Errors,
+) {
     if depth > DEPTH_MAX || schema.value.as_map().is_none() {
         return;
     }
-    narrowing(schema, may_be_either, depth, errors);
-    nested(&schema.at("items"), false, depth + 1, errors);
+    value_validation(schema, allow_int_or_string, depth, errors);
+    nested_value_validation(&schema.at("items"), false, depth + 1, errors);
     let properties = schema.at("properties");
-    properties.entries().for_each(|(_, property)| nested(&property, false, depth + 1, errors));
+    properties
+        .entries()
+        .for_each(|(_, property)| nested_value_validation(&property, false, depth + 1, errors));
     const EMPTY: &str = "must be empty to be structural";
     const UNDEFINED: &str = "must be undefined to be structural";
     const FALSE: &str = "must be false to be structural";
-    const REFUSED: [(&str, &str); 13] = [
+    const FORBIDDEN: [(&str, &str); 13] = [
         ("type", EMPTY),
         ("additionalProperties", UNDEFINED),
         ("default", UNDEFINED),
         ("title", EMPTY),
         ("description", EMPTY),
         ("nullable", FALSE),
-        (OPEN, FALSE),
+        (PRESERVE_UNKNOWN, FALSE),
         (EMBEDDED, FALSE),
         (INT_OR_STRING, FALSE),
         ("x-kubernetes-list-map-keys", EMPTY),
@@ -187,7 +200,7 @@ fn nested(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors
         ("x-kubernetes-map-type", UNDEFINED),
         ("x-kubernetes-validations", EMPTY),
     ];
-    for (name, detail) in REFUSED {
+    for (name, detail) in FORBIDDEN {
         if !schema.at(name).is_empty() {
             errors.forbidden(&schema.at(name), detail);
         }
@@ -199,31 +212,36 @@ fn nested(schema: &Field, may_be_either: bool, depth: usize, errors: &mut Errors
 
 /// Requires every field mentioned in the junctors of `value_validation` to be specified in `schema`
 /// too. Models validateValueValidationCompleteness.
-fn complete(narrowing: &Field, schema: &Field, depth: usize, errors: &mut Errors) {
+fn completeness(value_validation: &Field, schema: &Field, depth: usize, errors: &mut Errors) {
     if depth > DEPTH_MAX {
         return;
     }
-    for name in COMBINED {
-        let parts = narrowing.at(name);
-        parts.items().for_each(|part| fields(&part, schema, depth + 1, errors));
+    for name in JUNCTORS {
+        let parts = value_validation.at(name);
+        parts.items().for_each(|part| nested_completeness(&part, schema, depth + 1, errors));
     }
-    fields(&narrowing.at("not"), schema, depth + 1, errors);
+    nested_completeness(&value_validation.at("not"), schema, depth + 1, errors);
 }
 
-fn fields(narrowing: &Field, schema: &Field, depth: usize, errors: &mut Errors) {
-    let mut both = |part: &Field, whole: &Field| match whole.is_set() {
-        true => fields(part, whole, depth + 1, errors),
-        false => errors.required(whole, &format!("because it is defined in {part}")),
+fn nested_completeness(
+    value_validation: &Field,
+    schema: &Field,
+    depth: usize,
+    errors: &mut Errors,
+) {
+    let mut check_pair = |part: &Field, specified: &Field| match specified.is_set() {
+        true => nested_completeness(part, specified, depth + 1, errors),
+        false => errors.required(specified, &format!("because it is defined in {part}")),
     };
-    if depth > DEPTH_MAX || narrowing.value.as_map().is_none() {
+    if depth > DEPTH_MAX || value_validation.value.as_map().is_none() {
         return;
     }
-    if narrowing.at("items").is_set() {
-        both(&narrowing.at("items"), &schema.at("items"));
+    if value_validation.at("items").is_set() {
+        check_pair(&value_validation.at("items"), &schema.at("items"));
     }
     let properties = schema.at("properties");
-    for (name, part) in narrowing.at("properties").entries() {
-        both(&part, &properties.key(name));
+    for (name, part) in value_validation.at("properties").entries() {
+        check_pair(&part, &properties.key(name));
     }
-    complete(narrowing, schema, depth, errors);
+    completeness(value_validation, schema, depth, errors);
 }

@@ -14,10 +14,10 @@ pub fn decode(resource: Resource, object: &Value) -> Value {
 
 fn decode_type(ty: &Type, value: &Value) -> Value {
     let fields = value.as_map().into_iter().flat_map(|fields| fields.iter());
-    let known = fields
+    let known_fields = fields
         .filter(|(_, value)| !value.is_null())
         .filter_map(|(name, value)| Some((name.clone(), decode_value(&ty.field(name)?.ty, value))));
-    known.collect::<orrery_api::Fields>().into()
+    known_fields.collect::<orrery_api::Fields>().into()
 }
 
 fn decode_value(ty: &Ty, value: &Value) -> Value {
@@ -41,7 +41,7 @@ fn decode_value(ty: &Ty, value: &Value) -> Value {
 }
 
 /// Runs the apiserver's create steps that precede validation: decode, default, admit and prepare.
-pub fn receive(resource: Resource, object: &Value) -> Value {
+pub fn prepare_for_create(resource: Resource, object: &Value) -> Value {
     let mut object = decode(resource, object);
     defaults::apply(resource, &mut object);
     // The recordings use these placeholders for values that differ between runs.
@@ -71,20 +71,22 @@ pub fn receive(resource: Resource, object: &Value) -> Value {
 /// Applies pod admission: service account and token volume, priority and default tolerations.
 fn admit(pod: &mut Value) {
     let spec = pod.entry("spec");
-    let mut put = |key: &str, value: Value| {
+    let mut set_if_empty = |key: &str, value: Value| {
         if spec.at(key).is_empty() {
             *spec.entry(key) = value;
         }
     };
-    put("serviceAccountName", "default".into());
-    put("priority", Value::Int(0));
-    put("preemptionPolicy", "PreemptLowerPriority".into());
+    set_if_empty("serviceAccountName", "default".into());
+    set_if_empty("priority", Value::Int(0));
+    set_if_empty("preemptionPolicy", "PreemptLowerPriority".into());
     *spec.entry("serviceAccount") = spec.at("serviceAccountName").clone();
     for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
         let tolerations = spec.entry("tolerations").make_list();
         let tolerates = |toleration: &Value| {
-            let (own, effect) = (toleration.at("key").text(), toleration.at("effect").text());
-            (own == key || own.is_empty()) && (effect.is_empty() || effect == "NoExecute")
+            let (toleration_key, effect) =
+                (toleration.at("key").text(), toleration.at("effect").text());
+            (toleration_key == key || toleration_key.is_empty())
+                && (effect.is_empty() || effect == "NoExecute")
         };
         if !tolerations.iter().any(tolerates) {
             tolerations.push(Value::map([
@@ -131,15 +133,15 @@ fn mount_token(spec: &mut Value) {
 }
 
 /// Returns the error kubectl prints on creating `object`, or an empty string if it is valid.
-pub fn verdict(object: &Value) -> String {
+pub fn create_error(object: &Value) -> String {
     let resource = resource_of(object).expect("a known kind");
-    let received = receive(resource, object);
-    let causes = validate_create(resource, &received);
-    refusal(resource, received.at_path(&["metadata", "name"]).text(), &causes)
+    let prepared = prepare_for_create(resource, object);
+    let causes = validate_create(resource, &prepared);
+    format_invalid_error(resource, prepared.at_path(&["metadata", "name"]).text(), &causes)
 }
 
 /// Formats an Invalid error as kubectl prints it. Models kubectl/pkg/cmd/util/helpers.go.
-pub fn refusal(resource: Resource, name: &str, causes: &[Cause]) -> String {
+pub fn format_invalid_error(resource: Resource, name: &str, causes: &[Cause]) -> String {
     let head = format!("The {} \"{name}\" is invalid: ", resource.info().kind);
     match causes {
         [] => String::new(),

@@ -7,7 +7,7 @@ use orrery_api::{Value, quote};
 use orrery_sim::VecSet;
 
 const VERSIONS: [&str; 2] = ["v1", "v1beta1"];
-const FORM: &str = "; desired format: https://host[/path]";
+const FORMAT_HINT: &str = "; desired format: https://host[/path]";
 
 /// Validates a `clientConfig`, which must have exactly one of `url` and `service`.
 pub fn client(client: &Field, errors: &mut Errors) {
@@ -32,8 +32,8 @@ pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
             false => errors.invalid(&version, version.text(), "duplicate version"),
         }
     }
-    let is_spoken = |version: &Value| VERSIONS.contains(&version.text());
-    if !versions.value.items().iter().any(is_spoken) {
+    let is_supported = |version: &Value| VERSIONS.contains(&version.text());
+    if !versions.value.items().iter().any(is_supported) {
         errors.invalid(versions, versions, "must include at least one of v1, v1beta1");
     }
 }
@@ -41,30 +41,30 @@ pub fn versions(versions: &Field, detail: &str, errors: &mut Errors) {
 /// Models ValidateWebhookService.
 fn service(service: &Field, errors: &mut Errors) {
     // Upstream swaps `name` and `namespace` in these errors.
-    for (shown, meant) in [("name", "namespace"), ("namespace", "name")] {
-        if service.at(meant).is_empty() {
-            errors.required(&service.at(shown), "");
+    for (reported, checked) in [("name", "namespace"), ("namespace", "name")] {
+        if service.at(checked).is_empty() {
+            errors.required(&service.at(reported), "");
         }
     }
     let (port, path) = (service.at("port"), service.at("path"));
     for message in port.int().map(text::port_number).unwrap_or_default() {
         errors.invalid(&port, &port, format!("port is not valid: {message}"));
     }
-    let whole = path.text();
-    if matches!(whole, "" | "/") {
+    let full_path = path.text();
+    if matches!(full_path, "" | "/") {
         return;
     }
-    if !whole.starts_with('/') {
-        errors.invalid(&path, whole, "must start with a '/'");
+    if !full_path.starts_with('/') {
+        errors.invalid(&path, full_path, "must start with a '/'");
     }
-    let rest = whole.get(1..).unwrap_or_default();
-    for (at, step) in rest.strip_suffix('/').unwrap_or(rest).split('/').enumerate() {
-        if step.is_empty() {
-            errors.invalid(&path, whole, format!("segment[{at}] may not be empty"));
+    let rest = full_path.get(1..).unwrap_or_default();
+    for (at, segment) in rest.strip_suffix('/').unwrap_or(rest).split('/').enumerate() {
+        if segment.is_empty() {
+            errors.invalid(&path, full_path, format!("segment[{at}] may not be empty"));
             continue;
         }
-        for message in text::dns1123_subdomain(step) {
-            errors.invalid(&path, whole, format!("segment[{at}]: {message}"));
+        for message in text::dns1123_subdomain(segment) {
+            errors.invalid(&path, full_path, format!("segment[{at}]: {message}"));
         }
     }
 }
@@ -73,25 +73,25 @@ fn service(service: &Field, errors: &mut Errors) {
 fn url(field: &Field, errors: &mut Errors) {
     let url = match Url::parse(field.text()) {
         Ok(url) => url,
-        Err(why) => {
+        Err(error) => {
             let text = quote(field.text());
-            let detail = format!("url must be a valid URL: parse {text}: {why}{FORM}");
+            let detail = format!("url must be a valid URL: parse {text}: {error}{FORMAT_HINT}");
             return errors.required(field, &detail);
         }
     };
     if url.scheme != "https" {
-        let detail = format!("'https' is the only allowed URL scheme{FORM}");
+        let detail = format!("'https' is the only allowed URL scheme{FORMAT_HINT}");
         errors.invalid(field, &url.scheme, detail);
     }
     if url.host.is_empty() {
-        errors.invalid(field, "", format!("host must be specified{FORM}"));
+        errors.invalid(field, "", format!("host must be specified{FORMAT_HINT}"));
     }
-    let refused = [
+    let forbidden = [
         (url.user, "user information is not permitted in the URL"),
         (url.fragment, "fragments are not permitted in the URL"),
         (url.query, "query parameters are not permitted in the URL"),
     ];
-    for (part, detail) in refused.into_iter().filter(|(part, _)| !part.is_empty()) {
+    for (part, detail) in forbidden.into_iter().filter(|(part, _)| !part.is_empty()) {
         errors.invalid(field, part, detail);
     }
 }
@@ -116,26 +116,29 @@ impl<'a> Url<'a> {
         let (rest, query) = rest.split_once('?').unwrap_or((rest, ""));
         let url = Self { scheme: scheme.to_lowercase(), query, fragment, ..Self::default() };
         let Some(rest) = rest.strip_prefix("//") else {
-            if scheme.is_empty() && rest.split('/').next().is_some_and(|step| step.contains(':')) {
+            if scheme.is_empty()
+                && rest.split('/').next().is_some_and(|segment| segment.contains(':'))
+            {
                 return Err("first path segment in URL cannot contain colon".into());
             }
-            return escapes(rest).map(|()| url);
+            return check_escapes(rest).map(|()| url);
         };
         let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
         let (user, host) = authority.rsplit_once('@').unwrap_or(("", authority));
-        host_is_one(host)?;
-        escapes(path)?;
+        check_host(host)?;
+        check_escapes(path)?;
         Ok(Self { user, host, ..url })
     }
 }
 
 /// Splits `text` into its scheme, empty if there is none, and the remainder.
 fn scheme(text: &str) -> Result<(&str, &str), String> {
-    let is_part = |b: u8| b.is_ascii_alphanumeric() || b"+-.".contains(&b);
+    let is_scheme_char = |b: u8| b.is_ascii_alphanumeric() || b"+-.".contains(&b);
     match text.split_once(':') {
         Some(("", _)) => Err("missing protocol scheme".into()),
         Some((scheme, rest))
-            if scheme.bytes().all(is_part) && scheme.starts_with(|c: char| c.is_alphabetic()) =>
+            if scheme.bytes().all(is_scheme_char)
+                && scheme.starts_with(|c: char| c.is_alphabetic()) =>
         {
             Ok((scheme, rest))
         }
@@ -144,29 +147,31 @@ fn scheme(text: &str) -> Result<(&str, &str), String> {
 }
 
 /// Requires two hex digits after every `%`.
-fn escapes(text: &str) -> Result<(), String> {
+fn check_escapes(text: &str) -> Result<(), String> {
     for (at, _) in text.match_indices('%') {
         let digits = text.as_bytes().iter().skip(at + 1).take(2);
         if digits.filter(|b| b.is_ascii_hexdigit()).count() < 2 {
-            let shown: String = text[at..].chars().take(3).collect();
-            return Err(format!("invalid URL escape {}", quote(&shown)));
+            let escape: String = text[at..].chars().take(3).collect();
+            return Err(format!("invalid URL escape {}", quote(&escape)));
         }
     }
     Ok(())
 }
 
-fn host_is_one(host: &str) -> Result<(), String> {
+fn check_host(host: &str) -> Result<(), String> {
     let from = host.rfind(']').unwrap_or(0);
     if let Some(at) = host[from..].find(':').map(|at| from + at)
         && !host[at + 1..].bytes().all(|b| b.is_ascii_digit())
     {
         return Err(format!("invalid port {} after host", quote(&host[at..])));
     }
-    escapes(host)?;
-    let may_be =
+    check_escapes(host)?;
+    let is_allowed =
         |c: char| !c.is_ascii() || c.is_alphanumeric() || "-_.~!$&'()*+,;=:[]<>\"%".contains(c);
-    match host.chars().find(|c| !may_be(*c)) {
-        Some(wrong) => Err(format!("invalid character {} in host name", quote(&wrong.to_string()))),
+    match host.chars().find(|c| !is_allowed(*c)) {
+        Some(invalid) => {
+            Err(format!("invalid character {} in host name", quote(&invalid.to_string())))
+        }
         None => Ok(()),
     }
 }

@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
+use super::i18n::Lang;
 use super::order;
-use super::pod::{PodLook, PodView};
-use super::words::Lang;
+use super::pod::{PodDisplayState, PodView};
 
 /// Minimum interval between announcements.
 pub const PAUSE: Duration = Duration::from_secs(1);
@@ -15,28 +15,28 @@ pub const PAUSE: Duration = Duration::from_secs(1);
 /// Summarizes the pods: counts by status, and why one of them is unscheduled.
 pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) -> String {
     let mut counts: Vec<(&str, usize)> = Vec::new();
-    let mut waiting = None;
+    let mut unscheduled = None;
     for pod in pods {
-        let word = match pod.look {
-            PodLook::NotReady => "Running (not ready)",
+        let status = match pod.look {
+            PodDisplayState::NotReady => "Running (not ready)",
             _ => pod.status.as_str(),
         };
-        match counts.iter_mut().find(|(other, _)| *other == word) {
+        match counts.iter_mut().find(|(other, _)| *other == status) {
             Some((_, count)) => *count += 1,
-            None => counts.push((word, 1)),
+            None => counts.push((status, 1)),
         }
         if pod.node.is_none() && !pod.message.is_empty() {
-            waiting = Some(pod);
+            unscheduled = Some(pod);
         }
     }
     if counts.is_empty() {
         return lang.empty_cluster().to_string();
     }
-    order::sort_by_key(&mut counts, |&(word, count)| (usize::MAX - count, word));
+    order::sort_by_key(&mut counts, |&(status, count)| (usize::MAX - count, status));
     let counts: Vec<String> =
-        (counts.iter()).map(|(word, count)| format!("{count} {word}")).collect();
+        (counts.iter()).map(|(status, count)| format!("{count} {status}")).collect();
     let mut sentence = lang.pods_live(&counts.join(", "));
-    if let Some(pod) = waiting {
+    if let Some(pod) = unscheduled {
         sentence.push_str(". ");
         sentence.push_str(&lang.waiting_live(&pod.name, &pod.message));
     }
@@ -47,17 +47,17 @@ pub fn pods_sentence<'a>(pods: impl Iterator<Item = &'a PodView>, lang: Lang) ->
 #[derive(Clone, Debug, Default)]
 pub struct Announcer {
     last: String,
-    quiet: Duration,
+    since_last: Duration,
 }
 
 impl Announcer {
     /// Advances by `elapsed` and returns `sentence` if it should be announced now.
     pub fn offer(&mut self, elapsed: Duration, scrubbing: bool, sentence: &str) -> Option<String> {
-        self.quiet += elapsed;
-        if scrubbing || self.quiet < PAUSE || sentence == self.last {
+        self.since_last += elapsed;
+        if scrubbing || self.since_last < PAUSE || sentence == self.last {
             return None;
         }
-        self.quiet = Duration::ZERO;
+        self.since_last = Duration::ZERO;
         self.last = sentence.to_string();
         Some(self.last.clone())
     }
@@ -69,16 +69,16 @@ mod tests {
     use crate::sample;
 
     #[test]
-    fn pods_are_counted_in_kubernetes_words() {
+    fn pods_are_counted_by_status() {
         let picture = sample::teaching();
-        let said = pods_sentence(picture.pods.values(), Lang::En);
-        assert!(said.starts_with("Pods: "), "{said}");
-        assert!(said.contains("0/3 nodes are available: 3 Insufficient cpu."));
+        let sentence = pods_sentence(picture.pods.values(), Lang::En);
+        assert!(sentence.starts_with("Pods: "), "{sentence}");
+        assert!(sentence.contains("0/3 nodes are available: 3 Insufficient cpu."));
         assert_eq!(pods_sentence([].iter(), Lang::Ko), "아직 파드 없음");
     }
 
     #[test]
-    fn it_is_silent_while_scrubbing_and_never_hurries() {
+    fn announcements_are_rate_limited_and_muted_while_scrubbing() {
         let mut announcer = Announcer::default();
         let half = Duration::from_millis(500);
         assert_eq!(announcer.offer(half, false, "a"), None);

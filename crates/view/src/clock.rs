@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::telling::Stand;
+use super::walkthrough::StepCursor;
 
 /// A playback speed, relative to real time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -81,7 +81,7 @@ impl fmt::Display for Speed {
 
 /// The unit that the step buttons move by.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub enum Grain {
+pub enum StepSize {
     /// One message delivered or one timer fired.
     #[default]
     Message,
@@ -98,10 +98,10 @@ pub enum Grain {
     /// One change of a member's role or term.
     Term,
     /// One step of the current lesson or command trace.
-    Beat,
+    Walkthrough,
 }
 
-impl Grain {
+impl StepSize {
     /// All step sizes, indexed by discriminant.
     pub const ALL: [Self; 8] = [
         Self::Message,
@@ -111,12 +111,13 @@ impl Grain {
         Self::Phase,
         Self::Commit,
         Self::Term,
-        Self::Beat,
+        Self::Walkthrough,
     ];
     /// The step sizes of the cluster views, finest first.
     pub const CLUSTER: [Self; 3] = [Self::Message, Self::Write, Self::Action];
     /// The step sizes of the cluster views during a walkthrough.
-    pub const STORY: [Self; 4] = [Self::Beat, Self::Message, Self::Write, Self::Action];
+    pub const WALKTHROUGH: [Self; 4] =
+        [Self::Walkthrough, Self::Message, Self::Write, Self::Action];
     /// The step sizes of the Raft sandbox.
     pub const RAFT: [Self; 5] = [Self::Message, Self::Tick, Self::Phase, Self::Commit, Self::Term];
 }
@@ -151,7 +152,7 @@ pub struct ClockView {
     /// The requested speed.
     pub speed: Speed,
     /// The step size.
-    pub grain: Grain,
+    pub grain: StepSize,
     pub branch: BranchId,
     /// The progress of a long seek, while one runs.
     pub seeking_percent: Option<u8>,
@@ -161,8 +162,8 @@ pub struct ClockView {
 
 impl ClockView {
     /// Returns the cursor for moving through walkthrough steps.
-    pub const fn stand(&self) -> Stand {
-        Stand { position: self.position, step: self.step }
+    pub const fn cursor(&self) -> StepCursor {
+        StepCursor { position: self.position, step: self.step }
     }
 
     /// Returns whether the position shown is before the last recorded event.
@@ -176,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn speeds_read_as_fractions() {
+    fn speeds_display_as_fractions() {
         let text: Vec<String> = Speed::STOPS.iter().map(Speed::to_string).collect();
         let expected =
             ["0.01×", "0.04×", "⅛×", "¼×", "½×", "1×", "2×", "5×", "10×", "50×", "100×", "1000×"];

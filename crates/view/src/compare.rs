@@ -9,7 +9,7 @@ use smol_str::{SmolStr, format_smolstr};
 use super::clock::BranchId;
 use super::node::{Duty, MasterView, Power, RaftRole};
 use super::picture::Picture;
-use super::subject::{ObjectId, Part, Place, Subject};
+use super::subject::{Location, ObjectId, Part, Subject};
 
 /// The result of comparing two branches.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -17,35 +17,35 @@ pub struct Comparison {
     /// The time compared.
     pub at: Duration,
     /// The time at which the branches diverged.
-    pub parted: Duration,
+    pub diverged_at: Duration,
     /// The current branch, then the other one.
     pub branches: [BranchId; 2],
     /// The cluster on each branch; `None` until the other branch has been simulated up to `at`.
     pub pictures: Option<[Picture; 2]>,
     /// The subjects that differ.
-    pub rows: Vec<Row>,
+    pub rows: Vec<Difference>,
     /// The number of subjects that are the same on both branches.
     pub same: usize,
 }
 
 /// A subject that differs between the branches.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Row {
-    pub what: Subject,
+pub struct Difference {
+    pub subject: Subject,
     /// The state on each branch; `None` where the subject is absent.
-    pub states: [Option<State>; 2],
+    pub states: [Option<SubjectState>; 2],
 }
 
 /// The state of a subject, as far as it is compared.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum State {
+pub enum SubjectState {
     /// A status as Kubernetes prints it.
-    Said(SmolStr),
+    Status(SmolStr),
     /// The Raft role of an etcd member.
     Role(RaftRole),
     /// The leader election state of a component.
     Duty(Duty),
-    Runs,
+    Running,
     Down,
     /// The machine is powered off.
     Off,
@@ -53,15 +53,15 @@ pub enum State {
 
 /// A difference marker on one branch's map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Sign {
+pub enum DiffMark {
     /// The subject is absent from the other branch.
-    Only,
+    OnlyHere,
     /// The subject has another state on the other branch.
     Differs,
 }
 
-impl Sign {
-    pub const ALL: [Self; 2] = [Self::Only, Self::Differs];
+impl DiffMark {
+    pub const ALL: [Self; 2] = [Self::OnlyHere, Self::Differs];
 }
 
 impl Comparison {
@@ -69,69 +69,74 @@ impl Comparison {
     #[must_use]
     pub fn with(self, pictures: [&Picture; 2]) -> Self {
         let [here, there] = pictures.map(states);
-        let known: [BTreeMap<&Subject, &State>; 2] = [&here, &there]
-            .map(|states| states.iter().map(|(what, state)| (what, state)).collect());
-        let new = there.iter().filter(|(what, _)| !known[0].contains_key(what));
+        let by_subject: [BTreeMap<&Subject, &SubjectState>; 2] = [&here, &there]
+            .map(|states| states.iter().map(|(subject, state)| (subject, state)).collect());
+        let new = there.iter().filter(|(subject, _)| !by_subject[0].contains_key(subject));
         let mut rows = Vec::new();
         let mut same = 0;
-        for (what, _) in here.iter().chain(new) {
-            let states =
-                known.each_ref().map(|known| known.get(what).map(|state| (*state).clone()));
+        for (subject, _) in here.iter().chain(new) {
+            let states = by_subject
+                .each_ref()
+                .map(|by_subject| by_subject.get(subject).map(|state| (*state).clone()));
             match states[0] == states[1] {
                 true => same += 1,
-                false => rows.push(Row { what: what.clone(), states }),
+                false => rows.push(Difference { subject: subject.clone(), states }),
             }
         }
         Self { pictures: Some(pictures.map(Picture::clone)), rows, same, ..self }
     }
 
     /// Returns the markers for the map of branch `side`.
-    pub fn signs(&self, side: usize) -> BTreeMap<&Subject, Sign> {
-        let sign = |row: &Row| match &row.states {
-            [Some(_), Some(_)] => Sign::Differs,
-            _ => Sign::Only,
+    pub fn marks(&self, side: usize) -> BTreeMap<&Subject, DiffMark> {
+        let mark = |row: &Difference| match &row.states {
+            [Some(_), Some(_)] => DiffMark::Differs,
+            _ => DiffMark::OnlyHere,
         };
         let here = self.rows.iter().filter(|row| row.states[side].is_some());
-        here.map(|row| (&row.what, sign(row))).collect()
+        here.map(|row| (&row.subject, mark(row))).collect()
     }
 }
 
 /// Returns the state of each control plane component, worker, workload and pod. Workloads and pods
 /// in `kube-system` are skipped.
-fn states(picture: &Picture) -> Vec<(Subject, State)> {
+fn states(picture: &Picture) -> Vec<(Subject, SubjectState)> {
     let parts = picture.masters.values().flat_map(|master| {
-        let part = |part| (Place::part(&master.name, part).into(), part_state(master, part));
+        let part = |part| (Location::part(&master.name, part).into(), part_state(master, part));
         Part::MASTER.map(part)
     });
     let workers = picture.workers.values().map(|node| {
-        let status = State::Said(node.status().into());
-        (Subject::node(&node.name), if node.power == Power::On { status } else { State::Off })
+        let status = SubjectState::Status(node.status().into());
+        (
+            Subject::node(&node.name),
+            if node.power == Power::On { status } else { SubjectState::Off },
+        )
     });
-    let is_own = |namespace: &str| namespace != "kube-system";
-    let workloads = picture.objects.values().filter(|object| is_own(&object.id.namespace));
+    let is_user_namespace = |namespace: &str| namespace != "kube-system";
+    let workloads =
+        picture.objects.values().filter(|object| is_user_namespace(&object.id.namespace));
     let workloads = workloads.filter_map(|object| {
-        let (ready, wanted) = object.ready?;
-        Some((object.id.clone().into(), State::Said(format_smolstr!("{ready}/{wanted}"))))
+        let (ready, desired) = object.ready?;
+        Some((object.id.clone().into(), SubjectState::Status(format_smolstr!("{ready}/{desired}"))))
     });
-    let pods = picture.pods.values().filter(|pod| is_own(&pod.namespace));
+    let pods = picture.pods.values().filter(|pod| is_user_namespace(&pod.namespace));
     let pods = pods.map(|pod| {
         let node = pod.node.as_deref().unwrap_or("–");
-        let state = State::Said(format_smolstr!("{}, {node}", pod.status));
+        let state = SubjectState::Status(format_smolstr!("{}, {node}", pod.status));
         (ObjectId::pod(&pod.namespace, &pod.name).into(), state)
     });
     parts.chain(workers).chain(workloads).chain(pods).collect()
 }
 
 /// Returns the state of a master's component.
-pub fn part_state(master: &MasterView, part: Part) -> State {
+pub fn part_state(master: &MasterView, part: Part) -> SubjectState {
     let state = match part {
-        Part::Etcd => master.etcd.as_ref().map(|etcd| State::Role(etcd.role)),
-        Part::Apiserver => master.apiserver.map(|_| State::Runs),
-        Part::Scheduler => master.scheduler.map(State::Duty),
-        Part::Controllers => master.controllers.map(State::Duty),
+        Part::Etcd => master.etcd.as_ref().map(|etcd| SubjectState::Role(etcd.role)),
+        Part::Apiserver => master.apiserver.map(|_| SubjectState::Running),
+        Part::Scheduler => master.scheduler.map(SubjectState::Duty),
+        Part::Controllers => master.controllers.map(SubjectState::Duty),
         Part::Kubelet => None,
     };
-    state.unwrap_or(State::Down)
+    state.unwrap_or(SubjectState::Down)
 }
 
 #[cfg(test)]
@@ -140,7 +145,7 @@ mod tests {
     use crate::sample;
 
     #[test]
-    fn what_differs_is_marked_on_the_map_where_it_is() {
+    fn differences_are_marked_on_the_maps_that_have_the_subject() {
         let (here, mut there) = (sample::teaching(), sample::teaching());
         let (id, _) = there.pods.pop_first().expect("there are pods");
         let gone = here.pods[&id].subject();
@@ -150,10 +155,10 @@ mod tests {
         let compared = Comparison::default().with([&here, &there]);
         assert_eq!(compared.rows.len(), 2, "{:?}", compared.rows);
         assert_eq!(
-            compared.signs(0),
-            BTreeMap::from([(&gone, Sign::Only), (&node, Sign::Differs)])
+            compared.marks(0),
+            BTreeMap::from([(&gone, DiffMark::OnlyHere), (&node, DiffMark::Differs)])
         );
-        assert_eq!(compared.signs(1), BTreeMap::from([(&node, Sign::Differs)]));
+        assert_eq!(compared.marks(1), BTreeMap::from([(&node, DiffMark::Differs)]));
         let same = Comparison::default().with([&here, &here]);
         assert_eq!((same.rows.len(), same.same), (0, compared.same + 2));
     }

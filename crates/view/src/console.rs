@@ -73,14 +73,14 @@ fn first_name<'a>(
     let found = names.iter().filter_map(|(name, subject)| {
         let at = (text.match_indices(name.as_str()))
             .map(|(at, _)| at)
-            .find(|&at| !name.is_empty() && stands_alone(text, at, name.len()))?;
+            .find(|&at| !name.is_empty() && is_whole_name(text, at, name.len()))?;
         Some((at, name.as_str(), subject))
     });
     found.min_by_key(|(at, name, _)| (*at, usize::MAX - name.len()))
 }
 
 /// Returns whether the `len` bytes at `at` are not part of a longer name.
-fn stands_alone(text: &str, at: usize, len: usize) -> bool {
+fn is_whole_name(text: &str, at: usize, len: usize) -> bool {
     let in_name = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '.';
     let before = text[..at].chars().next_back();
     let after = text[at + len..].chars().next();
@@ -134,9 +134,9 @@ impl History {
     }
 
     /// Moves to the previous entry and returns it. `input` is the current input line.
-    pub fn older(&mut self, shown: &str) -> Option<String> {
+    pub fn older(&mut self, input: &str) -> Option<String> {
         if self.back == 0 {
-            self.draft = shown.to_string();
+            self.draft = input.to_string();
         }
         if self.back == self.lines.len() {
             return None;
@@ -160,18 +160,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_become_links_where_they_stand_alone() {
+    fn only_whole_names_become_links() {
         let names: Vec<(SmolStr, Subject)> =
             ["web", "web-1"].map(|name| (name.into(), Subject::node(name))).to_vec();
         let check = |text: &str, expected: &str| {
             let line = Line::linked(LineKind::Output, text, &names);
-            let shown: String = (line.pieces.iter())
+            let rendered: String = (line.pieces.iter())
                 .map(|piece| match piece.link {
                     Some(_) => format!("[{}]", piece.text),
                     None => piece.text.to_string(),
                 })
                 .collect();
-            assert_eq!(shown, expected);
+            assert_eq!(rendered, expected);
             assert_eq!(line.text(), text);
         };
         check("deployment.apps/web created", "deployment.apps/[web] created");

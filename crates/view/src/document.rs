@@ -8,36 +8,36 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::manuscript::{Caret, FileView};
+use super::editor::{Caret, FileView};
 use super::subject::Subject;
 use crate::interned::Label;
 
 /// The page state that is saved along with the engine's.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct Desk {
+pub struct Workspace {
     /// The files open in the editor, in order.
     pub drafts: Vec<FileView>,
     /// The unfinished line in the terminal.
-    pub typing: String,
+    pub terminal_input: String,
     pub selected: Option<Subject>,
 }
 
 /// The point in the history at which a saved document opens.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub enum Stand {
+pub enum OpenAt {
     /// The moment currently shown.
     #[default]
-    Here,
+    Current,
     /// Like `Current`, but for autosave: also includes the user's own cluster while the Raft
     /// sandbox has set it aside.
-    Back,
+    Resume,
     /// Before the first command.
     Start,
 }
 
 /// A saved session.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct Kept {
+pub struct SavedSession {
     /// The script, for saving as a file.
     pub script: String,
     /// The URL fragment, without `#`.
@@ -47,12 +47,12 @@ pub struct Kept {
     /// The number of files.
     pub files: usize,
     /// Whether the document contains Secrets, which any recipient can read.
-    pub secrets: bool,
+    pub has_secrets: bool,
 }
 
 /// The settings of the "New cluster" dialog.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Make {
+pub struct NewCluster {
     /// The number of masters: 1, 3 or 5.
     pub masters: u8,
     /// The number of workers, up to [`NewCluster::WORKERS_MAX`].
@@ -67,7 +67,7 @@ pub struct Make {
     pub has_network: bool,
     /// The random seed; `None` keeps the current one.
     pub seed: Option<u64>,
-    pub machines: Machines,
+    pub machines: Provisioning,
     /// The workers' container runtime: one of [`NewCluster::RUNTIMES`].
     #[serde(deserialize_with = "crate::interned::label")]
     pub runtime: Label,
@@ -75,7 +75,7 @@ pub struct Make {
 
 /// The way a new cluster's machines are provisioned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Machines {
+pub enum Provisioning {
     /// The user's own machines, set up by kubeadm.
     Kubeadm,
     /// Cloud instances, with metrics-server, a CSI driver and a StorageClass.
@@ -83,10 +83,10 @@ pub enum Machines {
     /// Machines on which `kubeadm init` has yet to run.
     Empty,
     /// Machines whose control plane runs as systemd services.
-    ByHand,
+    Manual,
 }
 
-impl Make {
+impl NewCluster {
     pub const RUNTIMES: [&str; 3] = ["containerd", "cri-o", "docker"];
     /// Maximum number of workers that the page can show.
     pub const WORKERS_MAX: u16 = 500;
@@ -94,7 +94,7 @@ impl Make {
     pub const ZONES_MAX: u8 = 26;
 }
 
-impl Default for Make {
+impl Default for NewCluster {
     fn default() -> Self {
         let (cpu, memory) = (SmolStr::new_static("2"), SmolStr::new_static("4Gi"));
         Self {
@@ -105,7 +105,7 @@ impl Default for Make {
             zones: 1,
             has_network: true,
             seed: None,
-            machines: Machines::Kubeadm,
+            machines: Provisioning::Kubeadm,
             runtime: Self::RUNTIMES[0],
         }
     }
@@ -113,43 +113,43 @@ impl Default for Make {
 
 /// The result of opening a document.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct Opened {
+pub struct OpenResult {
     /// Whether the document's cluster replaced the current one. If not, the page should keep the
     /// user's files too.
-    pub is_there: bool,
+    pub is_loaded: bool,
     /// The document's files for the editor: all of them, or those that could be read.
     pub files: Vec<FileView>,
     /// The unfinished line for the terminal.
-    pub typing: String,
-    pub trouble: Option<Trouble>,
+    pub terminal_input: String,
+    pub error: Option<OpenError>,
 }
 
 /// An error or warning from opening a document.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Trouble {
+pub enum OpenError {
     /// The script has errors; holds the first few, in order.
-    Mistakes(Vec<Mistake>),
+    Script(Vec<ScriptDiagnostic>),
     /// The link is truncated; holds the number of lines that could be read.
-    Cut(usize),
+    Truncated(usize),
     /// The link is corrupt, or not a link at all.
     Damaged,
     /// The link uses this format, from a newer version.
-    Newer(SmolStr),
+    NewerFormat(SmolStr),
     /// No example has this name.
-    NoExample(SmolStr),
+    UnknownExample(SmolStr),
     /// The document exceeds the size limit.
     TooLong,
     /// The document opened, but its replay differs from that of this version, which saved it.
-    OtherRecord(SmolStr),
+    ReplayDiffers(SmolStr),
     /// The requested cluster is invalid; holds the reason.
-    NoSuchCluster(SmolStr),
+    InvalidCluster(SmolStr),
     /// The user interrupted a slow open.
-    Stopped,
+    Interrupted,
 }
 
 /// An error in a script.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Mistake {
+pub struct ScriptDiagnostic {
     /// The script's companion file that has the error; empty for the script itself.
     pub file: SmolStr,
     pub at: Caret,
@@ -157,8 +157,8 @@ pub struct Mistake {
     pub message: SmolStr,
 }
 
-impl From<Trouble> for Opened {
-    fn from(trouble: Trouble) -> Self {
-        Self { trouble: Some(trouble), ..Self::default() }
+impl From<OpenError> for OpenResult {
+    fn from(error: OpenError) -> Self {
+        Self { error: Some(error), ..Self::default() }
     }
 }

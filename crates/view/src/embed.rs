@@ -17,7 +17,7 @@ pub enum Pane {
     Yaml,
     Terminal,
     /// The Activity log.
-    Record,
+    Activity,
     /// The details of the selection.
     Inspector,
     /// The playback controls and the timeline.
@@ -33,7 +33,7 @@ impl Pane {
         Self::Objects,
         Self::Yaml,
         Self::Terminal,
-        Self::Record,
+        Self::Activity,
         Self::Inspector,
         Self::Time,
     ];
@@ -47,7 +47,7 @@ impl Pane {
             Self::Objects => "objects",
             Self::Yaml => "yaml",
             Self::Terminal => "terminal",
-            Self::Record => "record",
+            Self::Activity => "record",
             Self::Inspector => "inspector",
             Self::Time => "time",
         }
@@ -60,7 +60,7 @@ impl Pane {
 
     /// Parses the value of `view=`. A single view also gets the time bar, for compatibility with
     /// links that name only a view.
-    pub fn read(view: &str) -> Vec<Self> {
+    pub fn parse(view: &str) -> Vec<Self> {
         let mut panes = Vec::new();
         for name in view.split(',') {
             let pane = Self::ALL.into_iter().find(|pane| pane.slug() == name.trim());
@@ -79,15 +79,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_address_names_panes_in_their_order() {
-        use Pane::{Inspector, Objects, Placement, Raft, Record, Terminal, Time, Yaml};
-        let check = |view, panes: &[Pane]| assert_eq!(Pane::read(view), panes, "{view}");
+    fn view_parameter_lists_panes_in_order() {
+        use Pane::{Activity, Inspector, Objects, Placement, Raft, Terminal, Time, Yaml};
+        let check = |view, panes: &[Pane]| assert_eq!(Pane::parse(view), panes, "{view}");
         check("", &[Placement, Time]);
         check("raft", &[Raft, Time]);
         check("time", &[Placement, Time]);
         check("terminal", &[Terminal]);
         check("time,yaml,placement", &[Time, Yaml, Placement]);
-        check("record, inspector ,objects", &[Record, Inspector, Objects]);
+        check("record, inspector ,objects", &[Activity, Inspector, Objects]);
         check("raft,raft,,nonsense", &[Raft, Time]);
         check("\u{0}=<b>,%%", &[Placement, Time]);
     }

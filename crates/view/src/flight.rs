@@ -5,8 +5,8 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::story::Deed;
-use super::subject::{MessageId, Part, Place, Subject};
+use super::story::ActivityEvent;
+use super::subject::{Location, MessageId, Part, Subject};
 
 /// The time for which a message stays visible during playback.
 pub const SEEN: Duration = Duration::from_millis(600);
@@ -28,8 +28,8 @@ pub enum FlightKind {
 pub struct Flight {
     /// The message's identity, stable for as long as it is drawn.
     pub id: MessageId,
-    pub from: Place,
-    pub to: Place,
+    pub from: Location,
+    pub to: Location,
     /// At most about 14 characters: `heartbeat`, `bind c9v2m`.
     pub label: SmolStr,
     pub kind: FlightKind,
@@ -43,9 +43,9 @@ pub struct Flight {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct StepView {
     /// The event for the caption above the stage; `None` before the first event.
-    pub deed: Option<Deed>,
+    pub deed: Option<ActivityEvent>,
     /// The components involved, which are tinted.
-    pub parts: Vec<Place>,
+    pub parts: Vec<Location>,
     /// The subjects that changed, which are outlined.
     pub changed: Vec<Subject>,
 }
@@ -53,8 +53,8 @@ pub struct StepView {
 impl StepView {
     /// Returns the first component of `host` that was involved.
     pub fn part_of(&self, host: &str) -> Option<Part> {
-        self.parts.iter().find_map(|place| match place {
-            Place::Part(at, part) if at == host => Some(*part),
+        self.parts.iter().find_map(|location| match location {
+            Location::Part(at, part) if at == host => Some(*part),
             _ => None,
         })
     }

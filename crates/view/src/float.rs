@@ -20,7 +20,7 @@ const GAP: f64 = 4.0;
 
 /// Returns the top left corner for a `w` by `h` popup at `anchor`. The popup flips to the other
 /// side if it only fits there, and is clamped to the window.
-pub fn place(anchor: Rect, w: f64, h: f64, window: (f64, f64), side: Side) -> Point {
+pub fn position(anchor: Rect, w: f64, h: f64, window: (f64, f64), side: Side) -> Point {
     let above = anchor.y - GAP - h;
     let below = anchor.bottom() + GAP;
     let fits_below = below + h <= window.1 - MARGIN;
@@ -36,8 +36,8 @@ pub fn place(anchor: Rect, w: f64, h: f64, window: (f64, f64), side: Side) -> Po
         Side::BelowEnd => anchor.right() - w,
         Side::Above => anchor.middle() - w / 2.0,
     };
-    let inside = |at: f64, size: f64, room: f64| at.min(room - MARGIN - size).max(MARGIN);
-    Point::new(inside(x, w, window.0), inside(y, h, window.1))
+    let clamp = |at: f64, size: f64, available: f64| at.min(available - MARGIN - size).max(MARGIN);
+    Point::new(clamp(x, w, window.0), clamp(y, h, window.1))
 }
 
 #[cfg(test)]
@@ -45,11 +45,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_turns_over_and_stays_inside() {
+    fn popup_flips_and_stays_inside_the_window() {
         let window = (400.0, 300.0);
         let check = |x, y, side, expected| {
             let anchor = Rect::new(x, y, 30.0, 20.0);
-            let at = place(anchor, 100.0, 80.0, window, side);
+            let at = position(anchor, 100.0, 80.0, window, side);
             assert_eq!((at.x, at.y), expected);
         };
         check(50.0, 50.0, Side::Below, (50.0, 74.0));

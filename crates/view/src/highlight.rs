@@ -96,19 +96,19 @@ mod tests {
 
     fn check(line: &str, expected: &str) {
         let pieces = yaml_line(line);
-        let shown: String = (pieces.iter())
+        let rendered: String = (pieces.iter())
             .map(|(token, text)| match token {
                 Token::Plain => text.to_string(),
                 token => format!("<{} {text}>", token.slug()),
             })
             .collect();
-        assert_eq!(shown, expected);
-        let whole: String = pieces.iter().map(|(_, text)| *text).collect();
-        assert_eq!(whole, line);
+        assert_eq!(rendered, expected);
+        let joined: String = pieces.iter().map(|(_, text)| *text).collect();
+        assert_eq!(joined, line);
     }
 
     #[test]
-    fn lines_keep_their_letters_and_get_their_colours() {
+    fn lines_are_tokenized_losslessly() {
         check("", "");
         check("spec:", "<key spec>:");
         check("  - name: web", "  - <key name>: <string web>");

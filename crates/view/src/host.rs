@@ -12,19 +12,19 @@ use smol_str::SmolStr;
 use super::clock::{BranchId, BranchView, ClockView, Speed};
 use super::compare::Comparison;
 use super::console::ConsoleChange;
-use super::document::{Desk, Kept, Opened, Stand};
+use super::document::{OpenAt, OpenResult, SavedSession, Workspace};
+use super::editor::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
 use super::flight::{Flight, StepView};
+use super::i18n::Lang;
 use super::inspector::InspectorView;
 use super::intent::Intent;
 use super::lanes::LanesView;
-use super::manuscript::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
 use super::network::NetworkView;
+use super::panel::{Panel, Topic};
 use super::picture::PictureChange;
 use super::raft::RaftView;
-use super::sheet::{Sheet, Topic};
 use super::stream::StreamWindow;
 use super::subject::Subject;
-use super::words::Lang;
 
 /// The result of one time slice of work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -34,15 +34,15 @@ pub struct Slice {
     /// Whether work other than playback is pending: a long seek, a large apply.
     pub busy: bool,
     /// Whether there is no cluster to show until that work is done.
-    pub loads: bool,
+    pub is_loading: bool,
     /// Whether the views are still catching up, which continues in [`Host::changes`].
-    pub reads: bool,
+    pub is_catching_up: bool,
 }
 
 impl Slice {
     /// Returns whether any work is left.
-    pub const fn goes_on(&self) -> bool {
-        self.busy || self.reads
+    pub const fn has_more_work(&self) -> bool {
+        self.busy || self.is_catching_up
     }
 }
 
@@ -67,16 +67,16 @@ pub trait Host {
     fn logs(&self, subject: &Subject) -> String;
 
     /// Builds the panel for a topic at the moment shown.
-    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet;
+    fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel;
 
     /// Returns a script that recreates the cluster on a real machine.
     fn export(&self) -> String;
 
     /// Saves the session, including the user's workspace, as a document.
-    fn keep(&self, desk: &Desk, stand: Stand) -> Kept;
+    fn save(&self, workspace: &Workspace, open_at: OpenAt) -> SavedSession;
 
     /// Returns the session as a lesson script whose text is left to fill in.
-    fn told(&self) -> String;
+    fn lesson_draft(&self) -> String;
 
     /// Returns the session's script, for a bug report.
     fn report(&self) -> String;
@@ -115,7 +115,7 @@ pub enum Change {
     /// A file to open in the editor: the first one of a link, or that of `kubectl edit`.
     Open(FileView),
     /// The result of opening a document.
-    Opened(Opened),
+    Opened(OpenResult),
     /// The cluster's seed, for the page header.
     Seed(u64),
     /// A toast.
@@ -143,7 +143,7 @@ pub enum Notice {
     /// A step found no event to move to.
     NothingAhead,
     /// A manifest was applied while paused, so it has no effect yet.
-    Held,
+    AppliedWhilePaused,
     /// Objects were imported from a real cluster.
     Imported(Imported),
     /// An untranslated message from Kubernetes or the engine.

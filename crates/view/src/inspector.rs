@@ -6,11 +6,11 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
-use super::pod::PodLook;
+use super::pod::PodDisplayState;
 use super::raft::MessageView;
-use super::story::Answer;
+use super::story::Explanation;
 use super::subject::Subject;
-use super::telling::{Made, Step};
+use super::walkthrough::{CreatedObjects, Step};
 
 /// The scheduler's result for one node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -72,7 +72,7 @@ pub enum Value {
     /// A name that links to its subject.
     Link(SmolStr, Subject),
     /// A status with its icon.
-    State(PodLook, SmolStr),
+    State(PodDisplayState, SmolStr),
     /// A row of chips: labels, taints, ports.
     Chips(Vec<SmolStr>),
 }
@@ -95,10 +95,10 @@ pub struct Section {
 
 /// The work queues and recent activity of a scheduler or controller manager.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Doing {
+pub struct ComponentActivity {
     pub queues: Vec<Queue>,
     /// The latest decisions or actions, newest first.
-    pub last: Vec<Field>,
+    pub recent: Vec<Field>,
 }
 
 /// A work queue.
@@ -109,7 +109,7 @@ pub struct Queue {
     /// The number of queued items.
     pub waiting: usize,
     /// The number of items being processed, if known.
-    pub working: Option<usize>,
+    pub in_progress: Option<usize>,
 }
 
 /// An Event, or a series of identical ones.
@@ -183,14 +183,14 @@ impl WriteView {
 
 /// A walkthrough: a command trace or a lesson.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct StoryView {
+pub struct WalkthroughView {
     /// The title in English and Korean.
     pub title: [SmolStr; 2],
     pub steps: Vec<Step>,
     /// The objects created so far.
-    pub made: Vec<Made>,
+    pub created: Vec<CreatedObjects>,
     /// Whether more steps may follow.
-    pub goes_on: bool,
+    pub is_ongoing: bool,
 }
 
 /// The details of one subject.
@@ -204,21 +204,21 @@ pub struct InspectorView {
     /// Empty if the subject has no namespace.
     pub namespace: SmolStr,
     /// The status and its icon, if the subject has one.
-    pub state: Option<(PodLook, SmolStr)>,
+    pub state: Option<(PodDisplayState, SmolStr)>,
     /// Whether the subject does not exist at the time shown.
     pub gone: bool,
     /// The one-sentence explanation on the "Why" tab, if there is one.
-    pub answer: Option<Answer>,
+    pub answer: Option<Explanation>,
     /// The scheduling decision, for a pod that has one.
     pub decision: Option<Decision>,
     /// The raftpb fields, for a Raft message.
     pub message: Option<MessageView>,
     /// The queues and recent activity, for a scheduler or controller manager.
-    pub doing: Option<Doing>,
+    pub activity: Option<ComponentActivity>,
     /// The chain of causes, root cause first.
     pub causes: Vec<Step>,
     /// The steps, for a command, a request or a lesson.
-    pub story: Option<StoryView>,
+    pub walkthrough: Option<WalkthroughView>,
     /// The request that created the object, while the history still has it.
     pub write: Option<WriteView>,
     pub summary: Vec<Section>,
@@ -231,7 +231,7 @@ pub struct InspectorView {
 impl InspectorView {
     /// Returns the walkthrough's steps, or else the chain of causes.
     pub fn steps(&self) -> &[Step] {
-        self.story.as_ref().map_or(&self.causes, |story| &story.steps)
+        self.walkthrough.as_ref().map_or(&self.causes, |walkthrough| &walkthrough.steps)
     }
 }
 
@@ -240,7 +240,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn stages_say_what_they_did() {
+    fn stages_have_notes() {
         let write = WriteView {
             user: "jane".into(),
             changed_by: vec!["ServiceAccount".into(), "Priority".into()],
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn the_chosen_node_comes_first_and_the_refused_last() {
+    fn selected_node_ranks_first_and_rejected_nodes_last() {
         let node = |name: &str, chosen, scores: Option<Vec<i64>>| NodeScore {
             node: name.into(),
             chosen,

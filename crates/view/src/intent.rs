@@ -8,9 +8,9 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::clock::{BranchId, Grain, Speed};
-use super::document::Make;
-use super::raft::{RaftDeed, Troupe};
+use super::clock::{BranchId, Speed, StepSize};
+use super::document::NewCluster;
+use super::raft::{RaftAction, SandboxMembers};
 use super::story::Fault;
 use super::stream::StreamQuery;
 use super::subject::Subject;
@@ -27,7 +27,7 @@ pub enum SeekTo {
     /// After the last event at or before this time.
     Time(Duration),
     /// After this many events of another branch.
-    On(BranchId, u64),
+    OnBranch(BranchId, u64),
     /// This step of the current walkthrough, counted from 0.
     Step(usize),
 }
@@ -40,7 +40,7 @@ pub enum Intent {
     /// Moves by one step and pauses.
     Step {
         /// The step size.
-        grain: Grain,
+        grain: StepSize,
         /// Whether to step backward.
         back: bool,
     },
@@ -48,7 +48,7 @@ pub enum Intent {
     Seek(SeekTo),
     SetSpeed(Speed),
     /// Sets the step size.
-    SetGrain(Grain),
+    SetGrain(StepSize),
     /// Switches to the end of another branch.
     Branch(BranchId),
     /// Starts comparing the current branch with another one; `None` ends the comparison.
@@ -71,7 +71,7 @@ pub enum Intent {
     /// Opens a document: a script, or a URL fragment without `#` (`s1.…`, `yaml=…`, `example=…`).
     Open(String),
     /// Starts over with a new cluster.
-    Begin(Make),
+    CreateCluster(NewCluster),
     /// Starts over with this number of masters.
     Masters(u8),
     /// Imports the output of `kubectl get -o yaml` from a real cluster.
@@ -104,9 +104,9 @@ pub enum Intent {
     /// Sets whether stepping by message skips heartbeats and ticks.
     Fold(bool),
     /// Replaces the members of the Raft sandbox.
-    Troupe(Troupe),
+    Troupe(SandboxMembers),
     /// Performs an action in the Raft sandbox.
-    Raft(RaftDeed),
+    Raft(RaftAction),
 }
 
 impl Intent {
@@ -116,7 +116,7 @@ impl Intent {
     }
 
     /// Returns whether the intent acts on the cluster, so that a crash report must include it.
-    pub const fn gives_command(&self) -> bool {
+    pub const fn is_command(&self) -> bool {
         matches!(
             self,
             Self::Apply { .. } | Self::Run(_) | Self::Fault(_) | Self::Raft(_) | Self::Drill(_)
@@ -125,7 +125,7 @@ impl Intent {
 
     /// Returns whether the session needs saving afterwards, which viewing it or opening a URL does
     /// not require.
-    pub const fn is_kept(&self) -> bool {
+    pub const fn needs_save(&self) -> bool {
         !matches!(
             self,
             Self::Check { .. }
@@ -150,14 +150,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_person_did_is_kept_and_a_glance_is_not() {
-        for done in [Intent::Run("ls".into()), Intent::Pause, Intent::Select(None)] {
-            assert!(done.is_kept(), "{done:?}");
+    fn user_actions_need_saving_but_viewing_does_not() {
+        for edit in [Intent::Run("ls".into()), Intent::Pause, Intent::Select(None)] {
+            assert!(edit.needs_save(), "{edit:?}");
         }
-        assert!(Intent::Run("ls".into()).gives_command() && !Intent::Pause.gives_command());
+        assert!(Intent::Run("ls".into()).is_command() && !Intent::Pause.is_command());
         let typed = Intent::Check { file: "a.yaml".into(), text: "a".into() };
-        for glance in [typed, Intent::Bench(true), Intent::Open("s1.AA".into())] {
-            assert!(!glance.is_kept(), "{glance:?}");
+        for read_only in [typed, Intent::Bench(true), Intent::Open("s1.AA".into())] {
+            assert!(!read_only.needs_save(), "{read_only:?}");
         }
     }
 }

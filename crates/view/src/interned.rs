@@ -9,7 +9,7 @@ use std::sync::{Mutex, PoisonError};
 use serde::{Deserialize, Deserializer};
 use smol_str::SmolStr;
 
-use crate::words::Texts;
+use crate::i18n::Texts;
 
 /// A constant label. The alias keeps serde's derive from borrowing the field from its input.
 pub type Label = &'static str;

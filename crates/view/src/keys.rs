@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use super::clock::{ClockView, Grain};
+use super::clock::{ClockView, StepSize};
 use super::intent::{Intent, SeekTo};
 use super::lanes::LanesView;
 use super::stage::roving::Direction;
@@ -62,7 +62,7 @@ pub fn action(
     if press.modified {
         return None;
     }
-    let arrow = arrow(press, area, clock);
+    let arrow = arrow_action(press, area, clock);
     if arrow.is_some() {
         return arrow;
     }
@@ -75,7 +75,7 @@ pub fn action(
         "End" => return seek(SeekTo::Now),
         _ => {}
     }
-    if single_keys { letter(press.key, area, clock, lanes) } else { None }
+    if single_keys { character_action(press.key, area, clock, lanes) } else { None }
 }
 
 #[allow(clippy::unnecessary_wraps, reason = "it ends arms that are optional")]
@@ -83,7 +83,7 @@ fn seek(to: SeekTo) -> Option<KeyAction> {
     Some(KeyAction::Send(Intent::Seek(to)))
 }
 
-fn arrow(press: Press<'_>, area: Area, clock: &ClockView) -> Option<KeyAction> {
+fn arrow_action(press: Press<'_>, area: Area, clock: &ClockView) -> Option<KeyAction> {
     let direction = match press.key {
         "ArrowLeft" => Direction::Left,
         "ArrowRight" => Direction::Right,
@@ -97,27 +97,32 @@ fn arrow(press: Press<'_>, area: Area, clock: &ClockView) -> Option<KeyAction> {
         Area::Timeline => {}
     }
     let by = Duration::from_secs(if press.shift { 10 } else { 1 });
-    let step = |back| Some(KeyAction::Send(Intent::Step { grain: Grain::Beat, back }));
+    let step = |back| Some(KeyAction::Send(Intent::Step { grain: StepSize::Walkthrough, back }));
     match direction {
         // During a walkthrough, arrow keys move by step instead of by time.
-        Direction::Left if clock.grain == Grain::Beat => step(true),
-        Direction::Right if clock.grain == Grain::Beat => step(false),
+        Direction::Left if clock.grain == StepSize::Walkthrough => step(true),
+        Direction::Right if clock.grain == StepSize::Walkthrough => step(false),
         Direction::Left => seek(SeekTo::Time(clock.time.saturating_sub(by))),
         Direction::Right => seek(SeekTo::Time((clock.time + by).min(clock.time_end))),
         Direction::Up | Direction::Down => None,
     }
 }
 
-fn letter(key: &str, area: Area, clock: &ClockView, lanes: &LanesView) -> Option<KeyAction> {
+fn character_action(
+    key: &str,
+    area: Area,
+    clock: &ClockView,
+    lanes: &LanesView,
+) -> Option<KeyAction> {
     let send = |intent| Some(KeyAction::Send(intent));
-    let grain = clock.grain;
+    let step_size = clock.grain;
     match key {
         // Outside the timeline, Space activates the focused button as usual.
         " " if area != Area::Timeline => None,
         " " | "k" | "K" if clock.playing => send(Intent::Pause),
         " " | "k" | "K" => send(Intent::Play),
-        "," => send(Intent::Step { grain, back: true }),
-        "." => send(Intent::Step { grain, back: false }),
+        "," => send(Intent::Step { grain: step_size, back: true }),
+        "." => send(Intent::Step { grain: step_size, back: false }),
         "j" | "J" | "<" => send(Intent::SetSpeed(clock.speed.shifted(false))),
         "l" | "L" | ">" => send(Intent::SetSpeed(clock.speed.shifted(true))),
         "[" | "]" => {
@@ -153,25 +158,25 @@ mod tests {
 
     fn check(key: &str, area: Area, expected: Option<KeyAction>) {
         let press = Press { key, ..Press::default() };
-        let done = action(press, area, true, &clock(), &LanesView::default());
-        assert_eq!(done, expected, "{key:?}");
+        let actual = action(press, area, true, &clock(), &LanesView::default());
+        assert_eq!(actual, expected, "{key:?}");
     }
 
     #[test]
-    fn keys_do_what_video_players_do() {
+    fn keys_follow_video_player_conventions() {
         let send = |intent| Some(KeyAction::Send(intent));
-        let grain = Grain::Message;
+        let step_size = StepSize::Message;
         check(" ", Area::Timeline, send(Intent::Play));
         check(" ", Area::Map, None);
         check("k", Area::Map, send(Intent::Play));
-        check(",", Area::Map, send(Intent::Step { grain, back: true }));
+        check(",", Area::Map, send(Intent::Step { grain: step_size, back: true }));
         check("l", Area::Timeline, send(Intent::SetSpeed(Speed { thousandths: 2000 })));
         let half = SeekTo::Time(Duration::from_secs(4));
         check("5", Area::Timeline, send(Intent::Seek(half)));
         check("[", Area::Timeline, None);
         check("q", Area::Timeline, None);
         check(" ", Area::Bench, None);
-        check(".", Area::Bench, send(Intent::Step { grain, back: false }));
+        check(".", Area::Bench, send(Intent::Step { grain: step_size, back: false }));
         check("ArrowLeft", Area::Bench, None);
         check("ContextMenu", Area::Bench, None);
     }
@@ -182,15 +187,15 @@ mod tests {
         let back = SeekTo::Time(Duration::from_secs(3));
         check("ArrowLeft", Area::Timeline, Some(KeyAction::Send(Intent::Seek(back))));
         check("ArrowUp", Area::Timeline, None);
-        let clock = ClockView { grain: Grain::Beat, ..clock() };
+        let clock = ClockView { grain: StepSize::Walkthrough, ..clock() };
         let press = Press { key: "ArrowRight", ..Press::default() };
-        let next = KeyAction::Send(Intent::Step { grain: Grain::Beat, back: false });
-        let done = action(press, Area::Timeline, true, &clock, &LanesView::default());
-        assert_eq!(done, Some(next), "arrows move by step in a walkthrough");
+        let next = KeyAction::Send(Intent::Step { grain: StepSize::Walkthrough, back: false });
+        let actual = action(press, Area::Timeline, true, &clock, &LanesView::default());
+        assert_eq!(actual, Some(next), "arrows move by step in a walkthrough");
     }
 
     #[test]
-    fn modified_keys_and_switched_off_letters_are_left_alone() {
+    fn modified_keys_and_disabled_shortcuts_are_ignored() {
         let lanes = LanesView::default();
         let mut press = Press { key: "k", shift: false, modified: true };
         assert_eq!(action(press, Area::Map, true, &clock(), &lanes), None);

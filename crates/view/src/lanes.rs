@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::format;
-use super::story::Deed;
+use super::story::ActivityEvent;
 
 /// A period with one Raft term.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -66,7 +66,7 @@ pub struct Marker {
     pub position: u64,
     pub kind: MarkerKind,
     /// The event.
-    pub deed: Deed,
+    pub deed: ActivityEvent,
 }
 
 /// The history, reduced to the data that the lanes draw. Every list is in time order.
@@ -128,7 +128,7 @@ pub struct Preview<'a> {
 
 /// Pads `extent` so that "now" does not touch the frame. The result grows in steps of about a
 /// tenth, so the lanes rarely rescale during playback.
-fn roomy(extent: Duration) -> Duration {
+fn padded(extent: Duration) -> Duration {
     let micros = u64::try_from((extent + extent / 40).as_micros()).unwrap_or(u64::MAX / 2);
     let step = (1 << micros.max(16).ilog2()) / 8;
     Duration::from_micros(micros.next_multiple_of(step))
@@ -154,7 +154,7 @@ impl Window {
     pub fn bounds(self, extent: Duration) -> (Duration, Duration) {
         match self {
             Self::All if extent.is_zero() => (Duration::ZERO, Self::EMPTY),
-            Self::All => (Duration::ZERO, roomy(extent)),
+            Self::All => (Duration::ZERO, padded(extent)),
             Self::Span(from, to) => (from, to),
         }
     }
@@ -164,17 +164,17 @@ impl Window {
     pub fn zoomed(self, closer: bool, at: Duration, extent: Duration) -> Self {
         let (from, to) = self.bounds(extent);
         let length = to.saturating_sub(from);
-        let wanted = if closer { length / 2 } else { length * 2 };
-        let (_, whole) = Self::All.bounds(extent);
-        if wanted >= whole {
+        let new_length = if closer { length / 2 } else { length * 2 };
+        let (_, full_length) = Self::All.bounds(extent);
+        if new_length >= full_length {
             return Self::All;
         }
-        let wanted = wanted.max(Self::SPAN_MIN);
+        let new_length = new_length.max(Self::SPAN_MIN);
         let left = at.clamp(from, to).saturating_sub(from);
         // The time under the pointer keeps its screen position.
-        let share = left.as_micros() * wanted.as_micros() / length.as_micros().max(1);
-        let left = Duration::from_micros(share as u64);
-        Self::at(at.clamp(from, to).saturating_sub(left), wanted, extent)
+        let left_micros = left.as_micros() * new_length.as_micros() / length.as_micros().max(1);
+        let left = Duration::from_micros(left_micros as u64);
+        Self::at(at.clamp(from, to).saturating_sub(left), new_length, extent)
     }
 
     /// Pans right or left by a quarter of the visible range.
@@ -205,8 +205,8 @@ impl Window {
     }
 
     fn at(from: Duration, length: Duration, extent: Duration) -> Self {
-        let (_, whole) = Self::All.bounds(extent);
-        let from = from.min(whole.saturating_sub(length));
+        let (_, full_length) = Self::All.bounds(extent);
+        let from = from.min(full_length.saturating_sub(length));
         Self::Span(from, from + length)
     }
 }
@@ -282,12 +282,12 @@ impl Scale {
     }
 
     /// Returns the number of linear segments.
-    fn stretches(&self) -> usize {
+    fn segment_count(&self) -> usize {
         self.knots.len() - 1
     }
 
     /// Returns a segment's start and length, in seconds.
-    fn stretch(&self, number: usize) -> (f64, f64) {
+    fn segment(&self, number: usize) -> (f64, f64) {
         let [from, to] = [number, number + 1].map(|knot| self.knots[knot].as_secs_f64());
         (from, (to - from).max(1e-6))
     }
@@ -295,18 +295,18 @@ impl Scale {
     /// Converts a time to pixels. Times out of view are negative or exceed the width.
     pub fn x(&self, at: Duration) -> f64 {
         let begun = self.knots.partition_point(|knot| *knot <= at);
-        let number = begun.saturating_sub(1).min(self.stretches() - 1);
-        let (from, length) = self.stretch(number);
-        let share = (at.as_secs_f64() - from) / length;
-        (number as f64 + share) / self.stretches() as f64 * self.width
+        let number = begun.saturating_sub(1).min(self.segment_count() - 1);
+        let (from, length) = self.segment(number);
+        let fraction = (at.as_secs_f64() - from) / length;
+        (number as f64 + fraction) / self.segment_count() as f64 * self.width
     }
 
     /// Converts pixels to a time, clamped to the visible range.
     pub fn time(&self, x: f64) -> Duration {
-        let place = (x / self.width).clamp(0.0, 1.0) * self.stretches() as f64;
-        let number = (place as usize).min(self.stretches() - 1);
-        let (_, length) = self.stretch(number);
-        self.knots[number] + Duration::from_secs_f64(length * (place - number as f64))
+        let position = (x / self.width).clamp(0.0, 1.0) * self.segment_count() as f64;
+        let number = (position as usize).min(self.segment_count() - 1);
+        let (_, length) = self.segment(number);
+        self.knots[number] + Duration::from_secs_f64(length * (position - number as f64))
     }
 
     /// Returns the duration covered by `pixels` centered on `x`.
@@ -317,7 +317,7 @@ impl Scale {
     /// Converts a time to pixels within walkthrough step `step`. The step is needed because several
     /// steps can share a time.
     pub fn x_at_step(&self, step: usize, at: Duration) -> f64 {
-        let width = self.width / self.stretches() as f64;
+        let width = self.width / self.segment_count() as f64;
         let left = step as f64 * width;
         if self.knots.get(step).is_none_or(|begins| at <= *begins) {
             return left;
@@ -364,13 +364,13 @@ impl Scale {
     pub fn ticks_path(&self, times: &[Duration], height: f64) -> String {
         let mut path = String::new();
         for (x, count) in self.ticks(times) {
-            let share = match count {
+            let fraction = match count {
                 1 => 0.5,
                 2..=3 => 0.66,
                 4..=7 => 0.83,
                 _ => 1.0,
             };
-            let tall = height * share;
+            let tall = height * fraction;
             // Writing to a string cannot fail.
             let _ = write!(path, "M{x:.0} {:.1}v{tall:.1}", (height - tall) / 2.0);
         }
@@ -385,9 +385,9 @@ impl Scale {
         end: Duration,
         height: f64,
     ) -> (String, String) {
-        let most = points.iter().map(|point| point.ready.max(point.wanted)).max();
-        let most = f64::from(most.unwrap_or(0).max(1));
-        let y = |amount: u32| height - 1.5 - f64::from(amount) / most * (height - 3.0);
+        let max_count = points.iter().map(|point| point.ready.max(point.wanted)).max();
+        let max_count = f64::from(max_count.unwrap_or(0).max(1));
+        let y = |amount: u32| height - 1.5 - f64::from(amount) / max_count * (height - 3.0);
         let right = self.x(end).min(self.width);
         let line = |amount: fn(&ReadyPoint) -> u32| {
             let before = points.partition_point(|point| point.at <= self.start());
@@ -435,10 +435,10 @@ impl Scale {
 
     /// Returns axis ticks at least `gap` pixels apart: round times, or a walkthrough's step times.
     pub fn axis(&self, gap: f64) -> Vec<AxisTick> {
-        if self.stretches() > 1 {
-            let width = self.width / self.stretches() as f64;
+        if self.segment_count() > 1 {
+            let width = self.width / self.segment_count() as f64;
             let every = ((gap / width).ceil() as usize).max(1);
-            let steps = self.knots[..self.stretches()].iter().enumerate().step_by(every);
+            let steps = self.knots[..self.segment_count()].iter().enumerate().step_by(every);
             let tick = |(step, at): (usize, &Duration)| AxisTick {
                 x: step as f64 * width,
                 label: format::instant(*at),
@@ -450,10 +450,10 @@ impl Scale {
             300_000, 600_000, 1_800_000, 3_600_000,
         ];
         let (from, to) = (self.start(), self.end());
-        let least = self.stretch(0).1 * gap / self.width * 1000.0;
+        let min_step_ms = self.segment(0).1 * gap / self.width * 1000.0;
         let step = (STEPS_MS.into_iter())
-            .find(|&step| step as f64 >= least)
-            .unwrap_or((least / 3_600_000.0).ceil() as u64 * 3_600_000);
+            .find(|&step| step as f64 >= min_step_ms)
+            .unwrap_or((min_step_ms / 3_600_000.0).ceil() as u64 * 3_600_000);
         let step = Duration::from_millis(step);
         let mut at = Duration::ZERO;
         if from > at {
@@ -482,11 +482,16 @@ mod tests {
     }
 
     fn marker(at: u64, kind: MarkerKind) -> Marker {
-        Marker { at: ms(at), position: at, kind, deed: Deed::Ran("kubectl get pods".into()) }
+        Marker {
+            at: ms(at),
+            position: at,
+            kind,
+            deed: ActivityEvent::Ran("kubectl get pods".into()),
+        }
     }
 
     #[test]
-    fn pixels_and_times_agree() {
+    fn pixels_and_times_round_trip() {
         let scale = scale(2000, 4000);
         for x in [0.0, 250.0, 1000.0] {
             assert!((scale.x(scale.time(x)) - x).abs() < 0.01);
@@ -496,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn the_steps_of_a_story_are_equally_wide_and_the_axis_tells_when_they_were() {
+    fn walkthrough_steps_are_equally_wide_and_labeled_with_their_times() {
         let steps = [1000, 1000, 1100, 5000].map(ms);
         let scale = Scale::of_steps(&steps, ms(6000), 800.0);
         assert_eq!(steps.map(|at| scale.x(at)), [200.0, 200.0, 400.0, 600.0]);
@@ -513,7 +518,7 @@ mod tests {
     }
 
     #[test]
-    fn however_many_writes_there_are_ticks_are_few() {
+    fn tick_count_is_bounded_by_the_width() {
         let times: Vec<Duration> = (0..100_000).map(|n| Duration::from_micros(n * 100)).collect();
         let ticks = scale(0, 10_000).ticks(&times);
         assert_eq!(ticks.len(), 500);
@@ -521,14 +526,14 @@ mod tests {
     }
 
     #[test]
-    fn the_whole_history_has_air_and_keeps_still_for_a_while() {
+    fn full_history_is_padded_and_rarely_rescales() {
         let mut scales = 0;
         let mut last = Duration::ZERO;
         for seconds in 1..=3600 {
             let extent = Duration::from_secs(seconds);
             let (_, end) = Window::All.bounds(extent);
-            let air = (end - extent).as_secs_f64() / extent.as_secs_f64();
-            assert!((0.025..0.16).contains(&air), "{seconds} s: {air}");
+            let padding = (end - extent).as_secs_f64() / extent.as_secs_f64();
+            assert!((0.025..0.16).contains(&padding), "{seconds} s: {padding}");
             scales += usize::from(end != last);
             last = end;
         }
@@ -544,7 +549,7 @@ mod tests {
     }
 
     #[test]
-    fn close_markers_gather_and_the_most_telling_one_is_shown() {
+    fn close_markers_merge_into_the_most_important_one() {
         let markers = [
             marker(100, MarkerKind::Command),
             marker(102, MarkerKind::Fault),
@@ -557,7 +562,7 @@ mod tests {
     }
 
     #[test]
-    fn ready_pods_are_stairs() {
+    fn ready_pods_are_a_step_line() {
         let point = |at, ready| ReadyPoint { at: ms(at), ready, wanted: 2 };
         let points = [point(0, 0), point(500, 1), point(700, 2)];
         let (ready, wanted) = scale(0, 1000).ready_paths(&points, ms(800), 13.0);
@@ -566,7 +571,7 @@ mod tests {
     }
 
     #[test]
-    fn the_axis_is_round() {
+    fn axis_ticks_are_round_times() {
         let labels: Vec<String> =
             (scale(0, 5000).axis(120.0).into_iter()).map(|tick| tick.label).collect();
         assert_eq!(labels, ["0 s", "1 s", "2 s", "3 s", "4 s", "5 s"]);
@@ -581,14 +586,14 @@ mod tests {
         assert!((before - after).abs() < 0.5);
         assert_eq!(close.zoomed(false, ms(2000), end), Window::All);
         let right = Window::Span(ms(7300), ms(8300)).panned(true, end);
-        let (_, whole) = Window::All.bounds(end);
-        assert_eq!(right, Window::Span(whole - ms(1000), whole));
+        let (_, full_length) = Window::All.bounds(end);
+        assert_eq!(right, Window::Span(full_length - ms(1000), full_length));
         let followed = Window::Span(ms(0), ms(1000)).following(ms(4000), end);
         assert_eq!(followed, Window::Span(ms(3250), ms(4250)));
     }
 
     #[test]
-    fn the_preview_tells_what_held() {
+    fn preview_shows_the_state_at_a_time() {
         let lanes = LanesView {
             terms: vec![TermBand { from: ms(0), term: 2, leader: Some("master-1".into()) }],
             markers: vec![marker(1000, MarkerKind::Command)],

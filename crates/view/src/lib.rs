@@ -20,32 +20,34 @@
 //!
 //! Invariant: no Leptos and no browser here, and no arithmetic in the page.
 
+pub mod actions;
 pub mod announce;
 pub mod clock;
 pub mod compare;
 pub mod console;
 pub mod document;
 pub mod drawing;
+pub mod editor;
 pub mod embed;
 pub mod flight;
 pub mod float;
 pub mod format;
-pub mod hands;
 pub mod highlight;
 pub mod host;
+pub mod i18n;
 pub mod inspector;
 pub mod intent;
 mod interned;
 pub mod keys;
 pub mod lanes;
 pub mod library;
-pub mod manuscript;
 pub mod network;
 pub mod node;
 pub mod object;
 pub mod order;
 pub mod owners;
 pub mod pace;
+pub mod panel;
 pub mod picture;
 pub mod pod;
 pub mod raft;
@@ -54,11 +56,9 @@ pub mod remote;
 #[cfg(test)]
 mod sample;
 pub mod share;
-pub mod sheet;
 pub mod stage;
 pub mod story;
 pub mod stream;
 pub mod subject;
-pub mod telling;
 pub mod treegrid;
-pub mod words;
+pub mod walkthrough;

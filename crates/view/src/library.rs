@@ -7,10 +7,10 @@ use std::collections::BTreeMap;
 
 use smol_str::SmolStr;
 
+use crate::editor::{ExampleGroup, ExampleView, FileView};
 use crate::interned::intern;
-use crate::manuscript::{ExampleGroup, ExampleView, FileView};
 
-pub use orrery_bundle::with_words;
+pub use orrery_bundle::with_translations;
 
 /// The file extension of a lesson's script.
 pub const SCRIPT: &str = ".case";
@@ -82,7 +82,8 @@ impl Library {
                 let stem = path.trim_end_matches(SCRIPT);
                 let script = read(path)?;
                 let texts = [read(&format!("{stem}.en.md"))?, read(&format!("{stem}.ko.md"))?];
-                let text = with_words(path, script, |path| read(path).ok().map(str::to_owned));
+                let text =
+                    with_translations(path, script, |path| read(path).ok().map(str::to_owned));
                 ExampleView { about: texts.map(summary), ..entry(path, texts.map(title), text) }
             }
             _ => return Err("expected NAME | ENGLISH TITLE | KOREAN TITLE, or FILE.case".into()),
@@ -124,17 +125,16 @@ mod tests {
         Library::parse(&orrery_bundle::pack([
             (INDEX, index),
             ("pod.yaml", "kind: Pod\n"),
-            ("told/a.case", "beat\n"),
-            ("told/a.en.md", "# A\n\nAbout\nit.\n\n## One\n"),
-            ("told/a.ko.md", "# 가\n\n## 하나\n"),
-            ("told/b.case", "beat\n"),
+            ("lessons/a.case", "beat\n"),
+            ("lessons/a.en.md", "# A\n\nAbout\nit.\n\n## One\n"),
+            ("lessons/a.ko.md", "# 가\n\n## 하나\n"),
+            ("lessons/b.case", "beat\n"),
         ]))
     }
 
     #[test]
     fn the_index_lists_lessons_and_manifests() {
-        let index =
-            "# note\n[told] | L | 레슨\ntold/a.case\n\n[works] | W | 예제\npod.yaml | P | 파드\n";
+        let index = "# note\n[lessons] | L | 레슨\nlessons/a.case\n\n[works] | W | 예제\npod.yaml | P | 파드\n";
         let library = parse(index).unwrap();
         let lesson = &library.groups[0].examples[0];
         assert_eq!((lesson.title[1].as_str(), lesson.about[0].as_str()), ("가", "About it."));
@@ -149,8 +149,8 @@ mod tests {
         for (index, error) in [
             ("pod.yaml | P | P", "1: start a group first"),
             ("[a] | A | A\ngone.yaml | G | G", "2: there is no file gone.yaml"),
-            ("[a] | A | A\ntold/b.case", "2: there is no file told/b.en.md"),
-            ("[a] | A | A\ntold/a.case\ntold/a.case", "3: a is listed twice"),
+            ("[a] | A | A\nlessons/b.case", "2: there is no file lessons/b.en.md"),
+            ("[a] | A | A\nlessons/a.case\nlessons/a.case", "3: a is listed twice"),
             ("\n[a] | A", "2: expected NAME | ENGLISH TITLE | KOREAN TITLE, or FILE.case"),
         ] {
             assert_eq!(parse(index), Err(format!("examples/index.txt:{error}")));

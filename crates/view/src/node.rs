@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::pod::{OwnerSlot, PodLook};
+use super::pod::{OwnerSlot, PodDisplayState};
 
 /// The power state of a machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -29,20 +29,32 @@ pub enum NodeCondition {
 
 impl NodeCondition {
     /// Returns the icon, which nodes share with pods.
-    pub const fn look(self) -> PodLook {
+    pub const fn display_state(self) -> PodDisplayState {
         match self {
-            Self::Ready => PodLook::Ready,
-            Self::NotReady => PodLook::NotReady,
-            Self::Unreachable => PodLook::Unknown,
+            Self::Ready => PodDisplayState::Ready,
+            Self::NotReady => PodDisplayState::NotReady,
+            Self::Unreachable => PodDisplayState::Unknown,
         }
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `display_state`")]
+    pub const fn look(self) -> PodDisplayState {
+        self.display_state()
+    }
+
     /// Returns the status that `kubectl get nodes` prints.
-    pub const fn word(self) -> &'static str {
+    pub const fn label(self) -> &'static str {
         match self {
             Self::Ready => "Ready",
             Self::NotReady | Self::Unreachable => "NotReady",
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `label`")]
+    pub const fn word(self) -> &'static str {
+        self.label()
     }
 }
 
@@ -86,14 +98,14 @@ impl Bar {
 
     /// Returns the segments from left to right, scaled so that they never overflow the bar.
     pub fn segments(&self) -> Vec<Segment> {
-        let whole = self.capacity.max(self.used()).max(1) as f64;
+        let total = self.capacity.max(self.used()).max(1) as f64;
         let mut from = 0;
         let mut segments = Vec::with_capacity(self.shares.len());
         for share in self.shares.iter().filter(|share| share.amount > 0) {
             segments.push(Segment {
                 slot: share.slot,
-                from_percent: from as f64 * 100.0 / whole,
-                width_percent: share.amount as f64 * 100.0 / whole,
+                from_percent: from as f64 * 100.0 / total,
+                width_percent: share.amount as f64 * 100.0 / total,
             });
             from += share.amount;
         }
@@ -125,7 +137,7 @@ impl WorkerView {
         match (self.condition, self.cordoned) {
             (NodeCondition::Ready, true) => "Ready,SchedulingDisabled",
             (_, true) => "NotReady,SchedulingDisabled",
-            (condition, false) => condition.word(),
+            (condition, false) => condition.label(),
         }
     }
 }
@@ -252,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn amounts_are_short() {
+    fn amounts_are_formatted_compactly() {
         let check = |milli, text| assert_eq!(cores(milli), text);
         check(0, "0");
         check(500, "500m");

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
-use super::pod::{OwnerSlot, PodId, PodLook};
+use super::pod::{OwnerSlot, PodDisplayState, PodId};
 use super::subject::ObjectId;
 use super::treegrid::Row;
 
@@ -59,11 +59,11 @@ fn rank(kind: &str) -> usize {
 
 /// Returns a namespace's sort key: user namespaces, then system ones, then the many cluster-scoped
 /// objects.
-fn space_rank(space: &str) -> usize {
-    match space {
+fn namespace_rank(namespace: &str) -> usize {
+    match namespace {
         "default" => 0,
         "" => 3,
-        _ if space.starts_with("kube-") => 2,
+        _ if namespace.starts_with("kube-") => 2,
         _ => 1,
     }
 }
@@ -99,18 +99,18 @@ pub struct Leaf {
 /// Returns the visible rows: namespaces, then objects under their owners, without the descendants
 /// of rows in `closed`.
 pub fn tree_rows(leaves: &[Leaf], closed: &[NodeKey]) -> Vec<Row<NodeKey>> {
-    let mut spaces: Vec<&SmolStr> = leaves.iter().map(|leaf| &leaf.id.namespace).collect();
-    order::sort_by_key(&mut spaces, |space| (space_rank(space), *space));
-    spaces.dedup();
+    let mut namespaces: Vec<&SmolStr> = leaves.iter().map(|leaf| &leaf.id.namespace).collect();
+    order::sort_by_key(&mut namespaces, |namespace| (namespace_rank(namespace), *namespace));
+    namespaces.dedup();
     let mut rows = Vec::with_capacity(leaves.len());
-    let count = spaces.len();
-    for (index, space) in spaces.into_iter().enumerate() {
-        let key = NodeKey::Namespace(space.clone());
+    let count = namespaces.len();
+    for (index, namespace) in namespaces.into_iter().enumerate() {
+        let key = NodeKey::Namespace(namespace.clone());
         let open = !closed.contains(&key);
         rows.push(Row { key, level: 1, open: Some(open), place: (index + 1, count) });
         if open {
             let roots = (leaves.iter())
-                .filter(|leaf| leaf.id.namespace == *space)
+                .filter(|leaf| leaf.id.namespace == *namespace)
                 .filter(|leaf| !has_parent(leaf, leaves))
                 .collect();
             add_level(roots, 2, leaves, closed, &mut rows);
@@ -138,13 +138,13 @@ fn add_level(
     order::sort_by_key(&mut siblings, |leaf| (rank(&leaf.id.kind), &leaf.id));
     let count = siblings.len();
     for (index, leaf) in siblings.into_iter().enumerate() {
-        let below: Vec<&Leaf> = (leaves.iter())
+        let children: Vec<&Leaf> = (leaves.iter())
             .filter(|other| other.owner.as_ref() == Some(&leaf.id) && other.id != leaf.id)
             .collect();
-        let open = (!below.is_empty()).then(|| !closed.contains(&leaf.key));
+        let open = (!children.is_empty()).then(|| !closed.contains(&leaf.key));
         rows.push(Row { key: leaf.key.clone(), level, open, place: (index + 1, count) });
         if open == Some(true) && level < LEVELS_MAX {
-            add_level(below, level + 1, leaves, closed, rows);
+            add_level(children, level + 1, leaves, closed, rows);
         }
     }
 }
@@ -166,8 +166,14 @@ impl LegendEntry {
     }
 
     /// Returns `Ready` if all desired pods are ready, otherwise `Waiting`.
-    pub const fn look(&self) -> PodLook {
-        if self.ready.0 >= self.ready.1 { PodLook::Ready } else { PodLook::Waiting }
+    pub const fn display_state(&self) -> PodDisplayState {
+        if self.ready.0 >= self.ready.1 { PodDisplayState::Ready } else { PodDisplayState::Waiting }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `display_state`")]
+    pub const fn look(&self) -> PodDisplayState {
+        self.display_state()
     }
 }
 
@@ -175,12 +181,12 @@ impl LegendEntry {
 mod tests {
     use super::*;
 
-    fn leaf(kind: &str, space: &str, name: &str, owner: Option<(&str, &str)>) -> Leaf {
-        let id = ObjectId::new(kind, space, name);
+    fn leaf(kind: &str, namespace: &str, name: &str, owner: Option<(&str, &str)>) -> Leaf {
+        let id = ObjectId::new(kind, namespace, name);
         Leaf {
             key: NodeKey::Object(id.clone()),
             id,
-            owner: owner.map(|(kind, name)| ObjectId::new(kind, space, name)),
+            owner: owner.map(|(kind, name)| ObjectId::new(kind, namespace, name)),
         }
     }
 
@@ -213,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn objects_hang_below_their_owners() {
+    fn objects_are_nested_under_their_owners() {
         check(
             &[],
             "default\n deployment/web\n  replicaset/web-1\n   pod/web-1-a\n   pod/web-1-b\n \
@@ -223,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn closed_rows_hide_what_is_below() {
+    fn collapsed_rows_hide_their_descendants() {
         let closed = [
             NodeKey::Object(ObjectId::new("ReplicaSet", "default", "web-1")),
             NodeKey::Namespace("apps".into()),

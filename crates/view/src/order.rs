@@ -6,8 +6,8 @@ use std::cmp::Ordering;
 pub fn natural(one: &str, other: &str) -> Ordering {
     let (mut a, mut b) = (one, other);
     loop {
-        let (head_a, rest_a) = head(a);
-        let (head_b, rest_b) = head(b);
+        let (head_a, rest_a) = split_run(a);
+        let (head_b, rest_b) = split_run(b);
         let order = match (head_a.parse::<u64>(), head_b.parse::<u64>()) {
             (Ok(a), Ok(b)) => a.cmp(&b),
             _ => head_a.cmp(head_b),
@@ -24,7 +24,7 @@ pub fn natural(one: &str, other: &str) -> Ordering {
 }
 
 /// Splits off the leading run of digits or non-digits.
-fn head(name: &str) -> (&str, &str) {
+fn split_run(name: &str) -> (&str, &str) {
     let digits = name.starts_with(|c: char| c.is_ascii_digit());
     let end = name.find(|c: char| c.is_ascii_digit() != digits).unwrap_or(name.len());
     name.split_at(end)
@@ -60,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_count_by_their_value() {
+    fn digit_runs_sort_numerically() {
         let mut names = vec!["node-10", "node-2", "a", "node", "node-02", "node-1", "node-1b", ""];
         sort_by(&mut names, |a, b| natural(a, b));
         let expected = ["", "a", "node", "node-1", "node-1b", "node-02", "node-2", "node-10"];
@@ -69,8 +69,8 @@ mod tests {
 
     #[test]
     fn equal_keys_keep_their_order() {
-        let mut words = vec!["bb", "a", "ccc", "b", "aa", "c"];
-        sort_by_key(&mut words, |word| word.len());
-        assert_eq!(words, ["a", "b", "c", "bb", "aa", "ccc"]);
+        let mut names = vec!["bb", "a", "ccc", "b", "aa", "c"];
+        sort_by_key(&mut names, |name| name.len());
+        assert_eq!(names, ["a", "b", "c", "bb", "aa", "ccc"]);
     }
 }

@@ -23,8 +23,8 @@ impl Owners {
         if let Some(&slot) = self.slots.get(owner) {
             return slot;
         }
-        let worn = |slot: u8| self.slots.values().filter(|&&worn| worn == slot).count();
-        let slot = (0..OWNER_COLOURS).min_by_key(|&slot| (worn(slot), slot)).unwrap_or(0);
+        let uses = |slot: u8| self.slots.values().filter(|&&uses| uses == slot).count();
+        let slot = (0..OWNER_COLOURS).min_by_key(|&slot| (uses(slot), slot)).unwrap_or(0);
         self.slots.insert(owner.clone(), slot);
         slot
     }
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn colours_are_kept_and_spread() {
+    fn colors_are_stable_and_evenly_used() {
         let mut owners = Owners::default();
         let id = |n: u8| ObjectId::new("Deployment", "default", &format!("web-{n}"));
         for n in 0..OWNER_COLOURS {

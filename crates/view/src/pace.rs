@@ -10,24 +10,24 @@ use std::time::Duration;
 use super::clock::Speed;
 
 /// The main-thread time per frame for simulation; the rest is for rendering.
-const SHARE: Duration = Duration::from_millis(2);
+const BUDGET: Duration = Duration::from_millis(2);
 /// The budget while the user waits on the engine: fast playback, stepping or seeking.
-const SHARE_MAX: Duration = Duration::from_millis(8);
+const BUDGET_MAX: Duration = Duration::from_millis(8);
 /// The budget while the cluster boots and there is nothing to show.
-const SHARE_LOADING: Duration = Duration::from_millis(80);
+const BUDGET_LOADING: Duration = Duration::from_millis(80);
 
 /// Maximum real time to catch up on, after a hidden tab or on a slow machine.
 const OWED_MAX: Duration = Duration::from_millis(100);
 
 /// The real time over which the reached speed is measured.
-const MEASURE: Duration = Duration::from_millis(500);
+const MEASURE_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The accumulator.
 #[derive(Clone, Debug, Default)]
 pub struct Pace {
     owed: Duration,
     /// Whether the user is waiting on the engine.
-    hurries: bool,
+    is_urgent: bool,
     measured_real: Duration,
     measured_simulated: Duration,
     reached: Option<Speed>,
@@ -45,16 +45,16 @@ impl Pace {
             }
             None => *self = Self::default(),
         }
-        self.hurries = speed.is_none_or(|speed| speed > Speed::REAL);
+        self.is_urgent = speed.is_none_or(|speed| speed > Speed::REAL);
     }
 
     /// Returns this frame's main-thread budget. `is_loading` means that there is no cluster to show
     /// yet.
-    pub const fn share(&self, loads: bool) -> Duration {
-        match (loads, self.hurries) {
-            (true, _) => SHARE_LOADING,
-            (false, true) => SHARE_MAX,
-            (false, false) => SHARE,
+    pub const fn share(&self, is_loading: bool) -> Duration {
+        match (is_loading, self.is_urgent) {
+            (true, _) => BUDGET_LOADING,
+            (false, true) => BUDGET_MAX,
+            (false, false) => BUDGET,
         }
     }
 
@@ -71,7 +71,7 @@ impl Pace {
 
     /// Ends the frame, and updates the measured speed if its interval has passed.
     pub fn end(&mut self) {
-        if self.measured_real >= MEASURE {
+        if self.measured_real >= MEASURE_INTERVAL {
             self.reached = Some(Speed::measured(self.measured_simulated, self.measured_real));
             self.measured_real = Duration::ZERO;
             self.measured_simulated = Duration::ZERO;
@@ -79,9 +79,9 @@ impl Pace {
     }
 
     /// Returns the measured speed if it is more than 10% below `requested`.
-    pub fn shortfall(&self, asked: Speed) -> Option<Speed> {
+    pub fn shortfall(&self, requested: Speed) -> Option<Speed> {
         self.reached.filter(|reached| {
-            u64::from(reached.thousandths) * 10 < u64::from(asked.thousandths) * 9
+            u64::from(reached.thousandths) * 10 < u64::from(requested.thousandths) * 9
         })
     }
 }
@@ -93,7 +93,7 @@ mod tests {
     const FRAME: Duration = Duration::from_millis(16);
 
     #[test]
-    fn frames_owe_by_speed_and_slices_pay() {
+    fn unsimulated_time_carries_over_to_the_next_frame() {
         let mut pace = Pace::default();
         pace.begin(FRAME, Some(Speed { thousandths: 10_000 }));
         assert_eq!(pace.owed(), Duration::from_millis(160));
@@ -109,24 +109,24 @@ mod tests {
         pace.begin(FRAME, Some(Speed::REAL));
         pace.end();
         pace.begin(FRAME, Some(Speed::REAL));
-        assert_eq!((pace.owed(), pace.share(false)), (FRAME * 2, SHARE));
+        assert_eq!((pace.owed(), pace.share(false)), (FRAME * 2, BUDGET));
         pace.begin(Duration::from_secs(60), Some(Speed::REAL));
-        assert_eq!((pace.owed(), pace.share(false)), (OWED_MAX, SHARE));
+        assert_eq!((pace.owed(), pace.share(false)), (OWED_MAX, BUDGET));
         pace.begin(FRAME, None);
-        assert_eq!((pace.owed(), pace.share(false)), (Duration::ZERO, SHARE_MAX));
-        assert_eq!(pace.share(true), SHARE_LOADING);
+        assert_eq!((pace.owed(), pace.share(false)), (Duration::ZERO, BUDGET_MAX));
+        assert_eq!(pace.share(true), BUDGET_LOADING);
     }
 
     #[test]
-    fn the_speed_reached_is_told_when_it_falls_short() {
-        let asked = Speed { thousandths: 1_000_000 };
+    fn reached_speed_is_reported_when_it_falls_short() {
+        let requested = Speed { thousandths: 1_000_000 };
         let mut pace = Pace::default();
         for _ in 0..40 {
-            pace.begin(FRAME, Some(asked));
+            pace.begin(FRAME, Some(requested));
             pace.pay(Duration::from_millis(16 * 412));
             pace.end();
         }
-        let reached = pace.shortfall(asked).map(|speed| speed.to_string());
+        let reached = pace.shortfall(requested).map(|speed| speed.to_string());
         assert_eq!(reached.as_deref(), Some("412×"));
         assert_eq!(pace.shortfall(Speed::REAL), None);
     }

@@ -148,7 +148,7 @@ mod tests {
     use crate::sample;
 
     #[test]
-    fn a_difference_applied_gives_the_new_picture() {
+    fn applying_a_diff_gives_the_new_picture() {
         let empty = Picture::default();
         let full = sample::teaching();
         let mut crowded = sample::crowded();
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn one_pod_is_one_difference() {
+    fn one_changed_pod_is_one_change() {
         let old = sample::teaching();
         let mut new = old.clone();
         let pod = new.pods.values_mut().next().expect("the sample has pods");

@@ -15,7 +15,7 @@ pub struct PodId(pub SmolStr);
 
 /// The seven display states of a pod. Each has its own icon, so color is never the only cue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum PodLook {
+pub enum PodDisplayState {
     /// Running and ready: a full disc.
     Ready,
     /// Running but not ready: a half disc.
@@ -32,7 +32,7 @@ pub enum PodLook {
     Unknown,
 }
 
-impl PodLook {
+impl PodDisplayState {
     /// All states, best first: the order in which counts are listed.
     pub const ALL: [Self; 7] = [
         Self::Ready,
@@ -99,7 +99,7 @@ pub struct PodView {
     /// The node that the pod is bound to; `None` if unscheduled.
     pub node: Option<SmolStr>,
     /// The display state.
-    pub look: PodLook,
+    pub look: PodDisplayState,
     /// The text of the STATUS column.
     pub status: SmolStr,
     /// The ready and total container counts.
@@ -121,7 +121,7 @@ impl PodView {
     }
 
     /// Returns whether the pod is in `kube-system`, which the map omits as `kubectl get pods` does.
-    pub fn is_of_system(&self) -> bool {
+    pub fn is_system(&self) -> bool {
         self.namespace == "kube-system"
     }
 
@@ -132,8 +132,8 @@ impl PodView {
 
     /// Returns the status shortened to about a dozen characters, for a tile. The accessible name
     /// and the tooltip keep the full status.
-    pub fn word(&self) -> SmolStr {
-        if self.look == PodLook::NotReady {
+    pub fn short_status(&self) -> SmolStr {
+        if self.look == PodDisplayState::NotReady {
             return "Not ready".into();
         }
         match self.status.as_str() {
@@ -148,29 +148,38 @@ impl PodView {
             _ => self.status.clone(),
         }
     }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `short_status`")]
+    pub fn word(&self) -> SmolStr {
+        self.short_status()
+    }
 }
 
 /// Counts pods by display state, in the order of [`PodDisplayState::ALL`], omitting zeros.
-pub fn count_looks<'a>(pods: impl Iterator<Item = &'a PodView>) -> Vec<(PodLook, usize)> {
-    let mut counts = [0usize; PodLook::ALL.len()];
+pub fn count_states<'a>(pods: impl Iterator<Item = &'a PodView>) -> Vec<(PodDisplayState, usize)> {
+    let mut counts = [0usize; PodDisplayState::ALL.len()];
     for pod in pods {
         counts[pod.look as usize] += 1;
     }
-    PodLook::ALL.into_iter().zip(counts).filter(|&(_, count)| count > 0).collect()
+    PodDisplayState::ALL.into_iter().zip(counts).filter(|&(_, count)| count > 0).collect()
 }
 
 /// Returns at most `max` of the counts: ready pods first, then the worst states.
-pub fn telling_looks(counts: &[(PodLook, usize)], max: usize) -> Vec<(PodLook, usize)> {
-    const WORST_FIRST: [PodLook; 7] = [
-        PodLook::Ready,
-        PodLook::Failed,
-        PodLook::Unknown,
-        PodLook::NotReady,
-        PodLook::Waiting,
-        PodLook::Terminating,
-        PodLook::Succeeded,
+pub fn top_states(
+    counts: &[(PodDisplayState, usize)],
+    max: usize,
+) -> Vec<(PodDisplayState, usize)> {
+    const WORST_FIRST: [PodDisplayState; 7] = [
+        PodDisplayState::Ready,
+        PodDisplayState::Failed,
+        PodDisplayState::Unknown,
+        PodDisplayState::NotReady,
+        PodDisplayState::Waiting,
+        PodDisplayState::Terminating,
+        PodDisplayState::Succeeded,
     ];
-    let of = |look: PodLook| counts.iter().find(|(other, _)| *other == look).copied();
+    let of = |state: PodDisplayState| counts.iter().find(|(other, _)| *other == state).copied();
     WORST_FIRST.into_iter().filter_map(of).take(max).collect()
 }
 
@@ -196,31 +205,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_status_has_a_look() {
-        let check = |status, ready, look| assert_eq!(PodLook::from_status(status, ready), look);
-        check("Running", true, PodLook::Ready);
-        check("Running", false, PodLook::NotReady);
-        check("ContainerCreating", false, PodLook::Waiting);
-        check("Init:0/2", false, PodLook::Waiting);
-        check("Init:Error", false, PodLook::Failed);
-        check("CrashLoopBackOff", false, PodLook::Failed);
-        check("Completed", false, PodLook::Succeeded);
-        check("Terminating", true, PodLook::Terminating);
-        check("Unknown", true, PodLook::Unknown);
+    fn every_status_has_a_display_state() {
+        let check =
+            |status, ready, state| assert_eq!(PodDisplayState::from_status(status, ready), state);
+        check("Running", true, PodDisplayState::Ready);
+        check("Running", false, PodDisplayState::NotReady);
+        check("ContainerCreating", false, PodDisplayState::Waiting);
+        check("Init:0/2", false, PodDisplayState::Waiting);
+        check("Init:Error", false, PodDisplayState::Failed);
+        check("CrashLoopBackOff", false, PodDisplayState::Failed);
+        check("Completed", false, PodDisplayState::Succeeded);
+        check("Terminating", true, PodDisplayState::Terminating);
+        check("Unknown", true, PodDisplayState::Unknown);
     }
 
     #[test]
-    fn looks_are_numbered_in_the_order_of_the_list() {
-        for (index, look) in PodLook::ALL.into_iter().enumerate() {
-            assert_eq!(look as usize, index);
+    fn discriminants_match_the_order_of_all() {
+        for (index, state) in PodDisplayState::ALL.into_iter().enumerate() {
+            assert_eq!(state as usize, index);
         }
     }
 
     #[test]
-    fn the_ready_and_the_worst_are_told() {
-        let counts = [(PodLook::Ready, 4), (PodLook::Waiting, 1), (PodLook::Failed, 2)];
-        let told = telling_looks(&counts, 2);
-        assert_eq!(told, [(PodLook::Ready, 4), (PodLook::Failed, 2)]);
+    fn top_states_are_ready_then_the_worst() {
+        let counts = [
+            (PodDisplayState::Ready, 4),
+            (PodDisplayState::Waiting, 1),
+            (PodDisplayState::Failed, 2),
+        ];
+        let top = top_states(&counts, 2);
+        assert_eq!(top, [(PodDisplayState::Ready, 4), (PodDisplayState::Failed, 2)]);
     }
 
     #[test]

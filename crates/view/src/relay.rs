@@ -9,20 +9,20 @@ use std::mem::{discriminant, take};
 use std::time::Duration;
 
 use super::clock::{ClockView, Speed};
-use super::document::{Desk, Kept, Stand};
+use super::document::{OpenAt, SavedSession, Workspace};
+use super::editor::{Caret, Suggestions};
 use super::host::{Change, Host, Slice};
+use super::i18n::Lang;
 use super::intent::Intent;
 use super::library::Library;
-use super::manuscript::{Caret, Suggestions};
+use super::panel::{Panel, Topic};
 use super::picture::PictureChange;
-use super::sheet::{Sheet, Topic};
 use super::subject::Subject;
-use super::words::Lang;
 
 /// Maximum number of queued intents.
 const QUEUE_MAX: usize = 1000;
 /// The speed multiplier while catching up on the time lost to loading.
-const HURRY: u32 = 4;
+const CATCH_UP_FACTOR: u32 = 4;
 /// Maximum time to catch up on.
 const MISSED_MAX: Duration = Duration::from_secs(10);
 
@@ -32,9 +32,9 @@ pub struct Relay {
     /// Whether the cluster has booted and accepts commands.
     is_up: bool,
     /// Whether any cluster has been up yet.
-    has_begun: bool,
+    has_booted: bool,
     /// Whether a document is being opened.
-    opens: bool,
+    is_opening: bool,
     queue: Vec<Intent>,
     /// The clock as the engine last reported it.
     clock: ClockView,
@@ -63,8 +63,8 @@ impl Relay {
         Self {
             engine: None,
             is_up: false,
-            has_begun: false,
-            opens: false,
+            has_booted: false,
+            is_opening: false,
             queue: Vec::new(),
             clock,
             missed: Duration::ZERO,
@@ -101,30 +101,30 @@ impl Relay {
     /// cluster is up.
     pub fn connect(&mut self, engine: Box<dyn Host>) {
         self.engine = Some(engine);
-        let (setup, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(casts);
+        let (setup, others): (Vec<_>, _) = take(&mut self.queue).into_iter().partition(is_setup);
         self.queue = others;
         setup.into_iter().for_each(|intent| self.send(intent));
     }
 
     fn enqueue(&mut self, intent: Intent) {
-        if looks(&intent) {
+        if is_read_only(&intent) {
             // Only the response to the last one would be read.
             self.queue.retain(|old| discriminant(old) != discriminant(&intent));
         }
         if self.queue.len() < QUEUE_MAX {
-            let turns = turn(&mut self.clock.clone(), &intent);
+            let changes_clock = apply_to_clock(&mut self.clock.clone(), &intent);
             self.queue.push(intent);
-            if turns {
-                self.out.push(Change::Clock(self.turned()));
+            if changes_clock {
+                self.out.push(Change::Clock(self.pending_clock()));
             }
         }
     }
 
     /// Returns the clock as it will be once the queue has run.
-    fn turned(&self) -> ClockView {
+    fn pending_clock(&self) -> ClockView {
         let mut clock = self.clock.clone();
         for intent in &self.queue {
-            turn(&mut clock, intent);
+            apply_to_clock(&mut clock, intent);
         }
         clock
     }
@@ -143,7 +143,7 @@ fn removal(change: &PictureChange) -> Option<PictureChange> {
 }
 
 /// Returns whether an intent only reads, so that its position in the queue does not matter.
-const fn looks(intent: &Intent) -> bool {
+const fn is_read_only(intent: &Intent) -> bool {
     matches!(
         intent,
         Intent::Check { .. } | Intent::Complete(_) | Intent::Select(_) | Intent::Stream(_)
@@ -151,38 +151,38 @@ const fn looks(intent: &Intent) -> bool {
 }
 
 /// Applies a playback intent to `clock`, and returns whether `intent` was one.
-fn turn(clock: &mut ClockView, intent: &Intent) -> bool {
+fn apply_to_clock(clock: &mut ClockView, intent: &Intent) -> bool {
     match intent {
         Intent::Play => clock.playing = true,
         Intent::Pause => clock.playing = false,
         Intent::SetSpeed(speed) => clock.speed = *speed,
-        Intent::SetGrain(grain) => clock.grain = *grain,
+        Intent::SetGrain(step_size) => clock.grain = *step_size,
         _ => return false,
     }
     true
 }
 
 /// Returns whether an intent chooses the cluster to boot.
-const fn founds(intent: &Intent) -> bool {
-    matches!(intent, Intent::Open(_) | Intent::Begin(_) | Intent::Masters(_))
+const fn chooses_cluster(intent: &Intent) -> bool {
+    matches!(intent, Intent::Open(_) | Intent::CreateCluster(_) | Intent::Masters(_))
 }
 
 /// Returns whether an intent chooses the cluster or sets up the Raft sandbox.
-const fn casts(intent: &Intent) -> bool {
-    founds(intent) || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
+const fn is_setup(intent: &Intent) -> bool {
+    chooses_cluster(intent) || matches!(intent, Intent::Bench(_) | Intent::Troupe(_))
 }
 
 impl Host for Relay {
     fn send(&mut self, intent: Intent) {
         match &mut self.engine {
-            Some(engine) if self.is_up || casts(&intent) => {
+            Some(engine) if self.is_up || is_setup(&intent) => {
                 // A new cluster has to boot too.
-                self.is_up &= !founds(&intent) && !matches!(intent, Intent::Import(_));
-                self.opens |= matches!(intent, Intent::Open(_));
+                self.is_up &= !chooses_cluster(&intent) && !matches!(intent, Intent::Import(_));
+                self.is_opening |= matches!(intent, Intent::Open(_));
                 engine.send(intent);
             }
             // Opening can be slow, so the user can interrupt it.
-            Some(engine) if self.opens && intent == Intent::Interrupt => engine.send(intent),
+            Some(engine) if self.is_opening && intent == Intent::Interrupt => engine.send(intent),
             _ => self.enqueue(intent),
         }
     }
@@ -190,12 +190,12 @@ impl Host for Relay {
     fn speed(&self) -> Option<Speed> {
         match &self.engine {
             // Playback runs faster until it has caught up on the missed time.
-            Some(engine) if self.has_begun => engine.speed().map(|speed| match self.missed {
+            Some(engine) if self.has_booted => engine.speed().map(|speed| match self.missed {
                 Duration::ZERO => speed,
-                _ => Speed { thousandths: speed.thousandths.saturating_mul(HURRY) },
+                _ => Speed { thousandths: speed.thousandths.saturating_mul(CATCH_UP_FACTOR) },
             }),
             _ => {
-                let clock = self.turned();
+                let clock = self.pending_clock();
                 clock.playing.then_some(clock.speed)
             }
         }
@@ -204,52 +204,52 @@ impl Host for Relay {
     fn run(&mut self, owed: Duration) -> Slice {
         if let Some(engine) = self.engine.as_mut().filter(|_| self.is_up) {
             let slice = engine.run(owed);
-            let made_up = slice.simulated * (HURRY - 1) / HURRY;
-            let is_held = engine.speed().is_none();
+            let caught_up = slice.simulated * (CATCH_UP_FACTOR - 1) / CATCH_UP_FACTOR;
+            let is_paused = engine.speed().is_none();
             self.missed =
-                if is_held { Duration::ZERO } else { self.missed.saturating_sub(made_up) };
+                if is_paused { Duration::ZERO } else { self.missed.saturating_sub(caught_up) };
             return slice;
         }
         // Missed time is reported as simulated, so that frame pacing does not accumulate it.
-        let simulated = if self.has_begun { Duration::ZERO } else { owed };
+        let simulated = if self.has_booted { Duration::ZERO } else { owed };
         self.missed = (self.missed + simulated).min(MISSED_MAX);
-        let waits = Slice { simulated, ..Slice::default() };
-        let Some(engine) = self.engine.as_mut() else { return waits };
+        let idle = Slice { simulated, ..Slice::default() };
+        let Some(engine) = self.engine.as_mut() else { return idle };
         let slice = engine.run(owed - simulated);
         if slice.busy {
-            return Slice { simulated: simulated + slice.simulated, loads: true, ..slice };
+            return Slice { simulated: simulated + slice.simulated, is_loading: true, ..slice };
         }
         // The engine is no longer busy, so the cluster is up.
-        if take(&mut self.opens) {
+        if take(&mut self.is_opening) {
             // The user should see what follows the saved moment, so nothing is caught up.
             self.missed = Duration::ZERO;
         }
-        (self.is_up, self.has_begun) = (true, true);
+        (self.is_up, self.has_booted) = (true, true);
         take(&mut self.queue).into_iter().for_each(|intent| self.send(intent));
-        Slice { busy: true, ..waits }
+        Slice { busy: true, ..idle }
     }
 
     fn changes(&mut self) -> Vec<Change> {
         let mut changes = take(&mut self.out);
         // Intermediate boot states would flicker over the preview.
-        let is_covered = self.shows_preview() && !self.has_begun && !self.opens;
+        let is_covered = self.shows_preview() && !self.has_booted && !self.is_opening;
         let Some(engine) = self.engine.as_mut().filter(|_| !is_covered) else { return changes };
-        let news = engine.changes();
+        let engine_changes = engine.changes();
         // An engine's first changes hold its whole picture, so the rest of the preview is removed.
         for gone in take(&mut self.preview_removals) {
             let is_replaced = |change: &Change| match change {
                 Change::Picture(new) => removal(new).as_ref() == Some(&gone),
                 _ => false,
             };
-            if !news.iter().any(is_replaced) {
+            if !engine_changes.iter().any(is_replaced) {
                 changes.push(Change::Picture(gone));
             }
         }
-        for change in news {
+        for change in engine_changes {
             changes.push(match change {
                 Change::Clock(clock) => {
                     self.clock = clock;
-                    Change::Clock(self.turned())
+                    Change::Clock(self.pending_clock())
                 }
                 other => other,
             });
@@ -265,24 +265,26 @@ impl Host for Relay {
         self.engine.as_deref().map_or_else(String::new, |engine| engine.logs(subject))
     }
 
-    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet {
-        self.engine.as_mut().map(|engine| engine.sheet(topic, lang)).unwrap_or_default()
+    fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {
+        self.engine.as_mut().map(|engine| engine.panel(topic, lang)).unwrap_or_default()
     }
 
     fn export(&self) -> String {
         self.engine.as_deref().map_or_else(String::new, Host::export)
     }
 
-    fn keep(&self, desk: &Desk, stand: Stand) -> Kept {
-        self.engine.as_deref().map_or_else(Kept::default, |engine| engine.keep(desk, stand))
+    fn save(&self, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
+        self.engine
+            .as_deref()
+            .map_or_else(SavedSession::default, |engine| engine.save(workspace, open_at))
     }
 
     fn report(&self) -> String {
         self.engine.as_deref().map_or_else(String::new, Host::report)
     }
 
-    fn told(&self) -> String {
-        self.engine.as_deref().map_or_else(String::new, Host::told)
+    fn lesson_draft(&self) -> String {
+        self.engine.as_deref().map_or_else(String::new, Host::lesson_draft)
     }
 }
 
@@ -291,7 +293,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_text_that_is_typed_only_the_last_state_is_kept() {
+    fn queue_keeps_only_the_last_check_and_is_bounded() {
         let mut relay = Relay::new(7);
         for text in ["a", "ab", "abc"] {
             relay.send(Intent::Check { file: "a.yaml".into(), text: text.into() });

@@ -11,13 +11,13 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::clock::Speed;
-use crate::document::{Desk, Kept, Stand};
+use crate::document::{OpenAt, SavedSession, Workspace};
+use crate::editor::{Caret, Suggestions};
 use crate::host::{Change, Host, Slice};
+use crate::i18n::Lang;
 use crate::intent::Intent;
-use crate::manuscript::{Caret, Suggestions};
-use crate::sheet::{Sheet, Topic};
+use crate::panel::{Panel, Topic};
 use crate::subject::Subject;
-use crate::words::Lang;
 
 /// The seed of the cluster that a first visit starts with.
 pub const DEFAULT_SEED: u64 = 7;
@@ -33,10 +33,10 @@ pub enum Request {
     Changes,
     Suggest(String, Caret),
     Logs(Subject),
-    Sheet(Topic, Lang),
+    Panel(Topic, Lang),
     Export,
-    Keep(Desk, Stand),
-    Told,
+    Save(Workspace, OpenAt),
+    LessonDraft,
     Report,
     Describe(String),
     Benchmarks,
@@ -140,20 +140,20 @@ impl Host for Remote {
         self.call(&Request::Logs(subject.clone()))
     }
 
-    fn sheet(&mut self, topic: &Topic, lang: Lang) -> Sheet {
-        self.call(&Request::Sheet(topic.clone(), lang))
+    fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {
+        self.call(&Request::Panel(topic.clone(), lang))
     }
 
     fn export(&self) -> String {
         self.call(&Request::Export)
     }
 
-    fn keep(&self, desk: &Desk, stand: Stand) -> Kept {
-        self.call(&Request::Keep(desk.clone(), stand))
+    fn save(&self, workspace: &Workspace, open_at: OpenAt) -> SavedSession {
+        self.call(&Request::Save(workspace.clone(), open_at))
     }
 
-    fn told(&self) -> String {
-        self.call(&Request::Told)
+    fn lesson_draft(&self) -> String {
+        self.call(&Request::LessonDraft)
     }
 
     fn report(&self) -> String {

@@ -8,7 +8,7 @@ use crate::node::{
 use crate::object::ObjectView;
 use crate::owners::Owners;
 use crate::picture::Picture;
-use crate::pod::{Owner, PodId, PodLook, PodView};
+use crate::pod::{Owner, PodDisplayState, PodId, PodView};
 use crate::subject::ObjectId;
 
 /// Adds `master-1` to `master-N`, with number `leader` as the Raft leader.
@@ -53,7 +53,7 @@ fn worker(picture: &mut Picture, name: &str, cpu_milli: u64, memory_gi: u64) {
 }
 
 /// The description of a fixture pod.
-struct Sketch<'a> {
+struct PodFixture<'a> {
     pub name: &'a str,
     pub node: Option<&'a str>,
     pub status: &'a str,
@@ -67,30 +67,30 @@ struct Sketch<'a> {
 }
 
 /// Adds a pod to the picture and its requests to its node.
-fn pod(picture: &mut Picture, owners: &mut Owners, sketch: &Sketch<'_>) {
-    let owner = ObjectId::new(sketch.owner.0, sketch.namespace, sketch.owner.1);
+fn pod(picture: &mut Picture, owners: &mut Owners, fixture: &PodFixture<'_>) {
+    let owner = ObjectId::new(fixture.owner.0, fixture.namespace, fixture.owner.1);
     let slot = owners.slot(&owner);
-    let controller = match sketch.owner.0 {
+    let controller = match fixture.owner.0 {
         "Deployment" => {
-            let set = sketch.name.rsplit_once('-').map_or(sketch.name, |(set, _)| set);
-            ObjectId::new("ReplicaSet", sketch.namespace, set)
+            let set = fixture.name.rsplit_once('-').map_or(fixture.name, |(set, _)| set);
+            ObjectId::new("ReplicaSet", fixture.namespace, set)
         }
         _ => owner.clone(),
     };
-    let (cpu, memory) = (sketch.requests.0, sketch.requests.1 << 20);
-    let waits = sketch.node.is_none();
+    let (cpu, memory) = (fixture.requests.0, fixture.requests.1 << 20);
+    let is_unscheduled = fixture.node.is_none();
     let view = PodView {
-        id: PodId(format_smolstr!("{}-{}", sketch.namespace, sketch.name)),
-        namespace: sketch.namespace.into(),
-        name: sketch.name.into(),
+        id: PodId(format_smolstr!("{}-{}", fixture.namespace, fixture.name)),
+        namespace: fixture.namespace.into(),
+        name: fixture.name.into(),
         owner: Owner { id: owner, slot },
         controller: Some(controller),
-        node: sketch.node.map(SmolStr::from),
-        look: PodLook::from_status(sketch.status, sketch.ready),
-        status: sketch.status.into(),
-        ready: (u16::from(sketch.ready), 1),
-        restarts: if sketch.status == "CrashLoopBackOff" { 4 } else { 0 },
-        message: if waits {
+        node: fixture.node.map(SmolStr::from),
+        look: PodDisplayState::from_status(fixture.status, fixture.ready),
+        status: fixture.status.into(),
+        ready: (u16::from(fixture.ready), 1),
+        restarts: if fixture.status == "CrashLoopBackOff" { 4 } else { 0 },
+        message: if is_unscheduled {
             let nodes = picture.workers.len();
             format_smolstr!("0/{nodes} nodes are available: {nodes} Insufficient cpu.")
         } else {
@@ -99,7 +99,7 @@ fn pod(picture: &mut Picture, owners: &mut Owners, sketch: &Sketch<'_>) {
         cpu_milli: cpu,
         memory_bytes: memory,
     };
-    if let Some(worker) = sketch.node.and_then(|name| picture.workers.get_mut(name)) {
+    if let Some(worker) = fixture.node.and_then(|name| picture.workers.get_mut(name)) {
         add(&mut worker.cpu, slot, cpu);
         add(&mut worker.memory, slot, memory);
     }
@@ -114,14 +114,14 @@ fn add(bar: &mut Bar, slot: u8, amount: u64) {
 }
 
 /// Adds a workload, and a Deployment's ReplicaSet, counting the pods already added.
-fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, wanted: u32) {
-    let mine = || picture.pods.values().filter(|pod| pod.owner.id == *id);
-    let ready = mine().filter(|pod| pod.look == PodLook::Ready).count() as u32;
-    let slot = mine().next().map(|pod| pod.owner.slot);
+fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, desired: u32) {
+    let owned_pods = || picture.pods.values().filter(|pod| pod.owner.id == *id);
+    let ready = owned_pods().filter(|pod| pod.look == PodDisplayState::Ready).count() as u32;
+    let slot = owned_pods().next().map(|pod| pod.owner.slot);
     let view = |id: ObjectId, owner, slot| ObjectView {
         id,
         owner,
-        ready: Some((ready, wanted)),
+        ready: Some((ready, desired)),
         slot,
         note: SmolStr::default(),
     };
@@ -150,9 +150,9 @@ pub fn teaching() -> Picture {
         worker(&mut picture, &format!("node-{n}"), 2000, 4);
     }
     let (set, mut owners) = ("httpd-frontend-6d4b8f7c9", Owners::default());
-    for (tail, node, status, ready) in PODS {
-        let sketch = Sketch {
-            name: &format!("{set}-{tail}"),
+    for (suffix, node, status, ready) in PODS {
+        let fixture = PodFixture {
+            name: &format!("{set}-{suffix}"),
             node,
             status,
             ready,
@@ -160,7 +160,7 @@ pub fn teaching() -> Picture {
             namespace: "default",
             requests: (500, 256),
         };
-        pod(&mut picture, &mut owners, &sketch);
+        pod(&mut picture, &mut owners, &fixture);
     }
     let id = ObjectId::new("Deployment", "default", "httpd-frontend");
     workload(&mut picture, &id, Some(set), 6);
@@ -183,7 +183,7 @@ pub fn crowded() -> Picture {
 }
 
 /// Spreads the pods of five workloads over all workers, roughly `per_node` on each.
-fn fill(picture: &mut Picture, about: usize) {
+fn fill(picture: &mut Picture, per_node: usize) {
     const KINDS: [(&str, &str, u64); 5] = [
         ("Deployment", "checkout-service", 200),
         ("Deployment", "recommendation-engine-canary", 350),
@@ -207,13 +207,13 @@ fn fill(picture: &mut Picture, about: usize) {
     let mut serial = 0usize;
     for (index, node) in nodes.iter().enumerate() {
         // The counts are uneven on purpose, but deterministic.
-        let count = about * (40 + index * 37 % 60) / 70;
+        let count = per_node * (40 + index * 37 % 60) / 70;
         for _ in 0..count {
             serial += 1;
             let (kind, owner, cpu) = KINDS[serial * 7 % 11 % KINDS.len()];
-            let name = format!("{owner}-7c9d8b6f5-{}", tail(serial));
+            let name = format!("{owner}-7c9d8b6f5-{}", suffix(serial));
             let status = STATUSES[serial * 5 % 31 % STATUSES.len()];
-            let sketch = Sketch {
+            let fixture = PodFixture {
                 name: &name,
                 node: Some(node),
                 status,
@@ -222,15 +222,15 @@ fn fill(picture: &mut Picture, about: usize) {
                 namespace: "shop",
                 requests: (cpu, 256),
             };
-            pod(picture, &mut owners, &sketch);
+            pod(picture, &mut owners, &fixture);
         }
     }
     for (kind, owner, cpu) in KINDS {
         let id = ObjectId::new(kind, "shop", owner);
         for _ in 0..if owner == "postgres" { 9 } else { 0 } {
             serial += 1;
-            let name = format!("{owner}-{}", tail(serial));
-            let sketch = Sketch {
+            let name = format!("{owner}-{}", suffix(serial));
+            let fixture = PodFixture {
                 name: &name,
                 node: None,
                 status: "Pending",
@@ -239,17 +239,17 @@ fn fill(picture: &mut Picture, about: usize) {
                 namespace: "shop",
                 requests: (cpu, 256),
             };
-            pod(picture, &mut owners, &sketch);
+            pod(picture, &mut owners, &fixture);
         }
-        let wanted = picture.pods.values().filter(|pod| pod.owner.id == id).count() as u32;
+        let desired = picture.pods.values().filter(|pod| pod.owner.id == id).count() as u32;
         let set = format!("{owner}-7c9d8b6f5");
         let set = (kind == "Deployment").then_some(set.as_str());
-        workload(picture, &id, set, wanted);
+        workload(picture, &id, set, desired);
     }
 }
 
 /// Returns a five-character suffix like that of `generateName`.
-fn tail(serial: usize) -> String {
+fn suffix(serial: usize) -> String {
     const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
     let mut rest = serial * 7_919 + 104_729;
     let mut out = String::new();

@@ -7,16 +7,16 @@
 use smol_str::SmolStr;
 
 use super::embed::Pane;
+use super::i18n::Lang;
 use super::order::{natural, sort_by};
 use super::picture::Picture;
-use super::words::Lang;
 
 /// The link length in characters beyond which chat apps may truncate it.
-pub const SAFE_LINK_LETTERS: usize = 2000;
+pub const SAFE_LINK_CHARS: usize = 2000;
 
 /// The display options of a link or an embed.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Look {
+pub struct DisplayOptions {
     /// The language; `None` follows the reader's preference.
     pub lang: Option<Lang>,
     /// Whether the theme is dark; `None` follows the reader's preference.
@@ -24,28 +24,28 @@ pub struct Look {
     /// The panes of an embed, in order. A full-page link opens the first view among them.
     pub panes: Vec<Pane>,
     /// The placeholder that an embed draws until it is started; see [`placeholder`].
-    pub sketch: String,
+    pub placeholder: String,
 }
 
 /// Encodes a cluster as the numbers from which `embed/index.html` draws its placeholder: the master
 /// count, the leader's number, the unscheduled pod count and the pods on each worker (up to ten).
-pub fn sketch(picture: &Picture) -> String {
+pub fn placeholder(picture: &Picture) -> String {
     let mut masters: Vec<_> = picture.masters.values().collect();
     sort_by(&mut masters, |a, b| natural(&a.name, &b.name));
     let leader = masters.iter().position(|master| master.leads()).map_or(0, |index| index + 1);
     let mut workers: Vec<_> = picture.workers.keys().collect();
     sort_by(&mut workers, |a, b| natural(a, b));
-    let on = |node: Option<&SmolStr>| {
+    let pods_on = |node: Option<&SmolStr>| {
         picture.pods.values().filter(|pod| pod.node.as_ref() == node).count()
     };
-    let numbers = [masters.len(), leader, on(None)].into_iter();
-    let numbers = numbers.chain(workers.into_iter().take(10).map(|name| on(Some(name))));
+    let numbers = [masters.len(), leader, pods_on(None)].into_iter();
+    let numbers = numbers.chain(workers.into_iter().take(10).map(|name| pods_on(Some(name))));
     numbers.map(|number| number.to_string()).collect::<Vec<_>>().join(".")
 }
 
 /// A platform that a cluster can be embedded in.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Host {
+pub enum EmbedTarget {
     /// Any HTML page.
     Html,
     /// Markdown that disallows HTML: a README, an issue.
@@ -62,7 +62,7 @@ pub enum Host {
     Slides,
 }
 
-impl Host {
+impl EmbedTarget {
     /// All platforms, in the order of the dialog.
     pub const ALL: [Self; 7] = [
         Self::Html,
@@ -88,9 +88,15 @@ impl Host {
     }
 
     /// Returns the embed snippet. `page` is the playground's URL and `document` the fragment.
-    pub fn line(self, page: &str, look: &Look, document: &str, lang: Lang) -> String {
+    pub fn snippet(
+        self,
+        page: &str,
+        options: &DisplayOptions,
+        document: &str,
+        lang: Lang,
+    ) -> String {
         let title = lang.share_embed_title();
-        let embed = look.embed(page, document);
+        let embed = options.embed(page, document);
         // A document contains no quotes, so only `&` needs HTML escaping.
         let src = embed.replace('&', "&amp;");
         let frame = |size: &str, style: &str| {
@@ -104,39 +110,39 @@ impl Host {
             // kramdown only leaves an HTML block alone if it knows the tag.
             Self::Jekyll => format!("<div>{}</div>", frame(wide, "style=\"border:0\"")),
             Self::Docusaurus => frame(wide, "style={{border: 0}}"),
-            Self::Markdown => format!("[{title}]({})", look.link(page, document)),
+            Self::Markdown => format!("[{title}]({})", options.link(page, document)),
             Self::Notion => embed,
             Self::Slides => frame("width=\"960\" height=\"540\"", "style=\"border:0\""),
         }
     }
 }
 
-impl Look {
+impl DisplayOptions {
     /// Returns the link to the full page.
     pub fn link(&self, page: &str, document: &str) -> String {
         let view = self.panes.iter().find(|pane| pane.is_view());
         let view = view.filter(|view| **view != Pane::Placement);
         let view = view.map_or_else(String::new, |view| format!("view={}", view.slug()));
-        address(page, &self.query(view), document)
+        url(page, &self.query(view), document)
     }
 
     /// Returns the URL of the embed, which shows a placeholder and loads the cluster on click.
     pub fn embed(&self, page: &str, document: &str) -> String {
-        let folder = page.rsplit_once('/').map_or("", |(folder, _)| folder);
+        let dir = page.rsplit_once('/').map_or("", |(dir, _)| dir);
         let panes: Vec<&str> = self.panes.iter().map(|pane| pane.slug()).collect();
-        let shown = format!("view={}&map={}", panes.join(","), self.sketch);
-        address(&format!("{folder}/embed/"), &self.query(shown), document)
+        let view_params = format!("view={}&map={}", panes.join(","), self.placeholder);
+        url(&format!("{dir}/embed/"), &self.query(view_params), document)
     }
 
-    fn query(&self, shown: String) -> String {
+    fn query(&self, view_params: String) -> String {
         let lang = self.lang.map(|lang| format!("lang={}", lang.tag()));
         let theme = self.dark.map(|dark| format!("theme={}", if dark { "dark" } else { "light" }));
-        let shown = Some(shown).filter(|shown| !shown.is_empty());
-        [lang, theme, shown].into_iter().flatten().collect::<Vec<_>>().join("&")
+        let view_params = Some(view_params).filter(|view_params| !view_params.is_empty());
+        [lang, theme, view_params].into_iter().flatten().collect::<Vec<_>>().join("&")
     }
 }
 
-fn address(page: &str, query: &str, document: &str) -> String {
+fn url(page: &str, query: &str, document: &str) -> String {
     let mark = if query.is_empty() { "" } else { "?" };
     format!("{page}{mark}{query}#{document}")
 }
@@ -148,16 +154,24 @@ mod tests {
 
     const PAGE: &str = "https://host.example/k8s/";
 
-    fn look(panes: &[Pane]) -> Look {
-        Look { lang: None, dark: None, panes: panes.to_vec(), sketch: "3.1.0".into() }
+    fn options(panes: &[Pane]) -> DisplayOptions {
+        DisplayOptions {
+            lang: None,
+            dark: None,
+            panes: panes.to_vec(),
+            placeholder: "3.1.0".into(),
+        }
     }
 
     #[test]
-    fn a_link_says_no_more_than_was_chosen() {
-        let plain = look(&[Pane::Placement, Pane::Time]);
+    fn links_contain_only_the_chosen_options() {
+        let plain = options(&[Pane::Placement, Pane::Time]);
         assert_eq!(plain.link(PAGE, "s1.x"), "https://host.example/k8s/#s1.x");
-        let chosen =
-            Look { lang: Some(Lang::Ko), dark: Some(true), ..look(&[Pane::Yaml, Pane::Raft]) };
+        let chosen = DisplayOptions {
+            lang: Some(Lang::Ko),
+            dark: Some(true),
+            ..options(&[Pane::Yaml, Pane::Raft])
+        };
         let expected = "https://host.example/k8s/?lang=ko&theme=dark&view=raft#s1.x";
         assert_eq!(chosen.link(PAGE, "s1.x"), expected);
         let expected =
@@ -171,29 +185,29 @@ mod tests {
     }
 
     #[test]
-    fn a_sketch_counts() {
-        assert_eq!(sketch(&sample::teaching()), "3.2.1.2.2.1");
-        assert_eq!(sketch(&Picture::default()), "0.0.0");
+    fn placeholder_encodes_the_counts() {
+        assert_eq!(placeholder(&sample::teaching()), "3.2.1.2.2.1");
+        assert_eq!(placeholder(&Picture::default()), "0.0.0");
     }
 
     #[test]
-    fn each_host_gets_its_own_spelling() {
-        let look = Look { lang: Some(Lang::En), ..look(&[Pane::Placement]) };
-        let line = |host: Host| host.line(PAGE, &look, "s1.x", Lang::En);
-        let check = |host, parts: &[&str]| {
-            let line = line(host);
-            assert!(parts.iter().all(|part| line.contains(part)), "{line}");
+    fn each_target_gets_its_own_snippet() {
+        let options = DisplayOptions { lang: Some(Lang::En), ..options(&[Pane::Placement]) };
+        let snippet = |target: EmbedTarget| target.snippet(PAGE, &options, "s1.x", Lang::En);
+        let check = |target, parts: &[&str]| {
+            let snippet = snippet(target);
+            assert!(parts.iter().all(|part| snippet.contains(part)), "{snippet}");
         };
         let src =
             "src=\"https://host.example/k8s/embed/?lang=en&amp;view=placement&amp;map=3.1.0#s1.x\"";
-        check(Host::Html, &[src, "style=\"border:0\"", "title=\""]);
-        check(Host::Docusaurus, &[src, "style={{border: 0}}"]);
-        check(Host::Jekyll, &["<div><iframe ", "</iframe></div>"]);
-        check(Host::Markdown, &["[", "](https://host.example/k8s/?lang=en#s1.x)"]);
+        check(EmbedTarget::Html, &[src, "style=\"border:0\"", "title=\""]);
+        check(EmbedTarget::Docusaurus, &[src, "style={{border: 0}}"]);
+        check(EmbedTarget::Jekyll, &["<div><iframe ", "</iframe></div>"]);
+        check(EmbedTarget::Markdown, &["[", "](https://host.example/k8s/?lang=en#s1.x)"]);
         assert_eq!(
-            line(Host::Notion),
+            snippet(EmbedTarget::Notion),
             "https://host.example/k8s/embed/?lang=en&view=placement&map=3.1.0#s1.x"
         );
-        check(Host::Slides, &["width=\"960\""]);
+        check(EmbedTarget::Slides, &["width=\"960\""]);
     }
 }

@@ -6,7 +6,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::subject::{ObjectId, Place, Subject};
+use super::subject::{Location, ObjectId, Subject};
 
 /// The user or component that performed an action.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -30,7 +30,7 @@ pub enum Actor {
 
 /// An event in the Activity log, a caption or a chain of causes.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Deed {
+pub enum ActivityEvent {
     /// The user applied a file.
     Applied(SmolStr),
     /// The user saved a file.
@@ -60,13 +60,13 @@ pub enum Deed {
     /// A pod became ready.
     BecameReady(ObjectId),
     /// A message was sent: sender, receiver and label.
-    Sent(Place, Place, SmolStr),
+    Sent(Location, Location, SmolStr),
     /// A message was delivered.
-    Arrived(Place, Place, SmolStr),
+    Arrived(Location, Location, SmolStr),
     /// A message was dropped in transit.
-    Lost(Place, Place, SmolStr),
+    Lost(Location, Location, SmolStr),
     /// A component's timer fired.
-    Woke(Place, Errand),
+    Woke(Location, WakeReason),
     /// An etcd member started a pre-vote; holds its unchanged term.
     AskedFirst(SmolStr, u64),
     /// An etcd member requested votes in a term.
@@ -76,11 +76,11 @@ pub enum Deed {
     /// An etcd member became a follower: its leader, if known, and the term.
     Follows(SmolStr, Option<SmolStr>, u64),
     /// The first end detected that its connection to the second broke.
-    Broke(Place, Place),
+    Broke(Location, Location),
     /// A process started.
-    Began(Place),
+    Began(Location),
     /// A process exited.
-    Ended(Place),
+    Ended(Location),
     /// A host was powered on or off.
     Powered(SmolStr, bool),
     /// A component's own message, verbatim.
@@ -99,7 +99,7 @@ pub enum Deed {
 ///   syncs all nodes of a bare cluster.
 /// - `Check` is the load balancer's health check, and `GoOn` resumes a terminal command.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Errand {
+pub enum WakeReason {
     Tick,
     Persist,
     Apply,
@@ -107,11 +107,11 @@ pub enum Errand {
     ReachStore,
     Retry,
     GiveUpRevision,
-    TurnAway,
+    QueueTimeout,
     Bookmark,
     EndWatch,
     Compact,
-    GiveUpWebhook,
+    WebhookTimeout,
     CheckBasics,
     Elect,
     Decide,
@@ -124,8 +124,8 @@ pub enum Errand {
     OpenNetwork,
     SeeToPod,
     Stream,
-    HearAnswer,
-    WriteRules,
+    DeliverResponse,
+    SyncProxyRules,
     SeeToNodes,
     Check,
     GoOn,
@@ -142,9 +142,9 @@ pub enum Fault {
     /// Powers a host off and on again.
     RestartHost(SmolStr),
     /// Stops one process.
-    StopPart(Place),
+    StopPart(Location),
     /// Starts a stopped process.
-    StartPart(Place),
+    StartPart(Location),
     /// Disconnects a host from all others.
     Isolate(SmolStr),
     /// Cuts the link between two hosts in both directions.
@@ -174,7 +174,7 @@ pub enum Deciding {
 
 /// The one-sentence explanation on the "Why" tab.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Answer {
+pub enum Explanation {
     /// A pod was scheduled: its node, the number of feasible nodes and the deciding factor.
     Placed(SmolStr, u32, Deciding),
     /// A pod is unschedulable; holds the number of nodes tried.
@@ -185,7 +185,7 @@ pub enum Answer {
     /// A pod's creator set its `nodeName`.
     Named(SmolStr),
     /// An object exists because of this user action.
-    Because(Box<Deed>),
+    Because(Box<ActivityEvent>),
     /// A workload's ready and desired pod counts.
     Progress(u32, u32),
     /// An etcd member is the leader: term, votes and member count.
@@ -204,7 +204,7 @@ pub enum Answer {
 
 /// A styled span of a sentence.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Bit {
+pub enum TextSpan {
     Text(SmolStr),
     /// A name or program output, in monospace.
     Mono(SmolStr),
@@ -214,7 +214,7 @@ pub enum Bit {
     Link(SmolStr, Subject),
 }
 
-impl Bit {
+impl TextSpan {
     /// Returns the span's text.
     pub const fn text(&self) -> &SmolStr {
         match self {
@@ -224,9 +224,9 @@ impl Bit {
 }
 
 /// A localized sentence, ready to render.
-pub type Sentence = Vec<Bit>;
+pub type Sentence = Vec<TextSpan>;
 
 /// Returns a sentence as plain text, for tooltips and assistive technology.
-pub fn plain(sentence: &[Bit]) -> String {
-    sentence.iter().map(|bit| bit.text().as_str()).collect()
+pub fn plain(sentence: &[TextSpan]) -> String {
+    sentence.iter().map(|span| span.text().as_str()).collect()
 }

@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::story::Deed;
-use super::subject::{Place, Subject};
+use super::story::ActivityEvent;
+use super::subject::{Location, Subject};
 
 /// The category of a row, which the list can be filtered by.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
@@ -51,9 +51,9 @@ pub struct StreamRow {
     pub at: Duration,
     pub kind: RecordKind,
     /// The component that acted; `None` for the user.
-    pub place: Option<Place>,
+    pub place: Option<Location>,
     /// The event.
-    pub deed: Deed,
+    pub deed: ActivityEvent,
     /// The subject that a click selects.
     pub subject: Option<Subject>,
 }
@@ -70,15 +70,15 @@ pub struct StreamFilter {
 
 impl StreamFilter {
     /// Returns whether a row with this kind, source and text matches.
-    pub fn admits(&self, kind: RecordKind, place: Option<&Place>, text: &str) -> bool {
+    pub fn admits(&self, kind: RecordKind, source: Option<&Location>, text: &str) -> bool {
         let kind_fits = self.kinds.is_empty() || self.kinds.contains(&kind);
-        let host_fits = match (&self.host, place) {
+        let host_fits = match (&self.host, source) {
             (None, _) => true,
-            (Some(host), Some(Place::Part(of, _))) => host == of,
+            (Some(host), Some(Location::Part(of, _))) => host == of,
             (Some(_), _) => false,
         };
-        let wanted = self.text.trim().to_lowercase();
-        kind_fits && host_fits && (wanted.is_empty() || text.to_lowercase().contains(&wanted))
+        let needle = self.text.trim().to_lowercase();
+        kind_fits && host_fits && (needle.is_empty() || text.to_lowercase().contains(&needle))
     }
 }
 
@@ -136,9 +136,9 @@ impl Viewport {
     pub fn reveal(&self, index: usize) -> Option<f64> {
         let top = index as f64 * self.row_px;
         let (from, to) = (self.scroll_px, self.scroll_px + self.height_px);
-        let seen = top >= from && top + self.row_px <= to;
+        let is_visible = top >= from && top + self.row_px <= to;
         let middle = (top - (self.height_px - self.row_px) / 2.0).max(0.0);
-        (!seen && self.height_px > 0.0).then_some(middle)
+        (!is_visible && self.height_px > 0.0).then_some(middle)
     }
 }
 
@@ -150,10 +150,10 @@ mod tests {
     #[test]
     fn filters_combine() {
         let mut filter = StreamFilter::default();
-        let place = Place::part("master-2", Part::Etcd);
+        let source = Location::part("master-2", Part::Etcd);
         let mut check = |change: &dyn Fn(&mut StreamFilter), expected| {
             change(&mut filter);
-            let admitted = filter.admits(RecordKind::Raft, Some(&place), "became Leader");
+            let admitted = filter.admits(RecordKind::Raft, Some(&source), "became Leader");
             assert_eq!(admitted, expected);
         };
         check(&|_| {}, true);
@@ -166,24 +166,24 @@ mod tests {
     }
 
     #[test]
-    fn only_what_is_visible_is_held() {
-        let mut port = Viewport { row_px: 24.0, height_px: 240.0, scroll_px: 0.0 };
-        assert_eq!(port.rows(1000), 0..19);
-        port.scroll_px = 2400.0;
-        assert_eq!(port.rows(1000), 92..119);
-        assert_eq!(port.rows(5), 5..5);
-        assert!(!port.at_end(1000));
-        port.scroll_px = 1000.0 * 24.0 - 240.0;
-        assert!(port.at_end(1000));
+    fn only_visible_rows_are_rendered() {
+        let mut viewport = Viewport { row_px: 24.0, height_px: 240.0, scroll_px: 0.0 };
+        assert_eq!(viewport.rows(1000), 0..19);
+        viewport.scroll_px = 2400.0;
+        assert_eq!(viewport.rows(1000), 92..119);
+        assert_eq!(viewport.rows(5), 5..5);
+        assert!(!viewport.at_end(1000));
+        viewport.scroll_px = 1000.0 * 24.0 - 240.0;
+        assert!(viewport.at_end(1000));
     }
 
     #[test]
-    fn a_row_out_of_view_comes_to_the_middle() {
-        let port = Viewport { row_px: 20.0, height_px: 100.0, scroll_px: 200.0 };
-        assert_eq!(port.reveal(12), None);
-        assert_eq!(port.reveal(3), Some(20.0));
-        assert_eq!(port.reveal(20), Some(360.0));
-        assert_eq!(port.reveal(0), Some(0.0));
-        assert_eq!(Viewport { height_px: 0.0, ..port }.reveal(20), None);
+    fn revealing_a_hidden_row_centers_it() {
+        let viewport = Viewport { row_px: 20.0, height_px: 100.0, scroll_px: 200.0 };
+        assert_eq!(viewport.reveal(12), None);
+        assert_eq!(viewport.reveal(3), Some(20.0));
+        assert_eq!(viewport.reveal(20), Some(360.0));
+        assert_eq!(viewport.reveal(0), Some(0.0));
+        assert_eq!(Viewport { height_px: 0.0, ..viewport }.reveal(20), None);
     }
 }

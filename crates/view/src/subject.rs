@@ -96,7 +96,7 @@ impl Part {
 
 /// The sender or receiver of a message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-pub enum Place {
+pub enum Location {
     /// A component of a host.
     Part(SmolStr, Part),
     /// The load balancer in front of the apiservers.
@@ -105,7 +105,7 @@ pub enum Place {
     Terminal,
 }
 
-impl Place {
+impl Location {
     /// Returns the location of component `part` on `host`.
     pub fn part(host: &str, part: Part) -> Self {
         Self::Part(host.into(), part)
@@ -138,7 +138,7 @@ pub enum Subject {
     /// An API object, including nodes.
     Object(ObjectId),
     /// A component, the load balancer or the terminal.
-    Place(Place),
+    Place(Location),
     Message(MessageId),
     /// A command and its trace, by the command's index in the session.
     Command(u32),
@@ -158,13 +158,13 @@ impl Subject {
     pub fn label(&self) -> String {
         match self {
             Self::Object(id) => id.slash(),
-            Self::Place(place) => place.label(),
-            other => other.words(),
+            Self::Place(location) => location.label(),
+            other => other.script_name(),
         }
     }
 
     /// Returns the subject's name in scripts: `pod/default/web`, `node/node-1`, `etcd master-2`.
-    pub fn words(&self) -> String {
+    pub fn script_name(&self) -> String {
         match self {
             Self::Object(ObjectId { kind, namespace, name }) => {
                 let kind = kind.to_ascii_lowercase();
@@ -173,9 +173,9 @@ impl Subject {
                     false => format!("{kind}/{namespace}/{name}"),
                 }
             }
-            Self::Place(Place::Part(host, part)) => format!("{} {host}", part.program()),
-            Self::Place(Place::Balancer) => "load-balancer".to_owned(),
-            Self::Place(Place::Terminal) => "terminal".to_owned(),
+            Self::Place(Location::Part(host, part)) => format!("{} {host}", part.program()),
+            Self::Place(Location::Balancer) => "load-balancer".to_owned(),
+            Self::Place(Location::Terminal) => "terminal".to_owned(),
             Self::Message(MessageId::UnderWay(number)) => format!("message {number}"),
             Self::Message(MessageId::Arrived(number)) => format!("record {number}"),
             Self::Command(number) => format!("command {number}"),
@@ -185,24 +185,26 @@ impl Subject {
     }
 
     /// Parses the output of [`Subject::script_name`]. `kind` restores a lowercased kind's spelling.
-    pub fn from_words(words: &str, kind: impl Fn(&str) -> Option<SmolStr>) -> Option<Self> {
-        let (first, second) = words.split_once(' ').unwrap_or((words, ""));
+    pub fn from_script_name(text: &str, kind: impl Fn(&str) -> Option<SmolStr>) -> Option<Self> {
+        let (first, second) = text.split_once(' ').unwrap_or((text, ""));
         let part = Part::MASTER.into_iter().chain([Part::Kubelet]);
         if let Some(part) = part.into_iter().find(|part| part.program() == first) {
-            return Some(Self::Place(Place::part(second, part)));
+            return Some(Self::Place(Location::part(second, part)));
         }
-        let mut parts = words.splitn(3, '/');
+        let mut parts = text.splitn(3, '/');
         match (first, parts.next(), parts.next(), parts.next()) {
-            ("load-balancer", ..) => Some(Self::Place(Place::Balancer)),
-            ("terminal", ..) => Some(Self::Place(Place::Terminal)),
+            ("load-balancer", ..) => Some(Self::Place(Location::Balancer)),
+            ("terminal", ..) => Some(Self::Place(Location::Terminal)),
             ("message", ..) => Some(Self::Message(MessageId::UnderWay(second.parse().ok()?))),
             ("record", ..) => Some(Self::Message(MessageId::Arrived(second.parse().ok()?))),
             ("script", ..) => Some(Self::Script),
             ("command", ..) => Some(Self::Command(second.parse().ok()?)),
             ("request", ..) => Some(Self::Request(second.parse().ok()?)),
-            (_, Some(word), Some(name), None) => Some(ObjectId::new(&kind(word)?, "", name).into()),
-            (_, Some(word), Some(namespace), Some(name)) => {
-                Some(ObjectId::new(&kind(word)?, namespace, name).into())
+            (_, Some(lowercase_kind), Some(name), None) => {
+                Some(ObjectId::new(&kind(lowercase_kind)?, "", name).into())
+            }
+            (_, Some(lowercase_kind), Some(namespace), Some(name)) => {
+                Some(ObjectId::new(&kind(lowercase_kind)?, namespace, name).into())
             }
             _ => None,
         }
@@ -223,9 +225,9 @@ impl From<ObjectId> for Subject {
     }
 }
 
-impl From<Place> for Subject {
-    fn from(place: Place) -> Self {
-        Self::Place(place)
+impl From<Location> for Subject {
+    fn from(location: Location) -> Self {
+        Self::Place(location)
     }
 }
 
@@ -243,36 +245,40 @@ mod tests {
     }
 
     #[test]
-    fn subjects_are_found_by_their_words() {
-        let kind =
-            |word: &str| ["Pod", "Node"].into_iter().find(|it| it.eq_ignore_ascii_case(word));
-        let check = |subject: Subject, words: &str| {
-            assert_eq!(subject.words(), words);
-            let found = Subject::from_words(words, |word| kind(word).map(SmolStr::from));
+    fn script_names_round_trip() {
+        let kind = |lowercase_kind: &str| {
+            ["Pod", "Node"].into_iter().find(|it| it.eq_ignore_ascii_case(lowercase_kind))
+        };
+        let check = |subject: Subject, text: &str| {
+            assert_eq!(subject.script_name(), text);
+            let found = Subject::from_script_name(text, |lowercase_kind| {
+                kind(lowercase_kind).map(SmolStr::from)
+            });
             assert_eq!(found, Some(subject));
         };
         check(ObjectId::pod("default", "web-0").into(), "pod/default/web-0");
         check(Subject::node("node-1"), "node/node-1");
-        check(Place::part("master-2", Part::Etcd).into(), "etcd master-2");
-        check(Place::Balancer.into(), "load-balancer");
-        check(Place::Terminal.into(), "terminal");
+        check(Location::part("master-2", Part::Etcd).into(), "etcd master-2");
+        check(Location::Balancer.into(), "load-balancer");
+        check(Location::Terminal.into(), "terminal");
         check(Subject::Message(MessageId::Arrived(5)), "record 5");
         check(Subject::Message(MessageId::UnderWay(7)), "message 7");
         check(Subject::Command(3), "command 3");
         check(Subject::Request(914), "request 914");
         check(Subject::Script, "script");
-        for odd in ["", "pod", "no/such/kind", "message x", "/"] {
+        for invalid in ["", "pod", "no/such/kind", "message x", "/"] {
             assert_eq!(
-                Subject::from_words(odd, |word| kind(word).map(SmolStr::from)),
+                Subject::from_script_name(invalid, |lowercase_kind| kind(lowercase_kind)
+                    .map(SmolStr::from)),
                 None,
-                "{odd}"
+                "{invalid}"
             );
         }
     }
 
     #[test]
-    fn places_fit_a_column() {
-        assert_eq!(Place::part("master-2", Part::Etcd).label(), "master-2/etcd");
-        assert_eq!(Place::part("node-1", Part::Kubelet).label(), "node-1");
+    fn location_labels_are_short() {
+        assert_eq!(Location::part("master-2", Part::Etcd).label(), "master-2/etcd");
+        assert_eq!(Location::part("node-1", Part::Kubelet).label(), "node-1");
     }
 }

@@ -42,8 +42,8 @@ pub fn on_key<K>(rows: &[Row<K>], at: usize, key: &str) -> Option<Motion> {
         },
         "ArrowLeft" if row.open == Some(true) => Some(Motion::Toggle),
         "ArrowLeft" => {
-            let above = rows[..at].iter().rposition(|other| other.level < row.level);
-            above.map(Motion::To)
+            let parent = rows[..at].iter().rposition(|other| other.level < row.level);
+            parent.map(Motion::To)
         }
         "Enter" | " " => Some(Motion::Select),
         _ => None,
@@ -55,7 +55,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_walk_open_and_close() {
+    fn keys_move_expand_and_collapse() {
         let row = |level, open| Row { key: (), level, open, place: (1, 1) };
         let rows = [row(1, Some(true)), row(2, Some(false)), row(2, None)];
         let check = |at, key, expected| assert_eq!(on_key(&rows, at, key), expected, "{at} {key}");

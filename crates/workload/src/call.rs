@@ -5,13 +5,13 @@
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
-use super::databases::Client;
-use super::load::Load;
-use super::pages;
+use super::apache_bench::ApacheBench;
+use super::databases::DatabaseClient;
+use super::http;
 use super::view::View;
-use orrery_programs::files::{Files, Kind};
-use orrery_programs::net::{Heard, Want, in_hosts};
-use orrery_programs::{Seat, Start};
+use orrery_programs::files::{FileKind, Files};
+use orrery_programs::net::{NetRequest, NetResult, lookup_hosts_file};
+use orrery_programs::{Attachment, ProgramState};
 
 /// A network request that a process is blocked on.
 #[derive(Clone, PartialEq, Debug)]
@@ -19,11 +19,11 @@ pub struct Call {
     /// The calling process's ID.
     pub process: u32,
     /// The container and channel the process is attached to.
-    pub seat: Seat,
+    pub seat: Attachment,
     /// Distinguishes this call from other calls of the process.
     pub number: u64,
     /// The request.
-    pub want: Want,
+    pub want: NetRequest,
     /// The destination address, if it is known without a DNS query.
     pub ip: Option<Ipv4Addr>,
     /// The source address.
@@ -32,100 +32,121 @@ pub struct Call {
 
 /// The outbound calls of a pod's processes.
 #[derive(Clone, Default, Debug)]
-pub struct Calls {
+pub struct OutboundCalls {
     /// Calls made since they were last taken.
-    pub made: Vec<Call>,
+    pub pending: Vec<Call>,
     /// Running load generators, by process ID.
-    pub loads: BTreeMap<u32, Load>,
+    pub loads: BTreeMap<u32, ApacheBench>,
     /// Database clients waiting for a response or an input line, by process ID.
-    pub clients: BTreeMap<u32, Client>,
+    pub clients: BTreeMap<u32, DatabaseClient>,
 }
 
 impl View<'_> {
     /// Looks up a name in `/etc/hosts`.
-    fn in_hosts(&self, name: &str) -> Option<Ipv4Addr> {
+    fn lookup_hosts(&self, name: &str) -> Option<Ipv4Addr> {
         let text = match self.entry("/etc/hosts").ok()?.kind {
-            Kind::Text(text) => text,
+            FileKind::Text(text) => text,
             _ => return None,
         };
-        in_hosts(&text, name)
+        lookup_hosts_file(&text, name)
     }
 
     /// Resolves a host without DNS: an IP literal, `localhost` or an `/etc/hosts` entry.
-    fn address_of(&self, name: &str) -> Option<Ipv4Addr> {
+    fn resolve_locally(&self, name: &str) -> Option<Ipv4Addr> {
         match name {
             "localhost" => Some(Ipv4Addr::LOCALHOST),
-            _ => name.parse().ok().or_else(|| self.in_hosts(name)),
+            _ => name.parse().ok().or_else(|| self.lookup_hosts(name)),
         }
     }
 
     /// Returns whether `host` refers to this pod.
     pub fn is_own(&self, host: &str) -> bool {
-        let place = &self.room().scene.place;
+        let env = &self.container().config.place;
         matches!(host, "" | "::1")
-            || *place.hostname == *host
+            || *env.hostname == *host
             || self
-                .address_of(host)
-                .is_some_and(|ip| ip.is_loopback() || place.address == ip.to_string())
+                .resolve_locally(host)
+                .is_some_and(|ip| ip.is_loopback() || env.address == ip.to_string())
     }
 
     /// Serves a request to the pod itself immediately; blocks the process on any other request.
-    pub fn call(&mut self, process: u32, want: Want) -> Start {
-        let ip = want.host().and_then(|host| self.address_of(host));
-        let own = self.room().scene.place.address.parse();
-        let from = own.unwrap_or(Ipv4Addr::UNSPECIFIED);
+    pub fn call(&mut self, process: u32, request: NetRequest) -> ProgramState {
+        let ip = request.host().and_then(|host| self.resolve_locally(host));
+        let pod_ip = self.container().config.place.address.parse();
+        let from = pod_ip.unwrap_or(Ipv4Addr::UNSPECIFIED);
         if let Some(here) = ip.filter(|ip| ip.is_loopback() || *ip == from) {
-            let heard = self.answer_here(&want, here);
-            let here = self.room().scene.directory.clone();
-            let (said, code) = want.outcome(&heard, (&here, self));
-            return Start::Done { said, code };
+            let result = self.serve_locally(&request, here);
+            let here = self.container().config.directory.clone();
+            let (output, code) = request.render(&result, (&here, self));
+            return ProgramState::Exited { output, code };
         }
         self.calls.loads.remove(&process);
         self.calls.clients.remove(&process);
-        self.ask(process, want, ip, from);
-        Start::Outside
+        self.queue_call(process, request, ip, from);
+        ProgramState::External
     }
 
     /// Queues an outbound call and returns its number.
-    fn ask(&mut self, process: u32, want: Want, ip: Option<Ipv4Addr>, from: Ipv4Addr) -> u64 {
+    fn queue_call(
+        &mut self,
+        process: u32,
+        request: NetRequest,
+        ip: Option<Ipv4Addr>,
+        from: Ipv4Addr,
+    ) -> u64 {
         // A process that waits for the network is no longer in a steady loop.
         *self.version += 1;
-        let (seat, number) = (self.seat, *self.version);
-        self.calls.made.push(Call { process, seat, number, want, ip, from });
+        let (attachment, number) = (self.attachment, *self.version);
+        self.calls.pending.push(Call {
+            process,
+            seat: attachment,
+            number,
+            want: request,
+            ip,
+            from,
+        });
         number
     }
 
     /// Starts a load generator and sends its first request.
-    pub fn start_load(&mut self, process: u32, load: Load) -> Start {
+    pub fn start_load(&mut self, process: u32, load: ApacheBench) -> ProgramState {
         self.calls.clients.remove(&process);
         self.calls.loads.insert(process, load);
-        self.ask_more(process, 1);
-        Start::Outside
+        self.send_load_requests(process, 1);
+        ProgramState::External
     }
 
     /// Sends `count` more requests for a load generator.
-    pub fn ask_more(&mut self, process: u32, times: u32) {
-        let own = self.room().scene.place.address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+    pub fn send_load_requests(&mut self, process: u32, count: u32) {
+        let pod_ip = self.container().config.place.address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         let Some(load) = self.calls.loads.get(&process) else { return };
-        let (fetch, known) = (load.fetch.clone(), load.ip);
-        let ip = known.or_else(|| self.address_of(fetch.whom()));
-        for _ in 0..times {
-            let number = self.ask(process, Want::Page(fetch.clone()), ip, own);
+        let (fetch, cached_ip) = (load.fetch.clone(), load.ip);
+        let ip = cached_ip.or_else(|| self.resolve_locally(fetch.connect_host()));
+        for _ in 0..count {
+            let number = self.queue_call(process, NetRequest::Http(fetch.clone()), ip, pod_ip);
             if let Some(load) = self.calls.loads.get_mut(&process) {
-                load.ask(number, self.now);
+                load.record_sent(number, self.now);
             }
         }
     }
 
-    fn answer_here(&mut self, want: &Want, ip: Ipv4Addr) -> Heard {
-        let port = want.port();
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `send_load_requests`")]
+    pub fn ask_more(&mut self, process: u32, count: u32) {
+        self.send_load_requests(process, count)
+    }
+
+    fn serve_locally(&mut self, request: &NetRequest, ip: Ipv4Addr) -> NetResult {
+        let port = request.port();
         if port.is_some_and(|port| self.listener(port).is_none()) {
-            return Heard::Refused(ip);
+            return NetResult::Refused(ip);
         }
-        let (Want::Page(fetch), Some(port)) = (want, port) else { return Heard::Reached(ip) };
-        match pages::visit(self, port, &fetch.request, "127.0.0.1") {
-            Some(answer) => Heard::Answer(ip, answer.into()),
-            None => Heard::Refused(ip),
+        let (NetRequest::Http(fetch), Some(port)) = (request, port) else {
+            return NetResult::Reached(ip);
+        };
+        match http::visit(self, port, &fetch.request, "127.0.0.1") {
+            Some(response) => NetResult::Response(ip, response.into()),
+            None => NetResult::Refused(ip),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_programs::files::{Entry, Fault, Kind, followed};
+use orrery_programs::files::{Entry, FileKind, FsError, resolve_symlinks};
 use orrery_sim::{Map, Time};
 
 /// Maximum number of files on a disk.
@@ -34,11 +34,11 @@ pub struct Disk {
 pub const MACHINE: &str = "host:";
 
 /// ID prefix of persistent disks, which outlive their pods and may be mounted on any node.
-const OUTSIDE: &str = "pv:";
+const PERSISTENT_PREFIX: &str = "pv:";
 
 /// Returns the disk ID of a PersistentVolume.
 pub fn disk_of_volume(name: &str) -> Str {
-    format!("{OUTSIDE}{name}").into()
+    format!("{PERSISTENT_PREFIX}{name}").into()
 }
 
 /// The source of a node's initial, unmodified files.
@@ -55,11 +55,11 @@ pub struct Disks {
     /// The node's initial files.
     pub untouched: Option<Arc<dyn Untouched>>,
     /// The version of the node's file system at the last sync with the node.
-    known: u64,
+    synced_version: u64,
     /// Persistent disks that may have been written to, and those that must be fetched to this node.
-    moved: (Vec<Str>, Vec<Str>),
+    pending_sync: (Vec<Str>, Vec<Str>),
     /// Incremented on every mutable access to a shared disk.
-    shared: u64,
+    shared_version: u64,
 }
 
 impl Disks {
@@ -70,7 +70,7 @@ impl Disks {
 
     /// Returns a number that changes whenever a shared disk does.
     pub fn shared_version(&self) -> u64 {
-        self.shared
+        self.shared_version
     }
 
     /// Returns whether any tmpfs is writable by containers.
@@ -84,9 +84,11 @@ impl Disks {
 
     /// Returns a disk for writing, and marks it as changed if it is shared or persistent.
     pub fn get_mut(&mut self, id: &str) -> Option<&mut Disk> {
-        self.shared += u64::from(Self::is_shared(id));
-        if id.starts_with(OUTSIDE) && self.moved.0.last().is_none_or(|last| last != id) {
-            self.moved.0.push(id.into());
+        self.shared_version += u64::from(Self::is_shared(id));
+        if id.starts_with(PERSISTENT_PREFIX)
+            && self.pending_sync.0.last().is_none_or(|last| last != id)
+        {
+            self.pending_sync.0.push(id.into());
         }
         self.all.get_mut(id)
     }
@@ -99,29 +101,29 @@ impl Disks {
 
     /// Requests the contents of a persistent disk that this node does not have yet.
     pub fn want(&mut self, id: &Str, now: Time) {
-        if id.starts_with(OUTSIDE) && self.all.get(id).is_none() {
+        if id.starts_with(PERSISTENT_PREFIX) && self.all.get(id).is_none() {
             self.all.insert(id.clone(), Disk::new(0o777, 0, now));
-            self.moved.1.push(id.clone());
+            self.pending_sync.1.push(id.clone());
         }
     }
 
     /// Returns whether any persistent disk has been written to or requested.
     pub fn has_moved(&self) -> bool {
-        !self.moved.0.is_empty() || !self.moved.1.is_empty()
+        !self.pending_sync.0.is_empty() || !self.pending_sync.1.is_empty()
     }
 
     /// Takes the persistent disks that may have been written to since the last call, and the IDs of
     /// the requested ones.
     pub fn take_moved(&mut self) -> (Vec<(Str, Disk)>, Vec<Str>) {
-        let (written, wanted) = std::mem::take(&mut self.moved);
-        let there = |id: Str| self.all.get(&id).cloned().map(|disk| (id, disk));
-        (written.into_iter().filter_map(there).collect(), wanted)
+        let (written, wanted) = std::mem::take(&mut self.pending_sync);
+        let with_disk = |id: Str| self.all.get(&id).cloned().map(|disk| (id, disk));
+        (written.into_iter().filter_map(with_disk).collect(), wanted)
     }
 
     /// Updates a disk with contents written elsewhere. Does nothing if this node lacks the disk.
     pub fn bring(&mut self, id: &Str, disk: &Disk) {
-        if self.all.get(id).is_some_and(|known| known.version != disk.version) {
-            self.shared += 1;
+        if self.all.get(id).is_some_and(|local| local.version != disk.version) {
+            self.shared_version += 1;
             self.all.insert(id.clone(), disk.clone());
         }
     }
@@ -137,9 +139,9 @@ impl Disks {
 
     /// Replaces the node's file system, as its pods see it.
     pub fn replace_machine(&mut self, files: impl Iterator<Item = (Str, Entry)>, now: Time) {
-        self.shared += 1;
+        self.shared_version += 1;
         self.put(Str::new_static(MACHINE), Disk::of_files(files, now));
-        self.known = self.machine_version();
+        self.synced_version = self.machine_version();
     }
 
     fn machine_version(&self) -> u64 {
@@ -148,18 +150,18 @@ impl Disks {
 
     /// Returns whether pods have changed the node's files since the last sync.
     pub fn has_changed_machine(&self) -> bool {
-        self.machine_version() != self.known
+        self.machine_version() != self.synced_version
     }
 
     /// Returns all of the node's files and marks them as synced.
     pub fn take_machine(&mut self) -> Vec<(Str, Entry)> {
-        self.known = self.machine_version();
+        self.synced_version = self.machine_version();
         self.all.get(MACHINE).map(|disk| disk.files().collect()).unwrap_or_default()
     }
 
     /// Removes the disks whose ID starts with `prefix`, that is, those of one pod.
-    pub fn forget(&mut self, start: &str) {
-        let gone = self.all.keys().filter(|id| id.starts_with(start)).cloned();
+    pub fn forget(&mut self, prefix: &str) {
+        let gone = self.all.keys().filter(|id| id.starts_with(prefix)).cloned();
         for id in gone.collect::<Vec<_>>() {
             self.all.remove(&id);
         }
@@ -167,23 +169,23 @@ impl Disks {
 }
 
 /// Returns the bytes that an entry occupies.
-fn held(entry: &Entry) -> u64 {
+fn occupied_bytes(entry: &Entry) -> u64 {
     match &entry.kind {
-        Kind::Text(_) | Kind::Bytes(_) => entry.size(),
-        Kind::Folder | Kind::Link(_) => 0,
+        FileKind::Text(_) | FileKind::Bytes(_) => entry.size(),
+        FileKind::Dir | FileKind::Link(_) => 0,
     }
 }
 
 /// Returns whether `entry` fits at `path` within the simulator's own limits. A file with only a
 /// length and no contents does not count toward the byte limit.
-pub fn has_room<'a>(
+pub fn has_capacity<'a>(
     all: impl Iterator<Item = (&'a Str, &'a Entry)> + Clone,
     path: &str,
     entry: &Entry,
 ) -> bool {
     let text =
-        |entry: &Entry| if let Kind::Text(text) = &entry.kind { text.len() as u64 } else { 0 };
-    let others = all.filter(|(known, _)| *known != path);
+        |entry: &Entry| if let FileKind::Text(text) = &entry.kind { text.len() as u64 } else { 0 };
+    let others = all.filter(|(other_path, _)| *other_path != path);
     let texts = others.clone().map(|(_, entry)| text(entry)).sum::<u64>();
     others.count() < FILES_MAX && (text(entry) == 0 || texts + text(entry) <= BYTES_MAX)
 }
@@ -191,7 +193,7 @@ pub fn has_room<'a>(
 impl Disk {
     /// Creates an empty disk whose root directory has this mode and group.
     pub fn new(mode: u16, group: u32, now: Time) -> Self {
-        let root = Entry { group, changed: now, ..Entry::folder() }.with_mode(mode);
+        let root = Entry { group, modified: now, ..Entry::dir() }.with_mode(mode);
         Self {
             entries: [(Str::default(), root)].into_iter().collect(),
             limit: None,
@@ -206,7 +208,7 @@ impl Disk {
     fn of_files(files: impl Iterator<Item = (Str, Entry)>, now: Time) -> Self {
         let mut disk = Self::new(0o755, 0, now);
         for (path, entry) in files {
-            disk.bytes = disk.bytes.saturating_add(held(&entry));
+            disk.bytes = disk.bytes.saturating_add(occupied_bytes(&entry));
             disk.entries.insert(path.trim_matches('/').into(), entry);
         }
         disk
@@ -223,18 +225,18 @@ impl Disk {
         let mut disk = Self { is_fixed: true, ..Self::new(0o1777, 0, now) };
         let time = orrery_api::Timestamp::at(now).to_string();
         let digits: String = time.trim_end_matches('Z').replace(['-', 'T', ':'], "_");
-        let folder = format!("..{digits}.{:010}", now.as_micros() % 10_000_000_000);
+        let dir = format!("..{digits}.{:010}", now.as_micros() % 10_000_000_000);
         let mut put = |path: &str, entry: Entry| {
-            disk.entries.insert(path.into(), Entry { changed: now, ..entry });
+            disk.entries.insert(path.into(), Entry { modified: now, ..entry });
         };
-        put(&folder, Entry::folder());
-        let link = |target: &str| Entry { kind: Kind::Link(target.into()), ..Entry::folder() };
-        put("..data", link(&folder).with_mode(0o777));
+        put(&dir, Entry::dir());
+        let link = |target: &str| Entry { kind: FileKind::Link(target.into()), ..Entry::dir() };
+        put("..data", link(&dir).with_mode(0o777));
         for (path, text) in texts {
             for (at, _) in path.match_indices('/') {
-                put(&format!("{folder}/{}", &path[..at]), Entry::folder());
+                put(&format!("{dir}/{}", &path[..at]), Entry::dir());
             }
-            put(&format!("{folder}/{path}"), Entry::text(text.clone()).with_mode(mode));
+            put(&format!("{dir}/{path}"), Entry::text(text.clone()).with_mode(mode));
             let first = path.split('/').next().unwrap_or_default();
             put(first, link(&format!("..data/{first}")).with_mode(0o777));
         }
@@ -243,11 +245,11 @@ impl Disk {
 
     /// Returns whether the disk holds exactly these text files.
     pub fn has_texts(&self, texts: &[(String, Str)]) -> bool {
-        let is_text = |entry: &&Entry| matches!(entry.kind, Kind::Text(_));
-        let is_there = |(path, text): &(String, Str)| {
-            self.entry(path).is_some_and(|entry| entry.kind == Kind::Text(text.clone()))
+        let is_text = |entry: &&Entry| matches!(entry.kind, FileKind::Text(_));
+        let is_present = |(path, text): &(String, Str)| {
+            self.entry(path).is_some_and(|entry| entry.kind == FileKind::Text(text.clone()))
         };
-        self.entries.values().filter(is_text).count() == texts.len() && texts.iter().all(is_there)
+        self.entries.values().filter(is_text).count() == texts.len() && texts.iter().all(is_present)
     }
 
     /// Returns the total size of the files.
@@ -256,95 +258,96 @@ impl Disk {
     }
 
     /// Resolves the symlinks in a path that stay on this disk.
-    fn follow(&self, path: &str) -> String {
+    fn resolve(&self, path: &str) -> String {
         let link = |path: &str| match &self.entries.get(&path[1..])?.kind {
-            Kind::Link(target) if !target.starts_with('/') => Some(target.clone()),
+            FileKind::Link(target) if !target.starts_with('/') => Some(target.clone()),
             _ => None,
         };
-        let found = followed(&format!("/{path}"), link);
+        let found = resolve_symlinks(&format!("/{path}"), link);
         found.map_or_else(|_| path.to_owned(), |path| path[1..].to_owned())
     }
 
     /// Resolves symlinks in all but the last path component.
-    fn follow_folder(&self, path: &str) -> String {
+    fn resolve_parent(&self, path: &str) -> String {
         match path.rsplit_once('/') {
-            Some((folder, name)) => format!("{}/{name}", self.follow(folder)),
+            Some((dir, name)) => format!("{}/{name}", self.resolve(dir)),
             None => path.to_owned(),
         }
     }
 
     /// Returns the entry at a path without following a final symlink, like `lstat`.
     pub fn entry_itself(&self, path: &str) -> Option<&Entry> {
-        self.entries.get(self.follow_folder(path).as_str())
+        self.entries.get(self.resolve_parent(path).as_str())
     }
 
     /// Returns the entry at a path, following symlinks except those that leave the disk.
     pub fn entry(&self, path: &str) -> Option<&Entry> {
-        self.entries.get(self.follow(path).as_str())
+        self.entries.get(self.resolve(path).as_str())
     }
 
     /// Lists a directory.
     pub fn list(&self, path: &str) -> Vec<(Str, Entry)> {
-        let folder = self.follow(path);
-        let start = if folder.is_empty() { folder } else { folder + "/" };
+        let dir = self.resolve(path);
+        let start = if dir.is_empty() { dir } else { dir + "/" };
         let from = Str::from(start.as_str());
         let below =
             self.entries.range::<_, Str>(from..).take_while(|(path, _)| path.starts_with(&start));
-        let inside = below.filter_map(|(path, entry)| {
+        let children = below.filter_map(|(path, entry)| {
             let name = &path[start.len()..];
             (!name.is_empty() && !name.contains('/')).then(|| (name.into(), entry.clone()))
         });
-        inside.collect()
+        children.collect()
     }
 
     /// Writes an entry. Its parent directory must exist.
-    pub fn put(&mut self, path: &str, entry: Entry) -> Result<(), Fault> {
-        let path = self.follow(path);
-        let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
-        match self.entries.get(folder) {
-            Some(entry) if entry.is_folder() => {}
-            Some(_) => return Err(Fault::NotFolder),
-            None => return Err(Fault::Missing),
+    pub fn put(&mut self, path: &str, entry: Entry) -> Result<(), FsError> {
+        let path = self.resolve(path);
+        let dir = path.rsplit_once('/').map_or("", |(dir, _)| dir);
+        match self.entries.get(dir) {
+            Some(entry) if entry.is_dir() => {}
+            Some(_) => return Err(FsError::NotDir),
+            None => return Err(FsError::NotFound),
         }
-        let others = self.bytes - self.entries.get(path.as_str()).map_or(0, held);
-        let room = self.limit.filter(|_| self.is_memory).map(|limit| limit.saturating_sub(others));
-        if !has_room(self.entries.iter(), &path, &entry) {
-            return Err(Fault::Full);
+        let others = self.bytes - self.entries.get(path.as_str()).map_or(0, occupied_bytes);
+        let capacity =
+            self.limit.filter(|_| self.is_memory).map(|limit| limit.saturating_sub(others));
+        if !has_capacity(self.entries.iter(), &path, &entry) {
+            return Err(FsError::NoSpace);
         }
         self.version += 1;
-        let (entry, written) = match room {
+        let (entry, written) = match capacity {
             // The part that fits is still written.
-            Some(room) if held(&entry) > room => {
-                (Entry { kind: Kind::Bytes(room), ..entry }, Err(Fault::Full))
+            Some(capacity) if occupied_bytes(&entry) > capacity => {
+                (Entry { kind: FileKind::Bytes(capacity), ..entry }, Err(FsError::NoSpace))
             }
             _ => (entry, Ok(())),
         };
-        self.bytes = others.saturating_add(held(&entry));
+        self.bytes = others.saturating_add(occupied_bytes(&entry));
         self.entries.insert(path.into(), entry);
         written
     }
 
     /// Removes a file, a symlink or an empty directory.
-    pub fn remove(&mut self, path: &str) -> Result<(), Fault> {
+    pub fn remove(&mut self, path: &str) -> Result<(), FsError> {
         if path.is_empty() {
-            return Err(Fault::Busy);
+            return Err(FsError::Busy);
         }
-        let path = &self.follow_folder(path);
-        let entry = self.entries.get(path.as_str()).ok_or(Fault::Missing)?;
-        if entry.is_folder() && !self.list(path).is_empty() {
-            return Err(Fault::NotEmpty);
+        let path = &self.resolve_parent(path);
+        let entry = self.entries.get(path.as_str()).ok_or(FsError::NotFound)?;
+        if entry.is_dir() && !self.list(path).is_empty() {
+            return Err(FsError::NotEmpty);
         }
-        self.bytes = self.bytes.saturating_sub(held(entry));
+        self.bytes = self.bytes.saturating_sub(occupied_bytes(entry));
         self.version += 1;
         self.entries.remove(path.as_str());
         Ok(())
     }
 
     /// Sets an entry's permission bits.
-    pub fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), Fault> {
-        let path = self.follow(path);
+    pub fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), FsError> {
+        let path = self.resolve(path);
         self.version += 1;
-        self.entries.get_mut(path.as_str()).map(|entry| entry.mode = mode).ok_or(Fault::Missing)
+        self.entries.get_mut(path.as_str()).map(|entry| entry.mode = mode).ok_or(FsError::NotFound)
     }
 }
 
@@ -353,26 +356,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_are_replaced_as_a_whole() {
+    fn projected_files_use_the_atomic_writer_layout() {
         let texts = [("colour".to_owned(), Str::from("blue")), ("a/b".to_owned(), "x".into())];
         let disk = Disk::of_texts(&texts, 0o644, Time::from_secs(1_767_603_600));
         let names = |path| disk.list(path).into_iter().map(|(name, _)| name).collect::<Vec<_>>();
         assert_eq!(names(""), ["..2026_01_05_09_00_00.3600000000", "..data", "a", "colour"]);
         assert_eq!(names("a"), ["b"]);
-        assert_eq!(disk.entry("colour").map(|entry| &entry.kind), Some(&Kind::Text("blue".into())));
-        assert_eq!(disk.entry("a/b").map(|entry| &entry.kind), Some(&Kind::Text("x".into())));
+        assert_eq!(
+            disk.entry("colour").map(|entry| &entry.kind),
+            Some(&FileKind::Text("blue".into()))
+        );
+        assert_eq!(disk.entry("a/b").map(|entry| &entry.kind), Some(&FileKind::Text("x".into())));
         assert!(disk.entry("nope").is_none());
     }
 
     #[test]
-    fn a_disk_in_memory_is_full_at_its_limit() {
+    fn tmpfs_is_full_at_its_limit() {
         let mut disk =
             Disk { limit: Some(8), is_memory: true, ..Disk::new(0o777, 0, Time::default()) };
-        let zeros = |len| Entry { kind: Kind::Bytes(len), ..Entry::text("") };
-        assert_eq!(disk.put("x", zeros(10)), Err(Fault::Full));
+        let zeros = |len| Entry { kind: FileKind::Bytes(len), ..Entry::text("") };
+        assert_eq!(disk.put("x", zeros(10)), Err(FsError::NoSpace));
         assert_eq!(disk.bytes(), 8);
         assert_eq!(disk.remove("x"), Ok(()));
         assert_eq!((disk.put("x", zeros(5)), disk.bytes()), (Ok(()), 5));
-        assert_eq!(disk.put("a/b", zeros(1)), Err(Fault::Missing));
+        assert_eq!(disk.put("a/b", zeros(1)), Err(FsError::NotFound));
     }
 }

@@ -3,16 +3,16 @@
 //! Based on the images' Dockerfiles. An unknown image is assumed to contain the command it is
 //! given.
 
-use super::{Reference, pages, short_name};
+use super::{Reference, http, short_name};
 use orrery_api::Str;
 use orrery_programs::{self as programs, Flavour};
 use orrery_sim::Duration;
 
 /// An image's base layer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kit {
+pub enum ImageBase {
     /// No base: only the image's own program.
-    Nothing,
+    Scratch,
     /// BusyBox or Alpine.
     Busybox,
     /// Debian or a similar distribution.
@@ -23,32 +23,32 @@ pub enum Kit {
 #[derive(Clone, Copy, Debug)]
 pub struct Image {
     name: &'static str,
-    pub kit: Kit,
+    pub base: ImageBase,
     /// Programs it has in addition to those of its base.
     has: &'static [&'static str],
     /// The default command.
     pub command: &'static [&'static str],
     /// True if `args` always go to the default program, as with `ENTRYPOINT`.
-    pub is_fixed: bool,
+    pub has_entrypoint: bool,
     /// The default UID.
     pub user: u32,
 }
 
 const fn image(
     name: &'static str,
-    kit: Kit,
+    base: ImageBase,
     has: &'static [&'static str],
     command: &'static [&'static str],
 ) -> Image {
-    Image { name, kit, has, command, is_fixed: false, user: 0 }
+    Image { name, base, has, command, has_entrypoint: false, user: 0 }
 }
 
 impl Image {
-    const fn fixed(self) -> Self {
-        Self { is_fixed: true, ..self }
+    const fn with_entrypoint(self) -> Self {
+        Self { has_entrypoint: true, ..self }
     }
 
-    const fn by(self, user: u32) -> Self {
+    const fn with_user(self, user: u32) -> Self {
         Self { user, ..self }
     }
 }
@@ -88,7 +88,7 @@ const NOT_IN_DEBIAN: [&str; 6] = ["free", "jq", "less", "more", "ps", "uptime"];
 /// Common programs that BusyBox lacks.
 const NOT_IN_BUSYBOX: [&str; 2] = ["arch", "jq"];
 
-const ANYTHING: &[&str] = &[
+const NETSHOOT: &[&str] = &[
     "bash", "curl", "dig", "host", "iptables", "jq", "nc", "nslookup", "ping", "ps", "ss",
     "telnet", "tcpdump", "wget",
 ];
@@ -97,48 +97,48 @@ const PYTHON: &[&str] = &["curl", "git", "pip", "ps", "python", "python3", "wget
 /// Sorted by name.
 #[rustfmt::skip]
 static IMAGES: &[Image] = &[
-    image("almalinux", Kit::Debian, &["curl"], &["bash"]),
-    image("alpine", Kit::Busybox, &["apk"], &["sh"]),
-    image("amazonlinux", Kit::Debian, &["curl"], &["bash"]),
-    image("bash", Kit::Busybox, &["bash"], &["bash"]),
-    image("bitnami/kubectl", Kit::Debian, &["kubectl"], &["kubectl", "--help"]).by(1001),
-    image("busybox", Kit::Busybox, &[], &["sh"]),
-    image("centos", Kit::Debian, &["curl", "ps"], &["bash"]),
-    image("coredns", Kit::Nothing, &["coredns"], &["coredns"]).fixed(),
-    image("curlimages/curl", Kit::Busybox, &["curl"], &["curl", "--help"]).by(100),
-    image("debian", Kit::Debian, &[], &["bash"]),
-    image("e2e-test-images/agnhost", Kit::Busybox, &["agnhost", "curl", "dig"], &["agnhost", "pause"]),
-    image("e2e-test-images/jessie-dnsutils", Kit::Debian, &["dig", "nslookup"], &["sleep", "infinity"]),
-    image("etcd", Kit::Nothing, &["etcd", "etcdctl", "etcdutl"], &["etcd"]),
-    image("fedora", Kit::Debian, &["curl"], &["bash"]),
-    image("flannel-io/flannel", Kit::Busybox, &["flanneld", "install-conf"], &["flanneld"]),
-    image("flannel-io/flannel-cni-plugin", Kit::Busybox, &[], &["sh"]),
-    image("google-samples/hello-app", Kit::Nothing, &["hello-app"], &["hello-app"]),
-    image("google-samples/kubernetes-bootcamp", Kit::Debian, &["curl", "node"], &["node", "server.js"]),
-    image("hashicorp/http-echo", Kit::Nothing, &["http-echo"], &["http-echo"]).fixed(),
-    image("hello-world", Kit::Nothing, &["hello"], &["hello"]),
-    image("httpd", Kit::Debian, &["ab", "httpd", "httpd-foreground"], &["httpd-foreground"]),
-    image("jocatalin/kubernetes-bootcamp", Kit::Debian, &["curl", "node"], &["node", "server.js"]),
-    image("kube-apiserver", Kit::Nothing, &["kube-apiserver"], &["kube-apiserver"]),
-    image("kube-controller-manager", Kit::Nothing, &["kube-controller-manager"], &["kube-controller-manager"]),
-    image("kube-proxy", Kit::Debian, &["iptables", "kube-proxy"], &["kube-proxy"]),
-    image("kube-scheduler", Kit::Nothing, &["kube-scheduler"], &["kube-scheduler"]),
-    image("mariadb", Kit::Debian, &["mariadb", "mariadb-admin", "mariadbd", "mysql", "mysqladmin", "mysqld"], &["mariadbd"]),
-    image("memcached", Kit::Debian, &["memcached"], &["memcached"]).by(11211),
-    image("mongo", Kit::Debian, &["mongod", "mongosh"], &["mongod"]),
-    image("mysql", Kit::Debian, &["mysql", "mysqladmin", "mysqld"], &["mysqld"]),
-    image("nginx", Kit::Debian, &["curl", "nginx"], &["nginx", "-g", "daemon off;"]),
-    image("nicolaka/netshoot", Kit::Busybox, ANYTHING, &["bash"]),
-    image("node", Kit::Debian, &["curl", "node", "npm", "ps", "wget"], &["node"]),
-    image("pause", Kit::Nothing, &["pause"], &["pause"]),
-    image("perl", Kit::Debian, &["curl", "perl", "ps", "wget"], &["perl", "-de0"]),
-    image("polinux/stress", Kit::Busybox, &["stress"], &["stress", "--verbose"]),
-    image("postgres", Kit::Debian, &["pg_isready", "postgres", "psql"], &["postgres"]),
-    image("python", Kit::Debian, PYTHON, &["python3"]),
-    image("redis", Kit::Debian, &["redis-cli", "redis-server"], &["redis-server"]),
-    image("rockylinux", Kit::Debian, &["curl"], &["bash"]),
-    image("ruby", Kit::Debian, &["curl", "ps", "ruby", "wget"], &["irb"]),
-    image("ubuntu", Kit::Debian, &["pgrep", "pidof", "ps", "top"], &["bash"]),
+    image("almalinux", ImageBase::Debian, &["curl"], &["bash"]),
+    image("alpine", ImageBase::Busybox, &["apk"], &["sh"]),
+    image("amazonlinux", ImageBase::Debian, &["curl"], &["bash"]),
+    image("bash", ImageBase::Busybox, &["bash"], &["bash"]),
+    image("bitnami/kubectl", ImageBase::Debian, &["kubectl"], &["kubectl", "--help"]).with_user(1001),
+    image("busybox", ImageBase::Busybox, &[], &["sh"]),
+    image("centos", ImageBase::Debian, &["curl", "ps"], &["bash"]),
+    image("coredns", ImageBase::Scratch, &["coredns"], &["coredns"]).with_entrypoint(),
+    image("curlimages/curl", ImageBase::Busybox, &["curl"], &["curl", "--help"]).with_user(100),
+    image("debian", ImageBase::Debian, &[], &["bash"]),
+    image("e2e-test-images/agnhost", ImageBase::Busybox, &["agnhost", "curl", "dig"], &["agnhost", "pause"]),
+    image("e2e-test-images/jessie-dnsutils", ImageBase::Debian, &["dig", "nslookup"], &["sleep", "infinity"]),
+    image("etcd", ImageBase::Scratch, &["etcd", "etcdctl", "etcdutl"], &["etcd"]),
+    image("fedora", ImageBase::Debian, &["curl"], &["bash"]),
+    image("flannel-io/flannel", ImageBase::Busybox, &["flanneld", "install-conf"], &["flanneld"]),
+    image("flannel-io/flannel-cni-plugin", ImageBase::Busybox, &[], &["sh"]),
+    image("google-samples/hello-app", ImageBase::Scratch, &["hello-app"], &["hello-app"]),
+    image("google-samples/kubernetes-bootcamp", ImageBase::Debian, &["curl", "node"], &["node", "server.js"]),
+    image("hashicorp/http-echo", ImageBase::Scratch, &["http-echo"], &["http-echo"]).with_entrypoint(),
+    image("hello-world", ImageBase::Scratch, &["hello"], &["hello"]),
+    image("httpd", ImageBase::Debian, &["ab", "httpd", "httpd-foreground"], &["httpd-foreground"]),
+    image("jocatalin/kubernetes-bootcamp", ImageBase::Debian, &["curl", "node"], &["node", "server.js"]),
+    image("kube-apiserver", ImageBase::Scratch, &["kube-apiserver"], &["kube-apiserver"]),
+    image("kube-controller-manager", ImageBase::Scratch, &["kube-controller-manager"], &["kube-controller-manager"]),
+    image("kube-proxy", ImageBase::Debian, &["iptables", "kube-proxy"], &["kube-proxy"]),
+    image("kube-scheduler", ImageBase::Scratch, &["kube-scheduler"], &["kube-scheduler"]),
+    image("mariadb", ImageBase::Debian, &["mariadb", "mariadb-admin", "mariadbd", "mysql", "mysqladmin", "mysqld"], &["mariadbd"]),
+    image("memcached", ImageBase::Debian, &["memcached"], &["memcached"]).with_user(11211),
+    image("mongo", ImageBase::Debian, &["mongod", "mongosh"], &["mongod"]),
+    image("mysql", ImageBase::Debian, &["mysql", "mysqladmin", "mysqld"], &["mysqld"]),
+    image("nginx", ImageBase::Debian, &["curl", "nginx"], &["nginx", "-g", "daemon off;"]),
+    image("nicolaka/netshoot", ImageBase::Busybox, NETSHOOT, &["bash"]),
+    image("node", ImageBase::Debian, &["curl", "node", "npm", "ps", "wget"], &["node"]),
+    image("pause", ImageBase::Scratch, &["pause"], &["pause"]),
+    image("perl", ImageBase::Debian, &["curl", "perl", "ps", "wget"], &["perl", "-de0"]),
+    image("polinux/stress", ImageBase::Busybox, &["stress"], &["stress", "--verbose"]),
+    image("postgres", ImageBase::Debian, &["pg_isready", "postgres", "psql"], &["postgres"]),
+    image("python", ImageBase::Debian, PYTHON, &["python3"]),
+    image("redis", ImageBase::Debian, &["redis-cli", "redis-server"], &["redis-server"]),
+    image("rockylinux", ImageBase::Debian, &["curl"], &["bash"]),
+    image("ruby", ImageBase::Debian, &["curl", "ps", "ruby", "wget"], &["irb"]),
+    image("ubuntu", ImageBase::Debian, &["pgrep", "pidof", "ps", "top"], &["bash"]),
 ];
 
 impl Image {
@@ -155,18 +155,18 @@ impl Image {
     /// Returns whether this tag of the image has the program `name`.
     pub fn has(&self, tag: &str, name: &str) -> bool {
         let name = name.rsplit('/').next().unwrap_or(name);
-        let is_small = tag.contains("alpine");
+        let is_alpine = tag.contains("alpine");
         let is_slim = tag.contains("slim");
         if self.has.contains(&name) {
             // The `alpine` and `slim` variants lack some tools of the full image.
-            return !((is_small || is_slim) && matches!(name, "curl" | "git" | "ps" | "wget"))
-                || self.kit == Kit::Busybox
+            return !((is_alpine || is_slim) && matches!(name, "curl" | "git" | "ps" | "wget"))
+                || self.base == ImageBase::Busybox
                 || self.name == "nginx" && name == "curl";
         }
         let is_common = programs::names().any(|known| known == name);
-        match self.kit {
-            Kit::Nothing => false,
-            Kit::Debian if !is_small => {
+        match self.base {
+            ImageBase::Scratch => false,
+            ImageBase::Debian if !is_alpine => {
                 DEBIAN.contains(&name) || is_common && !NOT_IN_DEBIAN.contains(&name)
             }
             _ => BUSYBOX.contains(&name) || is_common && !NOT_IN_BUSYBOX.contains(&name),
@@ -176,17 +176,17 @@ impl Image {
 
 /// A container's image reference, parsed and looked up once.
 #[derive(Clone, Debug, Default)]
-pub struct Named {
+pub struct ResolvedImage {
     text: Str,
     pub tag: Str,
     /// CPU time of one request to the image's server.
     pub request: Duration,
     known: Option<&'static Image>,
     files: &'static [(&'static str, &'static str)],
-    folders: &'static [&'static str],
+    dirs: &'static [&'static str],
 }
 
-impl Named {
+impl ResolvedImage {
     /// Parses a reference and looks up the image.
     pub fn new(text: &str) -> Self {
         Self {
@@ -194,8 +194,8 @@ impl Named {
             tag: tag(text),
             request: super::usage::of_request(text),
             known: Image::find(text),
-            files: pages::files(text),
-            folders: pages::folders(text),
+            files: http::files(text),
+            dirs: http::dirs(text),
         }
     }
 
@@ -205,18 +205,24 @@ impl Named {
     }
 
     /// Returns the image's directories other than the parents of its files.
+    pub fn dirs(&self) -> &'static [&'static str] {
+        self.dirs
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `dirs`")]
     pub fn folders(&self) -> &'static [&'static str] {
-        self.folders
+        self.dirs()
     }
 
     /// Returns whether the image has a program. `is_main` marks the container's command, which an
     /// unknown image always has.
-    pub fn has(&self, name: &str, is_first: bool) -> bool {
+    pub fn has(&self, name: &str, is_main: bool) -> bool {
         match self.known {
             Some(known) => known.has(&self.tag, name),
             None => {
                 let short = name.rsplit('/').next().unwrap_or(name);
-                is_first
+                is_main
                     || matches!(short, "curl" | "sh" | "bash" | "sleep" | "wget")
                     || programs::names().any(|known| known == short)
             }
@@ -224,7 +230,7 @@ impl Named {
     }
 }
 
-impl std::ops::Deref for Named {
+impl std::ops::Deref for ResolvedImage {
     type Target = str;
 
     fn deref(&self) -> &str {
@@ -232,7 +238,7 @@ impl std::ops::Deref for Named {
     }
 }
 
-impl PartialEq for Named {
+impl PartialEq for ResolvedImage {
     fn eq(&self, other: &Self) -> bool {
         self.text == other.text
     }
@@ -245,20 +251,20 @@ pub fn tag(image: &str) -> Str {
 
 /// Returns whether an image has the BusyBox or the GNU userland.
 pub fn flavour(image: &str) -> Flavour {
-    match Image::find(image).map(|known| known.kit) {
-        Some(Kit::Busybox) => Flavour::Busybox,
+    match Image::find(image).map(|known| known.base) {
+        Some(ImageBase::Busybox) => Flavour::Busybox,
         _ if tag(image).contains("alpine") => Flavour::Busybox,
         _ => Flavour::Gnu,
     }
 }
 
 /// Returns whether an image has a program. `is_main` marks the container's command.
-pub fn has(image: &str, name: &str, is_first: bool) -> bool {
-    Named::new(image).has(name, is_first)
+pub fn has(image: &str, name: &str, is_main: bool) -> bool {
+    ResolvedImage::new(image).has(name, is_main)
 }
 
 /// Returns `/etc/passwd` and `/etc/group` for a userland.
-pub fn users(flavour: Flavour) -> [(&'static str, &'static str); 2] {
+pub fn account_files(flavour: Flavour) -> [(&'static str, &'static str); 2] {
     match flavour {
         Flavour::Busybox => [
             (

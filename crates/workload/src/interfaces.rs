@@ -5,13 +5,13 @@
 
 use std::net::Ipv4Addr;
 
-use super::known::{done, failed, not_simulated};
+use super::launch::{done, failed, not_simulated};
 use super::view::View;
-use orrery_programs::{Start, World};
+use orrery_programs::{ProgramState, World};
 
 const LOOPBACK: &str = "1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 qdisc noqueue qlen 1000\n    \
                         link/loopback 00:00:00:00:00:00 brd 00:00:00:00:00:00\n";
-const FOR_EVER: &str = "       valid_lft forever preferred_lft forever\n";
+const FOREVER: &str = "       valid_lft forever preferred_lft forever\n";
 
 /// The interface `eth0`.
 struct Interface {
@@ -21,35 +21,36 @@ struct Interface {
     mac: String,
     mtu: u16,
     /// The network address of the cluster's pod CIDR, or `None` with `hostNetwork`.
-    pods: Option<String>,
+    pod_network: Option<String>,
 }
 
 impl Interface {
     fn of(view: &View<'_>) -> Self {
-        let ip = view.place().address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let ip = view.process_env().address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
         let [a, b, c, d] = ip.octets();
-        let pods = (view.room().scene.pods == [a, b, c]).then(|| format!("{a}.{b}.0.0"));
+        let pod_network =
+            (view.container().config.pods == [a, b, c]).then(|| format!("{a}.{b}.0.0"));
         // VXLAN takes 50 bytes of each packet.
-        let mtu = if pods.is_some() { 1450 } else { 1500 };
+        let mtu = if pod_network.is_some() { 1450 } else { 1500 };
         let mac = format!("0a:58:{a:02x}:{b:02x}:{c:02x}:{d:02x}");
-        Self { ip, net: format!("{a}.{b}.{c}"), mac, mtu, pods }
+        Self { ip, net: format!("{a}.{b}.{c}"), mac, mtu, pod_network }
     }
 }
 
 /// Returns whether any short flag contains this letter.
-fn has(args: &[&str], letter: char) -> bool {
+fn has_flag(args: &[&str], letter: char) -> bool {
     args.iter().any(|arg| arg.starts_with('-') && arg.contains(letter))
 }
 
 /// Runs `ip (address|link|route) [show] [DEVICE]`.
-pub fn ip(view: &View<'_>, args: &[&str]) -> Start {
-    let Interface { ip, net, mac, mtu, pods } = Interface::of(view);
-    let words: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
-    let Some((object, rest)) = words.split_first() else {
+pub fn ip(view: &View<'_>, args: &[&str]) -> ProgramState {
+    let Interface { ip, net, mac, mtu, pod_network } = Interface::of(view);
+    let operands: Vec<&str> = args.iter().copied().filter(|arg| !arg.starts_with('-')).collect();
+    let Some((object, rest)) = operands.split_first() else {
         return failed(1, "Usage: ip [OPTIONS] address|route|link [ARGS]\n");
     };
-    let is_shown = |word: &&str| ["s", "sh", "show", "list", "dev", "eth0", "lo"].contains(word);
-    if !rest.iter().all(is_shown) {
+    let is_read_only = |arg: &&str| ["s", "sh", "show", "list", "dev", "eth0", "lo"].contains(arg);
+    if !rest.iter().all(is_read_only) {
         return failed(2, "ip: RTNETLINK answers: Operation not permitted\n");
     }
     let mut lo = LOOPBACK.to_owned();
@@ -58,27 +59,28 @@ pub fn ip(view: &View<'_>, args: &[&str]) -> Start {
          link/ether {mac} brd ff:ff:ff:ff:ff:ff\n"
     );
     if "address".starts_with(object) {
-        lo += &format!("    inet 127.0.0.1/8 scope host lo\n{FOR_EVER}");
-        eth0 += &format!("    inet {ip}/24 brd {net}.255 scope global eth0\n{FOR_EVER}");
+        lo += &format!("    inet 127.0.0.1/8 scope host lo\n{FOREVER}");
+        eth0 += &format!("    inet {ip}/24 brd {net}.255 scope global eth0\n{FOREVER}");
     } else if "route".starts_with(object) {
-        let pods = pods.map(|all| format!("{all}/16 via {net}.1 dev eth0 \n")).unwrap_or_default();
-        let own = format!("{net}.0/24 dev eth0 scope link  src {ip} \n");
-        return done(0, format!("default via {net}.1 dev eth0 \n{pods}{own}"));
+        let pod_network =
+            pod_network.map(|all| format!("{all}/16 via {net}.1 dev eth0 \n")).unwrap_or_default();
+        let link_route = format!("{net}.0/24 dev eth0 scope link  src {ip} \n");
+        return done(0, format!("default via {net}.1 dev eth0 \n{pod_network}{link_route}"));
     } else if !"link".starts_with(object) {
         return not_simulated(&format!("ip {object}"));
     }
-    done(0, chosen(rest, [("lo", lo), ("eth0", eth0)]))
+    done(0, select_devices(rest, [("lo", lo), ("eth0", eth0)]))
 }
 
 /// Returns the output for the device named in `args`, or for both if none is named.
-fn chosen(args: &[&str], both: [(&str, String); 2]) -> String {
+fn select_devices(args: &[&str], both: [(&str, String); 2]) -> String {
     let is_named = both.iter().any(|(name, _)| args.contains(name));
-    let shown = both.into_iter().filter(|(name, _)| !is_named || args.contains(name));
-    shown.map(|(_, text)| text).collect()
+    let selected = both.into_iter().filter(|(name, _)| !is_named || args.contains(name));
+    selected.map(|(_, text)| text).collect()
 }
 
 /// Runs `ifconfig [DEVICE]`.
-pub fn ifconfig(view: &View<'_>, args: &[&str]) -> Start {
+pub fn ifconfig(view: &View<'_>, args: &[&str]) -> ProgramState {
     let Interface { ip, net, mac, mtu, .. } = Interface::of(view);
     let eth0 = format!(
         "eth0      Link encap:Ethernet  HWaddr {}  \n          inet addr:{ip}  Bcast:{net}.255  \
@@ -87,23 +89,26 @@ pub fn ifconfig(view: &View<'_>, args: &[&str]) -> Start {
     );
     let lo = "lo        Link encap:Local Loopback  \n          inet addr:127.0.0.1  \
               Mask:255.0.0.0\n          UP LOOPBACK RUNNING  MTU:65536  Metric:1\n\n";
-    done(0, chosen(args, [("eth0", eth0), ("lo", lo.to_owned())]))
+    done(0, select_devices(args, [("eth0", eth0), ("lo", lo.to_owned())]))
 }
 
 /// Runs `route [-n]`.
-pub fn route(view: &View<'_>, args: &[&str]) -> Start {
-    let Interface { net, pods, .. } = Interface::of(view);
-    let (all, none) = if has(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
-    let (gateway, own) = (format!("{net}.1"), format!("{net}.0"));
+pub fn route(view: &View<'_>, args: &[&str]) -> ProgramState {
+    let Interface { net, pod_network, .. } = Interface::of(view);
+    let (all, none) = if has_flag(args, 'n') { ("0.0.0.0", "0.0.0.0") } else { ("default", "*") };
+    let (gateway, link_route) = (format!("{net}.1"), format!("{net}.0"));
     let mut out = "Kernel IP routing table\nDestination     Gateway         Genmask         Flags \
                    Metric Ref    Use Iface\n"
         .to_owned();
-    let pods = pods.as_deref().map(|pods| [pods, &gateway, "255.255.0.0", "UG"]);
-    let own = [own.as_str(), none, "255.255.255.0", "U"];
-    for [to, over, mask, flags] in
-        [Some([all, &gateway, "0.0.0.0", "UG"]), pods, Some(own)].into_iter().flatten()
+    let pod_network =
+        pod_network.as_deref().map(|pod_network| [pod_network, &gateway, "255.255.0.0", "UG"]);
+    let link_route = [link_route.as_str(), none, "255.255.255.0", "U"];
+    for [to, via, mask, flags] in
+        [Some([all, &gateway, "0.0.0.0", "UG"]), pod_network, Some(link_route)]
+            .into_iter()
+            .flatten()
     {
-        out += &format!("{to:<16}{over:<16}{mask:<16}{flags:<6}0      0        0 eth0\n");
+        out += &format!("{to:<16}{via:<16}{mask:<16}{flags:<6}0      0        0 eth0\n");
     }
     done(0, out)
 }
@@ -113,10 +118,11 @@ pub fn route(view: &View<'_>, args: &[&str]) -> Start {
 fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
     let first =
         view.processes().into_iter().next().map(|(_, command)| program_of(&command).to_owned());
-    let is_wanted = (has(args, 'l') || has(args, 'a')) && (has(args, 't') || !has(args, 'u'));
-    let all = view.rooms.iter().flatten().flat_map(|room| room.listeners.iter());
+    let is_wanted = (has_flag(args, 'l') || has_flag(args, 'a'))
+        && (has_flag(args, 't') || !has_flag(args, 'u'));
+    let all = view.containers.iter().flatten().flat_map(|container| container.listeners.iter());
     let found = all.filter(|_| is_wanted).filter_map(|it| view.listener(it.port));
-    let is_here = |at: usize| at == usize::from(view.seat.place);
+    let is_here = |at: usize| at == usize::from(view.attachment.env_id);
     found
         .map(|(at, it)| (format!("0.0.0.0:{}", it.port), first.clone().filter(|_| is_here(at))))
         .collect()
@@ -129,16 +135,16 @@ pub fn program_of(command: &str) -> &str {
 }
 
 /// Runs `netstat [-r] [-altunp]`.
-pub fn netstat(view: &View<'_>, args: &[&str]) -> Start {
-    if has(args, 'r') {
+pub fn netstat(view: &View<'_>, args: &[&str]) -> ProgramState {
+    if has_flag(args, 'r') {
         return route(view, args);
     }
-    let which = match (has(args, 'a'), has(args, 'l')) {
+    let which = match (has_flag(args, 'a'), has_flag(args, 'l')) {
         (true, _) => "servers and established",
         (false, true) => "only servers",
         (false, false) => "w/o servers",
     };
-    let last = |text: &str| if has(args, 'p') { format!("{text}\n") } else { "\n".to_owned() };
+    let last = |text: &str| if has_flag(args, 'p') { format!("{text}\n") } else { "\n".to_owned() };
     let mut out = format!(
         "Active Internet connections ({which})\nProto Recv-Q Send-Q Local Address           \
          Foreign Address         State       {}",
@@ -153,10 +159,10 @@ pub fn netstat(view: &View<'_>, args: &[&str]) -> Start {
 }
 
 /// Runs `ss [-altunp]`.
-pub fn ss(view: &View<'_>, args: &[&str]) -> Start {
+pub fn ss(view: &View<'_>, args: &[&str]) -> ProgramState {
     let mut out = "State  Recv-Q Send-Q Local Address:Port  Peer Address:PortProcess\n".to_owned();
     for (address, program) in listening(view, args) {
-        let program = program.filter(|_| has(args, 'p'));
+        let program = program.filter(|_| has_flag(args, 'p'));
         let user = program.map(|name| format!("    users:((\"{name}\",pid=1,fd=3))"));
         let (ip, port) = address.split_once(':').unwrap_or_default();
         let user = user.unwrap_or_default();

@@ -4,37 +4,37 @@
 //! ([`Program::known`]), so a pod that is never inspected costs nothing. Every other program runs
 //! in [`PodProcesses`], and so does a predicted one once its pod is inspected.
 
+mod apache_bench;
 mod call;
+mod container;
+mod container_config;
+mod coredns;
 mod databases;
 mod disk;
 mod flannel;
+mod http;
 mod images;
-mod inside;
 mod interfaces;
-mod known;
-mod load;
-mod names;
+mod launch;
 mod nginx;
-mod pages;
+mod pod_processes;
 mod processes;
 pub mod proxies;
 mod reference;
-mod room;
-mod scene;
 mod servers;
 mod startup;
 pub mod usage;
 mod view;
 
 pub use call::Call;
+pub use container::LogEntry;
+pub use container_config::{ContainerConfig, Mount};
+pub use coredns::server as name_server;
 pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
-pub use images::{Named, flavour};
-pub use inside::{Ended, Foreseen, Inside, Outcome, is_shell};
-pub use names::server as name_server;
-pub use pages::visit;
+pub use http::visit;
+pub use images::{ResolvedImage, flavour};
+pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
 pub use reference::Reference;
-pub use room::Said;
-pub use scene::{Mount, Scene};
 pub use view::View;
 
 use self::images::Image;
@@ -74,50 +74,52 @@ pub enum Serves {
 }
 
 /// Default time from SIGTERM to exit.
-const TERM: Duration = Duration::from_millis(150);
+const TERM_DELAY: Duration = Duration::from_millis(150);
 /// Time until an unknown program accepts connections.
-const START: Duration = Duration::from_millis(500);
+const READY_DELAY: Duration = Duration::from_millis(500);
 /// Models the exit code a shell reports for a process killed by SIGTERM.
-const TERMINATED: i32 = 128 + 15;
+const SIGTERM_EXIT_CODE: i32 = 128 + 15;
 
 impl Program {
     /// Predicts a container's behavior from the pod spec. Returns `None` if it must be run.
     pub fn known(container: &Container, pod: &PodSpec) -> Option<Self> {
-        let words = words(container, &[]);
-        if let [program, length] = &words[..]
+        let command_line = argv(container, &[]);
+        if let [program, duration] = &command_line[..]
             && program == "sleep"
             && images::has(&container.image, program, true)
         {
-            let end = |length| Self { end: Some((length, 0)), on_term: None, ..Self::silent() };
-            return shell::duration(length).map(end);
+            let end = |duration| Self { end: Some((duration, 0)), on_term: None, ..Self::silent() };
+            return shell::parse_duration(duration).map(end);
         }
-        let is_open = |name| container.other(name).and_then(Value::as_bool) == Some(true);
+        let is_enabled = |name| container.other(name).and_then(Value::as_bool) == Some(true);
         // An `initialize` command is a setup step that exits on its own.
-        let is_errand = words.get(1).is_some_and(|word| word == "initialize");
-        if is_errand || is_open("stdin") || is_open("tty") {
+        let is_setup_step = command_line.get(1).is_some_and(|arg| arg == "initialize");
+        if is_setup_step || is_enabled("stdin") || is_enabled("tty") {
             return None;
         }
         let reference = Reference::parse(&container.image).ok()?;
-        let has_own = !container.command.is_empty() || !container.args.is_empty();
+        let overrides_command = !container.command.is_empty() || !container.args.is_empty();
         let server = Server::find(&reference);
         // These servers may exit on a bad configuration, which only a run can detect. For other
         // servers without pages, the arguments do not change the prediction.
-        if server.is_some_and(|server| server.reads_settings) || proxies::is_unusual(&words) {
+        if server.is_some_and(|server| server.validates_config)
+            || proxies::is_unusual(&command_line)
+        {
             return None;
         }
         let is_server = |server: &&Server| match server.has_pages {
-            true => !has_own,
+            true => !overrides_command,
             false => {
-                let program = words.first().is_some_and(|word| server.is_program(word));
+                let program = command_line.first().is_some_and(|arg| server.is_program(arg));
                 program || container.command.is_empty()
             }
         };
         let Some(server) = server.filter(is_server) else {
             // An unknown program in an unknown image runs until it is stopped.
             let is_known = Image::find(&container.image).is_some();
-            let is_common = words.first().is_some_and(|word| {
-                let word = word.rsplit('/').next().unwrap_or_default();
-                images::has("debian", word, false) || images::has("busybox", word, false)
+            let is_common = command_line.first().is_some_and(|arg| {
+                let arg = arg.rsplit('/').next().unwrap_or_default();
+                images::has("debian", arg, false) || images::has("busybox", arg, false)
             });
             return (!is_known && !is_common).then(Self::unknown);
         };
@@ -128,17 +130,20 @@ impl Program {
         let all = pod.init_containers.iter().filter(|it| is_sidecar(it));
         let mut all = all.chain(pod.containers.iter());
         let is_alone = all.all(|it| it.image != container.image || it.name == container.name);
-        let is_usual = container.volume_mounts.iter().all(is_plain)
+        let has_default_setup = container.volume_mounts.iter().all(is_plain)
             && container.other("securityContext").is_none()
             && pod.other("securityContext").is_none_or(Value::is_empty);
-        let given = container.other("env").map_or(&[][..], Value::items);
-        let has = |name: &&str| given.iter().any(|entry| entry.at("name").text() == *name);
-        let is_given = server.needs.is_empty() || server.needs.iter().any(has);
-        let port = given.iter().find(|entry| entry.at("name").text() == "PGPORT");
-        if server.other_port(&words, port.map(|entry| entry.at("value").text())).is_some() {
+        let env = container.other("env").map_or(&[][..], Value::items);
+        let has = |name: &&str| env.iter().any(|entry| entry.at("name").text() == *name);
+        let has_required_env =
+            server.required_env.is_empty() || server.required_env.iter().any(has);
+        let port = env.iter().find(|entry| entry.at("name").text() == "PGPORT");
+        if server.port_override(&command_line, port.map(|entry| entry.at("value").text())).is_some()
+        {
             return None;
         }
-        (is_alone && is_given && (is_usual || !server.has_pages)).then(|| Self::server(server))
+        (is_alone && has_required_env && (has_default_setup || !server.has_pages))
+            .then(|| Self::server(server))
     }
 
     /// Returns a program whose behavior is determined by running it.
@@ -148,7 +153,7 @@ impl Program {
 
     /// Returns a program that runs until it is stopped.
     pub fn process() -> Self {
-        Self { on_term: Some((TERM, 0)), ..Self::unknown() }
+        Self { on_term: Some((TERM_DELAY, 0)), ..Self::unknown() }
     }
 
     /// Returns whether the program listens on `port` at `elapsed` after its start. An unknown
@@ -164,8 +169,8 @@ impl Program {
 
     /// Returns the HTTP status code for a request path.
     pub fn status_of(&self, path: &str) -> u16 {
-        let is_first = matches!(path, "" | "/" | "/index.html");
-        if is_first || !matches!(self.serves, Serves::Pages(_)) { 200 } else { 404 }
+        let is_index = matches!(path, "" | "/" | "/index.html");
+        if is_index || !matches!(self.serves, Serves::Pages(_)) { 200 } else { 404 }
     }
 
     fn server(server: &Server) -> Self {
@@ -184,9 +189,9 @@ impl Program {
 
     fn unknown() -> Self {
         Self {
-            ready_after: START,
+            ready_after: READY_DELAY,
             end: None,
-            on_term: Some((TERM, TERMINATED)),
+            on_term: Some((TERM_DELAY, SIGTERM_EXIT_CODE)),
             serves: Serves::Anything,
             is_inside: false,
         }
@@ -194,50 +199,50 @@ impl Program {
 }
 
 /// Returns a container's argv: its `command` and `args`, or the image's defaults.
-pub fn words(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
-    let expand = |word: &Str| Str::from(expanded(word, env));
+pub fn argv(container: &Container, env: &[(Str, Str)]) -> Vec<Str> {
+    let expand = |arg: &Str| Str::from(expanded(arg, env));
     let (command, args) = (&container.command, &container.args);
-    let given: Vec<Str> = command.iter().chain(args.iter()).map(expand).collect();
+    let specified: Vec<Str> = command.iter().chain(args.iter()).map(expand).collect();
     let image = Image::find(&container.image);
     // The entrypoint of an unknown image is unknown too, so it is called `app`.
     let server = Reference::parse(&container.image).ok();
     let server = server.as_ref().and_then(Server::find);
     let program = [server.map_or("app", Server::program)];
-    let own = image.map_or(&program[..], |image| image.command);
-    let own = || own.iter().copied().map(Str::new_static);
+    let entrypoint = image.map_or(&program[..], |image| image.command);
+    let entrypoint = || entrypoint.iter().copied().map(Str::new_static);
     // Without `command`, `args` go to the image's entrypoint unless they start with a program.
-    let is_own = command.is_empty()
-        && (given.is_empty()
-            || image.is_some_and(|image| image.is_fixed)
-            || given[0].starts_with('-'));
-    match (is_own, given.is_empty()) {
-        (true, true) => own().collect(),
-        (true, false) => own().take(1).chain(given).collect(),
-        _ => given,
+    let uses_entrypoint = command.is_empty()
+        && (specified.is_empty()
+            || image.is_some_and(|image| image.has_entrypoint)
+            || specified[0].starts_with('-'));
+    match (uses_entrypoint, specified.is_empty()) {
+        (true, true) => entrypoint().collect(),
+        (true, false) => entrypoint().take(1).chain(specified).collect(),
+        _ => specified,
     }
 }
 
 /// Expands `$(NAME)` references. Models third_party/forked/golang/expansion Expand.
-pub fn expanded(text: &str, known: &[(Str, Str)]) -> String {
+pub fn expanded(text: &str, vars: &[(Str, Str)]) -> String {
     let (mut out, mut rest) = (String::new(), text);
     while let Some(at) = rest.find('$') {
         out.push_str(&rest[..at]);
         rest = &rest[at + 1..];
-        if let Some(behind) = rest.strip_prefix('$') {
+        if let Some(after) = rest.strip_prefix('$') {
             out.push('$');
-            rest = behind;
+            rest = after;
             continue;
         }
         let name = rest.strip_prefix('(').and_then(|inner| inner.split_once(')'));
-        let Some((name, behind)) = name else {
+        let Some((name, after)) = name else {
             out.push('$');
             continue;
         };
-        match known.iter().rev().find(|(known, _)| known == name) {
+        match vars.iter().rev().find(|(vars, _)| vars == name) {
             Some((_, value)) => out.push_str(value),
             None => out.push_str(&format!("$({name})")),
         }
-        rest = behind;
+        rest = after;
     }
     out + rest
 }

@@ -3,14 +3,14 @@
 //! Models the BusyBox versions. Departure: `top` prints its list once, without resource usage.
 
 use super::interfaces::program_of;
-use super::known::done;
+use super::launch::done;
 use super::view::View;
-use orrery_programs::{Start, Stream, World};
+use orrery_programs::{ProgramState, Stream, World};
 use orrery_sim::Duration;
 
 /// Runs `top [-b] [-n COUNT]`. Without a count it runs until it is stopped.
-pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {
-    let user = match view.place().user {
+pub fn top(view: &mut View<'_>, args: &[&str]) -> ProgramState {
+    let user = match view.process_env().uid {
         0 => "root".to_owned(),
         number => number.to_string(),
     };
@@ -22,18 +22,18 @@ pub fn top(view: &mut View<'_>, args: &[&str]) -> Start {
         return done(0, out);
     }
     view.print(Stream::Out, &out);
-    Start::Runs { end: None, on_term: Some((Duration::ZERO, 143)) }
+    ProgramState::Running { end: None, on_term: Some((Duration::ZERO, 143)) }
 }
 
 /// Runs `pidof NAME` or `pgrep [-f] PATTERN`.
-pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> Start {
-    let Some(wanted) = args.iter().find(|arg| !arg.starts_with('-')) else { return done(1, "") };
-    let is_meant = |command: &str| match program {
-        "pidof" => program_of(command) == *wanted,
-        _ if args.contains(&"-f") => command.contains(wanted) && !command.contains("pgrep"),
-        _ => program_of(command).contains(wanted),
+pub fn find(view: &View<'_>, program: &str, args: &[&str]) -> ProgramState {
+    let Some(pattern) = args.iter().find(|arg| !arg.starts_with('-')) else { return done(1, "") };
+    let is_match = |command: &str| match program {
+        "pidof" => program_of(command) == *pattern,
+        _ if args.contains(&"-f") => command.contains(pattern) && !command.contains("pgrep"),
+        _ => program_of(command).contains(pattern),
     };
-    let found = view.processes().into_iter().filter(|(_, command)| is_meant(command));
+    let found = view.processes().into_iter().filter(|(_, command)| is_match(command));
     let found: Vec<String> = found.map(|(pid, _)| pid.to_string()).collect();
     match found.is_empty() {
         true => done(1, ""),

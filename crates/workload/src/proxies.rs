@@ -3,20 +3,21 @@
 //! Models the configuration errors of cmd/kube-proxy/app/server.go. With the default configuration,
 //! kube-proxy is predicted like any other server.
 
-use super::known::{failed, runs};
+use super::launch::{failed, runs};
 use super::view::View;
 use orrery_api::{Str, klog, quote};
-use orrery_programs::files::Kind;
-use orrery_programs::{Files as _, Start, World as _};
+use orrery_programs::files::FileKind;
+use orrery_programs::{Files as _, ProgramState, World as _};
 
 const CONFIG: &str = "/var/lib/kube-proxy/config.conf";
 const MODES: [&str; 4] = ["", "iptables", "ipvs", "nftables"];
 
 /// Returns whether `argv` starts kube-proxy with a non-default `--config`, so that it must be run.
-pub fn is_unusual(words: &[Str]) -> bool {
-    let is_it = words.first().is_some_and(|word| word.rsplit('/').next() == Some("kube-proxy"));
-    let mut rest = words.iter().filter_map(|word| word.strip_prefix("--config="));
-    is_it && rest.any(|path| path != CONFIG)
+pub fn is_unusual(argv: &[Str]) -> bool {
+    let is_kube_proxy =
+        argv.first().is_some_and(|arg| arg.rsplit('/').next() == Some("kube-proxy"));
+    let mut rest = argv.iter().filter_map(|arg| arg.strip_prefix("--config="));
+    is_kube_proxy && rest.any(|path| path != CONFIG)
 }
 
 /// Returns the proxy mode in a configuration file.
@@ -26,27 +27,27 @@ pub fn mode_in(config: &str) -> &str {
 }
 
 /// Starts kube-proxy, which exits if its configuration is missing or names an invalid mode.
-pub fn start(view: &View<'_>, args: &[&str]) -> Start {
+pub fn start(view: &View<'_>, args: &[&str]) -> ProgramState {
     let path = args.iter().find_map(|arg| arg.strip_prefix("--config=")).unwrap_or(CONFIG);
     let text = match view.entry(path).map(|entry| entry.kind) {
-        Ok(Kind::Text(text)) => text,
+        Ok(FileKind::Text(text)) => text,
         _ => {
-            let why = format!("failed complete: open {path}: no such file or directory");
-            return refused(view, &why);
+            let reason = format!("failed complete: open {path}: no such file or directory");
+            return fail_startup(view, &reason);
         }
     };
     let mode = mode_in(&text);
     if !MODES.contains(&mode) {
-        let why = "must be iptables, ipvs, nftables or blank (blank means the best-available proxy \
+        let reason = "must be iptables, ipvs, nftables or blank (blank means the best-available proxy \
                    [currently iptables])";
         let field = "KubeProxyConfiguration.Mode.ProxyMode";
-        let why = format!("failed validate: {field}: Invalid value: {}: {why}", quote(mode));
-        return refused(view, &why);
+        let reason = format!("failed validate: {field}: Invalid value: {}: {reason}", quote(mode));
+        return fail_startup(view, &reason);
     }
     runs(2)
 }
 
-fn refused(view: &View<'_>, why: &str) -> Start {
-    let text = format!("\"command failed\" err={}", quote(why));
+fn fail_startup(view: &View<'_>, reason: &str) -> ProgramState {
+    let text = format!("\"command failed\" err={}", quote(reason));
     failed(1, klog::line('E', view.now(), 1, "run.go:72", &text))
 }

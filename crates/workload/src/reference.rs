@@ -27,7 +27,7 @@ pub struct Reference {
 impl Reference {
     /// Parses and normalizes a reference. The error is Kubernetes' message.
     pub fn parse(image: &str) -> Result<Self, String> {
-        let fail = |why: &str| format!("couldn't parse image name {}: {why}", quote(image));
+        let fail = |reason: &str| format!("couldn't parse image name {}: {reason}", quote(image));
         let malformed = || fail("invalid reference format");
         let (name, digest) = match image.split_once('@') {
             Some((name, digest)) => (name, Some(digest)),
@@ -86,7 +86,7 @@ impl Reference {
 /// Models splitDockerDomain.
 fn split_domain(name: &str) -> (&str, Str) {
     match name.split_once('/') {
-        Some((first, rest)) if looks_like_domain(first) => match first {
+        Some((first, rest)) if is_registry_host(first) => match first {
             // This is Docker Hub's legacy domain.
             "index.docker.io" => (DEFAULT_DOMAIN, official_path(rest)),
             DEFAULT_DOMAIN => (DEFAULT_DOMAIN, official_path(rest)),
@@ -100,7 +100,7 @@ fn official_path(path: &str) -> Str {
     if path.contains('/') { path.into() } else { ["library/", path].concat().into() }
 }
 
-fn looks_like_domain(first: &str) -> bool {
+fn is_registry_host(first: &str) -> bool {
     first.contains(['.', ':']) || first == "localhost" || first.to_ascii_lowercase() != first
 }
 
@@ -116,21 +116,21 @@ fn is_domain(domain: &str) -> bool {
 /// Returns whether this is lowercase alphanumerics separated by one dot, one or two underscores, or
 /// any number of dashes.
 fn is_path_component(component: &str) -> bool {
-    let is_word = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
+    let is_alnum = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit();
     let bytes = component.as_bytes();
-    let ends_fit =
-        bytes.first().copied().is_some_and(is_word) && bytes.last().copied().is_some_and(is_word);
+    let has_valid_ends =
+        bytes.first().copied().is_some_and(is_alnum) && bytes.last().copied().is_some_and(is_alnum);
     let separators = component.split(|c: char| c.is_ascii_lowercase() || c.is_ascii_digit());
-    let separator_fits = |separator: &str| {
+    let is_valid_separator = |separator: &str| {
         matches!(separator, "" | "." | "_" | "__") || separator.bytes().all(|b| b == b'-')
     };
-    ends_fit && separators.into_iter().all(separator_fits)
+    has_valid_ends && separators.into_iter().all(is_valid_separator)
 }
 
 fn is_tag(tag: &str) -> bool {
-    let fits = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '.' | '-');
-    let begins = |c: char| c.is_ascii_alphanumeric() || c == '_';
-    tag.starts_with(begins) && tag.len() <= TAG_MAX && tag.chars().all(fits)
+    let is_valid_char = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '.' | '-');
+    let is_valid_start = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    tag.starts_with(is_valid_start) && tag.len() <= TAG_MAX && tag.chars().all(is_valid_char)
 }
 
 fn is_digest(digest: &str) -> bool {
@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_normalised() {
+    fn references_are_normalized() {
         check("nginx", Ok("docker.io/library/nginx:latest"));
         check("httpd:2.4-alpine", Ok("docker.io/library/httpd:2.4-alpine"));
         check("bitnami/redis:7", Ok("docker.io/bitnami/redis:7"));
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn malformed_names_are_refused_in_kubernetes_words() {
+    fn malformed_references_fail_with_upstream_messages() {
         for image in
             ["nginx:", "nginx:a b", "-nginx", "a//b", "", "nginx@sha256:1", "a..b", "x.io:p/a"]
         {

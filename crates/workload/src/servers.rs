@@ -13,7 +13,7 @@ pub struct Server {
     programs: &'static [&'static str],
     pub ports: &'static [u16],
     /// True if it exits at once on a bad configuration, so that it cannot be predicted.
-    pub reads_settings: bool,
+    pub validates_config: bool,
     /// True if it serves static files, by default only an index page.
     pub has_pages: bool,
     /// Milliseconds from start until it accepts connections.
@@ -23,7 +23,7 @@ pub struct Server {
     /// The exit code after SIGTERM.
     pub term_code: i32,
     /// It exits at once unless one of these environment variables is set.
-    pub needs: &'static [&'static str],
+    pub required_env: &'static [&'static str],
 }
 
 const fn server(
@@ -32,31 +32,31 @@ const fn server(
     ports: &'static [u16],
     (ready_ms, term_ms, term_code): (u32, u32, i32),
 ) -> Server {
-    let (has_pages, reads_settings) = (false, false);
+    let (has_pages, validates_config) = (false, false);
     Server {
         name,
         programs,
         ports,
-        reads_settings,
+        validates_config,
         has_pages,
         ready_ms,
         term_ms,
         term_code,
-        needs: &[],
+        required_env: &[],
     }
 }
 
 impl Server {
-    const fn reads_settings(self) -> Self {
-        Self { reads_settings: true, ..self }
+    const fn validates_config(self) -> Self {
+        Self { validates_config: true, ..self }
     }
 
     const fn pages(self) -> Self {
         Self { has_pages: true, ..self }
     }
 
-    const fn needs(self, needs: &'static [&'static str]) -> Self {
-        Self { needs, ..self }
+    const fn required_env(self, required_env: &'static [&'static str]) -> Self {
+        Self { required_env, ..self }
     }
 
     /// Looks up the server of an image, by full repository path and then by short name.
@@ -76,14 +76,14 @@ impl Server {
 
     /// Returns the port that replaces a database's first port, from `--port` or the value of
     /// `PGPORT`.
-    pub fn other_port(&self, words: &[Str], variable: Option<&str>) -> Option<u16> {
-        let mut rest = words.iter().skip_while(|word| word.split('=').next() != Some("--port"));
+    pub fn port_override(&self, args: &[Str], pgport: Option<&str>) -> Option<u16> {
+        let mut rest = args.iter().skip_while(|arg| arg.split('=').next() != Some("--port"));
         let flag = rest
             .next()
             .and_then(|flag| flag.strip_prefix("--port=").or(rest.next().map(Str::as_str)));
         match self.name {
             "mariadb" | "mongo" | "mysql" | "redis" => flag?.parse().ok(),
-            "postgres" => flag.or(variable)?.parse().ok(),
+            "postgres" => flag.or(pgport)?.parse().ok(),
             _ => None,
         }
     }
@@ -126,9 +126,9 @@ static SERVERS: &[Server] = &[
     server("traefik", &["traefik"], &[80], (300, 100, 0)),
     server("redis", &["redis-server"], &[6379], (100, 60, 0)),
     server("memcached", &["memcached"], &[11211], (50, 50, 0)),
-    server("mysql", &["mysqld"], &[3306, 33060], (12_000, 1_500, 0)).needs(MYSQL),
-    server("mariadb", &["mariadbd", "mysqld"], &[3306], (6_000, 800, 0)).needs(MYSQL),
-    server("postgres", &["postgres"], &[5432], (2_500, 300, 0)).needs(POSTGRES),
+    server("mysql", &["mysqld"], &[3306, 33060], (12_000, 1_500, 0)).required_env(MYSQL),
+    server("mariadb", &["mariadbd", "mysqld"], &[3306], (6_000, 800, 0)).required_env(MYSQL),
+    server("postgres", &["postgres"], &[5432], (2_500, 300, 0)).required_env(POSTGRES),
     server("mongo", &["mongod"], &[27017], (1_500, 400, 0)),
     server("rabbitmq", &["rabbitmq-server"], &[5672, 15672], (8_000, 2_000, 0)),
     server("cassandra", &["cassandra"], &[9042, 7000], (30_000, 3_000, 143)),
@@ -163,7 +163,7 @@ static SERVERS: &[Server] = &[
     server("gb-frontend", &["apache2-foreground"], &[80], (500, 100, 0)),
     server("gb-redis-follower", &["redis-server"], &[6379], (100, 60, 0)),
     server("pause", &["pause"], &[], (0, 10, 0)),
-    server("coredns", &["coredns"], &[53, 8080, 8181, 9153], (700, 5_000, 0)).reads_settings(),
+    server("coredns", &["coredns"], &[53, 8080, 8181, 9153], (700, 5_000, 0)).validates_config(),
     server("kube-proxy", &["kube-proxy"], &[10249, 10256], (500, 100, 2)),
     server("ingress-nginx/controller", &["nginx-ingress-controller"], &[80, 443, 8443, 10254], (2_000, 300, 0)),
     server("metallb/controller", &["controller"], &[7472, 9120, 9443, 17472], (1_500, 50, 0)),

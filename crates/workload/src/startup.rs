@@ -7,7 +7,7 @@ use orrery_programs::Stream;
 use orrery_sim::{Duration, Time};
 
 /// A log line with its delay after the start.
-pub type Said = (Duration, Stream, String);
+pub type StartupLine = (Duration, Stream, String);
 
 /// Returns the startup log of a server. `version` is the image tag; without `has_required_env`,
 /// databases log their missing-password error.
@@ -15,8 +15,8 @@ pub fn lines(
     name: &str,
     version: &str,
     (started, address): (Time, &str),
-    is_given: bool,
-) -> Vec<Said> {
+    has_required_env: bool,
+) -> Vec<StartupLine> {
     let version = version.split('-').next().unwrap_or_default();
     let is_number = version.starts_with(|c: char| c.is_ascii_digit());
     let or = |known| if is_number { version } else { known };
@@ -24,21 +24,23 @@ pub fn lines(
         "nginx" => nginx(or("1.29.3"), started),
         "httpd" => httpd(or("2.4.65"), started, address),
         "redis" => redis(or("8.2.2"), started),
-        "mysql" | "mariadb" if !is_given => said(Stream::Err, 80, &no_password(name, started)),
-        "postgres" if !is_given => said(Stream::Err, 80, NO_POSTGRES_PASSWORD),
+        "mysql" | "mariadb" if !has_required_env => {
+            lines_at(Stream::Err, 80, &no_password(name, started))
+        }
+        "postgres" if !has_required_env => lines_at(Stream::Err, 80, NO_POSTGRES_PASSWORD),
         "mysql" => mysql(or("9.5.0"), started),
         "mariadb" => mysql(or("12.0.2"), started),
         "postgres" => postgres(or("18.0"), started),
         "memcached" | "pause" => Vec::new(),
-        "hello-app" => said(
+        "hello-app" => lines_at(
             Stream::Err,
             20,
             &format!("{} Server listening on port 8080\n", {
-                slashed(started + Duration::from_millis(20))
+                slash_timestamp(started + Duration::from_millis(20))
             }),
         ),
-        "registry" => said(Stream::Err, 150, "level=info msg=\"listening on [::]:5000\"\n"),
-        "coredns" => said(
+        "registry" => lines_at(Stream::Err, 150, "level=info msg=\"listening on [::]:5000\"\n"),
+        "coredns" => lines_at(
             Stream::Out,
             600,
             ".:53\n[INFO] plugin/reload: Running configuration\n\
@@ -49,12 +51,12 @@ pub fn lines(
 }
 
 /// Returns the output of the `hello-world` image.
-pub fn greeting() -> &'static str {
+pub fn hello_world() -> &'static str {
     HELLO
 }
 
 /// Returns the output of an interpreter one-liner: a string literal or digits of pi.
-pub fn line_output(argv: &[Str]) -> String {
+pub fn one_liner_output(argv: &[Str]) -> String {
     let Some(line) = argv.last() else { return String::new() };
     let inner = |start: &str| line.split_once(start).and_then(|(_, rest)| rest.split_once(')'));
     if let Some((digits, _)) = inner("bpi(") {
@@ -75,30 +77,30 @@ Error: Database is uninitialized and superuser password is not specified.
 ";
 
 /// Splits `text` into lines that share one delay.
-fn said(stream: Stream, after_ms: u64, text: &str) -> Vec<Said> {
+fn lines_at(stream: Stream, after_ms: u64, text: &str) -> Vec<StartupLine> {
     let after = Duration::from_millis(after_ms);
     let lines = text.split_inclusive('\n');
     lines.map(|line| (after, stream, line.to_owned())).collect()
 }
 
-fn nginx(version: &str, started: Time) -> Vec<Said> {
+fn nginx(version: &str, started: Time) -> Vec<StartupLine> {
     const ENTRYPOINT: &str = "/docker-entrypoint.sh:";
-    const FOLDER: &str = "/docker-entrypoint.d";
+    const DIR: &str = "/docker-entrypoint.d";
     const LISTEN: &str = "10-listen-on-ipv6-by-default.sh";
     const CONFIGURATION: &str = "/etc/nginx/conf.d/default.conf";
     let entrypoint = format!(
-        "{ENTRYPOINT} {FOLDER}/ is not empty, will attempt to perform configuration\n\
-         {ENTRYPOINT} Looking for shell scripts in {FOLDER}/\n\
-         {ENTRYPOINT} Launching {FOLDER}/{LISTEN}\n\
+        "{ENTRYPOINT} {DIR}/ is not empty, will attempt to perform configuration\n\
+         {ENTRYPOINT} Looking for shell scripts in {DIR}/\n\
+         {ENTRYPOINT} Launching {DIR}/{LISTEN}\n\
          {LISTEN}: info: Getting the checksum of {CONFIGURATION}\n\
          {LISTEN}: info: Enabled listen on IPv6 in {CONFIGURATION}\n\
-         {ENTRYPOINT} Sourcing {FOLDER}/15-local-resolvers.envsh\n\
-         {ENTRYPOINT} Launching {FOLDER}/20-envsubst-on-templates.sh\n\
-         {ENTRYPOINT} Launching {FOLDER}/30-tune-worker-processes.sh\n\
+         {ENTRYPOINT} Sourcing {DIR}/15-local-resolvers.envsh\n\
+         {ENTRYPOINT} Launching {DIR}/20-envsubst-on-templates.sh\n\
+         {ENTRYPOINT} Launching {DIR}/30-tune-worker-processes.sh\n\
          {ENTRYPOINT} Configuration complete; ready for start up\n"
     );
-    let mut all = said(Stream::Out, 40, &entrypoint);
-    let time = slashed(started + Duration::from_millis(90));
+    let mut all = lines_at(Stream::Out, 40, &entrypoint);
+    let time = slash_timestamp(started + Duration::from_millis(90));
     let notices = [
         "using the \"epoll\" event method".to_owned(),
         format!("nginx/{version}"),
@@ -110,11 +112,11 @@ fn nginx(version: &str, started: Time) -> Vec<Said> {
     ];
     let notices: String =
         notices.iter().map(|notice| format!("{time} [notice] 1#1: {notice}\n")).collect();
-    all.extend(said(Stream::Err, 90, &notices));
+    all.extend(lines_at(Stream::Err, 90, &notices));
     all
 }
 
-fn httpd(version: &str, started: Time, address: &str) -> Vec<Said> {
+fn httpd(version: &str, started: Time, address: &str) -> Vec<StartupLine> {
     let name = format!(
         "AH00558: httpd: Could not reliably determine the server's fully qualified domain name, \
          using {address}. Set the 'ServerName' directive globally to suppress this message\n"
@@ -137,12 +139,12 @@ fn httpd(version: &str, started: Time, address: &str) -> Vec<Said> {
          resuming normal operations\n\
          [{time}] [core:notice] [pid 1:tid 1] AH00094: Command line: 'httpd -D FOREGROUND'\n"
     );
-    let mut all = said(Stream::Err, 60, &name.repeat(2));
-    all.extend(said(Stream::Err, 120, &notices));
+    let mut all = lines_at(Stream::Err, 60, &name.repeat(2));
+    all.extend(lines_at(Stream::Err, 120, &notices));
     all
 }
 
-fn redis(version: &str, started: Time) -> Vec<Said> {
+fn redis(version: &str, started: Time) -> Vec<StartupLine> {
     let rfc = Timestamp::at(started).rfc1123();
     let part = |range: std::ops::Range<usize>| rfc.get(range).unwrap_or_default();
     let millis = started.as_micros() / 1000 % 1000;
@@ -161,7 +163,7 @@ fn redis(version: &str, started: Time) -> Vec<Said> {
     let role = |at: usize| if at < 3 { 'C' } else { 'M' };
     let lines = text.iter().enumerate();
     let text: String = lines.map(|(at, line)| format!("1:{} {time} {line}\n", role(at))).collect();
-    said(Stream::Out, 50, &text)
+    lines_at(Stream::Out, 50, &text)
 }
 
 fn no_password(name: &str, started: Time) -> String {
@@ -175,10 +177,10 @@ fn no_password(name: &str, started: Time) -> String {
     )
 }
 
-fn mysql(version: &str, started: Time) -> Vec<Said> {
+fn mysql(version: &str, started: Time) -> Vec<StartupLine> {
     let line = |after_ms: u64, text: &str| {
         let time = MicroTime::at(started + Duration::from_millis(after_ms));
-        said(Stream::Err, after_ms, &format!("{time} 0 [System] {text}\n"))
+        lines_at(Stream::Err, after_ms, &format!("{time} 0 [System] {text}\n"))
     };
     let mut all = line(
         500,
@@ -196,14 +198,14 @@ fn mysql(version: &str, started: Time) -> Vec<Said> {
     all
 }
 
-fn postgres(version: &str, started: Time) -> Vec<Said> {
+fn postgres(version: &str, started: Time) -> Vec<StartupLine> {
     let line = |after_ms: u64, text: &str| {
         let time = MicroTime::at(started + Duration::from_millis(after_ms)).to_string();
         let time = time.get(..23).unwrap_or_default().replace('T', " ");
-        said(Stream::Err, after_ms, &format!("{time} UTC [1] LOG:  {text}\n"))
+        lines_at(Stream::Err, after_ms, &format!("{time} UTC [1] LOG:  {text}\n"))
     };
     let mut all =
-        said(Stream::Out, 2000, "PostgreSQL init process complete; ready for start up.\n");
+        lines_at(Stream::Out, 2000, "PostgreSQL init process complete; ready for start up.\n");
     all.extend(line(
         2100,
         &format!("starting PostgreSQL {version} on x86_64-pc-linux-gnu, 64-bit"),
@@ -215,7 +217,7 @@ fn postgres(version: &str, started: Time) -> Vec<Said> {
 }
 
 /// Formats a time as `2026/11/21 23:48:43`.
-pub fn slashed(time: Time) -> String {
+pub fn slash_timestamp(time: Time) -> String {
     let text = Timestamp::at(time).to_string();
     text.trim_end_matches('Z').replace('T', " ").replace('-', "/")
 }
@@ -275,9 +277,9 @@ mod tests {
     }
 
     #[test]
-    fn servers_say_what_they_do() {
-        let text = |name, given| -> String {
-            let lines = lines(name, "1.28", (Time::default(), "10.244.1.2"), given);
+    fn servers_log_their_startup() {
+        let text = |name, has_required_env| -> String {
+            let lines = lines(name, "1.28", (Time::default(), "10.244.1.2"), has_required_env);
             lines.into_iter().map(|(_, _, text)| text).collect()
         };
         assert!(text("nginx", true).contains("1970/01/01 00:00:00 [notice] 1#1: nginx/1.28\n"));
@@ -291,10 +293,10 @@ mod tests {
     }
 
     #[test]
-    fn interpreters_print_what_they_are_told_to() {
+    fn one_liners_print_literals_and_pi() {
         let check = |argv: &[&str], expected: &str| {
-            let argv: Vec<Str> = argv.iter().map(|word| Str::from(*word)).collect();
-            assert_eq!(line_output(&argv), expected, "{argv:?}");
+            let argv: Vec<Str> = argv.iter().map(|arg| Str::from(*arg)).collect();
+            assert_eq!(one_liner_output(&argv), expected, "{argv:?}");
         };
         check(&["perl", "-Mbignum=bpi", "-wle", "print bpi(6)"], "3.14159\n");
         check(&["python", "-c", "print('hi there')"], "hi there\n");

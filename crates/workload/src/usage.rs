@@ -5,8 +5,8 @@
 //! public measurements for each image.
 
 use super::Disks;
+use super::container::ContainerInstance;
 use super::images::tag;
-use super::room::Room;
 use crate::Reference;
 use orrery_sim::{Duration, Time};
 
@@ -29,14 +29,14 @@ impl Meter {
     }
 
     /// Adds the CPU time of one request.
-    pub fn serve(&mut self, takes: Duration) {
-        self.spent += takes;
+    pub fn serve(&mut self, cpu_time: Duration) {
+        self.spent += cpu_time;
     }
 
     /// Returns the CPU time used up to `now`.
     pub fn spent(&self, limit: Option<u64>, now: Time) -> Duration {
-        let whole = u64::from(self.busy) * 1000;
-        let milli = limit.map_or(whole, |limit| limit.min(whole));
+        let demand = u64::from(self.busy) * 1000;
+        let milli = limit.map_or(demand, |limit| limit.min(demand));
         let micros = now.since(self.since).as_micros() as u64;
         self.spent + Duration::from_micros(micros.saturating_mul(milli) / 1000)
     }
@@ -59,27 +59,28 @@ impl Stress {
         };
         let count = |names| value(names).and_then(|it| it.parse::<u16>().ok()).map_or(0, u32::from);
         let (cpu, vm) = (count(&["--cpu", "-c"]), count(&["--vm", "-m"]));
-        let each = value(&["--vm-bytes"]).and_then(orrery_programs::bytes).unwrap_or(256 << 20);
+        let each =
+            value(&["--vm-bytes"]).and_then(orrery_programs::parse_size).unwrap_or(256 << 20);
         let busy = if args.contains(&"--vm-hang") { cpu } else { cpu + vm };
         Self { busy, bytes: each.saturating_mul(vm.into()).min(1 << 50) }
     }
 
     /// Returns the usage of a container whose command is `stress`.
     pub fn of(container: &orrery_api::types::Container) -> Option<Self> {
-        let words = container.command.iter().chain(container.args.iter()).map(|word| word.as_str());
-        (words.clone().next()? == "stress").then(|| Self::read(&words.collect::<Vec<_>>()))
+        let argv = container.command.iter().chain(container.args.iter()).map(|arg| arg.as_str());
+        (argv.clone().next()? == "stress").then(|| Self::read(&argv.collect::<Vec<_>>()))
     }
 }
 
 /// Returns the last path component of an image name.
-fn short(image: &str) -> String {
+fn base_name(image: &str) -> String {
     let path = Reference::parse(image).map(|known| known.path.to_string()).unwrap_or_default();
     path.rsplit('/').next().unwrap_or_default().to_owned()
 }
 
 /// Returns the CPU time of one request to an image's server.
 pub fn of_request(image: &str) -> Duration {
-    match short(image).as_str() {
+    match base_name(image).as_str() {
         // This image computes a million square roots per request.
         "hpa-example" => Duration::from_micros(6000),
         "nginx" | "httpd" => Duration::from_micros(60),
@@ -89,7 +90,7 @@ pub fn of_request(image: &str) -> Duration {
 
 /// Returns the idle memory usage of an image in bytes.
 pub fn memory_of(image: &str) -> u64 {
-    let kib: u64 = match short(image).as_str() {
+    let kib: u64 = match base_name(image).as_str() {
         "busybox" | "alpine" | "pause" => 280,
         "nginx" if tag(image).contains("alpine") => 3_200,
         "nginx" => 3_900,
@@ -116,10 +117,10 @@ pub fn memory_of(image: &str) -> u64 {
 }
 
 /// Returns a container's memory usage in bytes, including its tmpfs volumes.
-pub fn memory(room: &Room, disks: &Disks) -> u64 {
-    let mounts = room.scene.mounts.iter();
+pub fn memory(container: &ContainerInstance, disks: &Disks) -> u64 {
+    let mounts = container.config.mounts.iter();
     let disks = mounts.filter_map(|mount| disks.get(&mount.disk)).filter(|disk| disk.is_memory);
-    memory_of(&room.scene.image) + disks.map(|disk| disk.bytes()).sum::<u64>()
+    memory_of(&container.config.image) + disks.map(|disk| disk.bytes()).sum::<u64>()
 }
 
 #[cfg(test)]
@@ -127,7 +128,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_never_rests_uses_what_there_is() {
+    fn busy_processes_use_cpu_up_to_the_limit() {
         let at = Time::from_secs;
         let mut meter = Meter::default();
         meter.note(1, Some(100), at(10));

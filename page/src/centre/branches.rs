@@ -3,14 +3,14 @@
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
+use crate::derived::distinct;
 use crate::icons::Icon;
 use crate::page::{Centre, page};
-use crate::steady::steady;
 use crate::widgets::menu::{Group, Item};
 use orrery_view::clock::BranchView;
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-use orrery_view::words::Lang;
 
 /// Returns the display name of a branch.
 pub fn name_of(branch: &BranchView, lang: Lang) -> String {
@@ -25,8 +25,8 @@ pub fn name_of(branch: &BranchView, lang: Lang) -> String {
 #[component]
 pub fn Branches() -> impl IntoView {
     let page = page();
-    let branches = page.board.branches;
-    let current = steady(move || page.board.clock.with(|clock| clock.branch));
+    let branches = page.store.branches;
+    let current = distinct(move || page.store.clock.with(|clock| clock.branch));
     let shown = move || {
         let lang = page.lang.get();
         branches.with(|all| all.iter().find(|b| b.id == current.get()).map(|b| name_of(b, lang)))
@@ -50,7 +50,7 @@ pub fn Branches() -> impl IntoView {
             let item = |branch: &BranchView| {
                 let id = branch.id;
                 let compare = move |()| {
-                    page.look_at(Centre::Placement);
+                    page.show_view(Centre::Placement);
                     page.send(Intent::Compare(Some(id)));
                 };
                 Item { checked: false, on_choose: Callback::new(compare), ..item(branch) }
@@ -60,7 +60,7 @@ pub fn Branches() -> impl IntoView {
         let all = Group { title: String::new(), items };
         let compare = Group { title: lang.compare_with().to_string(), items: others };
         // Standalone etcd members have no map to compare.
-        let has_map = page.board.workers.len() > 0;
+        let has_map = page.store.workers.len() > 0;
         let groups = [Some(all), has_map.then_some(compare)].into_iter().flatten().collect();
         page.open_menu_below(&event, lang.branch().to_string(), groups);
     };

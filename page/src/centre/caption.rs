@@ -2,14 +2,14 @@
 
 use leptos::prelude::*;
 
+use crate::derived::distinct;
 use crate::page::page;
-use crate::steady::steady;
-use crate::text::{Words, t};
+use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
-use orrery_view::story::Bit;
+use orrery_view::story::TextSpan;
 use orrery_view::subject::Subject;
-use orrery_view::words::Lang;
 
 #[component]
 pub fn Caption() -> impl IntoView {
@@ -17,19 +17,21 @@ pub fn Caption() -> impl IntoView {
     let sentence = move || {
         let lang = page.lang.get();
         // During a walkthrough the map shows nothing else, so its title is the caption.
-        let followed = page.board.inspector.with(|view| {
+        let walkthrough_title = page.store.inspector.with(|view| {
             let view = view.as_ref()?;
-            let title = view.story.as_ref()?.title[lang as usize].clone();
+            let title = view.walkthrough.as_ref()?.title[lang as usize].clone();
             let is_prose = view.subject == Subject::Script;
-            Some(vec![if is_prose { Bit::Strong(title) } else { Bit::Mono(title) }])
+            Some(vec![if is_prose { TextSpan::Strong(title) } else { TextSpan::Mono(title) }])
         });
-        followed.or_else(|| page.board.deed.with(|deed| deed.as_ref().map(|deed| lang.deed(deed))))
+        walkthrough_title.or_else(|| {
+            page.store.last_event.with(|event| event.as_ref().map(|event| lang.event(event)))
+        })
     };
     view! {
         <div class="caption">
-            <State/>
+            <PlaybackState/>
             <span class="caption__text">
-                {move || sentence().map(|sentence| view! { <Words sentence=sentence/> })}
+                {move || sentence().map(|sentence| view! { <RichText sentence=sentence/> })}
             </span>
         </div>
     }
@@ -37,20 +39,20 @@ pub fn Caption() -> impl IntoView {
 
 /// The playback state (booting, seeking, playing or paused) as a label and a shape.
 #[component]
-fn State() -> impl IntoView {
+fn PlaybackState() -> impl IntoView {
     let page = page();
-    let clock = page.board.clock;
-    let state = steady(move || {
+    let clock = page.store.clock;
+    let state = distinct(move || {
         clock.with(|clock| (clock.playing, clock.is_rewound(), clock.seeking_percent))
     });
-    let booting = steady(move || clock.with(|clock| clock.booting));
+    let booting = distinct(move || clock.with(|clock| clock.booting));
     let class = move || match state.get() {
         (_, _, Some(_)) => "caption__state caption__state--seeking",
         (true, _, _) => "caption__state caption__state--playing",
         (false, true, _) => "caption__state caption__state--rewound",
         (false, false, _) => "caption__state",
     };
-    let word = move || {
+    let label = move || {
         let lang = page.lang.get();
         match state.get() {
             _ if booting.get() => lang.state_booting().to_string(),
@@ -59,15 +61,15 @@ fn State() -> impl IntoView {
             (false, _, _) => lang.state_paused().to_string(),
         }
     };
-    view! { <span class=class>{word}</span> }
+    view! { <span class=class>{label}</span> }
 }
 
 /// The button that jumps to the present, shown while paused in the past.
 #[component]
 pub fn Rewound() -> impl IntoView {
     let page = page();
-    let clock = page.board.clock;
-    let behind = steady(move || {
+    let clock = page.store.clock;
+    let behind = distinct(move || {
         clock.with(|clock| {
             let rewound = clock.is_rewound() && !clock.playing;
             rewound.then(|| clock.position_end - clock.position)

@@ -8,24 +8,24 @@ use leptos::prelude::*;
 pub use branches::name_of as branch_name;
 
 use super::compare::Compare;
+use super::derived::distinct;
 use super::network::Network;
 use super::page::{Centre, page};
-use super::raft::RaftBench;
-use super::sheet::{Dashboard, Dock};
+use super::panel::{Dashboard, Dock};
+use super::raft::RaftSandbox;
 use super::stage::Stage;
-use super::steady::steady;
-use super::telling::MadeSoFar;
 use super::text::t;
+use super::walkthrough::CreatedSoFar;
 use super::widgets::Segmented;
 use super::widgets::segmented::Choice;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 #[component]
 pub fn CentrePanel() -> impl IntoView {
     let page = page();
-    let has_engine = move || page.desk.with(Option::is_some);
-    let compares = steady(move || page.board.comparison.with(Option::is_some));
-    let placement = move || page.centre.get() == Centre::Placement && !compares.get();
+    let has_engine = move || page.workspace.with(Option::is_some);
+    let is_comparing = distinct(move || page.store.comparison.with(Option::is_some));
+    let placement = move || page.centre.get() == Centre::Placement && !is_comparing.get();
     view! {
         <div class="centre">
             <div class="centre__bar">
@@ -33,30 +33,30 @@ pub fn CentrePanel() -> impl IntoView {
                 <branches::Branches/>
                 <caption::Rewound/>
                 <Show when=placement>
-                    <FormChoice/>
+                    <MapTableToggle/>
                 </Show>
             </div>
             {move || match page.centre.get() {
-                Centre::Raft => view! { <RaftBench/> }.into_any(),
-                _ if compares.get() => view! { <Compare/> }.into_any(),
+                Centre::Raft => view! { <RaftSandbox/> }.into_any(),
+                _ if is_comparing.get() => view! { <Compare/> }.into_any(),
                 Centre::Placement => view! { <Stage/> }.into_any(),
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {move || has_engine().then(|| view! { <MadeSoFar/><Dock/> })}
+            {move || has_engine().then(|| view! { <CreatedSoFar/><Dock/> })}
         </div>
     }
 }
 
 /// The map/table toggle of the Placement view.
 #[component]
-fn FormChoice() -> impl IntoView {
+fn MapTableToggle() -> impl IntoView {
     let page = page();
-    let choice = |value, word: fn(Lang) -> &'static str| {
-        let word = t(word);
+    let choice = |value, text: fn(Lang) -> &'static str| {
+        let text = t(text);
         Choice {
             value,
-            label: Signal::derive(move || word().to_string()),
+            label: Signal::derive(move || text().to_string()),
             hint: Signal::stored(String::new()),
         }
     };

@@ -1,15 +1,15 @@
 //! The console below the editor: the terminal and the activity log.
 
-mod record;
+mod activity;
 pub mod terminal;
 
 use leptos::prelude::*;
 
-use super::page::{Panel, page};
+use super::page::{LayoutPanel, page};
 use super::text::t;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "console";
@@ -20,8 +20,8 @@ pub fn Console() -> impl IntoView {
     let page = page();
     let chosen = page.console;
     Effect::new(move || match page.panel.get() {
-        Panel::Terminal => chosen.set("terminal"),
-        Panel::Record => chosen.set("record"),
+        LayoutPanel::Terminal => chosen.set("terminal"),
+        LayoutPanel::Activity => chosen.set("record"),
         _ => {}
     });
     let (terminal, record, label) = (t(Lang::terminal), t(Lang::record), t(Lang::terminal));
@@ -29,7 +29,7 @@ pub fn Console() -> impl IntoView {
         Tab::new("terminal", Signal::derive(move || terminal().to_string())),
         Tab::new("record", Signal::derive(move || record().to_string())),
     ];
-    let panel = move |id: &'static str, inside: AnyView| {
+    let panel = move |id: &'static str, content: AnyView| {
         view! {
             <div
                 class="console__panel"
@@ -38,7 +38,7 @@ pub fn Console() -> impl IntoView {
                 aria-labelledby=tab_id(NAME, id)
                 hidden=move || chosen.get() != id
             >
-                {inside}
+                {content}
             </div>
         }
     };
@@ -54,7 +54,7 @@ pub fn Console() -> impl IntoView {
                 />
             </div>
             {panel("terminal", view! { <terminal::Terminal/> }.into_any())}
-            {panel("record", view! { <record::Record shown=Signal::derive(move || chosen.get() == "record")/> }.into_any())}
+            {panel("record", view! { <activity::ActivityLog shown=Signal::derive(move || chosen.get() == "record")/> }.into_any())}
         </div>
     }
 }

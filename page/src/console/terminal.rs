@@ -11,9 +11,9 @@ use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
 use orrery_view::console::{Completion, History, Line, LineKind, Piece};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::subject::Subject;
-use orrery_view::words::Lang;
 
 /// The `id` of the input element.
 pub const INPUT: &str = "terminal-input";
@@ -24,29 +24,29 @@ const READ_ALOUD_MAX: usize = 4;
 #[component]
 pub fn Terminal() -> impl IntoView {
     let page = page();
-    let lines = page.board.lines;
+    let lines = page.store.lines;
     let output: NodeRef<html::Div> = NodeRef::new();
     let input: NodeRef<html::Input> = NodeRef::new();
     // CSS keeps the last line in view. A user who has scrolled up stays there until the next
     // command. `scrollTop` is 0 at the bottom and negative above it.
-    let reads_above = StoredValue::new(false);
+    let scrolled_up = StoredValue::new(false);
     let on_scroll = move |_| {
         let above = output.get_untracked().is_some_and(|output| output.scroll_top() < 0);
-        reads_above.set_value(above);
+        scrolled_up.set_value(above);
     };
     Effect::new(move |before: Option<Option<u64>>| {
         let typed =
             |(number, line): &(u64, Line)| (line.kind == LineKind::Prompt).then_some(*number);
         let last = lines.with(|lines| lines.iter().rev().find_map(typed));
         if let Some(output) = output.get_untracked()
-            && reads_above.get_value()
+            && scrolled_up.get_value()
             && before.is_some_and(|before| before != last)
         {
             output.set_scroll_top(0);
         }
         last
     });
-    let to_input = move |_| {
+    let focus_input = move |_| {
         // Focusing the input would clear a text selection that this click just made.
         let selected = window().get_selection().ok().flatten();
         let selecting = selected.is_some_and(|selection| !selection.is_collapsed());
@@ -55,7 +55,7 @@ pub fn Terminal() -> impl IntoView {
         }
     };
     view! {
-        <div class="terminal" on:click=to_input>
+        <div class="terminal" on:click=focus_input>
             <div
                 class="terminal__output"
                 node_ref=output
@@ -75,7 +75,7 @@ pub fn Terminal() -> impl IntoView {
                 </div>
             </div>
             <Prompt node=input/>
-            <Spoken/>
+            <OutputAnnouncer/>
         </div>
     }
 }
@@ -104,15 +104,15 @@ fn OutputLine(line: Line) -> impl IntoView {
         LineKind::Output => "terminal__line",
         LineKind::Error => "terminal__line terminal__line--error",
     };
-    let followed = match (line.kind, line.pieces.first()) {
+    let traceable = match (line.kind, line.pieces.first()) {
         (LineKind::Prompt, Some(Piece { text, link: Some(subject) })) => {
             Some((text.to_string(), subject.clone()))
         }
         _ => None,
     };
-    if let Some((text, subject)) = followed {
+    if let Some((text, subject)) = traceable {
         return view! {
-            <div class=class>{text}<Follow subject=subject/></div>
+            <div class=class>{text}<TraceButton subject=subject/></div>
         }
         .into_any();
     }
@@ -137,12 +137,12 @@ fn OutputLine(line: Line) -> impl IntoView {
 
 /// The button that opens a command's trace.
 #[component]
-fn Follow(
+fn TraceButton(
     /// The command to trace.
     subject: Subject,
 ) -> impl IntoView {
     let page = page();
-    let label = t(Lang::follow_command);
+    let label = t(Lang::trace_command);
     let chosen = subject.clone();
     let is_on = move || page.selected.with(|selected| selected.as_ref() == Some(&chosen));
     view! {
@@ -171,15 +171,15 @@ fn Prompt(
     let page = page();
     let history = StoredValue::new(History::default());
     // After Escape, Tab moves the focus instead of completing.
-    let leaves = StoredValue::new(false);
-    let write = move |text: &str| write_to(node, text);
+    let tab_exits = StoredValue::new(false);
+    let write = move |text: &str| set_input(node, text);
     let typed = move || node.get_untracked().map(|input| input.value()).unwrap_or_default();
     let on_key = move |event: KeyboardEvent| {
         // During IME composition, Enter belongs to the input method.
         if event.is_composing() || event.key_code() == 229 {
             return;
         }
-        if completes(page, &event, node, leaves) {
+        if handle_completion(page, &event, node, tab_exits) {
             return;
         }
         let changed = match event.key().as_str() {
@@ -212,10 +212,10 @@ fn Prompt(
         }
     };
     view! {
-        <Options node=node/>
-        <div class="terminal__prompt" class:terminal__prompt--busy=page.board.busy>
+        <Completions node=node/>
+        <div class="terminal__prompt" class:terminal__prompt--busy=page.store.busy>
             <span class="terminal__sign" aria-hidden="true">
-                {move || sign(page)}
+                {move || prompt_text(page)}
             </span>
             <input
                 node_ref=node
@@ -234,8 +234,8 @@ fn Prompt(
 }
 
 /// Returns the prompt string.
-fn sign(page: Page) -> String {
-    match page.board.in_container.get().or_else(|| page.board.prompt.get()) {
+fn prompt_text(page: Page) -> String {
+    match page.store.in_container.get().or_else(|| page.store.prompt.get()) {
         Some(prompt) => prompt.trim_end().to_owned(),
         None => "$".to_owned(),
     }
@@ -244,17 +244,17 @@ fn sign(page: Page) -> String {
 /// Returns the input's placeholder.
 fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
-    match (page.board.busy.get(), page.board.in_container.get().as_deref()) {
+    match (page.store.busy.get(), page.store.in_container.get().as_deref()) {
         (true, _) => lang.terminal_busy(),
         (false, Some("# ")) => lang.terminal_in_container(),
         (false, Some(_)) => lang.terminal_reads(),
-        (false, None) if page.board.prompt.with(Option::is_some) => lang.terminal_logged_in(),
+        (false, None) if page.store.prompt.with(Option::is_some) => lang.terminal_logged_in(),
         (false, None) => lang.terminal_hint(),
     }
 }
 
 /// Replaces the input's text and moves the caret to the end.
-fn write_to(node: NodeRef<html::Input>, text: &str) {
+fn set_input(node: NodeRef<html::Input>, text: &str) {
     if let Some(input) = node.get_untracked() {
         input.set_value(text);
         let end = text.encode_utf16().count() as u32;
@@ -264,39 +264,39 @@ fn write_to(node: NodeRef<html::Input>, text: &str) {
 
 /// Requests tab completion if the key calls for it, otherwise clears the completions. Returns
 /// whether the key was consumed.
-fn completes(
+fn handle_completion(
     page: Page,
     event: &KeyboardEvent,
     node: NodeRef<html::Input>,
-    leaves: StoredValue<bool>,
+    tab_exits: StoredValue<bool>,
 ) -> bool {
     let key = event.key();
-    if key == "Tab" && !event.shift_key() && !leaves.get_value() && at_end(node) {
+    if key == "Tab" && !event.shift_key() && !tab_exits.get_value() && at_end(node) {
         event.prevent_default();
         let typed = node.get_untracked().map(|input| input.value()).unwrap_or_default();
         page.send(Intent::Complete(typed));
         return true;
     }
-    leaves.set_value(key == "Escape");
-    page.board.completion.set(Completion::default());
+    tab_exits.set_value(key == "Escape");
+    page.store.completion.set(Completion::default());
     false
 }
 
 /// Lists the completion candidates and writes their common part into the input.
 #[component]
-fn Options(
+fn Completions(
     /// The input element.
     node: NodeRef<html::Input>,
 ) -> impl IntoView {
     let page = page();
     Effect::new(move || {
-        let Completion { typed, line, .. } = page.board.completion.get();
+        let Completion { typed, line, .. } = page.store.completion.get();
         let now = node.get_untracked().map(|input| input.value()).unwrap_or_default();
         if !typed.is_empty() && now == typed && line != typed {
-            write_to(node, &line);
+            set_input(node, &line);
         }
     });
-    let options = move || page.board.completion.with(|completion| completion.options.clone());
+    let options = move || page.store.completion.with(|completion| completion.options.clone());
     view! {
         <Show when=move || !options().is_empty()>
             <ul class="terminal__options" role="status" aria-label=t(Lang::completions)>
@@ -324,11 +324,11 @@ fn no_selection() -> bool {
 
 /// Announces new output to screen readers: short output verbatim, long output as a line count.
 #[component]
-fn Spoken() -> impl IntoView {
+fn OutputAnnouncer() -> impl IntoView {
     let page = page();
-    let seen = StoredValue::new(page.board.lines.with_untracked(|lines| last_number(lines)));
-    let said = move || {
-        let lines = page.board.lines.get();
+    let seen = StoredValue::new(page.store.lines.with_untracked(|lines| last_number(lines)));
+    let announcement = move || {
+        let lines = page.store.lines.get();
         let before = seen.get_value();
         seen.set_value(last_number(&lines));
         let new = lines.iter().filter(|(number, line)| {
@@ -341,7 +341,7 @@ fn Spoken() -> impl IntoView {
             new.join("\n")
         }
     };
-    view! { <div class="unseen" role="status">{said}</div> }
+    view! { <div class="unseen" role="status">{announcement}</div> }
 }
 
 fn last_number(lines: &[(u64, Line)]) -> Option<u64> {

@@ -10,8 +10,8 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::HtmlElement;
 
 use crate::dom::{self, call};
-use orrery_view::manuscript::{Caret, Diagnostic, Suggestion, Suggestions};
-use orrery_view::words::{EDITOR_PHRASES, Lang};
+use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
+use orrery_view::i18n::{EDITOR_PHRASES, Lang};
 
 /// A mounted CodeMirror instance.
 pub struct CodeMirror {
@@ -24,8 +24,8 @@ pub struct CodeMirror {
 }
 
 /// Loads the bundle and passes its module to `callback`. On failure the plain text area stays.
-pub fn load(then: impl FnOnce(JsValue) + 'static) {
-    dom::load("load", "./lazy/editor.js", then);
+pub fn load(callback: impl FnOnce(JsValue) + 'static) {
+    dom::load("load", "./lazy/editor.js", callback);
 }
 
 impl CodeMirror {
@@ -74,14 +74,14 @@ impl CodeMirror {
 
     pub fn set_diagnostics(&self, diagnostics: &[Diagnostic], lang: Lang) {
         let list: Array = (diagnostics.iter())
-            .map(|one| {
+            .map(|diagnostic| {
                 object(&[
-                    ("line", &one.from.line.into()),
-                    ("column", &one.from.col.into()),
-                    ("endLine", &one.to.line.into()),
-                    ("endColumn", &one.to.col.into()),
-                    ("severity", &one.severity.slug().into()),
-                    ("message", &lang.pick(&one.message).as_str().into()),
+                    ("line", &diagnostic.from.line.into()),
+                    ("column", &diagnostic.from.col.into()),
+                    ("endLine", &diagnostic.to.line.into()),
+                    ("endColumn", &diagnostic.to.col.into()),
+                    ("severity", &diagnostic.severity.slug().into()),
+                    ("message", &lang.pick(&diagnostic.message).as_str().into()),
                 ])
             })
             .collect();

@@ -7,9 +7,9 @@ use web_sys::KeyboardEvent;
 
 use crate::page::{Page, page};
 use crate::text::t;
+use orrery_view::editor::Diagnostic;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-use orrery_view::manuscript::Diagnostic;
-use orrery_view::words::Lang;
 
 use super::codemirror::{self, CodeMirror};
 
@@ -27,7 +27,7 @@ pub fn Field(
     let changed = Callback::new(move |text: String| page.type_text(text));
 
     mount_rich(page, parent, rich, has_rich, changed, on_apply);
-    keep_in_step(page, rich, has_rich);
+    sync_editor(page, rich, has_rich);
     reveal_on_request(area, rich);
 
     // Updating a text area with thousands of lines takes milliseconds, even when it is hidden.
@@ -75,20 +75,20 @@ fn mount_rich(
         };
         request_animation_frame(move || {
             codemirror::load(move |module| {
-                let (_, text) = page.manuscript().unwrap_or_default();
+                let (_, text) = page.active_file().unwrap_or_default();
                 let lang = page.lang.get_untracked();
                 let suggest = move |text: &str, at| page.with_host(|host| host.suggest(text, at));
-                let made =
+                let editor =
                     CodeMirror::create(&module, &element, &text, lang, changed, on_apply, suggest);
-                has_rich.set(made.is_some());
-                rich.set_value(made);
+                has_rich.set(editor.is_some());
+                rich.set_value(editor);
             });
         });
     });
 }
 
 /// Syncs the language, text and diagnostics to CodeMirror, and requests a check of each new text.
-fn keep_in_step(
+fn sync_editor(
     page: Page,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
     has_rich: RwSignal<bool>,
@@ -106,7 +106,7 @@ fn keep_in_step(
             return;
         };
         let text = file.text.get();
-        keep_all(page);
+        back_up_files(page);
         has_rich.track();
         rich.with_value(|rich| {
             if let Some(rich) = rich {
@@ -119,7 +119,7 @@ fn keep_in_step(
         has_rich.track();
         let lang = page.lang.get();
         let found: Vec<Diagnostic> = page.files.active().map_or_else(Vec::new, |file| {
-            let all = page.board.diagnostics;
+            let all = page.store.diagnostics;
             all.with(|all| all.get(&file.name).cloned()).unwrap_or_default()
         });
         rich.with_value(|rich| {
@@ -131,7 +131,7 @@ fn keep_in_step(
 }
 
 /// Stores all files outside wasm, for the crash page.
-fn keep_all(page: Page) {
+fn back_up_files(page: Page) {
     let files = page.files.all();
     let files = files.iter().filter(|(_, text)| !text.trim().is_empty());
     let files: Vec<String> = files.map(|(name, text)| format!("# {name}\n{text}")).collect();
@@ -143,15 +143,15 @@ fn reveal_on_request(
     area: NodeRef<html::Textarea>,
     rich: StoredValue<Option<CodeMirror>, LocalStorage>,
 ) {
-    let wanted = page().reveal;
+    let target = page().reveal;
     Effect::new(move || {
-        let Some(at) = wanted.get() else {
+        let Some(at) = target.get() else {
             return;
         };
-        wanted.set(None);
+        target.set(None);
         let done = rich.with_value(|rich| rich.as_ref().map(|rich| rich.reveal(at)));
         if let (None, Some(area)) = (done, area.get_untracked()) {
-            let offset = orrery_view::manuscript::offset(&area.value(), at);
+            let offset = orrery_view::editor::offset(&area.value(), at);
             let _ = area.focus();
             // This fails only for elements that have no text selection.
             let _ = area.set_selection_range(offset, offset);

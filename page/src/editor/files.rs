@@ -7,15 +7,15 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::IconButton;
-use orrery_view::manuscript::free_name;
-use orrery_view::words::Lang;
+use orrery_view::editor::free_name;
+use orrery_view::i18n::Lang;
 
 use super::library::LibraryButton;
 
 #[derive(Clone)]
 pub struct OpenFile {
     /// A stable ID.
-    pub number: u64,
+    pub id: u64,
     pub name: SmolStr,
     pub text: ArcRwSignal<String>,
 }
@@ -40,14 +40,14 @@ impl Files {
     /// Opens and activates a file, closing blank files unless it is empty itself. An open file with
     /// the same name and text is reused; if only the name is taken, a number is added to it.
     pub fn open(self, name: SmolStr, text: String) {
-        let known = self.list.with_untracked(|list| {
+        let existing = self.list.with_untracked(|list| {
             let same = |file: &&OpenFile| {
                 file.name == name && file.text.with_untracked(|old| *old == text)
             };
-            list.iter().find(same).map(|file| file.number)
+            list.iter().find(same).map(|file| file.id)
         });
-        if let Some(number) = known {
-            return self.active.set(number);
+        if let Some(id) = existing {
+            return self.active.set(id);
         }
         if !text.is_empty() {
             self.list.update(|list| {
@@ -56,49 +56,48 @@ impl Files {
         }
         let names: Vec<SmolStr> =
             self.list.with_untracked(|list| list.iter().map(|file| file.name.clone()).collect());
-        let number = self.next.get_value();
-        self.next.set_value(number + 1);
-        let file =
-            OpenFile { number, name: free_name(&name, &names), text: ArcRwSignal::new(text) };
+        let id = self.next.get_value();
+        self.next.set_value(id + 1);
+        let file = OpenFile { id, name: free_name(&name, &names), text: ArcRwSignal::new(text) };
         self.list.update(|list| list.push(file));
-        self.active.set(number);
+        self.active.set(id);
     }
 
     /// Overwrites or creates a file and activates it.
     pub fn put(self, name: SmolStr, text: String) {
-        let known =
+        let existing =
             self.list.with_untracked(|list| list.iter().find(|file| file.name == name).cloned());
-        match known {
+        match existing {
             Some(file) => {
                 file.text.set(text);
-                self.active.set(file.number);
+                self.active.set(file.id);
             }
             None => self.open(name, text),
         }
     }
 
     /// Closes a file. Closing the last one opens an empty file.
-    pub fn close(self, number: u64) {
-        self.list.update(|list| list.retain(|file| file.number != number));
+    pub fn close(self, id: u64) {
+        self.list.update(|list| list.retain(|file| file.id != id));
         if self.list.with_untracked(Vec::is_empty) {
             self.open("untitled.yaml".into(), String::new());
-        } else if self.active.get_untracked() == number {
-            let last = self.list.with_untracked(|list| list.last().map(|file| file.number));
+        } else if self.active.get_untracked() == id {
+            let last = self.list.with_untracked(|list| list.last().map(|file| file.id));
             self.active.set(last.unwrap_or(0));
         }
     }
 
     /// Closes all files, except the active one if `keep_active` is set.
-    pub fn clear(self, stays: bool) {
-        let number = self.active.get_untracked();
-        self.list.update(|list| list.retain(|file| stays && file.number == number));
+    pub fn clear(self, keep_active: bool) {
+        let id = self.active.get_untracked();
+        self.list.update(|list| list.retain(|file| keep_active && file.id == id));
         self.close(0);
     }
 
     /// Returns the active file.
     pub fn active(self) -> Option<OpenFile> {
-        let number = self.active.get();
-        self.list.with(|list| list.iter().find(|file| file.number == number).cloned())
+        let id = self.active.get();
+        self.list.with(|list| list.iter().find(|file| file.id == id).cloned())
     }
 
     /// Returns the name and text of every file, untracked.
@@ -125,7 +124,7 @@ pub fn FileBar() -> impl IntoView {
             <ul class="file-bar__files" aria-label=t(Lang::files)>
                 <For
                     each=move || files.list.get()
-                    key=|file| file.number
+                    key=|file| file.id
                     children=move |file| view! { <FileTab file=file/> }
                 />
             </ul>
@@ -145,9 +144,9 @@ pub fn FileBar() -> impl IntoView {
 fn FileTab(file: OpenFile) -> impl IntoView {
     let page = page();
     let files = page.files;
-    let number = file.number;
+    let id = file.id;
     let name = file.name.to_string();
-    let on = move || files.active.get() == number;
+    let on = move || files.active.get() == id;
     let close_label = {
         let name = name.clone();
         move || page.lang.get().close_named(&name)
@@ -158,7 +157,7 @@ fn FileTab(file: OpenFile) -> impl IntoView {
                 type="button"
                 class="file-bar__name"
                 aria-current=move || on().then_some("true")
-                on:click=move |_| files.active.set(number)
+                on:click=move |_| files.active.set(id)
             >
                 {name}
             </button>
@@ -166,7 +165,7 @@ fn FileTab(file: OpenFile) -> impl IntoView {
                 type="button"
                 class="file-bar__close"
                 aria-label=close_label
-                on:click=move |_| files.close(number)
+                on:click=move |_| files.close(id)
             >
                 <Icon name="close"/>
             </button>

@@ -7,9 +7,9 @@ use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
+use orrery_view::editor::ExampleView;
+use orrery_view::i18n::Lang;
 use orrery_view::library::SCRIPT;
-use orrery_view::manuscript::ExampleView;
-use orrery_view::words::Lang;
 
 /// The button that opens the Examples menu.
 #[component]
@@ -22,17 +22,17 @@ pub fn LibraryButton() -> impl IntoView {
             detail: example.file.to_string(),
             harmful: false,
             checked: false,
-            on_choose: Callback::new(move |()| match page.desk.get_untracked() {
+            on_choose: Callback::new(move |()| match page.workspace.get_untracked() {
                 // A lesson script replaces the cluster.
-                Some(desk) if file.ends_with(SCRIPT) => desk.open_lesson(text.clone()),
+                Some(workspace) if file.ends_with(SCRIPT) => workspace.open_lesson(text.clone()),
                 _ => page.files.open(file.clone(), text.clone()),
             }),
         }
     };
     let open = move |event: MouseEvent| {
         let lang = page.lang.get_untracked();
-        let groups = page.board.examples.with_untracked(|groups| {
-            let group = |group: &orrery_view::manuscript::ExampleGroup| Group {
+        let groups = page.store.examples.with_untracked(|groups| {
+            let group = |group: &orrery_view::editor::ExampleGroup| Group {
                 title: lang.pick(&group.title).to_string(),
                 items: group.examples.iter().map(|example| item(example, lang)).collect(),
             };

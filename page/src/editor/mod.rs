@@ -18,7 +18,7 @@ pub fn Editor() -> impl IntoView {
     let page = page();
 
     let apply = Callback::new(move |()| {
-        if let Some((file, text)) = page.manuscript() {
+        if let Some((file, text)) = page.active_file() {
             page.send(Intent::Apply { file, text });
         }
     });
@@ -33,7 +33,7 @@ pub fn Editor() -> impl IntoView {
 
 /// Opens the Deployment example (or else the first one), applies it and starts playback.
 pub fn run_first_example(page: super::page::Page) {
-    let example = page.board.examples.with_untracked(|groups| {
+    let example = page.store.examples.with_untracked(|groups| {
         let all = groups.iter().flat_map(|group| &group.examples);
         let small = all.clone().find(|example| example.id.contains("deployment"));
         small.or_else(|| all.clone().next()).cloned()

@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
+use crate::derived::{distinct, memo};
 use crate::icons::Icon;
 use crate::page::page;
-use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
-use orrery_view::manuscript::{Diagnostic, Severity};
-use orrery_view::words::Lang;
+use orrery_view::editor::{Diagnostic, Severity};
+use orrery_view::i18n::Lang;
 
-use orrery_view::sheet::is_on_machine;
+use orrery_view::panel::is_on_machine;
 
 /// The diagnostics of the active file.
 #[component]
@@ -21,10 +21,10 @@ pub fn Problems(
     let page = page();
     let found = memo(move || {
         let file = page.files.active()?;
-        page.board.diagnostics.with(|all| all.get(&file.name).cloned())
+        page.store.diagnostics.with(|all| all.get(&file.name).cloned())
     });
     // The engine checks the text, so nothing is known about it until the cluster is up.
-    let booting = steady(move || page.board.clock.with(|clock| clock.booting));
+    let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
     let list = move || found.get().unwrap_or_default();
     let empty = move || {
         let file = page.files.active();
@@ -40,15 +40,15 @@ pub fn Problems(
                 {move || {
                     let list = list();
                     if !list.is_empty() {
-                        let problem = |one| view! { <Problem one=one/> };
+                        let problem = |diagnostic| view! { <Problem diagnostic=diagnostic/> };
                         return list.into_iter().map(problem).collect_view().into_any();
                     }
-                    let word = match (empty(), booting.get()) {
+                    let label = match (empty(), booting.get()) {
                         (true, _) => Lang::editor_empty,
                         (false, true) => Lang::not_checked_yet,
                         (false, false) => Lang::no_problems,
                     };
-                    view! { <p class="problems__none">{t(word)}</p> }.into_any()
+                    view! { <p class="problems__none">{t(label)}</p> }.into_any()
                 }}
             </div>
             <span data-tip=verb data-key="Ctrl ↵">
@@ -65,23 +65,23 @@ pub fn Problems(
 }
 
 #[component]
-fn Problem(one: Diagnostic) -> impl IntoView {
+fn Problem(diagnostic: Diagnostic) -> impl IntoView {
     let page = page();
     let reveal = page.reveal;
-    let (icon, word): (_, fn(Lang) -> &'static str) = match one.severity {
+    let (icon, label): (_, fn(Lang) -> &'static str) = match diagnostic.severity {
         Severity::Error => ("error", Lang::severity_error),
         Severity::Warning => ("warning", Lang::severity_warning),
         Severity::Note => ("info", Lang::severity_note),
     };
-    let at = one.from;
+    let at = diagnostic.from;
     view! {
         <button
             type="button"
-            class=format!("problems__one problems__one--{}", one.severity.slug())
+            class=format!("problems__one problems__one--{}", diagnostic.severity.slug())
             on:click=move |_| reveal.set(Some(at))
         >
             <Icon name=icon/>
-            <span class="unseen">{t(word)}</span>
+            <span class="unseen">{t(label)}</span>
             <span
                 class="problems__at"
                 aria-label=move || page.lang.get().at_line(at.line, at.col)
@@ -89,7 +89,7 @@ fn Problem(one: Diagnostic) -> impl IntoView {
                 {format!("{}:{}", at.line, at.col)}
             </span>
             <span class="problems__text">
-                {move || page.lang.get().pick(&one.message).to_string()}
+                {move || page.lang.get().pick(&diagnostic.message).to_string()}
             </span>
         </button>
     }

@@ -14,10 +14,10 @@ use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, MessageChannel, MessagePort};
 
-use crate::desk::Desk;
+use crate::derived::distinct;
 use crate::dom::get;
 use crate::page::Page;
-use crate::steady::steady;
+use crate::workspace::Workspace;
 use orrery_view::clock::Speed;
 use orrery_view::console::LineKind;
 use orrery_view::embed::Pane;
@@ -31,29 +31,32 @@ const TEXT_MAX: usize = 1 << 20;
 /// Maximum number of steps per request.
 const STEPS_MAX: f64 = 1000.0;
 /// The interval for checking whether a command has finished.
-const LOOK: Duration = Duration::from_millis(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(30);
 
 /// Sends the host page a `ready` message with the port for all further messages.
-pub fn start(desk: Desk) {
-    let page = desk.page;
-    let (Ok(channel), Ok(Some(around))) = (MessageChannel::new(), window().parent()) else {
+pub fn start(workspace: Workspace) {
+    let page = workspace.page;
+    let (Ok(channel), Ok(Some(parent))) = (MessageChannel::new(), window().parent()) else {
         return;
     };
     let port = channel.port1();
-    let mine = port.clone();
-    let hear = Closure::<dyn FnMut(Event)>::new(move |event: Event| hear(desk, &mine, &event));
-    let listened = port.add_event_listener_with_callback("message", hear.as_ref().unchecked_ref());
+    let reply_port = port.clone();
+    let listener = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+        on_message(workspace, &reply_port, &event)
+    });
+    let listened =
+        port.add_event_listener_with_callback("message", listener.as_ref().unchecked_ref());
     if listened.is_err() {
         return;
     }
     port.start();
     // The listener lives as long as the page.
-    hear.forget();
-    tell_time(page, port.clone());
-    tell_pods(page, port);
+    listener.forget();
+    emit_ticks(page, port.clone());
+    emit_pod_changes(page, port);
     let hello = object(&[("orrery", 1.into()), ("type", "ready".into())]);
     // Any origin may embed the page, and this message holds nothing secret.
-    let _ = around.post_message_with_transfer(&hello, "*", &Array::of1(&channel.port2()));
+    let _ = parent.post_message_with_transfer(&hello, "*", &Array::of1(&channel.port2()));
 }
 
 /// Builds a JavaScript object from `properties`.
@@ -66,12 +69,12 @@ fn object(properties: &[(&str, JsValue)]) -> JsValue {
     object.into()
 }
 
-fn say(port: &MessagePort, message: &[(&str, JsValue)]) {
+fn post(port: &MessagePort, message: &[(&str, JsValue)]) {
     // A failure means the receiver is gone, so it is ignored.
     let _ = port.post_message(&object(message));
 }
 
-fn hear(desk: Desk, port: &MessagePort, event: &Event) {
+fn on_message(workspace: Workspace, port: &MessagePort, event: &Event) {
     let message = get(event, "data");
     let (Some(id), Some(kind)) = (get(&message, "id").as_f64(), get(&message, "type").as_string())
     else {
@@ -79,17 +82,17 @@ fn hear(desk: Desk, port: &MessagePort, event: &Event) {
     };
     let value = get(&message, "value");
     if kind == "exec" {
-        return exec(desk.page, port.clone(), id, &value);
+        return exec(workspace.page, port.clone(), id, &value);
     }
-    match answer(desk, &kind, &value) {
-        Ok(value) => say(port, &[("id", id.into()), ("value", value)]),
-        Err(why) => say(port, &[("id", id.into()), ("error", why.into())]),
+    match handle_request(workspace, &kind, &value) {
+        Ok(value) => post(port, &[("id", id.into()), ("value", value)]),
+        Err(error) => post(port, &[("id", id.into()), ("error", error.into())]),
     }
 }
 
 /// Executes a request and returns its result.
-fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
-    let page = desk.page;
+fn handle_request(workspace: Workspace, kind: &str, value: &JsValue) -> Result<JsValue, String> {
+    let page = workspace.page;
     match kind {
         "apply" => {
             let text = text(value)?;
@@ -98,7 +101,7 @@ fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
         }
         "seek" => {
             let seconds = number(value)?;
-            let time = Duration::try_from_secs_f64(seconds).map_err(|why| why.to_string())?;
+            let time = Duration::try_from_secs_f64(seconds).map_err(|error| error.to_string())?;
             page.send(Intent::Seek(SeekTo::Time(time)));
         }
         "step" => {
@@ -106,9 +109,9 @@ fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
             if count.abs() > STEPS_MAX {
                 return Err(format!("at most {STEPS_MAX} steps at once"));
             }
-            let grain = page.board.clock.with_untracked(|clock| clock.grain);
+            let step_size = page.store.clock.with_untracked(|clock| clock.grain);
             for _ in 0..count.abs() as u32 {
-                page.send(Intent::Step { grain, back: count < 0.0 });
+                page.send(Intent::Step { grain: step_size, back: count < 0.0 });
             }
         }
         "play" => {
@@ -124,8 +127,8 @@ fn answer(desk: Desk, kind: &str, value: &JsValue) -> Result<JsValue, String> {
             let pane = Pane::ALL.into_iter().find(|pane| pane.slug() == name);
             super::show(page, pane.ok_or_else(|| format!("unknown view {name:?}"))?);
         }
-        "getState" => return Ok(desk.document().hash.into()),
-        "getShareUrl" => return Ok(crate::share::link(desk).into()),
+        "getState" => return Ok(workspace.document().hash.into()),
+        "getShareUrl" => return Ok(crate::share::link(workspace).into()),
         _ => return Err(format!("unknown request {kind:?}")),
     }
     Ok(JsValue::UNDEFINED)
@@ -144,31 +147,31 @@ fn number(value: &JsValue) -> Result<f64, String> {
 fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
     let line = match text(value) {
         Ok(line) => line,
-        Err(why) => return say(&port, &[("id", id.into()), ("error", why.into())]),
+        Err(error) => return post(&port, &[("id", id.into()), ("error", error.into())]),
     };
-    let last = page.board.lines.with_untracked(|lines| lines.last().map(|(number, _)| *number));
+    let last = page.store.lines.with_untracked(|lines| lines.last().map(|(number, _)| *number));
     page.send(Intent::Run(line));
     leptos::task::spawn_local(async move {
         loop {
-            gloo_timers::future::sleep(LOOK).await;
-            if !page.board.busy.get_untracked() {
+            gloo_timers::future::sleep(POLL_INTERVAL).await;
+            if !page.store.busy.get_untracked() {
                 break;
             }
         }
-        let printed = page.board.lines.with_untracked(|lines| {
+        let printed = page.store.lines.with_untracked(|lines| {
             let new = lines.iter().filter(|(number, _)| Some(*number) > last);
             let printed = new.filter(|(_, line)| line.kind != LineKind::Prompt);
             printed.map(|(_, line)| line.text()).collect::<Vec<_>>().join("\n")
         });
-        say(&port, &[("id", id.into()), ("value", printed.into())]);
+        post(&port, &[("id", id.into()), ("value", printed.into())]);
     });
 }
 
 /// Emits a `tick` event whenever the clock changes, a few times per second.
-fn tell_time(page: Page, port: MessagePort) {
+fn emit_ticks(page: Page, port: MessagePort) {
     let port = StoredValue::new_local(port);
-    let clock = page.board.clock;
-    let now = steady(move || clock.with(|clock| (clock.time, clock.position, clock.playing)));
+    let clock = page.store.clock;
+    let now = distinct(move || clock.with(|clock| (clock.time, clock.position, clock.playing)));
     Effect::new(move || {
         let (time, position, playing) = now.get();
         let value = object(&[
@@ -176,40 +179,40 @@ fn tell_time(page: Page, port: MessagePort) {
             ("position", (position as f64).into()),
             ("playing", playing.into()),
         ]);
-        port.with_value(|port| say(port, &[("type", "tick".into()), ("value", value)]));
+        port.with_value(|port| post(port, &[("type", "tick".into()), ("value", value)]));
     });
 }
 
 /// The reported fields of a pod: namespace, name, node and status.
-type Told = (SmolStr, SmolStr, Option<SmolStr>, SmolStr);
+type PodSummary = (SmolStr, SmolStr, Option<SmolStr>, SmolStr);
 
 /// Emits a `pod` event when a pod is added, moves or changes status. A deleted pod has an empty
 /// status.
-fn tell_pods(page: Page, port: MessagePort) {
+fn emit_pod_changes(page: Page, port: MessagePort) {
     let port = StoredValue::new_local(port);
-    Effect::new(move |before: Option<BTreeMap<PodId, Told>>| {
-        page.board.revision.track();
+    Effect::new(move |before: Option<BTreeMap<PodId, PodSummary>>| {
+        page.store.revision.track();
         let mut before = before.unwrap_or_default();
         let mut now = BTreeMap::new();
-        page.board.picture.with_value(|picture| {
+        page.store.picture.with_value(|picture| {
             for (id, pod) in &picture.pods {
                 let (namespace, name) = (pod.namespace.clone(), pod.name.clone());
-                let told = (namespace, name, pod.node.clone(), pod.status.clone());
-                if before.remove(id).as_ref() != Some(&told) {
-                    port.with_value(|port| tell_pod(port, &told));
+                let summary = (namespace, name, pod.node.clone(), pod.status.clone());
+                if before.remove(id).as_ref() != Some(&summary) {
+                    port.with_value(|port| emit_pod(port, &summary));
                 }
-                now.insert(id.clone(), told);
+                now.insert(id.clone(), summary);
             }
         });
         for (namespace, name, node, _) in before.into_values() {
             let gone = (namespace, name, node, SmolStr::default());
-            port.with_value(|port| tell_pod(port, &gone));
+            port.with_value(|port| emit_pod(port, &gone));
         }
         now
     });
 }
 
-fn tell_pod(port: &MessagePort, (namespace, name, node, status): &Told) {
+fn emit_pod(port: &MessagePort, (namespace, name, node, status): &PodSummary) {
     let node = node.as_ref().map_or(JsValue::NULL, |node| node.as_str().into());
     let value = object(&[
         ("namespace", namespace.as_str().into()),
@@ -217,5 +220,5 @@ fn tell_pod(port: &MessagePort, (namespace, name, node, status): &Told) {
         ("node", node),
         ("status", status.as_str().into()),
     ]);
-    say(port, &[("type", "pod".into()), ("value", value)]);
+    post(port, &[("type", "pod".into()), ("value", value)]);
 }

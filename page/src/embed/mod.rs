@@ -10,30 +10,30 @@ use leptos::prelude::*;
 
 use crate::centre::CentrePanel;
 use crate::console::Console;
-use crate::desk::Desk;
+use crate::derived::{distinct, memo};
 use crate::dialogs::Dialogs;
 use crate::dom;
 use crate::editor::Editor;
-use crate::icons::{Icon, IconSheet};
+use crate::icons::{Icon, IconSprite};
 use crate::inspector::Inspector;
 use crate::live::LiveRegion;
-use crate::page::{Centre, Page, Panel, page};
-use crate::steady::{memo, steady};
+use crate::page::{Centre, LayoutPanel, Page, page};
 use crate::text::t;
 use crate::timebar::TimeBar;
 use crate::url;
 use crate::widgets::menu::MenuHost;
 use crate::widgets::tooltip::TooltipHost;
+use crate::workspace::Workspace;
 use orrery_view::embed::Pane;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-use orrery_view::words::Lang;
 
 /// Starts the embed API and renders the embed.
-pub fn embed(desk: Desk) -> AnyView {
+pub fn embed(workspace: Workspace) -> AnyView {
     dom::remove("shell");
-    api::start(desk);
-    if url::asked("play") == "1" {
-        desk.page.send(Intent::Play);
+    api::start(workspace);
+    if url::param("play") == "1" {
+        workspace.page.send(Intent::Play);
     }
     view! { <Embed/> }.into_any()
 }
@@ -41,7 +41,7 @@ pub fn embed(desk: Desk) -> AnyView {
 #[component]
 fn Embed() -> impl IntoView {
     let page = page();
-    let panes = Pane::read(&url::asked("view"));
+    let panes = Pane::parse(&url::param("view"));
     let time_above = panes[0] == Pane::Time;
     let has_time = panes.contains(&Pane::Time);
     let panes: Vec<Pane> = panes.into_iter().filter(|pane| *pane != Pane::Time).collect();
@@ -49,55 +49,55 @@ fn Embed() -> impl IntoView {
     let shown = {
         let panes = panes.clone();
         Memo::new(move |before: Option<&Pane>| {
-            let now = pane_of(page);
+            let now = current_pane(page);
             if panes.contains(&now) { now } else { before.copied().unwrap_or(panes[0]) }
         })
     };
-    let mut places: Vec<Panel> = Vec::new();
-    for panel in panes.iter().map(|pane| place_of(*pane)) {
-        if !places.contains(&panel) {
-            places.push(panel);
+    let mut panels: Vec<LayoutPanel> = Vec::new();
+    for panel in panes.iter().map(|pane| panel_of(*pane)) {
+        if !panels.contains(&panel) {
+            panels.push(panel);
         }
     }
     // Panes that share a panel can only be switched with the pane bar.
-    let columns = if places.len() < panes.len() { 0 } else { places.len() };
+    let columns = if panels.len() < panes.len() { 0 } else { panels.len() };
     let has_inspector = panes.contains(&Pane::Inspector);
-    let booting = steady(move || page.board.clock.with(|clock| clock.booting));
+    let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
     let escape = window_event_listener(leptos::ev::keydown, |event| {
         if event.key() == "Escape" && !event.default_prevented() {
-            give_back();
+            release_focus();
         }
     });
     on_cleanup(move || escape.remove());
     let time = move || has_time.then(|| view! { <TimeBar/> });
     view! {
-        <IconSheet/>
+        <IconSprite/>
         <div
             class="embed"
             tabindex="-1"
             data-booting=move || booting.get().then_some("")
-            data-telling=move || page.board.follows().then_some("")
-            data-steps=move || page.board.by_steps.get().then_some("")
+            data-walkthrough=move || page.store.has_walkthrough().then_some("")
+            data-steps=move || page.store.by_steps.get().then_some("")
             data-columns=columns.to_string()
         >
             {time_above.then(time)}
             {(panes.len() > 1).then(|| view! { <PaneBar panes=panes.clone() shown=shown/> })}
             <main class="embed__places">
                 <h1 class="unseen">{t(Lang::app_name)}</h1>
-                {places.into_iter().map(|panel| view! {
+                {panels.into_iter().map(|panel| view! {
                     <div
                         class="embed__place"
-                        data-shown=move || (place_of(shown.get()) == panel).then_some("")
+                        data-shown=move || (panel_of(shown.get()) == panel).then_some("")
                     >
-                        {inside(panel, &panes)}
+                        {panel_content(panel, &panes)}
                     </div>
                 }).collect_view()}
-                {(!has_inspector).then(|| view! { <Sheet/> })}
+                {(!has_inspector).then(|| view! { <InspectorOverlay/> })}
             </main>
             <div class="embed__foot">
                 {(!time_above).then(time)}
                 <nav class="embed__ways" aria-label=t(Lang::open_full)>
-                    <a class="embed__whole" href=url::whole() target="_blank" rel="noopener">
+                    <a class="embed__whole" href=url::full_page_url() target="_blank" rel="noopener">
                         {t(Lang::open_full)}
                     </a>
                 </nav>
@@ -111,14 +111,14 @@ fn Embed() -> impl IntoView {
 }
 
 /// Renders the contents of a panel.
-fn inside(panel: Panel, panes: &[Pane]) -> AnyView {
+fn panel_content(panel: LayoutPanel, panes: &[Pane]) -> AnyView {
     let page = page();
     match panel {
-        Panel::Stage => view! { <CentrePanel/> }.into_any(),
-        Panel::Editor => view! { <Editor/> }.into_any(),
-        Panel::Inspector => view! { <Inspector/> }.into_any(),
-        Panel::Terminal | Panel::Record => {
-            let first = panes.iter().find(|pane| place_of(**pane) == Panel::Terminal);
+        LayoutPanel::Stage => view! { <CentrePanel/> }.into_any(),
+        LayoutPanel::Editor => view! { <Editor/> }.into_any(),
+        LayoutPanel::Inspector => view! { <Inspector/> }.into_any(),
+        LayoutPanel::Terminal | LayoutPanel::Activity => {
+            let first = panes.iter().find(|pane| panel_of(**pane) == LayoutPanel::Terminal);
             page.console.set(first.map_or("terminal", |pane| pane.slug()));
             view! { <Console/> }.into_any()
         }
@@ -127,16 +127,16 @@ fn inside(panel: Panel, panes: &[Pane]) -> AnyView {
 
 /// The inspector as an overlay on the map, for embeds without an inspector pane.
 #[component]
-fn Sheet() -> impl IntoView {
+fn InspectorOverlay() -> impl IntoView {
     let page = page();
     // The Raft sandbox already shows member details, so there only a walkthrough opens the overlay.
     let open = memo(move || {
-        let has_room = page.centre.get() != Centre::Raft || page.board.follows();
-        has_room && page.selected.with(Option::is_some)
+        let is_allowed = page.centre.get() != Centre::Raft || page.store.has_walkthrough();
+        is_allowed && page.selected.with(Option::is_some)
     });
     view! {
         <Show when=move || open.get()>
-            <aside class="embed__sheet" aria-label=t(Lang::inspector)>
+            <aside class="embed__panel" aria-label=t(Lang::inspector)>
                 <Inspector/>
             </aside>
         </Show>
@@ -152,14 +152,14 @@ fn PaneBar(
 ) -> impl IntoView {
     let page = page();
     let item = move |pane: Pane| {
-        let (icon, word): (_, fn(Lang) -> &'static str) = match pane {
+        let (icon, label): (_, fn(Lang) -> &'static str) = match pane {
             Pane::Placement => ("map", Lang::view_placement),
             Pane::Network => ("network", Lang::view_network),
             Pane::Raft => ("crown", Lang::view_raft),
             Pane::Objects => ("tree", Lang::view_objects),
             Pane::Yaml => ("file", Lang::panel_editor),
             Pane::Terminal => ("terminal", Lang::panel_terminal),
-            Pane::Record => ("record", Lang::panel_record),
+            Pane::Activity => ("record", Lang::panel_record),
             Pane::Inspector | Pane::Time => ("inspect", Lang::panel_inspector),
         };
         view! {
@@ -170,7 +170,7 @@ fn PaneBar(
                 on:click=move |_| show(page, pane)
             >
                 <Icon name=icon/>
-                <span>{t(word)}</span>
+                <span>{t(label)}</span>
             </button>
         }
     };
@@ -182,26 +182,28 @@ fn PaneBar(
 }
 
 /// Returns the panel that displays `pane`.
-const fn place_of(pane: Pane) -> Panel {
+const fn panel_of(pane: Pane) -> LayoutPanel {
     match pane {
-        Pane::Placement | Pane::Network | Pane::Raft | Pane::Objects | Pane::Time => Panel::Stage,
-        Pane::Yaml => Panel::Editor,
-        Pane::Terminal | Pane::Record => Panel::Terminal,
-        Pane::Inspector => Panel::Inspector,
+        Pane::Placement | Pane::Network | Pane::Raft | Pane::Objects | Pane::Time => {
+            LayoutPanel::Stage
+        }
+        Pane::Yaml => LayoutPanel::Editor,
+        Pane::Terminal | Pane::Activity => LayoutPanel::Terminal,
+        Pane::Inspector => LayoutPanel::Inspector,
     }
 }
 
 /// Returns the pane that matches the page's current panel and view.
-fn pane_of(page: Page) -> Pane {
+fn current_pane(page: Page) -> Pane {
     match (page.panel.get(), page.centre.get()) {
-        (Panel::Editor, _) => Pane::Yaml,
-        (Panel::Terminal, _) => Pane::Terminal,
-        (Panel::Record, _) => Pane::Record,
-        (Panel::Inspector, _) => Pane::Inspector,
-        (Panel::Stage, Centre::Placement) => Pane::Placement,
-        (Panel::Stage, Centre::Network) => Pane::Network,
-        (Panel::Stage, Centre::Raft) => Pane::Raft,
-        (Panel::Stage, Centre::Objects) => Pane::Objects,
+        (LayoutPanel::Editor, _) => Pane::Yaml,
+        (LayoutPanel::Terminal, _) => Pane::Terminal,
+        (LayoutPanel::Activity, _) => Pane::Activity,
+        (LayoutPanel::Inspector, _) => Pane::Inspector,
+        (LayoutPanel::Stage, Centre::Placement) => Pane::Placement,
+        (LayoutPanel::Stage, Centre::Network) => Pane::Network,
+        (LayoutPanel::Stage, Centre::Raft) => Pane::Raft,
+        (LayoutPanel::Stage, Centre::Objects) => Pane::Objects,
     }
 }
 
@@ -217,16 +219,16 @@ pub fn show(page: Page, pane: Pane) {
     if let Some(centre) = centre {
         page.centre.set(centre);
     }
-    page.panel.set(if pane == Pane::Record { Panel::Record } else { place_of(pane) });
+    page.panel.set(if pane == Pane::Activity { LayoutPanel::Activity } else { panel_of(pane) });
 }
 
 /// Returns the keyboard focus to the host page.
-fn give_back() {
+fn release_focus() {
     if let Some(element) = document().active_element() {
         let _ = dom::call(&element, "blur", &[]);
     }
-    if let Ok(Some(around)) = window().parent() {
+    if let Ok(Some(parent)) = window().parent() {
         // `focus()` is allowed even on a cross-origin window.
-        let _ = around.focus();
+        let _ = parent.focus();
     }
 }

@@ -8,28 +8,28 @@ use super::icons::Icon;
 use super::page::{Centre, Dialog, page};
 use super::text::t;
 use super::widgets::IconButton;
-use orrery_view::hands::break_menu;
-use orrery_view::raft::{RaftView, Troupe};
-use orrery_view::words::Lang;
+use orrery_view::actions::break_menu;
+use orrery_view::i18n::Lang;
+use orrery_view::raft::{RaftView, SandboxMembers};
 
 /// The logo, a reference into the icon sprite.
-const MARK: &str = r##"<use href="#orrery"/>"##;
+const LOGO: &str = r##"<use href="#orrery"/>"##;
 
 #[component]
 pub fn Header() -> impl IntoView {
     view! {
         <header class="header">
             <h1 class="header__logo">
-                <svg class="header__mark" viewBox="0 0 24 24" aria-hidden="true" inner_html=MARK></svg>
+                <svg class="header__mark" viewBox="0 0 24 24" aria-hidden="true" inner_html=LOGO></svg>
                 <span class="header__name">{t(Lang::app_name)}</span>
             </h1>
             <Views/>
             <div class="header__tools">
-                <Size/>
+                <ClusterSummary/>
                 <BreakButton/>
                 <PanelToggles/>
                 <span class="header__rule"></span>
-                <Switches/>
+                <ToolButtons/>
                 <ShareButton/>
             </div>
         </header>
@@ -38,26 +38,26 @@ pub fn Header() -> impl IntoView {
 
 /// The cluster's size, as a button that opens the cluster menu.
 #[component]
-fn Size() -> impl IntoView {
+fn ClusterSummary() -> impl IntoView {
     let page = page();
-    let board = page.board;
+    let store = page.store;
     let summary = move || {
-        let alone = |raft: &RaftView| {
-            (raft.troupe != Troupe::Cluster).then(|| (raft.voters, raft.quorum()))
+        let standalone = |raft: &RaftView| {
+            (raft.troupe != SandboxMembers::Cluster).then(|| (raft.voters, raft.quorum()))
         };
-        if let Some((members, quorum)) = board.raft.with(|raft| alone(raft)) {
+        if let Some((members, quorum)) = store.raft.with(|raft| standalone(raft)) {
             return page.lang.get().raft_summary(members, quorum);
         }
-        let (masters, workers) = (board.masters.len(), board.workers.len());
+        let (masters, workers) = (store.masters.len(), store.workers.len());
         if masters == 0 {
             // The cluster has not loaded yet.
             return String::new();
         }
-        page.lang.get().cluster_summary(masters, workers, board.seed.get())
+        page.lang.get().cluster_summary(masters, workers, store.seed.get())
     };
     let open = move |event: MouseEvent| {
-        if let Some(desk) = page.desk.get_untracked() {
-            let group = crate::desk::menu(desk);
+        if let Some(workspace) = page.workspace.get_untracked() {
+            let group = crate::workspace::menu(workspace);
             page.open_menu_below(&event, group.title.clone(), vec![group]);
         }
     };
@@ -80,16 +80,16 @@ fn Size() -> impl IntoView {
 #[component]
 fn Views() -> impl IntoView {
     let page = page();
-    let link = move |centre: Centre, icon: &'static str, word: fn(Lang) -> &'static str| {
+    let link = move |centre: Centre, icon: &'static str, text: fn(Lang) -> &'static str| {
         view! {
             <button
                 type="button"
                 class="header__view"
                 aria-current=move || (page.centre.get() == centre).then_some("page")
-                on:click=move |_| page.look_at(centre)
+                on:click=move |_| page.show_view(centre)
             >
                 <Icon name=icon/>
-                <span>{t(word)}</span>
+                <span>{t(text)}</span>
             </button>
         }
     };
@@ -109,12 +109,12 @@ fn BreakButton() -> impl IntoView {
     let page = page();
     let open = move |event: MouseEvent| {
         let lang = page.lang.get_untracked();
-        let hands = page.board.picture.with_value(|picture| break_menu(picture, lang));
+        let actions = page.store.picture.with_value(|picture| break_menu(picture, lang));
         let label = lang.break_something().to_string();
-        let mut groups = page.menu_groups(hands);
+        let mut groups = page.menu_groups(actions);
         if dom::media("(max-width: 899px)") {
             // Narrow screens have no separate cluster menu.
-            groups.extend(page.desk.get_untracked().map(crate::desk::menu));
+            groups.extend(page.workspace.get_untracked().map(crate::workspace::menu));
         }
         page.open_menu_below(&event, label, groups);
     };
@@ -139,13 +139,13 @@ fn BreakButton() -> impl IntoView {
 #[component]
 fn PanelToggles() -> impl IntoView {
     let page = page();
-    let toggle = move |open: RwSignal<bool>, icon: &'static str, word: fn(Lang) -> &'static str| {
-        let word = t(word);
+    let toggle = move |open: RwSignal<bool>, icon: &'static str, text: fn(Lang) -> &'static str| {
+        let text = t(text);
         view! {
             <IconButton
                 icon=icon
                 class="header__panel"
-                label=Signal::derive(move || word().to_string())
+                label=Signal::derive(move || text().to_string())
                 pressed=Signal::from(open)
                 on_click=move |_| open.update(|open| *open = !*open)
             />
@@ -176,21 +176,21 @@ fn ShareButton() -> impl IntoView {
 
 /// The export/import, language, theme and help buttons.
 #[component]
-fn Switches() -> impl IntoView {
+fn ToolButtons() -> impl IntoView {
     let page = page();
     let theme = Signal::derive(move || {
         let lang = page.lang.get();
-        let word = if page.dark.get() { lang.theme_to_light() } else { lang.theme_to_dark() };
-        word.to_string()
+        let text = if page.dark.get() { lang.theme_to_light() } else { lang.theme_to_dark() };
+        text.to_string()
     });
     let theme_icon = Signal::derive(move || if page.dark.get() { "sun" } else { "moon" });
-    let (help, portable) = (t(Lang::help), t(Lang::portable));
+    let (help, export_import) = (t(Lang::help), t(Lang::portable));
     view! {
         <IconButton
             id="portable-button"
             icon="file"
-            label=Signal::derive(move || portable().to_string())
-            on_click=move |_| page.dialog.set(Some(Dialog::Portable))
+            label=Signal::derive(move || export_import().to_string())
+            on_click=move |_| page.dialog.set(Some(Dialog::ExportImport))
         />
         <button
             type="button"

@@ -4,9 +4,9 @@ use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::t;
+use orrery_view::i18n::Lang;
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::subject::Subject;
-use orrery_view::words::Lang;
 
 /// The table of node scores.
 #[component]
@@ -18,12 +18,12 @@ pub fn DecisionTable(
     let columns = decision.plugins.clone();
     let scored = decision.nodes.iter().any(|node| node.total().is_some());
     let width = columns.len() + 1;
-    let heads = columns.into_iter().map(|plugin| {
+    let headers = columns.into_iter().map(|plugin| {
         let tip = plugin.to_string();
         let short = move || page.lang.get().plugin(&plugin).to_string();
         view! { <th scope="col" data-tip=tip>{short}</th> }
     });
-    let heads = scored.then(|| heads.collect_view());
+    let headers = scored.then(|| headers.collect_view());
     let rows: Vec<NodeScore> = decision.ranked().into_iter().cloned().collect();
     let message = decision.message.to_string();
     view! {
@@ -34,13 +34,13 @@ pub fn DecisionTable(
             <thead>
                 <tr>
                     <th scope="col">{t(Lang::score_node)}</th>
-                    {heads}
+                    {headers}
                     {scored.then(|| view! { <th scope="col">{t(Lang::score_total)}</th> })}
                     {(!scored).then(|| view! { <td></td> })}
                 </tr>
             </thead>
             <tbody>
-                {rows.into_iter().map(|row| view! { <Line row=row width=width/> }).collect_view()}
+                {rows.into_iter().map(|row| view! { <NodeRow row=row width=width/> }).collect_view()}
             </tbody>
         </table>
         </div>
@@ -48,7 +48,7 @@ pub fn DecisionTable(
 }
 
 #[component]
-fn Line(
+fn NodeRow(
     row: NodeScore,
     /// The number of cells after the node name.
     width: usize,
@@ -61,9 +61,9 @@ fn Line(
             let cells = scores.into_iter().map(|score| view! { <td>{score}</td> });
             view! { {cells.collect_view()} <td class="scores__total">{total}</td> }.into_any()
         }
-        NodeVerdict::Refused(plugin, words) => view! {
+        NodeVerdict::Refused(plugin, reason) => view! {
             <td class="scores__refused" colspan=width.to_string() data-tip=plugin.to_string()>
-                {move || page.lang.get().pick(&words).to_string()}
+                {move || page.lang.get().pick(&reason).to_string()}
             </td>
         }
         .into_any(),

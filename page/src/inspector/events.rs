@@ -9,8 +9,8 @@ use crate::page::page;
 use crate::text::t;
 use crate::widgets::Empty;
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::inspector::{EventView, InspectorView};
-use orrery_view::words::Lang;
 
 #[component]
 pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
@@ -28,17 +28,17 @@ pub fn Events(view: Arc<InspectorView>) -> impl IntoView {
     let events = view.events.clone().into_iter();
     view! {
         <ol class="events">
-            {events.map(|event| view! { <Event event=event/> }).collect_view()}
+            {events.map(|event| view! { <EventItem event=event/> }).collect_view()}
         </ol>
     }
     .into_any()
 }
 
 #[component]
-fn Event(event: EventView) -> impl IntoView {
+fn EventItem(event: EventView) -> impl IntoView {
     let page = page();
     let (from, count) = (event.from.to_string(), event.count);
-    let said = move || page.lang.get().event_from(&from, count);
+    let source = move || page.lang.get().event_from(&from, count);
     let icon = if event.warning { "warning" } else { "info" };
     view! {
         <li class="events__event" class:events__event--warning=event.warning>
@@ -48,7 +48,7 @@ fn Event(event: EventView) -> impl IntoView {
                 <span class="events__time">{instant(event.at)}</span>
             </div>
             <p class="events__message">{event.message.to_string()}</p>
-            <p class="events__from">{said}</p>
+            <p class="events__from">{source}</p>
         </li>
     }
 }

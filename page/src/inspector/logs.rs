@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use crate::derived::memo;
 use crate::page::page;
-use crate::steady::memo;
 use orrery_view::inspector::InspectorView;
 
 /// The tail of the logs.
@@ -14,7 +14,7 @@ pub fn Logs(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
     let text = memo(move || {
         // The clock updates a few times per second, often enough to follow the logs.
-        page.board.clock.track();
+        page.store.clock.track();
         match page.with_host(|host| host.logs(&view.subject)) {
             text if text.is_empty() => page.lang.get().no_logs().to_string(),
             text => text,

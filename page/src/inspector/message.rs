@@ -5,19 +5,19 @@ use smol_str::SmolStr;
 
 use crate::page::page;
 use crate::text::t;
+use orrery_view::i18n::{Lang, Texts};
 use orrery_view::raft::MessageView;
-use orrery_view::words::{Lang, Texts};
 
 #[component]
-pub fn Message(message: MessageView) -> impl IntoView {
+pub fn MessageFields(message: MessageView) -> impl IntoView {
     let page = page();
-    let field = move |(name, value, means): (&'static str, SmolStr, Texts)| {
+    let field = move |(name, value, meaning): (&'static str, SmolStr, Texts)| {
         view! {
             <div class="message__field">
                 <dt class="message__name" lang="en">{name}</dt>
                 <dd class="message__value">
                     <code lang="en">{value.to_string()}</code>
-                    <span class="message__means">{move || *page.lang.get().pick(&means)}</span>
+                    <span class="message__means">{move || *page.lang.get().pick(&meaning)}</span>
                 </dd>
             </div>
         }

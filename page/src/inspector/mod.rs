@@ -1,10 +1,10 @@
 //! The inspector: details of the selection. The first tab explains why it is in its current state.
 
 mod decision;
-mod doing;
 mod events;
 mod logs;
 mod message;
+mod queues;
 mod summary;
 mod why;
 mod yaml;
@@ -13,21 +13,21 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 
+use super::derived::memo;
 use super::icons::Icon;
 use super::page::{Centre, page};
 use super::raft::RaftNotes;
-use super::steady::memo;
-use super::telling::Telling;
-use super::text::{Look, t};
+use super::text::{StateIcon, t};
+use super::walkthrough::Walkthrough;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
-use crate::sheet::SheetOf;
-use crate::telling::TellingFoot;
+use crate::panel::TopicPanel;
+use crate::walkthrough::WalkthroughFooter;
+use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
 use orrery_view::intent::Intent;
-use orrery_view::sheet::Topic;
+use orrery_view::panel::Topic;
 use orrery_view::subject::Subject;
-use orrery_view::words::Lang;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "inspect";
@@ -35,19 +35,19 @@ const NAME: &str = "inspect";
 #[component]
 pub fn Inspector() -> impl IntoView {
     let page = page();
-    let inspected = page.board.inspector;
+    let inspected = page.store.inspector;
     let chosen = RwSignal::new("why");
     // Back and Next are shown only when there are steps to go through.
-    let tells = memo(move || {
-        let steps =
-            inspected.with(|view| view.as_ref().map(|it| (it.steps().len(), it.story.is_some())));
+    let has_steps = memo(move || {
+        let steps = inspected
+            .with(|view| view.as_ref().map(|it| (it.steps().len(), it.walkthrough.is_some())));
         steps.is_some_and(|(steps, is_story)| is_story || steps > 1 && chosen.get() == "why")
     });
     let (title, hint) = (t(Lang::nothing_selected), t(Lang::nothing_selected_hint));
     view! {
         <div class="inspector">
-            <Head/>
-            <Bar chosen=chosen/>
+            <InspectorHeader/>
+            <TabBar chosen=chosen/>
             <Show
                 when=move || inspected.with(Option::is_some)
                 fallback=move || match page.centre.get() {
@@ -74,7 +74,7 @@ pub fn Inspector() -> impl IntoView {
                         Some(panel(chosen.get(), view))
                     }}
                 </div>
-                {move || tells.get().then(|| view! { <TellingFoot/> })}
+                {move || has_steps.get().then(|| view! { <WalkthroughFooter/> })}
             </Show>
         </div>
     }
@@ -82,34 +82,36 @@ pub fn Inspector() -> impl IntoView {
 
 /// Renders the panel of a tab.
 fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
-    if let Some(story) = &view.story {
-        return view! { <Telling steps=story.steps.clone() is_story=true/> }.into_any();
+    if let Some(story) = &view.walkthrough {
+        return view! { <Walkthrough steps=story.steps.clone() is_story=true/> }.into_any();
     }
     let subject = view.subject.clone();
     match chosen {
         "summary" => {
-            view! { <summary::Summary view=view/><SheetOf topic=Topic::Work(subject)/> }.into_any()
+            view! { <summary::Summary view=view/><TopicPanel topic=Topic::Resources(subject)/> }
+                .into_any()
         }
         "yaml" => view! { <yaml::Yaml view=view/> }.into_any(),
         "events" => view! { <events::Events view=view/> }.into_any(),
         "logs" => view! { <logs::Logs view=view/> }.into_any(),
-        _ => view! { <SheetOf topic=Topic::Beneath(subject)/><why::Why view=view/> }.into_any(),
+        _ => view! { <TopicPanel topic=Topic::Infrastructure(subject)/><why::Why view=view/> }
+            .into_any(),
     }
 }
 
 #[component]
-fn Bar(
+fn TabBar(
     /// The selected tab.
     chosen: RwSignal<&'static str>,
 ) -> impl IntoView {
     let page = page();
     let label = t(Lang::inspector);
-    let tab = |id: &'static str, word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Tab::new(id, Signal::derive(move || word().to_string()))
+    let tab = |id: &'static str, text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Tab::new(id, Signal::derive(move || text().to_string()))
     };
     let count = Signal::derive(move || {
-        let inspected = page.board.inspector.get();
+        let inspected = page.store.inspector.get();
         inspected.map(|view| view.events.len()).filter(|count| *count > 0)
     });
     let tabs = vec![
@@ -120,7 +122,9 @@ fn Bar(
         tab("logs", Lang::tab_logs),
     ];
     let any = move || {
-        page.board.inspector.with(|view| view.as_ref().is_some_and(|view| view.story.is_none()))
+        page.store
+            .inspector
+            .with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_none()))
     };
     view! {
         <div class="inspector__bar" hidden=move || !any()>
@@ -137,18 +141,18 @@ fn Bar(
 
 /// The selection's name, kind, namespace and state, with its action menu.
 #[component]
-fn Head() -> impl IntoView {
+fn InspectorHeader() -> impl IntoView {
     let page = page();
-    let view_of = move || page.board.inspector.get();
+    let view_of = move || page.store.inspector.get();
     let close = t(Lang::close);
     let open_actions = move |event: web_sys::MouseEvent| {
-        if let Some(view) = page.board.inspector.get_untracked() {
-            page.open_context(&event, &view.subject, &view.title);
+        if let Some(view) = page.store.inspector.get_untracked() {
+            page.open_context_menu(&event, &view.subject, &view.title);
         }
     };
     view! {
         {move || view_of().map(|view| {
-            let title = view.story.as_ref().map(|story| &story.title);
+            let title = view.walkthrough.as_ref().map(|story| &story.title);
             let name = title.map_or(&view.title, |title| &title[page.lang.get() as usize]);
             let name = name.to_string();
             let shown = view.clone();
@@ -176,7 +180,7 @@ fn Head() -> impl IntoView {
                             on_click=move |_| page.send(Intent::Select(None))
                         />
                     </div>
-                    <Facts view=shown/>
+                    <Metadata view=shown/>
                 </div>
             }
         })}
@@ -184,22 +188,22 @@ fn Head() -> impl IntoView {
 }
 
 #[component]
-fn Facts(view: Arc<InspectorView>) -> impl IntoView {
+fn Metadata(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
-    let space = view.namespace.to_string();
-    let state = view.state.clone().map(|(look, word)| {
+    let namespace = view.namespace.to_string();
+    let state = view.state.clone().map(|(display, status)| {
         view! {
             <span class="with-look">
-                <Look look=Signal::stored(look)/>
-                {word.to_string()}
+                <StateIcon state=Signal::stored(display)/>
+                {status.to_string()}
             </span>
         }
     });
     view! {
         <p class="inspector__facts">
             {(!view.kind.is_empty()).then(|| view! { <span>{view.kind.to_string()}</span> })}
-            {(!space.is_empty()).then(|| view! {
-                <span>{move || page.lang.get().in_namespace(&space)}</span>
+            {(!namespace.is_empty()).then(|| view! {
+                <span>{move || page.lang.get().in_namespace(&namespace)}</span>
             })}
             {state}
         </p>

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use leptos::prelude::*;
 
 use crate::page::page;
-use crate::text::Look;
+use crate::text::StateIcon;
 use orrery_view::inspector::{Field, InspectorView, Section, Value};
 
 /// The fields, grouped into sections.
@@ -36,8 +36,8 @@ pub fn FieldView(field: Field) -> impl IntoView {
     let page = page();
     let value = match field.value {
         Value::Text(text) => text.to_string().into_any(),
-        Value::State(look, word) => view! {
-            <span class="with-look"><Look look=Signal::stored(look)/>{word.to_string()}</span>
+        Value::State(state, status) => view! {
+            <span class="with-look"><StateIcon state=Signal::stored(state)/>{status.to_string()}</span>
         }
         .into_any(),
         Value::Link(text, subject) => view! {

@@ -10,8 +10,8 @@ use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_view::highlight::yaml_line;
 use orrery_view::host::Notice;
+use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
-use orrery_view::words::Lang;
 
 /// Highlighted YAML with a copy button.
 #[component]
@@ -38,8 +38,8 @@ pub fn Yaml(view: Arc<InspectorView>) -> impl IntoView {
                     label=Signal::derive(move || copy().to_string())
                     on_click=move |_| {
                         dom::copy(&text);
-                        let said = page.lang.get_untracked().copied();
-                        page.notify(Notice::Text(said.into()));
+                        let message = page.lang.get_untracked().copied();
+                        page.notify(Notice::Text(message.into()));
                     }
                 />
             </div>

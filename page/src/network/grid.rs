@@ -4,86 +4,91 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
-use crate::steady::memo;
-use crate::telling::{Disc, now};
 use crate::text::t;
+use crate::walkthrough::{StepBadge, now};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::network::{
-    Column, Direction, Freshness, NetworkView, Place, Station, Way, moved, settled,
+    Column, Direction, GridPosition, NetworkView, PathHop, RequestPath, RulesSync, adjacent,
+    tab_stop,
 };
-use orrery_view::words::Lang;
 
-use super::card::{Cell, dom_id, place_of};
-use super::rules::Reader;
+use super::card::{Cell, dom_id, position_of};
+use super::rules::RulesPanel;
 use super::service::Service;
 
 /// Maximum number of columns before the compact layout is used.
-const ROOMY_MAX: usize = 4;
+const WIDE_COLUMNS_MAX: usize = 4;
 /// Maximum number of Services before a filter field is shown.
 const UNFILTERED_MAX: usize = 6;
 
 /// The context shared by the grid's components.
 #[derive(Clone, Copy)]
-pub struct Scene {
+pub struct GridContext {
     /// The path of the selected request.
-    pub way: Memo<Option<Way>>,
+    pub path: Memo<Option<RequestPath>>,
     /// The current step of that request's trace.
     pub now: Memo<Option<usize>>,
     /// The card that is the grid's tab stop.
-    pub stop: Memo<Place>,
+    pub tab_stop: Memo<GridPosition>,
     /// The most recently focused card.
-    pub last: RwSignal<Place>,
+    pub last_focused: RwSignal<GridPosition>,
 }
 
-impl Scene {
+impl GridContext {
     /// Returns whether the trace has reached the given step.
-    pub fn is_past(self, step: impl Fn(&Way) -> Option<usize>) -> bool {
-        let step = self.way.with(|way| way.as_ref().and_then(step));
+    pub fn is_past(self, step: impl Fn(&RequestPath) -> Option<usize>) -> bool {
+        let step = self.path.with(|path| path.as_ref().and_then(step));
         step.zip(self.now.get()).is_some_and(|(step, now)| step <= now)
     }
 }
 
 /// Returns a memo of `read` applied to the network view.
-pub fn seen<T>(page: Page, read: impl Fn(&NetworkView) -> T + Send + Sync + 'static) -> Memo<T>
+pub fn network_memo<T>(
+    page: Page,
+    read: impl Fn(&NetworkView) -> T + Send + Sync + 'static,
+) -> Memo<T>
 where
     T: PartialEq + Send + Sync + 'static,
 {
-    memo(move || page.board.network.with(|view| read(view)))
+    memo(move || page.store.network.with(|view| read(view)))
 }
 
 #[component]
 pub fn Grid() -> impl IntoView {
     let page = page();
-    let last = RwSignal::new(Place::default());
-    let scene = Scene {
-        way: seen(page, |view| view.way.clone()),
+    let last_focused = RwSignal::new(GridPosition::default());
+    let grid = GridContext {
+        path: network_memo(page, |view| view.path.clone()),
         now: now(page),
-        stop: seen(page, move |view| settled(view, last.get())),
-        last,
+        tab_stop: network_memo(page, move |view| tab_stop(view, last_focused.get())),
+        last_focused,
     };
-    provide_context(scene);
-    let columns = seen(page, |view| view.columns.clone());
-    let names =
-        seen(page, |view| view.services.iter().map(|row| row.id.clone()).collect::<Vec<_>>());
+    provide_context(grid);
+    let columns = network_memo(page, |view| view.columns.clone());
+    let names = network_memo(page, |view| {
+        view.services.iter().map(|row| row.id.clone()).collect::<Vec<_>>()
+    });
     let filter = RwSignal::new(String::new());
     let shown = move || {
         let filter = filter.get();
         let names = names.get().into_iter().enumerate();
         names.filter(|(_, id)| id.name.contains(filter.trim())).collect::<Vec<_>>()
     };
-    let is_tight = move || columns.with(Vec::len) > ROOMY_MAX;
-    let reads = RwSignal::new(None);
-    let head = |column| view! { <Head column=column/> };
+    let is_tight = move || columns.with(Vec::len) > WIDE_COLUMNS_MAX;
+    let expanded = RwSignal::new(None);
+    let head = |column| view! { <ColumnHeader column=column/> };
     let callers = |column| view! { <Cell row=0 column=column/> };
-    let rules = move |(at, column)| view! { <Rules at=at column=column reads=reads/> };
+    let rules = move |(at, column)| view! { <Rules at=at column=column expanded=expanded/> };
     view! {
         <div
             class="net"
             class:net--tight=is_tight
-            style=move || style(&columns.get(), scene)
-            on:keydown=move |event| move_focus(page, scene, &event)
+            style=move || style(&columns.get(), grid)
+            on:keydown=move |event| move_focus(page, grid, &event)
         >
             <div class="net__row net__row--head">
                 <div class="net__label">
@@ -100,7 +105,7 @@ pub fn Grid() -> impl IntoView {
                 {move || columns.get().into_iter().map(head).collect_view()}
             </div>
             <div class="net__row net__row--callers">
-                <h2 class="net__label">{t(Lang::network_callers)}</h2>
+                <h2 class="net__label">{t(Lang::network_clients)}</h2>
                 {move || (0..columns.with(Vec::len)).map(callers).collect_view()}
             </div>
             <div class="net__row net__row--rules">
@@ -110,8 +115,8 @@ pub fn Grid() -> impl IntoView {
                 </h2>
                 {move || columns.get().into_iter().enumerate().map(rules).collect_view()}
             </div>
-            <Reader reads=reads/>
-            <div class="net__row net__row--lane" aria-hidden="true"><Turn/></div>
+            <RulesPanel expanded=expanded/>
+            <div class="net__row net__row--lane" aria-hidden="true"><CrossNodeSegment/></div>
             <For
                 each=shown
                 key=|row| row.clone()
@@ -122,31 +127,31 @@ pub fn Grid() -> impl IntoView {
 }
 
 /// Returns the CSS variables for the column count and the selected request's progress.
-fn style(columns: &[Column], scene: Scene) -> String {
+fn style(columns: &[Column], grid: GridContext) -> String {
     let line = |is_past| if is_past { "solid" } else { "dotted" };
-    let stopped = scene.way.with(|way| way.as_ref().and_then(|way| way.stopped));
-    let hue = match stopped == Some(Station::Goal) && scene.is_past(|way| way.end) {
+    let stopped = grid.path.with(|path| path.as_ref().and_then(|path| path.stopped_at));
+    let hue = match stopped == Some(PathHop::Target) && grid.is_past(|path| path.end) {
         true => "--bad-ink",
         false => "--accent",
     };
     format!(
         "--columns:{};--first:{};--second:{};--hue:var({hue})",
         columns.len(),
-        line(scene.is_past(|way| way.rules)),
-        line(scene.is_past(|way| way.arrival)),
+        line(grid.is_past(|path| path.rules)),
+        line(grid.is_past(|path| path.arrival)),
     )
 }
 
 /// A column header: the node and its readiness.
 #[component]
-fn Head(column: Column) -> impl IntoView {
+fn ColumnHeader(column: Column) -> impl IntoView {
     let page = page();
-    let look = if column.is_ready { "#look-ready" } else { "#look-unknown" };
+    let symbol = if column.is_ready { "#look-ready" } else { "#look-unknown" };
     let state = if column.is_ready { "Ready" } else { "NotReady" };
     view! {
         <div class="net__head">
             <strong>{move || page.lang.get().network_column(&column)}</strong>
-            <svg class="look" viewBox="0 0 10 10" aria-hidden="true"><use_ href=look></use_></svg>
+            <svg class="look" viewBox="0 0 10 10" aria-hidden="true"><use_ href=symbol></use_></svg>
             <span class="net__state">{state}</span>
         </div>
     }
@@ -159,46 +164,49 @@ fn Rules(
     at: usize,
     column: Column,
     /// The node whose rules are expanded.
-    reads: RwSignal<Option<String>>,
+    expanded: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let page = page();
-    let scene: Scene = expect_context();
+    let grid: GridContext = expect_context();
     if column.name.is_empty() {
         return view! { <div class="net__cell"></div> }.into_any();
     }
     let (node, rules) = (column.name.to_string(), column.rules);
     let is_on = memo(move || {
-        scene.way.with(|way| {
-            let is_here = |way: &Way| way.from == Some(at) && way.stopped != Some(Station::Caller);
-            way.as_ref().is_some_and(is_here)
+        grid.path.with(|path| {
+            let is_here = |path: &RequestPath| {
+                path.from == Some(at) && path.stopped_at != Some(PathHop::Client)
+            };
+            path.as_ref().is_some_and(is_here)
         })
     });
-    let is_deaf = memo(move || {
-        let stopped = scene.way.with(|way| way.as_ref().and_then(|way| way.stopped));
-        is_on.get() && stopped == Some(Station::Rules)
+    let is_dead_end = memo(move || {
+        let stopped = grid.path.with(|path| path.as_ref().and_then(|path| path.stopped_at));
+        is_on.get() && stopped == Some(PathHop::Rules)
     });
-    let word = move || {
+    let label = move || {
         let lang = page.lang.get();
-        let picks =
-            scene.way.with(|way| way.as_ref().map(|way| way.picks.clone()).unwrap_or_default());
+        let picks = grid
+            .path
+            .with(|path| path.as_ref().map(|path| path.chosen_address.clone()).unwrap_or_default());
         match is_on.get() {
-            true if is_deaf.get() => lang.no_rule_leads_on().to_string(),
-            true if !picks.is_empty() && scene.is_past(|way| way.rules) => lang.rules_pick(&picks),
-            _ => lang.rules_freshness(rules),
+            true if is_dead_end.get() => lang.no_destination().to_string(),
+            true if !picks.is_empty() && grid.is_past(|path| path.rules) => lang.rules_pick(&picks),
+            _ => lang.rules_sync(rules),
         }
     };
     let name = {
         let node = node.clone();
         move || format!("{}: ", page.lang.get().rules_of_node(&node))
     };
-    let is_read = {
+    let is_expanded = {
         let node = node.clone();
-        memo(move || reads.with(|reads| reads.as_ref() == Some(&node)))
+        memo(move || expanded.with(|expanded| expanded.as_ref() == Some(&node)))
     };
-    let disc = move || {
-        let way = scene.way.get().filter(|_| is_on.get())?;
-        let step = if is_deaf.get() { way.end } else { way.rules }?;
-        Some(view! { <Disc step=step is_trouble=is_deaf.get() now=scene.now/> })
+    let badge = move || {
+        let path = grid.path.get().filter(|_| is_on.get())?;
+        let step = if is_dead_end.get() { path.end } else { path.rules }?;
+        Some(view! { <StepBadge step=step is_error=is_dead_end.get() now=grid.now/> })
     };
     view! {
         <div class="net__cell" class:net__cell--on=is_on>
@@ -206,18 +214,18 @@ fn Rules(
                 type="button"
                 class="net__rules"
                 class:net__rules--on=is_on
-                class:net__rules--bad=is_deaf
-                class:net__rules--old=!matches!(rules, Freshness::Same)
-                aria-expanded=move || is_read.get().to_string()
+                class:net__rules--bad=is_dead_end
+                class:net__rules--old=!matches!(rules, RulesSync::UpToDate)
+                aria-expanded=move || is_expanded.get().to_string()
                 on:click=move |_| {
-                    let node = (!is_read.get_untracked()).then(|| node.clone());
+                    let node = (!is_expanded.get_untracked()).then(|| node.clone());
                     page.send(Intent::Rules(node.as_deref().map(Into::into)));
-                    reads.set(node);
+                    expanded.set(node);
                 }
             >
                 <span class="unseen">{name}</span>
-                {disc}
-                <span>{word}</span>
+                {badge}
+                <span>{label}</span>
             </button>
         </div>
     }
@@ -226,13 +234,13 @@ fn Rules(
 
 /// The path segment from the client's node to the target pod's node.
 #[component]
-fn Turn() -> impl IntoView {
-    let scene: Scene = expect_context();
+fn CrossNodeSegment() -> impl IntoView {
+    let grid: GridContext = expect_context();
     move || {
-        let way = scene.way.get()?;
-        let (from, to) = (way.from?, way.goal?.column);
+        let path = grid.path.get()?;
+        let (from, to) = (path.from?, path.target?.column);
         let side = match to > from {
-            _ if way.is_straight() => "net__turn net__turn--down",
+            _ if path.is_straight() => "net__turn net__turn--down",
             true => "net__turn net__turn--right",
             false => "net__turn net__turn--left",
         };
@@ -241,7 +249,7 @@ fn Turn() -> impl IntoView {
 }
 
 /// Moves the focus between pod cards with the arrow keys.
-fn move_focus(page: Page, scene: Scene, event: &KeyboardEvent) {
+fn move_focus(page: Page, grid: GridContext, event: &KeyboardEvent) {
     let direction = match event.key().as_str() {
         _ if event.ctrl_key() || event.alt_key() || event.meta_key() => return,
         "ArrowLeft" => Direction::Left,
@@ -251,10 +259,10 @@ fn move_focus(page: Page, scene: Scene, event: &KeyboardEvent) {
         _ => return,
     };
     let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    let Some(from) = element.and_then(|element| place_of(&element.id())) else { return };
+    let Some(from) = element.and_then(|element| position_of(&element.id())) else { return };
     event.prevent_default();
     event.stop_propagation();
-    let to = page.board.network.with_untracked(|view| moved(view, from, direction));
-    scene.last.set(to);
+    let to = page.store.network.with_untracked(|view| adjacent(view, from, direction));
+    grid.last_focused.set(to);
     dom::focus(&dom_id(to));
 }

@@ -10,16 +10,16 @@ mod service;
 
 use leptos::prelude::*;
 
+use super::derived::memo;
 use super::keys::press;
 use super::page::{Page, page};
-use super::steady::memo;
 use super::text::t;
 use super::widgets::{Button, ButtonKind, Empty};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
-use orrery_view::words::Lang;
 
-pub use rules::Met;
+pub use rules::MatchedRules;
 
 /// The ID of the example with a Service and a client pod.
 const EXAMPLE: &str = "caller";
@@ -33,14 +33,14 @@ pub fn Network() -> impl IntoView {
     page.send(Intent::Network(true));
     on_cleanup(move || page.send(Intent::Network(false)));
     let is_empty = memo(move || {
-        page.board.network.with(|view| {
+        page.store.network.with(|view| {
             // There are no columns until the engine's first update.
             !view.columns.is_empty() && view.services.is_empty() && view.requests.is_empty()
         })
     });
-    let word = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
     };
     view! {
         <section
@@ -53,8 +53,8 @@ pub fn Network() -> impl IntoView {
                 fallback=move || view! {
                     <Empty
                         icon="network"
-                        title=word(Lang::network_empty)
-                        hint=word(Lang::network_empty_hint)
+                        title=text(Lang::network_empty)
+                        hint=text(Lang::network_empty_hint)
                     >
                         <Button
                             kind=ButtonKind::Primary
@@ -75,7 +75,7 @@ pub fn Network() -> impl IntoView {
 
 /// Opens the example, applies it and starts playback.
 fn run_example(page: Page) {
-    let example = page.board.examples.with_untracked(|groups| {
+    let example = page.store.examples.with_untracked(|groups| {
         let mut all = groups.iter().flat_map(|group| &group.examples);
         all.find(|example| example.id == EXAMPLE).cloned()
     });

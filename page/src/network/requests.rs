@@ -4,25 +4,25 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use crate::derived::memo;
 use crate::dom;
 use crate::page::{Page, page};
-use crate::steady::memo;
-use crate::text::{Look, t};
+use crate::text::{StateIcon, t};
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::network::RequestRow;
-use orrery_view::pod::PodLook;
+use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::Subject;
-use orrery_view::words::Lang;
 
 use super::GRID;
-use super::grid::seen;
+use super::grid::network_memo;
 
 /// The requests, newest first. The list is one tab stop; the arrow keys move the selection.
 #[component]
 pub fn Requests() -> impl IntoView {
     let page = page();
     // Rows are keyed by index, so a row keeps its element as similar requests are added.
-    let rows = seen(page, |view| (0..view.requests.len()).collect::<Vec<usize>>());
+    let rows = network_memo(page, |view| (0..view.requests.len()).collect::<Vec<usize>>());
     view! {
         <section class="asked" aria-label=t(Lang::network_requests)>
             <h2 class="zone-title">{t(Lang::network_requests)}</h2>
@@ -30,11 +30,11 @@ pub fn Requests() -> impl IntoView {
                 when=move || rows.with(|rows| !rows.is_empty())
                 fallback=move || view! { <p class="asked__none">{t(Lang::network_no_requests)}</p> }
             >
-                <ol on:keydown=move |event| choose_next(page, &event)>
+                <ol on:keydown=move |event| select_adjacent(page, &event)>
                     <For
                         each=move || rows.get()
                         key=|row| *row
-                        children=|row| view! { <Request row=row/> }
+                        children=|row| view! { <RequestItem row=row/> }
                     />
                 </ol>
             </Show>
@@ -47,12 +47,12 @@ fn dom_id(row: usize) -> String {
 }
 
 #[component]
-fn Request(
+fn RequestItem(
     /// The row index.
     row: usize,
 ) -> impl IntoView {
     let page = page();
-    let request = seen(page, move |view| view.requests.get(row).cloned());
+    let request = network_memo(page, move |view| view.requests.get(row).cloned());
     let with = move |read: &dyn Fn(&RequestRow) -> String| {
         request.with(|request| request.as_ref().map(read).unwrap_or_default())
     };
@@ -60,12 +60,14 @@ fn Request(
         memo(move || request.with(|request| request.as_ref().is_some_and(read)))
     };
     let (is_chosen, is_later, is_bad) =
-        (is(|it| it.is_chosen), is(|it| it.is_later), is(|it| it.failed > 0));
-    let look = Signal::derive(move || {
-        request.with(|request| request.as_ref().map_or(PodLook::Waiting, RequestRow::look))
+        (is(|it| it.is_selected), is(|it| it.is_future), is(|it| it.failed > 0));
+    let state = Signal::derive(move || {
+        request.with(|request| {
+            request.as_ref().map_or(PodDisplayState::Waiting, RequestRow::display_state)
+        })
     });
-    let any = seen(page, |view| view.requests.iter().any(|request| request.is_chosen));
-    let is_stop = move || is_chosen.get() || (row == 0 && !any.get());
+    let any = network_memo(page, |view| view.requests.iter().any(|request| request.is_selected));
+    let is_tab_stop = move || is_chosen.get() || (row == 0 && !any.get());
     view! {
         <li>
             <button
@@ -75,13 +77,13 @@ fn Request(
                 class:ask--on=is_chosen
                 class:ask--later=is_later
                 class:ask--bad=is_bad
-                tabindex=move || if is_stop() { "0" } else { "-1" }
+                tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_chosen.get().then_some("true")
-                on:click=move |_| choose(page, row)
+                on:click=move |_| select_row(page, row)
             >
-                <Look look=look/>
+                <StateIcon state=state/>
                 <strong class="ask__who">
-                    {move || with(&|request| page.lang.get().asks(&request.from, &request.to))}
+                    {move || with(&|request| page.lang.get().request_endpoints(&request.from, &request.to))}
                 </strong>
                 <span class="ask__what">
                     {move || with(&|request| page.lang.get().outcome(request))}
@@ -93,8 +95,8 @@ fn Request(
 }
 
 /// Selects the request in `row`.
-fn choose(page: Page, row: usize) {
-    let id = page.board.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
+fn select_row(page: Page, row: usize) {
+    let id = page.store.network.with_untracked(|view| view.requests.get(row).map(|it| it.id));
     if let Some(id) = id {
         page.select(Subject::Request(id));
         // The request path starts at the top of the grid.
@@ -105,10 +107,10 @@ fn choose(page: Page, row: usize) {
 }
 
 /// Selects the previous or next request with the arrow keys.
-fn choose_next(page: Page, event: &KeyboardEvent) {
+fn select_adjacent(page: Page, event: &KeyboardEvent) {
     let element = event.target().and_then(|target| target.dyn_into::<Element>().ok());
     let row = element.and_then(|it| it.id().strip_prefix("request-")?.parse::<usize>().ok());
-    let last = page.board.network.with_untracked(|view| view.requests.len()).saturating_sub(1);
+    let last = page.store.network.with_untracked(|view| view.requests.len()).saturating_sub(1);
     let next = match (event.key().as_str(), row) {
         ("ArrowUp", Some(row)) => row.saturating_sub(1),
         ("ArrowDown", Some(row)) => (row + 1).min(last),
@@ -116,6 +118,6 @@ fn choose_next(page: Page, event: &KeyboardEvent) {
     };
     event.prevent_default();
     event.stop_propagation();
-    choose(page, next);
+    select_row(page, next);
     dom::focus(&dom_id(next));
 }

@@ -5,26 +5,26 @@ use leptos::prelude::*;
 use crate::page::{Centre, page};
 use crate::text::t;
 use crate::widgets::IconButton;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::network::{Chain, NodeRules, Rule};
-use orrery_view::telling::{Beat, Told};
-use orrery_view::words::Lang;
+use orrery_view::walkthrough::{StepContent, TraceStep};
 
-use super::grid::seen;
+use super::grid::network_memo;
 
 /// The expanded rules of one node.
 #[component]
-pub fn Reader(
+pub fn RulesPanel(
     /// The node whose rules are expanded.
-    reads: RwSignal<Option<String>>,
+    expanded: RwSignal<Option<String>>,
 ) -> impl IntoView {
     let page = page();
-    let rules = seen(page, move |view| {
-        reads.with(|node| node.as_ref().and_then(|node| view.rules_of(node).cloned()))
+    let rules = network_memo(page, move |view| {
+        expanded.with(|node| node.as_ref().and_then(|node| view.rules_of(node).cloned()))
     });
     let close = t(Lang::close);
     move || {
-        reads.with(Option::is_some).then(|| rules.get()).flatten().map(|rules| {
+        expanded.with(Option::is_some).then(|| rules.get()).flatten().map(|rules| {
             let node = rules.node.clone();
             view! {
                 <section class="net__reader">
@@ -36,7 +36,7 @@ pub fn Reader(
                             label=Signal::derive(move || close().to_string())
                             on_click=move |_| {
                                 page.send(Intent::Rules(None));
-                                reads.set(None);
+                                expanded.set(None);
                             }
                         />
                     </header>
@@ -49,7 +49,7 @@ pub fn Reader(
 
 #[component]
 fn Chains(rules: NodeRules) -> impl IntoView {
-    let line = |rule| view! { <Line rule=rule/> };
+    let line = |rule| view! { <RuleItem rule=rule/> };
     let chain = move |chain: Chain| {
         view! {
             <h3 class="ipt__chain">{chain.name.to_string()}</h3>
@@ -60,14 +60,14 @@ fn Chains(rules: NodeRules) -> impl IntoView {
 }
 
 #[component]
-fn Line(rule: Rule) -> impl IntoView {
+fn RuleItem(rule: Rule) -> impl IntoView {
     let page = page();
-    let Rule { when, to, is_hit, printed } = rule;
+    let Rule { condition: when, to, is_matched: is_hit, text: printed } = rule;
     view! {
         <li class="ipt__rule" class:ipt__rule--hit=is_hit data-tip=printed.to_string()>
-            <span>{move || page.lang.get().rule_when(&when)}</span>
+            <span>{move || page.lang.get().rule_match(&when)}</span>
             <span class="ipt__to">{to.to_string()}</span>
-            {is_hit.then(|| view! { <em class="ipt__hit">{t(Lang::rule_hit)}</em> })}
+            {is_hit.then(|| view! { <em class="ipt__hit">{t(Lang::rule_matched)}</em> })}
         </li>
     }
 }
@@ -75,13 +75,15 @@ fn Line(rule: Rule) -> impl IntoView {
 /// The rules a packet traversed on a node, shown under its trace step: the candidate rules (in the
 /// Network view only) and the matched rules verbatim.
 #[component]
-pub fn Met(
+pub fn MatchedRules(
     /// The step's content; only a routing step renders anything.
-    told: Told,
+    content: StepContent,
 ) -> impl IntoView {
     let page = page();
-    let Told::Beat(Beat::Routes(node, hits)) = told else { return ().into_any() };
-    let rules = seen(page, move |view| view.rules_of(&node).cloned());
+    let StepContent::Trace(TraceStep::Forwarded(node, hits)) = content else {
+        return ().into_any();
+    };
+    let rules = network_memo(page, move |view| view.rules_of(&node).cloned());
     let hit = |rule: smol_str::SmolStr| view! { <li>{rule.to_string()}</li> };
     view! {
         <div class="met">
@@ -90,7 +92,7 @@ pub fn Met(
                 rules.map(|rules| view! { <Chains rules=rules/> })
             }}
             <details>
-                <summary>{t(Lang::rules_printed)}</summary>
+                <summary>{t(Lang::matched_rules)}</summary>
                 <ol class="met__printed">{hits.into_iter().map(hit).collect_view()}</ol>
             </details>
         </div>

@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
-use orrery_view::hands::Act;
+use orrery_view::actions::MenuAction;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-use orrery_view::network::{Guard, ServiceRow};
+use orrery_view::network::{IngressPolicy, ServiceRow};
 use orrery_view::subject::ObjectId;
-use orrery_view::words::Lang;
 
 use super::card::Cell;
-use super::grid::{Scene, seen};
+use super::grid::{GridContext, network_memo};
 
 #[component]
 pub fn Service(
@@ -21,29 +21,33 @@ pub fn Service(
     id: ObjectId,
 ) -> impl IntoView {
     let page = page();
-    let scene: Scene = expect_context();
-    let of = move |read: fn(&ServiceRow) -> String| {
-        let seen = seen(page, move |view| view.services.get(row).map(read).unwrap_or_default());
-        move || seen.get()
+    let grid: GridContext = expect_context();
+    let field = move |read: fn(&ServiceRow) -> String| {
+        let value =
+            network_memo(page, move |view| view.services.get(row).map(read).unwrap_or_default());
+        move || value.get()
     };
-    let slot = seen(page, move |view| view.services.get(row).and_then(|it| it.slot).unwrap_or(7));
-    let deserted =
-        seen(page, move |view| view.services.get(row).and_then(|it| it.deserted.clone()));
-    let columns = seen(page, |view| view.columns.len());
+    let slot =
+        network_memo(page, move |view| view.services.get(row).and_then(|it| it.slot).unwrap_or(7));
+    let no_endpoints = network_memo(page, move |view| {
+        view.services.get(row).and_then(|it| it.no_endpoints.clone())
+    });
+    let columns = network_memo(page, |view| view.columns.len());
     let is_on = move || {
-        scene.way.with(|way| way.as_ref().and_then(|way| way.goal).is_some_and(|it| it.row == row))
+        grid.path
+            .with(|path| path.as_ref().and_then(|path| path.target).is_some_and(|it| it.row == row))
     };
     let name = match id.namespace.as_str() {
         "default" => id.name.to_string(),
-        space => format!("{}.{space}", id.name),
+        namespace => format!("{}.{namespace}", id.name),
     };
     let send = move |_| {
         let line = page
-            .board
+            .store
             .network
-            .with_untracked(|view| view.services.get(row).map(|it| it.line.clone()));
+            .with_untracked(|view| view.services.get(row).map(|it| it.send_command.clone()));
         if let Some(line) = line {
-            page.act(Act::Send(Intent::Run(line)));
+            page.act(MenuAction::Send(Intent::Run(line)));
         }
     };
     view! {
@@ -58,15 +62,15 @@ pub fn Service(
                         {name}
                     </button>
                 </h3>
-                <span class="net__address">{of(|row| row.address.to_string())}</span>
-                <Show when=move || deserted.with(Option::is_none)><Guards row=row/></Show>
+                <span class="net__address">{field(|row| row.address.to_string())}</span>
+                <Show when=move || no_endpoints.with(Option::is_none)><Policies row=row/></Show>
                 <button type="button" class="button net__send" on:click=send>
-                    {move || page.lang.get().send_some()}
+                    {move || page.lang.get().send_test_requests()}
                 </button>
             </div>
-            {move || match deserted.get() {
-                Some(why) => view! {
-                    <p class="net__deserted">{move || page.lang.get().deserted(&why)}</p>
+            {move || match no_endpoints.get() {
+                Some(reason) => view! {
+                    <p class="net__deserted">{move || page.lang.get().no_endpoints(&reason)}</p>
                 }
                 .into_any(),
                 None => (0..columns.get())
@@ -80,48 +84,48 @@ pub fn Service(
 
 /// The clients that NetworkPolicies allow to reach a Service's pods.
 #[component]
-fn Guards(
+fn Policies(
     /// The Service's index.
     row: usize,
 ) -> impl IntoView {
     let page = page();
-    let guards = seen(page, move |view| {
-        view.services.get(row).map(|service| service.guards.clone()).unwrap_or_default()
+    let policies = network_memo(page, move |view| {
+        view.services.get(row).map(|service| service.policies.clone()).unwrap_or_default()
     });
     move || {
-        let guards = guards.get();
-        let is_open = guards.is_empty() || guards.iter().any(|guard| guard.is_open);
-        let lets_in = guards.iter().flat_map(|guard| &guard.lets_in);
-        let lets_in: Vec<String> = lets_in.map(ToString::to_string).collect();
+        let policies = policies.get();
+        let is_open = policies.is_empty() || policies.iter().any(|entry| entry.allows_all);
+        let allowed = policies.iter().flat_map(|entry| &entry.allowed_peers);
+        let allowed: Vec<String> = allowed.map(ToString::to_string).collect();
         let rest = match () {
             () if is_open => None,
-            () if lets_in.is_empty() => Some(Lang::nobody_may_call as fn(Lang) -> &'static str),
-            () => Some(Lang::everyone_else as fn(Lang) -> &'static str),
+            () if allowed.is_empty() => Some(Lang::all_denied as fn(Lang) -> &'static str),
+            () => Some(Lang::all_others as fn(Lang) -> &'static str),
         };
         view! {
             <ul class="net__guards">
-                {is_open.then(|| view! { <li><Icon name="check"/>{t(Lang::anyone_may_call)}</li> })}
-                {(!is_open).then(|| lets_in.into_iter().map(|who| view! {
-                    <li><Icon name="check"/><span class="mono">{who}</span></li>
+                {is_open.then(|| view! { <li><Icon name="check"/>{t(Lang::all_allowed)}</li> })}
+                {(!is_open).then(|| allowed.into_iter().map(|peer| view! {
+                    <li><Icon name="check"/><span class="mono">{peer}</span></li>
                 }).collect_view())}
                 {rest.map(|rest| view! {
                     <li class="net__closed"><Icon name="close"/>{t(rest)}</li>
                 })}
-                {guards.into_iter().map(|guard| policy(page, guard)).collect_view()}
+                {policies.into_iter().map(|entry| policy_link(page, entry)).collect_view()}
             </ul>
         }
     }
 }
 
 /// Renders a link to a NetworkPolicy.
-fn policy(page: Page, guard: Guard) -> impl IntoView {
-    let name = guard.policy.name.to_string();
+fn policy_link(page: Page, entry: IngressPolicy) -> impl IntoView {
+    let name = entry.policy.name.to_string();
     view! {
         <li>
             <button
                 type="button"
                 class="sentence__link"
-                on:click=move |_| page.select(guard.policy.clone().into())
+                on:click=move |_| page.select(entry.policy.clone().into())
             >
                 {name}
             </button>

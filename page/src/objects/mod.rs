@@ -6,13 +6,13 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use super::page::{Page, page};
-use super::text::{Look, t};
-use super::widgets::treegrid::{Cells, RowKind};
+use super::text::{StateIcon, t};
+use super::widgets::treegrid::{Cells, RowDelegate};
 use super::widgets::{Empty, TreeGrid};
-use crate::steady::memo;
+use crate::derived::memo;
+use orrery_view::i18n::Lang;
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_view::words::Lang;
 
 #[component]
 pub fn Objects() -> impl IntoView {
@@ -24,9 +24,9 @@ pub fn Objects() -> impl IntoView {
         let closed: Vec<NodeKey> = closed.get().into_iter().collect();
         leaves.with(|leaves| tree_rows(leaves, &closed))
     });
-    let word = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
     };
     let toggle = move |key: NodeKey| {
         closed.update(|closed| {
@@ -41,10 +41,10 @@ pub fn Objects() -> impl IntoView {
     };
     let menu = move |(key, event): (NodeKey, MouseEvent)| {
         if let Some((subject, name)) = subject_of(page, &key) {
-            page.open_context(&event, &subject, &name);
+            page.open_context_menu(&event, &subject, &name);
         }
     };
-    let kind = RowKind {
+    let delegate = RowDelegate {
         id: NodeKey::text,
         cells,
         selected,
@@ -60,20 +60,20 @@ pub fn Objects() -> impl IntoView {
                 fallback=move || view! {
                     <Empty
                         icon="tree"
-                        title=word(Lang::objects_empty)
-                        hint=word(Lang::empty_cluster_hint)
+                        title=text(Lang::objects_empty)
+                        hint=text(Lang::empty_cluster_hint)
                     />
                 }
             >
                 <TreeGrid
-                    label=word(Lang::objects_tree)
-                    heads=vec![
-                        word(Lang::column_name),
-                        word(Lang::column_ready),
-                        word(Lang::column_status),
+                    label=text(Lang::objects_tree)
+                    headers=vec![
+                        text(Lang::column_name),
+                        text(Lang::column_ready),
+                        text(Lang::column_status),
                     ]
                     rows=Signal::from(rows)
-                    kind=kind
+                    delegate=delegate
                 />
             </Show>
         </section>
@@ -82,7 +82,7 @@ pub fn Objects() -> impl IntoView {
 
 /// Returns every object in the tree. Tracks additions and removals, but not status changes.
 fn leaves(page: Page) -> Vec<Leaf> {
-    let (objects, pods) = (page.board.objects, page.board.pods);
+    let (objects, pods) = (page.store.objects, page.store.pods);
     let object = |id: ObjectId| {
         let owner = objects.cell(&id)?.with_untracked(|object| object.owner.clone());
         Some(Leaf { key: NodeKey::Object(id.clone()), id, owner })
@@ -101,7 +101,7 @@ fn subject_of(page: Page, key: &NodeKey) -> Option<(Subject, String)> {
         NodeKey::Namespace(_) => None,
         NodeKey::Object(id) => Some((id.clone().into(), id.name.to_string())),
         NodeKey::Pod(id) => {
-            let pod = page.board.pods.cell(id)?.get_untracked();
+            let pod = page.store.pods.cell(id)?.get_untracked();
             Some((pod.subject(), pod.name.to_string()))
         }
     }
@@ -133,7 +133,7 @@ fn cells(key: &NodeKey) -> Cells {
 }
 
 fn object_cells(page: Page, id: &ObjectId) -> Cells {
-    let Some(cell) = page.board.objects.cell(id) else {
+    let Some(cell) = page.store.objects.cell(id) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
     let (kind, name) = (id.kind.to_string(), id.name.to_string());
@@ -146,12 +146,12 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
     // A zero-width space lets a comma-separated list wrap.
     let note = move || cell.with(|object| object.note.replace(',', ",\u{200b}"));
     let meter = move || {
-        ready().map(|(ready, wanted)| {
-            let percent = f64::from(ready) * 100.0 / f64::from(wanted.max(1));
+        ready().map(|(ready, desired)| {
+            let percent = f64::from(ready) * 100.0 / f64::from(desired.max(1));
             view! {
                 <span class="meter">
                     <span class="meter__bar"><span style=format!("width:{:.0}%", percent.min(100.0))></span></span>
-                    <span class="mono">{format!("{ready}/{wanted}")}</span>
+                    <span class="mono">{format!("{ready}/{desired}")}</span>
                 </span>
             }
         })
@@ -169,15 +169,15 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
 }
 
 fn pod_cells(page: Page, id: &orrery_view::pod::PodId) -> Cells {
-    let Some(cell) = page.board.pods.cell(id) else {
+    let Some(cell) = page.store.pods.cell(id) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
     let (name, slot) = cell.with_untracked(|pod| (pod.name.to_string(), pod.owner.slot));
-    let (of_look, of_ready) = (cell.clone(), cell.clone());
-    let look = Signal::derive(move || of_look.with(|pod| pod.look));
-    let ready = move || of_ready.with(|pod| format!("{}/{}", pod.ready.0, pod.ready.1));
-    let node_of = cell.clone();
-    let node = move || node_of.with(|pod| pod.node.clone().unwrap_or_default().to_string());
+    let (state_cell, ready_cell) = (cell.clone(), cell.clone());
+    let state = Signal::derive(move || state_cell.with(|pod| pod.look));
+    let ready = move || ready_cell.with(|pod| format!("{}/{}", pod.ready.0, pod.ready.1));
+    let node_cell = cell.clone();
+    let node = move || node_cell.with(|pod| pod.node.clone().unwrap_or_default().to_string());
     let status = move || cell.with(|pod| pod.status.to_string());
     let style = format!("--owner:var(--owner-{slot})");
     Cells {
@@ -192,7 +192,7 @@ fn pod_cells(page: Page, id: &orrery_view::pod::PodId) -> Cells {
             view! { <span class="mono">{ready}</span> }.into_any(),
             view! {
                 <span class="with-look">
-                    <Look look=look/>
+                    <StateIcon state=state/>
                     <span>{status}</span>
                     <span class="dim">{node}</span>
                 </span>

@@ -4,12 +4,12 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::page;
-use crate::steady::{memo, steady};
 use crate::text::t;
+use orrery_view::i18n::Lang;
 use orrery_view::raft::{LogCell, LogEdges, RaftMember, RaftView};
-use orrery_view::words::Lang;
 
 /// The number of colors that terms cycle through.
 pub const TERM_COLOURS: u64 = 4;
@@ -17,9 +17,9 @@ pub const TERM_COLOURS: u64 = 4;
 #[component]
 pub fn Logs() -> impl IntoView {
     let page = page();
-    let raft = page.board.raft;
-    let window = steady(move || raft.with(|raft| raft.window));
-    let members = steady(move || raft.with(|raft| raft.members.len()));
+    let raft = page.store.raft;
+    let window = distinct(move || raft.with(|raft| raft.window));
+    let members = distinct(move || raft.with(|raft| raft.members.len()));
     let columns = memo(move || {
         let (first, last) = window.get();
         (first..=last).collect::<Vec<_>>()
@@ -34,7 +34,7 @@ pub fn Logs() -> impl IntoView {
                 role="group"
                 tabindex="0"
                 aria-label=t(Lang::raft_logs)
-                on:keydown=walk
+                on:keydown=move_focus
             >
                 <table class="logs__table">
                     <thead>
@@ -76,22 +76,24 @@ fn Row(
     columns: Memo<Vec<u64>>,
 ) -> impl IntoView {
     let page = page();
-    let raft = page.board.raft;
-    let name = steady(move || member(raft, at, |member, _| member.name.to_string()));
+    let raft = page.store.raft;
+    let name = distinct(move || member(raft, at, |member, _| member.name.to_string()));
     // Most frames change little or nothing here, so classes are rebuilt only on a change, and a
     // cell rerenders only when its own entry changes.
-    let seen = steady(move || {
+    let snapshot = distinct(move || {
         member(raft, at, |member, raft| (member.cells.clone(), member.log, raft.window))
     });
     let row = memo(move || {
-        seen.with(|seen| seen.as_ref().map(|(cells, log, window)| shown(cells, *log, *window)))
+        snapshot.with(|snapshot| {
+            snapshot.as_ref().map(|(cells, log, window)| visible_entries(cells, *log, *window))
+        })
     });
-    let known = steady(move || {
-        member(raft, at, |member, _| member.known.map(|known| (known.matched, known.next)))
+    let progress = distinct(move || {
+        member(raft, at, |member, _| member.known.map(|progress| (progress.matched, progress.next)))
     });
-    let known = move || {
-        let known = known.get().flatten();
-        known.map(|(matched, next)| page.lang.get().raft_known(matched, next))
+    let progress = move || {
+        let progress = progress.get().flatten();
+        progress.map(|(matched, next)| page.lang.get().raft_progress(matched, next))
     };
     view! {
         <tr>
@@ -99,7 +101,7 @@ fn Row(
             <For each=move || columns.get() key=|index| *index children=move |index| view! {
                 <Cell at=at index=index row=row/>
             }/>
-            <td class="logs__known">{known}</td>
+            <td class="logs__known">{progress}</td>
         </tr>
     }
 }
@@ -113,18 +115,17 @@ fn member<T>(
 }
 
 /// The first visible log index, and the entry in each column from there.
-type Shown = (u64, Vec<Option<Entry>>);
+type VisibleEntries = (u64, Vec<Option<Entry>>);
 
 /// A log entry and its CSS class.
 type Entry = (LogCell, String);
 
-fn shown(cells: &[LogCell], log: LogEdges, (first, last): (u64, u64)) -> Shown {
+fn visible_entries(cells: &[LogCell], log: LogEdges, (first, last): (u64, u64)) -> VisibleEntries {
     let entry = |index: u64| {
         let cell = cells.iter().find(|cell| cell.index == index)?;
         let edge = if log.committed == index { " entry--edge" } else { "" };
-        let standing = log.standing(index).slug();
-        let class =
-            format!("entry entry--{standing} entry--term-{}{edge}", cell.term % TERM_COLOURS);
+        let status = log.entry_state(index).slug();
+        let class = format!("entry entry--{status} entry--term-{}{edge}", cell.term % TERM_COLOURS);
         Some((cell.clone(), class))
     };
     (first, (first..=last).map(entry).collect())
@@ -137,7 +138,7 @@ fn Cell(
     at: usize,
     /// The log index.
     index: u64,
-    row: Memo<Option<Shown>>,
+    row: Memo<Option<VisibleEntries>>,
 ) -> impl IntoView {
     let page = page();
     let entry = memo(move || {
@@ -147,18 +148,18 @@ fn Cell(
         })
     });
     // An entry's status changes several times as it commits, but its element is created once.
-    let is_there = memo(move || entry.with(Option::is_some));
+    let exists = memo(move || entry.with(Option::is_some));
     let class = move || entry.with(|entry| entry.as_ref().map(|(_, class)| class.clone()));
     let label =
         memo(move || entry.with(|entry| entry.as_ref().map(|(cell, _)| cell.label.to_string())));
     let tip = memo(move || {
         let term = page.lang.get().term();
-        let told = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
-        entry.with(|entry| entry.as_ref().map(told))
+        let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
+        entry.with(|entry| entry.as_ref().map(describe))
     });
     let drawn = move || {
         let id = entry_id(at, index);
-        is_there.get().then(|| {
+        exists.get().then(|| {
             view! {
                 <span
                     id=id
@@ -182,7 +183,7 @@ fn entry_id(at: usize, index: u64) -> String {
 }
 
 /// Moves the focus between entries with the arrow keys, which shows each entry's tooltip.
-fn walk(event: KeyboardEvent) {
+fn move_focus(event: KeyboardEvent) {
     let (down, right) = match event.key().as_str() {
         "ArrowUp" => (-1, 0),
         "ArrowDown" => (1, 0),
@@ -191,7 +192,7 @@ fn walk(event: KeyboardEvent) {
         _ => return,
     };
     let here = document().active_element().map(|element| element.id()).unwrap_or_default();
-    let here = here.strip_prefix("entry-").and_then(|place| place.split_once('-'));
+    let here = here.strip_prefix("entry-").and_then(|suffix| suffix.split_once('-'));
     let next = match here.map(|(at, index)| (at.parse::<usize>(), index.parse::<u64>())) {
         Some((Ok(at), Ok(index))) => {
             Some(entry_id(at.wrapping_add_signed(down), index.wrapping_add_signed(right)))

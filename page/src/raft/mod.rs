@@ -2,13 +2,13 @@
 //!
 //! The engine computes it only while it is visible.
 
-mod dials;
-mod groups;
-mod hands;
-mod head;
+mod actions;
 mod logs;
 mod notes;
+mod partitions;
 mod ring;
+mod settings;
+mod toolbar;
 
 use leptos::prelude::*;
 
@@ -18,7 +18,7 @@ use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
 
 #[component]
-pub fn RaftBench() -> impl IntoView {
+pub fn RaftSandbox() -> impl IntoView {
     let page = page();
     page.send(Intent::Bench(true));
     on_cleanup(move || page.send(Intent::Bench(false)));
@@ -27,12 +27,12 @@ pub fn RaftBench() -> impl IntoView {
             class="raft"
             on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
         >
-            <head::Head/>
-            <head::Lessons/>
+            <toolbar::Toolbar/>
+            <toolbar::Lessons/>
             <ring::Ring/>
-            <hands::Hands/>
+            <actions::Actions/>
             <logs::Logs/>
-            <dials::Dials/>
+            <settings::Settings/>
             <RaftNotes/>
         </section>
     }
@@ -44,8 +44,8 @@ pub fn RaftBench() -> impl IntoView {
 pub fn RaftNotes() -> impl IntoView {
     view! {
         <div class="raft__notes">
-            <notes::Lamps/>
-            <notes::Sayings/>
+            <notes::Invariants/>
+            <notes::EtcdOutput/>
         </div>
     }
 }

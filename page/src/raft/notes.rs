@@ -2,19 +2,19 @@
 
 use leptos::prelude::*;
 
+use crate::derived::distinct;
 use crate::page::page;
-use crate::steady::steady;
 use crate::text::t;
-use orrery_view::raft::{Lamp, Saying};
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
+use orrery_view::raft::{RaftLogLine, SafetyInvariant};
 
 /// The safety invariants, each with an indicator that turns red on a violation.
 #[component]
-pub fn Lamps() -> impl IntoView {
+pub fn Invariants() -> impl IntoView {
     let page = page();
-    let lamp = move |lamp: Lamp| {
+    let lamp = move |lamp: SafetyInvariant| {
         let holds =
-            steady(move || page.board.raft.with(|raft| !raft.lamps.contains(&(lamp, false))));
+            distinct(move || page.store.raft.with(|raft| !raft.lamps.contains(&(lamp, false))));
         let state = move || (!holds.get()).then(|| page.lang.get().raft_never());
         view! {
             <li>
@@ -22,10 +22,10 @@ pub fn Lamps() -> impl IntoView {
                     type="button"
                     class="lamp"
                     class:lamp--broken=move || !holds.get()
-                    data-tip=move || page.lang.get().lamp_reason(lamp)
+                    data-tip=move || page.lang.get().invariant_reason(lamp)
                 >
                     <span class="lamp__light" aria-hidden="true"></span>
-                    <span class="lamp__name">{move || page.lang.get().lamp(lamp)}</span>
+                    <span class="lamp__name">{move || page.lang.get().invariant(lamp)}</span>
                     <strong class="lamp__state">{state}</strong>
                 </button>
             </li>
@@ -34,22 +34,22 @@ pub fn Lamps() -> impl IntoView {
     view! {
         <div class="lamps">
             <p class="raft__title">{t(Lang::raft_always)}</p>
-            <ul class="lamps__list">{Lamp::ALL.map(lamp).into_iter().collect_view()}</ul>
+            <ul class="lamps__list">{SafetyInvariant::ALL.map(lamp).into_iter().collect_view()}</ul>
         </div>
     }
 }
 
 /// The members' latest log lines, verbatim from etcd.
 #[component]
-pub fn Sayings() -> impl IntoView {
+pub fn EtcdOutput() -> impl IntoView {
     let page = page();
-    let said = steady(move || page.board.raft.with(|raft| raft.said.clone()));
-    let line = move |saying: Saying| {
-        let Saying { who, line, meaning } = saying;
+    let lines = distinct(move || page.store.raft.with(|raft| raft.said.clone()));
+    let line = move |entry: RaftLogLine| {
+        let RaftLogLine { who: member, line, meaning } = entry;
         let meaning = meaning.map(|meaning| move || *page.lang.get().pick(&meaning));
         view! {
             <li class="saying">
-                <span class="saying__who">{who.to_string()}</span>
+                <span class="saying__who">{member.to_string()}</span>
                 <span class="saying__what" lang="en">{line.to_string()}</span>
                 <span class="saying__means">{meaning}</span>
             </li>
@@ -57,13 +57,13 @@ pub fn Sayings() -> impl IntoView {
     };
     view! {
         <div class="sayings">
-            <p class="raft__title">{t(Lang::raft_said)}</p>
+            <p class="raft__title">{t(Lang::raft_log_lines)}</p>
             <Show
-                when=move || said.with(|said| !said.is_empty())
+                when=move || lines.with(|lines| !lines.is_empty())
                 fallback=move || view! { <p class="raft__hint">{t(Lang::raft_quiet)}</p> }
             >
                 <ul class="sayings__list">
-                    {move || said.get().into_iter().map(line).collect_view()}
+                    {move || lines.get().into_iter().map(line).collect_view()}
                 </ul>
             </Show>
         </div>

@@ -3,29 +3,29 @@
 use leptos::html;
 use leptos::prelude::*;
 
+use crate::derived::distinct;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::steady::steady;
 use crate::text::t;
 use orrery_view::flight::{FlightKind, SEEN};
+use orrery_view::i18n::Lang;
 use orrery_view::node::RaftRole;
 use orrery_view::raft::{
     Pose, RING, RaftMember, RaftMessage, RaftView, member_radius, on_way, seat,
 };
 use orrery_view::stage::Point;
-use orrery_view::subject::{Part, Place, Subject};
-use orrery_view::words::Lang;
+use orrery_view::subject::{Location, Part, Subject};
 
-use super::groups::Drag;
 use super::logs::TERM_COLOURS;
+use super::partitions::Drag;
 
 #[component]
 pub fn Ring() -> impl IntoView {
     let page = page();
-    let raft = page.board.raft;
-    let members = steady(move || raft.with(|raft| raft.members.len()));
-    let messages = steady(move || raft.with(|raft| raft.messages.clone()));
+    let raft = page.store.raft;
+    let members = distinct(move || raft.with(|raft| raft.members.len()));
+    let messages = distinct(move || raft.with(|raft| raft.messages.clone()));
     provide_context(RwSignal::new(None::<Drag>));
     let style = move || format!("--member-size:{}px", 2.0 * member_radius(members.get()));
     let (node, size) = (NodeRef::<html::Div>::new(), RwSignal::new(RING));
@@ -44,7 +44,7 @@ pub fn Ring() -> impl IntoView {
             role="group"
             aria-label=t(Lang::raft_ring)
         >
-            <Ways/>
+            <Links/>
             <For
                 each=move || 0..members.get()
                 key=|at| *at
@@ -62,23 +62,23 @@ pub fn Ring() -> impl IntoView {
 }
 
 /// Returns the CSS position of a point, as percentages of the ring's size.
-fn standing(at: Point) -> String {
+fn position_style(at: Point) -> String {
     format!("left:{:.2}%;top:{:.2}%", at.x * 100.0 / RING.0, at.y * 100.0 / RING.1)
 }
 
 /// The links between members, with cut links marked.
 #[component]
-fn Ways() -> impl IntoView {
-    let raft = page().board.raft;
+fn Links() -> impl IntoView {
+    let raft = page().store.raft;
     // Redraw the lines only when the cuts or the leader change.
-    let seen = steady(move || {
+    let snapshot = distinct(move || {
         raft.with(|raft| {
             let leads = |member: &RaftMember| member.runs && member.role == RaftRole::Leader;
             (raft.cuts.clone(), raft.members.iter().map(leads).collect::<Vec<_>>())
         })
     });
-    let drawn = move || seen.with(|_| raft.with_untracked(|raft| ways(raft)));
-    let split = steady(move || raft.with(|raft| raft.groups().iter().any(|group| *group > 0)));
+    let drawn = move || snapshot.with(|_| raft.with_untracked(|raft| links_svg(raft)));
+    let split = distinct(move || raft.with(|raft| raft.groups().iter().any(|group| *group > 0)));
     view! {
         <svg
             class="ring__ways"
@@ -91,16 +91,17 @@ fn Ways() -> impl IntoView {
     }
 }
 
-fn ways(raft: &RaftView) -> String {
+fn links_svg(raft: &RaftView) -> String {
     let count = raft.members.len();
     let pairs = (0..count).flat_map(|a| (a + 1..count).map(move |b| (a, b)));
     let line = |(a, b): (usize, usize)| {
         let (from, to) = (seat(a, count), seat(b, count));
-        let both = |part: fn(&RaftMember) -> bool| part(&raft.members[a]) || part(&raft.members[b]);
+        let either =
+            |part: fn(&RaftMember) -> bool| part(&raft.members[a]) || part(&raft.members[b]);
         let class = match (raft.is_cut(a, b), raft.is_cut(b, a)) {
             (true, true) => "way way--cut",
             (true, false) | (false, true) => "way way--half",
-            _ if both(|member| member.runs && member.role == RaftRole::Leader) => "way way--led",
+            _ if either(|member| member.runs && member.role == RaftRole::Leader) => "way way--led",
             _ => "way",
         };
         // For a one-way cut, the half at the blocked sender is drawn as cut.
@@ -140,7 +141,7 @@ fn hulls(raft: &RaftView) -> String {
 }
 
 /// Returns the CSS class that gives a member the shape for its role.
-const fn form(member: &RaftMember) -> &'static str {
+const fn member_class(member: &RaftMember) -> &'static str {
     match (member.runs, member.role) {
         (false, _) => "member member--stopped",
         _ if !member.belongs => "member member--stopped",
@@ -153,7 +154,7 @@ const fn form(member: &RaftMember) -> &'static str {
     }
 }
 
-fn role_word(member: &RaftMember, lang: Lang) -> &'static str {
+fn role_label(member: &RaftMember, lang: Lang) -> &'static str {
     match (member.runs, member.role) {
         _ if !member.belongs => lang.raft_removed(),
         (false, _) => lang.raft_stopped(),
@@ -175,38 +176,38 @@ fn Member(
     members: ReadSignal<usize>,
 ) -> impl IntoView {
     let page = page();
-    let raft = page.board.raft;
-    let seen = steady(move || raft.with(|raft| raft.members.get(at).cloned()));
+    let raft = page.store.raft;
+    let snapshot = distinct(move || raft.with(|raft| raft.members.get(at).cloned()));
     let drag: RwSignal<Option<Drag>> = expect_context();
     let style = move || {
-        let place = standing(seat(at, members.get()));
-        match drag.get().filter(|drag| drag.at == at && drag.counts()) {
-            Some(Drag { by: (x, y), .. }) => format!("{place};translate:{x:.0}px {y:.0}px"),
-            None => place,
+        let position = position_style(seat(at, members.get()));
+        match drag.get().filter(|drag| drag.at == at && drag.exceeds_click()) {
+            Some(Drag { offset: (x, y), .. }) => format!("{position};translate:{x:.0}px {y:.0}px"),
+            None => position,
         }
     };
     let subject = move || {
-        let name = seen.with_untracked(|member| member.as_ref().map(|m| m.name.clone()));
-        Subject::Place(Place::Part(name.unwrap_or_default(), Part::Etcd))
+        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.clone()));
+        Subject::Place(Location::Part(name.unwrap_or_default(), Part::Etcd))
     };
-    let let_go = move |_: web_sys::PointerEvent| {
-        if let Some(drag) = drag.get_untracked().filter(|drag| drag.counts()) {
+    let on_release = move |_: web_sys::PointerEvent| {
+        if let Some(drag) = drag.get_untracked().filter(|drag| drag.exceeds_click()) {
             drag.drop(page);
         }
     };
     // The click event that ends a drag must not select the member.
     let click = move |_| {
-        let dragged = drag.get_untracked().is_some_and(Drag::counts);
+        let dragged = drag.get_untracked().is_some_and(Drag::exceeds_click);
         drag.set(None);
         if !dragged {
             page.select(subject());
         }
     };
-    let class = move || seen.with(|member| member.as_ref().map(form));
+    let class = move || snapshot.with(|member| member.as_ref().map(member_class));
     let selected = move || page.selected.get().is_some_and(|selected| selected == subject());
     let menu = move |event: web_sys::MouseEvent| {
-        let name = seen.with_untracked(|member| member.as_ref().map(|m| m.name.to_string()));
-        page.open_context(&event, &subject(), &name.unwrap_or_default());
+        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.to_string()));
+        page.open_context_menu(&event, &subject(), &name.unwrap_or_default());
     };
     view! {
         <button
@@ -225,44 +226,45 @@ fn Member(
                     drag.set(Some(begun.moved(&event)));
                 }
             }
-            on:pointerup=let_go
+            on:pointerup=on_release
             on:pointercancel=move |_| drag.set(None)
             on:click=click
             on:contextmenu=menu
         >
             <Timer page=page at=at/>
-            <Face at=at seen=seen/>
+            <MemberLabel at=at state=snapshot/>
         </button>
     }
 }
 
 /// A member's name, role, term and status tag.
 #[component]
-fn Face(
+fn MemberLabel(
     /// The member's index.
     at: usize,
-    seen: ReadSignal<Option<RaftMember>>,
+    state: ReadSignal<Option<RaftMember>>,
 ) -> impl IntoView {
     let page = page();
     let with = move |read: fn(&RaftMember, Lang) -> String| {
         move || {
             let lang = page.lang.get();
-            seen.with(|member| member.as_ref().map(|member| read(member, lang)).unwrap_or_default())
+            state
+                .with(|member| member.as_ref().map(|member| read(member, lang)).unwrap_or_default())
         }
     };
-    let told = steady(move || tag(page, at));
-    let term = move || seen.with(|member| member.as_ref().map_or(0, |member| member.term));
+    let status = distinct(move || tag(page, at));
+    let term = move || state.with(|member| member.as_ref().map_or(0, |member| member.term));
     let colour = move || format!("member__term entry--term-{}", term() % TERM_COLOURS);
     view! {
-            <Show when=move || seen.with(|m| m.as_ref().is_some_and(leads))>
+            <Show when=move || state.with(|m| m.as_ref().is_some_and(leads))>
                 <span class="member__crown"><Icon name="crown"/></span>
             </Show>
             <strong class="member__name">{with(|member, _| member.name.to_string())}</strong>
-            <span class="member__role">{with(|member, lang| role_word(member, lang).to_string())}</span>
+            <span class="member__role">{with(|member, lang| role_label(member, lang).to_string())}</span>
             <span class=colour>
                 {with(|member, lang| format!("{} {}", lang.term(), member.term))}
             </span>
-            <span class="member__tag">{move || told.get()}</span>
+            <span class="member__tag">{move || status.get()}</span>
     }
 }
 
@@ -271,12 +273,12 @@ fn leads(member: &RaftMember) -> bool {
 }
 
 /// Maximum number of members for which there is space to show each follower's vote.
-const VOTES_TOLD_MAX: usize = 5;
+const VOTES_SHOWN_MAX: usize = 5;
 
 /// Returns a member's status tag: its vote count, pending disk or apply work, or the vote it cast.
 fn tag(page: Page, at: usize) -> Option<String> {
     let lang = page.lang.get();
-    page.board.raft.with(|raft| {
+    page.store.raft.with(|raft| {
         let member = raft.members.get(at)?;
         match (member.role, member.busy) {
             (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
@@ -285,7 +287,7 @@ fn tag(page: Page, at: usize) -> Option<String> {
             }
             (_, (true, _)) => Some(lang.raft_storing().to_string()),
             (_, (_, true)) => Some(lang.raft_applying().to_string()),
-            (RaftRole::Follower, _) if member.runs && raft.members.len() <= VOTES_TOLD_MAX => {
+            (RaftRole::Follower, _) if member.runs && raft.members.len() <= VOTES_SHOWN_MAX => {
                 member.vote.as_ref().map(|name| lang.raft_voted(name))
             }
             _ => None,
@@ -300,8 +302,8 @@ fn Timer(
     /// The member's index.
     at: usize,
 ) -> impl IntoView {
-    let timers = page.board.timers;
-    let percent = steady(move || timers.with(|timers| timers.get(at).copied().flatten()));
+    let timers = page.store.timers;
+    let percent = distinct(move || timers.with(|timers| timers.get(at).copied().flatten()));
     let dash = move || format!("{} 100", percent.get().unwrap_or(0));
     let late = move || percent.get().is_some_and(|percent| percent >= 70);
     view! {
@@ -333,16 +335,16 @@ fn Message(
     let page = page();
     let (id, from, to) = (message.id, message.from, message.to);
     let select = move |_| page.select(Subject::Message(id));
-    let (look, label) = (look_of(&message), message.label.to_string());
+    let (base_class, label) = (message_class(&message), message.label.to_string());
     let at = move |count: usize, (width, height): (f64, f64), fraction: f64| {
         let at = on_way((seat(from, count), seat(to, count)), member_radius(count), fraction);
         Point { x: at.x * width / RING.0, y: at.y * height / RING.1 }
     };
-    if let Pose::Flies(behind) = message.pose {
+    if let Pose::Flies(progress) = message.pose {
         // A moving message is short-lived, so it is not reactive and is not a tab stop.
         let (count, size) = (members.get_untracked(), size.get_untracked());
-        let style = flight(|fraction| at(count, size, fraction), behind, message.lost);
-        let class = format!("{look} ring__message--flies");
+        let style = flight_style(|fraction| at(count, size, fraction), progress, message.lost);
+        let class = format!("{base_class} ring__message--flies");
         return view! {
             <button type="button" class=class style=style tabindex="-1" on:click=select>
                 {label}
@@ -350,29 +352,29 @@ fn Message(
         }
         .into_any();
     }
-    let seen = steady(move || {
-        page.board.raft.with(|raft| {
+    let snapshot = distinct(move || {
+        page.store.raft.with(|raft| {
             let message = raft.messages.iter().find(|message| message.id == id);
             message.map(|message| (message.pose, message.held))
         })
     });
     let style = move || {
-        let stands = match seen.get() {
+        let paused_at = match snapshot.get() {
             Some((Pose::Stands(fraction), _)) => fraction,
             _ => 1.0,
         };
-        place("", at(members.get(), size.get(), stands))
+        point_vars("", at(members.get(), size.get(), paused_at))
     };
-    let held = move || seen.get().is_some_and(|(_, held)| held);
+    let held = move || snapshot.get().is_some_and(|(_, held)| held);
     view! {
-        <button type="button" class=look class:pill--held=held style=style on:click=select>
+        <button type="button" class=base_class class:pill--held=held style=style on:click=select>
             {label}
         </button>
     }
     .into_any()
 }
 
-const fn look_of(message: &RaftMessage) -> &'static str {
+const fn message_class(message: &RaftMessage) -> &'static str {
     match (message.lost, message.kind) {
         (true, _) => "pill ring__message pill--lost",
         (_, FlightKind::Vote) => "pill ring__message pill--vote",
@@ -381,19 +383,19 @@ const fn look_of(message: &RaftMessage) -> &'static str {
 }
 
 /// Returns CSS variables for a point; `suffix` selects the end of the path.
-fn place(of: &str, Point { x, y }: Point) -> String {
-    format!("--x{of}:{x:.1}px;--y{of}:{y:.1}px;")
+fn point_vars(suffix: &str, Point { x, y }: Point) -> String {
+    format!("--x{suffix}:{x:.1}px;--y{suffix}:{y:.1}px;")
 }
 
 /// Returns the CSS animation of a moving message, starting at `progress`. A lost message stops
 /// halfway.
-fn flight(at: impl Fn(f64) -> Point, behind: f64, lost: bool) -> String {
+fn flight_style(at: impl Fn(f64) -> Point, progress: f64, lost: bool) -> String {
     let end = if lost { 0.5 } else { 1.0 };
-    let whole_ms = SEEN.as_secs_f64() * 1000.0;
+    let total_ms = SEEN.as_secs_f64() * 1000.0;
     let times = format!(
         "animation-duration:{:.0}ms;animation-delay:-{:.0}ms",
-        whole_ms * end,
-        whole_ms * behind
+        total_ms * end,
+        total_ms * progress
     );
-    place("-from", at(0.0)) + &place("", at(end)) + &times
+    point_vars("-from", at(0.0)) + &point_vars("", at(end)) + &times
 }

@@ -9,7 +9,6 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::KeyboardEvent;
 
-use crate::desk::{Desk, save_script};
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Centre, page};
@@ -17,37 +16,38 @@ use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::tabs::{panel_id, tab_id};
 use crate::widgets::{Button, Modal, Segmented, Tab, Tabs};
-use orrery_view::document::{Kept, Stand};
+use crate::workspace::{Workspace, save_script};
+use orrery_view::document::{OpenAt, SavedSession};
 use orrery_view::embed::Pane;
 use orrery_view::format::instant;
-use orrery_view::share::{Host, Look, SAFE_LINK_LETTERS, sketch};
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
+use orrery_view::share::{DisplayOptions, EmbedTarget, SAFE_LINK_CHARS, placeholder};
 
-use super::address;
-use super::code::Code;
-use super::pictures::Pictures;
+use super::base_url;
+use super::image_buttons::ImageButtons;
+use super::qr::QrImage;
 
 /// The time a button shows "Copied" for.
-const SAID: Duration = Duration::from_secs(2);
+const COPIED_TIMEOUT: Duration = Duration::from_secs(2);
 /// The element ID prefix of the tabs.
 const NAME: &str = "share";
 
 /// The dialog's options. Each number is an index into a row of buttons; for language and theme, 0
 /// is Auto.
 #[derive(Clone, Copy)]
-struct Chosen {
+struct ShareOptions {
     from_start: RwSignal<usize>,
     lang: RwSignal<usize>,
     theme: RwSignal<usize>,
     panes: RwSignal<Vec<Pane>>,
     /// The session at the current time and at the start, captured when the dialog opened.
-    kept: StoredValue<[Kept; 2]>,
+    saved: StoredValue<[SavedSession; 2]>,
     sketch: StoredValue<String>,
 }
 
-impl Chosen {
-    fn new(desk: Desk) -> Self {
-        let page = desk.page;
+impl ShareOptions {
+    fn new(workspace: Workspace) -> Self {
+        let page = workspace.page;
         let view = match page.centre.get_untracked() {
             Centre::Placement => Pane::Placement,
             Centre::Objects => Pane::Objects,
@@ -59,38 +59,38 @@ impl Chosen {
             lang: RwSignal::new(0),
             theme: RwSignal::new(0),
             panes: RwSignal::new(vec![view, Pane::Time]),
-            kept: StoredValue::new(
-                [Stand::Here, Stand::Start].map(|stand| desk.document_at(stand)),
+            saved: StoredValue::new(
+                [OpenAt::Current, OpenAt::Start].map(|start_at| workspace.document_at(start_at)),
             ),
-            sketch: StoredValue::new(page.board.picture.with_value(sketch)),
+            sketch: StoredValue::new(page.store.picture.with_value(placeholder)),
         }
     }
 
-    fn with_kept<T>(self, with: impl FnOnce(&Kept) -> T) -> T {
+    fn with_saved<T>(self, with: impl FnOnce(&SavedSession) -> T) -> T {
         let which = self.from_start.get();
-        self.kept.with_value(|kept| with(&kept[which]))
+        self.saved.with_value(|saved| with(&saved[which]))
     }
 
-    fn look(self) -> Look {
-        Look {
+    fn appearance(self) -> DisplayOptions {
+        DisplayOptions {
             lang: [None, Some(Lang::Ko), Some(Lang::En)][self.lang.get()],
             dark: [None, Some(false), Some(true)][self.theme.get()],
             panes: self.panes.get(),
-            sketch: self.sketch.get_value(),
+            placeholder: self.sketch.get_value(),
         }
     }
 
     fn link(self) -> String {
-        self.with_kept(|kept| self.look().link(&address(), &kept.hash))
+        self.with_saved(|saved| self.appearance().link(&base_url(), &saved.hash))
     }
 }
 
 #[component]
-pub fn Share(desk: Desk) -> impl IntoView {
+pub fn ShareDialog(workspace: Workspace) -> impl IntoView {
     let page = page();
     let title = t(Lang::share_title);
-    let chosen = Chosen::new(desk);
-    let link = Memo::new(move |_| chosen.link());
+    let options = ShareOptions::new(workspace);
+    let link = Memo::new(move |_| options.link());
     let large = RwSignal::new(false);
     view! {
         <Modal
@@ -98,26 +98,26 @@ pub fn Share(desk: Desk) -> impl IntoView {
             on_close=move |()| page.dialog.set(None)
         >
             <div class="share">
-                <Link link=link chosen=chosen/>
+                <Link link=link options=options/>
                 <div class="share__row">
-                    <Choices chosen=chosen/>
+                    <Choices options=options/>
                     <QrCode link=link large=large/>
                 </div>
-                <Embed chosen=chosen/>
-                <Pictures/>
+                <Embed options=options/>
+                <ImageButtons/>
             </div>
-            <Show when=move || large.get()><Large link=link large=large/></Show>
+            <Show when=move || large.get()><EnlargedQrCode link=link large=large/></Show>
         </Modal>
     }
 }
 
 /// The link field and its copy button.
 #[component]
-fn Link(link: Memo<String>, chosen: Chosen) -> impl IntoView {
+fn Link(link: Memo<String>, options: ShareOptions) -> impl IntoView {
     let page = page();
     let field: NodeRef<html::Input> = NodeRef::new();
     let copied = RwSignal::new(false);
-    let refused = RwSignal::new(false);
+    let copy_failed = RwSignal::new(false);
     let select = move || {
         if let Some(field) = field.get_untracked() {
             let _ = field.focus();
@@ -128,16 +128,16 @@ fn Link(link: Memo<String>, chosen: Chosen) -> impl IntoView {
         let text = link.get_untracked();
         leptos::task::spawn_local(async move {
             let done = copy(&text).await;
-            refused.set(!done);
+            copy_failed.set(!done);
             if done {
                 copied.set(true);
-                set_timeout(move || copied.set(false), SAID);
+                set_timeout(move || copied.set(false), COPIED_TIMEOUT);
             } else {
                 select();
             }
         });
     };
-    let word = move || {
+    let label = move || {
         let lang = page.lang.get();
         if copied.get() { lang.copied() } else { lang.share_copy() }
     };
@@ -159,10 +159,10 @@ fn Link(link: Memo<String>, chosen: Chosen) -> impl IntoView {
                 on:click=on_copy
             >
                 <Icon name=Signal::derive(move || if copied.get() { "check" } else { "copy" })/>
-                {word}
+                {label}
             </button>
         </div>
-        <Note link=link chosen=chosen refused=refused/>
+        <Note link=link options=options copy_failed=copy_failed/>
     }
 }
 
@@ -170,27 +170,29 @@ fn Link(link: Memo<String>, chosen: Chosen) -> impl IntoView {
 #[component]
 fn Note(
     link: Memo<String>,
-    chosen: Chosen,
+    options: ShareOptions,
     /// Whether the browser denied clipboard access.
-    refused: RwSignal<bool>,
+    copy_failed: RwSignal<bool>,
 ) -> impl IntoView {
     let page = page();
-    let is_long = move || link.with(|link| link.len() > SAFE_LINK_LETTERS);
-    let words = move || {
-        let (lang, letters) = (page.lang.get(), link.with(String::len));
-        match (refused.get(), is_long()) {
-            (true, _) => lang.share_refused().to_string(),
-            (_, true) => lang.share_long(letters),
-            _ => chosen.with_kept(|kept| lang.share_holds(letters, kept.commands, kept.files)),
+    let is_long = move || link.with(|link| link.len() > SAFE_LINK_CHARS);
+    let message = move || {
+        let (lang, length) = (page.lang.get(), link.with(String::len));
+        match (copy_failed.get(), is_long()) {
+            (true, _) => lang.share_copy_denied().to_string(),
+            (_, true) => lang.share_long(length),
+            _ => {
+                options.with_saved(|saved| lang.share_contents(length, saved.commands, saved.files))
+            }
         }
     };
     let on_save = move |_| {
-        untrack(|| chosen.with_kept(|kept| save_script(&kept.script)));
+        untrack(|| options.with_saved(|saved| save_script(&saved.script)));
     };
-    let secrets = move || chosen.with_kept(|kept| kept.secrets);
+    let secrets = move || options.with_saved(|saved| saved.has_secrets);
     view! {
         <p class="share__note" role="status">
-            {words}
+            {message}
             <Show when=is_long>
                 <Button on_click=on_save>{t(Lang::save_file)}</Button>
             </Show>
@@ -203,19 +205,19 @@ fn Note(
 
 /// The controls for the link's start time, language and theme.
 #[component]
-fn Choices(chosen: Chosen) -> impl IntoView {
+fn Choices(options: ShareOptions) -> impl IntoView {
     let page = page();
-    let moment = page.board.clock.with_untracked(|clock| instant(clock.time));
-    let word = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
+    let moment = page.store.clock.with_untracked(|clock| instant(clock.time));
+    let message = |message: fn(Lang) -> &'static str| {
+        let message = t(message);
+        Signal::derive(move || message().to_string())
     };
     let here = Signal::derive(move || page.lang.get().share_moment(&moment));
     let row = move |name: &'static str,
                     label: Signal<String>,
-                    words: Vec<Signal<String>>,
+                    labels: Vec<Signal<String>>,
                     value: RwSignal<usize>| {
-        let choices = words.into_iter().enumerate();
+        let choices = labels.into_iter().enumerate();
         let choices = choices.map(|(value, label)| Choice {
             value,
             label,
@@ -232,16 +234,16 @@ fn Choices(chosen: Chosen) -> impl IntoView {
             />
         }
     };
-    let readers = word(Lang::share_readers);
-    let own = |text: &str| Signal::stored(text.to_string());
-    let languages = vec![readers, own("한국어"), own("English")];
-    let themes = vec![readers, word(Lang::share_light), word(Lang::share_dark)];
-    let moments = vec![here, word(Lang::share_start)];
+    let auto = message(Lang::share_auto);
+    let literal = |text: &str| Signal::stored(text.to_string());
+    let languages = vec![auto, literal("한국어"), literal("English")];
+    let themes = vec![auto, message(Lang::share_light), message(Lang::share_dark)];
+    let moments = vec![here, message(Lang::share_start)];
     view! {
         <div class="share__choices">
-            {row("share-from", word(Lang::share_opens_at), moments, chosen.from_start)}
-            {row("share-lang", word(Lang::share_language), languages, chosen.lang)}
-            {row("share-theme", word(Lang::share_theme), themes, chosen.theme)}
+            {row("share-from", message(Lang::share_opens_at), moments, options.from_start)}
+            {row("share-lang", message(Lang::share_language), languages, options.lang)}
+            {row("share-theme", message(Lang::share_theme), themes, options.theme)}
         </div>
     }
 }
@@ -254,7 +256,7 @@ fn QrCode(
     large: RwSignal<bool>,
 ) -> impl IntoView {
     let page = page();
-    let code = Memo::new(move |_| link.with(|link| Code::new(link)));
+    let code = Memo::new(move |_| link.with(|link| QrImage::new(link)));
     view! {
         <div class="share__qr">
             {move || match code.get() {
@@ -271,7 +273,7 @@ fn QrCode(
 
 /// The QR code at full window size, for a classroom. A click or Escape closes it.
 #[component]
-fn Large(
+fn EnlargedQrCode(
     link: Memo<String>,
     /// Whether the code is enlarged.
     large: RwSignal<bool>,
@@ -291,7 +293,7 @@ fn Large(
             large.set(false);
         }
     };
-    let code = link.with_untracked(|link| Code::new(link));
+    let code = link.with_untracked(|link| QrImage::new(link));
     let label = page.lang.get_untracked().share_code().to_string();
     view! {
         <button
@@ -311,38 +313,41 @@ fn Large(
 
 /// The embed's panes, and a snippet for each supported platform.
 #[component]
-fn Embed(chosen: Chosen) -> impl IntoView {
+fn Embed(options: ShareOptions) -> impl IntoView {
     let page = page();
-    let host = RwSignal::new(Host::Html.slug());
-    let line = Memo::new(move |_| {
+    let host = RwSignal::new(EmbedTarget::Html.slug());
+    let snippet = Memo::new(move |_| {
         let slug = host.get();
-        let host = Host::ALL.into_iter().find(|host| host.slug() == slug).unwrap_or(Host::Html);
-        let look = chosen.look();
-        let lang = look.lang.unwrap_or(page.lang.get());
-        chosen.with_kept(|kept| host.line(&address(), &look, &kept.hash, lang))
+        let host = EmbedTarget::ALL
+            .into_iter()
+            .find(|host| host.slug() == slug)
+            .unwrap_or(EmbedTarget::Html);
+        let appearance = options.appearance();
+        let lang = appearance.lang.unwrap_or(page.lang.get());
+        options.with_saved(|saved| host.snippet(&base_url(), &appearance, &saved.hash, lang))
     });
     let copied = RwSignal::new(false);
     let on_copy = move |_| {
-        let text = line.get_untracked();
+        let text = snippet.get_untracked();
         leptos::task::spawn_local(async move {
             if copy(&text).await {
                 copied.set(true);
-                set_timeout(move || copied.set(false), SAID);
+                set_timeout(move || copied.set(false), COPIED_TIMEOUT);
             }
         });
     };
-    let tab = |host: Host| {
+    let tab = |host: EmbedTarget| {
         let label = match host {
-            Host::Slides => {
-                let word = t(Lang::share_slides);
-                Signal::derive(move || word().to_string())
+            EmbedTarget::Slides => {
+                let message = t(Lang::share_slides);
+                Signal::derive(move || message().to_string())
             }
-            Host::Html => Signal::stored("HTML".to_string()),
-            Host::Markdown => Signal::stored("Markdown".to_string()),
-            Host::Docusaurus => Signal::stored("Docusaurus".to_string()),
-            Host::MkDocs => Signal::stored("MkDocs".to_string()),
-            Host::Jekyll => Signal::stored("Jekyll".to_string()),
-            Host::Notion => Signal::stored("Notion".to_string()),
+            EmbedTarget::Html => Signal::stored("HTML".to_string()),
+            EmbedTarget::Markdown => Signal::stored("Markdown".to_string()),
+            EmbedTarget::Docusaurus => Signal::stored("Docusaurus".to_string()),
+            EmbedTarget::MkDocs => Signal::stored("MkDocs".to_string()),
+            EmbedTarget::Jekyll => Signal::stored("Jekyll".to_string()),
+            EmbedTarget::Notion => Signal::stored("Notion".to_string()),
         };
         Tab::new(host.slug(), label)
     };
@@ -350,12 +355,12 @@ fn Embed(chosen: Chosen) -> impl IntoView {
     view! {
         <section class="share__part">
             <h3 class="share__title">{t(Lang::share_embed)}</h3>
-            <Panes chosen=chosen/>
+            <Panes options=options/>
             <div class="share__bar">
                 <Tabs
                     name=NAME
                     label=Signal::derive(move || title().to_string())
-                    tabs=Host::ALL.map(tab).into()
+                    tabs=EmbedTarget::ALL.map(tab).into()
                     chosen=host
                     on_choose=move |id| host.set(id)
                 />
@@ -373,7 +378,7 @@ fn Embed(chosen: Chosen) -> impl IntoView {
                 id=move || panel_id(NAME, host.get())
                 aria-labelledby=move || tab_id(NAME, host.get())
             >
-                {move || line.get()}
+                {move || snippet.get()}
             </pre>
         </section>
     }
@@ -381,21 +386,21 @@ fn Embed(chosen: Chosen) -> impl IntoView {
 
 /// Checkboxes for the embed's panes, which appear in the order they were checked.
 #[component]
-fn Panes(chosen: Chosen) -> impl IntoView {
+fn Panes(options: ShareOptions) -> impl IntoView {
     let item = move |pane: Pane| {
-        let word: fn(Lang) -> &'static str = match pane {
+        let message: fn(Lang) -> &'static str = match pane {
             Pane::Placement => Lang::view_placement,
             Pane::Network => Lang::view_network,
             Pane::Raft => Lang::view_raft,
             Pane::Objects => Lang::view_objects,
             Pane::Yaml => Lang::panel_editor,
             Pane::Terminal => Lang::panel_terminal,
-            Pane::Record => Lang::panel_record,
+            Pane::Activity => Lang::panel_record,
             Pane::Inspector => Lang::inspector,
             Pane::Time => Lang::share_time,
         };
         let toggle = move |_| {
-            chosen.panes.update(|panes| match panes.iter().position(|other| *other == pane) {
+            options.panes.update(|panes| match panes.iter().position(|other| *other == pane) {
                 Some(at) => drop(panes.remove(at)),
                 None => panes.push(pane),
             });
@@ -404,16 +409,16 @@ fn Panes(chosen: Chosen) -> impl IntoView {
             <label class="share__pane">
                 <input
                     type="checkbox"
-                    prop:checked=move || chosen.panes.with(|panes| panes.contains(&pane))
+                    prop:checked=move || options.panes.with(|panes| panes.contains(&pane))
                     on:change=toggle
                 />
-                {t(word)}
+                {t(message)}
             </label>
         }
     };
     view! {
         <div class="share__panes" role="group" aria-labelledby="share-shows">
-            <span class="share__label" id="share-shows">{t(Lang::share_shows)}</span>
+            <span class="share__label" id="share-shows">{t(Lang::share_panels)}</span>
             {Pane::ALL.map(item).into_iter().collect_view()}
         </div>
     }

@@ -3,24 +3,24 @@
 //! - `dialog`: the Share dialog; `qr`: the QR code.
 //! - `image`: renders the map to a file; `image_buttons`: the controls for that.
 
-mod code;
 mod dialog;
-mod picture;
-mod pictures;
+mod image;
+mod image_buttons;
+mod qr;
 
 use leptos::prelude::*;
 
-use crate::desk::Desk;
+use crate::workspace::Workspace;
 
-pub use dialog::Share;
+pub use dialog::ShareDialog;
 
 /// Returns a link to the session at the current time.
-pub fn link(desk: Desk) -> String {
-    format!("{}#{}", address(), desk.document().hash)
+pub fn link(workspace: Workspace) -> String {
+    format!("{}#{}", base_url(), workspace.document().hash)
 }
 
 /// Returns the playground's URL without query or hash.
-fn address() -> String {
+fn base_url() -> String {
     let location = window().location();
     location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default()
 }

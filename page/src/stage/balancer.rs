@@ -5,14 +5,14 @@ use leptos::prelude::*;
 use crate::console::terminal::INPUT;
 use crate::dom;
 use crate::icons::Icon;
-use crate::page::{Panel, page};
+use crate::page::{LayoutPanel, page};
 use crate::text::t;
+use orrery_view::i18n::Lang;
 use orrery_view::stage::roving::MapKey;
-use orrery_view::subject::{Place, Subject};
-use orrery_view::words::Lang;
+use orrery_view::subject::{Location, Subject};
 
-use super::disc::Disc;
-use super::scene::{acts, is_selected, scene, tab_stop};
+use super::scene::{is_acting, is_selected, scene, tab_stop};
+use super::step_badge::MapStepBadge;
 
 /// The load balancer, with a health dot for each apiserver backend.
 #[component]
@@ -20,20 +20,20 @@ pub fn Balancer() -> impl IntoView {
     let page = page();
     let scene = scene();
     let style = move || scene.layout.with(|layout| layout.balancer.style());
-    let backends = move || page.board.balancer.get().backends;
+    let backends = move || page.store.balancer.get().backends;
     let health = move || {
         let all = backends();
-        let well = all.iter().filter(|(_, well)| *well).count();
-        format!("{well}/{}", all.len())
+        let healthy = all.iter().filter(|(_, healthy)| *healthy).count();
+        format!("{healthy}/{}", all.len())
     };
     let label = move || format!("{}, {}", page.lang.get().balancer(), health());
-    let subject: Subject = Place::Balancer.into();
+    let subject: Subject = Location::Balancer.into();
     view! {
         <button
             type="button"
             id=MapKey::Balancer.dom_id()
             class="hub"
-            class:hub--acting=acts(page, Place::Balancer)
+            class:hub--acting=is_acting(page, Location::Balancer)
             class:hub--selected=is_selected(page, subject.clone())
             style=style
             tabindex=tab_stop(page, MapKey::Balancer)
@@ -46,7 +46,7 @@ pub fn Balancer() -> impl IntoView {
             <span class="hub__dots">
                 {move || backends()
                     .into_iter()
-                    .map(|(_, well)| view! { <span class="hub__dot" class:hub__dot--bad=!well></span> })
+                    .map(|(_, healthy)| view! { <span class="hub__dot" class:hub__dot--bad=!healthy></span> })
                     .collect_view()}
             </span>
         </button>
@@ -63,18 +63,18 @@ pub fn TerminalMark() -> impl IntoView {
         <button
             type="button"
             class="hub hub--terminal"
-            class:hub--acting=acts(page, Place::Terminal)
+            class:hub--acting=is_acting(page, Location::Terminal)
             style=style
             tabindex="-1"
             data-tip=t(Lang::terminal)
             on:click=move |_| {
-                page.panel.set(Panel::Terminal);
+                page.panel.set(LayoutPanel::Terminal);
                 request_animation_frame(|| dom::focus(INPUT));
             }
         >
             <Icon name="terminal"/>
             <span class="hub__name">{t(Lang::you)}</span>
-            <Disc places=vec![Place::Terminal]/>
+            <MapStepBadge components=vec![Location::Terminal]/>
         </button>
     }
 }

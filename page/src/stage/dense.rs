@@ -3,11 +3,11 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use crate::page::page;
-use crate::steady::memo;
-use crate::text::Look;
+use crate::text::StateIcon;
 use orrery_view::node::{NodeCondition, Power, WorkerView};
-use orrery_view::pod::{PodId, PodLook};
+use orrery_view::pod::{PodDisplayState, PodId};
 use orrery_view::stage::Rect;
 use orrery_view::stage::label::{LETTER_PX, host_name};
 use orrery_view::stage::layout::WorkerForm;
@@ -21,11 +21,11 @@ use super::scene::{changed, is_selected, scene, tab_stop};
 pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let Some(cell) = page.board.workers.cell(&name) else {
+    let Some(cell) = page.store.workers.cell(&name) else {
         return ().into_any();
     };
     let rect = scene.worker_rect(name.clone());
-    let pods = page.board.pods_of(Some(name.clone()));
+    let pods = page.store.pods_of(Some(name.clone()));
     let subject = Subject::node(&name);
     let key = MapKey::Host(name.clone());
     let focus = key.clone();
@@ -43,7 +43,7 @@ pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
     let tip = label.clone();
     let menu = {
         let (subject, name) = (subject.clone(), name.clone());
-        move |event: web_sys::MouseEvent| page.open_context(&event, &subject, &name)
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
     let style = move || format!("{};--full:{}%", rect.get().style(), view.get().2);
     view! {
@@ -63,8 +63,8 @@ pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
             on:contextmenu=menu
         >
             {(form == WorkerForm::Cell).then(|| {
-                let look = Signal::derive(move || view.get().1.look());
-                view! { <CellText name=name look=look pods=pods rect=rect/> }
+                let state = Signal::derive(move || view.get().1.display_state());
+                view! { <CellText name=name state=state pods=pods rect=rect/> }
             })}
             <span class="cell__bar"></span>
             <span class="unseen">", "{label}</span>
@@ -77,7 +77,7 @@ pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
 #[component]
 fn CellText(
     name: SmolStr,
-    look: Signal<PodLook>,
+    state: Signal<PodDisplayState>,
     pods: ArcRwSignal<Vec<PodId>>,
     /// The cell's bounds.
     rect: Memo<Rect>,
@@ -87,7 +87,7 @@ fn CellText(
     let count = move || page.lang.get().pods_count(pods.with(Vec::len));
     view! {
         <span class="cell__head">
-            <Look look=look/>
+            <StateIcon state=state/>
             <span class="cell__name">{short}</span>
         </span>
         <span class="cell__pods">{count}</span>

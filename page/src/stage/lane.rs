@@ -2,36 +2,36 @@
 
 use leptos::prelude::*;
 
+use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::page;
-use crate::steady::memo;
 use crate::text::t;
+use orrery_view::i18n::Lang;
 use orrery_view::pod::PodId;
-use orrery_view::words::Lang;
 
 use super::pod::Pod;
 use super::scene::scene;
 
 #[component]
-pub fn Lane() -> impl IntoView {
+pub fn UnscheduledLane() -> impl IntoView {
     let page = page();
     let scene = scene();
-    let waiting = page.board.pods_of(None);
+    let waiting = page.store.pods_of(None);
     let style = move || scene.layout.with(|layout| layout.lane.rect.style());
     let stacked = move || scene.layout.with(|layout| layout.lane.stacked);
-    let most = memo(move || scene.layout.with(|layout| layout.lane.tiles_max));
+    let limit = memo(move || scene.layout.with(|layout| layout.lane.tiles_max));
     let count = {
         let waiting = waiting.clone();
         memo(move || waiting.with(Vec::len))
     };
     let first = {
         let waiting = waiting.clone();
-        move || waiting.with(|ids| ids.iter().take(most.get()).cloned().collect::<Vec<PodId>>())
+        move || waiting.with(|ids| ids.iter().take(limit.get()).cloned().collect::<Vec<PodId>>())
     };
-    let more = move || count.get().saturating_sub(most.get());
+    let more = move || count.get().saturating_sub(limit.get());
     let reasons = memo(move || {
         waiting.with(|ids| {
-            let pods = ids.iter().filter_map(|id| page.board.pods.cell(id));
+            let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
             orrery_view::pod::reasons(pods.map(|pod| pod.with(|pod| pod.message.clone())))
         })
     });

@@ -3,13 +3,13 @@
 
 use leptos::prelude::*;
 
+use crate::derived::memo;
 use crate::page::page;
-use crate::steady::memo;
-use crate::text::{Look, t};
+use crate::text::{StateIcon, t};
+use orrery_view::i18n::Lang;
 use orrery_view::object::LegendEntry;
-use orrery_view::pod::PodLook;
+use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};
-use orrery_view::words::Lang;
 
 use super::scene::{changed, is_selected, scene};
 
@@ -18,7 +18,7 @@ pub fn WorkersTitle() -> impl IntoView {
     let page = page();
     let scene = scene();
     let style = move || scene.layout.with(|layout| layout.workers_title.style());
-    let objects = page.board.objects;
+    let objects = page.store.objects;
     let entries = memo(move || {
         let coloured = |id: &ObjectId| {
             let cell = objects.cell(id)?;
@@ -46,20 +46,22 @@ fn Entry(
     id: ObjectId,
 ) -> impl IntoView {
     let page = page();
-    let Some(cell) = page.board.objects.cell(&id) else {
+    let Some(cell) = page.store.objects.cell(&id) else {
         return ().into_any();
     };
     let entry = memo(move || cell.with(LegendEntry::of));
     let ready = move || entry.get().map_or((0, 0), |entry| entry.ready);
-    let look = Signal::derive(move || entry.get().map_or(PodLook::Waiting, |entry| entry.look()));
+    let state = Signal::derive(move || {
+        entry.get().map_or(PodDisplayState::Waiting, |entry| entry.display_state())
+    });
     let slot = move || entry.get().map_or(0, |entry| entry.slot);
     let subject: Subject = id.clone().into();
     let context = {
         let (subject, name) = (subject.clone(), id.name.clone());
-        move |event: web_sys::MouseEvent| page.open_context(&event, &subject, &name)
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
     let selected = is_selected(page, subject.clone());
-    let ringed = changed(page, subject.clone());
+    let is_changed = changed(page, subject.clone());
     let tip = id.slash();
     view! {
         <li>
@@ -68,7 +70,7 @@ fn Entry(
                 id=format!("legend-{}-{}-{}", id.kind, id.namespace, id.name)
                 class="legend__entry"
                 class:legend__entry--selected=selected
-                class:legend__entry--changed=ringed
+                class:legend__entry--changed=is_changed
                 style=move || format!("--owner:var(--owner-{})", slot())
                 data-tip=tip
                 on:click=move |_| page.select(subject.clone())
@@ -77,9 +79,9 @@ fn Entry(
                 <span class="legend__colour"></span>
                 <span class="legend__name">{id.name.to_string()}</span>
                 <span class="legend__ready">
-                    {move || { let (ready, wanted) = ready(); format!("{ready}/{wanted}") }}
+                    {move || { let (ready, desired) = ready(); format!("{ready}/{desired}") }}
                 </span>
-                <Look look=look/>
+                <StateIcon state=state/>
             </button>
         </li>
     }

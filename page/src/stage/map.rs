@@ -5,23 +5,23 @@ use leptos::prelude::*;
 use smol_str::SmolStr;
 use web_sys::KeyboardEvent;
 
+use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::editor::run_first_example;
-use crate::keys::{Local, press};
+use crate::keys::{LocalAction, press};
 use crate::page::{Page, page};
-use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
 use orrery_view::stage::Rect;
 use orrery_view::stage::layout::{MasterForm, WorkerForm};
 use orrery_view::subject::ObjectId;
-use orrery_view::words::Lang;
 
 use super::balancer::{Balancer, TerminalMark};
 use super::dense::DenseWorker;
-use super::lane::Lane;
+use super::lane::UnscheduledLane;
 use super::legend::WorkersTitle;
 use super::master::Master;
 use super::pills::Pills;
@@ -33,28 +33,28 @@ use super::worker::Worker;
 #[component]
 pub fn Map() -> impl IntoView {
     let page = page();
-    let port: NodeRef<html::Div> = NodeRef::new();
+    let viewport: NodeRef<html::Div> = NodeRef::new();
     // Assume a typical size until the first measurement, so the first frame is about right.
     let size = RwSignal::new((704.0, 640.0));
     let scene = Scene::new(page, size);
     provide_context(scene);
     Effect::new(move || {
-        if let Some(element) = port.get() {
+        if let Some(element) = viewport.get() {
             dom::on_resize(&element, move |width, height| size.set((width, height)));
         }
     });
-    keep_a_tab_stop(page, scene);
+    maintain_tab_stop(page, scene);
     let on_key = move |event: KeyboardEvent| {
-        press(page, Area::Map, &event, |local| act(page, scene, local));
+        press(page, Area::Map, &event, |local| handle_local_key(page, scene, local));
     };
     let title = move || {
-        let board = page.board;
-        page.lang.get().map_title(board.masters.len(), board.workers.len(), board.pods.len())
+        let store = page.store;
+        page.lang.get().map_title(store.masters.len(), store.workers.len(), store.pods.len())
     };
     view! {
         <div
             class="stage__port"
-            node_ref=port
+            node_ref=viewport
             role="graphics-document"
             aria-roledescription=t(Lang::cluster_map)
             aria-label=title
@@ -68,7 +68,7 @@ pub fn Map() -> impl IntoView {
 #[component]
 fn Canvas(scene: Scene) -> impl IntoView {
     let page = page();
-    let playing = page.board.playing;
+    let playing = page.store.playing;
     let class = move || {
         scene.layout.with(|layout| {
             let bare = if layout.master_form == MasterForm::Bare { " canvas--bare" } else { "" };
@@ -83,27 +83,27 @@ fn Canvas(scene: Scene) -> impl IntoView {
     // The preview also shows the empty state, until a command is queued.
     let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
     let booting =
-        steady(move || page.board.clock.with(|clock| clock.booting) && !is_idle_preview());
-    let invites =
+        distinct(move || page.store.clock.with(|clock| clock.booting) && !is_idle_preview());
+    let shows_empty_state =
         memo(move || !booting.get() && is_empty(page) && !(playing.get() && has_workloads(page)));
     view! {
         <div class=class style=style>
             <Wires/>
             <h2 class="zone-title" style=title>{t(Lang::control_plane)}</h2>
             <For
-                each=move || page.board.masters.keys()
+                each=move || page.store.masters.keys()
                 key=|name| name.clone()
                 children=|name| view! { <Master name=name/> }
             />
             <InnerWires/>
             <TerminalMark/>
             <Balancer/>
-            <Lane/>
+            <UnscheduledLane/>
             <WorkersTitle/>
             <For
                 each=move || {
                     let form = form.get();
-                    let names = page.board.workers.keys().into_iter();
+                    let names = page.store.workers.keys().into_iter();
                     names.map(|name| (name, form)).collect::<Vec<_>>()
                 }
                 key=|(name, form)| (name.clone(), *form as u8)
@@ -113,21 +113,21 @@ fn Canvas(scene: Scene) -> impl IntoView {
                 }
             />
             <Pills/>
-            <Show when=move || invites.get()><Invitation/></Show>
+            <Show when=move || shows_empty_state.get()><EmptyState/></Show>
         </div>
     }
 }
 
 /// Returns whether there are no user pods yet; pods on masters belong to the cluster itself.
 fn is_empty(page: Page) -> bool {
-    let board = page.board;
-    let none = |node: Option<SmolStr>| board.pods_of(node).with(Vec::is_empty);
-    none(None) && board.workers.keys().into_iter().all(|name| none(Some(name)))
+    let store = page.store;
+    let none = |node: Option<SmolStr>| store.pods_of(node).with(Vec::is_empty);
+    none(None) && store.workers.keys().into_iter().all(|name| none(Some(name)))
 }
 
 /// Returns whether any workload exists.
 fn has_workloads(page: Page) -> bool {
-    let objects = page.board.objects;
+    let objects = page.store.objects;
     let coloured =
         |id: &ObjectId| objects.cell(id).is_some_and(|cell| cell.with(|o| o.slot.is_some()));
     objects.with_keys(|ids| ids.iter().any(coloured))
@@ -135,7 +135,7 @@ fn has_workloads(page: Page) -> bool {
 
 /// The empty state: prompts the user to apply a manifest, and then to start playback.
 #[component]
-fn Invitation() -> impl IntoView {
+fn EmptyState() -> impl IntoView {
     let page = page();
     let scene = super::scene::scene();
     let style = move || {
@@ -148,23 +148,23 @@ fn Invitation() -> impl IntoView {
         })
     };
     let applied = memo(move || has_workloads(page));
-    let say = move |empty, applied_word| {
-        let (empty, applied_word) = (t(empty), t(applied_word));
-        move || if applied.get() { applied_word() } else { empty() }
+    let text = move |empty, applied_text| {
+        let (empty, applied_text) = (t(empty), t(applied_text));
+        move || if applied.get() { applied_text() } else { empty() }
     };
-    let act = move |_| match applied.get_untracked() {
+    let on_click = move |_| match applied.get_untracked() {
         true => page.send(Intent::Play),
         false => run_first_example(page),
     };
     view! {
         <div class="invitation" style=style>
             <div class="invitation__card">
-                <p class="invitation__title">{say(Lang::empty_cluster, Lang::applied_paused)}</p>
+                <p class="invitation__title">{text(Lang::empty_cluster, Lang::applied_paused)}</p>
                 <p class="invitation__hint">
-                    {say(Lang::empty_cluster_hint, Lang::applied_paused_hint)}
+                    {text(Lang::empty_cluster_hint, Lang::applied_paused_hint)}
                 </p>
-                <Button kind=ButtonKind::Primary icon="play" on_click=act>
-                    {say(Lang::empty_cluster_action, Lang::play)}
+                <Button kind=ButtonKind::Primary icon="play" on_click=on_click>
+                    {text(Lang::empty_cluster_action, Lang::play)}
                 </Button>
             </div>
         </div>
@@ -172,10 +172,10 @@ fn Invitation() -> impl IntoView {
 }
 
 /// Keeps a valid tab stop on the map, even after the focused item is removed.
-fn keep_a_tab_stop(page: Page, scene: Scene) {
+fn maintain_tab_stop(page: Page, scene: Scene) {
     Effect::new(move || {
-        page.board.pods.with_keys(|_| ());
-        page.board.masters.with_keys(|_| ());
+        page.store.pods.with_keys(|_| ());
+        page.store.masters.with_keys(|_| ());
         let roving = untrack(|| scene.roving(page));
         let focus = page.map_focus.get_untracked();
         let settled = roving.settle(focus.as_ref()).cloned();
@@ -185,20 +185,20 @@ fn keep_a_tab_stop(page: Page, scene: Scene) {
     });
 }
 
-fn act(page: Page, scene: Scene, local: Local) {
+fn handle_local_key(page: Page, scene: Scene, local: LocalAction) {
     let roving = untrack(|| scene.roving(page));
     let focus = page.map_focus.get_untracked();
     let Some(now) = roving.settle(focus.as_ref()).cloned() else {
         return;
     };
     match local {
-        Local::Move(direction) => {
+        LocalAction::Move(direction) => {
             if let Some(next) = roving.moved(&now, direction) {
                 page.map_focus.set(Some(next.clone()));
                 dom::focus(&next.dom_id());
             }
         }
-        Local::Menu => {
+        LocalAction::Menu => {
             if let Some((subject, name)) = untrack(|| scene.subject_of(page, &now)) {
                 page.open_actions_at(&now.dom_id(), &subject, &name);
             }

@@ -3,25 +3,25 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::page;
-use crate::steady::memo;
+use orrery_view::i18n::Lang;
 use orrery_view::node::{MasterView, Power, RaftRole};
 use orrery_view::stage::layout::{MasterForm, StageLayout};
 use orrery_view::stage::roving::MapKey;
-use orrery_view::subject::{Part, Place, Subject};
-use orrery_view::words::Lang;
+use orrery_view::subject::{Location, Part, Subject};
 
-use super::disc::Disc;
 use super::more::MoreButton;
 use super::part::MasterPart;
 use super::scene::{changed, is_selected, scene, tab_stop};
+use super::step_badge::MapStepBadge;
 
 #[component]
 pub fn Master(name: SmolStr) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let Some(cell) = page.board.masters.cell(&name) else {
+    let Some(cell) = page.store.masters.cell(&name) else {
         return ().into_any();
     };
     let index = {
@@ -33,7 +33,7 @@ pub fn Master(name: SmolStr) -> impl IntoView {
     let bare = memo(move || form.get() == MasterForm::Bare);
     let subject = Subject::node(&name);
     let selected = is_selected(page, subject.clone());
-    let ringed = changed(page, subject.clone());
+    let is_changed = changed(page, subject.clone());
     let view = cell.clone();
     let (leads, off) = (
         memo(move || view.with(MasterView::leads)),
@@ -44,20 +44,20 @@ pub fn Master(name: SmolStr) -> impl IntoView {
     );
     let menu = {
         let (subject, name) = (subject.clone(), name.clone());
-        move |event: web_sys::MouseEvent| page.open_context(&event, &subject, &name)
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
     let group_label = {
         let (cell, name) = (cell.clone(), name.clone());
         move || {
-            page.lang.get().master_name(&name, cell.with(|view| role_word(view, page.lang.get())))
+            page.lang.get().master_name(&name, cell.with(|view| role_label(view, page.lang.get())))
         }
     };
-    let places = Part::MASTER.map(|part| Place::part(&name, part)).to_vec();
+    let components = Part::MASTER.map(|part| Location::part(&name, part)).to_vec();
     view! {
         <div
             class="card master"
             class:card--selected=selected
-            class:card--changed=ringed
+            class:card--changed=is_changed
             class:card--off=off
             class:master--leads=leads
             class:master--narrow=move || form.get() == MasterForm::Narrow
@@ -67,14 +67,14 @@ pub fn Master(name: SmolStr) -> impl IntoView {
             aria-label=group_label
             on:contextmenu=menu
         >
-            <MasterHead name=name.clone() cell=cell.clone() subject=subject/>
+            <MasterHeader name=name.clone() cell=cell.clone() subject=subject/>
             {move || (!bare.get()).then(|| Part::MASTER
                 .map(|part| view! {
                     <MasterPart host=name.clone() part=part cell=cell.clone() index=index/>
                 })
                 .into_iter()
                 .collect_view())}
-            {move || bare.get().then(|| view! { <Disc places=places.clone()/> })}
+            {move || bare.get().then(|| view! { <MapStepBadge components=components.clone()/> })}
         </div>
     }
     .into_any()
@@ -85,7 +85,7 @@ fn card_of(layout: &StageLayout, index: usize) -> orrery_view::stage::Rect {
 }
 
 #[component]
-fn MasterHead(
+fn MasterHeader(
     name: SmolStr,
     cell: ArcRwSignal<MasterView>,
     /// The subject that a click selects.
@@ -106,13 +106,13 @@ fn MasterHead(
         (_, Some(RaftRole::Candidate)) => "candidate",
         (_, Some(RaftRole::PreCandidate)) => "pre-candidate",
     });
-    let word = {
+    let label = {
         let (scene, name) = (scene(), name.clone());
         move || {
             let bare = scene.layout.with(|layout| layout.master_form == MasterForm::Bare);
             // A card too small to show its components names the active one instead.
-            let part = bare.then(|| page.board.step.with(|step| step.part_of(&name))).flatten();
-            part.map_or_else(|| cell.with(|view| role_word(view, page.lang.get())), Part::short)
+            let part = bare.then(|| page.store.step.with(|step| step.part_of(&name))).flatten();
+            part.map_or_else(|| cell.with(|view| role_label(view, page.lang.get())), Part::short)
         }
     };
     let more = (subject.clone(), name.to_string(), format!("more-{name}"));
@@ -129,7 +129,7 @@ fn MasterHead(
             <span class="card__name">{shown}</span>
             <span class="master__role">
                 <Icon name=icon/>
-                <span class="master__role-word">{word}</span>
+                <span class="master__role-word">{label}</span>
             </span>
         </button>
         <MoreButton subject=more.0 name=more.1 id=more.2 class="card__more"/>
@@ -137,7 +137,7 @@ fn MasterHead(
 }
 
 /// Returns a master's power state or Raft role as a label.
-fn role_word(view: &MasterView, lang: Lang) -> &'static str {
+fn role_label(view: &MasterView, lang: Lang) -> &'static str {
     match (view.power, &view.etcd) {
         (Power::Off, _) => lang.power_off(),
         (Power::Starting, _) => lang.power_starting(),

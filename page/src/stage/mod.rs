@@ -2,7 +2,6 @@
 
 mod balancer;
 mod dense;
-mod disc;
 mod lane;
 mod legend;
 mod map;
@@ -12,6 +11,7 @@ mod part;
 mod pills;
 mod pod;
 mod scene;
+mod step_badge;
 mod table;
 mod wires;
 mod worker;
@@ -20,7 +20,7 @@ use leptos::prelude::*;
 
 use super::page::page;
 use super::text::t;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 #[component]
 pub fn Stage() -> impl IntoView {

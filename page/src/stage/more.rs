@@ -23,7 +23,7 @@ pub fn MoreButton(
         let name = name.clone();
         move || page.lang.get().actions_of(&name)
     };
-    let open = move |event: MouseEvent| page.open_context(&event, &subject, &name);
+    let open = move |event: MouseEvent| page.open_context_menu(&event, &subject, &name);
     view! {
         <button type="button" class=class id=id tabindex="-1" aria-label=label on:click=open>
             <Icon name="more"/>

@@ -3,21 +3,21 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use crate::page::page;
-use crate::steady::memo;
+use orrery_view::i18n::Lang;
 use orrery_view::node::{Duty, EtcdView, MasterView};
 use orrery_view::stage::label::keep_end;
 use orrery_view::stage::layout::MasterForm;
 use orrery_view::stage::roving::MapKey;
-use orrery_view::subject::{Part, Place, Subject};
-use orrery_view::words::Lang;
+use orrery_view::subject::{Location, Part, Subject};
 
-use super::disc::Disc;
-use super::scene::{acts, changed, is_selected, scene, tab_stop};
+use super::scene::{changed, is_acting, is_selected, scene, tab_stop};
+use super::step_badge::MapStepBadge;
 
 /// The status shown next to a component's name.
 #[derive(Clone, PartialEq)]
-struct Told {
+struct PartStatus {
     text: String,
     down: bool,
     active: bool,
@@ -35,8 +35,8 @@ pub fn MasterPart(
 ) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let place = Place::part(&host, part);
-    let subject: Subject = place.clone().into();
+    let component = Location::part(&host, part);
+    let subject: Subject = component.clone().into();
     let key = MapKey::Part(host.clone(), part);
     let focus = key.clone();
     let number = Part::MASTER.iter().position(|other| *other == part).unwrap_or(0);
@@ -47,21 +47,21 @@ pub fn MasterPart(
         })
     });
     let narrow = memo(move || scene.layout.with(|l| l.master_form == MasterForm::Narrow));
-    let letters = memo(move || scene.layout.with(|l| l.part_letters(part.short().len())));
-    let told = memo(move || {
+    let max_chars = memo(move || scene.layout.with(|l| l.part_letters(part.short().len())));
+    let status = memo(move || {
         let lang = page.lang.get();
-        let room = if narrow.get() { Room::Little } else { Room::Enough };
-        cell.with(|view| tell(view, part, lang, room, letters.get()))
+        let space = if narrow.get() { Space::Narrow } else { Space::Wide };
+        cell.with(|view| part_status(view, part, lang, space, max_chars.get()))
     });
     let duty = matches!(part, Part::Scheduler | Part::Controllers);
     let stacked = move || number > 1 && !narrow.get();
-    let disc = place.clone();
-    let acting = acts(page, place);
+    let badge_at = component.clone();
+    let acting = is_acting(page, component);
     let selected = is_selected(page, subject.clone());
-    let ringed = changed(page, subject.clone());
+    let is_changed = changed(page, subject.clone());
     let context = {
         let subject = subject.clone();
-        move |event: web_sys::MouseEvent| page.open_context(&event, &subject, &host)
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &host)
     };
     view! {
         <button
@@ -70,9 +70,9 @@ pub fn MasterPart(
             class="part"
             class:part--acting=acting
             class:part--selected=selected
-            class:part--changed=ringed
-            class:part--down=move || told.with(|told| told.down)
-            class:part--active=move || told.with(|told| told.active)
+            class:part--changed=is_changed
+            class:part--down=move || status.with(|status| status.down)
+            class:part--active=move || status.with(|status| status.active)
             class:part--stacked=stacked
             class:part--duty=duty
             style=move || rect.get().style()
@@ -82,23 +82,29 @@ pub fn MasterPart(
             on:contextmenu=context
         >
             <span class="part__name">{part.short()}</span>
-            <span class="part__value">{move || told.with(|told| told.text.clone())}</span>
+            <span class="part__value">{move || status.with(|status| status.text.clone())}</span>
             <span class="part__duty"></span>
-            <Disc places=vec![disc]/>
+            <MapStepBadge components=vec![badge_at]/>
         </button>
     }
 }
 
 /// The space available for a component's status.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Room {
-    Enough,
-    Little,
+enum Space {
+    Wide,
+    Narrow,
 }
 
 /// Returns a component's status in at most `max_chars` characters. A number that does not fit keeps
 /// its last digits.
-fn tell(view: &MasterView, part: Part, lang: Lang, room: Room, letters: usize) -> Told {
+fn part_status(
+    view: &MasterView,
+    part: Part,
+    lang: Lang,
+    space: Space,
+    max_chars: usize,
+) -> PartStatus {
     let duty = |duty: Option<Duty>| {
         duty.map(|duty| match duty {
             Duty::Active => (lang.duty_active().to_string(), true),
@@ -106,16 +112,16 @@ fn tell(view: &MasterView, part: Part, lang: Lang, room: Room, letters: usize) -
         })
     };
     let fitting = |long: String, short: String| {
-        let fits = room == Room::Enough && long.chars().count() <= letters;
-        let text = match letters {
+        let fits = space == Space::Wide && long.chars().count() <= max_chars;
+        let text = match max_chars {
             _ if fits => long,
             // An ellipsis alone would carry no information.
-            0..3 if short.chars().count() > letters => String::new(),
-            letters => keep_end(&short, letters),
+            0..3 if short.chars().count() > max_chars => String::new(),
+            max_chars => keep_end(&short, max_chars),
         };
         (text, false)
     };
-    let known = match part {
+    let reported = match part {
         Part::Etcd => view.etcd.as_ref().map(|EtcdView { term, commit, .. }| {
             let long = format!("{} {term} · {} {commit}", lang.term(), lang.commit());
             fitting(long, format!("{term}·{commit}"))
@@ -127,8 +133,8 @@ fn tell(view: &MasterView, part: Part, lang: Lang, room: Room, letters: usize) -
         Part::Controllers => duty(view.controllers),
         Part::Kubelet => None,
     };
-    match known {
-        Some((text, active)) => Told { text, down: false, active },
-        None => Told { text: lang.part_down().to_string(), down: true, active: false },
+    match reported {
+        Some((text, active)) => PartStatus { text, down: false, active },
+        None => PartStatus { text: lang.part_down().to_string(), down: true, active: false },
     }
 }

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use leptos::prelude::*;
 
-use crate::board::Slot;
+use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::steady::memo;
+use crate::store::Slot;
 use orrery_view::flight::{Flight, FlightKind};
 use orrery_view::stage::Point;
 use orrery_view::stage::path::Path;
@@ -21,11 +21,11 @@ use super::scene::{Scene, scene};
 const GLIDE_MS: f64 = 320.0;
 
 /// The position and direction of each message's label.
-type Places = BTreeMap<MessageId, (Point, Heading)>;
+type Positions = BTreeMap<MessageId, (Point, Heading)>;
 
 /// The position of one message's label.
 #[derive(Clone, Copy, PartialEq)]
-struct Stand {
+struct LabelPosition {
     id: MessageId,
     at: Point,
     heading: Heading,
@@ -41,20 +41,20 @@ pub fn Pills() -> impl IntoView {
     let scene = scene();
     let shown = RwSignal::new(BTreeMap::<MessageId, f64>::new());
     glide(shown);
-    let places = memo(move || {
-        let flights = page.board.flights.flights();
-        shown.with(|shown| place_all(scene, &flights, shown))
+    let positions = memo(move || {
+        let flights = page.store.flights.flights();
+        shown.with(|shown| layout_labels(scene, &flights, shown))
     });
     view! {
         <For
-            each=move || page.board.flights.all().into_iter().enumerate()
+            each=move || page.store.flights.all().into_iter().enumerate()
             key=|(number, _)| *number
-            children=move |(_, slot)| view! { <PillView of=slot places=places/> }
+            children=move |(_, slot)| view! { <PillView message=slot positions=positions/> }
         />
     }
 }
 
-fn place_all(scene: Scene, flights: &[Flight], shown: &BTreeMap<MessageId, f64>) -> Places {
+fn layout_labels(scene: Scene, flights: &[Flight], shown: &BTreeMap<MessageId, f64>) -> Positions {
     let mut headings = BTreeMap::new();
     let mut pills = Vec::with_capacity(flights.len());
     for flight in flights {
@@ -81,13 +81,13 @@ fn glide(shown: RwSignal<BTreeMap<MessageId, f64>>) {
     let page = page();
     let running = StoredValue::new(false);
     Effect::new(move || {
-        if page.board.playing.get() || dom::calm() {
+        if page.store.playing.get() || dom::prefers_reduced_motion() {
             if shown.with_untracked(|shown| !shown.is_empty()) {
                 shown.update(BTreeMap::clear);
             }
             return;
         }
-        page.board.flights.flights();
+        page.store.flights.flights();
         if !running.get_value() {
             running.set_value(true);
             glide_frame(page, shown, running, dom::now_ms());
@@ -108,13 +108,13 @@ fn glide_frame(
         let share = ((now - before_ms) / GLIDE_MS).clamp(0.0, 1.0);
         let mut moving = false;
         let mut next = BTreeMap::new();
-        for Flight { id, fraction: target, .. } in untrack(|| page.board.flights.flights()) {
+        for Flight { id, fraction: target, .. } in untrack(|| page.store.flights.flights()) {
             let start = before.get(&id).copied().unwrap_or(0.0);
             // Each frame covers a fraction of the remaining distance, which eases out.
             let at = start + (target - start) * (share * 3.0).min(1.0);
-            let there = (target - at).abs() < 0.004;
-            moving |= !there;
-            next.insert(id, if there { target } else { at });
+            let arrived = (target - at).abs() < 0.004;
+            moving |= !arrived;
+            next.insert(id, if arrived { target } else { at });
         }
         shown.set(next);
         if moving {
@@ -125,58 +125,58 @@ fn glide_frame(
     });
 }
 
-impl Stand {
+impl LabelPosition {
     fn style(self) -> String {
-        let leaps = if self.glides { "" } else { ";transition:none" };
-        format!("transform:translate({:.1}px,{:.1}px){leaps}", self.at.x, self.at.y)
+        let transition = if self.glides { "" } else { ";transition:none" };
+        format!("transform:translate({:.1}px,{:.1}px){transition}", self.at.x, self.at.y)
     }
 }
 
 /// Returns a memo of a label's position. Once the message has arrived (`position` is `None`), the
 /// label stays put until its slot is reused.
-fn stand(
-    place: Memo<Option<(Point, Heading)>>,
+fn label_position(
+    position: Memo<Option<(Point, Heading)>>,
     id: impl Fn() -> MessageId + Send + Sync + 'static,
-) -> Memo<Option<Stand>> {
-    let playing = page().board.playing;
-    Memo::new(move |before: Option<&Option<Stand>>| {
+) -> Memo<Option<LabelPosition>> {
+    let playing = page().store.playing;
+    Memo::new(move |before: Option<&Option<LabelPosition>>| {
         let before = before.copied().flatten();
-        let Some((at, heading)) = place.get() else { return before };
+        let Some((at, heading)) = position.get() else { return before };
         let id = id();
-        let goes_on = before.is_some_and(|before| before.id == id);
-        Some(Stand { id, at, heading, glides: goes_on && playing.get() })
+        let same_message = before.is_some_and(|before| before.id == id);
+        Some(LabelPosition { id, at, heading, glides: same_message && playing.get() })
     })
 }
 
 /// The label of the message in a slot.
 #[component]
-fn PillView(of: Slot, places: Memo<Places>) -> impl IntoView {
+fn PillView(message: Slot, positions: Memo<Positions>) -> impl IntoView {
     let page = page();
-    let flight = of.flight;
+    let flight = message.flight;
     let id = {
         let flight = flight.clone();
         move || flight.with(|flight| flight.id)
     };
-    let place = {
+    let position = {
         let id = id.clone();
         memo(move || {
             let id = id();
-            places.with(|places| places.get(&id).copied())
+            positions.with(|positions| positions.get(&id).copied())
         })
     };
-    let stood = stand(place, id.clone());
-    let style = move || stood.get().map(Stand::style);
-    let turned = memo(move || stood.get().map_or(0, |stand| stand.heading.degrees()));
+    let placed = label_position(position, id.clone());
+    let style = move || placed.get().map(LabelPosition::style);
+    let angle = memo(move || placed.get().map_or(0, |current| current.heading.degrees()));
     let label = {
         let flight = flight.clone();
         memo(move || flight.with(|flight| flight.label.clone()))
     };
     let class = {
         let flight = flight.clone();
-        let look = memo(move || flight.with(|flight| (flight.kind, flight.lost)));
-        let hidden = memo(move || place.get().is_none());
+        let variant = memo(move || flight.with(|flight| (flight.kind, flight.lost)));
+        let hidden = memo(move || position.get().is_none());
         move || {
-            let (kind, lost) = look.get();
+            let (kind, lost) = variant.get();
             let kind = match kind {
                 FlightKind::Raft => " pill--raft",
                 FlightKind::Vote => " pill--vote",
@@ -203,7 +203,7 @@ fn PillView(of: Slot, places: Memo<Places>) -> impl IntoView {
                 on:click=move |_| page.select(Subject::Message(untrack(&id)))
             >
                 <span class="pill__label">{move || label.get().to_string()}</span>
-                <span class="pill__arrow" style=move || format!("rotate:{}deg", turned.get())>
+                <span class="pill__arrow" style=move || format!("rotate:{}deg", angle.get())>
                     <Icon name="right"/>
                 </span>
             </button>

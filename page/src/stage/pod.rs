@@ -3,9 +3,9 @@
 use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};
 
+use crate::derived::memo;
 use crate::page::page;
-use crate::steady::memo;
-use crate::text::Look;
+use crate::text::StateIcon;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::stage::label::short_name;
 use orrery_view::stage::roving::MapKey;
@@ -15,7 +15,7 @@ use super::more::MoreButton;
 use super::scene::{changed, is_selected, scene, tab_stop};
 
 /// Maximum number of name characters on a tile in the unscheduled lane.
-const LANE_LETTERS: usize = 10;
+const LANE_CHARS_MAX: usize = 10;
 
 #[component]
 pub fn Pod(
@@ -26,47 +26,51 @@ pub fn Pod(
 ) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let Some(cell) = page.board.pods.cell(&id) else {
+    let Some(cell) = page.store.pods.cell(&id) else {
         return ().into_any();
     };
     let subject = cell.with_untracked(PodView::subject);
     let name = cell.with_untracked(|pod| pod.name.clone());
     let selected = is_selected(page, subject.clone());
-    let ringed = changed(page, subject.clone());
+    let is_changed = changed(page, subject.clone());
     let key = MapKey::Pod(id);
     let focus = key.clone();
     let slot = cell.with_untracked(|pod| pod.owner.slot);
-    let letters =
+    let max_chars =
         memo(
             move || {
-                if lane { LANE_LETTERS } else { scene.layout.with(|layout| layout.tile_letters()) }
+                if lane {
+                    LANE_CHARS_MAX
+                } else {
+                    scene.layout.with(|layout| layout.tile_letters())
+                }
             },
         );
     let shown = {
         let name = name.clone();
-        move || short_name(&name, letters.get())
+        move || short_name(&name, max_chars.get())
     };
     let label = {
         let cell = cell.clone();
-        let told = move |pod: &PodView| {
+        let describe = move |pod: &PodView| {
             page.lang.get().pod_name(&pod.name, &pod.status, &pod.owner.id.slash())
         };
-        memo(move || cell.with(told))
+        memo(move || cell.with(describe))
     };
     let context = {
         let (subject, name) = (subject.clone(), name.clone());
-        move |event: MouseEvent| page.open_context(&event, &subject, &name)
+        move |event: MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
-    let pointed_at = RwSignal::new(false);
-    let more = more_when(pointed_at, subject.clone(), name.to_string(), &key);
+    let hovered = RwSignal::new(false);
+    let more = lazy_more_button(hovered, subject.clone(), name.to_string(), &key);
     view! {
         <div
             class="pod"
             class:pod--lane=lane
             class:pod--selected=selected
-            class:pod--changed=ringed
+            class:pod--changed=is_changed
             style=format!("--owner:var(--owner-{slot})")
-            on:pointerenter=move |event| point_at(&event, pointed_at)
+            on:pointerenter=move |event| mark_hovered(&event, hovered)
             on:contextmenu=context
         >
             <button
@@ -90,8 +94,8 @@ pub fn Pod(
 
 /// Renders the action button only after the first hover, since there are many tiles and few are
 /// ever hovered.
-fn more_when(
-    pointed_at: RwSignal<bool>,
+fn lazy_more_button(
+    hovered: RwSignal<bool>,
     subject: Subject,
     name: String,
     key: &MapKey,
@@ -101,13 +105,13 @@ fn more_when(
         let (subject, name, id) = (subject.clone(), name.clone(), id.clone());
         view! { <MoreButton subject=subject name=name id=id class="pod__more"/> }.into_any()
     };
-    move || pointed_at.get().then(&button)
+    move || hovered.get().then(&button)
 }
 
 /// Records a hover. Touch is ignored, because the button is visible only under a mouse.
-fn point_at(event: &PointerEvent, pointed_at: RwSignal<bool>) {
+fn mark_hovered(event: &PointerEvent, hovered: RwSignal<bool>) {
     if event.pointer_type() != "touch" {
-        pointed_at.set(true);
+        hovered.set(true);
     }
 }
 
@@ -118,14 +122,14 @@ pub fn PodFace(
     /// The shortened name.
     name: Signal<String>,
 ) -> impl IntoView {
-    let word_of = cell.clone();
-    let look = Signal::derive(move || cell.with(|pod| pod.look));
-    let word = move || word_of.with(|pod| pod.word().to_string());
+    let status_cell = cell.clone();
+    let state = Signal::derive(move || cell.with(|pod| pod.look));
+    let status = move || status_cell.with(|pod| pod.short_status().to_string());
     view! {
         <span class="pod__name">{name}</span>
         <span class="pod__state">
-            <Look look=look/>
-            <span class="pod__word">{word}</span>
+            <StateIcon state=state/>
+            <span class="pod__word">{status}</span>
         </span>
     }
 }

@@ -5,15 +5,15 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use crate::page::Page;
-use crate::steady::memo;
 use orrery_view::stage::Rect;
 use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
 use orrery_view::stage::path::Path;
-use orrery_view::stage::route::{self, Spot};
+use orrery_view::stage::route::{self, RouteEnd};
 use orrery_view::stage::roving::{MapKey, Roving};
 use orrery_view::stage::tiles::TileSize;
-use orrery_view::subject::{Part, Place, Subject};
+use orrery_view::subject::{Location, Part, Subject};
 
 /// The map's layout, as memos.
 #[derive(Clone, Copy)]
@@ -33,17 +33,17 @@ pub fn scene() -> Scene {
 impl Scene {
     /// Creates a scene for a viewport of this size.
     pub fn new(page: Page, size: RwSignal<(f64, f64)>) -> Self {
-        let board = page.board;
-        let numbers = |keys: &[SmolStr]| -> BTreeMap<SmolStr, usize> {
+        let store = page.store;
+        let indexes = |keys: &[SmolStr]| -> BTreeMap<SmolStr, usize> {
             keys.iter().cloned().zip(0..).collect()
         };
-        let masters = memo(move || board.masters.with_keys(numbers));
-        let workers = memo(move || board.workers.with_keys(numbers));
+        let masters = memo(move || store.masters.with_keys(indexes));
+        let workers = memo(move || store.workers.with_keys(indexes));
         let layout = memo(move || {
             let (width, height) = size.get();
             let counts: Vec<(usize, usize)> = workers.with(|workers| {
                 let count = |name: &SmolStr| {
-                    let list = board.pods_of(Some(name.clone()));
+                    let list = store.pods_of(Some(name.clone()));
                     list.with(|pods| (pods.len(), super::worker::owners_on(page, pods).len()))
                 };
                 workers.keys().map(count).collect()
@@ -55,7 +55,7 @@ impl Scene {
                 workers: workers.with(BTreeMap::len),
                 pods_most: counts.iter().map(|count| count.0).max().unwrap_or(0),
                 owners_most: counts.iter().map(|count| count.1).max().unwrap_or(0),
-                unscheduled: board.pods_of(None).with(Vec::len),
+                unscheduled: store.pods_of(None).with(Vec::len),
             })
         });
         Self { layout, masters, workers }
@@ -80,39 +80,39 @@ impl Scene {
     }
 
     /// Returns the wire endpoint of a component.
-    pub fn spot(self, place: &Place) -> Option<Spot> {
-        match place {
-            Place::Balancer => Some(Spot::Balancer),
-            Place::Terminal => Some(Spot::Terminal),
-            Place::Part(host, part) => match self.master(host) {
-                Some(index) => Some(Spot::Master(index, *part)),
-                None => self.worker(host).map(Spot::Worker),
+    pub fn anchor(self, component: &Location) -> Option<RouteEnd> {
+        match component {
+            Location::Balancer => Some(RouteEnd::Balancer),
+            Location::Terminal => Some(RouteEnd::Terminal),
+            Location::Part(host, part) => match self.master(host) {
+                Some(index) => Some(RouteEnd::Master(index, *part)),
+                None => self.worker(host).map(RouteEnd::Worker),
             },
         }
     }
 
     /// Returns the wire endpoint of a host: for a master, its etcd member if `among_masters` is
     /// set, otherwise its apiserver.
-    pub fn host_spot(self, host: &str, among_masters: bool) -> Option<Spot> {
+    pub fn host_anchor(self, host: &str, among_masters: bool) -> Option<RouteEnd> {
         let part = if among_masters { Part::Etcd } else { Part::Apiserver };
         match self.master(host) {
-            Some(index) => Some(Spot::Master(index, part)),
-            None => self.worker(host).map(Spot::Worker),
+            Some(index) => Some(RouteEnd::Master(index, part)),
+            None => self.worker(host).map(RouteEnd::Worker),
         }
     }
 
     /// Returns the wire path between two components.
-    pub fn route(self, from: &Place, to: &Place) -> Option<Path> {
-        let (from, to) = (self.spot(from)?, self.spot(to)?);
+    pub fn route(self, from: &Location, to: &Location) -> Option<Path> {
+        let (from, to) = (self.anchor(from)?, self.anchor(to)?);
         self.layout.with(|layout| route::route(layout, from, to))
     }
 
     /// Returns the currently focusable items, one row per host, for the roving tabindex.
     pub fn roving(self, page: Page) -> Roving {
-        let board = page.board;
+        let store = page.store;
         let mut rows = Vec::new();
         let bare = self.layout.with(|layout| layout.master_form == MasterForm::Bare);
-        for name in board.masters.keys() {
+        for name in store.masters.keys() {
             let mut row = vec![MapKey::Host(name.clone())];
             if !bare {
                 row.extend(Part::MASTER.map(|part| MapKey::Part(name.clone(), part)));
@@ -121,15 +121,15 @@ impl Scene {
         }
         rows.push(vec![MapKey::Balancer]);
         let lane_max = self.layout.with(|layout| layout.lane.tiles_max);
-        let waiting = board.pods_of(None).get();
+        let waiting = store.pods_of(None).get();
         if !waiting.is_empty() {
             rows.push(waiting.into_iter().take(lane_max).map(MapKey::Pod).collect());
         }
         let (tile, columns, form) =
             self.layout.with(|layout| (layout.tile, layout.tile_columns(), layout.worker_form));
-        for name in board.workers.keys() {
+        for name in store.workers.keys() {
             let mut row = vec![MapKey::Host(name.clone())];
-            let pods = board.pods_of(Some(name.clone())).get();
+            let pods = store.pods_of(Some(name.clone())).get();
             if form != WorkerForm::Card {
                 // A cell or a square is a single focusable item.
             } else if tile == TileSize::Count {
@@ -149,13 +149,13 @@ impl Scene {
         match key {
             MapKey::Host(name) => Some((Subject::node(name), name.to_string())),
             MapKey::Part(host, part) => {
-                let place = Place::part(host, *part);
-                let name = place.label();
-                Some((place.into(), name))
+                let component = Location::part(host, *part);
+                let name = component.label();
+                Some((component.into(), name))
             }
-            MapKey::Balancer => Some((Place::Balancer.into(), Place::Balancer.label())),
+            MapKey::Balancer => Some((Location::Balancer.into(), Location::Balancer.label())),
             MapKey::Pod(id) => {
-                let pod = page.board.pods.cell(id)?.get_untracked();
+                let pod = page.store.pods.cell(id)?.get_untracked();
                 Some((pod.subject(), pod.name.to_string()))
             }
             MapKey::Count(_, owner) => Some((owner.clone().into(), owner.name.to_string())),
@@ -164,13 +164,13 @@ impl Scene {
 }
 
 /// Returns whether a component takes part in the current step.
-pub fn acts(page: Page, place: Place) -> Memo<bool> {
-    memo(move || page.board.step.with(|step| step.parts.contains(&place)))
+pub fn is_acting(page: Page, component: Location) -> Memo<bool> {
+    memo(move || page.store.step.with(|step| step.parts.contains(&component)))
 }
 
 /// Returns whether the current step changed `subject`.
 pub fn changed(page: Page, subject: Subject) -> Memo<bool> {
-    memo(move || page.board.step.with(|step| step.changed.contains(&subject)))
+    memo(move || page.store.step.with(|step| step.changed.contains(&subject)))
 }
 
 /// Returns whether `subject` is selected.

@@ -2,18 +2,18 @@
 
 use leptos::prelude::*;
 
-use crate::board::Slot;
+use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::page;
-use crate::steady::memo;
+use crate::store::Slot;
 use crate::text::t;
 use orrery_view::flight::{Flight, FlightKind};
+use orrery_view::i18n::Lang;
 use orrery_view::picture::Cut;
 use orrery_view::stage::layout::{StageLayout, WorkerForm};
 use orrery_view::stage::path::Path;
 use orrery_view::stage::route;
 use orrery_view::subject::Part;
-use orrery_view::words::Lang;
 
 use super::scene::{Scene, scene};
 
@@ -25,23 +25,23 @@ const RADIUS: f64 = 7.0;
 pub fn Wires() -> impl IntoView {
     let page = page();
     let scene = scene();
-    let rest = memo(move || scene.layout.with(at_rest));
-    let box_of = move || scene.layout.with(|l| format!("0 0 {} {}", l.width, l.height));
+    let rest = memo(move || scene.layout.with(idle_wires));
+    let view_box = move || scene.layout.with(|l| format!("0 0 {} {}", l.width, l.height));
     view! {
-        <svg class="wires" viewBox=box_of aria-hidden="true">
+        <svg class="wires" viewBox=view_box aria-hidden="true">
             <path class="wires__rest" d=rest/>
             <For
-                each=move || page.board.flights.all().into_iter().enumerate()
+                each=move || page.store.flights.all().into_iter().enumerate()
                 key=|(number, _)| *number
-                children=move |(_, slot)| view! { <Active of=slot inner=false/> }
+                children=move |(_, slot)| view! { <ActiveWire message=slot inner=false/> }
             />
-            {move || page.board.cuts.get().into_iter().map(|cut| {
+            {move || page.store.cuts.get().into_iter().map(|cut| {
                 let d = cut_path(scene, &cut).map(|path| path.svg(RADIUS));
                 view! { <path class="wires__cut" d=d/> }
             }).collect_view()}
         </svg>
         {move || {
-            let cuts = page.board.cuts.get().into_iter();
+            let cuts = page.store.cuts.get().into_iter();
             cuts.map(|cut| view! { <CutMark cut=cut/> }).collect_view()
         }}
     }
@@ -52,15 +52,15 @@ pub fn Wires() -> impl IntoView {
 pub fn InnerWires() -> impl IntoView {
     let page = page();
     let scene = scene();
-    let rest = memo(move || scene.layout.with(inner_at_rest));
-    let box_of = move || scene.layout.with(|l| format!("0 0 {} {}", l.width, l.height));
+    let rest = memo(move || scene.layout.with(idle_inner_wires));
+    let view_box = move || scene.layout.with(|l| format!("0 0 {} {}", l.width, l.height));
     view! {
-        <svg class="wires wires--inner" viewBox=box_of aria-hidden="true">
+        <svg class="wires wires--inner" viewBox=view_box aria-hidden="true">
             <path class="wires__rest" d=rest/>
             <For
-                each=move || page.board.flights.all().into_iter().enumerate()
+                each=move || page.store.flights.all().into_iter().enumerate()
                 key=|(number, _)| *number
-                children=move |(_, slot)| view! { <Active of=slot inner=true/> }
+                children=move |(_, slot)| view! { <ActiveWire message=slot inner=true/> }
             />
         </svg>
     }
@@ -68,28 +68,27 @@ pub fn InnerWires() -> impl IntoView {
 
 /// The highlighted wire of the message in a slot.
 #[component]
-fn Active(
-    of: Slot,
+fn ActiveWire(
+    message: Slot,
     /// Whether this is the front layer, which draws only messages that stay within one card.
     inner: bool,
 ) -> impl IntoView {
     let scene = scene();
-    let Slot { flight, taken, .. } = of;
+    let Slot { flight, in_use, .. } = message;
     // The message's progress changes every frame, but its route does not.
-    let way = memo(move || {
-        let way =
+    let link = memo(move || {
+        let link =
             |flight: &Flight| (flight.from.clone(), flight.to.clone(), flight.kind, flight.lost);
-        taken.get().then(|| flight.with(way))
+        in_use.get().then(|| flight.with(link))
     });
     let d = memo(move || {
-        let (from, to, ..) = way.get()?;
-        let (a, b) = (scene.spot(&from)?, scene.spot(&to)?);
-        let same =
-            matches!((a, b), (route::Spot::Master(a, _), route::Spot::Master(b, _)) if a == b);
+        let (from, to, ..) = link.get()?;
+        let (a, b) = (scene.anchor(&from)?, scene.anchor(&to)?);
+        let same = matches!((a, b), (route::RouteEnd::Master(a, _), route::RouteEnd::Master(b, _)) if a == b);
         let path = (same == inner).then(|| scene.route(&from, &to)).flatten()?;
         Some(path.svg(RADIUS))
     });
-    let class = move || match way.get() {
+    let class = move || match link.get() {
         Some((.., true)) => "wires__active wires__active--lost",
         Some((.., FlightKind::Vote, _)) => "wires__active wires__active--vote",
         Some(_) => "wires__active",
@@ -119,12 +118,12 @@ fn CutMark(cut: Cut) -> impl IntoView {
 
 fn cut_path(scene: Scene, cut: &Cut) -> Option<Path> {
     let masters = scene.master(&cut.a).is_some() && scene.master(&cut.b).is_some();
-    let from = scene.host_spot(&cut.a, masters)?;
-    let to = scene.host_spot(&cut.b, masters)?;
+    let from = scene.host_anchor(&cut.a, masters)?;
+    let to = scene.host_anchor(&cut.b, masters)?;
     scene.layout.with(|layout| route::route(layout, from, to))
 }
 
-fn at_rest(layout: &StageLayout) -> String {
+fn idle_wires(layout: &StageLayout) -> String {
     let mut out = String::new();
     let mut add = |path: &Path| out.push_str(&path.svg(RADIUS));
     let masters = layout.masters.len();
@@ -143,13 +142,13 @@ fn at_rest(layout: &StageLayout) -> String {
     for index in 0..workers {
         add(&route::worker_wire(layout, index));
     }
-    if let Some(path) = route::route(layout, route::Spot::Terminal, route::Spot::Balancer) {
+    if let Some(path) = route::route(layout, route::RouteEnd::Terminal, route::RouteEnd::Balancer) {
         add(&path);
     }
     out
 }
 
-fn inner_at_rest(layout: &StageLayout) -> String {
+fn idle_inner_wires(layout: &StageLayout) -> String {
     let mut out = String::new();
     for index in 0..layout.masters.len() {
         for part in [Part::Etcd, Part::Scheduler, Part::Controllers] {

@@ -3,23 +3,23 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
+use crate::derived::memo;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use crate::steady::memo;
-use crate::text::{Look, t};
+use crate::text::{StateIcon, t};
+use orrery_view::i18n::Lang;
 use orrery_view::node::{Bar, NodeCondition, Power, WorkerView, bytes_of, cores_of};
-use orrery_view::pod::{PodId, count_looks, telling_looks};
+use orrery_view::pod::{PodId, count_states, top_states};
 use orrery_view::stage::Rect;
 use orrery_view::stage::label::{HEAD_LETTER_PX, LETTER_PX, host_name};
 use orrery_view::stage::roving::MapKey;
 use orrery_view::stage::tiles::TileSize;
-use orrery_view::subject::{ObjectId, Part, Place, Subject};
-use orrery_view::words::Lang;
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
-use super::disc::Disc;
 use super::more::MoreButton;
 use super::pod::Pod;
-use super::scene::{acts, changed, is_selected, scene, tab_stop};
+use super::scene::{changed, is_acting, is_selected, scene, tab_stop};
+use super::step_badge::MapStepBadge;
 
 /// The width below which a card uses its compact form.
 const NARROW_PX: f64 = 150.0;
@@ -28,24 +28,24 @@ const NARROW_PX: f64 = 150.0;
 pub fn Worker(name: SmolStr) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let Some(cell) = page.board.workers.cell(&name) else {
+    let Some(cell) = page.store.workers.cell(&name) else {
         return ().into_any();
     };
     let card = scene.worker_rect(name.clone());
     let subject = Subject::node(&name);
-    let ringed = changed(page, subject.clone());
+    let is_changed = changed(page, subject.clone());
     let selected = is_selected(page, subject.clone());
-    let acting = acts(page, Place::part(&name, Part::Kubelet));
+    let acting = is_acting(page, Location::part(&name, Part::Kubelet));
     let state = {
         let cell = cell.clone();
         memo(move || cell.with(|view| (view.power, view.condition)))
     };
     let menu = {
         let (subject, name) = (subject.clone(), name.clone());
-        move |event: web_sys::MouseEvent| page.open_context(&event, &subject, &name)
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &name)
     };
     let label = {
-        let (cell, list) = (cell.clone(), page.board.pods_of(Some(name.clone())));
+        let (cell, list) = (cell.clone(), page.store.pods_of(Some(name.clone())));
         move || {
             let status = cell.with(|view| view.status());
             let name = cell.with(|view| view.name.clone());
@@ -56,7 +56,7 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
         <div
             class="card worker"
             class:card--selected=selected
-            class:card--changed=ringed
+            class:card--changed=is_changed
             class:card--acting=acting
             class:card--off=move || state.get().0 == Power::Off
             class:card--lost=move || state.get().1 != NodeCondition::Ready
@@ -66,9 +66,9 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
             aria-label=label
             on:contextmenu=menu
         >
-            <WorkerHead name=name.clone() cell=cell.clone() subject=subject card=card/>
+            <WorkerHeader name=name.clone() cell=cell.clone() subject=subject card=card/>
             <Bars cell=cell/>
-            <Disc places=vec![Place::part(&name, Part::Kubelet)]/>
+            <MapStepBadge components=vec![Location::part(&name, Part::Kubelet)]/>
             <Pods name=name/>
         </div>
     }
@@ -76,7 +76,7 @@ pub fn Worker(name: SmolStr) -> impl IntoView {
 }
 
 #[component]
-fn WorkerHead(
+fn WorkerHeader(
     name: SmolStr,
     cell: ArcRwSignal<WorkerView>,
     /// The subject that a click selects.
@@ -123,7 +123,7 @@ fn WorkerHead(
 #[component]
 fn WorkerState(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
     let state = memo(move || cell.with(|view| (view.power, view.condition, view.cordoned)));
-    let look = Signal::derive(move || state.get().1.look());
+    let display = Signal::derive(move || state.get().1.display_state());
     view! {
         <span class="worker__state">
             <Show when=move || state.get().0 != Power::On>
@@ -135,8 +135,8 @@ fn WorkerState(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
             <Show when=move || state.get().2>
                 <span class="badge" data-tip="SchedulingDisabled"><Icon name="forbid"/></span>
             </Show>
-            <Look look=look/>
-            <span class="worker__word">{move || state.get().1.word()}</span>
+            <StateIcon state=display/>
+            <span class="worker__word">{move || state.get().1.label()}</span>
         </span>
     }
 }
@@ -144,16 +144,16 @@ fn WorkerState(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
 /// The worker's CPU and memory requests, by owner.
 #[component]
 fn Bars(cell: ArcRwSignal<WorkerView>) -> impl IntoView {
-    let of = move |pick: fn(&WorkerView) -> &Bar| {
+    let workload = move |pick: fn(&WorkerView) -> &Bar| {
         let cell = cell.clone();
         memo(move || cell.with(|view| pick(view).clone()))
     };
-    let cpu = of(|view| &view.cpu);
-    let memory = of(|view| &view.memory);
+    let cpu = workload(|view| &view.cpu);
+    let memory = workload(|view| &view.memory);
     view! {
         <div class="bars">
-            <BarLine name="cpu" bar=cpu pair=cores_of/>
-            <BarLine name="mem" bar=memory pair=bytes_of/>
+            <BarLine name="cpu" bar=cpu format_usage=cores_of/>
+            <BarLine name="mem" bar=memory format_usage=bytes_of/>
         </div>
     }
 }
@@ -165,10 +165,10 @@ fn BarLine(
     /// The requests and the capacity.
     bar: Memo<Bar>,
     /// Formats the requested amount and the capacity.
-    pair: fn(u64, u64) -> String,
+    format_usage: fn(u64, u64) -> String,
 ) -> impl IntoView {
     let page = page();
-    let value = move || bar.with(|bar| pair(bar.used(), bar.capacity));
+    let value = move || bar.with(|bar| format_usage(bar.used(), bar.capacity));
     let segments = move || {
         let segments = bar.with(Bar::segments).into_iter();
         segments
@@ -197,7 +197,7 @@ fn Pods(
 ) -> impl IntoView {
     let page = page();
     let scene = scene();
-    let list = page.board.pods_of(Some(name.clone()));
+    let list = page.store.pods_of(Some(name.clone()));
     let counts = memo(move || scene.layout.with(|layout| layout.tile == TileSize::Count));
     let columns =
         move || scene.layout.with(|layout| format!("--columns:{}", layout.tile_columns()));
@@ -223,7 +223,7 @@ fn Pods(
 pub fn owners_on(page: Page, pods: &[PodId]) -> Vec<ObjectId> {
     let mut owners: Vec<ObjectId> = Vec::new();
     for id in pods {
-        if let Some(cell) = page.board.pods.cell(id) {
+        if let Some(cell) = page.store.pods.cell(id) {
             let owner = cell.with_untracked(|pod| pod.owner.id.clone());
             if owners.last() != Some(&owner) {
                 owners.push(owner);
@@ -250,15 +250,15 @@ fn Counts(
         let key = MapKey::Count(name.clone(), owner.clone());
         let focus = key.clone();
         let subject: Subject = owner.clone().into();
-        let (list, of) = (list.clone(), owner.clone());
+        let (list, workload) = (list.clone(), owner.clone());
         let pods = memo(move || {
             let cells = list.with(|ids| {
-                ids.iter().filter_map(|id| page.board.pods.cell(id)).collect::<Vec<_>>()
+                ids.iter().filter_map(|id| page.store.pods.cell(id)).collect::<Vec<_>>()
             });
             let pods: Vec<_> = cells.into_iter().map(|cell| cell.get()).collect();
-            let mine: Vec<_> = pods.into_iter().filter(|pod| pod.owner.id == of).collect();
-            let slot = mine.first().map_or(0, |pod| pod.owner.slot);
-            (slot, telling_looks(&count_looks(mine.iter()), 3))
+            let owned: Vec<_> = pods.into_iter().filter(|pod| pod.owner.id == workload).collect();
+            let slot = owned.first().map_or(0, |pod| pod.owner.slot);
+            (slot, top_states(&count_states(owned.iter()), 3))
         });
         view! {
             <button
@@ -272,8 +272,8 @@ fn Counts(
                 on:click=move |_| page.select(subject.clone())
             >
                 <span class="count__name">{owner.name.to_string()}</span>
-                {move || pods.get().1.into_iter().map(|(look, count)| view! {
-                    <span class="count__look"><Look look=look/>{count}</span>
+                {move || pods.get().1.into_iter().map(|(state, count)| view! {
+                    <span class="count__look"><StateIcon state=state/>{count}</span>
                 }).collect_view()}
             </button>
         }

@@ -7,17 +7,17 @@ use std::time::Duration;
 use leptos::html;
 use leptos::prelude::*;
 
+use crate::derived::{distinct, memo};
 use crate::dom;
 use crate::page::{Centre, Page, page};
-use crate::steady::{memo, steady};
-use crate::telling::now;
 use crate::text::t;
+use crate::walkthrough::now;
 use crate::widgets::IconButton;
-use orrery_view::clock::Grain;
+use orrery_view::clock::StepSize;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::lanes::{AxisTick, BandShape, LanesView, MarkerKind, MarkerShape, Scale, Window};
-use orrery_view::telling::Step;
-use orrery_view::words::Lang;
+use orrery_view::walkthrough::Step;
 
 use super::scrubber::Scrubber;
 
@@ -28,7 +28,7 @@ const MARKER_GAP_PX: f64 = 14.0;
 
 /// The context shared by all lanes.
 #[derive(Clone, Copy)]
-pub struct Drawn {
+pub struct LaneContext {
     /// The history.
     pub lanes: RwSignal<Arc<LanesView>>,
     /// The mapping from time to pixels.
@@ -48,8 +48,8 @@ pub fn Lanes() -> impl IntoView {
             dom::on_resize(&element, move |w, _| width.set(w));
         }
     });
-    let (lanes, by_steps) = (page.board.lanes, page.board.by_steps);
-    let steps = memo(move || by_steps.get().then(|| instants(page)));
+    let (lanes, by_steps) = (page.store.lanes, page.store.by_steps);
+    let steps = memo(move || by_steps.get().then(|| step_times(page)));
     let scale = memo(move || {
         let extent = lanes.with(|lanes| lanes.extent());
         match steps.get() {
@@ -59,7 +59,7 @@ pub fn Lanes() -> impl IntoView {
     });
     let now = now(page);
     let head = memo(move || {
-        let (scale, time) = (scale.get(), page.board.clock.with(|clock| clock.time));
+        let (scale, time) = (scale.get(), page.store.clock.with(|clock| clock.time));
         match by_steps.get().then(|| now.get()).flatten() {
             Some(step) => scale.x_at_step(step, time),
             None => scale.x(time),
@@ -67,7 +67,7 @@ pub fn Lanes() -> impl IntoView {
     });
     Effect::new(move || {
         // Scroll the window to keep the playhead in view.
-        let now = page.board.clock.with(|clock| clock.time);
+        let now = page.store.clock.with(|clock| clock.time);
         let extent = lanes.with_untracked(|lanes| lanes.extent());
         let window = page.window.get_untracked();
         let followed = window.following(now, extent);
@@ -75,17 +75,17 @@ pub fn Lanes() -> impl IntoView {
             page.window.set(followed);
         }
     });
-    let drawn = Drawn { lanes, scale, head };
-    provide_context(drawn);
-    let bench = move || page.centre.get() == Centre::Raft;
+    let context = LaneContext { lanes, scale, head };
+    provide_context(context);
+    let is_sandbox = move || page.centre.get() == Centre::Raft;
     let name =
-        |word: fn(Lang) -> &'static str| view! { <span class="lanes__name">{t(word)}</span> };
+        |text: fn(Lang) -> &'static str| view! { <span class="lanes__name">{t(text)}</span> };
     view! {
         <div class="lanes">
             <div class="lanes__names" aria-hidden="true">
                 {move || name(if by_steps.get() { Lang::lane_steps } else { Lang::lane_term })}
                 {name(Lang::lane_writes)}
-                {move || match bench() {
+                {move || match is_sandbox() {
                     true => [name(Lang::lane_elections), name(Lang::lane_upheavals)],
                     false => [name(Lang::lane_scheduler), name(Lang::lane_ready)],
                 }}
@@ -96,13 +96,13 @@ pub fn Lanes() -> impl IntoView {
                     true => view! { <super::Steps/> }.into_any(),
                     false => view! { <Terms/> }.into_any(),
                 }}
-                <TicksLane of=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
-                <Show when=bench fallback=|| view! { <ClusterLanes/> }>
-                    <BenchLanes/>
+                <TicksLane select=|lanes| lanes.writes.clone() class="lanes__ticks lanes__ticks--writes"/>
+                <Show when=is_sandbox fallback=|| view! { <ClusterLanes/> }>
+                    <SandboxLanes/>
                 </Show>
                 <Markers/>
                 <Axis/>
-                <Ghost/>
+                <PreviousBranch/>
                 <Scrubber/>
             </div>
             <ZoomButtons/>
@@ -112,9 +112,9 @@ pub fn Lanes() -> impl IntoView {
 
 /// Returns the time of each walkthrough step. A step that rewinds to branch off gets the previous
 /// step's time, so times never decrease.
-fn instants(page: Page) -> Vec<Duration> {
-    page.board.inspector.with(|view| {
-        let story = view.as_ref().and_then(|view| view.story.as_ref());
+fn step_times(page: Page) -> Vec<Duration> {
+    page.store.inspector.with(|view| {
+        let story = view.as_ref().and_then(|view| view.walkthrough.as_ref());
         let mut last = Duration::ZERO;
         let mut instant = |step: &Step| {
             last = last.max(step.at);
@@ -128,21 +128,21 @@ fn instants(page: Page) -> Vec<Duration> {
 #[component]
 fn ClusterLanes() -> impl IntoView {
     view! {
-        <TicksLane of=|lanes| lanes.decisions.clone() class="lanes__ticks lanes__ticks--decisions"/>
+        <TicksLane select=|lanes| lanes.decisions.clone() class="lanes__ticks lanes__ticks--decisions"/>
         <ReadyLane/>
     }
 }
 
 /// The lanes for the Raft sandbox: elections, and member exits and snapshot installs.
 #[component]
-fn BenchLanes() -> impl IntoView {
+fn SandboxLanes() -> impl IntoView {
     view! {
-        <TicksLane of=|lanes| lanes.elections.clone() class="lanes__ticks lanes__ticks--elections"/>
-        <TicksLane of=|lanes| lanes.upheavals.clone() class="lanes__ticks lanes__ticks--upheavals"/>
+        <TicksLane select=|lanes| lanes.elections.clone() class="lanes__ticks lanes__ticks--elections"/>
+        <TicksLane select=|lanes| lanes.upheavals.clone() class="lanes__ticks lanes__ticks--upheavals"/>
     }
 }
 
-fn drawn() -> Drawn {
+fn lane_context() -> LaneContext {
     expect_context()
 }
 
@@ -155,7 +155,7 @@ fn tenths(px: f64) -> i64 {
 #[component]
 fn Terms() -> impl IntoView {
     let page = page();
-    let Drawn { lanes, scale, .. } = drawn();
+    let LaneContext { lanes, scale, .. } = lane_context();
     let bands = memo(move || lanes.with(|l| scale.get().bands(&l.terms, l.end)));
     let band = move |band: BandShape| {
         let style = format!("left:{:.1}px;width:{:.1}px", band.x, band.width);
@@ -189,13 +189,13 @@ fn Terms() -> impl IntoView {
 #[component]
 fn TicksLane(
     /// Selects the times to mark.
-    of: fn(&LanesView) -> Vec<Duration>,
+    select: fn(&LanesView) -> Vec<Duration>,
     /// The CSS class of the path.
     class: &'static str,
 ) -> impl IntoView {
-    let Drawn { lanes, scale, .. } = drawn();
+    let LaneContext { lanes, scale, .. } = lane_context();
     let d = memo(move || {
-        let times = lanes.with(|lanes| of(lanes));
+        let times = lanes.with(|lanes| select(lanes));
         scale.get().ticks_path(&times, LANE_PX - 2.0)
     });
     view! {
@@ -208,7 +208,7 @@ fn TicksLane(
 /// The lane of ready and desired pod counts.
 #[component]
 fn ReadyLane() -> impl IntoView {
-    let Drawn { lanes, scale, .. } = drawn();
+    let LaneContext { lanes, scale, .. } = lane_context();
     let paths = memo(move || lanes.with(|l| scale.get().ready_paths(&l.ready, l.end, LANE_PX)));
     view! {
         <svg class="lanes__lane" style=format!("height:{LANE_PX}px") aria-hidden="true">
@@ -222,7 +222,7 @@ fn ReadyLane() -> impl IntoView {
 /// rendered as a single HTML string.
 #[component]
 fn Markers() -> impl IntoView {
-    let Drawn { lanes, scale, .. } = drawn();
+    let LaneContext { lanes, scale, .. } = lane_context();
     let mark = |lanes: &LanesView, shape: &MarkerShape| {
         let kind = lanes.markers.get(shape.index).map_or(MarkerKind::Command, |marker| marker.kind);
         let count = if shape.count > 1 { shape.count.to_string() } else { String::new() };
@@ -248,8 +248,8 @@ fn Markers() -> impl IntoView {
 
 #[component]
 fn Axis() -> impl IntoView {
-    let Drawn { scale, .. } = drawn();
-    let by_steps = page().board.by_steps;
+    let LaneContext { scale, .. } = lane_context();
+    let by_steps = page().store.by_steps;
     let tick = move |width: f64, AxisTick { x, label }: AxisTick| {
         let edge = if by_steps.get() {
             // Place the label next to the playhead.
@@ -272,8 +272,8 @@ fn Axis() -> impl IntoView {
 
 /// The time range of the previous branch after the point where this one forked.
 #[component]
-fn Ghost() -> impl IntoView {
-    let Drawn { lanes, scale, .. } = drawn();
+fn PreviousBranch() -> impl IntoView {
+    let LaneContext { lanes, scale, .. } = lane_context();
     let style = move || {
         let (from, to) = lanes.with(|lanes| lanes.ghost)?;
         let scale = scale.get();
@@ -290,36 +290,37 @@ fn Ghost() -> impl IntoView {
 #[component]
 fn ZoomButtons() -> impl IntoView {
     let page = page();
-    let word = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
     };
-    let zoom = move |closer: bool| {
-        let extent = page.board.lanes.with_untracked(|lanes| lanes.extent());
-        let now = page.board.clock.with_untracked(|clock| clock.time);
-        page.window.update(|window| *window = window.zoomed(closer, now, extent));
+    let zoom = move |zoom_in: bool| {
+        let extent = page.store.lanes.with_untracked(|lanes| lanes.extent());
+        let now = page.store.clock.with_untracked(|clock| clock.time);
+        page.window.update(|window| *window = window.zoomed(zoom_in, now, extent));
     };
-    let whole = Signal::derive(move || page.window.get() == Window::All);
-    let (by_steps, follows) = (page.board.by_steps, steady(move || page.board.follows()));
-    let count_by = move |grain| page.send(Intent::SetGrain(grain));
+    let shows_all = Signal::derive(move || page.window.get() == Window::All);
+    let (by_steps, has_walkthrough) =
+        (page.store.by_steps, distinct(move || page.store.has_walkthrough()));
+    let set_step_size = move |step_size| page.send(Intent::SetGrain(step_size));
     view! {
         <div class="lanes__zoom">
             <Show when=move || !by_steps.get()>
                 <IconButton icon="zoom-in" key="W" class="icon-button--small"
-                    label=word(Lang::zoom_in) on_click=move |_| zoom(true)/>
+                    label=text(Lang::zoom_in) on_click=move |_| zoom(true)/>
                 <IconButton icon="zoom-out" key="S" class="icon-button--small"
-                    label=word(Lang::zoom_out) disabled=whole on_click=move |_| zoom(false)/>
-                <IconButton icon="fit" class="icon-button--small" label=word(Lang::zoom_fit)
-                    disabled=whole on_click=move |_| page.window.set(Window::All)/>
+                    label=text(Lang::zoom_out) disabled=shows_all on_click=move |_| zoom(false)/>
+                <IconButton icon="fit" class="icon-button--small" label=text(Lang::zoom_fit)
+                    disabled=shows_all on_click=move |_| page.window.set(Window::All)/>
             </Show>
-            {move || match (by_steps.get(), follows.get()) {
+            {move || match (by_steps.get(), has_walkthrough.get()) {
                 (true, _) => Some(view! {
-                    <IconButton icon="fit" class="icon-button--small" label=word(Lang::true_scale)
-                        on_click=move |_| count_by(Grain::default())/>
+                    <IconButton icon="fit" class="icon-button--small" label=text(Lang::scale_by_time)
+                        on_click=move |_| set_step_size(StepSize::default())/>
                 }),
                 (false, true) => Some(view! {
-                    <IconButton icon="steps" class="icon-button--small" label=word(Lang::even_scale)
-                        on_click=move |_| count_by(Grain::Beat)/>
+                    <IconButton icon="steps" class="icon-button--small" label=text(Lang::scale_by_step)
+                        on_click=move |_| set_step_size(StepSize::Walkthrough)/>
                 }),
                 (false, false) => None,
             }}

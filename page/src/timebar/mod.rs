@@ -11,7 +11,7 @@ use leptos::prelude::*;
 pub use steps::Steps;
 
 use super::text::t;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 #[component]
 pub fn TimeBar() -> impl IntoView {

@@ -3,12 +3,12 @@
 use leptos::prelude::*;
 
 use crate::page::page;
-use crate::text::PlainWords;
+use crate::text::PlainText;
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::lanes::MarkerKind;
-use orrery_view::words::Lang;
 
-use super::lanes::Drawn;
+use super::lanes::LaneContext;
 
 /// Half of the preview's maximum width.
 const HALF_PX: f64 = 130.0;
@@ -20,34 +20,34 @@ pub fn Preview(
     at_px: RwSignal<Option<f64>>,
 ) -> impl IntoView {
     let page = page();
-    let Drawn { lanes, scale, .. } = expect_context();
-    let inside = move || {
+    let LaneContext { lanes, scale, .. } = expect_context();
+    let content = move || {
         let x = at_px.get()?;
         let scale = scale.get();
         let lang = page.lang.get();
         let time = scale.time(x);
         let near = scale.span(x, 16.0) / 2;
-        let told = lanes.with(|lanes| {
+        let details = lanes.with(|lanes| {
             let preview = lanes.preview(time, near);
             let term = preview.term.map(|band| match &band.leader {
                 Some(leader) => lang.term_of(band.term, leader),
                 None => lang.electing().to_string(),
             });
-            let ready = preview.ready.map(|(ready, wanted)| lang.ready_of(ready, wanted));
-            let marker = preview.marker.map(|marker| (marker.kind, lang.deed(&marker.deed)));
+            let ready = preview.ready.map(|(ready, desired)| lang.ready_of(ready, desired));
+            let marker = preview.marker.map(|marker| (marker.kind, lang.event(&marker.deed)));
             (term, ready, marker)
         });
         let left =
             x.clamp(HALF_PX.min(scale.width / 2.0), (scale.width - HALF_PX).max(scale.width / 2.0));
-        Some((left, time, told))
+        Some((left, time, details))
     };
     move || {
-        inside().map(|(left, time, (term, ready, marker))| {
+        content().map(|(left, time, (term, ready, marker))| {
             let marker = marker.map(|(kind, sentence)| view! {
                 <p class="preview__marker">
                     <span class=format!("lanes__marker lanes__marker--{} preview__sign", kind.slug())></span>
-                    <span class="unseen">{kind_word(kind, page.lang.get())}</span>
-                    <span><PlainWords sentence=sentence/></span>
+                    <span class="unseen">{kind_label(kind, page.lang.get())}</span>
+                    <span><PlainText sentence=sentence/></span>
                 </p>
             });
             view! {
@@ -62,11 +62,11 @@ pub fn Preview(
     }
 }
 
-fn kind_word(kind: MarkerKind, lang: Lang) -> &'static str {
+fn kind_label(kind: MarkerKind, lang: Lang) -> &'static str {
     match kind {
         MarkerKind::Command => lang.marker_command(),
         MarkerKind::Fault => lang.marker_fault(),
         MarkerKind::Leader => lang.marker_leader(),
-        MarkerKind::Trouble => lang.marker_trouble(),
+        MarkerKind::Trouble => lang.marker_unschedulable(),
     }
 }

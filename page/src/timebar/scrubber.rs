@@ -6,32 +6,32 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, PointerEvent};
 
+use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
 use crate::page::page;
-use crate::steady::memo;
 use crate::text::t;
 use crate::widgets::drag;
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::keys::Area;
-use orrery_view::words::Lang;
 
-use super::lanes::Drawn;
+use super::lanes::LaneContext;
 use super::preview::Preview;
 
 /// The timeline slider: one tab stop, video player keys and a preview on hover.
 #[component]
 pub fn Scrubber() -> impl IntoView {
     let page = page();
-    let Drawn { lanes, scale, .. } = expect_context();
+    let LaneContext { lanes, scale, .. } = expect_context();
     let node: NodeRef<html::Div> = NodeRef::new();
     // The pointer's position over the lanes, in pixels.
     let hover = RwSignal::new(None::<f64>);
     let x_of = move |event: &PointerEvent| {
         let rect = node.get_untracked().map(|element| dom::rect(&element)).unwrap_or_default();
-        let share = (f64::from(event.client_x()) - rect.x) / rect.w.max(1.0);
-        share.clamp(0.0, 1.0) * scale.get_untracked().width
+        let fraction = (f64::from(event.client_x()) - rect.x) / rect.w.max(1.0);
+        fraction.clamp(0.0, 1.0) * scale.get_untracked().width
     };
     let seek = move |event: &PointerEvent| {
         let time = scale.get_untracked().time(x_of(event));
@@ -54,7 +54,7 @@ pub fn Scrubber() -> impl IntoView {
     };
     let release = move |_: PointerEvent| page.scrubbing.set(false);
     let on_key = move |event: KeyboardEvent| press(page, Area::Timeline, &event, |_| {});
-    let clock = page.board.clock;
+    let clock = page.store.clock;
     let value = move || {
         let (position, time) = clock.with(|clock| (clock.position, clock.time));
         let leader = lanes.with(|lanes| {
@@ -82,8 +82,8 @@ pub fn Scrubber() -> impl IntoView {
             on:pointerleave=move |_| hover.set(None)
             on:keydown=on_key
         >
-            <Future/>
-            <Lines hover=hover/>
+            <FutureOverlay/>
+            <Playhead hover=hover/>
         </div>
         <Preview at_px=hover/>
     }
@@ -91,8 +91,8 @@ pub fn Scrubber() -> impl IntoView {
 
 /// The overlay that dims the history after the playhead.
 #[component]
-fn Future() -> impl IntoView {
-    let Drawn { lanes, scale, head } = expect_context();
+fn FutureOverlay() -> impl IntoView {
+    let LaneContext { lanes, scale, head } = expect_context();
     // The style stays constant while playing at the end of the history.
     let style = memo(move || {
         let scale = scale.get();
@@ -108,12 +108,12 @@ fn Future() -> impl IntoView {
 
 /// The playhead, and a faint line under the pointer.
 #[component]
-fn Lines(
+fn Playhead(
     /// The pointer's position in pixels.
     hover: RwSignal<Option<f64>>,
 ) -> impl IntoView {
-    let board = page().board;
-    let Drawn { scale, head, .. } = expect_context();
+    let store = page().store;
+    let LaneContext { scale, head, .. } = expect_context();
     let at = |x: Option<f64>| match x {
         Some(x) => format!("transform:translateX({x:.1}px)"),
         None => "visibility:hidden".to_string(),
@@ -124,6 +124,6 @@ fn Lines(
     };
     view! {
         <span class="scrubber__hover" style=move || at(hover.get())></span>
-        <span class="scrubber__head" class:scrubber__head--runs=board.playing style=head></span>
+        <span class="scrubber__head" class:scrubber__head--runs=store.playing style=head></span>
     }
 }

@@ -4,18 +4,18 @@ use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
+use crate::derived::memo;
 use crate::dom;
 use crate::keys::press;
 use crate::page::{Page, page};
-use crate::steady::memo;
-use crate::telling::{Disc, now};
 use crate::text::t;
-use orrery_view::inspector::StoryView;
+use crate::walkthrough::{StepBadge, now};
+use orrery_view::i18n::Lang;
+use orrery_view::inspector::WalkthroughView;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::keys::Area;
 use orrery_view::story::plain;
-use orrery_view::telling::Step;
-use orrery_view::words::Lang;
+use orrery_view::walkthrough::Step;
 
 /// The steps lane. It is one tab stop; the arrow keys move between steps.
 #[component]
@@ -23,7 +23,8 @@ pub fn Steps() -> impl IntoView {
     let page = page();
     let now = now(page);
     let positions = memo(move || {
-        let positions = |story: &StoryView| story.steps.iter().map(|step| step.position).collect();
+        let positions =
+            |story: &WalkthroughView| story.steps.iter().map(|step| step.position).collect();
         with_story(page, positions).unwrap_or_else(Vec::<u64>::new)
     });
     let on_key = move |event: KeyboardEvent| {
@@ -39,7 +40,7 @@ pub fn Steps() -> impl IntoView {
         };
         event.prevent_default();
         event.stop_propagation();
-        go(page, to);
+        seek_to_step(page, to);
         dom::focus(&dom_id(to));
     };
     view! {
@@ -53,8 +54,8 @@ pub fn Steps() -> impl IntoView {
     }
 }
 
-fn with_story<T>(page: Page, read: impl FnOnce(&StoryView) -> T) -> Option<T> {
-    page.board.inspector.with(|view| view.as_ref()?.story.as_ref().map(read))
+fn with_story<T>(page: Page, read: impl FnOnce(&WalkthroughView) -> T) -> Option<T> {
+    page.store.inspector.with(|view| view.as_ref()?.walkthrough.as_ref().map(read))
 }
 
 fn dom_id(step: usize) -> String {
@@ -67,7 +68,7 @@ fn focused(event: &KeyboardEvent) -> Option<usize> {
     element.id().strip_prefix("step-")?.parse().ok()
 }
 
-fn go(page: Page, step: usize) {
+fn seek_to_step(page: Page, step: usize) {
     page.send(Intent::Seek(SeekTo::Step(step)));
 }
 
@@ -81,20 +82,21 @@ fn StepBand(
 ) -> impl IntoView {
     let page = page();
     // A step's content can grow after it first appears.
-    let told = memo(move || {
-        let told = |story: &StoryView| story.steps.get(number).map(|step| step.told.clone());
-        with_story(page, told).flatten()
+    let content = memo(move || {
+        let content =
+            |story: &WalkthroughView| story.steps.get(number).map(|step| step.content.clone());
+        with_story(page, content).flatten()
     });
-    let is_trouble =
-        untrack(|| with_story(page, |story| story.steps.get(number).is_some_and(Step::is_trouble)));
-    let word = move || told.get().map(|told| page.lang.get().step_short(&told));
+    let is_error =
+        untrack(|| with_story(page, |story| story.steps.get(number).is_some_and(Step::is_failure)));
+    let label = move || content.get().map(|content| page.lang.get().step_short(&content));
     let sentence = move || {
-        let told = told.get().map(|told| plain(&page.lang.get().step(&told)));
-        told.unwrap_or_default()
+        let content = content.get().map(|content| plain(&page.lang.get().step(&content)));
+        content.unwrap_or_default()
     };
     let is_now = memo(move || now.get() == Some(number));
     let is_later = move || now.get().is_none_or(|now| now < number);
-    let is_stop = move || now.get().unwrap_or(0) == number;
+    let is_tab_stop = move || now.get().unwrap_or(0) == number;
     view! {
         <li class="steps__step">
             <button
@@ -103,14 +105,14 @@ fn StepBand(
                 class="steps__go"
                 class:steps__go--now=is_now
                 class:steps__go--later=is_later
-                class:steps__go--trouble=is_trouble.unwrap_or(false)
-                tabindex=move || if is_stop() { "0" } else { "-1" }
+                class:steps__go--trouble=is_error.unwrap_or(false)
+                tabindex=move || if is_tab_stop() { "0" } else { "-1" }
                 aria-current=move || is_now.get().then_some("step")
                 data-tip=sentence
-                on:click=move |_| go(page, number)
+                on:click=move |_| seek_to_step(page, number)
             >
-                <Disc step=number is_trouble=is_trouble.unwrap_or(false) now=now/>
-                <span class="steps__word" aria-hidden="true">{word}</span>
+                <StepBadge step=number is_error=is_error.unwrap_or(false) now=now/>
+                <span class="steps__word" aria-hidden="true">{label}</span>
                 <span class="unseen">" "{sentence}</span>
             </button>
         </li>

@@ -2,15 +2,15 @@
 
 use leptos::prelude::*;
 
+use crate::derived::{distinct, memo};
 use crate::page::{Centre, page};
-use crate::steady::{memo, steady};
 use crate::text::t;
 use crate::widgets::segmented::Choice;
 use crate::widgets::{IconButton, Segmented, Slider};
-use orrery_view::clock::{Grain, Speed};
+use orrery_view::clock::{Speed, StepSize};
 use orrery_view::format::instant;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
-use orrery_view::words::Lang;
 
 /// The left half of the time bar.
 #[component]
@@ -22,7 +22,7 @@ pub fn Transport() -> impl IntoView {
                 <SpeedSlider/>
             </div>
             <div class="transport__row transport__row--second">
-                <GrainChoice/>
+                <StepSizeChoice/>
                 <Position/>
             </div>
         </div>
@@ -32,17 +32,17 @@ pub fn Transport() -> impl IntoView {
 #[component]
 fn Buttons() -> impl IntoView {
     let page = page();
-    let clock = page.board.clock;
-    let playing = page.board.playing;
-    let at_start = steady(move || clock.with(|clock| clock.position == 0));
-    let at_end = steady(move || clock.with(|clock| !clock.is_rewound()));
-    let word = |word: fn(Lang) -> &'static str| {
-        let word = t(word);
-        Signal::derive(move || word().to_string())
+    let clock = page.store.clock;
+    let playing = page.store.playing;
+    let at_start = distinct(move || clock.with(|clock| clock.position == 0));
+    let at_end = distinct(move || clock.with(|clock| !clock.is_rewound()));
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
     };
     let step = move |back: bool| {
-        let grain = clock.with_untracked(|clock| clock.grain);
-        page.send(Intent::Step { grain, back });
+        let step_size = clock.with_untracked(|clock| clock.grain);
+        page.send(Intent::Step { grain: step_size, back });
     };
     let (play, pause) = (t(Lang::play), t(Lang::pause));
     let play_label =
@@ -52,13 +52,13 @@ fn Buttons() -> impl IntoView {
         <div class="transport__buttons">
             <IconButton
                 icon="to-start" key="Home" class="transport__button"
-                label=word(Lang::to_start)
+                label=text(Lang::to_start)
                 disabled=Signal::from(at_start)
                 on_click=move |_| page.send(Intent::Seek(SeekTo::Start))
             />
             <IconButton
                 icon="step-back" key="," class="transport__button"
-                label=word(Lang::step_back)
+                label=text(Lang::step_back)
                 disabled=Signal::from(at_start)
                 on_click=move |_| step(true)
             />
@@ -71,12 +71,12 @@ fn Buttons() -> impl IntoView {
             />
             <IconButton
                 icon="step-forward" key="." class="transport__button"
-                label=word(Lang::step_forward)
+                label=text(Lang::step_forward)
                 on_click=move |_| step(false)
             />
             <IconButton
                 icon="to-now" key="End" class="transport__button"
-                label=word(Lang::to_now)
+                label=text(Lang::to_now)
                 disabled=Signal::from(at_end)
                 on_click=move |_| page.send(Intent::Seek(SeekTo::Now))
             />
@@ -87,12 +87,12 @@ fn Buttons() -> impl IntoView {
 #[component]
 fn SpeedSlider() -> impl IntoView {
     let page = page();
-    let speed = steady(move || page.board.clock.with(|clock| clock.speed));
+    let speed = distinct(move || page.store.clock.with(|clock| clock.speed));
     let label = t(Lang::speed);
     let text = Signal::derive(move || speed.get().to_string());
-    let reached = move || {
-        let reached = page.reached.get();
-        reached.map(|reached| page.lang.get().speed_reached(&reached.to_string()))
+    let actual = move || {
+        let actual = page.actual_speed.get();
+        actual.map(|actual| page.lang.get().speed_reached(&actual.to_string()))
     };
     view! {
         <div class="speed">
@@ -104,60 +104,61 @@ fn SpeedSlider() -> impl IntoView {
                 on_input=move |stop: usize| page.send(Intent::SetSpeed(Speed::STOPS[stop]))
             />
             <span class="speed__value">{text}</span>
-            <span class="speed__reached">{reached}</span>
+            <span class="speed__reached">{actual}</span>
         </div>
     }
 }
 
 #[component]
-fn GrainChoice() -> impl IntoView {
+fn StepSizeChoice() -> impl IntoView {
     let page = page();
-    let grain = steady(move || page.board.clock.with(|clock| clock.grain));
+    let step_size = distinct(move || page.store.clock.with(|clock| clock.grain));
     let label = t(Lang::step_by);
-    let choice = move |grain: Grain| {
+    let choice = move |step_size: StepSize| {
         type Text = fn(Lang) -> &'static str;
-        let (word, hint): (Text, Text) = match grain {
-            Grain::Message => (Lang::grain_message, Lang::grain_message_hint),
-            Grain::Commit => (Lang::grain_commit, Lang::grain_commit_hint),
-            Grain::Write => (Lang::grain_write, Lang::grain_write_hint),
-            Grain::Action => (Lang::grain_action, Lang::grain_action_hint),
-            Grain::Tick => (Lang::grain_tick, Lang::grain_tick_hint),
-            Grain::Phase => (Lang::grain_phase, Lang::grain_phase_hint),
-            Grain::Term => (Lang::grain_term, Lang::grain_term_hint),
-            Grain::Beat => (Lang::grain_beat, Lang::grain_beat_hint),
+        let (text, hint): (Text, Text) = match step_size {
+            StepSize::Message => (Lang::step_message, Lang::step_message_hint),
+            StepSize::Commit => (Lang::step_commit, Lang::step_commit_hint),
+            StepSize::Write => (Lang::step_write, Lang::step_write_hint),
+            StepSize::Action => (Lang::step_action, Lang::step_action_hint),
+            StepSize::Tick => (Lang::step_tick, Lang::step_tick_hint),
+            StepSize::Phase => (Lang::step_phase, Lang::step_phase_hint),
+            StepSize::Term => (Lang::step_term, Lang::step_term_hint),
+            StepSize::Walkthrough => (Lang::step_walkthrough, Lang::step_walkthrough_hint),
         };
-        let (word, hint) = (t(word), t(hint));
+        let (text, hint) = (t(text), t(hint));
         Choice {
-            value: grain as usize,
-            label: Signal::derive(move || word().to_string()),
+            value: step_size as usize,
+            label: Signal::derive(move || text().to_string()),
             hint: Signal::derive(move || hint().to_string()),
         }
     };
     let offered = memo(move || match page.centre.get() {
-        _ if page.board.follows() => &Grain::STORY[..],
-        Centre::Raft => &Grain::RAFT[..],
-        Centre::Placement | Centre::Network | Centre::Objects => &Grain::CLUSTER[..],
+        _ if page.store.has_walkthrough() => &StepSize::WALKTHROUGH[..],
+        Centre::Raft => &StepSize::RAFT[..],
+        Centre::Placement | Centre::Network | Centre::Objects => &StepSize::CLUSTER[..],
     });
     Effect::new(move || {
-        if !offered.get().contains(&grain.get_untracked()) {
-            page.send(Intent::SetGrain(Grain::Message));
+        if !offered.get().contains(&step_size.get_untracked()) {
+            page.send(Intent::SetGrain(StepSize::Message));
         }
     });
     let group = move || {
-        let choices: Vec<Choice> = offered.get().iter().map(|grain| choice(*grain)).collect();
+        let choices: Vec<Choice> =
+            offered.get().iter().map(|step_size| choice(*step_size)).collect();
         view! {
             <Segmented
-                name="grain"
+                name="step-size"
                 label=Signal::derive(move || label().to_string())
                 choices=choices
-                chosen=Signal::derive(move || grain.get() as usize)
-                on_choose=move |value: usize| page.send(Intent::SetGrain(Grain::ALL[value]))
+                chosen=Signal::derive(move || step_size.get() as usize)
+                on_choose=move |value: usize| page.send(Intent::SetGrain(StepSize::ALL[value]))
             />
         }
     };
     view! {
-        <div class="grain">
-            <span class="grain__label">{label}</span>
+        <div class="step-size">
+            <span class="step-size__label">{label}</span>
             {group}
         </div>
     }
@@ -166,7 +167,7 @@ fn GrainChoice() -> impl IntoView {
 #[component]
 fn Position() -> impl IntoView {
     let page = page();
-    let clock = page.board.clock;
+    let clock = page.store.clock;
     let numbers = memo(move || clock.with(|clock| (clock.position, clock.position_end)));
     let label = move || {
         let (at, of) = numbers.get();

@@ -8,7 +8,7 @@ use web_sys::{Element, HtmlElement, KeyboardEvent, MouseEvent};
 use crate::dom;
 use crate::icons::Icon;
 use crate::page::{Page, page};
-use orrery_view::float::{Side, place};
+use orrery_view::float::{Side, position};
 use orrery_view::stage::Rect;
 
 /// A menu item.
@@ -79,15 +79,15 @@ fn Menu(menu: OpenMenu) -> impl IntoView {
     Effect::new(move || {
         if let Some(element) = node.get() {
             let size = dom::rect(&element);
-            let at = place(anchor, size.w, size.h, dom::window_size(), side);
+            let at = position(anchor, size.w, size.h, dom::window_size(), side);
             style.set(format!("left:{}px;top:{}px", at.x, at.y));
             request_animation_frame(move || focus_item(&element, |_, _| Some(0)));
         }
     });
     let close = StoredValue::new(opener);
-    let close = move |give_back: bool| {
+    let close = move |restore_focus: bool| {
         page.menu.set(None);
-        if give_back {
+        if restore_focus {
             close.with_value(|opener| dom::focus(opener));
         }
     };
@@ -137,14 +137,14 @@ fn MenuGroup(
     /// Called with the chosen item's callback.
     choose: Callback<Callback<()>>,
 ) -> impl IntoView {
-    let checks = group.items.iter().any(|item| item.checked);
+    let is_radio = group.items.iter().any(|item| item.checked);
     let items = group.items.into_iter().map(move |item| {
         let on_choose = item.on_choose;
         view! {
             <button
                 type="button"
-                role=if checks { "menuitemradio" } else { "menuitem" }
-                aria-checked=checks.then(|| item.checked.to_string())
+                role=if is_radio { "menuitemradio" } else { "menuitem" }
+                aria-checked=is_radio.then(|| item.checked.to_string())
                 tabindex="-1"
                 class="menu__item"
                 class:menu__item--harmful=item.harmful

@@ -12,15 +12,15 @@ pub fn Number(
     id: &'static str,
     #[prop(into)] label: Signal<String>,
     value: RwSignal<u32>,
-    #[prop(optional)] least: u32,
-    most: u32,
+    #[prop(optional)] min: u32,
+    max: u32,
     #[prop(optional)] autofocus: bool,
     #[prop(into)] on_enter: Callback<()>,
 ) -> impl IntoView {
     let change = move |by: i32| {
         // Removing the input fires a final `change` event, when the signal may already be disposed.
         if let Some(now) = value.try_get_untracked() {
-            value.set(now.saturating_add_signed(by).clamp(least, most));
+            value.set(now.saturating_add_signed(by).clamp(min, max));
         }
     };
     let on_key = move |event: KeyboardEvent| {
@@ -55,7 +55,7 @@ pub fn Number(
                 on:input=move |event| {
                     // A partly typed number may be below the minimum.
                     let text = event_target_value(&event);
-                    value.set(text.trim().parse().unwrap_or(0).min(most));
+                    value.set(text.trim().parse().unwrap_or(0).min(max));
                 }
                 on:change=move |_| change(0)
                 on:keydown=on_key

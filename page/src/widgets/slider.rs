@@ -29,8 +29,8 @@ pub fn Slider(
     let move_to = move |event: &PointerEvent| {
         if let Some(element) = node.get_untracked() {
             let rect = dom::rect(&element);
-            let share = (f64::from(event.client_x()) - rect.x) / rect.w.max(1.0);
-            let next = (share.clamp(0.0, 1.0) * last as f64).round() as usize;
+            let fraction = (f64::from(event.client_x()) - rect.x) / rect.w.max(1.0);
+            let next = (fraction.clamp(0.0, 1.0) * last as f64).round() as usize;
             if next != value.get_untracked() {
                 on_input.run(next);
             }

@@ -58,8 +58,8 @@ pub fn Split(
     axis: Axis,
     /// The panel's size in pixels.
     size: RwSignal<f64>,
-    least: f64,
-    most: f64,
+    min: f64,
+    max: f64,
     /// Whether the panel comes after the splitter instead of before it.
     #[prop(optional)]
     after: bool,
@@ -69,16 +69,16 @@ pub fn Split(
 ) -> impl IntoView {
     let node: NodeRef<html::Div> = NodeRef::new();
     // The pointer's position and the panel's size at the start of the drag.
-    let grip = RwSignal::new(None::<(f64, f64)>);
+    let drag_start = RwSignal::new(None::<(f64, f64)>);
     let sign = if after { -1.0 } else { 1.0 };
-    let resize = move |to: f64| size.set(to.clamp(least, most));
+    let resize = move |to: f64| size.set(to.clamp(min, max));
     let on_down = move |event: PointerEvent| {
         event.prevent_default();
         drag::begin(node, &event);
-        grip.set(Some((axis.along(&event), size.get_untracked())));
+        drag_start.set(Some((axis.along(&event), size.get_untracked())));
     };
     let on_move = move |event: PointerEvent| {
-        if let Some((from, before)) = grip.get_untracked() {
+        if let Some((from, before)) = drag_start.get_untracked() {
             resize(before + sign * (axis.along(&event) - from));
         }
     };
@@ -97,18 +97,18 @@ pub fn Split(
         <div
             node_ref=node
             class=axis.class()
-            class:split--dragging=move || grip.get().is_some()
+            class:split--dragging=move || drag_start.get().is_some()
             role="separator"
             tabindex="0"
             aria-label=label
             aria-orientation=axis.orientation()
-            aria-valuemin=least
-            aria-valuemax=most
+            aria-valuemin=min
+            aria-valuemax=max
             aria-valuenow=move || size.get().round()
             on:pointerdown=on_down
             on:pointermove=on_move
-            on:pointerup=move |_| grip.set(None)
-            on:pointercancel=move |_| grip.set(None)
+            on:pointerup=move |_| drag_start.set(None)
+            on:pointercancel=move |_| drag_start.set(None)
             on:dblclick=move |_| on_toggle.run(())
             on:keydown=on_key
         ></div>

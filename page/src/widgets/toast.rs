@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use crate::page::{Toast, page};
 use crate::text::t;
 use orrery_view::host::Notice;
-use orrery_view::words::Lang;
+use orrery_view::i18n::Lang;
 
 use super::{Button, IconButton};
 
@@ -20,7 +20,7 @@ pub fn Toasts() -> impl IntoView {
             lang.branch_started(&lang.branch_number(branch.0))
         }
         Notice::NothingAhead => page.lang.get().nothing_ahead().to_string(),
-        Notice::Held => {
+        Notice::AppliedWhilePaused => {
             let lang = page.lang.get();
             format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())
         }
@@ -31,23 +31,23 @@ pub fn Toasts() -> impl IntoView {
         <div class="toasts" role="status" aria-live="polite" aria-label=t(Lang::notices)>
             <For
                 each=move || page.toasts.get()
-                key=|toast| toast.number
-                children=move |Toast { number, notice, offer }| view! {
+                key=|toast| toast.id
+                children=move |Toast { id, notice, action }| view! {
                     <div class="toasts__toast">
                         <span class="toasts__text">{move || text(&notice)}</span>
-                        {offer.map(|(word, act)| view! {
+                        {action.map(|(label, handler)| view! {
                             <Button on_click=move |_| {
-                                page.dismiss(number);
-                                act();
+                                page.dismiss(id);
+                                handler();
                             }>
-                                {t(word)}
+                                {t(label)}
                             </Button>
                         })}
                         <IconButton
                             icon="close"
                             class="icon-button--small"
                             label=Signal::derive(move || dismiss().to_string())
-                            on_click=move |_| page.dismiss(number)
+                            on_click=move |_| page.dismiss(id)
                         />
                     </div>
                 }

@@ -6,7 +6,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use crate::dom;
-use orrery_view::float::{Side, place};
+use orrery_view::float::{Side, position};
 use orrery_view::stage::Rect;
 use std::time::Duration;
 
@@ -21,40 +21,41 @@ struct Tip {
 /// Renders the tooltip. It closes on Escape, on a click, and when the pointer or the focus leaves.
 #[component]
 pub fn TooltipHost() -> impl IntoView {
-    const WAIT: Duration = Duration::from_millis(350);
+    const DELAY: Duration = Duration::from_millis(350);
     let tip = RwSignal::new(None::<Tip>);
     // A counter that invalidates the pending timeouts of earlier hovers.
-    let wish = StoredValue::new(0u32);
-    let show = move |target: Option<web_sys::EventTarget>, wait: Duration| {
+    let generation = StoredValue::new(0u32);
+    let show = move |target: Option<web_sys::EventTarget>, delay: Duration| {
         let found = target.and_then(|target| find(&target));
-        wish.update_value(|wish| *wish += 1);
-        let number = wish.get_value();
+        generation.update_value(|generation| *generation += 1);
+        let number = generation.get_value();
         match found {
             None => tip.set(None),
             Some(found) => set_timeout(
                 move || {
-                    if wish.get_value() == number {
+                    if generation.get_value() == number {
                         tip.set(Some(found));
                     }
                 },
-                wait,
+                delay,
             ),
         }
     };
     let hide = move || {
-        wish.update_value(|wish| *wish += 1);
+        generation.update_value(|generation| *generation += 1);
         tip.set(None);
     };
     let listeners = [
         window_event_listener(leptos::ev::pointerover, move |e| {
             if e.pointer_type() != "touch" {
-                show(e.target(), WAIT);
+                show(e.target(), DELAY);
             }
         }),
         window_event_listener(leptos::ev::focusin, move |e| {
-            let seen = e.target().and_then(|target| target.dyn_into::<Element>().ok());
-            let seen = seen.is_some_and(|e| e.matches(":focus-visible").unwrap_or(false));
-            show(e.target().filter(|_| seen), Duration::ZERO);
+            let focus_visible = e.target().and_then(|target| target.dyn_into::<Element>().ok());
+            let focus_visible =
+                focus_visible.is_some_and(|e| e.matches(":focus-visible").unwrap_or(false));
+            show(e.target().filter(|_| focus_visible), Duration::ZERO);
         }),
         window_event_listener(leptos::ev::focusout, move |_| hide()),
         window_event_listener(leptos::ev::pointerdown, move |_| hide()),
@@ -76,7 +77,7 @@ fn Tooltip(tip: Tip) -> impl IntoView {
     Effect::new(move || {
         if let Some(element) = node.get() {
             let size = dom::rect(&element);
-            at.set(Some(place(anchor, size.w, size.h, dom::window_size(), Side::Above)));
+            at.set(Some(position(anchor, size.w, size.h, dom::window_size(), Side::Above)));
         }
     });
     view! {

@@ -5,12 +5,12 @@ use std::hash::Hash;
 use leptos::prelude::*;
 use web_sys::{KeyboardEvent, MouseEvent};
 
+use crate::derived::memo;
 use crate::dom;
 use crate::icons::Icon;
-use crate::steady::memo;
 use crate::text::t;
+use orrery_view::i18n::Lang;
 use orrery_view::treegrid::{Motion, Row, on_key};
-use orrery_view::words::Lang;
 
 /// The cells of a row.
 pub struct Cells {
@@ -21,7 +21,7 @@ pub struct Cells {
 }
 
 /// The caller's functions for rendering rows and handling their events.
-pub struct RowKind<K: 'static> {
+pub struct RowDelegate<K: 'static> {
     /// Returns a unique string for the row's element ID.
     pub id: fn(&K) -> String,
     /// Renders the row's cells.
@@ -38,15 +38,15 @@ pub struct RowKind<K: 'static> {
     pub on_menu: Callback<(K, MouseEvent)>,
 }
 
-impl<K> Clone for RowKind<K> {
+impl<K> Clone for RowDelegate<K> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<K> Copy for RowKind<K> {}
+impl<K> Copy for RowDelegate<K> {}
 
-impl<K> RowKind<K> {
+impl<K> RowDelegate<K> {
     fn dom_id(self, key: &K) -> String {
         format!("row-{}", (self.id)(key))
     }
@@ -57,11 +57,11 @@ pub fn TreeGrid<K>(
     /// The accessible name.
     #[prop(into)]
     label: Signal<String>,
-    heads: Vec<Signal<String>>,
+    headers: Vec<Signal<String>>,
     /// The visible rows.
     #[prop(into)]
     rows: Signal<Vec<Row<K>>>,
-    kind: RowKind<K>,
+    delegate: RowDelegate<K>,
 ) -> impl IntoView
 where
     K: Clone + Eq + Hash + Send + Sync + 'static,
@@ -72,7 +72,7 @@ where
         rows.iter().position(|row| Some(&row.key) == key.as_ref()).unwrap_or(0)
     };
     // The tab stop is the focused row, or the first row if none has been focused.
-    let stop = memo(move || rows.with(|rows| rows.get(at(rows)).map(|row| row.key.clone())));
+    let tab_stop = memo(move || rows.with(|rows| rows.get(at(rows)).map(|row| row.key.clone())));
     let keydown = move |event: KeyboardEvent| {
         let rows = rows.get_untracked();
         let now = untrack(|| at(&rows));
@@ -83,24 +83,24 @@ where
         event.stop_propagation();
         let key = rows[now].key.clone();
         match motion {
-            Motion::To(index) => dom::focus(&kind.dom_id(&rows[index].key)),
-            Motion::Select => kind.on_select.run(key),
+            Motion::To(index) => dom::focus(&delegate.dom_id(&rows[index].key)),
+            Motion::Select => delegate.on_select.run(key),
             Motion::Toggle => {
-                kind.on_toggle.run(key.clone());
+                delegate.on_toggle.run(key.clone());
                 // Toggling recreates the row, so the focus must be restored.
-                request_animation_frame(move || dom::focus(&kind.dom_id(&key)));
+                request_animation_frame(move || dom::focus(&delegate.dom_id(&key)));
             }
         }
     };
     view! {
         <table class="treegrid" role="treegrid" aria-label=label on:keydown=keydown>
-            <Heads heads=heads/>
+            <HeaderRow headers=headers/>
             <tbody>
                 <For
                     each=move || rows.get()
                     key=|row| row.clone()
                     children=move |row| {
-                        view! { <GridRow row=row kind=kind focused=focused stop=stop/> }
+                        view! { <GridRow row=row delegate=delegate focused=focused tab_stop=tab_stop/> }
                     }
                 />
             </tbody>
@@ -109,12 +109,12 @@ where
 }
 
 #[component]
-fn Heads(heads: Vec<Signal<String>>) -> impl IntoView {
-    let head = |head| view! { <th class="treegrid__head" scope="col">{head}</th> };
+fn HeaderRow(headers: Vec<Signal<String>>) -> impl IntoView {
+    let header = |header| view! { <th class="treegrid__head" scope="col">{header}</th> };
     view! {
         <thead>
             <tr>
-                {heads.into_iter().map(head).collect_view()}
+                {headers.into_iter().map(header).collect_view()}
                 <td class="treegrid__head"></td>
             </tr>
         </thead>
@@ -123,7 +123,7 @@ fn Heads(heads: Vec<Signal<String>>) -> impl IntoView {
 
 /// The button that opens a row's action menu. Keyboard users open the menu on the row itself.
 #[component]
-fn More<K>(key: StoredValue<K>, kind: RowKind<K>) -> impl IntoView
+fn More<K>(key: StoredValue<K>, delegate: RowDelegate<K>) -> impl IntoView
 where
     K: Clone + Eq + Hash + Send + Sync + 'static,
 {
@@ -131,10 +131,10 @@ where
         <button
             type="button"
             class="icon-button icon-button--small treegrid__dots"
-            id=format!("more-{}", kind.dom_id(&key.get_value()))
+            id=format!("more-{}", delegate.dom_id(&key.get_value()))
             tabindex="-1"
             aria-label=t(Lang::more)
-            on:click=move |event| kind.on_menu.run((key.get_value(), event))
+            on:click=move |event| delegate.on_menu.run((key.get_value(), event))
         >
             <Icon name="more"/>
         </button>
@@ -144,27 +144,28 @@ where
 #[component]
 fn GridRow<K>(
     row: Row<K>,
-    kind: RowKind<K>,
+    delegate: RowDelegate<K>,
     /// The focused row.
     focused: RwSignal<Option<K>>,
     /// The row that is the grid's tab stop.
-    stop: Memo<Option<K>>,
+    tab_stop: Memo<Option<K>>,
 ) -> impl IntoView
 where
     K: Clone + Eq + Hash + Send + Sync + 'static,
 {
-    let Cells { name, rest } = (kind.cells)(&row.key);
-    let selected = (kind.selected)(&row.key);
+    let Cells { name, rest } = (delegate.cells)(&row.key);
+    let selected = (delegate.selected)(&row.key);
     let key = StoredValue::new(row.key.clone());
-    let tab = move || key.with_value(|key| stop.with(|stop| stop.as_ref() == Some(key)));
+    let tab =
+        move || key.with_value(|key| tab_stop.with(|tab_stop| tab_stop.as_ref() == Some(key)));
     let twisty = row.open.map(|_| view! { <Icon name="chevron-right"/> });
     let toggle = move |event: MouseEvent| {
         event.stop_propagation();
-        kind.on_toggle.run(key.get_value());
+        delegate.on_toggle.run(key.get_value());
     };
     view! {
         <tr
-            id=kind.dom_id(&row.key)
+            id=delegate.dom_id(&row.key)
             class="treegrid__row"
             tabindex=move || if tab() { "0" } else { "-1" }
             attr:aria-level=row.level
@@ -173,8 +174,8 @@ where
             aria-expanded=row.open.map(|open| open.to_string())
             aria-selected=move || selected.get().to_string()
             on:focus=move |_| focused.set(Some(key.get_value()))
-            on:click=move |_| kind.on_select.run(key.get_value())
-            on:contextmenu=move |event| kind.on_menu.run((key.get_value(), event))
+            on:click=move |_| delegate.on_select.run(key.get_value())
+            on:contextmenu=move |event| delegate.on_menu.run((key.get_value(), event))
         >
             <td class="treegrid__cell">
                 <span class="treegrid__name" style=format!("--level:{}", row.level)>
@@ -187,7 +188,7 @@ where
                 .map(|cell| view! { <td class="treegrid__cell">{cell}</td> })
                 .collect_view()}
             <td class="treegrid__cell treegrid__more">
-                {(kind.has_menu)(&row.key).then(|| view! { <More key=key kind=kind/> })}
+                {(delegate.has_menu)(&row.key).then(|| view! { <More key=key delegate=delegate/> })}
             </td>
         </tr>
     }

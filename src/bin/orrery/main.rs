@@ -6,7 +6,7 @@
 #[macro_use]
 mod print;
 mod network;
-mod served;
+mod serve_command;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -20,7 +20,7 @@ use orrery::cluster::Config;
 use orrery::cluster::portable::Export;
 use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
-use orrery::scenario::{self, ManifestVerdict, Manifests, Runner, Script, Transcript};
+use orrery::scenario::{self, ManifestVerdict, Manifests, Script, ScriptRunner, Transcript};
 use orrery::sim::SharedSort;
 
 /// A cluster makes millions of small, short-lived allocations, which mimalloc handles quickly.
@@ -50,13 +50,13 @@ orrery: a deterministic Kubernetes simulator
 ";
 
 /// The result of a subcommand: `Ok(true)` exits with 0, `Ok(false)` with 1, and `Err` with 2.
-type Outcome = Result<bool, String>;
+type CommandResult = Result<bool, String>;
 
 fn main() -> ExitCode {
     let args: Vec<String> = std::env::args().skip(1).collect();
-    let outcome = match args.split_first() {
+    let result = match args.split_first() {
         Some((command, rest)) => match command.as_str() {
-            "run" => play(rest),
+            "run" => run_scripts(rest),
             "export" => export(rest),
             "link" => link(rest),
             "open" => open(rest),
@@ -64,8 +64,8 @@ fn main() -> ExitCode {
             "conform-manifests" => conform_manifests(rest),
             "conform-network" => network::conform(rest),
             "raft-conform" => raft_conform(rest),
-            "bench" => measure(rest),
-            "serve" => served::serve(rest),
+            "bench" => run_benchmarks(rest),
+            "serve" => serve_command::serve(rest),
             "help" | "--help" | "-h" => {
                 print!("{USAGE}");
                 Ok(true)
@@ -74,100 +74,100 @@ fn main() -> ExitCode {
         },
         None => Err(USAGE.to_owned()),
     };
-    match outcome {
+    match result {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::from(1),
-        Err(problem) => {
-            eprintln!("{}", problem.trim_end());
+        Err(error) => {
+            eprintln!("{}", error.trim_end());
             ExitCode::from(2)
         }
     }
 }
 
 /// Runs `orrery run FILE...`.
-fn play(files: &[String]) -> Outcome {
-    need(files, "orrery run FILE...")?;
-    let mut well = true;
+fn run_scripts(files: &[String]) -> CommandResult {
+    require_args(files, "orrery run FILE...")?;
+    let mut all_match = true;
     for file in files {
-        let transcript = scenario::run(&read(Path::new(file))?);
+        let transcript = scenario::run(&read_script(Path::new(file))?);
         print!("{transcript}");
-        well &= transcript.differences().next().is_none();
+        all_match &= transcript.differences().next().is_none();
     }
-    Ok(well)
+    Ok(all_match)
 }
 
 /// Runs `orrery export FILE`.
-fn export(files: &[String]) -> Outcome {
+fn export(files: &[String]) -> CommandResult {
     let [file] = files else { return Err("usage: orrery export FILE".to_owned()) };
-    let script = read(Path::new(file))?;
-    let mut runner = Runner::new(&script);
+    let script = read_script(Path::new(file))?;
+    let mut runner = ScriptRunner::new(&script);
     script.steps.iter().for_each(|step| _ = runner.play(step));
     print!("{}", Export::of(runner.session()).script());
     Ok(true)
 }
 
 /// Runs `orrery link FILE`.
-fn link(files: &[String]) -> Outcome {
+fn link(files: &[String]) -> CommandResult {
     let [file] = files else { return Err("usage: orrery link FILE".to_owned()) };
     let path = Path::new(file);
-    let mut text = text_of(path)?;
+    let mut text = read_text(path)?;
     if path.extension().is_some_and(|kind| kind == "yaml" || kind == "yml" || kind == "json") {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         text = scenario::cluster(&Config::teaching(7)) + &scenario::applied(&name, &text);
     }
-    let text = with_words(path, &text);
-    checked(path, &text)?;
+    let text = with_translations(path, &text);
+    parse_script(path, &text)?;
     println!("{}", scenario::link::write(&text));
     Ok(true)
 }
 
 /// Runs `orrery open LINK`.
-fn open(links: &[String]) -> Outcome {
+fn open(links: &[String]) -> CommandResult {
     let [link] = links else { return Err("usage: orrery open LINK".to_owned()) };
     let hash = link.split_once('#').map_or(link.as_str(), |(_, hash)| hash);
-    let read = scenario::link::read(hash).map_err(|error| error.to_string())?;
-    print!("{}", read.text);
-    if !read.is_whole {
+    let decoded = scenario::link::read(hash).map_err(|error| error.to_string())?;
+    print!("{}", decoded.text);
+    if !decoded.is_whole {
         eprintln!("the link is truncated");
     }
-    Ok(read.is_whole)
+    Ok(decoded.is_whole)
 }
 
 /// Runs `orrery conform [--all] PATH...`.
-fn conform(args: &[String]) -> Outcome {
-    let (shown_max, paths) = match args.split_first() {
+fn conform(args: &[String]) -> CommandResult {
+    let (differences_max, paths) = match args.split_first() {
         Some((flag, paths)) if flag == "--all" => (usize::MAX, paths),
         _ => (1, args),
     };
-    need(paths, "orrery conform [--all] PATH...")?;
+    require_args(paths, "orrery conform [--all] PATH...")?;
     let mut files = Vec::new();
     for path in paths {
         files.extend(files_below(Path::new(path), "case")?);
     }
     let (mut recorded, mut compared, mut matched) = (0, 0, 0);
-    let (mut well, mut lines) = (true, (0, 0));
+    let (mut all_match, mut lines) = (true, (0, 0));
     for file in &files {
-        let transcript = scenario::run(&read(file)?);
+        let transcript = scenario::run(&read_script(file)?);
         recorded += transcript.commands();
         let score = transcript.score();
         (matched, compared) = (matched + score.0, compared + score.1);
-        let of_file = transcript.lines();
-        lines = (lines.0 + of_file.0, lines.1 + of_file.1);
-        well &= tell(file, &transcript, shown_max);
+        let file_lines = transcript.lines();
+        lines = (lines.0 + file_lines.0, lines.1 + file_lines.1);
+        all_match &= print_score(file, &transcript, differences_max);
     }
     // A command is not compared if its output differed between two runs of the real software.
     println!("commands: {recorded} recorded, {compared} compared, {matched} equal");
     println!("{matched} of {compared} commands, {} of {} lines", lines.0, lines.1);
-    Ok(well)
+    Ok(all_match)
 }
 
 /// Prints the score line and up to `differences_max` differences. Returns whether there are none.
-fn tell(file: &Path, transcript: &Transcript, shown_max: usize) -> bool {
+fn print_score(file: &Path, transcript: &Transcript, differences_max: usize) -> bool {
     let (matched, compared) = transcript.score();
     let name = file.file_stem().unwrap_or_default().display();
     println!("{matched}/{compared} {name}");
     let mut equal = true;
-    for (command, difference) in transcript.differences().take(shown_max) {
+    for (command, difference) in transcript.differences().take(differences_max) {
         println!("  command {command}, {difference}");
         equal = false;
     }
@@ -175,9 +175,10 @@ fn tell(file: &Path, transcript: &Transcript, shown_max: usize) -> bool {
 }
 
 /// Runs `orrery conform-manifests DIR`.
-fn conform_manifests(args: &[String]) -> Outcome {
-    let [folder] = args else { return Err("usage: orrery conform-manifests DIR".to_owned()) };
-    let (verdicts, defaulted) = (json(folder, "verdicts.json")?, json(folder, "defaulted.json")?);
+fn conform_manifests(args: &[String]) -> CommandResult {
+    let [dir] = args else { return Err("usage: orrery conform-manifests DIR".to_owned()) };
+    let (verdicts, defaulted) =
+        (read_json(dir, "verdicts.json")?, read_json(dir, "defaulted.json")?);
     let mut manifests = Manifests::default();
     let (mut all, mut matched) = ([0, 0], [0, 0]);
     for (name, verdict) in verdicts.as_map().into_iter().flat_map(Fields::iter) {
@@ -186,15 +187,15 @@ fn conform_manifests(args: &[String]) -> Outcome {
             output: verdict.at("output").text().to_owned(),
             defaulted: defaulted.at(name).as_str().map(str::to_owned),
         };
-        let text = text_of(&Path::new(folder).join(name.as_str()))?;
+        let text = read_text(&Path::new(dir).join(name.as_str()))?;
         let (verdict, defaults) = manifests.compare(name, &text, &recorded);
         all[0] += 1;
         all[1] += usize::from(recorded.defaulted.is_some());
         matched[0] += usize::from(verdict.is_none());
         matched[1] += usize::from(recorded.defaulted.is_some() && defaults.is_none());
-        for (what, difference) in [("verdict", verdict), ("defaulted", defaults)] {
+        for (label, difference) in [("verdict", verdict), ("defaulted", defaults)] {
             if let Some(difference) = difference {
-                println!("{name}: {what}\n{difference}");
+                println!("{name}: {label}\n{difference}");
             }
         }
     }
@@ -203,26 +204,28 @@ fn conform_manifests(args: &[String]) -> Outcome {
     Ok(all == matched)
 }
 
-fn json(folder: &str, name: &str) -> Result<Value, String> {
-    let text = text_of(&Path::new(folder).join(name))?;
-    manifest::parse_json(&text).map_err(|error| format!("{folder}/{name}: {error}"))
+fn read_json(dir: &str, name: &str) -> Result<Value, String> {
+    let text = read_text(&Path::new(dir).join(name))?;
+    manifest::parse_json(&text).map_err(|error| format!("{dir}/{name}: {error}"))
 }
 
 /// Runs `orrery raft-conform DIR`.
-fn raft_conform(args: &[String]) -> Outcome {
-    let [folder] = args else { return Err("usage: orrery raft-conform DIR".to_owned()) };
-    let folder = Path::new(folder);
+fn raft_conform(args: &[String]) -> CommandResult {
+    let [dir] = args else { return Err("usage: orrery raft-conform DIR".to_owned()) };
+    let dir = Path::new(dir);
     // `dir` is either one suite's directory or the parent of the suites' directories.
-    let is_suite = |suite: &Suite| folder.ends_with(suite.folder());
-    let place = |suite: Suite| match Suite::ALL.iter().any(is_suite) {
-        true => is_suite(&suite).then(|| folder.to_owned()),
-        false => Some(folder.join(suite.folder())).filter(|place| place.is_dir()),
+    let is_suite = |suite: &Suite| dir.ends_with(suite.dir_name());
+    let suite_dir = |suite: Suite| match Suite::ALL.iter().any(is_suite) {
+        true => is_suite(&suite).then(|| dir.to_owned()),
+        false => Some(dir.join(suite.dir_name())).filter(|suite_dir| suite_dir.is_dir()),
     };
     let (mut matched, mut all) = (0, 0);
-    for (suite, place) in Suite::ALL.into_iter().filter_map(|suite| Some((suite, place(suite)?))) {
-        for file in files_below(&place, "txt")? {
-            let name = file.strip_prefix(folder).unwrap_or(&file).display().to_string();
-            let result = conform::run(suite, &name, &text_of(&file)?);
+    for (suite, suite_dir) in
+        Suite::ALL.into_iter().filter_map(|suite| Some((suite, suite_dir(suite)?)))
+    {
+        for file in files_below(&suite_dir, "txt")? {
+            let name = file.strip_prefix(dir).unwrap_or(&file).display().to_string();
+            let result = conform::run(suite, &name, &read_text(&file)?);
             all += 1;
             matched += usize::from(result.is_ok());
             match result.outcome {
@@ -236,7 +239,7 @@ fn raft_conform(args: &[String]) -> Outcome {
 }
 
 /// Runs `orrery bench [NAME...]`.
-fn measure(names: &[String]) -> Outcome {
+fn run_benchmarks(names: &[String]) -> CommandResult {
     let all = || bench::NAMES.into_iter().chain([PAGE_BROTLI]);
     if let Some(name) = names.iter().find(|name| all().all(|known| known != name.as_str())) {
         let known = all().collect::<Vec<_>>().join(", ");
@@ -274,45 +277,45 @@ fn memory() -> u64 {
 }
 
 /// Returns the total size of the `.br` files in `dir`, excluding those in `lazy/`.
-fn page_bytes(folder: &Path) -> Option<u64> {
-    let twins = files_below(folder, "br").ok().filter(|twins| !twins.is_empty())?;
-    let eager = twins.iter().filter(|twin| !twin.starts_with(folder.join("lazy")));
-    Some(eager.filter_map(|twin| Some(fs::metadata(twin).ok()?.len())).sum())
+fn page_bytes(dir: &Path) -> Option<u64> {
+    let compressed = files_below(dir, "br").ok().filter(|compressed| !compressed.is_empty())?;
+    let eager = compressed.iter().filter(|file| !file.starts_with(dir.join("lazy")));
+    Some(eager.filter_map(|file| Some(fs::metadata(file).ok()?.len())).sum())
 }
 
-fn need(args: &[String], usage: &str) -> Result<(), String> {
+fn require_args(args: &[String], usage: &str) -> Result<(), String> {
     match args.is_empty() {
         true => Err(format!("usage: {usage}")),
         false => Ok(()),
     }
 }
 
-fn read(file: &Path) -> Result<Script, String> {
-    let text = text_of(file)?;
+fn read_script(file: &Path) -> Result<Script, String> {
+    let text = read_text(file)?;
     // Running a script does not need its lesson texts, but errors in them should be reported.
-    checked(file, &with_words(file, &text))?;
-    checked(file, &text)
+    parse_script(file, &with_translations(file, &text))?;
+    parse_script(file, &text)
 }
 
 /// Returns the script with the lesson texts from the Markdown files next to it appended.
-fn with_words(file: &Path, text: &str) -> String {
-    scenario::with_words(&file.to_string_lossy(), text, |name| fs::read_to_string(name).ok())
+fn with_translations(file: &Path, text: &str) -> String {
+    scenario::with_translations(&file.to_string_lossy(), text, |name| fs::read_to_string(name).ok())
 }
 
 /// Parses `text` as a script. Errors are prefixed with the path of the file they occur in.
-fn checked(file: &Path, text: &str) -> Result<Script, String> {
+fn parse_script(file: &Path, text: &str) -> Result<Script, String> {
     let (script, problems) = Script::parse(text);
     if problems.is_empty() {
         return Ok(script);
     }
-    let told = problems.iter().map(|problem| match problem.file.is_empty() {
+    let messages = problems.iter().map(|problem| match problem.file.is_empty() {
         true => format!("{}:{problem}", file.display()),
         false => file.with_file_name(problem.to_string()).display().to_string(),
     });
-    Err(told.collect::<Vec<_>>().join("\n"))
+    Err(messages.collect::<Vec<_>>().join("\n"))
 }
 
-fn text_of(file: &Path) -> Result<String, String> {
+fn read_text(file: &Path) -> Result<String, String> {
     fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
 }
 
@@ -321,10 +324,10 @@ fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>, String> {
     if !path.is_dir() {
         return Ok(vec![path.to_owned()]);
     }
-    let told = |error| format!("{}: {error}", path.display());
+    let with_path = |error| format!("{}: {error}", path.display());
     let mut files = Vec::new();
-    for entry in fs::read_dir(path).map_err(told)? {
-        let entry = entry.map_err(told)?.path();
+    for entry in fs::read_dir(path).map_err(with_path)? {
+        let entry = entry.map_err(with_path)?.path();
         if entry.is_dir() || entry.extension().is_some_and(|found| found == extension) {
             files.extend(files_below(&entry, extension)?);
         }

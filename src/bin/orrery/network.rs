@@ -7,41 +7,45 @@ use std::path::{Path, PathBuf};
 use orrery::scenario::network::{self, Difference};
 use orrery::sim::SharedSort;
 
-use super::Outcome;
+use super::CommandResult;
 
 /// Runs `orrery conform-network DIR`.
-pub fn conform(args: &[String]) -> Outcome {
-    let [folder] = args else { return Err("usage: orrery conform-network DIR".to_owned()) };
-    let folder = Path::new(folder);
-    let cases = cases(&folder.join("kube-proxy"))?;
-    let names = folder.join("dns");
-    if cases.is_empty() && !names.is_dir() {
-        return Err(format!("{}: contains neither kube-proxy/ nor dns/", folder.display()));
+pub fn conform(args: &[String]) -> CommandResult {
+    let [dir] = args else { return Err("usage: orrery conform-network DIR".to_owned()) };
+    let dir = Path::new(dir);
+    let cases = cases(&dir.join("kube-proxy"))?;
+    let dns_dir = dir.join("dns");
+    if cases.is_empty() && !dns_dir.is_dir() {
+        return Err(format!("{}: contains neither kube-proxy/ nor dns/", dir.display()));
     }
     let mut equal = 0;
     for case in &cases {
-        let files = |name: &str| fs::read_to_string(case.join(name)).ok();
-        let told = |error| format!("{}: {error}", case.display());
-        let differences = network::rules(&files).map_err(told)?;
+        let read_file = |name: &str| fs::read_to_string(case.join(name)).ok();
+        let with_path = |error| format!("{}: {error}", case.display());
+        let differences = network::rules(&read_file).map_err(with_path)?;
         equal += usize::from(differences.is_empty());
-        tell(&case.file_name().unwrap_or_default().to_string_lossy(), &differences);
+        print_differences(&case.file_name().unwrap_or_default().to_string_lossy(), &differences);
     }
-    let mut well = equal == cases.len();
+    let mut all_match = equal == cases.len();
     println!("{equal} of {} cases", cases.len());
-    if names.is_dir() {
-        let files = |name: &str| fs::read_to_string(names.join(name)).ok();
-        let found = network::lookups(&files)?;
-        tell("lookups", &found.wrong_lookups);
-        tell("commands", &found.wrong_commands);
-        let (lookups, commands) = (found.wrong_lookups.len(), found.wrong_commands.len());
-        println!("{} of {} lookups", found.lookups - lookups, found.lookups);
-        println!("{} of {} commands that print lookups", found.commands - commands, found.commands);
-        well &= lookups + commands == 0;
+    if dns_dir.is_dir() {
+        let read_file = |name: &str| fs::read_to_string(dns_dir.join(name)).ok();
+        let results = network::lookups(&read_file)?;
+        print_differences("lookups", &results.wrong_lookups);
+        print_differences("commands", &results.wrong_commands);
+        let (lookups, commands) = (results.wrong_lookups.len(), results.wrong_commands.len());
+        println!("{} of {} lookups", results.lookups - lookups, results.lookups);
+        println!(
+            "{} of {} commands that print lookups",
+            results.commands - commands,
+            results.commands
+        );
+        all_match &= lookups + commands == 0;
     }
-    Ok(well)
+    Ok(all_match)
 }
 
-fn tell(name: &str, differences: &[Difference]) {
+fn print_differences(name: &str, differences: &[Difference]) {
     if !differences.is_empty() {
         println!("{name}");
         differences.iter().for_each(|difference| println!("{difference}"));
@@ -49,12 +53,12 @@ fn tell(name: &str, differences: &[Difference]) {
 }
 
 /// Returns the sorted subdirectories of `dir`, or none if it does not exist.
-fn cases(folder: &Path) -> Result<Vec<PathBuf>, String> {
-    if !folder.is_dir() {
+fn cases(dir: &Path) -> Result<Vec<PathBuf>, String> {
+    if !dir.is_dir() {
         return Ok(Vec::new());
     }
-    let told = |error| format!("{}: {error}", folder.display());
-    let entries = fs::read_dir(folder).map_err(told)?;
+    let with_path = |error| format!("{}: {error}", dir.display());
+    let entries = fs::read_dir(dir).map_err(with_path)?;
     let mut cases: Vec<PathBuf> =
         entries.filter_map(|entry| Some(entry.ok()?.path())).filter(|path| path.is_dir()).collect();
     cases.shared_sort();

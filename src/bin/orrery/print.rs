@@ -5,18 +5,18 @@ use std::fmt::Arguments;
 use std::io::{ErrorKind, Write, stdout};
 
 macro_rules! print {
-    ($($words:tt)*) => { $crate::print::print(format_args!($($words)*)) };
+    ($($args:tt)*) => { $crate::print::print(format_args!($($args)*)) };
 }
 
 macro_rules! println {
     () => { print!("\n") };
-    ($($words:tt)*) => { print!("{}\n", format_args!($($words)*)) };
+    ($($args:tt)*) => { print!("{}\n", format_args!($($args)*)) };
 }
 
 /// Writes to stdout. A broken pipe is ignored, so that a served cluster keeps running and a script
 /// still yields its exit code.
-pub fn print(words: Arguments) {
-    match stdout().write_fmt(words) {
+pub fn print(args: Arguments) {
+    match stdout().write_fmt(args) {
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             eprintln!("cannot write to stdout: {error}");
             std::process::exit(2);

@@ -4,29 +4,29 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 /// The fields of a message, by field number.
-pub type Slots = BTreeMap<u32, Slot>;
+pub type MessageFields = BTreeMap<u32, FieldEntry>;
 
 /// The meaning of one field number.
 #[derive(Debug)]
-pub enum Slot {
+pub enum FieldEntry {
     /// A field with its JSON name.
-    Field(&'static str, Shape),
+    Field(&'static str, FieldType),
     /// A nested message whose fields are inlined in JSON.
-    Within(Slots),
+    Inline(MessageFields),
 }
 
 #[derive(Debug)]
-pub struct Shape {
-    pub many: Many,
+pub struct FieldType {
+    pub cardinality: Cardinality,
     /// The type of the value, or of each item.
-    pub kind: Kind,
+    pub kind: ValueType,
     /// Whether the Go field is a pointer, so that its zero value is kept.
     pub pointer: bool,
 }
 
 /// Whether a field is singular, repeated or a map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Many {
+pub enum Cardinality {
     One,
     List,
     Map,
@@ -34,8 +34,8 @@ pub enum Many {
 
 /// The type of a single value.
 #[derive(Clone, Copy, Debug)]
-pub enum Kind {
-    Text,
+pub enum ValueType {
+    String,
     Bool,
     Int,
     Double,
@@ -49,53 +49,53 @@ pub enum Kind {
     /// A message that wraps raw JSON.
     Json,
     /// A message that wraps a list of strings.
-    Texts,
+    StringList,
     /// Another message, by name.
     Message(&'static str),
 }
 
 struct Messages {
-    named: BTreeMap<&'static str, Slots>,
+    by_name: BTreeMap<&'static str, MessageFields>,
     kinds: BTreeMap<&'static str, &'static str>,
 }
 
 /// The table, parsed on first use.
 static MESSAGES: LazyLock<Messages> = LazyLock::new(|| {
-    let mut messages = Messages { named: BTreeMap::new(), kinds: BTreeMap::new() };
+    let mut messages = Messages { by_name: BTreeMap::new(), kinds: BTreeMap::new() };
     for line in include_str!("messages.txt").lines() {
-        let mut words = line.split(' ');
-        let (name, kind) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        let mut tokens = line.split(' ');
+        let (name, kind) = (tokens.next().unwrap_or_default(), tokens.next().unwrap_or_default());
         if kind != "-" {
             messages.kinds.insert(kind, name);
         }
-        let mut slots = Slots::new();
-        words.for_each(|word| add(&mut slots, word));
-        messages.named.insert(name, slots);
+        let mut fields = MessageFields::new();
+        tokens.for_each(|token| add_field(&mut fields, token));
+        messages.by_name.insert(name, fields);
     }
     messages
 });
 
 /// Returns the message with this name.
-pub fn named(name: &str) -> Option<&'static Slots> {
-    MESSAGES.named.get(name)
+pub fn by_name(name: &str) -> Option<&'static MessageFields> {
+    MESSAGES.by_name.get(name)
 }
 
 /// Returns the message for a kind. `DeleteOptions` matches any version, because clients send it
 /// with the version of the deleted object.
-pub fn of_kind(api_version: &str, kind: &str) -> Option<&'static Slots> {
+pub fn by_kind(api_version: &str, kind: &str) -> Option<&'static MessageFields> {
     if kind == "DeleteOptions" {
-        return named("meta.v1.DeleteOptions");
+        return by_name("meta.v1.DeleteOptions");
     }
     let key = match api_version.contains('/') {
         true => format!("{api_version}/{kind}"),
         false => format!("/{api_version}/{kind}"),
     };
-    MESSAGES.kinds.get(key.as_str()).and_then(|name| named(name))
+    MESSAGES.kinds.get(key.as_str()).and_then(|name| by_name(name))
 }
 
 /// Parses a field such as `name:s@2.1*` and adds it to `fields`.
-fn add(slots: &mut Slots, word: &'static str) {
-    let (name, rest) = word.split_once(':').expect("a field has a type");
+fn add_field(fields: &mut MessageFields, token: &'static str) {
+    let (name, rest) = token.split_once(':').expect("a field has a type");
     let (ty, path) = rest.split_once('@').expect("a field has a number");
     let (path, pointer) = match path.strip_suffix('*') {
         Some(path) => (path, true),
@@ -104,54 +104,55 @@ fn add(slots: &mut Slots, word: &'static str) {
     let numbers: Vec<u32> =
         path.split('.').map(|number| number.parse().expect("field numbers are integers")).collect();
     let (last, before) = numbers.split_last().expect("a field has a number");
-    let mut slots = slots;
+    let mut fields = fields;
     for number in before {
-        let slot = slots.entry(*number).or_insert_with(|| Slot::Within(Slots::new()));
-        slots = match slot {
-            Slot::Within(within) => within,
-            Slot::Field(..) => unreachable!("{word} is nested in a plain field"),
+        let entry =
+            fields.entry(*number).or_insert_with(|| FieldEntry::Inline(MessageFields::new()));
+        fields = match entry {
+            FieldEntry::Inline(inner) => inner,
+            FieldEntry::Field(..) => unreachable!("{token} is nested in a plain field"),
         };
     }
-    slots.insert(*last, Slot::Field(name, shape(ty, pointer)));
+    fields.insert(*last, FieldEntry::Field(name, parse_type(ty, pointer)));
 }
 
-fn shape(ty: &'static str, pointer: bool) -> Shape {
-    let (many, ty) = match ty.as_bytes()[0] {
-        b'[' => (Many::List, &ty[1..]),
-        b'{' => (Many::Map, &ty[1..]),
-        _ => (Many::One, ty),
+fn parse_type(ty: &'static str, pointer: bool) -> FieldType {
+    let (cardinality, ty) = match ty.as_bytes()[0] {
+        b'[' => (Cardinality::List, &ty[1..]),
+        b'{' => (Cardinality::Map, &ty[1..]),
+        _ => (Cardinality::One, ty),
     };
     let kind = match ty.as_bytes()[0] {
-        b's' => Kind::Text,
-        b'b' => Kind::Bool,
-        b'i' => Kind::Int,
-        b'd' => Kind::Double,
-        b'y' => Kind::Bytes,
-        b't' => Kind::Time,
-        b'm' => Kind::MicroTime,
-        b'q' => Kind::Quantity,
-        b'n' => Kind::IntOrString,
-        b'a' => Kind::Json,
-        b'e' => Kind::Texts,
-        _ => Kind::Message(&ty[1..]),
+        b's' => ValueType::String,
+        b'b' => ValueType::Bool,
+        b'i' => ValueType::Int,
+        b'd' => ValueType::Double,
+        b'y' => ValueType::Bytes,
+        b't' => ValueType::Time,
+        b'm' => ValueType::MicroTime,
+        b'q' => ValueType::Quantity,
+        b'n' => ValueType::IntOrString,
+        b'a' => ValueType::Json,
+        b'e' => ValueType::StringList,
+        _ => ValueType::Message(&ty[1..]),
     };
-    Shape { many, kind, pointer }
+    FieldType { cardinality, kind, pointer }
 }
 
 /// Asserts that every message referenced by a field is in the table.
 #[cfg(test)]
 pub fn check() {
-    fn each(slots: &Slots) {
-        for slot in slots.values() {
-            match slot {
-                Slot::Within(slots) => each(slots),
-                Slot::Field(field, Shape { kind: Kind::Message(name), .. }) => {
-                    assert!(named(name).is_some(), "{field}: {name}");
+    fn check_fields(fields: &MessageFields) {
+        for entry in fields.values() {
+            match entry {
+                FieldEntry::Inline(fields) => check_fields(fields),
+                FieldEntry::Field(field, FieldType { kind: ValueType::Message(name), .. }) => {
+                    assert!(by_name(name).is_some(), "{field}: {name}");
                 }
-                Slot::Field(..) => {}
+                FieldEntry::Field(..) => {}
             }
         }
     }
-    MESSAGES.named.values().for_each(each);
+    MESSAGES.by_name.values().for_each(check_fields);
     assert!(MESSAGES.kinds.len() > 60);
 }

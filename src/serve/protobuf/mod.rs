@@ -20,9 +20,9 @@ mod messages;
 pub mod swagger;
 mod wire;
 
-use messages::{Kind, Many, Shape, Slot, Slots};
+use messages::{Cardinality, FieldEntry, FieldType, MessageFields, ValueType};
 use orrery_api::Value;
-use wire::{Content, Reader};
+use wire::{Reader, WireValue};
 
 /// The prefix of every protobuf-encoded object.
 const MAGIC: &[u8] = b"k8s\0";
@@ -30,51 +30,64 @@ const MAGIC: &[u8] = b"k8s\0";
 const DEPTH_MAX: usize = 64;
 
 /// A decoding error message.
-pub type Error = &'static str;
+pub type DecodeError = &'static str;
 
 /// Decodes a `runtime.Unknown` envelope and the object inside it.
-pub fn decode(bytes: &[u8]) -> Result<Value, Error> {
+pub fn decode(bytes: &[u8]) -> Result<Value, DecodeError> {
     let bytes = bytes.strip_prefix(MAGIC).ok_or("the body is not a protobuf object")?;
     let (mut api_version, mut kind, mut raw) = (String::new(), String::new(), &[][..]);
     for field in Reader::new(bytes) {
         match field? {
-            (1, Content::Bytes(meta)) => {
+            (1, WireValue::Bytes(meta)) => {
                 for field in Reader::new(meta) {
                     match field? {
-                        (1, Content::Bytes(text)) => api_version = wire::text(text)?,
-                        (2, Content::Bytes(text)) => kind = wire::text(text)?,
+                        (1, WireValue::Bytes(text)) => api_version = wire::text(text)?,
+                        (2, WireValue::Bytes(text)) => kind = wire::text(text)?,
                         _ => {}
                     }
                 }
             }
-            (2, Content::Bytes(bytes)) => raw = bytes,
+            (2, WireValue::Bytes(bytes)) => raw = bytes,
             _ => {}
         }
     }
     let slots =
-        messages::of_kind(&api_version, &kind).ok_or("no protobuf message for this kind")?;
-    let mut value = message(slots, raw, 0)?;
+        messages::by_kind(&api_version, &kind).ok_or("no protobuf message for this kind")?;
+    let mut value = decode_message(slots, raw, 0)?;
     *value.entry("apiVersion") = api_version.into();
     *value.entry("kind") = kind.into();
     Ok(value)
 }
 
-fn message(slots: &'static Slots, bytes: &[u8], depth: usize) -> Result<Value, Error> {
+fn decode_message(
+    slots: &'static MessageFields,
+    bytes: &[u8],
+    depth: usize,
+) -> Result<Value, DecodeError> {
     let mut value = Value::map::<&str, 0>([]);
-    fill(&mut value, slots, bytes, depth)?;
+    decode_fields(&mut value, slots, bytes, depth)?;
     Ok(value)
 }
 
 /// Decodes the fields of a message into `value`.
-fn fill(value: &mut Value, slots: &'static Slots, bytes: &[u8], depth: usize) -> Result<(), Error> {
+fn decode_fields(
+    value: &mut Value,
+    slots: &'static MessageFields,
+    bytes: &[u8],
+    depth: usize,
+) -> Result<(), DecodeError> {
     if depth == DEPTH_MAX {
         return Err("messages are nested too deeply");
     }
     for field in Reader::new(bytes) {
         let (number, content) = field?;
         match slots.get(&number) {
-            Some(Slot::Within(slots)) => fill(value, slots, content.bytes()?, depth + 1)?,
-            Some(Slot::Field(name, shape)) => put(value, name, shape, &content, depth)?,
+            Some(FieldEntry::Inline(slots)) => {
+                decode_fields(value, slots, content.bytes()?, depth + 1)?
+            }
+            Some(FieldEntry::Field(name, shape)) => {
+                decode_field(value, name, shape, &content, depth)?
+            }
             // Unknown fields, such as those of newer versions, are ignored.
             None => {}
         }
@@ -82,30 +95,30 @@ fn fill(value: &mut Value, slots: &'static Slots, bytes: &[u8], depth: usize) ->
     Ok(())
 }
 
-fn put(
+fn decode_field(
     value: &mut Value,
     name: &'static str,
-    shape: &'static Shape,
-    content: &Content<'_>,
+    shape: &'static FieldType,
+    content: &WireValue<'_>,
     depth: usize,
-) -> Result<(), Error> {
-    match shape.many {
-        Many::One => {
-            let one = one(shape.kind, content, depth)?;
-            if !one.is_null() && (shape.pointer || !is_zero(&one)) {
-                *value.entry(name) = one;
+) -> Result<(), DecodeError> {
+    match shape.cardinality {
+        Cardinality::One => {
+            let decoded = decode_value(shape.kind, content, depth)?;
+            if !decoded.is_null() && (shape.pointer || !is_zero(&decoded)) {
+                *value.entry(name) = decoded;
             }
         }
-        Many::List => {
-            let item = one(shape.kind, content, depth)?;
+        Cardinality::List => {
+            let item = decode_value(shape.kind, content, depth)?;
             value.entry(name).make_list().push(item);
         }
-        Many::Map => {
+        Cardinality::Map => {
             let (mut key, mut item) = (String::new(), None);
             for field in Reader::new(content.bytes()?) {
                 match field? {
                     (1, content) => key = wire::text(content.bytes()?)?,
-                    (2, content) => item = Some(one(shape.kind, &content, depth)?),
+                    (2, content) => item = Some(decode_value(shape.kind, &content, depth)?),
                     _ => {}
                 }
             }
@@ -116,21 +129,25 @@ fn put(
     Ok(())
 }
 
-fn one(kind: Kind, content: &Content<'_>, depth: usize) -> Result<Value, Error> {
+fn decode_value(
+    kind: ValueType,
+    content: &WireValue<'_>,
+    depth: usize,
+) -> Result<Value, DecodeError> {
     Ok(match kind {
-        Kind::Text => wire::text(content.bytes()?)?.into(),
-        Kind::Bool => Value::Bool(content.number()? != 0),
-        Kind::Int => Value::Int(content.number()?),
-        Kind::Double => wire::double(content)?,
-        Kind::Bytes => orrery_api::base64::encode(content.bytes()?).into(),
-        Kind::Time => wire::time(content.bytes()?, false)?,
-        Kind::MicroTime => wire::time(content.bytes()?, true)?,
-        Kind::Quantity => wire::quantity(content.bytes()?)?,
-        Kind::IntOrString => wire::int_or_string(content.bytes()?)?,
-        Kind::Json => wire::json(content.bytes()?)?,
-        Kind::Texts => wire::texts(content.bytes()?)?,
-        Kind::Message(name) => match messages::named(name) {
-            Some(slots) => message(slots, content.bytes()?, depth + 1)?,
+        ValueType::String => wire::text(content.bytes()?)?.into(),
+        ValueType::Bool => Value::Bool(content.number()? != 0),
+        ValueType::Int => Value::Int(content.number()?),
+        ValueType::Double => wire::double(content)?,
+        ValueType::Bytes => orrery_api::base64::encode(content.bytes()?).into(),
+        ValueType::Time => wire::time(content.bytes()?, false)?,
+        ValueType::MicroTime => wire::time(content.bytes()?, true)?,
+        ValueType::Quantity => wire::quantity(content.bytes()?)?,
+        ValueType::IntOrString => wire::int_or_string(content.bytes()?)?,
+        ValueType::Json => wire::json(content.bytes()?)?,
+        ValueType::StringList => wire::string_list(content.bytes()?)?,
+        ValueType::Message(name) => match messages::by_name(name) {
+            Some(slots) => decode_message(slots, content.bytes()?, depth + 1)?,
             None => Value::Null,
         },
     })
@@ -140,7 +157,7 @@ fn one(kind: Kind, content: &Content<'_>, depth: usize) -> Result<Value, Error> 
 fn is_zero(value: &Value) -> bool {
     match value {
         Value::Null => true,
-        Value::Bool(truth) => !truth,
+        Value::Bool(flag) => !flag,
         Value::Int(number) => *number == 0,
         Value::Float(_) => false,
         Value::Str(text) => text.is_empty(),
@@ -196,7 +213,7 @@ mod tests {
     }
 
     #[test]
-    fn bytes_that_are_no_object_are_refused() {
+    fn invalid_input_is_rejected() {
         assert!(decode(b"{}").is_err());
         assert!(decode(&object("v1", "Nope", &[])).is_err());
         assert!(decode(&object("v1", "Pod", &[0x0a, 0xff, 0xff])).is_err());
@@ -204,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_that_json_lacks_are_refused() {
+    fn non_finite_numbers_are_rejected() {
         let maximum = |number: f64| {
             // spec.versions[].schema.openAPIV3Schema.maximum.
             let schema = [&[9 << 3 | 1], &number.to_le_bytes()[..]].concat();
@@ -219,7 +236,7 @@ mod tests {
     proptest::proptest! {
         /// Fuzzes the decoder with arbitrary bytes, also nested inside message fields.
         #[test]
-        fn no_bytes_break_it(kind in 0..4_usize, raw: Vec<u8>, nested in 0..40_usize) {
+        fn arbitrary_bytes_do_not_panic(kind in 0..4_usize, raw: Vec<u8>, nested in 0..40_usize) {
             let kind = ["Pod", "ConfigMap", "Secret", "Status"][kind];
             let wrap = |bytes: Vec<u8>| match bytes.len() < 120 {
                 true => field(2, &bytes),
@@ -233,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn every_message_that_is_named_is_there() {
+    fn all_referenced_messages_exist() {
         messages::check();
     }
 }

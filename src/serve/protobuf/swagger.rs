@@ -7,17 +7,17 @@
 use orrery_api::{Fields, HttpRequest, Str, Value};
 
 /// The `Accept` value that requests the protobuf form.
-const ASKED: &str = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
+const ACCEPT_PROTOBUF: &str = "application/com.github.proto-openapi.spec.v2@v1.0+protobuf";
 /// The response's `Content-Type`. It differs because Go's media type parser rejects `@`.
 const MEDIA_TYPE: &str = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 
 /// Rewrites a request for the protobuf document into one for JSON. Returns whether it did.
-pub fn take_over(request: &mut HttpRequest) -> bool {
+pub fn rewrite_accept(request: &mut HttpRequest) -> bool {
     if request.path != "/openapi/v2" {
         return false;
     }
     let mut headers = request.headers.iter_mut();
-    let accept = headers.find(|(name, value)| name == "accept" && value.contains(ASKED));
+    let accept = headers.find(|(name, value)| name == "accept" && value.contains(ACCEPT_PROTOBUF));
     accept.map(|(_, value)| *value = Str::new_static("application/json")).is_some()
 }
 
@@ -30,27 +30,27 @@ pub fn encode(document: &Value) -> (&'static str, Vec<u8>) {
     text(&mut info, 2, document.at_path(&["info", "version"]).text());
     bytes(&mut out, 2, &info);
     bytes(&mut out, 8, &[]);
-    bytes(&mut out, 9, &named(document.at("definitions"), schema));
+    bytes(&mut out, 9, &encode_map(document.at("definitions"), encode_schema));
     (MEDIA_TYPE, out)
 }
 
 /// Encodes each entry of a map as a message with a name and a value.
-fn named(map: &Value, value: fn(&Value) -> Vec<u8>) -> Vec<u8> {
+fn encode_map(map: &Value, value: fn(&Value) -> Vec<u8>) -> Vec<u8> {
     let mut out = Vec::new();
     for (name, inner) in map.as_map().into_iter().flat_map(Fields::iter) {
-        bytes(&mut out, 1, &pair(name, &value(inner)));
+        bytes(&mut out, 1, &encode_pair(name, &value(inner)));
     }
     out
 }
 
-fn pair(name: &str, value: &[u8]) -> Vec<u8> {
+fn encode_pair(name: &str, value: &[u8]) -> Vec<u8> {
     let mut out = Vec::new();
     text(&mut out, 1, name);
     bytes(&mut out, 2, value);
     out
 }
 
-fn schema(value: &Value) -> Vec<u8> {
+fn encode_schema(value: &Value) -> Vec<u8> {
     let mut out = Vec::new();
     for (name, inner) in value.as_map().into_iter().flat_map(Fields::iter) {
         match name.as_str() {
@@ -58,12 +58,14 @@ fn schema(value: &Value) -> Vec<u8> {
             "format" => text(&mut out, 2, inner.text()),
             "description" => text(&mut out, 4, inner.text()),
             "required" => inner.items().iter().for_each(|item| text(&mut out, 19, item.text())),
-            "enum" => inner.items().iter().for_each(|item| bytes(&mut out, 20, &any(item))),
-            "additionalProperties" => bytes(&mut out, 21, &wrapped(&schema(inner))),
+            "enum" => inner.items().iter().for_each(|item| bytes(&mut out, 20, &encode_any(item))),
+            "additionalProperties" => bytes(&mut out, 21, &wrapped(&encode_schema(inner))),
             "type" => bytes(&mut out, 22, &wrapped(inner.text().as_bytes())),
-            "items" => bytes(&mut out, 23, &wrapped(&schema(inner))),
-            "properties" => bytes(&mut out, 25, &named(inner, schema)),
-            name if name.starts_with("x-") => bytes(&mut out, 31, &pair(name, &any(inner))),
+            "items" => bytes(&mut out, 23, &wrapped(&encode_schema(inner))),
+            "properties" => bytes(&mut out, 25, &encode_map(inner, encode_schema)),
+            name if name.starts_with("x-") => {
+                bytes(&mut out, 31, &encode_pair(name, &encode_any(inner)))
+            }
             _ => {}
         }
     }
@@ -78,7 +80,7 @@ fn wrapped(inner: &[u8]) -> Vec<u8> {
 }
 
 /// Encodes an `Any` message. Its field holds YAML, of which JSON is a subset.
-fn any(value: &Value) -> Vec<u8> {
+fn encode_any(value: &Value) -> Vec<u8> {
     let mut out = Vec::new();
     text(&mut out, 2, &value.to_json());
     out
@@ -89,12 +91,12 @@ fn text(out: &mut Vec<u8>, number: u32, text: &str) {
 }
 
 fn bytes(out: &mut Vec<u8>, number: u32, bytes: &[u8]) {
-    varint(out, u64::from(number) << 3 | 2);
-    varint(out, bytes.len() as u64);
+    write_varint(out, u64::from(number) << 3 | 2);
+    write_varint(out, bytes.len() as u64);
     out.extend_from_slice(bytes);
 }
 
-fn varint(out: &mut Vec<u8>, mut number: u64) {
+fn write_varint(out: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
         number >>= 7;
@@ -105,19 +107,19 @@ fn varint(out: &mut Vec<u8>, mut number: u64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::serve::protobuf::wire::{Content, Reader};
+    use crate::serve::protobuf::wire::{Reader, WireValue};
     use orrery_manifest::parse_json;
 
     /// Returns the fields found by following a path of field numbers.
     fn find<'a>(bytes: &'a [u8], path: &[u32]) -> Vec<&'a [u8]> {
         let Some((number, rest)) = path.split_first() else { return vec![bytes] };
         let fields = Reader::new(bytes).map(Result::unwrap).filter(|(at, _)| at == number);
-        let inner = |(_, content): (u32, Content<'a>)| find(content.bytes().unwrap(), rest);
+        let inner = |(_, content): (u32, WireValue<'a>)| find(content.bytes().unwrap(), rest);
         fields.flat_map(inner).collect()
     }
 
     #[test]
-    fn the_document_says_the_same_in_protobuf() {
+    fn document_is_encoded_as_protobuf() {
         let text = r##"{"swagger":"2.0","info":{"title":"K","version":"v1"},"paths":{"/x":{}},
             "definitions":{"a.B":{"type":"object","description":"A b.","required":["c"],"properties":{
             "c":{"type":"array","items":{"$ref":"#/definitions/a.C"},"x-kind":["n"]},

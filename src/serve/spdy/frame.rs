@@ -2,14 +2,14 @@
 //!
 //! Models sections 2.2 and 2.6 of the protocol, limited to what streams with headers need.
 
-use super::headers::Headers;
+use super::headers::HeaderDecoder;
 
 /// The maximum payload length of a frame, in bytes.
 const FRAME_MAX: usize = 1 << 20;
 /// The version field of control frames.
 const VERSION: u16 = 3;
 /// The flag that half-closes a stream.
-const LAST: u8 = 1;
+const FLAG_FIN: u8 = 1;
 
 const SYN_STREAM: u16 = 1;
 const SYN_REPLY: u16 = 2;
@@ -37,8 +37,8 @@ pub enum Frame {
 /// An incremental parser of client frames.
 #[derive(Default)]
 pub struct Reader {
-    heard: Vec<u8>,
-    headers: Headers,
+    buffer: Vec<u8>,
+    headers: HeaderDecoder,
 }
 
 fn number(bytes: &[u8]) -> u32 {
@@ -48,15 +48,15 @@ fn number(bytes: &[u8]) -> u32 {
 impl Reader {
     /// Buffers `bytes` and returns the frames that are now complete, or `None` on a protocol error.
     pub fn read(&mut self, bytes: &[u8]) -> Option<Vec<Frame>> {
-        self.heard.extend_from_slice(bytes);
+        self.buffer.extend_from_slice(bytes);
         let mut frames = Vec::new();
-        while let Some((head, rest)) = self.heard.split_at_checked(8) {
+        while let Some((head, rest)) = self.buffer.split_at_checked(8) {
             let len = number(&head[4..]) as usize & 0xff_ffff;
             if len > FRAME_MAX {
                 return None;
             }
             let Some(body) = rest.get(..len) else { break };
-            let (first, is_last) = (number(head), head[4] & LAST != 0);
+            let (first, is_last) = (number(head), head[4] & FLAG_FIN != 0);
             let stream = match first >> 31 {
                 0 => {
                     frames.extend((len > 0).then(|| Frame::Data(first, body.to_vec())));
@@ -82,29 +82,32 @@ impl Reader {
                 }
             };
             frames.extend(is_last.then_some(Frame::Finished(stream)));
-            self.heard.drain(..8 + len);
+            self.buffer.drain(..8 + len);
         }
         Some(frames)
     }
 }
 
-fn written(first: u32, flags: u8, body: &[u8]) -> Vec<u8> {
+fn encode(first: u32, flags: u8, body: &[u8]) -> Vec<u8> {
     let len = u32::from(flags) << 24 | body.len() as u32;
     [&first.to_be_bytes()[..], &len.to_be_bytes(), body].concat()
 }
 
 fn control(kind: u16, body: &[u8]) -> Vec<u8> {
-    written(1 << 31 | u32::from(VERSION) << 16 | u32::from(kind), 0, body)
+    encode(1 << 31 | u32::from(VERSION) << 16 | u32::from(kind), 0, body)
 }
 
 /// Encodes a data frame. `is_last` sets FLAG_FIN.
 pub fn data(stream: u32, bytes: &[u8], is_last: bool) -> Vec<u8> {
-    written(stream, u8::from(is_last), bytes)
+    encode(stream, u8::from(is_last), bytes)
 }
 
 /// Encodes a SYN_REPLY. `is_first` marks the session's first header block.
 pub fn reply(stream: u32, is_first: bool) -> Vec<u8> {
-    control(SYN_REPLY, &[&stream.to_be_bytes()[..], &super::headers::none(is_first)].concat())
+    control(
+        SYN_REPLY,
+        &[&stream.to_be_bytes()[..], &super::headers::empty_block(is_first)].concat(),
+    )
 }
 
 /// Encodes the reply to a PING.
@@ -117,11 +120,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn frames_are_read_however_their_bytes_come() {
-        let opened = [&[0, 0, 0, 5, 0, 0, 0, 0, 0, 0][..], &super::super::headers::none(true)];
+    fn frames_are_parsed_across_chunk_boundaries() {
+        let opened =
+            [&[0, 0, 0, 5, 0, 0, 0, 0, 0, 0][..], &super::super::headers::empty_block(true)];
         let open = control(SYN_STREAM, &opened.concat());
-        let said = [open, data(5, b"hi", false), data(5, b"", true), pong(7), control(GOAWAY, &[])];
-        let said = said.concat();
+        let input =
+            [open, data(5, b"hi", false), data(5, b"", true), pong(7), control(GOAWAY, &[])];
+        let input = input.concat();
         let expected = [
             Frame::Open(5, Vec::new()),
             Frame::Data(5, b"hi".to_vec()),
@@ -129,15 +134,15 @@ mod tests {
             Frame::Ping(7),
             Frame::GoAway,
         ];
-        let whole = Reader::default().read(&said);
-        assert_eq!(whole.as_deref(), Some(&expected[..]));
+        let at_once = Reader::default().read(&input);
+        assert_eq!(at_once.as_deref(), Some(&expected[..]));
         let mut reader = Reader::default();
-        let bytes = said.iter().flat_map(|byte| reader.read(&[*byte]).expect("it is SPDY"));
+        let bytes = input.iter().flat_map(|byte| reader.read(&[*byte]).expect("it is SPDY"));
         assert_eq!(bytes.collect::<Vec<_>>(), expected);
     }
 
     #[test]
-    fn what_is_something_else_is_given_up() {
+    fn invalid_frames_are_rejected() {
         assert_eq!(Reader::default().read(b"GET / HTTP/1.1\r\n"), None);
         assert_eq!(Reader::default().read(&[0x80, 2, 0, 1, 0, 0, 0, 0]), None);
         assert_eq!(Reader::default().read(&[0x80, 3, 0, 1, 0, 0, 0, 1, 0]), None);

@@ -14,7 +14,7 @@ const BLOCK_MAX: usize = 64 << 10;
 const WINDOW: usize = 32 << 10;
 
 /// The first part of the preset zlib dictionary. Each word is stored with a length prefix.
-const WORDS: &str = "options head post put delete trace accept accept-charset accept-encoding \
+const DICTIONARY_PREFIXED: &str = "options head post put delete trace accept accept-charset accept-encoding \
     accept-language accept-ranges age allow authorization cache-control connection content-base \
     content-encoding content-language content-length content-location content-md5 content-range \
     content-type date etag expect expires from host if-match if-modified-since if-none-match \
@@ -23,7 +23,7 @@ const WORDS: &str = "options head post put delete trace accept accept-charset ac
     user-agent vary via warning www-authenticate method get status 200_OK version HTTP/1.1 url \
     public set-cookie keep-alive origin";
 /// The rest of the dictionary, stored as is.
-const REST: &str = "100101201202205206300302303304305306307402405406407408409410411412413414415416\
+const DICTIONARY_TAIL: &str = "100101201202205206300302303304305306307402405406407408409410411412413414415416\
     417502504505203 Non-Authoritative Information204 No Content301 Moved Permanently400 Bad \
     Request401 Unauthorized403 Forbidden404 Not Found500 Internal Server Error501 Not \
     Implemented503 Service UnavailableJan Feb Mar Apr May Jun Jul Aug Sept Oct Nov Dec 00:00:00 \
@@ -32,60 +32,60 @@ const REST: &str = "100101201202205206300302303304305306307402405406407408409410
     deflate,sdchcharset=utf-8charset=iso-8859-1,utf-,*,enq=0.";
 
 fn dictionary() -> Vec<u8> {
-    let words = WORDS.split(' ').map(|word| word.replace('_', " "));
-    let words =
-        words.flat_map(|word| [&(word.len() as u32).to_be_bytes()[..], word.as_bytes()].concat());
-    words.chain(REST.bytes()).collect()
+    let entries = DICTIONARY_PREFIXED.split(' ').map(|entry| entry.replace('_', " "));
+    let entries = entries
+        .flat_map(|entry| [&(entry.len() as u32).to_be_bytes()[..], entry.as_bytes()].concat());
+    entries.chain(DICTIONARY_TAIL.bytes()).collect()
 }
 
 /// The header decompressor of one session.
 #[derive(Default)]
-pub struct Headers {
+pub struct HeaderDecoder {
     state: DecompressorOxide,
     /// The dictionary followed by the latest output; empty before the first frame.
-    known: Vec<u8>,
+    window: Vec<u8>,
 }
 
-impl Headers {
+impl HeaderDecoder {
     /// Decompresses and parses the next header block. Returns `None` if it is invalid.
     pub fn read(&mut self, mut block: &[u8]) -> Option<Vec<(String, String)>> {
-        if self.known.is_empty() {
+        if self.window.is_empty() {
             // The zlib header has two bytes, followed by a four-byte dictionary ID if FDICT is set.
             let has_dictionary = block.get(1)? & 0x20 != 0;
             block = block.get(if has_dictionary { 6 } else { 2 }..)?;
-            self.known = dictionary();
+            self.window = dictionary();
         }
-        let excess = self.known.len().saturating_sub(WINDOW);
-        self.known.drain(..excess);
-        let from = self.known.len();
-        self.known.resize(from + BLOCK_MAX, 0);
+        let excess = self.window.len().saturating_sub(WINDOW);
+        self.window.drain(..excess);
+        let from = self.window.len();
+        self.window.resize(from + BLOCK_MAX, 0);
         let flags = TINFL_FLAG_HAS_MORE_INPUT | TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-        let (status, _, len) = decompress(&mut self.state, block, &mut self.known, from, flags);
-        self.known.truncate(from + len);
-        let is_whole = matches!(status, TINFLStatus::NeedsMoreInput | TINFLStatus::Done);
-        is_whole.then(|| pairs(&self.known[from..])).flatten()
+        let (status, _, len) = decompress(&mut self.state, block, &mut self.window, from, flags);
+        self.window.truncate(from + len);
+        let is_complete = matches!(status, TINFLStatus::NeedsMoreInput | TINFLStatus::Done);
+        is_complete.then(|| parse_pairs(&self.window[from..])).flatten()
     }
 }
 
-fn pairs(mut text: &[u8]) -> Option<Vec<(String, String)>> {
+fn parse_pairs(mut text: &[u8]) -> Option<Vec<(String, String)>> {
     let number = |text: &mut &[u8]| {
         let (number, rest) = text.split_first_chunk::<4>()?;
         *text = rest;
         Some(u32::from_be_bytes(*number) as usize)
     };
     let count = number(&mut text)?;
-    let mut word = || {
+    let mut string = || {
         let len = number(&mut text)?;
-        let (word, rest) = text.split_at_checked(len)?;
+        let (string, rest) = text.split_at_checked(len)?;
         text = rest;
-        Some(String::from_utf8_lossy(word).into_owned())
+        Some(String::from_utf8_lossy(string).into_owned())
     };
     // The declared count may exceed the actual number of pairs.
-    (0..count).map(|_| Some((word()?, word()?))).collect()
+    (0..count).map(|_| Some((string()?, string()?))).collect()
 }
 
 /// Encodes an empty header block. `is_first` prepends the zlib header.
-pub fn none(is_first: bool) -> Vec<u8> {
+pub fn empty_block(is_first: bool) -> Vec<u8> {
     let begin: &[u8] = if is_first { &[0x78, 0x01] } else { &[] };
     // A stored block holds the four-byte header count. The empty block after it is a sync flush, so
     // that the reader does not wait for more input.
@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_dictionary_is_that_of_the_protocol() {
+    fn dictionary_checksum_matches_the_spec() {
         // Clients identify the dictionary by its Adler-32 checksum.
         let (low, high) = dictionary().iter().fold((1_u32, 0_u32), |(low, high), byte| {
             let low = (low + u32::from(*byte)) % 65_521;
@@ -107,8 +107,8 @@ mod tests {
     }
 
     #[test]
-    fn headers_are_read_from_one_frame_to_the_next() {
-        let mut headers = Headers::default();
+    fn decompression_continues_across_frames() {
+        let mut headers = HeaderDecoder::default();
         let block = |first: &[u8], text: &[u8]| {
             let len = text.len() as u16;
             [first, &[0], &len.to_le_bytes(), &(!len).to_le_bytes(), text].concat()
@@ -118,7 +118,7 @@ mod tests {
         let first = block(&[0x78, 0xbb, 0xe3, 0xc6, 0xa7, 0xc2], port);
         assert_eq!(headers.read(&first), Some(expected.clone()));
         assert_eq!(headers.read(&block(&[], port)), Some(expected));
-        assert_eq!(headers.read(&none(false)), Some(Vec::new()));
+        assert_eq!(headers.read(&empty_block(false)), Some(Vec::new()));
         assert_eq!(headers.read(&block(&[], b"\xff\xff\xff\xff")), None);
         assert_eq!(headers.read(b"\xff"), None);
     }

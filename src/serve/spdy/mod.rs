@@ -20,8 +20,8 @@ use tokio_tungstenite::WebSocketStream;
 use tokio_tungstenite::tungstenite::Message;
 
 use self::frame::{Frame, Reader};
-use super::carrier::{Ask, PIECES_MAX, Piece};
-use super::connection::Caller;
+use super::bridge::{BridgeMessage, CHUNKS_MAX, ResponseChunk};
+use super::connection::Peer;
 use super::listener::Line;
 use orrery_api::HttpRequest;
 
@@ -41,51 +41,50 @@ struct Connection {
     streams: [Option<u32>; 2],
     /// Whether the simulation's data and error channels have sent their first message, the port
     /// number.
-    has_heard: [bool; 2],
+    port_received: [bool; 2],
     line: Option<Line>,
 }
 
 struct Tunnel {
-    caller: Arc<Caller>,
+    peer: Arc<Peer>,
     request: Arc<HttpRequest>,
     /// The channel that merges the chunks of all connections, tagged with their data stream IDs.
-    pieces: Sender<(u32, Piece)>,
+    chunks: Sender<(u32, ResponseChunk)>,
     connections: Vec<Connection>,
     has_replied: bool,
 }
 
 /// Sets a placeholder port on the upgrade request, which only checks access. The client names the
 /// real port with each connection.
-pub fn ask_for_any(request: &mut HttpRequest) {
+pub fn set_placeholder_port(request: &mut HttpRequest) {
     request.query = "ports=1".into();
 }
 
 /// Forwards connections to the pod that `request` names until the client disconnects.
-pub async fn carry(
+pub async fn run_tunnel(
     mut socket: WebSocketStream<TokioIo<Upgraded>>,
-    caller: Arc<Caller>,
+    peer: Arc<Peer>,
     request: Arc<HttpRequest>,
 ) {
-    let (pieces, mut told) = mpsc::channel(PIECES_MAX);
-    let mut tunnel =
-        Tunnel { caller, request, pieces, connections: Vec::new(), has_replied: false };
+    let (chunks, mut output) = mpsc::channel(CHUNKS_MAX);
+    let mut tunnel = Tunnel { peer, request, chunks, connections: Vec::new(), has_replied: false };
     let mut reader = Reader::default();
     loop {
-        let said = tokio::select! {
+        let outgoing = tokio::select! {
             message = socket.next() => match message {
                 Some(Ok(Message::Binary(bytes))) => {
                     let Some(frames) = reader.read(&bytes) else { return };
                     if frames.contains(&Frame::GoAway) {
                         return;
                     }
-                    frames.into_iter().flat_map(|frame| tunnel.hear(frame)).collect()
+                    frames.into_iter().flat_map(|frame| tunnel.handle_frame(frame)).collect()
                 }
                 Some(Ok(Message::Close(_)) | Err(_)) | None => return,
                 Some(Ok(_)) => Vec::new(),
             },
-            Some((stream, piece)) = told.recv() => tunnel.tell(stream, &piece),
+            Some((stream, chunk)) = output.recv() => tunnel.handle_chunk(stream, &chunk),
         };
-        for frame in said {
+        for frame in outgoing {
             if socket.send(Message::binary(frame)).await.is_err() {
                 return;
             }
@@ -95,7 +94,7 @@ pub async fn carry(
 
 impl Tunnel {
     /// Handles a client frame and returns the frames to send back immediately.
-    fn hear(&mut self, frame: Frame) -> Vec<Vec<u8>> {
+    fn handle_frame(&mut self, frame: Frame) -> Vec<Vec<u8>> {
         match frame {
             Frame::Open(stream, headers) => {
                 let reply = frame::reply(stream, !std::mem::replace(&mut self.has_replied, true));
@@ -105,16 +104,16 @@ impl Tunnel {
             Frame::Data(stream, bytes) => {
                 if let Some(line) = self.find(stream).and_then(|found| found.line.as_ref()) {
                     let text = std::iter::once('\0').chain(bytes.into_iter().map(char::from));
-                    line.ask(Ask::Input(line.number(), text.collect()));
+                    line.send(BridgeMessage::Input(line.number(), text.collect()));
                 }
                 Vec::new()
             }
             Frame::Finished(stream) => {
                 if self.find(stream).is_some() {
-                    let pieces = self.pieces.clone();
+                    let chunks = self.chunks.clone();
                     tokio::spawn(async move {
                         tokio::time::sleep(LINGER).await;
-                        _ = pieces.send((stream, Piece::End)).await;
+                        _ = chunks.send((stream, ResponseChunk::End)).await;
                     });
                 }
                 Vec::new()
@@ -140,61 +139,67 @@ impl Tunnel {
             found.map_or("", |(_, value)| value.as_str())
         };
         let (id, port) = (value("requestid"), value("port"));
-        let which = usize::from(value("streamtype") == "data");
+        let stream_index = usize::from(value("streamtype") == "data");
         let known = self.connections.iter().position(|connection| connection.id == id);
         let at = known.unwrap_or_else(|| {
             let (id, port) = (id.to_owned(), port.to_owned());
-            let (streams, has_heard) = ([None; 2], [false; 2]);
-            self.connections.push(Connection { id, port, streams, has_heard, line: None });
+            let (streams, port_received) = ([None; 2], [false; 2]);
+            self.connections.push(Connection { id, port, streams, port_received, line: None });
             self.connections.len() - 1
         });
-        self.connections[at].streams[which] = Some(stream);
+        self.connections[at].streams[stream_index] = Some(stream);
         let [Some(_), Some(data)] = self.connections[at].streams else { return Vec::new() };
-        let line = self.caller.line.another().filter(|_| self.connections.len() <= CONNECTIONS_MAX);
-        let Some(line) = line else { return self.refuse(data, "too many connections") };
-        let (reply, mut pieces) = mpsc::channel(PIECES_MAX);
+        let line =
+            self.peer.line.take_another().filter(|_| self.connections.len() <= CONNECTIONS_MAX);
+        let Some(line) = line else { return self.close(data, "too many connections") };
+        let (reply, mut chunks) = mpsc::channel(CHUNKS_MAX);
         let query = format!("ports={}", self.connections[at].port).into();
         let request = HttpRequest { query, ..HttpRequest::clone(&self.request) }.into();
-        line.ask(Ask::Request { line: line.number(), user: self.caller.user, request, reply });
+        line.send(BridgeMessage::Request {
+            line: line.number(),
+            user: self.peer.user,
+            request,
+            reply,
+        });
         self.connections[at].line = Some(line);
-        let all = self.pieces.clone();
+        let merged = self.chunks.clone();
         tokio::spawn(async move {
-            while let Some(piece) = pieces.recv().await {
-                if all.send((data, piece)).await.is_err() {
+            while let Some(chunk) = chunks.recv().await {
+                if merged.send((data, chunk)).await.is_err() {
                     return;
                 }
             }
-            _ = all.send((data, Piece::End)).await;
+            _ = merged.send((data, ResponseChunk::End)).await;
         });
         Vec::new()
     }
 
     /// Converts simulation output for a connection into frames.
-    fn tell(&mut self, stream: u32, piece: &Piece) -> Vec<Vec<u8>> {
-        let text = match piece {
-            Piece::Answer(answer) if answer.code == 101 => return Vec::new(),
-            Piece::Answer(answer) => return self.refuse(stream, &answer.body),
-            Piece::End => return self.refuse(stream, ""),
-            Piece::Frames(text) => text,
+    fn handle_chunk(&mut self, stream: u32, chunk: &ResponseChunk) -> Vec<Vec<u8>> {
+        let text = match chunk {
+            ResponseChunk::Response(response) if response.code == 101 => return Vec::new(),
+            ResponseChunk::Response(response) => return self.close(stream, &response.body),
+            ResponseChunk::End => return self.close(stream, ""),
+            ResponseChunk::Frames(text) => text,
         };
         let Some(connection) = self.find(stream) else { return Vec::new() };
         let mut bytes = text.chars().map(|c| u8::try_from(c).unwrap_or(b'?'));
         let channel = usize::from(bytes.next() == Some(1));
-        if !std::mem::replace(&mut connection.has_heard[channel], true) {
+        if !std::mem::replace(&mut connection.port_received[channel], true) {
             return Vec::new();
         }
         let bytes: Vec<u8> = bytes.collect();
         match channel {
             0 => vec![frame::data(stream, &bytes, false)],
-            _ => self.refuse(stream, &String::from_utf8_lossy(&bytes)),
+            _ => self.close(stream, &String::from_utf8_lossy(&bytes)),
         }
     }
 
     /// Closes a connection and writes `reason`, which may be empty, to its error stream.
-    fn refuse(&mut self, stream: u32, why: &str) -> Vec<Vec<u8>> {
+    fn close(&mut self, stream: u32, reason: &str) -> Vec<Vec<u8>> {
         let ended = self.connections.extract_if(.., |it| it.streams[1] == Some(stream)).next();
         let Some(Connection { streams: [error, _], .. }) = ended else { return Vec::new() };
-        let error = error.map(|error| frame::data(error, why.as_bytes(), true));
+        let error = error.map(|error| frame::data(error, reason.as_bytes(), true));
         error.into_iter().chain([frame::data(stream, &[], true)]).collect()
     }
 }

@@ -5,12 +5,12 @@
 //! are healed and the cluster must converge to its desired state. A failing run prints its seed;
 //! `ORRERY_CLUSTER_SEED=7 cargo test cluster_simulation` replays only that run.
 
-mod deeds;
-mod life;
-mod rules;
+mod generator;
+mod invariants;
+mod simulation;
 
-use life::Life;
 use orrery::cluster::Style;
+use simulation::Simulation;
 
 use crate::seeds::seeds;
 
@@ -19,20 +19,20 @@ const RUNS: u64 = 4;
 
 fn simulate(style: Style) {
     for seed in seeds("CLUSTER", RUNS) {
-        let mut life = Life::new(style, seed);
-        let lived = life.live().and_then(|()| life.settle());
-        if let Err(problem) = lived {
-            panic!("{style:?}, ORRERY_CLUSTER_SEED={seed}: {problem}\n{life}");
+        let mut sim = Simulation::new(style, seed);
+        let outcome = sim.run_fault_phase().and_then(|()| sim.settle());
+        if let Err(problem) = outcome {
+            panic!("{style:?}, ORRERY_CLUSTER_SEED={seed}: {problem}\n{sim}");
         }
     }
 }
 
 #[test]
-fn as_kubeadm_makes_them() {
+fn kubeadm_clusters_converge() {
     simulate(Style::Kubeadm);
 }
 
 #[test]
-fn bare() {
+fn bare_clusters_converge() {
     simulate(Style::Bare);
 }

@@ -6,36 +6,36 @@ use orrery::etcd::Fault;
 use orrery::etcd::raft::invariants::{Scope, View, check};
 use orrery::sim::{HostId, Time};
 
-use super::world::{Event, Input, Step, World};
+use super::world::{CheckResult, Event, Input, World};
 
 impl World {
-    pub fn befall_member(&mut self, at: usize, fault: Fault) {
+    pub fn inject_fault(&mut self, at: usize, fault: Fault) {
         self.log.push(format!("{:?} {at} {fault:?}", self.now));
         self.input_at(self.now, HostId(at as u16), Input::Fault(fault));
     }
 
-    pub fn befall(&mut self) {
+    pub fn inject_random_fault(&mut self) {
         let at = self.rng.below(self.hosts.len() as u64) as usize;
         let other = self.rng.below(self.hosts.len() as u64) as usize;
         match self.rng.below(15) {
             0..3 => {
-                let loses = self.rng.chance(500_000);
-                self.stop(at, loses);
-                let gone = 100 + self.rng.below(3000);
-                self.later(gone, Event::Start(at));
+                let loses_unsynced = self.rng.chance(500_000);
+                self.stop(at, loses_unsynced);
+                let downtime = 100 + self.rng.below(3000);
+                self.schedule(downtime, Event::Start(at));
             }
-            3 => self.befall_member(at, Fault::Pause),
-            4 | 5 => self.befall_member(at, Fault::Resume),
-            6 => self.befall_member(at, Fault::TimeOut),
+            3 => self.inject_fault(at, Fault::Pause),
+            4 | 5 => self.inject_fault(at, Fault::Resume),
+            6 => self.inject_fault(at, Fault::TimeOut),
             7 => {
-                let more = Duration::from_millis(self.rng.below(80));
-                self.befall_member(at, Fault::SlowDisk(more));
+                let delay = Duration::from_millis(self.rng.below(80));
+                self.inject_fault(at, Fault::SlowDisk(delay));
             }
             8 => {
                 let ticks = 1 + self.rng.below(12);
                 let when = self.now + Duration::from_millis(20);
                 (0..self.hosts.len())
-                    .for_each(|at| self.befall_member(at, Fault::Timers(when, ticks)));
+                    .for_each(|at| self.inject_fault(at, Fault::Timers(when, ticks)));
             }
             9 | 10 => {
                 _ = self.cut.insert((at as u16, other as u16));
@@ -44,8 +44,8 @@ impl World {
                 }
             }
             11 => self.cut.clear(),
-            12 => self.befall_member(at, Fault::FullDisk(true)),
-            _ => self.operate(),
+            12 => self.inject_fault(at, Fault::FullDisk(true)),
+            _ => self.send_random_admin_request(),
         }
     }
 
@@ -65,7 +65,7 @@ impl World {
         Duration::from_micros(200 + self.rng.below(micros))
     }
 
-    pub fn in_order(&mut self, from: u16, to: u16, sent: Time) -> Time {
+    pub fn ordered_arrival(&mut self, from: u16, to: u16, sent: Time) -> Time {
         let at = sent + self.latency(false);
         let last = self.streams.entry((from, to)).or_default();
         *last = at.max(*last);
@@ -73,8 +73,9 @@ impl World {
     }
 
     /// Checks the Raft invariants if any member's state has changed.
-    pub fn check_raft(&mut self) -> Step {
-        let graves = self.graves.iter().map(|disk| View::stopped(disk.id(), disk.storage()));
+    pub fn check_raft(&mut self) -> CheckResult {
+        let removed =
+            self.removed_disks.iter().map(|disk| View::stopped(disk.id(), disk.storage()));
         let views: Vec<View<'_, _>> = self
             .hosts
             .iter()
@@ -83,13 +84,15 @@ impl World {
                 Err(disk) if disk.id() != 0 => Some(View::stopped(disk.id(), disk.storage())),
                 Err(_) => None,
             })
-            .chain(graves)
+            .chain(removed)
             .collect();
-        let founded = views.iter().filter(|view| view.storage().last_index() > 0).count();
-        if founded < self.known.len().min(views.len()) && self.canon.is_empty() {
+        let bootstrapped = views.iter().filter(|view| view.storage().last_index() > 0).count();
+        if bootstrapped < self.initial_cluster.len().min(views.len())
+            && self.canonical_events.is_empty()
+        {
             return Ok(());
         }
-        let seen: Vec<_> = views
+        let states: Vec<_> = views
             .iter()
             .map(|view| {
                 let node = view.node();
@@ -97,10 +100,10 @@ impl World {
                 (view.id(), node.is_some(), term, view.commit(), view.last().index)
             })
             .collect();
-        if seen == self.seen {
+        if states == self.raft_states {
             return Ok(());
         }
-        self.seen = seen;
+        self.raft_states = states;
         let scope = Scope { depth: 12, leaders_store_first: false };
         match check(&mut self.history, &views, scope).first() {
             Some(violation) => Err(violation.to_string()),

@@ -12,7 +12,7 @@
 
 mod clients;
 mod faults;
-mod linear;
+mod linearizability;
 mod operator;
 mod watchers;
 mod world;
@@ -25,14 +25,14 @@ use crate::seeds::seeds;
 const RUNS: u64 = 2000;
 
 #[test]
-fn clients_see_one_history() {
-    let mut done = 0;
+fn client_histories_are_linearizable() {
+    let mut total = 0;
     for seed in seeds("ETCD", RUNS) {
         let mut world = World::new(seed);
-        match world.live().and_then(|()| world.settle()) {
-            Ok(answered) => done += answered,
+        match world.run_fault_phase().and_then(|()| world.settle()) {
+            Ok(completed) => total += completed,
             Err(problem) => panic!("ORRERY_ETCD_SEED={seed}: {problem}\n{world}"),
         }
     }
-    assert!(done > 0, "at least one request completed");
+    assert!(total > 0, "at least one request completed");
 }

@@ -9,14 +9,14 @@ use orrery::etcd::rpc::{Reply, Request, Response};
 use orrery::etcd::{Disk, Fault, MemberInfo};
 use orrery::sim::{Address, HostId};
 
-use super::world::{PEER_PORT, Text, World};
+use super::world::{NumericValue, PEER_PORT, World};
 
 /// Prefix of the keys attached to leases.
-const LEASED: &str = "l/";
+const LEASED_PREFIX: &str = "l/";
 
 impl World {
     /// Sends a random administrative request to the leader, without waiting for the response.
-    pub fn operate(&mut self) {
+    pub fn send_random_admin_request(&mut self) {
         let Some(leader) = self.leader() else { return };
         let membership = self.hosts[leader].member().expect("a leader").state().membership.clone();
         let members: Vec<_> = membership.iter().cloned().collect();
@@ -39,48 +39,48 @@ impl World {
             }
             4 => {
                 // Revisions that the test has not recorded yet must not be compacted.
-                let newest = self.canon.keys().last().copied().unwrap_or(0);
+                let newest = self.canonical_events.keys().last().copied().unwrap_or(0);
                 Request::Compact { revision: newest.saturating_sub(self.rng.below(20)) }
             }
             5 | 6 => Request::LeaseGrant { ttl_secs: 1 + self.rng.below(4) },
             7 => Request::Alarms,
             _ => return,
         };
-        self.ask_as_operator(leader, Arc::new(request));
+        self.send_admin_request(leader, Arc::new(request));
     }
 
     /// Follows up on a response: attaches a key to a new lease, or frees disks and disarms alarms.
-    pub fn told(&mut self, response: Response<Text>) {
+    pub fn handle_admin_response(&mut self, response: Response<NumericValue>) {
         let request = match response.result {
             Ok(Reply::Granted { id, .. }) => {
-                let key = format!("{LEASED}{id}").into();
-                Request::Txn(Txn::of(vec![Op::Put { key, value: Text(0), lease: id }]))
+                let key = format!("{LEASED_PREFIX}{id}").into();
+                Request::Txn(Txn::of(vec![Op::Put { key, value: NumericValue(0), lease: id }]))
             }
             Ok(Reply::Alarms(alarms)) if !alarms.is_empty() => {
-                self.make_room();
+                self.free_disks();
                 Request::Disarm(alarms)
             }
             _ => return,
         };
         if let Some(leader) = self.leader() {
-            self.ask_as_operator(leader, Arc::new(request));
+            self.send_admin_request(leader, Arc::new(request));
         }
     }
 
     /// Clears the full-disk fault on every host.
-    pub fn make_room(&mut self) {
-        (0..self.hosts.len()).for_each(|at| self.befall_member(at, Fault::FullDisk(false)));
+    pub fn free_disks(&mut self) {
+        (0..self.hosts.len()).for_each(|at| self.inject_fault(at, Fault::FullDisk(false)));
     }
 
     /// Returns whether the member on `host` still has a leased key.
-    pub fn is_leased(&self, host: usize) -> bool {
+    pub fn has_leased_keys(&self, host: usize) -> bool {
         let Some(member) = self.hosts[host].member() else { return false };
-        let leased = member.state().store.range(&KeyRange::prefix(LEASED), 0, 1);
+        let leased = member.state().store.range(&KeyRange::prefix(LEASED_PREFIX), 0, 1);
         leased.is_ok_and(|found| !found.kvs.is_empty())
     }
 
     /// Wipes the disks of removed members and starts added ones.
-    pub fn tend(&mut self) {
+    pub fn reconcile_members(&mut self) {
         let states = self.hosts.iter().filter_map(|host| host.member());
         let Some(newest) = states.max_by_key(|member| member.state().applied) else { return };
         let (membership, cluster) = (newest.state().membership.clone(), newest.cluster());
@@ -92,14 +92,14 @@ impl World {
             }
             let Some(disk) = self.hosts[at].disk() else { continue };
             if membership.is_removed(disk.id()) {
-                let emptied = std::mem::replace(&mut self.hosts[at].state, Err(Box::default()));
-                self.graves.extend(emptied.err().map(|disk| *disk));
+                let wiped = std::mem::replace(&mut self.hosts[at].state, Err(Box::default()));
+                self.removed_disks.extend(wiped.err().map(|disk| *disk));
             }
             let is_blank = self.hosts[at].disk().is_some_and(|disk| disk.id() == 0);
             let mut here = membership.iter().filter(|member| member.address == Some(address(at)));
             let added = here.find(|member| !member.is_started());
             if let Some(added) = added.filter(|_| is_blank) {
-                self.known = membership.iter().cloned().collect();
+                self.initial_cluster = membership.iter().cloned().collect();
                 self.hosts[at].state = Err(Box::new(Disk::joining(added.id, cluster)));
                 self.start(at);
             }
@@ -107,12 +107,12 @@ impl World {
     }
 
     pub fn leader(&self) -> Option<usize> {
-        let leads = |at: &usize| {
+        let is_leader = |at: &usize| {
             let member = self.hosts[*at].member();
             member.is_some_and(|m| m.node().role() == Role::Leader && !m.is_paused())
         };
         let term = |at: &usize| self.hosts[*at].member().map_or(0, |m| m.node().term());
-        (0..self.hosts.len()).filter(leads).max_by_key(term)
+        (0..self.hosts.len()).filter(is_leader).max_by_key(term)
     }
 }
 
@@ -126,7 +126,7 @@ pub fn url(host: usize) -> String {
 }
 
 /// Returns the initial cluster member for `host`.
-pub fn founder(host: usize) -> Arc<MemberInfo> {
+pub fn initial_member(host: usize) -> Arc<MemberInfo> {
     Arc::new(MemberInfo {
         id: host as u64 + 1,
         name: format!("m{host}").into(),

@@ -9,12 +9,12 @@ use orrery::etcd::mvcc::{EventList, KeyRange, StoredValue};
 use orrery::etcd::raft::invariants::History;
 use orrery::etcd::rpc::{Cancelled, Events, Request, Response};
 use orrery::etcd::{
-    Disk, Fault, Identity, Member, MemberInfo, Message, Record, Settings, Timer, Told,
+    Disk, Fault, Identity, Member, MemberInfo, Message, Record, RecordWatermark, Settings, Timer,
 };
 use orrery::sim::{Address, Effect, Fingerprint, HostId, Outbox, Queue, RecordId, Rng, Time};
 
-use super::clients::{Client, Deeds, PATIENCE};
-use super::operator::{address, founder};
+use super::clients::{Client, ClientHistory, REQUEST_TIMEOUT};
+use super::operator::{address, initial_member};
 use super::watchers::Watcher;
 
 pub const PEER_PORT: u16 = 2380;
@@ -24,14 +24,14 @@ const OPERATOR: u16 = 200;
 const WATCHERS: u16 = 300;
 /// Duration of the fault injection phase. `SETTLE_TIMEOUT` is the time allowed to converge
 /// afterward.
-const LIFE: Duration = Duration::from_secs(14);
-const REST: Duration = Duration::from_secs(40);
+const FAULT_PHASE: Duration = Duration::from_secs(14);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// A numeric stored value.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Text(pub u64);
+pub struct NumericValue(pub u64);
 
-impl StoredValue for Text {
+impl StoredValue for NumericValue {
     type Derived = ();
 
     fn encoded_len(&self) -> usize {
@@ -53,61 +53,61 @@ impl StoredValue for Text {
     }
 }
 
-pub type Input = orrery::etcd::Input<Text>;
+pub type Input = orrery::etcd::Input<NumericValue>;
 
-type Running = Member<Text>;
+type Running = Member<NumericValue>;
 
 pub struct Host {
-    pub state: Result<Running, Box<Disk<Text>>>,
+    pub state: Result<Running, Box<Disk<NumericValue>>>,
     incarnation: u32,
 }
 
 pub enum Event {
     Input(usize, u32, Input),
-    Answer(HostId, u32, Box<Response<Text>>),
-    Changes(HostId, u32, Result<Events<Text>, Cancelled>),
-    Ask(usize),
-    GiveUp(usize, u32),
-    Follow(usize),
-    Befall,
+    ClientResponse(HostId, u32, Box<Response<NumericValue>>),
+    WatchEvents(HostId, u32, Result<Events<NumericValue>, Cancelled>),
+    ClientRequest(usize),
+    Timeout(usize, u32),
+    ResumeWatch(usize),
+    InjectFault,
     Start(usize),
-    Tend,
+    ReconcileMembers,
 }
 
 pub struct World {
     pub hosts: Vec<Host>,
     /// The disks of removed members. Members unaware of the removal still count them toward quorum.
-    pub graves: Vec<Disk<Text>>,
+    pub removed_disks: Vec<Disk<NumericValue>>,
     pub rng: Rng,
-    pub known: Arc<[Arc<MemberInfo>]>,
+    pub initial_cluster: Arc<[Arc<MemberInfo>]>,
     pub now: Time,
     settings: Settings,
     queue: Queue<Event>,
-    out: Outbox<Message<Text>, Timer, Record>,
-    told: Told,
+    out: Outbox<Message<NumericValue>, Timer, Record>,
+    reported: RecordWatermark,
     pub cut: BTreeSet<(u16, u16)>,
     /// Arrival time of the last message on each ordered stream, by (sender, receiver).
     pub streams: BTreeMap<(u16, u16), Time>,
     pub is_faulty: bool,
     clients: Vec<Client>,
-    deeds: Deeds,
+    client_history: ClientHistory,
     watchers: Vec<Watcher>,
     pub history: History,
-    pub seen: Vec<(u64, bool, u64, u64, u64)>,
+    pub raft_states: Vec<(u64, bool, u64, u64, u64)>,
     /// The events of each revision, taken from the first member to apply it.
-    pub canon: BTreeMap<u64, EventList<Text>>,
+    pub canonical_events: BTreeMap<u64, EventList<NumericValue>>,
     next_operation: u32,
     pub log: Vec<String>,
 }
 
-pub type Step = Result<(), String>;
+pub type CheckResult = Result<(), String>;
 
 impl Host {
     pub fn member(&self) -> Option<&Running> {
         self.state.as_ref().ok()
     }
 
-    pub fn disk(&self) -> Option<&Disk<Text>> {
+    pub fn disk(&self) -> Option<&Disk<NumericValue>> {
         self.state.as_ref().err().map(|disk| &**disk)
     }
 }
@@ -115,8 +115,8 @@ impl Host {
 impl World {
     pub fn new(seed: u64) -> Self {
         let mut rng = Rng::new(seed).split("etcd");
-        let founders = [1, 3, 3, 3, 5][rng.below(5) as usize];
-        let spare = usize::from(founders > 1) * 2;
+        let initial_members = [1, 3, 3, 3, 5][rng.below(5) as usize];
+        let spare = usize::from(initial_members > 1) * 2;
         let host = |_| Host { state: Err(Box::default()), incarnation: 0 };
         let snapshot_count = [20, 100, 10_000][rng.below(3) as usize];
         let settings = Settings {
@@ -126,38 +126,38 @@ impl World {
             ..Settings::default()
         };
         let mut world = Self {
-            hosts: (0..founders + spare).map(host).collect(),
-            graves: Vec::new(),
-            known: (0..founders).map(founder).collect(),
+            hosts: (0..initial_members + spare).map(host).collect(),
+            removed_disks: Vec::new(),
+            initial_cluster: (0..initial_members).map(initial_member).collect(),
             rng,
             now: Time::from_secs(1),
             settings,
             queue: Queue::new(),
             out: Outbox::new(),
-            told: Told::default(),
+            reported: RecordWatermark::default(),
             cut: BTreeSet::new(),
             streams: BTreeMap::new(),
             is_faulty: true,
             clients: (0..3).map(|_| Client::default()).collect(),
-            deeds: Deeds::default(),
+            client_history: ClientHistory::default(),
             watchers: ["k/", "k/0"].map(|prefix| Watcher::new(KeyRange::prefix(prefix))).into(),
             history: History::new(),
-            seen: Vec::new(),
-            canon: BTreeMap::new(),
+            raft_states: Vec::new(),
+            canonical_events: BTreeMap::new(),
             next_operation: 1,
             log: Vec::new(),
         };
-        (0..founders).for_each(|at| world.start(at));
-        (0..world.clients.len()).for_each(|n| world.later(2000, Event::Ask(n)));
-        (0..world.watchers.len()).for_each(|n| world.later(3000, Event::Follow(n)));
-        world.later(3000, Event::Befall);
-        world.later(2000, Event::Tend);
+        (0..initial_members).for_each(|at| world.start(at));
+        (0..world.clients.len()).for_each(|n| world.schedule(2000, Event::ClientRequest(n)));
+        (0..world.watchers.len()).for_each(|n| world.schedule(3000, Event::ResumeWatch(n)));
+        world.schedule(3000, Event::InjectFault);
+        world.schedule(2000, Event::ReconcileMembers);
         world
     }
 
     /// Runs the fault injection phase.
-    pub fn live(&mut self) -> Step {
-        self.pass(LIFE)
+    pub fn run_fault_phase(&mut self) -> CheckResult {
+        self.advance(FAULT_PHASE)
     }
 
     /// Heals all faults, waits for the members to converge, and checks the client and watcher
@@ -167,29 +167,29 @@ impl World {
         self.cut.clear();
         for at in 0..self.hosts.len() {
             if self.hosts[at].member().is_some_and(Member::is_paused) {
-                self.befall_member(at, Fault::Resume);
+                self.inject_fault(at, Fault::Resume);
             }
-            self.start_used(at);
+            self.restart(at);
         }
-        self.make_room();
-        let end = self.now + REST;
+        self.free_disks();
+        let end = self.now + SETTLE_TIMEOUT;
         while !self.is_settled() {
             if self.now >= end {
                 return Err("the cluster did not converge".to_owned());
             }
-            self.pass(Duration::from_secs(1))?;
+            self.advance(Duration::from_secs(1))?;
         }
-        self.deeds.check()?;
-        self.watchers.iter().try_for_each(|watcher| watcher.check(&self.canon))?;
-        Ok(self.deeds.answered)
+        self.client_history.check()?;
+        self.watchers.iter().try_for_each(|watcher| watcher.check(&self.canonical_events))?;
+        Ok(self.client_history.completed)
     }
 
     fn is_settled(&self) -> bool {
         let Some(leader) = self.leader() else { return false };
         let state = self.hosts[leader].member().expect("a running leader").state();
-        let is_quiet = self.clients.iter().all(|client| client.waiting.is_none());
-        is_quiet
-            && !self.is_leased(leader)
+        let is_idle = self.clients.iter().all(|client| client.in_flight.is_none());
+        is_idle
+            && !self.has_leased_keys(leader)
             && state.membership.iter().all(|member| {
                 let running = self.hosts.iter().filter_map(Host::member);
                 let mut it = running.filter(|running| running.node().id() == member.id);
@@ -200,61 +200,61 @@ impl World {
             })
     }
 
-    fn pass(&mut self, span: Duration) -> Step {
+    fn advance(&mut self, span: Duration) -> CheckResult {
         let until = self.now + span;
         while self.queue.next_time().is_some_and(|at| at <= until) {
             let Some((now, _, event)) = self.queue.pop() else { break };
             self.now = now;
-            self.happen(event)?;
+            self.dispatch(event)?;
         }
         self.now = until;
         Ok(())
     }
 
-    fn happen(&mut self, event: Event) -> Step {
+    fn dispatch(&mut self, event: Event) -> CheckResult {
         match event {
             Event::Input(at, incarnation, input) => {
                 if self.hosts[at].incarnation == incarnation {
                     self.handle(at, input)?;
                 }
             }
-            Event::Answer(host, number, response) => {
+            Event::ClientResponse(host, number, response) => {
                 if let Some(client) = self.clients.get_mut(usize::from(host.0 - CLIENTS)) {
-                    client.hear(self.now, number, &response, &mut self.deeds);
+                    client.handle_response(self.now, number, &response, &mut self.client_history);
                 }
             }
-            Event::Changes(host, number, events) => {
-                self.watchers[usize::from(host.0 - WATCHERS)].hear(number, events)?;
+            Event::WatchEvents(host, number, events) => {
+                self.watchers[usize::from(host.0 - WATCHERS)].handle_events(number, events)?;
             }
-            Event::Ask(n) => self.ask(n),
-            Event::GiveUp(n, number) => self.clients[n].give_up(number),
-            Event::Follow(n) => self.follow(n),
-            Event::Befall => {
+            Event::ClientRequest(n) => self.send_client_request(n),
+            Event::Timeout(n, number) => self.clients[n].time_out(number),
+            Event::ResumeWatch(n) => self.resume_watch(n),
+            Event::InjectFault => {
                 if self.is_faulty {
-                    self.befall();
+                    self.inject_random_fault();
                     let pause = self.rng.below(900);
-                    self.later(pause, Event::Befall);
+                    self.schedule(pause, Event::InjectFault);
                 }
             }
-            Event::Start(at) => self.start_used(at),
-            Event::Tend => {
-                self.tend();
-                self.later(700, Event::Tend);
+            Event::Start(at) => self.restart(at),
+            Event::ReconcileMembers => {
+                self.reconcile_members();
+                self.schedule(700, Event::ReconcileMembers);
             }
         }
         Ok(())
     }
 
-    fn handle(&mut self, at: usize, input: Input) -> Step {
+    fn handle(&mut self, at: usize, input: Input) -> CheckResult {
         let Ok(member) = &mut self.hosts[at].state else { return Ok(()) };
         self.out.open(self.now, RecordId(1));
-        member.handle(input, &mut self.told, &mut self.out);
+        member.handle(input, &mut self.reported, &mut self.out);
         if let Some(line) = member.node().halted() {
             return Err(format!("member {} halted: {line}", member.node().id()));
         }
         let effects: Vec<_> = self.out.drain().collect();
         effects.into_iter().for_each(|effect| self.deliver(at, effect));
-        self.remember(at)?;
+        self.record_revisions(at)?;
         if self.hosts[at].member().is_some_and(|member| member.exit().is_some()) {
             self.stop(at, false);
         }
@@ -262,20 +262,20 @@ impl World {
     }
 
     /// Adds the member's new revisions to `canonical_events`.
-    fn remember(&mut self, at: usize) -> Step {
+    fn record_revisions(&mut self, at: usize) -> CheckResult {
         let Ok(member) = &self.hosts[at].state else { return Ok(()) };
         let store = &member.state().store;
-        let known = self.canon.keys().last().copied().unwrap_or(1);
-        let Ok(since) = store.since(known.min(store.revision())) else {
+        let last_recorded = self.canonical_events.keys().last().copied().unwrap_or(1);
+        let Ok(since) = store.since(last_recorded.min(store.revision())) else {
             return Err("history was compacted before it was recorded".to_owned());
         };
         for events in since {
-            self.canon.insert(events[0].revision, events.clone());
+            self.canonical_events.insert(events[0].revision, events.clone());
         }
         Ok(())
     }
 
-    fn deliver(&mut self, from: usize, effect: Effect<Message<Text>, Timer, Record>) {
+    fn deliver(&mut self, from: usize, effect: Effect<Message<NumericValue>, Timer, Record>) {
         let (to, after, message) = match effect {
             Effect::Timer { at, token, .. } => {
                 let event = Event::Input(from, self.hosts[from].incarnation, Input::Timer(token));
@@ -294,23 +294,23 @@ impl World {
                 }
             }
             Message::Forward(number, request) => {
-                let at = self.in_order(from as u16, to.host.0, sent);
+                let at = self.ordered_arrival(from as u16, to.host.0, sent);
                 self.input_at(at, to.host, Input::Request(address(from), number, request));
             }
             Message::Response(number, response) => {
-                let at = self.in_order(from as u16, to.host.0, sent);
+                let at = self.ordered_arrival(from as u16, to.host.0, sent);
                 match to.host.0 {
-                    OPERATOR => self.told(*response),
+                    OPERATOR => self.handle_admin_response(*response),
                     host if host >= WATCHERS => {}
                     host if host >= CLIENTS => {
-                        self.queue.push(at, Event::Answer(to.host, number, response));
+                        self.queue.push(at, Event::ClientResponse(to.host, number, response));
                     }
                     _ => self.input_at(at, to.host, Input::Response(number, response)),
                 }
             }
             Message::Events(number, events) => {
-                let at = self.in_order(from as u16, to.host.0, sent);
-                self.queue.push(at, Event::Changes(to.host, number, events));
+                let at = self.ordered_arrival(from as u16, to.host.0, sent);
+                self.queue.push(at, Event::WatchEvents(to.host, number, events));
             }
         }
     }
@@ -321,26 +321,26 @@ impl World {
         }
     }
 
-    pub fn later(&mut self, millis: u64, event: Event) {
+    pub fn schedule(&mut self, millis: u64, event: Event) {
         self.queue.push(self.now + Duration::from_millis(millis), event);
     }
 
-    fn ask(&mut self, n: usize) {
+    fn send_client_request(&mut self, n: usize) {
         let pause = self.rng.below(400);
-        self.later(pause, Event::Ask(n));
-        if self.clients[n].waiting.is_some() || !self.is_faulty {
+        self.schedule(pause, Event::ClientRequest(n));
+        if self.clients[n].in_flight.is_some() || !self.is_faulty {
             return;
         }
-        let asked = self.clients[n].ask(self.now, &mut self.deeds, &mut self.rng);
-        let Some((number, request)) = asked else { return };
+        let next = self.clients[n].next_request(self.now, &mut self.client_history, &mut self.rng);
+        let Some((number, request)) = next else { return };
         let host = self.rng.below(self.hosts.len() as u64) as usize;
         let client = Address::new(HostId(CLIENTS + n as u16), 1);
-        let at = self.in_order(client.host.0, host as u16, self.now);
+        let at = self.ordered_arrival(client.host.0, host as u16, self.now);
         self.input_at(at, HostId(host as u16), Input::Request(client, number, request));
-        self.queue.push(self.now + PATIENCE, Event::GiveUp(n, number));
+        self.queue.push(self.now + REQUEST_TIMEOUT, Event::Timeout(n, number));
     }
 
-    pub fn ask_as_operator(&mut self, host: usize, request: Arc<Request<Text>>) {
+    pub fn send_admin_request(&mut self, host: usize, request: Arc<Request<NumericValue>>) {
         self.log.push(format!("{:?} {request:?}", self.now));
         let operator = Address::new(HostId(OPERATOR), 1);
         self.next_operation += 1;
@@ -349,10 +349,10 @@ impl World {
     }
 
     /// Resumes watcher `n` on a random running member, unless its own member is still running.
-    fn follow(&mut self, n: usize) {
+    fn resume_watch(&mut self, n: usize) {
         let pause = 300 + self.rng.below(500);
-        self.later(pause, Event::Follow(n));
-        if self.watchers[n].open.is_some_and(|(_, host)| self.hosts[host].member().is_some()) {
+        self.schedule(pause, Event::ResumeWatch(n));
+        if self.watchers[n].active.is_some_and(|(_, host)| self.hosts[host].member().is_some()) {
             return;
         }
         let running = (0..self.hosts.len()).filter(|at| self.hosts[*at].member().is_some());
@@ -363,7 +363,7 @@ impl World {
         let host = running[self.rng.below(running.len() as u64) as usize];
         let (number, request) = self.watchers[n].resume(host);
         let watcher = Address::new(HostId(WATCHERS + n as u16), 1);
-        let at = self.in_order(watcher.host.0, host as u16, self.now);
+        let at = self.ordered_arrival(watcher.host.0, host as u16, self.now);
         let input = Input::Request(watcher, number, Arc::new(request));
         self.input_at(at, HostId(host as u16), input);
     }
@@ -372,10 +372,16 @@ impl World {
         let Err(disk) = &self.hosts[at].state else { return };
         let id = if disk.id() == 0 { at as u64 + 1 } else { disk.id() };
         let client_urls = vec![format!("https://10.0.0.{at}:2379").into()];
-        let own = Identity { name: format!("m{at}").into(), client_urls };
+        let identity = Identity { name: format!("m{at}").into(), client_urls };
         let rng = Rng::new(self.rng.next_u64());
         let disk = (**disk).clone();
-        let member = Member::new((id, own), self.settings.clone(), self.known.clone(), disk, rng);
+        let member = Member::new(
+            (id, identity),
+            self.settings.clone(),
+            self.initial_cluster.clone(),
+            disk,
+            rng,
+        );
         self.log.push(format!("{:?} start {at} as {id}", self.now));
         self.hosts[at].state = Ok(member);
         self.history.restarted(id);
@@ -384,7 +390,7 @@ impl World {
     }
 
     /// Starts the host if its disk belongs to a member.
-    fn start_used(&mut self, at: usize) {
+    fn restart(&mut self, at: usize) {
         if self.hosts[at].disk().is_some_and(|disk| disk.id() != 0) {
             self.start(at);
         }

@@ -19,7 +19,7 @@ fn check(ty: &str, text: &str, json: &str) {
 }
 
 #[test]
-fn leaves_out_what_go_leaves_out() {
+fn omits_empty_fields_like_go() {
     check("PodSpec", "containers: []", r#"{"containers":null}"#);
     check("PodSpec", "{}", r#"{"containers":null}"#);
     check(
@@ -48,7 +48,7 @@ fn leaves_out_what_go_leaves_out() {
 }
 
 #[test]
-fn keeps_what_go_holds_by_pointer() {
+fn keeps_zero_values_of_pointer_fields() {
     check(
         "DeploymentSpec",
         "{replicas: 0, selector: {}, template: {spec: {containers: []}}}",
@@ -71,7 +71,7 @@ fn keeps_what_go_holds_by_pointer() {
 }
 
 #[test]
-fn brings_into_canonical_form() {
+fn canonicalizes_values() {
     check(
         "ResourceRequirements",
         "limits: {cpu: 0.5, memory: 1024Mi, w: ~, x: 2, z: '1e3'}",
@@ -177,16 +177,16 @@ const BAD: &[(&str, &str, &str)] = &[
 ];
 
 #[test]
-fn tells_mistakes_in_the_words_of_the_api_server() {
-    for (ty, text, said) in BAD {
+fn errors_match_the_api_server() {
+    for (ty, text, expected) in BAD {
         let decoded = decoded(ty, text);
-        let mistake = decoded.mistake().unwrap_or_else(|| panic!("{ty} accepts {text:?}"));
-        assert_eq!(mistake.text, *said, "{ty} {text:?}");
+        let error = decoded.error().unwrap_or_else(|| panic!("{ty} accepts {text:?}"));
+        assert_eq!(error.text, *expected, "{ty} {text:?}");
     }
 }
 
 #[test]
-fn tells_unknown_fields_in_order() {
+fn reports_unknown_fields_in_order() {
     let text = "apiVersion: v1\nkind: Pod\nspec:\n  foo: 1\n  containers:\n  - name: c\n    port: 1\n    \
                 resources: {limit: {cpu: 1}}\nmetadata:\n  namepsace: x\n  labels: {any: thing}\nbar: {}\n";
     let decoded = decoded("Pod", text);
@@ -205,7 +205,7 @@ fn tells_unknown_fields_in_order() {
 }
 
 #[test]
-fn refuses_what_is_of_no_known_kind() {
+fn rejects_unregistered_kinds() {
     let (documents, _) = read("apiVersion: v1\nkind: service\n");
     assert_eq!(
         decode(Resource::SERVICES, &documents[0].value).map_err(|text| text.to_string()),

@@ -46,7 +46,7 @@ fn is_plain_key(key: &serde_yaml::Value) -> bool {
 }
 
 /// Returns whether `message` is an error that only one of the two parsers raises.
-fn is_beyond_compare(complaint: &str) -> bool {
+fn is_known_divergence(message: &str) -> bool {
     [
         "exceeded max depth",
         "found unexpected ':'",
@@ -70,7 +70,7 @@ fn is_beyond_compare(complaint: &str) -> bool {
         "unexpected EOF",
     ]
     .iter()
-    .any(|known| complaint.contains(known))
+    .any(|known| message.contains(known))
 }
 
 /// YAML fragments from which inputs are built, including the error-prone ones.
@@ -111,25 +111,31 @@ fn compare(text: &str) -> Result<(), TestCaseError> {
             prop_assert!(agrees(&ours, &theirs), "{text:?}: {ours:?} is not {theirs:?}");
         }
         (Some(ours), Err(theirs)) => {
-            let said = ours.problem.as_str();
-            let apart = is_beyond_compare(said) || is_beyond_compare(&theirs);
-            prop_assert!(theirs.contains(said) || apart, "{text:?}: {ours:?} is not {theirs:?}");
+            let problem = ours.problem.as_str();
+            let diverges = is_known_divergence(problem) || is_known_divergence(&theirs);
+            prop_assert!(
+                theirs.contains(problem) || diverges,
+                "{text:?}: {ours:?} is not {theirs:?}"
+            );
             let Pos { line, column } = ours.at.from;
-            let place = format!("{said} at line {line} column {column}");
+            let expected_prefix = format!("{problem} at line {line} column {column}");
             // Without a final newline, our error position stays inside the text, so the last line
             // is not compared.
             let last = text.matches('\n').count() as u32 + 1;
-            let told = theirs.starts_with(&format!("{said} at line")) && line < last;
-            prop_assert!(!told || theirs.starts_with(&place), "{text:?}: {place} not {theirs}");
+            let has_position = theirs.starts_with(&format!("{problem} at line")) && line < last;
+            prop_assert!(
+                !has_position || theirs.starts_with(&expected_prefix),
+                "{text:?}: {expected_prefix} not {theirs}"
+            );
         }
         (None, Err(theirs)) => {
             let unread = first.is_some_and(|document| document.rest.is_some());
-            let apart = is_beyond_compare(&theirs) || unread;
-            prop_assert!(apart, "{text:?}: only libyaml rejects: {theirs}");
+            let diverges = is_known_divergence(&theirs) || unread;
+            prop_assert!(diverges, "{text:?}: only libyaml rejects: {theirs}");
         }
         (Some(ours), Ok(theirs)) => {
-            let apart = is_beyond_compare(&ours.message);
-            prop_assert!(apart, "{text:?}: only we reject: {ours:?} {theirs:?}");
+            let diverges = is_known_divergence(&ours.message);
+            prop_assert!(diverges, "{text:?}: only we reject: {ours:?} {theirs:?}");
         }
     }
     Ok(())

@@ -6,7 +6,7 @@ use orrery::api::{Fields, Resource, Value, decode};
 use orrery::manifest::{Pos, Span, complete, diagnose, parse_json, read, to_yaml};
 
 /// Runs `text` through parsing, decoding, printing, diagnostics and completion.
-fn survives(text: &str, line: u32, column: u32) {
+fn exercise(text: &str, line: u32, column: u32) {
     let (documents, _) = read(text);
     for document in &documents {
         for resource in Resource::all() {
@@ -110,7 +110,7 @@ proptest! {
     #![proptest_config(super::random())]
 
     #[test]
-    fn what_is_printed_is_read_again(value in values()) {
+    fn yaml_round_trips(value in values()) {
         let written = to_yaml(&value);
         let (documents, error) = read(&written);
         prop_assert_eq!(&error, &None, "{}", written);
@@ -119,48 +119,48 @@ proptest! {
     }
 
     #[test]
-    fn what_is_printed_as_json_is_read_again(value in values()) {
+    fn json_round_trips(value in values()) {
         prop_assert_eq!(parse_json(&value.to_json()), Ok(value.clone()));
         prop_assert_eq!(parse_json(&value.to_json_pretty()), Ok(value));
     }
 
     #[test]
-    fn survives_pieces(
+    fn survives_random_fragments(
         pieces in prop::collection::vec(prop::sample::select(PIECES), 0..20),
         line in 0u32..12,
         column in 0u32..30,
     ) {
-        survives(&pieces.concat(), line, column);
+        exercise(&pieces.concat(), line, column);
     }
 
     #[test]
     fn survives_characters(text in any::<String>(), line in 0u32..3, column in 0u32..30) {
-        survives(&text, line, column);
+        exercise(&text, line, column);
     }
 
     #[test]
-    fn survives_damage(
-        damage in prop::collection::vec(damage(), 1..4),
+    fn survives_mutations(
+        mutations in prop::collection::vec(mutation(), 1..4),
         line in 1u32..35,
         column in 1u32..40,
     ) {
         let mut text = MANIFEST.to_owned();
-        for (at, length, piece) in damage {
-            let is_between = |at: &usize| text.is_char_boundary(*at);
-            let at = (0..=at.min(text.len())).rev().find(is_between).unwrap();
-            let end = (at + length..=text.len()).find(is_between).unwrap_or(at);
+        for (at, length, piece) in mutations {
+            let is_boundary = |at: &usize| text.is_char_boundary(*at);
+            let at = (0..=at.min(text.len())).rev().find(is_boundary).unwrap();
+            let end = (at + length..=text.len()).find(is_boundary).unwrap_or(at);
             text.replace_range(at..end, piece);
         }
-        survives(&text, line, column);
+        exercise(&text, line, column);
     }
 }
 
 /// Generates an edit of `MANIFEST`: (offset, bytes to remove, replacement).
-fn damage() -> impl Strategy<Value = (usize, usize, &'static str)> {
+fn mutation() -> impl Strategy<Value = (usize, usize, &'static str)> {
     (0..MANIFEST.len(), 0usize..4, prop::sample::select(PIECES))
 }
 
 #[test]
-fn manifest_itself_is_right() {
+fn unmodified_manifest_is_valid() {
     assert_eq!(diagnose(MANIFEST).iter().map(ToString::to_string).collect::<Vec<_>>(), [""; 0]);
 }

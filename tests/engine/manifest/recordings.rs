@@ -9,21 +9,21 @@ use orrery::api::{Resource, Value};
 use orrery::manifest::{parse_json, read, to_yaml};
 
 use orrery::sim::SharedSort;
-use orrery_testkit::{outside, recordings};
+use orrery_testkit::{recordings, third_party_data};
 
-fn file(folder: &Path, name: &str) -> String {
-    let path = folder.join(name);
+fn file(dir: &Path, name: &str) -> String {
+    let path = dir.join(name);
     std::fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()))
 }
 
 /// Replaces the recordings' placeholders, which would print unquoted, with realistic values.
-fn denormalised(text: &str) -> String {
+fn denormalized(text: &str) -> String {
     text.replace("\"TIME\"", "\"2026-01-02T03:04:05Z\"").replace("\"RV\"", "\"123\"")
 }
 
 #[track_caller]
-fn prints_again(name: &str, text: &str) {
-    let text = denormalised(text);
+fn assert_round_trips(name: &str, text: &str) {
+    let text = denormalized(text);
     let (documents, error) = read(&text);
     assert_eq!(error, None, "{name}");
     let printed: Vec<_> = documents.iter().map(|document| to_yaml(&document.value)).collect();
@@ -36,11 +36,11 @@ fn prints_again(name: &str, text: &str) {
 
 #[test]
 fn prints_defaulted_manifests_byte_for_byte() {
-    let Some(folder) = outside("manifests") else { return };
-    let all = parse_json(&file(&folder, "defaulted.json")).unwrap();
+    let Some(dir) = third_party_data("manifests") else { return };
+    let all = parse_json(&file(&dir, "defaulted.json")).unwrap();
     let all = all.as_map().unwrap();
     for (name, text) in all.iter() {
-        prints_again(name, text.text());
+        assert_round_trips(name, text.text());
     }
     assert!(all.len() >= 198, "{}", all.len());
 }
@@ -56,11 +56,11 @@ fn prints_recorded_yaml_byte_for_byte() {
     for case in cases {
         let text = std::fs::read_to_string(&case).unwrap();
         for (command, output) in commands(&text) {
-            let words: Vec<_> = command.split_whitespace().collect();
-            let is_yaml = words.windows(2).any(|w| w == ["-o", "yaml"])
-                || words.iter().any(|w| matches!(*w, "-oyaml" | "--output=yaml" | "-o=yaml"));
+            let args: Vec<_> = command.split_whitespace().collect();
+            let is_yaml = args.windows(2).any(|w| w == ["-o", "yaml"])
+                || args.iter().any(|w| matches!(*w, "-oyaml" | "--output=yaml" | "-o=yaml"));
             if is_yaml && output.starts_with("apiVersion") {
-                prints_again(&format!("{}: {command}", case.display()), &output);
+                assert_round_trips(&format!("{}: {command}", case.display()), &output);
                 count += 1;
             }
         }
@@ -87,15 +87,15 @@ fn commands(case: &str) -> Vec<(String, String)> {
 
 #[test]
 fn reads_every_manifest() {
-    let Some(folder) = outside("manifests") else { return };
-    let verdicts = parse_json(&file(&folder, "verdicts.json")).unwrap();
+    let Some(dir) = third_party_data("manifests") else { return };
+    let verdicts = parse_json(&file(&dir, "verdicts.json")).unwrap();
     for (name, verdict) in verdicts.as_map().unwrap().iter() {
-        let (_, error) = read(&file(&folder, name));
-        let said = verdict.at("output").text();
+        let (_, error) = read(&file(&dir, name));
+        let recorded = verdict.at("output").text();
         let parsing = format!("error: error parsing {name}: ");
         match error {
-            Some(error) => assert_eq!(format!("{parsing}{}\n", error.message), said),
-            None => assert!(!said.contains("error parsing"), "{name}: {said}"),
+            Some(error) => assert_eq!(format!("{parsing}{}\n", error.message), recorded),
+            None => assert!(!recorded.contains("error parsing"), "{name}: {recorded}"),
         }
         assert_ne!(*verdict, Value::Null);
     }
@@ -103,7 +103,7 @@ fn reads_every_manifest() {
 
 /// Returns the API server's strict decoding error for a document, or `None` if the document is
 /// valid or its kind is not served.
-fn refusal(value: &Value) -> Option<String> {
+fn decode_error(value: &Value) -> Option<String> {
     let resource = Resource::of_kind(value.at("apiVersion").text(), value.at("kind").text())?;
     match decode(resource, value) {
         Ok(decoded) => Some(cannot_be_handled(resource, &decoded.strict()?).into()),
@@ -112,31 +112,31 @@ fn refusal(value: &Value) -> Option<String> {
 }
 
 #[test]
-fn decodes_in_the_words_of_the_api_server() {
-    let Some(folder) = outside("manifests") else { return };
-    let verdicts = parse_json(&file(&folder, "verdicts.json")).unwrap();
-    let mut refused = 0;
+fn decode_errors_match_the_api_server() {
+    let Some(dir) = third_party_data("manifests") else { return };
+    let verdicts = parse_json(&file(&dir, "verdicts.json")).unwrap();
+    let mut rejected = 0;
     for (name, verdict) in verdicts.as_map().unwrap().iter() {
-        let said = verdict.at("output").text();
-        for document in read(&file(&folder, name)).0 {
-            if let Some(text) = refusal(&document.value) {
-                assert!(said.contains(&text), "{name}: {text:?} is not in {said:?}");
-                refused += 1;
+        let recorded = verdict.at("output").text();
+        for document in read(&file(&dir, name)).0 {
+            if let Some(text) = decode_error(&document.value) {
+                assert!(recorded.contains(&text), "{name}: {text:?} is not in {recorded:?}");
+                rejected += 1;
             }
         }
     }
     for entry in std::fs::read_dir(recordings("kubectl")).unwrap() {
-        refused += decodes_case(&entry.unwrap().path());
+        rejected += check_case(&entry.unwrap().path());
     }
-    println!("{refused} rejected");
-    assert!(refused >= 15, "{refused}");
+    println!("{rejected} rejected");
+    assert!(rejected >= 15, "{rejected}");
 }
 
 /// Checks each `create -f FILE` and `apply -f FILE` of a case, and returns the number of rejected
 /// documents.
-fn decodes_case(case: &Path) -> usize {
+fn check_case(case: &Path) -> usize {
     let text = std::fs::read_to_string(case).unwrap();
-    let (mut files, mut refused) = (BTreeMap::new(), 0);
+    let (mut files, mut rejected) = (BTreeMap::new(), 0);
     let mut rest = text.as_str();
     while let Some((line, after)) = rest.split_once('\n') {
         rest = after;
@@ -145,36 +145,36 @@ fn decodes_case(case: &Path) -> usize {
             files.insert(name, read(content).0);
             rest = after;
         }
-        let words: Vec<_> = line.split(' ').collect();
-        let ["$", "kubectl", "create" | "apply", "-f", name] = words[..] else { continue };
+        let args: Vec<_> = line.split(' ').collect();
+        let ["$", "kubectl", "create" | "apply", "-f", name] = args[..] else { continue };
         let Some(documents) = files.get(name) else { continue };
         let output = &rest[..rest.find("\n$ ").unwrap_or(rest.len())];
-        let refusals = documents.iter().filter_map(|document| refusal(&document.value));
+        let errors = documents.iter().filter_map(|document| decode_error(&document.value));
         let mut all_known = true;
         for document in documents {
             let (version, kind) = (document.value.at("apiVersion"), document.value.at("kind"));
             all_known &= Resource::of_kind(version.text(), kind.text()).is_some();
         }
-        let mut told = 0;
-        for text in refusals {
+        let mut matched = 0;
+        for text in errors {
             let line = format!("error when creating \"{name}\": {text}");
             assert!(output.contains(&line), "{}: {line:?} is not in {output:?}", case.display());
-            told += 1;
+            matched += 1;
         }
-        let said = output.matches("cannot be handled as").count();
-        assert!(!all_known || said == told, "{}: {output}", case.display());
-        refused += told;
+        let recorded = output.matches("cannot be handled as").count();
+        assert!(!all_known || recorded == matched, "{}: {output}", case.display());
+        rejected += matched;
     }
-    refused
+    rejected
 }
 
 #[test]
 fn decoding_keeps_defaulted_manifests() {
-    let Some(folder) = outside("manifests") else { return };
-    let all = parse_json(&file(&folder, "defaulted.json")).unwrap();
+    let Some(dir) = third_party_data("manifests") else { return };
+    let all = parse_json(&file(&dir, "defaulted.json")).unwrap();
     let mut count = 0;
     for (name, text) in all.as_map().unwrap().iter() {
-        for document in read(&denormalised(text.text())).0 {
+        for document in read(&denormalized(text.text())).0 {
             let value = document.value;
             let is_list = value.at("kind").text() == "List";
             let one = std::slice::from_ref(&value);

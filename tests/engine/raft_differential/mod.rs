@@ -22,7 +22,7 @@ use std::fmt;
 use orrery::etcd::raft::{ConfChangeType, ConfState, EntryData};
 use orrery::sim::Fingerprint;
 use orrery_testkit::recordings;
-use ours::Ours;
+use ours::OurCluster;
 use recording::Line;
 
 /// Heartbeat rounds after which every member that can reach a leader has its log.
@@ -50,7 +50,7 @@ impl EntryData for Number {
 
 /// The compared part of a member's state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Seen {
+pub struct MemberState {
     pub term: u64,
     pub vote: u64,
     pub leader: u64,
@@ -75,7 +75,7 @@ pub struct Setup {
 
 /// A recorded action. The first field is the ID of the member that performs it.
 #[derive(Clone, Debug)]
-pub enum Deed {
+pub enum RaftAction {
     Campaign(u64),
     Propose(u64, u64),
     Read(u64, u64),
@@ -85,22 +85,22 @@ pub enum Deed {
     Restart(u64),
 }
 
-impl Seen {
+impl MemberState {
     /// Trims both logs to the later of their first indexes, because the implementations compact
     /// differently.
-    fn meet(&mut self, other: &mut Self) {
-        let first = |seen: &Self| seen.log.keys().next().copied().unwrap_or(u64::MAX);
-        let both = first(self).max(first(other));
-        self.log.retain(|index, _| *index >= both);
-        other.log.retain(|index, _| *index >= both);
+    fn align_logs(&mut self, other: &mut Self) {
+        let first = |state: &Self| state.log.keys().next().copied().unwrap_or(u64::MAX);
+        let common_first = first(self).max(first(other));
+        self.log.retain(|index, _| *index >= common_first);
+        other.log.retain(|index, _| *index >= common_first);
     }
 }
 
 #[test]
-fn ours_comes_to_what_was_recorded() {
+fn states_match_the_recording() {
     let file = recordings("raft.txt");
     let text = std::fs::read_to_string(&file).expect("the recording is part of the repository");
-    let lines: Vec<(usize, Line)> = (1..).zip(text.lines().map(recording::read)).collect();
+    let lines: Vec<(usize, Line)> = (1..).zip(text.lines().map(recording::parse_line)).collect();
     let clusters = lines.split(|(_, line)| matches!(line, Line::Cluster(_)));
     let setups = lines.iter().filter_map(|(_, line)| match line {
         Line::Cluster(setup) => Some(*setup),
@@ -108,29 +108,29 @@ fn ours_comes_to_what_was_recorded() {
     });
     let mut compared = 0;
     for (setup, lines) in setups.zip(clusters.skip(1)) {
-        let mut ours = Ours::new(setup);
-        let mut theirs = vec![Seen::default(); setup.count as usize];
+        let mut ours = OurCluster::new(setup);
+        let mut theirs = vec![MemberState::default(); setup.count as usize];
         let mut cut = Vec::new();
         for (number, line) in lines {
             match line {
                 Line::Cut(pairs) => cut.clone_from(pairs),
-                Line::Do(deed) => {
-                    ours.begin(deed);
-                    ours.exhaust(&cut);
+                Line::Action(action) => {
+                    ours.start_action(action);
+                    ours.deliver_all(&cut);
                     for _ in 0..ROUNDS {
-                        ours.beat();
-                        ours.exhaust(&cut);
+                        ours.tick_leaders();
+                        ours.deliver_all(&cut);
                     }
                 }
-                Line::Seen(member, change) => change.apply(&mut theirs[*member as usize - 1]),
+                Line::State(member, change) => change.apply(&mut theirs[*member as usize - 1]),
                 Line::Cluster(_) => unreachable!("the lines are split at clusters"),
             }
             // Compare only after all state lines of this action have been read.
-            let is_last = !matches!(lines.get(number - lines[0].0 + 1), Some((_, Line::Seen(..))));
+            let is_last = !matches!(lines.get(number - lines[0].0 + 1), Some((_, Line::State(..))));
             if is_last && !matches!(line, Line::Cut(_)) {
-                for (at, (mut our, their)) in ours.seen().into_iter().zip(&theirs).enumerate() {
+                for (at, (mut our, their)) in ours.states().into_iter().zip(&theirs).enumerate() {
                     let mut their = their.clone();
-                    our.meet(&mut their);
+                    our.align_logs(&mut their);
                     assert_eq!(our, their, "member {}, {}:{number}", at + 1, file.display());
                     compared += 1;
                 }

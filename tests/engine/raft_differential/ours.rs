@@ -8,9 +8,9 @@ use orrery::etcd::raft::{
 };
 use orrery::sim::Rng;
 
-use super::{Deed, Number, Seen, Setup};
+use super::{MemberState, Number, RaftAction, Setup};
 
-pub struct Ours {
+pub struct OurCluster {
     setup: Setup,
     members: Vec<OurMember>,
 }
@@ -22,13 +22,13 @@ struct OurMember {
     reads: Vec<(u64, u64)>,
 }
 
-impl Ours {
+impl OurCluster {
     pub fn new(setup: Setup) -> Self {
         let conf = ConfState::of_voters(1..=setup.count);
-        let founding = Snapshot { last: EntryId::default(), conf_state: conf.clone(), data: () };
-        let founding = Arc::new(founding);
+        let bootstrap = Snapshot { last: EntryId::default(), conf_state: conf.clone(), data: () };
+        let bootstrap = Arc::new(bootstrap);
         let member = |id| {
-            let node = Self::node(setup, id, Storage::from_snapshot(founding.clone()), 0);
+            let node = Self::node(setup, id, Storage::from_snapshot(bootstrap.clone()), 0);
             OurMember { node, conf: conf.clone(), applied: 0, reads: Vec::new() }
         };
         Self { setup, members: (1..=setup.count).map(member).collect() }
@@ -54,8 +54,8 @@ impl Ours {
 
 impl OurMember {
     /// Processes every pending `Ready` (persists and applies it) and returns the outgoing messages.
-    fn work(&mut self) -> Vec<Message<Number>> {
-        let mut mail = Vec::new();
+    fn process_ready(&mut self) -> Vec<Message<Number>> {
+        let mut messages = Vec::new();
         while self.node.has_ready() {
             let mut ready = self.node.ready();
             let storage = self.node.storage_mut();
@@ -75,7 +75,7 @@ impl OurMember {
                     self.conf = conf;
                 }
             }
-            mail.append(&mut ready.messages);
+            messages.append(&mut ready.messages);
             self.node.advance();
             // Like the crate's storage, offer lagging followers a snapshot at the current applied
             // index.
@@ -85,7 +85,7 @@ impl OurMember {
                 self.node.set_snapshot_source(SnapshotSource::Offered(snapshot.into()));
             }
         }
-        mail
+        messages
     }
 
     /// Stores a snapshot at the applied index.
@@ -95,16 +95,16 @@ impl OurMember {
     }
 }
 
-impl Ours {
+impl OurCluster {
     /// Starts an action. Errors are ignored, since a rejection is a valid outcome.
-    pub fn begin(&mut self, deed: &Deed) {
+    pub fn start_action(&mut self, action: &RaftAction) {
         let setup = self.setup;
-        match deed {
-            Deed::Campaign(id) => _ = self.member(id).node.campaign(),
-            Deed::Propose(id, number) => _ = self.member(id).node.propose(Number(*number)),
-            Deed::Read(id, number) => self.member(id).node.read_index(*number),
-            Deed::Transfer(id, to) => self.member(id).node.transfer_leader(*to),
-            Deed::Change(id, changes) => {
+        match action {
+            RaftAction::Campaign(id) => _ = self.member(id).node.campaign(),
+            RaftAction::Propose(id, number) => _ = self.member(id).node.propose(Number(*number)),
+            RaftAction::Read(id, number) => self.member(id).node.read_index(*number),
+            RaftAction::Transfer(id, to) => self.member(id).node.transfer_leader(*to),
+            RaftAction::Change(id, changes) => {
                 let single = |&(kind, node_id): &_| ConfChangeSingle { kind, node_id };
                 _ = self.member(id).node.propose_conf_change_v2(ConfChangeV2 {
                     transition: ConfChangeTransition::Auto,
@@ -112,12 +112,12 @@ impl Ours {
                     context: None,
                 });
             }
-            Deed::Compact(id) => {
+            RaftAction::Compact(id) => {
                 let member = self.member(id);
                 member.snapshot();
                 let _ = member.node.storage_mut().compact(member.applied);
             }
-            Deed::Restart(id) => {
+            RaftAction::Restart(id) => {
                 let member = self.member(id);
                 member.snapshot();
                 let storage = member.node.storage().clone();
@@ -127,20 +127,21 @@ impl Ours {
     }
 
     /// Ticks every leader, so that it sends heartbeats.
-    pub fn beat(&mut self) {
+    pub fn tick_leaders(&mut self) {
         let nodes = self.members.iter_mut().map(|member| &mut member.node);
         nodes.filter(|node| node.leader() == node.id()).for_each(RawNode::tick);
     }
 
     /// Delivers messages until none are left, dropping those between the pairs in `cut`.
-    pub fn exhaust(&mut self, cut: &[(u64, u64)]) {
+    pub fn deliver_all(&mut self, cut: &[(u64, u64)]) {
         let is_cut = |a: u64, b: u64| cut.contains(&(a.min(b), a.max(b)));
         loop {
-            let mail: Vec<_> = self.members.iter_mut().flat_map(OurMember::work).collect();
-            if mail.is_empty() {
+            let messages: Vec<_> =
+                self.members.iter_mut().flat_map(OurMember::process_ready).collect();
+            if messages.is_empty() {
                 return;
             }
-            for message in mail {
+            for message in messages {
                 if !is_cut(message.from, message.to) {
                     let _ = self.members[message.to as usize - 1].node.step(message);
                 }
@@ -148,15 +149,15 @@ impl Ours {
         }
     }
 
-    pub fn seen(&self) -> Vec<Seen> {
+    pub fn states(&self) -> Vec<MemberState> {
         let number = |payload: &Payload<Number>| match payload {
             Payload::Data(number) => Some(number.0),
             _ => None,
         };
-        let seen = |member: &OurMember| {
+        let state_of = |member: &OurMember| {
             let node = &member.node;
             let entries = node.entries(node.storage().first_index(), node.last_index() + 1);
-            Seen {
+            MemberState {
                 term: node.term(),
                 vote: node.vote(),
                 leader: node.leader(),
@@ -176,6 +177,6 @@ impl Ours {
                     .collect(),
             }
         };
-        self.members.iter().map(seen).collect()
+        self.members.iter().map(state_of).collect()
     }
 }

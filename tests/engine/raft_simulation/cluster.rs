@@ -12,8 +12,8 @@ use orrery::etcd::raft::{
 use orrery::sim::{Rng, Set};
 
 use super::Kind;
-use super::member::{Command, Machine, Mail, Member, Outcome};
-use super::setup::draw_config;
+use super::member::{Command, Member, Outcome, RaftMessage, StateMachine};
+use super::setup::random_config;
 
 /// Maximum number of members.
 const MEMBERS: u64 = 6;
@@ -23,21 +23,21 @@ const ROUNDS_TO_SETTLE: u64 = 400;
 
 /// A random event. It receives the index of a member, which cluster-wide events ignore; `EVENTS`
 /// gives each a weight.
-type Event = fn(&mut Cluster, usize) -> Step;
+type Event = fn(&mut Cluster, usize) -> CheckResult;
 
 const EVENTS: &[(u64, Event)] = &[
     (80, |cluster, at| cluster.tick(at)),
     (380, |cluster, at| cluster.work(at)),
     (390, |cluster, _| cluster.deliver_one()),
-    (20, |cluster, _| cluster.lose_one()),
-    (5, |cluster, _| cluster.double_one()),
+    (20, |cluster, _| cluster.drop_one()),
+    (5, |cluster, _| cluster.duplicate_one()),
     (55, |cluster, at| cluster.propose(at)),
     (15, |cluster, at| cluster.change_members(at)),
     (10, |cluster, at| cluster.read(at)),
-    (7, |cluster, at| cluster.hand_over(at)),
+    (7, |cluster, at| cluster.transfer_leader(at)),
     (5, |cluster, at| cluster.forget_leader(at)),
-    (5, |cluster, at| cluster.stand(at)),
-    (3, |cluster, _| cluster.cut_some()),
+    (5, |cluster, at| cluster.campaign(at)),
+    (3, |cluster, _| cluster.partition()),
     (8, |cluster, _| cluster.heal()),
     (3, |cluster, at| cluster.stop(at)),
     (9, |cluster, at| cluster.start(at)),
@@ -48,7 +48,7 @@ pub struct Cluster {
     kind: Kind,
     rng: Rng,
     members: Vec<Member>,
-    mail: Vec<Mail>,
+    messages: Vec<RaftMessage>,
     /// The (sender, receiver) pairs whose messages are dropped.
     cut: Set<(u64, u64)>,
     history: History,
@@ -57,31 +57,31 @@ pub struct Cluster {
     next_number: u64,
 }
 
-pub type Step = Result<(), String>;
+pub type CheckResult = Result<(), String>;
 
 impl Cluster {
     pub fn new(kind: Kind, mut rng: Rng) -> Self {
-        let founders = [1, 2, 3, 3, 5][rng.below(5) as usize];
-        let founding = Arc::new(Snapshot {
+        let initial_voters = [1, 2, 3, 3, 5][rng.below(5) as usize];
+        let bootstrap = Arc::new(Snapshot {
             last: EntryId { term: 1, index: 1 },
-            conf_state: ConfState::of_voters(1..=founders),
-            data: Machine { hash: 0, index: 1 },
+            conf_state: ConfState::of_voters(1..=initial_voters),
+            data: StateMachine { hash: 0, index: 1 },
         });
-        let config = draw_config(kind, &mut rng);
-        let count = if kind.members_change { MEMBERS } else { founders };
+        let config = random_config(kind, &mut rng);
+        let count = if kind.members_change { MEMBERS } else { initial_voters };
         let members = (1..=count).map(|id| {
-            let storage = match id <= founders {
-                true => Storage::from_snapshot(Arc::clone(&founding)),
+            let storage = match id <= initial_voters {
+                true => Storage::from_snapshot(Arc::clone(&bootstrap)),
                 false => Storage::new(),
             };
-            let own = rng.split(&format!("member {id}"));
-            Member::new(Config { id, ..config }, storage, own)
+            let member_rng = rng.split(&format!("member {id}"));
+            Member::new(Config { id, ..config }, storage, member_rng)
         });
         Self {
             kind,
             members: members.collect(),
             rng,
-            mail: Vec::new(),
+            messages: Vec::new(),
             cut: Set::new(),
             history: History::new(),
             reads: BTreeMap::new(),
@@ -90,36 +90,36 @@ impl Cluster {
     }
 
     /// Runs one random event and checks all invariants.
-    pub fn random_step(&mut self) -> Step {
+    pub fn random_step(&mut self) -> CheckResult {
         let at = self.rng.below(self.members.len() as u64) as usize;
         let total = EVENTS.iter().map(|(weight, _)| weight).sum();
-        let mut drawn = self.rng.below(total);
-        for (weight, happen) in EVENTS {
-            if drawn < *weight {
-                happen(self, at)?;
+        let mut roll = self.rng.below(total);
+        for (weight, event) in EVENTS {
+            if roll < *weight {
+                event(self, at)?;
                 break;
             }
-            drawn -= weight;
+            roll -= weight;
         }
         self.check()
     }
 
     /// Heals all faults and waits for the cluster to commit a new entry.
-    pub fn settle(&mut self) -> Step {
+    pub fn settle(&mut self) -> CheckResult {
         self.heal()?;
         (0..self.members.len()).try_for_each(|at| self.start(at))?;
         for round in 0..ROUNDS_TO_SETTLE {
             (0..self.members.len()).try_for_each(|at| self.tick(at))?;
-            self.exhaust()?;
+            self.run_until_idle()?;
             if round % 40 == 39 {
                 (0..self.members.len()).try_for_each(|at| self.propose(at))?;
-                self.exhaust()?;
+                self.run_until_idle()?;
             }
             if round > 100 && self.is_settled() {
                 return Ok(());
             }
         }
-        match self.kind.members_change && self.is_beyond_help() {
+        match self.kind.members_change && self.is_unrecoverable() {
             true => Ok(()),
             false => Err("the cluster does not settle".to_owned()),
         }
@@ -134,7 +134,7 @@ impl Cluster {
     /// Or no member can win an election: every eligible candidate's log is behind those of too many
     /// voters in its configuration. A leader that is no longer a voter causes this if it steps down
     /// before the others have learned of that change and received its last entries.
-    fn is_beyond_help(&self) -> bool {
+    fn is_unrecoverable(&self) -> bool {
         let config = &self.members[0].config;
         if !config.pre_vote && !config.check_quorum {
             return true;
@@ -162,10 +162,10 @@ impl Cluster {
         })
     }
 
-    fn exhaust(&mut self) -> Step {
+    fn run_until_idle(&mut self) -> CheckResult {
         loop {
-            let mut is_done = self.mail.is_empty();
-            for message in std::mem::take(&mut self.mail) {
+            let mut is_done = self.messages.is_empty();
+            for message in std::mem::take(&mut self.messages) {
                 self.receive(message)?;
             }
             for at in 0..self.members.len() {
@@ -180,7 +180,7 @@ impl Cluster {
         }
     }
 
-    fn tick(&mut self, at: usize) -> Step {
+    fn tick(&mut self, at: usize) -> CheckResult {
         if let Some(node) = self.members[at].node_mut() {
             node.tick();
         }
@@ -188,7 +188,7 @@ impl Cluster {
     }
 
     /// Runs one unit of work on the member at `at`, or on the next member that has any.
-    fn work(&mut self, at: usize) -> Step {
+    fn work(&mut self, at: usize) -> CheckResult {
         let count = self.members.len();
         for at in (at..at + count).map(|at| at % count) {
             if self.work_once(at)? {
@@ -200,53 +200,53 @@ impl Cluster {
 
     fn work_once(&mut self, at: usize) -> Result<bool, String> {
         let member = &mut self.members[at];
-        let Outcome { mail, reads, worked } = member.work(&mut self.rng)?;
-        for message in mail {
+        let Outcome { messages, reads, worked } = member.work(&mut self.rng)?;
+        for message in messages {
             if let Some(violation) = check_promise(&message, member.storage()) {
                 return Err(format!("{violation}: {message}"));
             }
-            self.mail.push(message);
+            self.messages.push(message);
         }
         for read in reads {
-            let asked = self.reads.remove(&read.request);
-            let is_linear = asked.is_none_or(|commit| read.index >= commit);
+            let commit_at_request = self.reads.remove(&read.request);
+            let is_linearizable = commit_at_request.is_none_or(|commit| read.index >= commit);
             let is_safe = member.config.read_only == ReadOnlyOption::Safe;
-            if is_safe && !is_linear {
-                return Err(format!("{read:?} is older than {asked:?}"));
+            if is_safe && !is_linearizable {
+                return Err(format!("{read:?} is older than {commit_at_request:?}"));
             }
         }
         Ok(worked)
     }
 
-    fn take_mail(&mut self) -> Option<Mail> {
-        let count = self.mail.len() as u64;
+    fn take_random_message(&mut self) -> Option<RaftMessage> {
+        let count = self.messages.len() as u64;
         let at = self.rng.below(count) as usize;
-        (count > 0).then(|| self.mail.swap_remove(at))
+        (count > 0).then(|| self.messages.swap_remove(at))
     }
 
-    fn deliver_one(&mut self) -> Step {
-        match self.take_mail() {
+    fn deliver_one(&mut self) -> CheckResult {
+        match self.take_random_message() {
             Some(message) => self.receive(message),
             None => Ok(()),
         }
     }
 
-    fn receive(&mut self, message: Mail) -> Step {
+    fn receive(&mut self, message: RaftMessage) -> CheckResult {
         if self.cut.contains_key(&(message.from, message.to)) {
-            self.lose(&message);
+            self.drop_message(&message);
             return Ok(());
         }
         let at = message.to as usize - 1;
         let Some(node) = self.members.get_mut(at).and_then(Member::node_mut) else {
-            self.lose(&message);
+            self.drop_message(&message);
             return Ok(());
         };
-        let shown = message.to_string();
+        let description = message.to_string();
         let (from, to, kind) = (message.from, message.to, message.kind);
         // `step` rejects responses from removed members and dropped proposals; both are expected.
         let _ = node.step(message);
         if let Some(line) = node.halted() {
-            return Err(format!("{line}, on {shown}"));
+            return Err(format!("{line}, on {description}"));
         }
         // Report the snapshot as delivered. The receiver's response may be lost, and the leader
         // would then never send to it again.
@@ -257,14 +257,14 @@ impl Cluster {
         Ok(())
     }
 
-    fn lose_one(&mut self) -> Step {
-        if let Some(message) = self.take_mail() {
-            self.lose(&message);
+    fn drop_one(&mut self) -> CheckResult {
+        if let Some(message) = self.take_random_message() {
+            self.drop_message(&message);
         }
         Ok(())
     }
 
-    fn lose(&mut self, message: &Mail) {
+    fn drop_message(&mut self, message: &RaftMessage) {
         let is_snapshot = message.kind == MessageType::MsgSnap;
         let is_noticed = is_snapshot || self.rng.chance(300_000);
         let sender = self.members.get_mut(message.from as usize - 1);
@@ -277,15 +277,15 @@ impl Cluster {
         }
     }
 
-    fn double_one(&mut self) -> Step {
-        if let Some(message) = self.take_mail() {
-            self.mail.push(message.clone());
-            self.mail.push(message);
+    fn duplicate_one(&mut self) -> CheckResult {
+        if let Some(message) = self.take_random_message() {
+            self.messages.push(message.clone());
+            self.messages.push(message);
         }
         Ok(())
     }
 
-    fn propose(&mut self, at: usize) -> Step {
+    fn propose(&mut self, at: usize) -> CheckResult {
         let number = self.next_number;
         self.next_number += 1;
         if let Some(node) = self.members[at].node_mut() {
@@ -295,7 +295,7 @@ impl Cluster {
     }
 
     /// Proposes a random configuration change that is valid for the leader's current configuration.
-    fn change_members(&mut self, at: usize) -> Step {
+    fn change_members(&mut self, at: usize) -> CheckResult {
         let rng = &mut self.rng;
         let Some(node) = self.members[at].node_mut() else {
             return Ok(());
@@ -307,7 +307,7 @@ impl Cluster {
             let _ = node.propose_conf_change_v2(ConfChangeV2::default());
             return Ok(());
         }
-        let mut draw = || ConfChangeSingle {
+        let mut random_change = || ConfChangeSingle {
             kind: [
                 ConfChangeType::AddNode,
                 ConfChangeType::AddNode,
@@ -316,7 +316,8 @@ impl Cluster {
             ][rng.below(4) as usize],
             node_id: 1 + rng.below(MEMBERS),
         };
-        let changes: Vec<ConfChangeSingle> = [draw(), draw(), draw()].into();
+        let changes: Vec<ConfChangeSingle> =
+            [random_change(), random_change(), random_change()].into();
         let count = 1 + rng.below(3) as usize;
         let changes = &changes[..count];
         let mut voters = node.members().voters.incoming.clone();
@@ -345,7 +346,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn read(&mut self, at: usize) -> Step {
+    fn read(&mut self, at: usize) -> CheckResult {
         let request = self.next_number;
         self.next_number += 1;
         let running = self.members.iter().filter_map(Member::node);
@@ -357,7 +358,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn hand_over(&mut self, at: usize) -> Step {
+    fn transfer_leader(&mut self, at: usize) -> CheckResult {
         let to = 1 + self.rng.below(self.members.len() as u64);
         if let Some(node) = self.members[at].node_mut() {
             node.transfer_leader(to);
@@ -365,7 +366,7 @@ impl Cluster {
         Ok(())
     }
 
-    fn stand(&mut self, at: usize) -> Step {
+    fn campaign(&mut self, at: usize) -> CheckResult {
         if let Some(node) = self.members[at].node_mut() {
             let _ = node.campaign();
         }
@@ -373,7 +374,7 @@ impl Cluster {
     }
 
     /// Partitions a random subset of the members from the rest, in one or both directions.
-    fn cut_some(&mut self) -> Step {
+    fn partition(&mut self) -> CheckResult {
         let (part, one_way) = (self.rng.next_u64(), self.rng.chance(300_000));
         let ids = || 1..=self.members.len() as u64;
         for (from, to) in ids().flat_map(|from| ids().map(move |to| (from, to))) {
@@ -385,24 +386,24 @@ impl Cluster {
         Ok(())
     }
 
-    fn forget_leader(&mut self, at: usize) -> Step {
+    fn forget_leader(&mut self, at: usize) -> CheckResult {
         if let Some(node) = self.members[at].node_mut() {
             node.forget_leader();
         }
         Ok(())
     }
 
-    fn heal(&mut self) -> Step {
+    fn heal(&mut self) -> CheckResult {
         self.cut = Set::new();
         Ok(())
     }
 
-    fn snapshot(&mut self, at: usize) -> Step {
+    fn snapshot(&mut self, at: usize) -> CheckResult {
         self.members[at].snapshot(self.rng.below(5));
         Ok(())
     }
 
-    fn stop(&mut self, at: usize) -> Step {
+    fn stop(&mut self, at: usize) -> CheckResult {
         let loses_unsynced = self.rng.chance(500_000);
         if self.members[at].node().is_some() {
             self.members[at].stop(loses_unsynced);
@@ -410,13 +411,13 @@ impl Cluster {
         Ok(())
     }
 
-    fn start(&mut self, at: usize) -> Step {
+    fn start(&mut self, at: usize) -> CheckResult {
         let rng = Rng::new(self.rng.next_u64());
         self.members[at].start(rng);
         Ok(())
     }
 
-    fn check(&mut self) -> Step {
+    fn check(&mut self) -> CheckResult {
         let scope = Scope { depth: 20, leaders_store_first: !self.kind.is_async };
         let views: Vec<View<'_, Command>> = self
             .members
@@ -453,6 +454,6 @@ impl fmt::Display for Cluster {
             }
         }
         writeln!(f, "cut: {:?}", self.cut)?;
-        self.mail.iter().try_for_each(|message| writeln!(f, "{message}"))
+        self.messages.iter().try_for_each(|message| writeln!(f, "{message}"))
     }
 }

@@ -17,15 +17,15 @@ pub struct Command(pub u64);
 
 /// The state machine: a hash of all applied commands, and the applied index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Machine {
+pub struct StateMachine {
     pub hash: u64,
     pub index: u64,
 }
 
-pub type Mail = Message<Command>;
+pub type RaftMessage = Message<Command>;
 
 impl EntryData for Command {
-    type Snapshot = Machine;
+    type Snapshot = StateMachine;
 
     fn encoded_len(&self) -> u64 {
         1 + self.0 % 40
@@ -45,7 +45,7 @@ pub struct Member {
     pub id: u64,
     pub config: Config,
     pub state: State,
-    pub machine: Machine,
+    pub machine: StateMachine,
     pub conf_state: ConfState,
     /// The storage that would survive a power loss now: it omits writes that required no sync.
     synced: Storage<Command>,
@@ -59,8 +59,8 @@ pub enum State {
 pub struct Running {
     pub node: RawNode<Command>,
     phase: Phase,
-    append_work: VecDeque<Mail>,
-    apply_work: VecDeque<Mail>,
+    append_work: VecDeque<RaftMessage>,
+    apply_work: VecDeque<RaftMessage>,
 }
 
 /// The next stage in processing the current `Ready`.
@@ -74,7 +74,7 @@ enum Phase {
 /// The messages and read states that one unit of work produces.
 #[derive(Default)]
 pub struct Outcome {
-    pub mail: Vec<Mail>,
+    pub messages: Vec<RaftMessage>,
     pub reads: Vec<ReadState>,
     /// False if the member had nothing to do.
     pub worked: bool,
@@ -87,7 +87,7 @@ impl Member {
             config,
             synced: storage.clone(),
             state: State::Stopped(storage),
-            machine: Machine::default(),
+            machine: StateMachine::default(),
             conf_state: ConfState::default(),
         };
         member.start(rng);
@@ -122,7 +122,7 @@ impl Member {
         };
         let snapshot = storage.snapshot();
         self.conf_state = storage.conf_state();
-        self.machine = snapshot.map_or_else(Machine::default, |snapshot| snapshot.data);
+        self.machine = snapshot.map_or_else(StateMachine::default, |snapshot| snapshot.data);
         let config =
             Config { applied: snapshot.map_or(0, |snapshot| snapshot.last.index), ..self.config };
         let node = RawNode::new(config, storage.clone(), rng).expect("the storage is valid");
@@ -173,12 +173,12 @@ impl Member {
                 !running.append_work.is_empty(),
                 !running.apply_work.is_empty(),
             ];
-            let open: Vec<usize> = (0..3).filter(|&i| choices[i]).collect();
-            let Some(&choice) = open.get(rng.below(open.len() as u64) as usize) else {
+            let available: Vec<usize> = (0..3).filter(|&i| choices[i]).collect();
+            let Some(&choice) = available.get(rng.below(available.len() as u64) as usize) else {
                 return Ok(Outcome::default());
             };
             return match choice {
-                0 => Ok(self.hand_out()),
+                0 => Ok(self.dispatch_ready()),
                 1 => Ok(self.work_on_append()),
                 _ => self.work_on_apply(),
             };
@@ -196,11 +196,11 @@ impl Member {
                 if ready.must_sync || ready.snapshot.is_some() {
                     self.synced = self.storage().clone();
                 }
-                self.go_on(Phase::Send(ready))
+                self.enter_phase(Phase::Send(ready))
             }
             Phase::Send(mut ready) => {
-                let mail = mem::take(&mut ready.messages);
-                Outcome { mail, ..self.go_on(Phase::Apply(ready)) }
+                let messages = mem::take(&mut ready.messages);
+                Outcome { messages, ..self.enter_phase(Phase::Apply(ready)) }
             }
             Phase::Apply(ready) => {
                 if let Some(snapshot) = &ready.snapshot {
@@ -213,14 +213,14 @@ impl Member {
         })
     }
 
-    fn go_on(&mut self, phase: Phase) -> Outcome {
+    fn enter_phase(&mut self, phase: Phase) -> Outcome {
         if let State::Running(running) = &mut self.state {
             running.phase = phase;
         }
         Outcome::worked()
     }
 
-    fn hand_out(&mut self) -> Outcome {
+    fn dispatch_ready(&mut self) -> Outcome {
         let State::Running(running) = &mut self.state else {
             return Outcome::default();
         };
@@ -230,7 +230,7 @@ impl Member {
             match message.to {
                 APPEND_THREAD => running.append_work.push_back(message),
                 APPLY_THREAD => running.apply_work.push_back(message),
-                _ => outcome.mail.push(message),
+                _ => outcome.messages.push(message),
             }
         }
         outcome
@@ -263,7 +263,7 @@ impl Member {
     }
 
     /// Steps the responses addressed to this node and returns the others for sending.
-    fn respond(&mut self, responses: Vec<Mail>) -> Outcome {
+    fn respond(&mut self, responses: Vec<RaftMessage>) -> Outcome {
         let mut outcome = Outcome::worked();
         for message in responses {
             if message.to == self.id {
@@ -271,7 +271,7 @@ impl Member {
                 // Only a self-vote can be rejected, if the node has been removed in the meantime.
                 let _ = node.step(message);
             } else {
-                outcome.mail.push(message);
+                outcome.messages.push(message);
             }
         }
         outcome

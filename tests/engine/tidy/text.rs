@@ -11,11 +11,11 @@ const TOKENS: &str = "style/tokens.css";
 /// To-do markers, each split in two so that this file does not match itself.
 const MARKERS: [&str; 3] = [concat!("TO", "DO"), concat!("FIX", "ME"), concat!("XX", "X")];
 /// Extensions of source files. Recordings and lock files are not checked for markers.
-const WRITTEN: [&str; 7] = [".rs", ".css", ".html", ".js", ".mjs", ".toml", ".sh"];
-const COLOUR_FUNCTIONS: [&str; 10] =
+const SOURCE_EXTENSIONS: [&str; 7] = [".rs", ".css", ".html", ".js", ".mjs", ".toml", ".sh"];
+const COLOR_FUNCTIONS: [&str; 10] =
     ["rgb(", "rgba(", "hsl(", "hsla(", "hwb(", "lab(", "lch(", "oklab(", "oklch(", "color("];
 /// The common CSS color names; the rest are left to code review.
-const COLOUR_NAMES: [&str; 20] = [
+const COLOR_NAMES: [&str; 20] = [
     "aqua", "black", "blue", "brown", "cyan", "gold", "gray", "green", "grey", "lime", "magenta",
     "navy", "orange", "pink", "purple", "red", "silver", "teal", "white", "yellow",
 ];
@@ -28,7 +28,7 @@ pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let mut report = |line: usize, advice: String| {
         findings.push(Finding { path: path.to_owned(), line, advice });
     };
-    if WRITTEN.iter().any(|ending| path.ends_with(ending)) {
+    if SOURCE_EXTENSIONS.iter().any(|ending| path.ends_with(ending)) {
         markers(text, &mut report);
     }
     if path.ends_with(".rs") {
@@ -36,30 +36,30 @@ pub fn check(path: &str, text: &str) -> Vec<Finding> {
         length(text, &mut report);
     }
     if path.ends_with(".css") && path != TOKENS {
-        colours(text, &mut report);
+        colors(text, &mut report);
     }
     findings
 }
 
 /// Returns whether `token` is a hex color or starts with a CSS color function.
-pub fn is_colour(word: &str) -> bool {
-    let hex = word.strip_prefix('#').is_some_and(|digits| {
+pub fn is_color(token: &str) -> bool {
+    let hex = token.strip_prefix('#').is_some_and(|digits| {
         matches!(digits.len(), 3 | 4 | 6 | 8) && digits.chars().all(|c| c.is_ascii_hexdigit())
     });
-    hex || COLOUR_FUNCTIONS.iter().any(|function| word.starts_with(function))
+    hex || COLOR_FUNCTIONS.iter().any(|function| token.starts_with(function))
 }
 
 /// Returns whether `column` exceeds the maximum line width.
-pub fn is_beyond_margin(column: usize) -> bool {
+pub fn is_too_wide(column: usize) -> bool {
     column > COLUMNS_MAX
 }
 
 fn markers(text: &str, report: &mut impl FnMut(usize, String)) {
     for (at, line) in text.lines().enumerate() {
         let is_part = |c: char| c.is_alphanumeric() || c == '_';
-        let found = line.split(|c| !is_part(c)).find(|word| MARKERS.contains(word));
-        if let Some(word) = found {
-            report(at + 1, format!("`{word}`: do it now, or explain in a comment why not"));
+        let found = line.split(|c| !is_part(c)).find(|token| MARKERS.contains(token));
+        if let Some(token) = found {
+            report(at + 1, format!("`{token}`: do it now, or explain in a comment why not"));
         }
     }
 }
@@ -79,7 +79,7 @@ fn length(text: &str, report: &mut impl FnMut(usize, String)) {
 
 /// Reports literal colors in a stylesheet. Splits it at `{`, `;` and `}`; a piece ending in `{` is
 /// a selector and is skipped.
-fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
+fn colors(text: &str, report: &mut impl FnMut(usize, String)) {
     let text = without_comments(text);
     let mut start = 0;
     for (end, ending) in text.match_indices(['{', ';', '}']) {
@@ -88,13 +88,13 @@ fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
             && let Some((property, value)) = piece.split_once(':')
         {
             let first = start + property.len() + 1;
-            for (offset, word) in words(value) {
-                let word = word.to_ascii_lowercase();
-                if is_colour(&word) || COLOUR_NAMES.contains(&word.as_str()) {
+            for (offset, token) in value_tokens(value) {
+                let token = token.to_ascii_lowercase();
+                if is_color(&token) || COLOR_NAMES.contains(&token.as_str()) {
                     let line = 1 + text[..first + offset].matches('\n').count();
                     report(
                         line,
-                        format!("`{word}`: define the color in {TOKENS} and use var(--name)"),
+                        format!("`{token}`: define the color in {TOKENS} and use var(--name)"),
                     );
                 }
             }
@@ -105,8 +105,8 @@ fn colours(text: &str, report: &mut impl FnMut(usize, String)) {
 
 /// Splits a CSS value into tokens with their offsets. A function name keeps its opening
 /// parenthesis.
-fn words(value: &str) -> Vec<(usize, &str)> {
-    let mut words = Vec::new();
+fn value_tokens(value: &str) -> Vec<(usize, &str)> {
+    let mut tokens = Vec::new();
     let mut start = None;
     for (at, c) in value.char_indices().chain([(value.len(), ' ')]) {
         let is_part = c.is_ascii_alphanumeric() || matches!(c, '#' | '-' | '_' | '.' | '%');
@@ -114,13 +114,13 @@ fn words(value: &str) -> Vec<(usize, &str)> {
             None if is_part => start = Some(at),
             Some(from) if !is_part => {
                 let end = if c == '(' { at + 1 } else { at };
-                words.push((from, &value[from..end]));
+                tokens.push((from, &value[from..end]));
                 start = None;
             }
             _ => {}
         }
     }
-    words
+    tokens
 }
 
 /// Removes CSS comments, keeping their newlines so that line numbers are unchanged.
@@ -141,14 +141,14 @@ mod tests {
     use super::super::expect;
 
     #[test]
-    fn a_file_opens_with_its_header() {
+    fn files_start_with_a_module_comment() {
         expect("crates/sim/src/a.rs", "//! What it is.\n", &[]);
         expect("crates/sim/src/a.rs", "\n//! What it is.\n", &[(1, "open the file")]);
         expect("xtask/src/a.rs", "fn main() {}\n", &[(1, "open the file")]);
     }
 
     #[test]
-    fn a_file_has_500_lines_before_its_tests() {
+    fn files_have_at_most_500_lines_before_tests() {
         let full = format!("//! x\n{}", "// x\n".repeat(499));
         expect("crates/sim/src/a.rs", &full, &[]);
         expect("crates/sim/src/a.rs", &format!("{full}#[cfg(test)]\n{full}"), &[]);
@@ -156,7 +156,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_left_for_later() {
+    fn todo_markers_are_reported() {
         let note = concat!("/* TO", "DO: colours */");
         expect("style/a.css", note, &[(1, "do it now")]);
         expect("style/a.css", "/* A todo list and XXXL shirts. */", &[]);
@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn colours_are_tokens() {
+    fn literal_colors_are_reported() {
         let check = |css: &str, expected: &[(usize, &str)]| expect("style/a.css", css, expected);
         check(".a { color: var(--ink); border: 1px solid transparent; }", &[]);
         check("#fff, .a:hover { color: inherit }", &[]);

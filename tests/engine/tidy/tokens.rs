@@ -25,34 +25,34 @@ const BANNED: &[(&str, &str)] = &[
     ("RefCell", "components are plain data; change them through `&mut`"),
 ];
 /// Paths where banned names are allowed: the page, binaries, benchmarks and real-time code.
-const UNBANNED: [&str; 6] =
+const EXEMPT_PATHS: [&str; 6] =
     ["page/", "src/bin/", "crates/bench/", "crates/web/", "src/serve/", "xtask/"];
 
 pub fn check(path: &str, text: &str) -> Vec<Finding> {
     let Ok(tokens) = TokenStream::from_str(text) else {
         return vec![Finding { path: path.to_owned(), line: 1, advice: "not Rust".to_owned() }];
     };
-    let mut reader = Reader {
+    let mut linter = Linter {
         path,
         lines: text.lines().collect(),
-        lines_wide_by_text: BTreeSet::new(),
+        string_literal_lines: BTreeSet::new(),
         findings: Vec::new(),
     };
-    reader.read(tokens);
-    reader.widths();
-    reader.findings
+    linter.read(tokens);
+    linter.widths();
+    linter.findings
 }
 
-struct Reader<'a> {
+struct Linter<'a> {
     path: &'a str,
     lines: Vec<&'a str>,
-    lines_wide_by_text: BTreeSet<usize>,
+    string_literal_lines: BTreeSet<usize>,
     findings: Vec<Finding>,
 }
 
 type Tokens = Peekable<token_stream::IntoIter>;
 
-impl Reader<'_> {
+impl Linter<'_> {
     fn report(&mut self, line: usize, advice: String) {
         self.findings.push(Finding { path: self.path.to_owned(), line, advice });
     }
@@ -90,7 +90,7 @@ impl Reader<'_> {
         }
         let banned = BANNED.iter().find(|(banned, _)| *banned == name);
         if let Some((_, reason)) = banned
-            && !UNBANNED.iter().any(|place| self.path.starts_with(place))
+            && !EXEMPT_PATHS.iter().any(|prefix| self.path.starts_with(prefix))
         {
             self.report(line, format!("`{name}`: {reason}"));
         }
@@ -143,11 +143,11 @@ impl Reader<'_> {
         }
     }
 
-    fn literal(&mut self, shown: &str, span: proc_macro2::Span) {
-        let Some(quote) = shown.find('"') else { return };
-        self.lines_wide_by_text.extend(span.start().line..=span.end().line);
-        let content = shown[quote + 1..].trim_end_matches(['"', '#']);
-        if self.path.starts_with(PAGE) && text::is_colour(content) {
+    fn literal(&mut self, source: &str, span: proc_macro2::Span) {
+        let Some(quote) = source.find('"') else { return };
+        self.string_literal_lines.extend(span.start().line..=span.end().line);
+        let content = source[quote + 1..].trim_end_matches(['"', '#']);
+        if self.path.starts_with(PAGE) && text::is_color(content) {
             let advice = format!("`{content}`: give the element a class and colour it in style/");
             self.report(span.start().line, advice);
         }
@@ -160,8 +160,8 @@ impl Reader<'_> {
             let line = self.lines[at];
             // The tokenizer turns doc comments into string literals, but they are not exempt.
             let is_comment = line.trim_start().starts_with("//");
-            let is_text = self.lines_wide_by_text.contains(&(at + 1)) && !is_comment;
-            if text::is_beyond_margin(line.chars().count()) && !is_text {
+            let has_string = self.string_literal_lines.contains(&(at + 1)) && !is_comment;
+            if text::is_too_wide(line.chars().count()) && !has_string {
                 self.report(at + 1, "wider than 100 columns; break the line".to_owned());
             }
         }
@@ -175,12 +175,12 @@ mod tests {
     /// Calls `expect` with a module comment prepended; line numbers are relative to `code`.
     #[track_caller]
     fn check(path: &str, code: &str, expected: &[(usize, &str)]) {
-        let below: Vec<_> = expected.iter().map(|(line, part)| (line + 1, *part)).collect();
-        expect(path, &format!("//! x\n{code}\n"), &below);
+        let shifted: Vec<_> = expected.iter().map(|(line, part)| (line + 1, *part)).collect();
+        expect(path, &format!("//! x\n{code}\n"), &shifted);
     }
 
     #[test]
-    fn functions_have_70_lines() {
+    fn functions_have_at_most_70_lines() {
         let function = |lines: usize| format!("fn f() {{\n{}}}", "a;\n".repeat(lines - 2));
         check("xtask/src/a.rs", &function(70), &[]);
         check("xtask/src/a.rs", &function(71), &[(1, "`f` has 71 lines")]);
@@ -196,7 +196,7 @@ mod tests {
     const LONG_MATCH: &str = "// long: one arm a verb\n#[inline]\n/// Dispatches.\n";
 
     #[test]
-    fn the_engine_has_no_clock_and_no_chance() {
+    fn nondeterministic_types_are_banned_in_the_engine() {
         check(
             "crates/sim/src/a.rs",
             "use std::collections::{BTreeMap, HashMap};",
@@ -214,19 +214,19 @@ mod tests {
     }
 
     #[test]
-    fn only_texts_may_be_wide() {
-        let (words, many) = ("words ".repeat(20), "a + ".repeat(30));
-        check("crates/sim/src/a.rs", &format!("const A: &str = \"{words}\";"), &[]);
+    fn only_string_literals_may_be_wide() {
+        let (prose, many) = ("words ".repeat(20), "a + ".repeat(30));
+        check("crates/sim/src/a.rs", &format!("const A: &str = \"{prose}\";"), &[]);
         check("crates/sim/src/a.rs", &format!("const A: u8 = {many}a;"), &[(1, "break the line")]);
         check(
             "crates/sim/src/a.rs",
-            &format!("/// \"{words}\"\nfn f() {{}}"),
+            &format!("/// \"{prose}\"\nfn f() {{}}"),
             &[(1, "break the line")],
         );
     }
 
     #[test]
-    fn the_page_takes_its_colours_from_the_style() {
+    fn literal_colors_in_the_page_are_reported() {
         check("page/src/a.rs", "const A: [&str; 3] = [\"#section\", \"#1\", \"rgb\"];", &[]);
         check(
             "page/src/a.rs",

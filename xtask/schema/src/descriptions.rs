@@ -9,29 +9,29 @@ use serde_json::Value;
 
 /// Returns the descriptions file for `types`, given as (definition, name).
 pub fn table<'a>(definitions: &Value, types: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let mut said = BTreeMap::new();
+    let mut seen = BTreeMap::new();
     let mut out = String::new();
     for (definition, name) in types {
         let definition = &definitions[definition];
-        out += &line(name, name, definition, &mut said);
+        out += &line(name, name, definition, &mut seen);
         let properties: BTreeMap<_, _> =
             definition["properties"].as_object().into_iter().flatten().collect();
         for (field, property) in properties {
-            let place = format!("{name}.{field}");
-            out += &line(&format!(" {field}"), &place, property, &mut said);
+            let path = format!("{name}.{field}");
+            out += &line(&format!(" {field}"), &path, property, &mut seen);
         }
     }
     out
 }
 
 /// Returns the line for `path`: its description, or a reference to an identical earlier one.
-fn line(start: &str, place: &str, schema: &Value, said: &mut BTreeMap<String, String>) -> String {
+fn line(start: &str, path: &str, schema: &Value, seen: &mut BTreeMap<String, String>) -> String {
     let text = schema["description"].as_str().unwrap_or_default();
     let text = text.replace('\\', "\\\\").replace('\n', "\\n");
-    let text = match said.get(&text) {
+    let text = match seen.get(&text) {
         Some(first) if first.len() < text.len() => format!("={first}"),
         _ => {
-            said.insert(text.clone(), place.to_owned());
+            seen.insert(text.clone(), path.to_owned());
             text
         }
     };

@@ -10,11 +10,11 @@ use std::collections::BTreeSet;
 
 /// The Go-specific properties of one field.
 #[derive(Default)]
-pub struct Facts {
+pub struct GoFieldInfo {
     /// Whether the Go field is a pointer.
     pub pointer: bool,
     /// Whether Go serializes the field when it is empty, although it is optional.
-    pub always: bool,
+    pub always_serialized: bool,
     /// The Go type name of the field, or of its items.
     pub type_name: Option<&'static str>,
     /// The embedded struct that the field is promoted from.
@@ -23,44 +23,50 @@ pub struct Facts {
 
 /// The category of a field's type, which decides whether it is a pointer by default.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Shape {
+pub enum TypeCategory {
     Struct,
     /// A Time or MicroTime.
     Time,
     /// A Quantity or IntOrString.
     Amount,
     /// A number, boolean or string.
-    Plain,
+    Scalar,
     /// A list, a map, bytes or arbitrary JSON.
     Other,
 }
 
 /// Returns the Go properties of `field` in `ty`. `root` is whether `ty` is a top-level object type.
-pub fn facts(ty: &str, field: &str, shape: Shape, root: bool, required: bool) -> Facts {
+pub fn field_info(
+    ty: &str,
+    field: &str,
+    category: TypeCategory,
+    root: bool,
+    required: bool,
+) -> GoFieldInfo {
     let root_part = root && matches!(field, "metadata" | "spec" | "status");
-    let pointer = match shape {
-        Shape::Struct => !(root_part || lists(STRUCT_VALUES, ty, field)),
-        Shape::Time => !lists(TIME_VALUES, ty, field),
-        Shape::Amount => !(required || lists(OTHER_VALUES, ty, field)),
-        Shape::Plain => lists(POINTERS, ty, field),
-        Shape::Other => false,
+    let pointer = match category {
+        TypeCategory::Struct => !(root_part || contains_field(STRUCT_VALUES, ty, field)),
+        TypeCategory::Time => !contains_field(TIME_VALUES, ty, field),
+        TypeCategory::Amount => !(required || contains_field(OTHER_VALUES, ty, field)),
+        TypeCategory::Scalar => contains_field(POINTERS, ty, field),
+        TypeCategory::Other => false,
     };
     let named = TYPE_NAMES.iter().find(|(owner, name, _)| *owner == ty && *name == field);
     let embedded = EMBEDDED.iter().find(|(owner, _, fields)| {
-        let listed = fields.contains(&field);
-        *owner == ty && if fields.first() == Some(&"!") { !listed } else { listed }
+        let is_listed = fields.contains(&field);
+        *owner == ty && if fields.first() == Some(&"!") { !is_listed } else { is_listed }
     });
-    Facts {
+    GoFieldInfo {
         pointer,
-        always: lists(ALWAYS, ty, field),
+        always_serialized: contains_field(ALWAYS_SERIALIZED, ty, field),
         type_name: named.map(|(_, _, name)| *name),
         embedded: embedded.map(|(_, name, _)| *name),
     }
 }
 
 /// Returns every field named in the lists below, so that the generator can check that it exists.
-pub fn listed() -> BTreeSet<(&'static str, &'static str)> {
-    let lists = [POINTERS, STRUCT_VALUES, TIME_VALUES, OTHER_VALUES, ALWAYS];
+pub fn listed_fields() -> BTreeSet<(&'static str, &'static str)> {
+    let lists = [POINTERS, STRUCT_VALUES, TIME_VALUES, OTHER_VALUES, ALWAYS_SERIALIZED];
     let all = lists.into_iter().flatten();
     let all = all.flat_map(|(ty, fields)| fields.iter().map(move |field| (*ty, *field)));
     let named = TYPE_NAMES.iter().map(|(ty, field, _)| (*ty, *field));
@@ -69,13 +75,13 @@ pub fn listed() -> BTreeSet<(&'static str, &'static str)> {
     all.chain(named).chain(embedded.filter(|(_, field)| *field != "!")).collect()
 }
 
-fn lists(list: &[(&str, &[&str])], ty: &str, field: &str) -> bool {
+fn contains_field(list: &[(&str, &[&str])], ty: &str, field: &str) -> bool {
     list.iter().any(|(owner, fields)| *owner == ty && fields.contains(&field))
 }
 
 /// Fields without `omitempty` that the API does not mark as required.
 #[rustfmt::skip]
-const ALWAYS: &[(&str, &[&str])] = &[
+const ALWAYS_SERIALIZED: &[(&str, &[&str])] = &[
     ("AzureFilePersistentVolumeSource", &["secretNamespace"]),
     ("CSINodeDriver", &["topologyKeys"]),
     ("ClusterRole", &["rules"]),

@@ -13,7 +13,7 @@ use serde_json::Value;
 mod descriptions;
 mod go;
 
-use go::Shape;
+use go::TypeCategory;
 
 /// The served groups and versions in discovery order, each with the kinds to skip because they are
 /// requests and not stored objects. To add a kind, run this command on newer documents and write
@@ -46,7 +46,7 @@ const EXTRA_TYPES: &[&str] = &["io.k8s.api.autoscaling.v1.Scale"];
 
 /// The types that keep the short name when several share it. The others are qualified with group
 /// and version.
-const PLAIN_NAMED: &[&str] = &[
+const UNQUALIFIED_TYPES: &[&str] = &[
     "io.k8s.api.autoscaling.v2.CrossVersionObjectReference",
     "io.k8s.api.autoscaling.v2.HorizontalPodAutoscaler",
     "io.k8s.api.autoscaling.v2.HorizontalPodAutoscalerSpec",
@@ -80,8 +80,8 @@ fn main() -> ExitCode {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2);
     match generate(root.expect("this crate is in xtask/schema"), Path::new(&openapi)) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(sentence) => {
-            eprintln!("error: {sentence}");
+        Err(error) => {
+            eprintln!("error: {error}");
             ExitCode::FAILURE
         }
     }
@@ -123,7 +123,7 @@ impl Generator {
     /// each.
     fn resources(&self) -> Vec<Resource> {
         let mut found = Vec::new();
-        for (group, version, without) in GROUPS {
+        for (group, version, skipped) in GROUPS {
             let path = match *group {
                 "" => format!("/api/{version}"),
                 _ => format!("/apis/{group}/{version}"),
@@ -132,7 +132,7 @@ impl Generator {
             for entry in &listed {
                 let name = entry["name"].as_str().unwrap_or_default();
                 let kind = entry["kind"].as_str().unwrap_or_default();
-                if name.contains('/') || without.contains(&kind) {
+                if name.contains('/') || skipped.contains(&kind) {
                     continue;
                 }
                 let prefix = format!("{name}/");
@@ -169,9 +169,10 @@ impl Generator {
     /// Returns every type reachable from the resources, sorted by definition name.
     fn types(&self, resources: &[Resource]) -> Result<Types, String> {
         let roots = resources.iter().map(|r| r.definition.clone());
-        let mut open: Vec<String> = roots.chain(EXTRA_TYPES.iter().map(|t| (*t).into())).collect();
+        let mut pending: Vec<String> =
+            roots.chain(EXTRA_TYPES.iter().map(|t| (*t).into())).collect();
         let mut seen = BTreeSet::new();
-        while let Some(name) = open.pop() {
+        while let Some(name) = pending.pop() {
             if scalar(&name).is_some() || !seen.insert(name.clone()) {
                 continue;
             }
@@ -180,12 +181,13 @@ impl Generator {
                 return Err(format!("the OpenAPI document has no definition of {name}"));
             }
             for (_, property) in definition["properties"].as_object().into_iter().flatten() {
-                open.extend(references(property));
+                pending.extend(references(property));
             }
         }
         let name = |definition: &String| {
-            let alone = seen.iter().filter(|other| short(other) == short(definition)).count() == 1;
-            if alone || PLAIN_NAMED.contains(&definition.as_str()) {
+            let is_unique =
+                seen.iter().filter(|other| short(other) == short(definition)).count() == 1;
+            if is_unique || UNQUALIFIED_TYPES.contains(&definition.as_str()) {
                 return short(definition).to_owned();
             }
             definition
@@ -205,7 +207,7 @@ impl Generator {
     /// `orrery-api`.
     fn type_table(&self, types: &Types) -> Result<String, String> {
         let mut out = String::new();
-        let mut unseen = go::listed();
+        let mut unseen = go::listed_fields();
         for (definition, (_, name)) in types {
             out.push_str(name);
             let definition = &self.definitions[definition];
@@ -216,9 +218,13 @@ impl Generator {
             let root = has("apiVersion") && has("kind") && has("metadata");
             for (field, property) in &properties {
                 unseen.remove(&(name.as_str(), field.as_str()));
-                let must = required.iter().any(|r| r == *field);
-                write!(out, " {field}:{}", field_text(name, field, property, must, root, types))
-                    .expect("String writes succeed");
+                let is_required = required.iter().any(|r| r == *field);
+                write!(
+                    out,
+                    " {field}:{}",
+                    field_text(name, field, property, is_required, root, types)
+                )
+                .expect("String writes succeed");
             }
             out.push('\n');
         }
@@ -235,8 +241,8 @@ impl Generator {
         let named =
             types.iter().map(|(definition, (_, name))| (definition.as_str(), name.as_str()));
         let all = self.definitions.as_object().into_iter().flatten();
-        let plain = all.map(|(name, _)| name.as_str()).filter(|name| scalar(name).is_some());
-        descriptions::table(&self.definitions, named.chain(plain.map(|name| (name, short(name)))))
+        let scalars = all.map(|(name, _)| name.as_str()).filter(|name| scalar(name).is_some());
+        descriptions::table(&self.definitions, named.chain(scalars.map(|name| (name, short(name)))))
     }
 
     fn resource_table(&self, resources: &[Resource], types: &Types) -> String {
@@ -300,23 +306,23 @@ fn field_text(
     types: &Types,
 ) -> String {
     let mut text = ty_text(property, types);
-    let shape = match text.as_bytes() {
-        [b'=', ..] => Shape::Struct,
-        b"t" | b"m" => Shape::Time,
-        b"q" | b"n" => Shape::Amount,
-        b"b" | b"i" | b"l" | b"d" | b"s" => Shape::Plain,
-        _ => Shape::Other,
+    let category = match text.as_bytes() {
+        [b'=', ..] => TypeCategory::Struct,
+        b"t" | b"m" => TypeCategory::Time,
+        b"q" | b"n" => TypeCategory::Amount,
+        b"b" | b"i" | b"l" | b"d" | b"s" => TypeCategory::Scalar,
+        _ => TypeCategory::Other,
     };
-    let facts = go::facts(owner, name, shape, root, required);
-    for (holds, sign) in [(required, '!'), (facts.always, '?'), (facts.pointer, '*')] {
+    let info = go::field_info(owner, name, category, root, required);
+    for (holds, code) in [(required, '!'), (info.always_serialized, '?'), (info.pointer, '*')] {
         if holds {
-            text.push(sign);
+            text.push(code);
         }
     }
-    if let Some(name) = facts.type_name.map(str::to_owned).or_else(|| any_named(property)) {
+    if let Some(name) = info.type_name.map(str::to_owned).or_else(|| raw_json_type_name(property)) {
         write!(text, "~{name}").expect("String writes succeed");
     }
-    if let Some(name) = facts.embedded {
+    if let Some(name) = info.embedded {
         write!(text, "^{name}").expect("String writes succeed");
     }
     text.push_str(&merge_text(property));
@@ -327,7 +333,7 @@ fn field_text(
 }
 
 /// Returns the Go type name of a field, or of its items, if the table treats it as arbitrary JSON.
-fn any_named(property: &Value) -> Option<String> {
+fn raw_json_type_name(property: &Value) -> Option<String> {
     let name = references(property).pop().filter(|name| scalar(name) == Some("a"))?;
     let (package, name) = name.rsplit_once('.')?;
     Some(format!("{}.{name}", short(package)))
@@ -336,7 +342,7 @@ fn any_named(property: &Value) -> Option<String> {
 fn ty_text(property: &Value, types: &Types) -> String {
     if let Some(name) = property["$ref"].as_str().and_then(|r| r.strip_prefix("#/definitions/")) {
         return match scalar(name) {
-            Some(sign) => sign.to_owned(),
+            Some(code) => code.to_owned(),
             None => format!("={}", types[name].1),
         };
     }

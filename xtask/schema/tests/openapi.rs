@@ -56,7 +56,7 @@ fn definitions() -> Map<String, Value> {
 }
 
 /// Definitions that the table treats as scalars, with their type codes.
-const PLAIN: [(&str, &str); 8] = [
+const SCALARS: [(&str, &str); 8] = [
     ("io.k8s.apimachinery.pkg.api.resource.Quantity", "q"),
     ("io.k8s.apimachinery.pkg.util.intstr.IntOrString", "n"),
     ("io.k8s.apimachinery.pkg.runtime.RawExtension", "a"),
@@ -70,7 +70,7 @@ const PLAIN: [(&str, &str); 8] = [
 #[test]
 fn both_tables_have_the_same_fields() {
     let ours = ours();
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     let mut compared = Vec::new();
     for (definition, schema) in &definitions() {
         if plain(definition).is_some() {
@@ -78,42 +78,44 @@ fn both_tables_have_the_same_fields() {
         }
         let name = name(definition, &ours);
         let Some(fields) = ours.get(&name) else {
-            wrong.push(format!("the table has no type {definition}"));
+            mismatches.push(format!("the table has no type {definition}"));
             continue;
         };
         let theirs = theirs(schema, &ours);
         for (field, ty) in &theirs {
             match fields.get(field) {
-                None => wrong.push(format!("the table has no field {name}.{field}")),
-                Some(own) if own != ty => wrong.push(format!("{name}.{field}: {own}, not {ty}")),
+                None => mismatches.push(format!("the table has no field {name}.{field}")),
+                Some(actual) if actual != ty => {
+                    mismatches.push(format!("{name}.{field}: {actual}, not {ty}"))
+                }
                 Some(_) => {}
             }
         }
         let extra = fields.keys().filter(|field| !theirs.contains_key(*field));
-        wrong.extend(extra.map(|field| format!("only the table has {name}.{field}")));
+        mismatches.extend(extra.map(|field| format!("only the table has {name}.{field}")));
         compared.push(name);
     }
-    let lost = ours.keys().filter(|name| !compared.contains(name));
-    wrong.extend(lost.map(|name| format!("only the table has the type {name}")));
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    let unmatched = ours.keys().filter(|name| !compared.contains(name));
+    mismatches.extend(unmatched.map(|name| format!("only the table has the type {name}")));
+    assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
 }
 
 /// Parses Orrery's field table.
 fn ours() -> BTreeMap<String, Fields> {
-    let sign = |text: &str| {
+    let type_code = |text: &str| {
         let end = text.find(['!', '?', '*', '~', '^', '|', '+']).unwrap_or(text.len());
         // `k8s-openapi` does not distinguish MicroTime from Time.
         text[..end].replace('m', if text.starts_with('m') { "t" } else { "m" })
     };
     let table = include_str!("../../../crates/api/src/schema/table.txt");
     let read = |line: &str| {
-        let mut words = line.split(' ');
-        let name = words.next().unwrap_or_default().to_owned();
-        let field = |word: &str| {
-            let (name, ty) = word.split_once(':').expect("a field has a type");
-            (name.to_owned(), sign(ty))
+        let mut tokens = line.split(' ');
+        let name = tokens.next().unwrap_or_default().to_owned();
+        let field = |token: &str| {
+            let (name, ty) = token.split_once(':').expect("a field has a type");
+            (name.to_owned(), type_code(ty))
         };
-        (name, words.map(field).collect())
+        (name, tokens.map(field).collect())
     };
     table.lines().map(read).collect()
 }
@@ -129,7 +131,7 @@ fn ty(property: &Value, ours: &BTreeMap<String, Fields>) -> String {
     if let Some(reference) = reference {
         let definition = reference.rsplit('/').next().unwrap_or_default();
         return match plain(definition) {
-            Some(sign) => sign.to_owned(),
+            Some(type_code) => type_code.to_owned(),
             None => format!("={}", name(definition, ours)),
         };
     }
@@ -151,10 +153,10 @@ fn ty(property: &Value, ours: &BTreeMap<String, Fields>) -> String {
 }
 
 fn plain(definition: &str) -> Option<&'static str> {
-    let found = PLAIN.iter().find(|(name, _)| {
+    let found = SCALARS.iter().find(|(name, _)| {
         definition == *name || name.ends_with("Or") && definition.starts_with(name)
     });
-    found.map(|(_, sign)| *sign)
+    found.map(|(_, type_code)| *type_code)
 }
 
 /// Returns a type's name in the table, qualified with group and version if it is ambiguous.

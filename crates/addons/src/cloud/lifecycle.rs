@@ -3,29 +3,31 @@
 //!
 //! Models nodelifecycle/node_lifecycle_controller.go.
 
-use super::{SHUTDOWN, everything, find, has_taint, taints_without, update, with_taints};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{
+    SHUTDOWN, find_instance, has_taint, periodic_item, taints_without, update, with_taints,
+};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Resource, Str};
 use orrery_client::Delta;
-use orrery_cloud::Delivery;
+use orrery_cloud::CloudReply;
 use orrery_sim::{Duration, Rng};
 
 /// Interval between checks of all nodes.
 const PERIOD: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug)]
-pub struct Lifecycle;
+pub struct CloudNodeLifecycleController;
 
-impl Lifecycle {
+impl CloudNodeLifecycleController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &Place, _: Rng) -> Self {
+    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self
     }
 }
 
-impl Program for Lifecycle {
+impl Program for CloudNodeLifecycleController {
     fn source(&self) -> Str {
         Str::new_static("cloud-node-lifecycle-controller")
     }
@@ -34,45 +36,45 @@ impl Program for Lifecycle {
         vec![Selection::all(Resource::NODES)]
     }
 
-    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}
+    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Enqueuer<'_>) {}
 
-    fn on_synced(&mut self, _: &Caches, tasks: &mut Tasks<'_>) {
-        let (resource, key) = everything();
+    fn on_synced(&mut self, _: &Caches, tasks: &mut Enqueuer<'_>) {
+        let (resource, key) = periodic_item();
         tasks.add(resource, key);
     }
 
-    fn look_after(&mut self, subject: &Subject, work: &mut Work<'_>) {
-        if *subject == everything() {
-            let needs_care = |node: &&Node| !node.is_ready() || has_taint(node, SHUTDOWN);
+    fn reconcile(&mut self, item: &WorkItem, work: &mut ReconcileContext<'_>) {
+        if *item == periodic_item() {
+            let needs_check = |node: &&Node| !node.is_ready() || has_taint(node, SHUTDOWN);
             let all = work.caches.all(Resource::NODES).iter();
-            let all = all.filter(|node| node.get::<Node>().as_ref().is_some_and(needs_care));
-            all.for_each(|node| work.others.push((Resource::NODES, node.key())));
-            return work.again_after(PERIOD);
+            let all = all.filter(|node| node.get::<Node>().as_ref().is_some_and(needs_check));
+            all.for_each(|node| work.enqueued.push((Resource::NODES, node.key())));
+            return work.requeue_after(PERIOD);
         }
-        let Some(node) = work.caches.typed::<Node>(&subject.1) else { return };
-        match work.delivered.take() {
+        let Some(node) = work.caches.typed::<Node>(&item.1) else { return };
+        match work.cloud_result.take() {
             None if node.is_ready() => {
                 if has_taint(&node, SHUTDOWN) {
                     let taints = taints_without(&node, SHUTDOWN);
-                    work.ask(update(with_taints(&node, taints.to_vec())));
+                    work.request(update(with_taints(&node, taints.to_vec())));
                 }
             }
-            None => work.order(find(&node)),
-            Some(Ok(Delivery::Instance(None))) => {
+            None => work.cloud_request(find_instance(&node)),
+            Some(Ok(CloudReply::Instance(None))) => {
                 let name = node.name();
                 let message =
                     format!("Deleting node {name} because it does not exist in the cloud provider");
                 work.normal(node.object(), "DeletingNode", message);
                 let options = DeleteOptions::default();
-                work.ask(Call::Delete { resource: Resource::NODES, key: node.key(), options });
+                work.request(Call::Delete { resource: Resource::NODES, key: node.key(), options });
             }
-            Some(Ok(Delivery::Instance(Some(instance))))
+            Some(Ok(CloudReply::Instance(Some(instance))))
                 if !instance.is_running() && !has_taint(&node, SHUTDOWN) =>
             {
                 let effect = Str::new_static("NoSchedule");
                 let taint = Taint { key: SHUTDOWN.into(), effect, ..Taint::default() };
                 let taints = node.spec.taints.iter().cloned().chain([taint]).collect();
-                work.ask(update(with_taints(&node, taints)));
+                work.request(update(with_taints(&node, taints)));
             }
             Some(_) => {}
         }

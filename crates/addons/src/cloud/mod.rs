@@ -5,38 +5,38 @@
 //! process; here each is a separate program, with its own name, in the same container.
 
 mod autoscaler;
-mod balancers;
 mod lifecycle;
 mod nodes;
 mod routes;
+mod service;
 mod snapshot;
 
 pub use autoscaler::Autoscaler;
-pub use balancers::Balancers;
-pub use lifecycle::Lifecycle;
-pub use nodes::Nodes;
-pub use routes::Routes;
+pub use lifecycle::CloudNodeLifecycleController;
+pub use nodes::CloudNodeController;
+pub use routes::RouteController;
+pub use service::ServiceController;
 
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, List, Resource, Typed};
-use orrery_cloud::Order;
+use orrery_cloud::CloudRequest;
 
 /// Taint that keeps pods off a node until the cloud node controller has initialized it.
 const UNINITIALIZED: &str = "node.cloudprovider.kubernetes.io/uninitialized";
 /// Taint that keeps pods off a node whose instance is shut down.
 const SHUTDOWN: &str = "node.cloudprovider.kubernetes.io/shutdown";
 /// Taint that keeps pods and load balancers off a node that the autoscaler is about to remove.
-const LEAVING: &str = "ToBeDeletedByClusterAutoscaler";
+const TO_BE_DELETED: &str = "ToBeDeletedByClusterAutoscaler";
 
 /// Returns the sentinel work item that stands for a periodic pass over all nodes.
-fn everything() -> (Resource, Key) {
+fn periodic_item() -> (Resource, Key) {
     (Resource::NODES, Key::default())
 }
 
 /// Returns the cloud request that finds a node's instance.
-fn find(node: &Typed<Node>) -> Order {
-    Order::Find { id: node.spec.provider_id.clone(), name: node.name().into() }
+fn find_instance(node: &Typed<Node>) -> CloudRequest {
+    CloudRequest::GetInstance { id: node.spec.provider_id.clone(), name: node.name().into() }
 }
 
 fn has_taint(node: &Node, key: &str) -> bool {

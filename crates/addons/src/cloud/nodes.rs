@@ -3,17 +3,17 @@
 //!
 //! Models node_controller.go.
 
-use super::{UNINITIALIZED, find, has_taint, taints_without, update};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{UNINITIALIZED, find_instance, has_taint, taints_without, update};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::types::Node;
 use orrery_api::{Key, Object, Resource, Str, StrMap, Typed, Value};
 use orrery_client::Delta;
-use orrery_cloud::{Delivery, Instance, REGION};
+use orrery_cloud::{CloudReply, Instance, REGION};
 use orrery_sim::{Duration, Rng, VecSet};
 
 /// Interval at which a node's addresses are synced with the cloud.
-const ADDRESSES: Duration = Duration::from_secs(300);
+const ADDRESS_SYNC_INTERVAL: Duration = Duration::from_secs(300);
 /// Labels, each with its deprecated beta name.
 const LABELS: [(&str, &str); 3] = [
     ("node.kubernetes.io/instance-type", "beta.kubernetes.io/instance-type"),
@@ -22,26 +22,31 @@ const LABELS: [(&str, &str); 3] = [
 ];
 
 #[derive(Clone, Debug)]
-pub struct Nodes {
+pub struct CloudNodeController {
     /// Nodes for which the initializing update was sent but is not in the cache yet.
-    told: VecSet<Key>,
+    initializing: VecSet<Key>,
 }
 
-impl Nodes {
+impl CloudNodeController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &Place, _: Rng) -> Self {
-        Self { told: VecSet::new() }
+    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
+        Self { initializing: VecSet::new() }
     }
 
     /// Initializes a node if needed, and syncs its addresses with its instance.
-    fn on_instance(&mut self, node: &Typed<Node>, instance: &Instance, work: &mut Work<'_>) {
+    fn on_instance(
+        &mut self,
+        node: &Typed<Node>,
+        instance: &Instance,
+        work: &mut ReconcileContext<'_>,
+    ) {
         if has_taint(node, UNINITIALIZED) {
-            work.ask(update(initialized(node, instance)));
-            self.told.insert(node.key());
+            work.request(update(initialized(node, instance)));
+            self.initializing.insert(node.key());
         }
         let addresses = addresses(node, instance);
-        let known = node.status.addresses.iter().map(|it| (&*it.kind, &*it.address));
-        if !known.eq(addresses.iter().map(|(kind, address)| (*kind, &**address))) {
+        let current = node.status.addresses.iter().map(|it| (&*it.kind, &*it.address));
+        if !current.eq(addresses.iter().map(|(kind, address)| (*kind, &**address))) {
             let address = |(kind, address): &(&str, Str)| {
                 Value::map([("type", Value::from(*kind)), ("address", address.clone().into())])
             };
@@ -49,13 +54,13 @@ impl Nodes {
             let status = Value::map([("addresses", all.into())]);
             let patch = Patch::Merge(Value::map([("status", status)]));
             let (resource, key) = (Resource::NODES, node.key());
-            work.ask(Call::Patch { resource, key, part: Part::Status, patch });
+            work.request(Call::Patch { resource, key, part: Part::Status, patch });
         }
-        work.again_after(ADDRESSES);
+        work.requeue_after(ADDRESS_SYNC_INTERVAL);
     }
 }
 
-impl Program for Nodes {
+impl Program for CloudNodeController {
     fn source(&self) -> Str {
         Str::new_static("cloud-node-controller")
     }
@@ -64,7 +69,7 @@ impl Program for Nodes {
         vec![Selection::all(Resource::NODES)]
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         let Some(after) = &delta.after else { return };
         let is_new = |object: &Object| {
             object.get::<Node>().is_some_and(|node| has_taint(node, UNINITIALIZED))
@@ -75,29 +80,29 @@ impl Program for Nodes {
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(Resource::NODES, caches);
     }
 
-    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let Some(node) = work.caches.typed::<Node>(key) else {
-            self.told.remove(key);
+            self.initializing.remove(key);
             return;
         };
-        match work.delivered.take() {
-            Some(Ok(Delivery::Instance(Some(instance)))) => {
+        match work.cloud_result.take() {
+            Some(Ok(CloudReply::Instance(Some(instance)))) => {
                 self.on_instance(&node, &instance, work);
             }
             // The cloud has no such instance, but may have one later.
-            Some(_) => work.again_after(ADDRESSES),
+            Some(_) => work.requeue_after(ADDRESS_SYNC_INTERVAL),
             None => {
-                if !has_taint(&node, UNINITIALIZED) && self.told.remove(key) {
+                if !has_taint(&node, UNINITIALIZED) && self.initializing.remove(key) {
                     work.normal(node.object(), "Synced", "Node synced successfully");
                 }
-                let labels = with_old_names(&node.meta().labels);
+                let labels = with_beta_labels(&node.meta().labels);
                 match labels == node.meta().labels {
-                    true => work.order(find(&node)),
-                    false => work.ask(update(node.with_meta(|meta| meta.labels = labels))),
+                    true => work.cloud_request(find_instance(&node)),
+                    false => work.request(update(node.with_meta(|meta| meta.labels = labels))),
                 }
             }
         }
@@ -114,7 +119,8 @@ fn initialized(node: &Typed<Node>, instance: &Instance) -> Typed<Node> {
         }
         node.spec = spec.into();
     });
-    let values = [instance.rented.kind(), instance.rented.zone.clone(), Str::new_static(REGION)];
+    let values =
+        [instance.spec.instance_type(), instance.spec.zone.clone(), Str::new_static(REGION)];
     new.with_meta(|meta| {
         let labels = std::mem::take(&mut meta.labels);
         let all = LABELS.iter().zip(values);
@@ -125,9 +131,9 @@ fn initialized(node: &Typed<Node>, instance: &Instance) -> Typed<Node> {
 }
 
 /// Returns the labels with each existing beta label set to the value of its GA counterpart.
-fn with_old_names(labels: &StrMap) -> StrMap {
+fn with_beta_labels(labels: &StrMap) -> StrMap {
     LABELS.iter().fold(labels.clone(), |labels, (name, old)| match labels.get(name).cloned() {
-        Some(value) if labels.get(old).is_some_and(|known| *known != value) => {
+        Some(value) if labels.get(old).is_some_and(|current| *current != value) => {
             labels.with(*old, value)
         }
         _ => labels,
@@ -135,10 +141,10 @@ fn with_old_names(labels: &StrMap) -> StrMap {
 }
 
 fn addresses(node: &Typed<Node>, instance: &Instance) -> [(&'static str, Str); 3] {
-    let rented = &instance.rented;
+    let machine = &instance.spec;
     [
         ("Hostname", node.name().into()),
-        ("InternalIP", rented.internal.clone()),
-        ("ExternalIP", rented.external.clone()),
+        ("InternalIP", machine.internal_ip.clone()),
+        ("ExternalIP", machine.external_ip.clone()),
     ]
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use crate::Caches;
 use orrery_api::types::{Node, NodeStatus, ObjectMeta, Pod};
 use orrery_api::{Format, Quantity, Resource, Str, StrMap, Typed};
-use orrery_cloud::{REGION, Rented};
+use orrery_cloud::{InstanceSpec, REGION};
 use orrery_scheduler::cache::Cache;
 use orrery_scheduler::framework::{Ctx, Diagnosis, Listers};
 use orrery_scheduler::node_info::HOSTNAME;
@@ -26,18 +26,18 @@ pub const WATCHED: [Resource; 7] = [
     Resource::CSINODES,
 ];
 /// Bytes of an instance's memory that the kubelet reserves.
-const RESERVED: i64 = 100 << 20;
+const RESERVED_MEMORY: i64 = 100 << 20;
 /// Allocatable ephemeral storage of an instance, in bytes.
-const DISK: i64 = 90 << 30;
+const ALLOCATABLE_STORAGE: i64 = 90 << 30;
 
 /// Existing and hypothetical nodes, with their actual and simulated pods.
 #[derive(Clone, Debug)]
-pub struct Snapshot<'a> {
+pub struct ClusterSnapshot<'a> {
     nodes: Cache,
     caches: &'a Caches,
 }
 
-impl<'a> Snapshot<'a> {
+impl<'a> ClusterSnapshot<'a> {
     /// Builds a snapshot of the ready nodes and their pods.
     pub fn of(caches: &'a Caches) -> Self {
         let mut nodes = Cache::default();
@@ -51,22 +51,24 @@ impl<'a> Snapshot<'a> {
     }
 
     /// Adds the node that an instance would register as.
-    pub fn add(&mut self, (name, machine): &(Str, Rented)) {
+    pub fn add(&mut self, (name, machine): &(Str, InstanceSpec)) {
         let labels = StrMap::default()
             .with(HOSTNAME, name.clone())
             .with("kubernetes.io/os", "linux")
             .with("kubernetes.io/arch", "amd64")
-            .with("node.kubernetes.io/instance-type", machine.kind())
+            .with("node.kubernetes.io/instance-type", machine.instance_type())
             .with("topology.kubernetes.io/region", REGION)
             .with("topology.kubernetes.io/zone", machine.zone.clone());
-        let has = [
+        let allocatable = [
             ("cpu", i64::from(machine.cpus)),
-            ("ephemeral-storage", DISK),
-            ("memory", machine.memory - RESERVED),
+            ("ephemeral-storage", ALLOCATABLE_STORAGE),
+            ("memory", machine.memory - RESERVED_MEMORY),
             ("pods", 110),
         ];
-        let has = has.map(|(name, amount)| (name.into(), Quantity::new(amount, Format::DecimalSi)));
-        let status = NodeStatus { allocatable: has.into_iter().collect(), ..NodeStatus::default() };
+        let allocatable = allocatable
+            .map(|(name, amount)| (name.into(), Quantity::new(amount, Format::DecimalSi)));
+        let status =
+            NodeStatus { allocatable: allocatable.into_iter().collect(), ..NodeStatus::default() };
         let meta = ObjectMeta { name: name.clone(), labels, ..ObjectMeta::default() };
         self.nodes.set_node(Typed::new(meta, Node { status: status.into(), ..Node::default() }));
         self.nodes.arrange();
@@ -78,28 +80,34 @@ impl<'a> Snapshot<'a> {
     /// # Errors
     ///
     /// Returns the reason why the first offer does not fit, or that there are no offers.
-    pub fn grow_for(&mut self, pod: &Typed<Pod>, offers: &[(Str, Rented)]) -> Result<usize, Str> {
-        let mut why = None;
+    pub fn add_node_for(
+        &mut self,
+        pod: &Typed<Pod>,
+        offers: &[(Str, InstanceSpec)],
+    ) -> Result<usize, Str> {
+        let mut reason = None;
         for (at, offer) in offers.iter().enumerate() {
             let mut grown = self.clone();
             grown.add(offer);
-            match grown.place(pod, Some(&offer.0)) {
+            match grown.schedule(pod, Some(&offer.0)) {
                 Ok(()) => {
                     *self = grown;
                     return Ok(at);
                 }
-                Err(refusal) => _ = why.get_or_insert(refusal),
+                Err(refusal) => _ = reason.get_or_insert(refusal),
             }
         }
-        Err(why.unwrap_or("max node group size reached".into()))
+        Err(reason.unwrap_or("max node group size reached".into()))
     }
 
     /// Removes a node whose pods request less than half of both its CPU and its memory, and returns
     /// those pods.
-    pub fn remove_if_half_empty(&mut self, name: &str) -> Option<Vec<Typed<Pod>>> {
+    pub fn remove_if_underutilized(&mut self, name: &str) -> Option<Vec<Typed<Pod>>> {
         let node = self.nodes.node(name)?;
-        let (taken, has) = (&node.requested, &node.allocatable);
-        if taken.milli_cpu >= has.milli_cpu / 2 || taken.memory >= has.memory / 2 {
+        let (requested, allocatable) = (&node.requested, &node.allocatable);
+        if requested.milli_cpu >= allocatable.milli_cpu / 2
+            || requested.memory >= allocatable.memory / 2
+        {
             return None;
         }
         let pods: Vec<Typed<Pod>> =
@@ -115,7 +123,7 @@ impl<'a> Snapshot<'a> {
     /// # Errors
     ///
     /// Returns the scheduler's reason for rejecting the last node.
-    pub fn place(&mut self, pod: &Typed<Pod>, only: Option<&str>) -> Result<(), Str> {
+    pub fn schedule(&mut self, pod: &Typed<Pod>, only: Option<&str>) -> Result<(), Str> {
         let pod = PodInfo::new(pod.with(|it| Arc::make_mut(&mut it.spec).node_name = "".into()));
         let node = self.node_for(&pod, only)?;
         self.nodes.put(pod.placed(), node);
@@ -138,33 +146,33 @@ impl<'a> Snapshot<'a> {
         let Some(filters) = plugins::DEFAULT.pre_filter(&ctx, &mut diagnosis) else {
             return Err(diagnosis.pre_filter.unwrap_or_default());
         };
-        let mut why = Str::default();
+        let mut reason = Str::default();
         for node in self.nodes.iter().filter(|node| only.is_none_or(|name| node.name == name)) {
             match filters.filter(node) {
                 Ok(()) => return Ok(node.name.clone()),
-                Err(status) => why = status.reasons().next().cloned().unwrap_or_default(),
+                Err(status) => reason = status.reasons().next().cloned().unwrap_or_default(),
             }
         }
-        Err(why)
+        Err(reason)
     }
 }
 
 /// Returns whether a pod is a DaemonSet pod or a mirror pod.
-pub fn stays_with_its_node(pod: &Typed<Pod>) -> bool {
+pub fn is_daemon_or_mirror(pod: &Typed<Pod>) -> bool {
     pod.meta().controller().is_some_and(|owner| owner.kind == "DaemonSet" || owner.kind == "Node")
 }
 
 /// Returns whether a pod is safe to evict. Unless its annotation decides, it must have a
 /// controller, be outside `kube-system` and use no local storage.
-pub fn is_movable(pod: &Typed<Pod>) -> bool {
+pub fn is_safe_to_evict(pod: &Typed<Pod>) -> bool {
     let meta = pod.meta();
-    if let Some(said) = meta.annotation("cluster-autoscaler.kubernetes.io/safe-to-evict") {
-        return said == "true";
+    if let Some(value) = meta.annotation("cluster-autoscaler.kubernetes.io/safe-to-evict") {
+        return value == "true";
     }
-    let has_data = pod
+    let has_local_storage = pod
         .spec
         .volumes
         .iter()
         .any(|it| !it.at("emptyDir").is_null() || !it.at("hostPath").is_null());
-    meta.controller().is_some() && pod.namespace() != "kube-system" && !has_data
+    meta.controller().is_some() && pod.namespace() != "kube-system" && !has_local_storage
 }

@@ -2,9 +2,9 @@
 //!
 //! Models external-attacher's csi_handler.go.
 
-use super::Driver;
+use super::DriverInfo;
 use super::provisioner::without_finalizer;
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::{Resource, Str, Value};
 use orrery_client::Delta;
@@ -21,8 +21,8 @@ pub struct Attacher {
 
 impl Attacher {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        let driver = Driver::beside(place).name;
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        let driver = DriverInfo::from_pod(ctx).name;
         let finalizer = format!("external-attacher/{}", driver.replace('.', "-"));
         Self { driver, finalizer: finalizer.into() }
     }
@@ -37,15 +37,15 @@ impl Program for Attacher {
         vec![Selection::all(ATTACHMENTS)]
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add(ATTACHMENTS, delta.object().key());
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(ATTACHMENTS, caches);
     }
 
-    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let Some(attachment) = work.caches.get(ATTACHMENTS, key) else { return };
         let value = attachment.to_value();
         if value.at_path(&["spec", "attacher"]).text() != self.driver {
@@ -53,7 +53,7 @@ impl Program for Attacher {
         }
         if attachment.meta().is_deleting() {
             if let Some(call) = without_finalizer(attachment, &self.finalizer) {
-                work.ask(call);
+                work.request(call);
             }
             return;
         }
@@ -66,11 +66,11 @@ impl Program for Attacher {
         if !attachment.meta().finalizers.contains(&self.finalizer) {
             let finalizers = vec![self.finalizer.clone().into()].into();
             let meta = Value::map([("finalizers", finalizers)]);
-            return work.ask(patch(Part::Main, Value::map([("metadata", meta)])));
+            return work.request(patch(Part::Main, Value::map([("metadata", meta)])));
         }
         if value.at_path(&["status", "attached"]).as_bool() != Some(true) {
             let status = Value::map([("attached", Value::Bool(true))]);
-            work.ask(patch(Part::Status, Value::map([("status", status)])));
+            work.request(patch(Part::Status, Value::map([("status", status)])));
         }
     }
 }

@@ -14,16 +14,16 @@ pub use attacher::Attacher;
 pub use provisioner::{Provisioner, without_finalizer};
 pub use registrar::Registrar;
 pub use resizer::Resizer;
-pub use snapshots::{Snapshots, Snapshotter};
+pub use snapshots::{SnapshotController, Snapshotter};
 
-use super::program::Place;
+use super::program::ProgramContext;
 use orrery_api::types::Pod;
 use orrery_api::{Object, Str};
 use orrery_sim::Fingerprint;
 
 /// The identity and limits of a CSI driver.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Driver {
+pub struct DriverInfo {
     /// The driver name, such as `hostpath.csi.k8s.io`.
     pub name: Str,
     /// The topology key: the node label that determines which nodes can access a disk. `None` if
@@ -32,7 +32,7 @@ pub struct Driver {
     /// Maximum number of volumes per node.
     pub limit: Option<u32>,
     /// Maximum volume size in bytes.
-    pub largest: i64,
+    pub max_volume_size: i64,
 }
 
 /// Default driver names, by a substring of the image.
@@ -42,16 +42,16 @@ const NAMES: [(&str, &str); 3] = [
     ("smbplugin", "smb.csi.k8s.io"),
 ];
 /// Default maximum volume size of the hostpath driver, in bytes.
-const LARGEST: i64 = 1 << 40;
+const MAX_VOLUME_SIZE: i64 = 1 << 40;
 
-impl Driver {
+impl DriverInfo {
     /// Reads the configuration of the driver in a sidecar's pod.
-    pub fn beside(place: &Place) -> Self {
-        let spec = place.pod.get::<Pod>().map(|pod| pod.spec.clone()).unwrap_or_default();
+    pub fn from_pod(ctx: &ProgramContext) -> Self {
+        let spec = ctx.pod.get::<Pod>().map(|pod| pod.spec.clone()).unwrap_or_default();
         let flag = |names: &[&str]| {
-            let words =
+            let args =
                 spec.containers.iter().flat_map(|it| it.args.iter().chain(it.command.iter()));
-            let values = words.filter_map(|word| word.trim_start_matches('-').split_once('='));
+            let values = args.filter_map(|arg| arg.trim_start_matches('-').split_once('='));
             values
                 .filter(|(name, _)| names.contains(name))
                 .map(|(_, value)| Str::from(value))
@@ -59,8 +59,8 @@ impl Driver {
         };
         let by_image = || {
             let images = spec.containers.iter().map(|container| container.image.as_str());
-            let known = |image: &str| NAMES.iter().find(|(part, _)| image.contains(part));
-            images.filter_map(known).map(|(_, name)| Str::new_static(name)).next()
+            let entry_for = |image: &str| NAMES.iter().find(|(part, _)| image.contains(part));
+            images.filter_map(entry_for).map(|(_, name)| Str::new_static(name)).next()
         };
         Self {
             name: flag(&["drivername", "driver-name"]).or_else(by_image).unwrap_or_default(),
@@ -68,16 +68,18 @@ impl Driver {
             limit: flag(&["max-volumes-per-node", "maxvolumespernode"])
                 .and_then(|limit| limit.parse().ok())
                 .filter(|limit| *limit > 0),
-            largest: flag(&["max-volume-size"]).and_then(|it| it.parse().ok()).unwrap_or(LARGEST),
+            max_volume_size: flag(&["max-volume-size"])
+                .and_then(|it| it.parse().ok())
+                .unwrap_or(MAX_VOLUME_SIZE),
         }
     }
 }
 
 /// Returns a UUID derived from an object's UID, used as a sidecar identity or as a volume or
 /// snapshot handle.
-fn identity(pod: &Object) -> String {
+fn derived_uuid(object: &Object) -> String {
     let mut hash = Fingerprint::new();
-    hash.str(&pod.uid().to_string());
+    hash.str(&object.uid().to_string());
     let high = hash.finish();
     hash.str("identity");
     orrery_api::types::Uid::random(high, hash.finish()).to_string()

@@ -3,13 +3,13 @@
 //! Models sig-storage-lib-external-provisioner and the provisioner of external-provisioner.
 
 use super::snapshots::snapshots;
-use super::{Driver, identity};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Patch, Payload, Selection};
+use super::{DriverInfo, derived_uuid};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, ResponseBody, Selection};
 use orrery_api::volumes::{self, SELECTED_NODE};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value};
 use orrery_client::Delta;
-use orrery_cloud::{Blank, Order};
+use orrery_cloud::{CloudRequest, DiskSpec};
 use orrery_sim::{Duration, Rng, VecMap, VecSet};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
@@ -17,18 +17,18 @@ const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 /// Finalizer that holds a PersistentVolume until its disk is deleted.
 const FINALIZER: &str = "external-provisioner.volume.kubernetes.io/finalizer";
 /// Annotation that names the provisioner that created a volume.
-const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
+const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 /// Annotation that names the provisioner responsible for a claim.
-const ASKED: &str = "volume.kubernetes.io/storage-provisioner";
+const STORAGE_PROVISIONER: &str = "volume.kubernetes.io/storage-provisioner";
 /// Initial and maximum delay of the exponential retry backoff.
 const RETRY: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
 
 #[derive(Clone, Debug)]
 pub struct Provisioner {
-    driver: Driver,
+    driver: DriverInfo,
     source: Str,
     /// Claims whose PersistentVolume is being created.
-    making: VecSet<Key>,
+    creating: VecSet<Key>,
     /// Number of failed attempts per claim.
     failures: VecMap<Key, u32>,
     /// The status of each claim's source snapshot, or the error from fetching it.
@@ -37,21 +37,21 @@ pub struct Provisioner {
 
 impl Provisioner {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        let driver = Driver::beside(place);
-        let source = format!("{}_{}_{}", driver.name, place.pod.name(), identity(&place.pod));
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        let driver = DriverInfo::from_pod(ctx);
+        let source = format!("{}_{}_{}", driver.name, ctx.pod.name(), derived_uuid(&ctx.pod));
         Self {
             driver,
             source: source.into(),
-            making: VecSet::new(),
+            creating: VecSet::new(),
             failures: VecMap::new(),
             snapshots: VecMap::new(),
         }
     }
 
-    fn on_claim(&mut self, key: &Key, work: &mut Work<'_>) {
+    fn on_claim(&mut self, key: &Key, work: &mut ReconcileContext<'_>) {
         let Some(claim) = work.caches.get(CLAIMS, key).cloned() else {
-            self.making.remove(key);
+            self.creating.remove(key);
             self.failures.remove(key);
             self.snapshots.remove(key);
             return;
@@ -59,16 +59,16 @@ impl Provisioner {
         let name = Str::from(format!("pvc-{}", claim.uid()));
         if work.caches.get(VOLUMES, &Key::new("", &name)).is_some() {
             self.failures.remove(key);
-            if self.making.remove(key) {
+            if self.creating.remove(key) {
                 let message = format!("Successfully provisioned volume {name}");
                 work.normal(&claim, "ProvisioningSucceeded", message);
             }
             return;
         }
         let value = claim.to_value();
-        let is_met = !value.at_path(&["spec", "volumeName"]).text().is_empty();
-        let is_ours = claim.meta().annotation(ASKED) == Some(&*self.driver.name);
-        if is_met || !is_ours || claim.meta().is_deleting() || self.making.contains(key) {
+        let is_bound = !value.at_path(&["spec", "volumeName"]).text().is_empty();
+        let is_ours = claim.meta().annotation(STORAGE_PROVISIONER) == Some(&*self.driver.name);
+        if is_bound || !is_ours || claim.meta().is_deleting() || self.creating.contains(key) {
             return;
         }
         let class = Key::new("", volumes::class_of(&value));
@@ -81,33 +81,33 @@ impl Provisioner {
         let source = value.at_path(&["spec", "dataSource"]);
         if source.at("kind").text() == "VolumeSnapshot" && !self.snapshots.contains_key(key) {
             let key = Key::new(claim.namespace(), source.at("name").text());
-            work.ask(Call::Get { resource: snapshots(), key, part: Part::Main });
-            return work.again_after(Duration::from_millis(50));
+            work.request(Call::Get { resource: snapshots(), key, part: Part::Main });
+            return work.requeue_after(Duration::from_millis(50));
         }
         let planned = self.volume(&name, (&claim, &value), &class, node.as_deref(), work.caches);
-        if work.delivered.is_none() {
+        if work.cloud_result.is_none() {
             let message =
                 format!("External provisioner is provisioning volume for claim \"{key}\"");
             work.normal(&claim, "Provisioning", message);
         }
-        let made = match (planned, work.delivered.take()) {
-            (Ok((_, disk)), None) => return work.order(Order::Disk(disk)),
-            (Ok(_), Some(Err(why))) => {
-                Err(format!("rpc error: code = ResourceExhausted desc = {why}"))
+        let result = match (planned, work.cloud_result.take()) {
+            (Ok((_, disk)), None) => return work.cloud_request(CloudRequest::CreateDisk(disk)),
+            (Ok(_), Some(Err(error))) => {
+                Err(format!("rpc error: code = ResourceExhausted desc = {error}"))
             }
             (planned, _) => planned,
         };
         self.snapshots.remove(key);
-        match made {
+        match result {
             Ok((volume, _)) => {
-                self.making.insert(key.clone());
+                self.creating.insert(key.clone());
                 let body = Payload::Object(Object::load(VOLUMES, &volume));
-                work.ask(Call::Create { resource: VOLUMES, namespace: Str::default(), body });
+                work.request(Call::Create { resource: VOLUMES, namespace: Str::default(), body });
             }
-            Err(why) => {
-                work.warning(&claim, "ProvisioningFailed", why);
+            Err(error) => {
+                work.warning(&claim, "ProvisioningFailed", error);
                 let failures = self.failures.entry(key.clone()).or_default();
-                work.again_after(RETRY.0.saturating_mul(1 << (*failures).min(9)).min(RETRY.1));
+                work.requeue_after(RETRY.0.saturating_mul(1 << (*failures).min(9)).min(RETRY.1));
                 *failures += 1;
             }
         }
@@ -121,33 +121,33 @@ impl Provisioner {
         class: &Value,
         node: Option<&str>,
         caches: &Caches,
-    ) -> Result<(Value, Blank), String> {
-        let (largest, size) = (self.driver.largest, volumes::request(claim));
-        if size.value() > largest {
+    ) -> Result<(Value, DiskSpec), String> {
+        let (max_size, size) = (self.driver.max_volume_size, volumes::request(claim));
+        if size.value() > max_size {
             return Err(format!(
                 "rpc error: code = OutOfRange desc = Requested capacity {} exceeds maximum allowed \
-                 {largest}",
+                 {max_size}",
                 size.value()
             ));
         }
         let source = value.at_path(&["spec", "dataSource"]);
         let source = (!source.is_null())
-            .then(|| self.original(source, (claim, &size), caches))
+            .then(|| self.source_disk(source, (claim, &size), caches))
             .transpose()?;
         let mut disk =
-            Blank { name: name.clone(), bytes: size.value().unsigned_abs(), zone: None, source };
-        let mut volume = self.described(name, (claim, value), class, &size);
+            DiskSpec { name: name.clone(), bytes: size.value().unsigned_abs(), zone: None, source };
+        let mut volume = self.base_volume(name, (claim, value), class, &size);
         let options = class.at("mountOptions");
         if !options.is_null() {
             *volume.entry_path(&["spec", "mountOptions"]) = options.clone();
         }
         if let Some(key) = &self.driver.topology {
-            let place = self.place(key, node, caches)?;
-            disk.zone = Some(place.clone());
+            let zone = self.select_topology(key, node, caches)?;
+            disk.zone = Some(zone.clone());
             let expression = Value::map([
                 ("key", key.clone().into()),
                 ("operator", "In".into()),
-                ("values", vec![place.into()].into()),
+                ("values", vec![zone.into()].into()),
             ]);
             let term = Value::map([("matchExpressions", vec![expression].into())]);
             let terms = Value::map([("nodeSelectorTerms", vec![term].into())]);
@@ -157,7 +157,7 @@ impl Provisioner {
     }
 
     /// Builds a claim's PersistentVolume, without node affinity and mount options.
-    fn described(
+    fn base_volume(
         &self,
         name: &Str,
         (claim, value): (&Object, &Value),
@@ -167,7 +167,7 @@ impl Provisioner {
         let spec = value.at("spec");
         let mode = spec.at("volumeMode").text();
         let policy = class.at("reclaimPolicy").text();
-        let claimed = Value::map([
+        let claim_ref = Value::map([
             ("apiVersion", "v1".into()),
             ("kind", "PersistentVolumeClaim".into()),
             ("name", claim.name().into()),
@@ -175,13 +175,16 @@ impl Provisioner {
             ("resourceVersion", claim.revision.to_string().into()),
             ("uid", claim.uid().to_string().into()),
         ]);
-        let handle = identity(claim);
-        let told = format!("{}-{}", claim.uid(), self.driver.name);
+        let handle = derived_uuid(claim);
+        let provisioner_id = format!("{}-{}", claim.uid(), self.driver.name);
         let csi = Value::map([
             ("driver", self.driver.name.clone().into()),
             (
                 "volumeAttributes",
-                Value::map([("storage.kubernetes.io/csiProvisionerIdentity", told.into())]),
+                Value::map([(
+                    "storage.kubernetes.io/csiProvisionerIdentity",
+                    provisioner_id.into(),
+                )]),
             ),
             ("volumeHandle", handle.into()),
         ]);
@@ -192,7 +195,7 @@ impl Provisioner {
                     (
                         "annotations",
                         Value::map([
-                            (MADE_BY, self.driver.name.clone().into()),
+                            (PROVISIONED_BY, self.driver.name.clone().into()),
                             ("volume.kubernetes.io/provisioner-deletion-secret-name", "".into()),
                             (
                                 "volume.kubernetes.io/provisioner-deletion-secret-namespace",
@@ -209,7 +212,7 @@ impl Provisioner {
                 Value::map([
                     ("accessModes", spec.at("accessModes").clone()),
                     ("capacity", Value::map([("storage", size.to_string().into())])),
-                    ("claimRef", claimed),
+                    ("claimRef", claim_ref),
                     ("csi", csi),
                     (
                         "persistentVolumeReclaimPolicy",
@@ -224,7 +227,12 @@ impl Provisioner {
 
     /// Returns the topology value for a new disk: that of the selected node, or else of the first
     /// node with the label.
-    fn place(&self, label: &str, node: Option<&str>, caches: &Caches) -> Result<Str, String> {
+    fn select_topology(
+        &self,
+        label: &str,
+        node: Option<&str>,
+        caches: &Caches,
+    ) -> Result<Str, String> {
         let nodes = caches.all(Resource::NODES);
         let named = node.and_then(|name| nodes.get(&Key::new("", name)));
         let mut all = named.into_iter().chain(nodes.iter().filter(|_| node.is_none()));
@@ -236,52 +244,52 @@ impl Provisioner {
     }
 
     /// Returns the disk of a claim's data source, which is a snapshot or another claim.
-    fn original(
+    fn source_disk(
         &self,
         source: &Value,
         (claim, size): (&Object, &Quantity),
         caches: &Caches,
     ) -> Result<Str, String> {
         let (kind, name) = (source.at("kind").text(), source.at("name").text());
-        let told = format!("error getting handle for DataSource Type {kind} by Name {name}: ");
+        let prefix = format!("error getting handle for DataSource Type {kind} by Name {name}: ");
         if let Some(status) = self.snapshots.get(&claim.key()).filter(|_| kind == "VolumeSnapshot")
         {
-            return restored(name, status, size).map_err(|why| told + &why);
+            return snapshot_disk(name, status, size).map_err(|error| prefix + &error);
         }
         let namespace = claim.namespace();
-        let Some(original) = caches.get(CLAIMS, &Key::new(namespace, name)) else {
+        let Some(clone_source) = caches.get(CLAIMS, &Key::new(namespace, name)) else {
             return Err(format!(
-                "{told}error getting PVC {name} (namespace \"{namespace}\") from api server: \
+                "{prefix}error getting PVC {name} (namespace \"{namespace}\") from api server: \
                  persistentvolumeclaim \"{name}\" not found"
             ));
         };
-        let value = original.to_value();
+        let value = clone_source.to_value();
         if value.at_path(&["status", "phase"]).text() != "Bound" {
-            return Err(format!("{told}the PVC {name} is not bound"));
+            return Err(format!("{prefix}the PVC {name} is not bound"));
         }
-        let there = value.at_path(&["status", "capacity", "storage"]).text().to_owned();
-        if Quantity::parse(&there).is_some_and(|there| there.value() > size.value()) {
+        let capacity = value.at_path(&["status", "capacity", "storage"]).text().to_owned();
+        if Quantity::parse(&capacity).is_some_and(|capacity| capacity.value() > size.value()) {
             return Err(format!(
-                "{told}error, new PVC request must be greater than or equal in size to the specified \
+                "{prefix}error, new PVC request must be greater than or equal in size to the specified \
                  PVC data source, requested {} but source is {}",
                 size.value(),
-                Quantity::parse(&there).map_or(0, |there| there.value())
+                Quantity::parse(&capacity).map_or(0, |capacity| capacity.value())
             ));
         }
         Ok(value.at_path(&["spec", "volumeName"]).text().into())
     }
 
-    fn on_volume(&mut self, key: &Key, work: &mut Work<'_>) {
+    fn on_volume(&mut self, key: &Key, work: &mut ReconcileContext<'_>) {
         let Some(volume) = work.caches.get(VOLUMES, key).cloned() else { return };
         let value = volume.to_value();
         let claim = value.at_path(&["spec", "claimRef"]);
         if !claim.is_null() {
             work.add(CLAIMS, Key::new(claim.at("namespace").text(), claim.at("name").text()));
         }
-        let is_ours = volume.meta().annotation(MADE_BY) == Some(&*self.driver.name);
-        let is_free = value.at_path(&["status", "phase"]).text() == "Released";
+        let is_ours = volume.meta().annotation(PROVISIONED_BY) == Some(&*self.driver.name);
+        let is_released = value.at_path(&["status", "phase"]).text() == "Released";
         let policy = value.at_path(&["spec", "persistentVolumeReclaimPolicy"]).text();
-        if !is_ours || !is_free || policy != "Delete" {
+        if !is_ours || !is_released || policy != "Delete" {
             return;
         }
         let attached = work.caches.all(Resource::VOLUMEATTACHMENTS).iter().any(|attachment| {
@@ -290,34 +298,34 @@ impl Provisioner {
         });
         if attached {
             // The driver refuses to delete a disk that is still attached.
-            return work.again_after(Duration::from_secs(1));
+            return work.requeue_after(Duration::from_secs(1));
         }
-        if work.delivered.is_none() {
-            return work.order(Order::DeleteDisk(volume.name().into()));
+        if work.cloud_result.is_none() {
+            return work.cloud_request(CloudRequest::DeleteDisk(volume.name().into()));
         }
         if !volume.meta().is_deleting() {
             let options = DeleteOptions::default();
-            return work.ask(Call::Delete { resource: VOLUMES, key: key.clone(), options });
+            return work.request(Call::Delete { resource: VOLUMES, key: key.clone(), options });
         }
         if let Some(call) = without_finalizer(&volume, FINALIZER) {
-            work.ask(call);
+            work.request(call);
         }
     }
 }
 
 /// Returns the disk of a snapshot with this status, if it can be restored to a volume of this size.
-fn restored(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<Str, String> {
+fn snapshot_disk(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<Str, String> {
     let status = status
         .as_ref()
-        .map_err(|why| format!("error getting snapshot {name} from api server: {why}"))?;
+        .map_err(|error| format!("error getting snapshot {name} from api server: {error}"))?;
     if status.at("readyToUse").as_bool() != Some(true) {
         return Err(format!("snapshot {name} is not Ready"));
     }
-    let (size, least) =
+    let (size, restore_size) =
         (size.value(), Quantity::parse(status.at("restoreSize").text()).map_or(0, Quantity::value));
-    if size < least {
+    if size < restore_size {
         return Err(format!(
-            "requested volume size {size} is less than the size {least} for the source snapshot \
+            "requested volume size {size} is less than the size {restore_size} for the source snapshot \
              {name}"
         ));
     }
@@ -327,12 +335,13 @@ fn restored(name: &str, status: &Result<Value, Str>, size: &Quantity) -> Result<
 /// Returns the patch that removes a finalizer from an object; `None` if it is absent.
 pub fn without_finalizer(object: &Object, finalizer: &str) -> Option<Call> {
     let meta = object.meta();
-    if !meta.finalizers.iter().any(|known| known == finalizer) {
+    if !meta.finalizers.iter().any(|existing| existing == finalizer) {
         return None;
     }
     let from = meta.clone();
     let mut to = from.clone();
-    to.finalizers = to.finalizers.iter().filter(|known| *known != finalizer).cloned().collect();
+    to.finalizers =
+        to.finalizers.iter().filter(|existing| *existing != finalizer).cloned().collect();
     let patch = Patch::Metadata { from: from.into(), to: to.into() };
     Some(Call::Patch { resource: object.resource(), key: object.key(), part: Part::Main, patch })
 }
@@ -353,7 +362,7 @@ impl Program for Provisioner {
         all.map(Selection::all).into()
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         match object.resource() {
             resource if resource == CLAIMS || resource == VOLUMES => {
@@ -364,26 +373,26 @@ impl Program for Provisioner {
         }
     }
 
-    fn on_answer(&mut self, (_, key): &Subject, answer: &Answer) {
-        if let Answer::Object(snapshot) = answer
+    fn on_response(&mut self, (_, key): &WorkItem, response: &ResponseBody) {
+        if let ResponseBody::Object(snapshot) = response
             && snapshot.resource() == snapshots()
         {
             self.snapshots.insert(key.clone(), Ok(snapshot.part("status").clone()));
         }
     }
 
-    fn on_refusal(&mut self, (resource, key): &Subject, why: &Str) {
-        if *resource == CLAIMS && !self.making.remove(key) {
-            self.snapshots.insert(key.clone(), Err(why.clone()));
+    fn on_error(&mut self, (resource, key): &WorkItem, error: &Str) {
+        if *resource == CLAIMS && !self.creating.remove(key) {
+            self.snapshots.insert(key.clone(), Err(error.clone()));
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(CLAIMS, caches);
         tasks.add_all(VOLUMES, caches);
     }
 
-    fn look_after(&mut self, (resource, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         match *resource == CLAIMS {
             true => self.on_claim(key, work),
             false => self.on_volume(key, work),

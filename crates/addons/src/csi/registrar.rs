@@ -2,8 +2,8 @@
 //!
 //! Models node-driver-registrar, whose socket the kubelet discovers in its plugin directory.
 
-use super::Driver;
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::DriverInfo;
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::Selection;
 use orrery_api::{Resource, Str, volumes};
 use orrery_client::Delta;
@@ -11,14 +11,14 @@ use orrery_sim::Rng;
 
 #[derive(Clone, Debug)]
 pub struct Registrar {
-    driver: Driver,
-    place: Place,
+    driver: DriverInfo,
+    ctx: ProgramContext,
 }
 
 impl Registrar {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        Self { driver: Driver::beside(place), place: place.clone() }
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        Self { driver: DriverInfo::from_pod(ctx), ctx: ctx.clone() }
     }
 }
 
@@ -31,14 +31,14 @@ impl Program for Registrar {
         Vec::new()
     }
 
-    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Tasks<'_>) {}
+    fn on_change(&mut self, _: &Delta, _: &Caches, _: &mut Enqueuer<'_>) {}
 
-    fn on_synced(&mut self, _: &Caches, tasks: &mut Tasks<'_>) {
-        tasks.add(Resource::PODS, self.place.pod.key());
+    fn on_synced(&mut self, _: &Caches, tasks: &mut Enqueuer<'_>) {
+        tasks.add(Resource::PODS, self.ctx.pod.key());
     }
 
-    fn look_after(&mut self, _: &Subject, work: &mut Work<'_>) {
-        let Driver { name, topology, limit, .. } = self.driver.clone();
-        work.register(volumes::Driver { name, node: self.place.node(), topology, limit });
+    fn reconcile(&mut self, _: &WorkItem, work: &mut ReconcileContext<'_>) {
+        let DriverInfo { name, topology, limit, .. } = self.driver.clone();
+        work.register(volumes::Driver { name, node: self.ctx.node(), topology, limit });
     }
 }

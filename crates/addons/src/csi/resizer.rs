@@ -3,12 +3,12 @@
 //! Models external-resizer's controller.go. The kubelet expands the file system on the node that
 //! mounts it.
 
-use super::Driver;
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::DriverInfo;
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Patch, Selection};
 use orrery_api::{Key, Quantity, Resource, Str, Timestamp, Value, volumes};
 use orrery_client::Delta;
-use orrery_cloud::Order;
+use orrery_cloud::CloudRequest;
 use orrery_sim::{Duration, Rng};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
@@ -21,8 +21,8 @@ pub struct Resizer {
 
 impl Resizer {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        Self { driver: Driver::beside(place).name }
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        Self { driver: DriverInfo::from_pod(ctx).name }
     }
 }
 
@@ -41,7 +41,7 @@ fn condition(kind: &str, message: &str, now: Timestamp) -> Value {
 }
 
 /// Builds the status patch of a claim being resized: its resize state, target size and conditions.
-fn growing(state: &str, size: &Quantity, conditions: Vec<Value>) -> Value {
+fn resize_status(state: &str, size: &Quantity, conditions: Vec<Value>) -> Value {
     let status = Value::map([
         ("allocatedResourceStatuses", Value::map([("storage", state.into())])),
         ("allocatedResources", Value::map([("storage", size.to_string().into())])),
@@ -59,7 +59,7 @@ impl Program for Resizer {
         vec![Selection::all(CLAIMS), Selection::all(VOLUMES)]
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         match object.resource() == CLAIMS {
             true => tasks.add(CLAIMS, object.key()),
@@ -74,21 +74,21 @@ impl Program for Resizer {
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(CLAIMS, caches);
     }
 
-    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let Some(claim) = work.caches.get(CLAIMS, key).cloned() else { return };
-        let (value, wanted) = (claim.to_value(), volumes::request(&claim));
+        let (value, requested) = (claim.to_value(), volumes::request(&claim));
         let volume = Key::new("", value.at_path(&["spec", "volumeName"]).text());
         let Some(volume) = work.caches.get(VOLUMES, &volume).cloned() else { return };
-        let there = volume.to_value();
+        let volume_value = volume.to_value();
         let amount = |value: &Value| Quantity::parse(value.text()).unwrap_or_default();
-        let given = amount(value.at_path(&["status", "capacity", "storage"]));
-        let is_ours = there.at_path(&["spec", "csi", "driver"]).text() == self.driver;
+        let current = amount(value.at_path(&["status", "capacity", "storage"]));
+        let is_ours = volume_value.at_path(&["spec", "csi", "driver"]).text() == self.driver;
         let is_bound = value.at_path(&["status", "phase"]).text() == "Bound";
-        if !is_ours || !is_bound || wanted.value() <= given.value() {
+        if !is_ours || !is_bound || requested.value() <= current.value() {
             return;
         }
         let patch = |resource, key: Key, part, patch| Call::Patch {
@@ -100,50 +100,50 @@ impl Program for Resizer {
         let now = Timestamp::at(work.now);
         let conditions = value.at_path(&["status", "conditions"]).items();
         let has = |kind: &str| conditions.iter().any(|it| it.at("type").text() == kind);
-        let is_grown =
-            amount(there.at_path(&["spec", "capacity", "storage"])).value() >= wanted.value();
-        match (is_grown, has("Resizing"), has("FileSystemResizePending")) {
+        let is_expanded = amount(volume_value.at_path(&["spec", "capacity", "storage"])).value()
+            >= requested.value();
+        match (is_expanded, has("Resizing"), has("FileSystemResizePending")) {
             // The kubelet completes the resize.
             (_, _, true) => {}
             (false, false, _) => {
                 let message = format!("External resizer is resizing volume {}", volume.name());
                 work.normal(&claim, "Resizing", message);
-                let begun = vec![condition("Resizing", "", now)];
-                let status = growing("ControllerResizeInProgress", &wanted, begun);
-                work.ask(patch(CLAIMS, key.clone(), Part::Status, status));
+                let in_progress = vec![condition("Resizing", "", now)];
+                let status = resize_status("ControllerResizeInProgress", &requested, in_progress);
+                work.request(patch(CLAIMS, key.clone(), Part::Status, status));
             }
             (false, true, _) => {
-                match work.delivered.take() {
+                match work.cloud_result.take() {
                     None => {
-                        return work.order(Order::Enlarge(
+                        return work.cloud_request(CloudRequest::ExpandDisk(
                             volume.name().into(),
-                            wanted.value().unsigned_abs(),
+                            requested.value().unsigned_abs(),
                         ));
                     }
-                    Some(Err(why)) => {
+                    Some(Err(error)) => {
                         let message = format!(
-                            "resize volume \"{}\" by resizer \"{}\" failed: {why}",
+                            "resize volume \"{}\" by resizer \"{}\" failed: {error}",
                             volume.name(),
                             self.driver
                         );
                         work.warning(&claim, "VolumeResizeFailed", message);
-                        return work.again_after(Duration::from_secs(30));
+                        return work.requeue_after(Duration::from_secs(30));
                     }
                     Some(Ok(_)) => {}
                 }
-                let capacity = Value::map([("storage", wanted.to_string().into())]);
+                let capacity = Value::map([("storage", requested.to_string().into())]);
                 let spec = Value::map([("spec", Value::map([("capacity", capacity)]))]);
-                work.ask(patch(VOLUMES, volume.key(), Part::Main, spec));
+                work.request(patch(VOLUMES, volume.key(), Part::Main, spec));
             }
             (true, ..) => {
                 let message = "Require file system resize of volume on node";
                 work.normal(&claim, "FileSystemResizeRequired", message);
-                const WHY: &str = "Waiting for user to (re-)start a pod to finish file system resize \
+                const PENDING_MESSAGE: &str = "Waiting for user to (re-)start a pod to finish file system resize \
                      of volume on node.";
                 let mut all = conditions.to_vec();
-                all.push(condition("FileSystemResizePending", WHY, now));
-                let status = growing("NodeResizePending", &wanted, all);
-                work.ask(patch(CLAIMS, key.clone(), Part::Status, status));
+                all.push(condition("FileSystemResizePending", PENDING_MESSAGE, now));
+                let status = resize_status("NodeResizePending", &requested, all);
+                work.request(patch(CLAIMS, key.clone(), Part::Status, status));
             }
         }
     }

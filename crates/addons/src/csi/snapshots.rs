@@ -4,12 +4,12 @@
 //! Models kubernetes-csi/external-snapshotter 8. Pre-provisioned snapshots and group snapshots are
 //! omitted.
 
-use super::{Driver, without_finalizer};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{DriverInfo, without_finalizer};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, Selection};
 use orrery_api::{Format, Key, Object, Quantity, Resource, Str, Timestamp, Value};
 use orrery_client::Delta;
-use orrery_cloud::{Blank, Order};
+use orrery_cloud::{CloudRequest, DiskSpec};
 use orrery_sim::{Duration, Rng};
 
 const GROUP: (&str, &str) = ("snapshot.storage.k8s.io", "v1");
@@ -42,15 +42,15 @@ fn is_ready(object: &Object) -> bool {
 }
 
 #[derive(Clone, Debug)]
-pub struct Snapshots;
+pub struct SnapshotController;
 
-impl Snapshots {
+impl SnapshotController {
     /// Creates the controller for a newly started container.
-    pub fn begin(_: &Place, _: Rng) -> Self {
+    pub fn begin(_: &ProgramContext, _: Rng) -> Self {
         Self
     }
 
-    fn on_snapshot(snapshot: &Object, work: &mut Work<'_>) {
+    fn on_snapshot(snapshot: &Object, work: &mut ReconcileContext<'_>) {
         let (key, name) = (snapshot.key(), format!("snapcontent-{}", snapshot.uid()));
         match work.caches.get(contents(), &Key::new("", &name)) {
             _ if is_ready(snapshot) => {}
@@ -66,7 +66,7 @@ impl Snapshots {
                 let message = format!("Snapshot {key} was successfully created by the CSI driver.");
                 work.normal(snapshot, "SnapshotCreated", message);
                 work.normal(snapshot, "SnapshotReady", format!("Snapshot {key} is ready to use."));
-                work.ask(with_status(snapshot, status));
+                work.request(with_status(snapshot, status));
             }
             Some(_) => {}
             None => match content_for(snapshot, &name, work.caches) {
@@ -75,38 +75,38 @@ impl Snapshots {
                         format!("Waiting for a snapshot {key} to be created by the CSI driver.");
                     work.normal(snapshot, "CreatingSnapshot", message);
                     let body = Payload::Text(content);
-                    work.ask(Call::Create {
+                    work.request(Call::Create {
                         resource: contents(),
                         namespace: Str::default(),
                         body,
                     });
                 }
-                Err(why) => {
-                    let message = format!("Failed to create snapshot content with error {why}");
+                Err(reason) => {
+                    let message = format!("Failed to create snapshot content with error {reason}");
                     if snapshot.part("status").at_path(&["error", "message"]).text() != message {
                         work.warning(snapshot, "SnapshotContentCreationFailed", message.clone());
                         let error = Value::map([("message", message.into())]);
-                        work.ask(with_status(
+                        work.request(with_status(
                             snapshot,
                             Value::map([("error", error), ("readyToUse", false.into())]),
                         ));
                     }
-                    work.again_after(RETRY);
+                    work.requeue_after(RETRY);
                 }
             },
         }
     }
 
-    fn on_content(content: &Object, work: &mut Work<'_>) {
+    fn on_content(content: &Object, work: &mut ReconcileContext<'_>) {
         let spec = content.part("spec");
-        let of = spec.at("volumeSnapshotRef");
-        let key = Key::new(of.at("namespace").text(), of.at("name").text());
+        let snapshot_ref = spec.at("volumeSnapshotRef");
+        let key = Key::new(snapshot_ref.at("namespace").text(), snapshot_ref.at("name").text());
         let snapshot = work.caches.get(snapshots(), &key);
-        if snapshot.is_some_and(|it| it.uid().to_string() == of.at("uid").text()) {
+        if snapshot.is_some_and(|it| it.uid().to_string() == snapshot_ref.at("uid").text()) {
             work.add(snapshots(), key);
         } else if spec.at("deletionPolicy").text() == "Delete" && !content.meta().is_deleting() {
             let options = DeleteOptions::default();
-            work.ask(Call::Delete { resource: contents(), key: content.key(), options });
+            work.request(Call::Delete { resource: contents(), key: content.key(), options });
         }
     }
 }
@@ -140,7 +140,7 @@ fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, 
             format!("volumesnapshotclass.snapshot.storage.k8s.io \"{class}\" not found")
         })?,
     };
-    let of = Value::map([
+    let snapshot_ref = Value::map([
         ("kind", "VolumeSnapshot".into()),
         ("name", snapshot.name().into()),
         ("namespace", snapshot.namespace().into()),
@@ -151,7 +151,7 @@ fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, 
         ("driver", class.part("driver").clone()),
         ("source", Value::map([("volumeHandle", csi.at("volumeHandle").clone())])),
         ("volumeSnapshotClassName", class.name().into()),
-        ("volumeSnapshotRef", of),
+        ("volumeSnapshotRef", snapshot_ref),
     ]);
     let meta = Value::map([("finalizers", vec![FINALIZER.into()].into()), ("name", name.into())]);
     Ok(Value::map([
@@ -162,7 +162,7 @@ fn content_for(snapshot: &Object, name: &str, caches: &Caches) -> Result<Value, 
     ]))
 }
 
-impl Program for Snapshots {
+impl Program for SnapshotController {
     fn source(&self) -> Str {
         Str::new_static("snapshot-controller")
     }
@@ -173,7 +173,7 @@ impl Program for Snapshots {
             .into()
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         if object.resource() == snapshots() && delta.after.is_none() {
             tasks.add(contents(), Key::new("", &format!("snapcontent-{}", object.uid())));
@@ -182,12 +182,12 @@ impl Program for Snapshots {
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(snapshots(), caches);
         tasks.add_all(contents(), caches);
     }
 
-    fn look_after(&mut self, (resource, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         match work.caches.get(*resource, key) {
             Some(snapshot) if *resource == snapshots() => Self::on_snapshot(snapshot, work),
             Some(content) => Self::on_content(content, work),
@@ -204,8 +204,8 @@ pub struct Snapshotter {
 
 impl Snapshotter {
     /// Creates the sidecar for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
-        Self { driver: Driver::beside(place).name }
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
+        Self { driver: DriverInfo::from_pod(ctx).name }
     }
 }
 
@@ -218,26 +218,26 @@ impl Program for Snapshotter {
         [contents(), VOLUMES].map(Selection::all).into()
     }
 
-    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, _: &Caches, tasks: &mut Enqueuer<'_>) {
         if delta.object().resource() == contents() {
             tasks.add(contents(), delta.object().key());
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         tasks.add_all(contents(), caches);
     }
 
-    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let is_ours = |content: &&Object| content.part("spec").at("driver").text() == self.driver;
         let Some(content) = work.caches.get(contents(), key).filter(is_ours) else { return };
         let (name, spec) = (Str::from(content.name()), content.part("spec"));
         if content.meta().is_deleting() {
             if let Some(call) =
-                without_finalizer(content, FINALIZER).filter(|_| work.delivered.is_none())
+                without_finalizer(content, FINALIZER).filter(|_| work.cloud_result.is_none())
             {
-                work.ask(call);
-                work.order(Order::DeleteDisk(name));
+                work.request(call);
+                work.cloud_request(CloudRequest::DeleteDisk(name));
             }
             return;
         }
@@ -246,18 +246,18 @@ impl Program for Snapshotter {
         let volume = volumes.find(|it| it.part("spec").at_path(&["csi", "volumeHandle"]) == handle);
         let Some(volume) = volume.filter(|_| !is_ready(content)) else { return };
         let size = Quantity::parse(volume.part("spec").at_path(&["capacity", "storage"]).text());
-        if work.delivered.is_none() {
-            return work.order(Order::Disk(Blank {
+        if work.cloud_result.is_none() {
+            return work.cloud_request(CloudRequest::CreateDisk(DiskSpec {
                 name,
                 source: Some(volume.name().into()),
-                ..Blank::default()
+                ..DiskSpec::default()
             }));
         }
         let status = Value::map([
             ("readyToUse", true.into()),
             ("restoreSize", size.map_or(0, Quantity::value).into()),
-            ("snapshotHandle", super::identity(content).into()),
+            ("snapshotHandle", super::derived_uuid(content).into()),
         ]);
-        work.ask(with_status(content, status));
+        work.request(with_status(content, status));
     }
 }

@@ -3,7 +3,7 @@
 //!
 //! Models internal/mode/static/state/graph (gateway_listener.go, route_common.go, backend_refs.go).
 
-use super::conditions::{Condition, plain};
+use super::conditions::{Condition, static_condition};
 use super::grants;
 use crate::Caches;
 use orrery_api::labels::Selector;
@@ -19,7 +19,12 @@ pub fn parent(route: &Object, reference: &Value) -> Option<Key> {
 }
 
 /// Returns the failure conditions of a listener; empty if it is valid.
-pub fn fault(gateway: &Object, at: usize, listener: &Value, caches: &Caches) -> Vec<Condition> {
+pub fn validate_listener(
+    gateway: &Object,
+    at: usize,
+    listener: &Value,
+    caches: &Caches,
+) -> Vec<Condition> {
     let refused = |reason, message: String| {
         let message = Str::from(message);
         vec![
@@ -33,10 +38,10 @@ pub fn fault(gateway: &Object, at: usize, listener: &Value, caches: &Caches) -> 
         "HTTPS" => {
             let reference = listener.at_path(&["tls", "certificateRefs"]).items().first();
             let Some(reference) = reference else {
-                let why = format!(
+                let message = format!(
                     "{path}.tls.certificateRefs: Required value: certificateRefs must be defined for TLS mode terminate"
                 );
-                return refused("UnsupportedValue", why);
+                return refused("UnsupportedValue", message);
             };
             let namespace = reference.at("namespace").text();
             let namespace = if namespace.is_empty() { gateway.namespace() } else { namespace };
@@ -44,19 +49,19 @@ pub fn fault(gateway: &Object, at: usize, listener: &Value, caches: &Caches) -> 
             if caches.get(Resource::SECRETS, &key).is_some() {
                 return Vec::new();
             }
-            let why = format!(
+            let message = format!(
                 "{path}.tls.certificateRefs[0]: Invalid value: \"{key}\": secret does not exist"
             );
-            let mut all = refused("InvalidCertificateRef", why.clone());
-            all.push(Condition("ResolvedRefs", false, "InvalidCertificateRef", why.into()));
+            let mut all = refused("InvalidCertificateRef", message.clone());
+            all.push(Condition("ResolvedRefs", false, "InvalidCertificateRef", message.into()));
             all
         }
         other => {
             let other = quote(other);
-            let why = format!(
+            let message = format!(
                 "{path}.protocol: Unsupported value: {other}: supported values: \"HTTP\", \"HTTPS\""
             );
-            refused("UnsupportedProtocol", why)
+            refused("UnsupportedProtocol", message)
         }
     }
 }
@@ -73,29 +78,30 @@ pub fn listeners(
     let all = gateway.part("spec").at("listeners").items().iter().enumerate();
     let named: Vec<_> =
         all.filter(|(_, it)| section.is_empty() || it.at("name").text() == section).collect();
-    let refused = |reason, message| Err(plain("Accepted", false, reason, message));
+    let refused = |reason, message| Err(static_condition("Accepted", false, reason, message));
     if named.is_empty() {
         return refused("NoMatchingParent", "Listener is not found for this parent ref");
     }
     let valid: Vec<&Value> = named
         .into_iter()
-        .filter(|(at, listener)| fault(gateway, *at, listener, caches).is_empty())
+        .filter(|(at, listener)| validate_listener(gateway, *at, listener, caches).is_empty())
         .map(|(_, listener)| listener)
         .collect();
     if valid.is_empty() {
         return refused("InvalidListener", "Listener is invalid for this parent ref");
     }
-    let open: Vec<_> = valid.into_iter().filter(|it| allows(it, route, gateway, caches)).collect();
-    if open.is_empty() {
+    let allowed: Vec<_> =
+        valid.into_iter().filter(|it| allows(it, route, gateway, caches)).collect();
+    if allowed.is_empty() {
         return refused("NotAllowedByListeners", "Route is not allowed by any listener");
     }
     let hosts = hosts(route);
     let fits = |listener: &&Value| {
-        let own = listener.at("hostname").text();
-        own.is_empty() || hosts.iter().any(|host| host.is_empty() || overlap(own, host))
+        let hostname = listener.at("hostname").text();
+        hostname.is_empty() || hosts.iter().any(|host| host.is_empty() || overlap(hostname, host))
     };
     let names: Vec<Str> =
-        open.into_iter().filter(fits).map(|it| it.at("name").text().into()).collect();
+        allowed.into_iter().filter(fits).map(|it| it.at("name").text().into()).collect();
     match names.is_empty() {
         true => refused(
             "NoMatchingListenerHostname",
@@ -115,8 +121,8 @@ pub fn hosts(route: &Object) -> Vec<Str> {
 
 /// Returns whether two hostnames, which may be wildcards, match a common name.
 pub fn overlap(a: &str, b: &str) -> bool {
-    let covers = |wild: &str, name: &str| {
-        wild.strip_prefix('*').is_some_and(|rest| name.trim_start_matches('*').ends_with(rest))
+    let covers = |wildcard: &str, name: &str| {
+        wildcard.strip_prefix('*').is_some_and(|rest| name.trim_start_matches('*').ends_with(rest))
     };
     a == b || covers(a, b) || covers(b, a)
 }
@@ -135,28 +141,29 @@ fn allows(listener: &Value, route: &Object, gateway: &Object, caches: &Caches) -
 }
 
 /// Resolves a backendRef to a Service, or returns the failed ResolvedRefs condition.
-pub fn backend(
+pub fn resolve_backend(
     route: &Object,
     (rule, at): (usize, usize),
     reference: &Value,
     caches: &Caches,
 ) -> Result<Key, Condition> {
     let path = format!("spec.rules[{rule}].backendRefs[{at}]");
-    let refused = |reason, why: String| Err(Condition("ResolvedRefs", false, reason, why.into()));
+    let refused =
+        |reason, message: String| Err(Condition("ResolvedRefs", false, reason, message.into()));
     let (kind, name) = (reference.at("kind").text(), reference.at("name").text());
     if !matches!(kind, "" | "Service") {
-        let why = format!(
+        let message = format!(
             "{path}.kind: Unsupported value: {}: supported values: \"Service\"",
             quote(kind)
         );
-        return refused("InvalidKind", why);
+        return refused("InvalidKind", message);
     }
     let namespace = reference.at("namespace").text();
     let namespace = if namespace.is_empty() { route.namespace() } else { namespace };
     let key = Key::new(namespace, name);
     if namespace != route.namespace() && !is_granted(route, &key, caches) {
-        let why = format!("Backend ref to Service {key} not permitted by any ReferenceGrant");
-        return refused("RefNotPermitted", why);
+        let message = format!("Backend ref to Service {key} not permitted by any ReferenceGrant");
+        return refused("RefNotPermitted", message);
     }
     let Some(port) = reference.at("port").as_int() else {
         return refused(
@@ -167,9 +174,9 @@ pub fn backend(
     let Some(service) = caches.typed::<Service>(&key) else {
         return refused("BackendNotFound", format!("{path}.name: Not found: {}", quote(name)));
     };
-    if !service.spec.ports.iter().any(|known| i64::from(known.port) == port) {
-        let why = format!("no matching port for Service {name} and port {port}");
-        return refused("BackendNotFound", why);
+    if !service.spec.ports.iter().any(|service_port| i64::from(service_port.port) == port) {
+        let message = format!("no matching port for Service {name} and port {port}");
+        return refused("BackendNotFound", message);
     }
     Ok(key)
 }

@@ -10,46 +10,51 @@ use orrery_sim::Time;
 pub struct Condition(pub &'static str, pub bool, pub &'static str, pub Str);
 
 /// Creates a condition with a static message.
-pub const fn plain(
+pub const fn static_condition(
     kind: &'static str,
-    holds: bool,
+    is_true: bool,
     reason: &'static str,
     message: &'static str,
 ) -> Condition {
-    Condition(kind, holds, reason, Str::new_static(message))
+    Condition(kind, is_true, reason, Str::new_static(message))
 }
 
 /// Conditions of an accepted GatewayClass.
 pub const CLASS: [Condition; 2] = [
-    plain("Accepted", true, "Accepted", "GatewayClass is accepted"),
-    plain("SupportedVersion", true, "SupportedVersion", "Gateway API CRD versions are supported"),
+    static_condition("Accepted", true, "Accepted", "GatewayClass is accepted"),
+    static_condition(
+        "SupportedVersion",
+        true,
+        "SupportedVersion",
+        "Gateway API CRD versions are supported",
+    ),
 ];
 /// Conditions of the Gateway that is served.
 pub const GATEWAY: [Condition; 2] = [
-    plain("Accepted", true, "Accepted", "Gateway is accepted"),
-    plain("Programmed", true, "Programmed", "Gateway is programmed"),
+    static_condition("Accepted", true, "Accepted", "Gateway is accepted"),
+    static_condition("Programmed", true, "Programmed", "Gateway is programmed"),
 ];
 /// Conditions of every other Gateway, since only one is served.
 pub const CONFLICT: [Condition; 2] = [
-    plain("Accepted", false, "GatewayConflict", IGNORED),
-    plain("Programmed", false, "GatewayConflict", IGNORED),
+    static_condition("Accepted", false, "GatewayConflict", IGNORED),
+    static_condition("Programmed", false, "GatewayConflict", IGNORED),
 ];
 const IGNORED: &str = "The resource is ignored due to a conflicting Gateway resource";
 /// Conditions of a valid listener.
 pub const LISTENER: [Condition; 4] = [
-    plain("Accepted", true, "Accepted", "Listener is accepted"),
-    plain("Programmed", true, "Programmed", "Listener is programmed"),
-    plain("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
-    plain("Conflicted", false, "NoConflicts", "No conflicts"),
+    static_condition("Accepted", true, "Accepted", "Listener is accepted"),
+    static_condition("Programmed", true, "Programmed", "Listener is programmed"),
+    static_condition("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
+    static_condition("Conflicted", false, "NoConflicts", "No conflicts"),
 ];
 /// Conditions of an accepted route.
 pub const ROUTE: [Condition; 2] = [
-    plain("Accepted", true, "Accepted", "The route is accepted"),
-    plain("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
+    static_condition("Accepted", true, "Accepted", "The route is accepted"),
+    static_condition("ResolvedRefs", true, "ResolvedRefs", "All references are resolved"),
 ];
 
 /// Merges `others` into `all`, replacing conditions of the same type.
-pub fn with(
+pub fn merged(
     mut all: Vec<Condition>,
     others: impl IntoIterator<Item = Condition>,
 ) -> Vec<Condition> {
@@ -64,14 +69,14 @@ pub fn with(
 
 /// Serializes conditions for an object's status, keeping `lastTransitionTime` where the status is
 /// unchanged from `before`.
-pub fn written(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
+pub fn to_status(all: &[Condition], object: &Object, before: &Value, now: Time) -> Value {
     let generation = object.meta().generation;
     let now = Value::from(Timestamp::at(now).to_string());
-    let one = |Condition(kind, holds, reason, message): &Condition| {
-        let status = if *holds { "True" } else { "False" };
-        let known = before.items().iter().find(|known| known.at("type").text() == *kind);
-        let known = known.filter(|known| known.at("status").text() == status);
-        let since = known.map(|known| known.at("lastTransitionTime").clone());
+    let one = |Condition(kind, is_true, reason, message): &Condition| {
+        let status = if *is_true { "True" } else { "False" };
+        let previous = before.items().iter().find(|previous| previous.at("type").text() == *kind);
+        let previous = previous.filter(|previous| previous.at("status").text() == status);
+        let since = previous.map(|previous| previous.at("lastTransitionTime").clone());
         Value::map([
             ("type", Value::from(*kind)),
             ("status", Value::from(status)),

@@ -9,7 +9,7 @@ mod conditions;
 mod controller;
 mod route;
 
-pub use controller::Gateways;
+pub use controller::GatewayController;
 
 use orrery_api::Resource;
 

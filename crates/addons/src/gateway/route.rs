@@ -4,7 +4,7 @@
 //! path before shorter, then a method, more headers, more query parameters, the older route.
 
 use crate::http::page;
-use crate::{Reply, Verdict};
+use crate::{HttpReply, RoutingVerdict};
 use orrery_api::{HttpRequest, HttpResponse, Object, Str, Value};
 
 /// The precedence of a match; the greatest wins.
@@ -12,7 +12,7 @@ type Rank = (bool, usize, bool, usize, usize);
 
 /// The route rule that a request matched.
 #[derive(Clone, Copy, Debug)]
-pub struct Found<'a> {
+pub struct MatchedRule<'a> {
     pub route: &'a Object,
     /// The index of the rule.
     pub at: usize,
@@ -21,7 +21,7 @@ pub struct Found<'a> {
     prefix: &'a str,
 }
 
-impl<'a> Found<'a> {
+impl<'a> MatchedRule<'a> {
     /// Returns the best matching rule for a request. `routes` must be sorted oldest first.
     pub fn find(routes: &[&'a Object], request: &HttpRequest) -> Option<Self> {
         let mut best: Option<(Rank, Self)> = None;
@@ -31,7 +31,7 @@ impl<'a> Found<'a> {
                 let everything = std::slice::from_ref(Value::null());
                 for one in if matches.is_empty() { everything } else { matches } {
                     let Some((rank, prefix)) = rank(one, request) else { continue };
-                    if best.as_ref().is_none_or(|(known, _)| rank > *known) {
+                    if best.as_ref().is_none_or(|(best_rank, _)| rank > *best_rank) {
                         best = Some((rank, Self { route, at, rule, prefix }));
                     }
                 }
@@ -52,11 +52,12 @@ impl<'a> Found<'a> {
     }
 
     /// Returns the redirect response if the rule has a RequestRedirect filter.
-    pub fn redirect(self, host: &str, port: u16, request: &HttpRequest) -> Option<Reply> {
+    pub fn redirect(self, host: &str, port: u16, request: &HttpRequest) -> Option<HttpReply> {
         let filter = self.filters("RequestRedirect", "requestRedirect").next()?;
         let code = filter.at("statusCode").as_int().and_then(|code| u16::try_from(code).ok());
-        let own = if port == 443 { "https" } else { "http" };
-        let scheme = Some(filter.at("scheme").text()).filter(|it| !it.is_empty()).unwrap_or(own);
+        let default_scheme = if port == 443 { "https" } else { "http" };
+        let scheme =
+            Some(filter.at("scheme").text()).filter(|it| !it.is_empty()).unwrap_or(default_scheme);
         let host = Some(filter.at("hostname").text()).filter(|it| !it.is_empty()).unwrap_or(host);
         let port = match filter.at("port").as_int() {
             Some(port) if (scheme, port) != ("http", 80) && (scheme, port) != ("https", 443) => {
@@ -66,32 +67,32 @@ impl<'a> Found<'a> {
         };
         let path = self.path(filter.at("path"), &request.path);
         let location = Str::from(format!("{scheme}://{host}{port}{path}"));
-        let answer = HttpResponse { location: location.clone(), ..page(code.unwrap_or(302)) };
-        Some(Reply::Answer(answer, Verdict::SendsOn(self.name(), location)))
+        let response = HttpResponse { location: location.clone(), ..page(code.unwrap_or(302)) };
+        Some(HttpReply::Respond(response, RoutingVerdict::Redirected(self.name(), location)))
     }
 
     /// Returns the request with URL rewrites and header modifiers applied.
-    pub fn changed(self, request: &HttpRequest) -> HttpRequest {
-        let mut changed = request.clone();
+    pub fn apply_filters(self, request: &HttpRequest) -> HttpRequest {
+        let mut filtered = request.clone();
         for filter in self.filters("URLRewrite", "urlRewrite") {
-            changed.path = self.path(filter.at("path"), &request.path);
+            filtered.path = self.path(filter.at("path"), &request.path);
             if !filter.at("hostname").is_empty() {
-                set(&mut changed, "host", filter.at("hostname").text());
+                set_header(&mut filtered, "host", filter.at("hostname").text());
             }
         }
         for filter in self.filters("RequestHeaderModifier", "requestHeaderModifier") {
             for header in filter.at("set").items() {
-                set(&mut changed, header.at("name").text(), header.at("value").text());
+                set_header(&mut filtered, header.at("name").text(), header.at("value").text());
             }
             for header in filter.at("add").items() {
                 let name = header.at("name").text().to_ascii_lowercase();
-                changed.headers.push((name.into(), header.at("value").text().into()));
+                filtered.headers.push((name.into(), header.at("value").text().into()));
             }
             for name in filter.at("remove").items() {
-                changed.headers.retain(|(known, _)| !known.eq_ignore_ascii_case(name.text()));
+                filtered.headers.retain(|(key, _)| !key.eq_ignore_ascii_case(name.text()));
             }
         }
-        changed
+        filtered
     }
 
     /// Applies a filter's path modifier.
@@ -114,27 +115,30 @@ impl<'a> Found<'a> {
 
     /// Picks a backendRef by weight and returns it with its index. `random_below` draws a number
     /// below the total weight.
-    pub fn backend(self, luck: impl FnOnce(u64) -> u64) -> Result<(usize, &'a Value), Verdict> {
+    pub fn backend(
+        self,
+        random_below: impl FnOnce(u64) -> u64,
+    ) -> Result<(usize, &'a Value), RoutingVerdict> {
         let all = self.rule.at("backendRefs").items();
         let weight =
             |it: &Value| it.at("weight").as_int().map_or(1, |it| u64::try_from(it).unwrap_or(0));
         let total: u64 = all.iter().map(weight).sum();
-        let mut left = if total > 0 { luck(total) } else { 0 };
+        let mut left = if total > 0 { random_below(total) } else { 0 };
         let found = all.iter().enumerate().find(|(_, backend)| {
             let (weight, before) = (weight(backend), left);
             left = left.saturating_sub(weight);
             before < weight
         });
         found.ok_or_else(|| {
-            let why = format!("spec.rules[{}] has no backendRefs with a weight", self.at);
-            Verdict::Faulty(self.name(), why.into())
+            let reason = format!("spec.rules[{}] has no backendRefs with a weight", self.at);
+            RoutingVerdict::InvalidRule(self.name(), reason.into())
         })
     }
 }
 
-fn set(request: &mut HttpRequest, name: &str, value: &str) {
+fn set_header(request: &mut HttpRequest, name: &str, value: &str) {
     let name = Str::from(name.to_ascii_lowercase());
-    request.headers.retain(|(known, _)| *known != name);
+    request.headers.retain(|(key, _)| *key != name);
     request.headers.push((name, value.into()));
 }
 
@@ -143,7 +147,7 @@ fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
     let path = one.at("path");
     let value = Some(path.at("value").text()).filter(|value| !value.is_empty()).unwrap_or("/");
     let is_exact = path.at("type").text() == "Exact";
-    let fits = match is_exact {
+    let path_matches = match is_exact {
         true => request.path == value,
         false => {
             let rest = request.path.strip_prefix(value.trim_end_matches('/'));
@@ -159,14 +163,14 @@ fn rank<'a>(one: &'a Value, request: &HttpRequest) -> Option<(Rank, &'a str)> {
     };
     let has_parameter = |it: &Value| {
         let (name, value) = (it.at("name").text(), it.at("value").text());
-        given.iter().any(|(known, own)| known == name && own == value)
+        given.iter().any(|(key, actual)| key == name && actual == value)
     };
-    let is_it = fits
+    let is_match = path_matches
         && (method.is_empty() || request.method == method)
         && headers.iter().all(has_header)
         && parameters.iter().all(has_parameter);
     let rank = (is_exact, value.len(), !method.is_empty(), headers.len(), parameters.len());
-    is_it.then_some((rank, value))
+    is_match.then_some((rank, value))
 }
 
 #[cfg(test)]
@@ -196,22 +200,28 @@ spec:
 "#;
 
     #[test]
-    fn requests_fall_to_rules() {
+    fn requests_match_rules_by_precedence() {
         let route = Object::load(super::super::routes(), &document(ROUTE));
-        let check = |target: &str, header: &str, luck: u64, expected: &str| {
+        let check = |target: &str, header: &str, draw: u64, expected: &str| {
             let mut request = HttpRequest::get(target);
             request.headers.push(("x-env".into(), header.into()));
-            let found = Found::find(&[&route], &request).expect(target);
-            let what = match found.redirect("a.b", 80, &request) {
-                Some(Reply::Answer(answer, _)) => format!("{} {}", answer.code, answer.location),
-                _ => match found.backend(|total| luck.min(total - 1)) {
+            let found = MatchedRule::find(&[&route], &request).expect(target);
+            let outcome = match found.redirect("a.b", 80, &request) {
+                Some(HttpReply::Respond(response, _)) => {
+                    format!("{} {}", response.code, response.location)
+                }
+                _ => match found.backend(|total| draw.min(total - 1)) {
                     Ok((_, backend)) => {
-                        format!("{}{}", backend.at("name").text(), found.changed(&request).path)
+                        format!(
+                            "{}{}",
+                            backend.at("name").text(),
+                            found.apply_filters(&request).path
+                        )
                     }
                     Err(_) => "nobody".to_owned(),
                 },
             };
-            assert_eq!(what, expected, "{target}");
+            assert_eq!(outcome, expected, "{target}");
         };
         check("/", "", 0, "web/");
         check("/x", "", 8, "web/x");

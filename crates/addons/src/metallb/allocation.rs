@@ -13,20 +13,20 @@ use orrery_sim::Map;
 /// The addresses assigned to Services.
 #[derive(Clone, Default, Debug)]
 pub struct Allocations {
-    by_service: Map<Key, Given>,
+    by_service: Map<Key, Allocation>,
     by_address: Map<Ipv4Addr, Vec<Key>>,
 }
 
 /// The address and requirements of one Service.
 #[derive(Clone, Debug)]
-struct Given {
+struct Allocation {
     ip: Ipv4Addr,
-    needs: Needs,
+    requirements: Requirements,
 }
 
 /// The properties of a Service that determine whether it can share an address.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Needs {
+pub struct Requirements {
     /// Protocols and ports.
     ports: Vec<(Str, i32)>,
     /// The sharing key (`allow-shared-ip`); empty if the Service does not share.
@@ -35,7 +35,7 @@ pub struct Needs {
     backend: Str,
 }
 
-impl Needs {
+impl Requirements {
     pub fn of(service: &Typed<Service>) -> Self {
         let ports = service.spec.ports.iter();
         let local =
@@ -81,41 +81,46 @@ impl Allocations {
         &mut self,
         key: &Key,
         ip: Ipv4Addr,
-        needs: Needs,
+        requirements: Requirements,
         pools: &[Pool],
     ) -> Result<Str, String> {
-        let pool = pools.iter().find(|pool| pool.has(ip));
+        let pool = pools.iter().find(|pool| pool.contains(ip));
         let pool = pool.ok_or_else(|| format!("[\"{ip}\"] is not allowed in config"))?;
         let others = self.by_address.get(&ip).into_iter().flatten().filter(|other| *other != key);
         for other in others.filter_map(|other| self.by_service.get(other)) {
-            if let Some(why) = needs.conflict(&other.needs, ip) {
+            if let Some(reason) = requirements.conflict(&other.requirements, ip) {
                 return Err(format!(
-                    "can't change sharing key for \"{key}\", address also in use: {why}"
+                    "can't change sharing key for \"{key}\", address also in use: {reason}"
                 ));
             }
         }
         self.release(key);
-        self.by_service.insert(key.clone(), Given { ip, needs });
+        self.by_service.insert(key.clone(), Allocation { ip, requirements });
         self.by_address.entry_or(ip, Vec::new).push(key.clone());
         Ok(pool.name.clone())
     }
 
     /// Assigns a Service the first address of a pool that it can use.
-    pub fn assign_any(&mut self, key: &Key, needs: &Needs, pool: &Pool) -> Option<Ipv4Addr> {
+    pub fn assign_any(
+        &mut self,
+        key: &Key,
+        requirements: &Requirements,
+        pool: &Pool,
+    ) -> Option<Ipv4Addr> {
         let pools = std::slice::from_ref(pool);
         let mut free = pool.addresses().filter(|ip| {
             let holders = self.by_address.get(ip).into_iter().flatten();
             let mut holders = holders.filter_map(|holder| self.by_service.get(holder));
-            holders.all(|holder| needs.conflict(&holder.needs, *ip).is_none())
+            holders.all(|holder| requirements.conflict(&holder.requirements, *ip).is_none())
         });
         let ip = free.next()?;
-        self.assign(key, ip, needs.clone(), pools).ok()?;
+        self.assign(key, ip, requirements.clone(), pools).ok()?;
         Some(ip)
     }
 
     /// Releases a Service's address. Returns whether it had one.
     pub fn release(&mut self, key: &Key) -> bool {
-        let Some(Given { ip, .. }) = self.by_service.remove(key) else { return false };
+        let Some(Allocation { ip, .. }) = self.by_service.remove(key) else { return false };
         if let Some(holders) = self.by_address.get_mut(&ip) {
             holders.retain(|holder| holder != key);
             if holders.is_empty() {
@@ -142,26 +147,34 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_shared_only_by_who_agrees() {
+    fn addresses_are_shared_only_with_matching_sharing_keys() {
         let pool = document("metadata: {name: p}\nspec: {addresses: [10.0.0.1-10.0.0.2]}");
         let pool = Pool::read(&Object::load(super::super::pools(), &pool));
         let mut all = Allocations::default();
-        let mut give = |service: &Typed<Service>| {
-            let ip = all.assign_any(&service.key(), &Needs::of(service), &pool);
+        let mut allocate = |service: &Typed<Service>| {
+            let ip = all.assign_any(&service.key(), &Requirements::of(service), &pool);
             ip.map(|ip| ip.to_string()).unwrap_or_default()
         };
-        assert_eq!(give(&service("web", 80, "x")), "10.0.0.1");
-        assert_eq!(give(&service("api", 81, "x")), "10.0.0.1", "same sharing key, different port");
-        assert_eq!(give(&service("old", 80, "x")), "10.0.0.2", "the port is taken");
-        assert_eq!(give(&service("own", 90, "")), "", "it has no sharing key");
-        let (own, pools) = (service("own", 90, ""), std::slice::from_ref(&pool));
+        assert_eq!(allocate(&service("web", 80, "x")), "10.0.0.1");
+        assert_eq!(
+            allocate(&service("api", 81, "x")),
+            "10.0.0.1",
+            "same sharing key, different port"
+        );
+        assert_eq!(allocate(&service("old", 80, "x")), "10.0.0.2", "the port is taken");
+        assert_eq!(allocate(&service("own", 90, "")), "", "it has no sharing key");
+        let (exclusive, pools) = (service("own", 90, ""), std::slice::from_ref(&pool));
         let mut assign = |ip: &str| {
             let ip = ip.parse().expect("an address");
-            all.assign(&own.key(), ip, Needs::of(&own), pools).unwrap_or_else(Str::from)
+            all.assign(&exclusive.key(), ip, Requirements::of(&exclusive), pools)
+                .unwrap_or_else(Str::from)
         };
         assert!(assign("10.0.0.1").contains("new service does not allow sharing"));
         assert_eq!(assign("10.0.0.3"), "[\"10.0.0.3\"] is not allowed in config");
         assert!(all.release(&Key::new("a", "old")) && !all.release(&Key::new("a", "old")));
-        assert_eq!(all.assign_any(&own.key(), &Needs::of(&own), &pool), "10.0.0.2".parse().ok());
+        assert_eq!(
+            all.assign_any(&exclusive.key(), &Requirements::of(&exclusive), &pool),
+            "10.0.0.2".parse().ok()
+        );
     }
 }

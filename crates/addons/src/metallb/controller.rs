@@ -5,10 +5,10 @@
 
 use std::net::Ipv4Addr;
 
-use super::allocation::{Allocations, Needs};
+use super::allocation::{Allocations, Requirements};
 use super::pools::Pool;
-use super::{given, is_ours, own, pools};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{assigned_ip, in_pod_namespace, is_ours, pools};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, Part, Payload, Selection};
 use orrery_api::types::{LoadBalancerStatus, Service, ServiceStatus};
 use orrery_api::{Key, Object, Resource, Str, Typed, Value, base64};
@@ -21,7 +21,7 @@ const MEMBERLIST: &str = "memberlist";
 const FROM_POOL: &str = "metallb.io/ip-allocated-from-pool";
 
 #[derive(Clone, Debug)]
-pub struct Controller {
+pub struct MetalLbController {
     pod: Object,
     pools: Vec<Pool>,
     allocations: Allocations,
@@ -31,15 +31,18 @@ pub struct Controller {
 
 /// Returns a MetalLB annotation of a Service, under the current or the legacy prefix.
 pub fn annotation(service: &Typed<Service>, name: &str) -> Str {
-    let said = |prefix: &str| service.meta().annotation(&format!("{prefix}/{name}"));
-    said("metallb.io").or_else(|| said("metallb.universe.tf")).unwrap_or_default().into()
+    let with_prefix = |prefix: &str| service.meta().annotation(&format!("{prefix}/{name}"));
+    with_prefix("metallb.io")
+        .or_else(|| with_prefix("metallb.universe.tf"))
+        .unwrap_or_default()
+        .into()
 }
 
-impl Controller {
+impl MetalLbController {
     /// Creates the controller for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self {
-            pod: place.pod.clone(),
+            pod: ctx.pod.clone(),
             pools: Vec::new(),
             allocations: Allocations::default(),
             waiting: Set::new(),
@@ -52,10 +55,10 @@ impl Controller {
         service: &Typed<Service>,
         caches: &Caches,
     ) -> Result<(Ipv4Addr, Str), String> {
-        let (key, needs) = (service.key(), Needs::of(service));
+        let (key, requirements) = (service.key(), Requirements::of(service));
         let pool = annotation(service, "address-pool");
-        if let Some(ip) = wanted(service)? {
-            let found = self.allocations.assign(&key, ip, needs, &self.pools)?;
+        if let Some(ip) = requested_ip(service)? {
+            let found = self.allocations.assign(&key, ip, requirements, &self.pools)?;
             if !pool.is_empty() && found != pool {
                 self.allocations.release(&key);
                 return Err(format!(
@@ -66,66 +69,71 @@ impl Controller {
             return Ok((ip, found));
         }
         if !pool.is_empty() {
-            let known = self.pools.iter().find(|known| known.name == pool);
-            let known = known.ok_or_else(|| format!("unknown pool \"{pool}\""))?;
-            let ip = self.allocations.assign_any(&key, &needs, known);
+            let named = self.pools.iter().find(|named| named.name == pool);
+            let named = named.ok_or_else(|| format!("unknown pool \"{pool}\""))?;
+            let ip = self.allocations.assign_any(&key, &requirements, named);
             let ip = ip.ok_or_else(|| format!("no available IPs in pool \"{pool}\""))?;
             return Ok((ip, pool));
         }
-        let turn = |pool| Pool::turn(pool, service, caches).map(|turn| (turn, pool));
-        let mut all: Vec<(i64, &Pool)> = self.pools.iter().filter_map(turn).collect();
-        all.shared_sort_by_key(|(turn, _)| *turn);
+        let priority =
+            |pool| Pool::priority_for(pool, service, caches).map(|priority| (priority, pool));
+        let mut all: Vec<(i64, &Pool)> = self.pools.iter().filter_map(priority).collect();
+        all.shared_sort_by_key(|(priority, _)| *priority);
         let mut tried = all.into_iter().map(|(_, pool)| pool);
         let found = tried.find_map(|pool| {
-            Some((self.allocations.assign_any(&key, &needs, pool)?, pool.name.clone()))
+            Some((self.allocations.assign_any(&key, &requirements, pool)?, pool.name.clone()))
         });
         found.ok_or_else(|| "no available IPs".to_owned())
     }
 
     /// Returns the pool if a Service can keep its address, `None` if it now requests another
     /// address or pool, or an error to report as an event.
-    fn keeps(&mut self, service: &Typed<Service>, ip: Ipv4Addr) -> Result<Option<Str>, String> {
-        let needs = Needs::of(service);
-        let pool = self.allocations.assign(&service.key(), ip, needs, &self.pools)?;
-        let asked = annotation(service, "address-pool");
-        let has_other = !asked.is_empty() && asked != pool;
-        let wants_other = wanted(service)?.is_some_and(|wanted| wanted != ip);
+    fn revalidate(
+        &mut self,
+        service: &Typed<Service>,
+        ip: Ipv4Addr,
+    ) -> Result<Option<Str>, String> {
+        let requirements = Requirements::of(service);
+        let pool = self.allocations.assign(&service.key(), ip, requirements, &self.pools)?;
+        let requested_pool = annotation(service, "address-pool");
+        let has_other = !requested_pool.is_empty() && requested_pool != pool;
+        let wants_other = requested_ip(service)?.is_some_and(|requested| requested != ip);
         Ok((!has_other && !wants_other).then_some(pool))
     }
 
-    fn on_service(&mut self, key: &Key, work: &mut Work<'_>) {
+    fn on_service(&mut self, key: &Key, work: &mut ReconcileContext<'_>) {
         let service = work.caches.typed::<Service>(key);
         let ours = service.filter(|service| is_ours(service) && !self.pools.is_empty());
         let Some(service) = ours else {
             self.release(key, work);
             if let Some(service) = work.caches.typed::<Service>(key)
-                && given(&service).is_some()
+                && assigned_ip(&service).is_some()
                 && service.meta().annotation(FROM_POOL).is_some()
             {
-                work.ask(update(&service, None));
+                work.request(update(&service, None));
             }
             return;
         };
-        let before = given(&service);
+        let before = assigned_ip(&service);
         if let Some(ip) = before {
-            if let Err(why) = wanted(&service) {
-                let why = format!("invalid requested loadbalancer IPs: {why}");
-                return work.warning(service.object(), "LoadBalancerFailed", why);
+            if let Err(error) = requested_ip(&service) {
+                let error = format!("invalid requested loadbalancer IPs: {error}");
+                return work.warning(service.object(), "LoadBalancerFailed", error);
             }
-            match self.keeps(&service, ip) {
+            match self.revalidate(&service, ip) {
                 Ok(Some(pool)) => {
                     if service.meta().annotation(FROM_POOL) != Some(&*pool) {
-                        work.ask(update(&service, Some((ip, pool))));
+                        work.request(update(&service, Some((ip, pool))));
                     }
                     return;
                 }
                 Ok(None) => {}
-                Err(why) => work.normal(
+                Err(error) => work.normal(
                     service.object(),
                     "ClearAssignment",
                     format!(
                         "current IP for \"{key}\" not allowed by config, will attempt for new IP \
-                         assignment: {why}"
+                         assignment: {error}"
                     ),
                 ),
             }
@@ -134,21 +142,21 @@ impl Controller {
         match self.allocate(&service, work.caches) {
             Ok((ip, pool)) => {
                 work.normal(service.object(), "IPAllocated", format!("Assigned IP [\"{ip}\"]"));
-                work.ask(update(&service, Some((ip, pool))));
+                work.request(update(&service, Some((ip, pool))));
             }
-            Err(why) => {
-                let why = format!("Failed to allocate IP for \"{key}\": {why}");
-                work.warning(service.object(), "AllocationFailed", why);
+            Err(error) => {
+                let error = format!("Failed to allocate IP for \"{key}\": {error}");
+                work.warning(service.object(), "AllocationFailed", error);
                 self.waiting.add(key.clone());
                 if before.is_some() {
-                    work.ask(update(&service, None));
+                    work.request(update(&service, None));
                 }
             }
         }
     }
 
     /// Releases a Service's address and requeues the Services that are waiting for one.
-    fn release(&mut self, key: &Key, work: &mut Work<'_>) {
+    fn release(&mut self, key: &Key, work: &mut ReconcileContext<'_>) {
         self.waiting.remove(key);
         if self.allocations.release(key) {
             let waiting = std::mem::take(&mut self.waiting);
@@ -157,7 +165,7 @@ impl Controller {
     }
 }
 
-impl Program for Controller {
+impl Program for MetalLbController {
     fn source(&self) -> Str {
         Str::new_static("metallb-controller")
     }
@@ -166,12 +174,12 @@ impl Program for Controller {
         vec![
             Selection::all(Resource::SERVICES),
             Selection::all(Resource::NAMESPACES),
-            own(Resource::SECRETS, &self.pod),
-            own(pools(), &self.pod),
+            in_pod_namespace(Resource::SECRETS, &self.pod),
+            in_pod_namespace(pools(), &self.pod),
         ]
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         match object.resource() {
             Resource::SERVICES => tasks.add(Resource::SERVICES, object.key()),
@@ -183,23 +191,23 @@ impl Program for Controller {
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         self.pools = Pool::all(caches);
         tasks.add(Resource::SECRETS, Key::new(self.pod.namespace(), MEMBERLIST));
         let services = caches.all(Resource::SERVICES);
         // Services that have an address are processed first, so that they keep it.
-        let has_one =
-            |object: &&Object| object.get::<Service>().is_some_and(|it| given(it).is_some());
-        let (first, others): (Vec<&Object>, Vec<&Object>) = services.iter().partition(has_one);
+        let has_ip =
+            |object: &&Object| object.get::<Service>().is_some_and(|it| assigned_ip(it).is_some());
+        let (first, others): (Vec<&Object>, Vec<&Object>) = services.iter().partition(has_ip);
         for service in first.into_iter().chain(others) {
             tasks.add(Resource::SERVICES, service.key());
         }
     }
 
-    fn look_after(&mut self, (resource, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (resource, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         match *resource {
             Resource::SECRETS if work.caches.get(*resource, key).is_none() => {
-                work.ask(secret(&self.pod));
+                work.request(secret(&self.pod));
             }
             Resource::SERVICES => self.on_service(key, work),
             _ => {}
@@ -208,22 +216,22 @@ impl Program for Controller {
 }
 
 /// Returns the specific address that a Service requests, if any.
-fn wanted(service: &Typed<Service>) -> Result<Option<Ipv4Addr>, String> {
-    let said = annotation(service, "loadBalancerIPs");
+fn requested_ip(service: &Typed<Service>) -> Result<Option<Ipv4Addr>, String> {
+    let annotated = annotation(service, "loadBalancerIPs");
     let field = service.spec.other("loadBalancerIP").map(Value::text).unwrap_or_default();
-    let (what, text) = match said.as_str() {
+    let (source, text) = match annotated.as_str() {
         "" => ("spec.loadBalancerIP", field),
-        said => ("metallb.io/loadBalancerIPs", said),
+        annotated => ("metallb.io/loadBalancerIPs", annotated),
     };
     match text {
         "" => Ok(None),
-        text => text.parse().map(Some).map_err(|_| format!("invalid {what} \"{text}\"")),
+        text => text.parse().map(Some).map_err(|_| format!("invalid {source} \"{text}\"")),
     }
 }
 
 /// Returns the request that sets or clears a Service's address and pool annotation.
-fn update(service: &Typed<Service>, given: Option<(Ipv4Addr, Str)>) -> Call {
-    let ingress = given
+fn update(service: &Typed<Service>, assignment: Option<(Ipv4Addr, Str)>) -> Call {
+    let ingress = assignment
         .iter()
         .map(|(ip, _)| Value::map([("ip", ip.to_string().into()), ("ipMode", Value::from("VIP"))]));
     let load_balancer = LoadBalancerStatus { ingress: ingress.collect(), ..Default::default() };
@@ -231,7 +239,7 @@ fn update(service: &Typed<Service>, given: Option<(Ipv4Addr, Str)>) -> Call {
         it.status = ServiceStatus { load_balancer, ..(*it.status).clone() }.into();
     });
     let new = new.with_meta(|meta| {
-        meta.annotations = match &given {
+        meta.annotations = match &assignment {
             Some((_, pool)) => meta.annotations.with(FROM_POOL, pool.clone()),
             None => meta.annotations.without(FROM_POOL),
         };

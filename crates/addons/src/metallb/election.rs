@@ -18,9 +18,9 @@ use orrery_sim::VecSet;
 #[derive(Clone, Debug)]
 pub struct Advertisement {
     pools: Vec<Str>,
-    of_pools: Vec<Selector>,
-    of_nodes: Vec<Selector>,
-    of_services: Vec<Selector>,
+    pool_selectors: Vec<Selector>,
+    node_selectors: Vec<Selector>,
+    service_selectors: Vec<Selector>,
 }
 
 impl Advertisement {
@@ -34,24 +34,26 @@ impl Advertisement {
         let spec = value.at("spec");
         Self {
             pools: spec.at("ipAddressPools").items().iter().map(|it| it.text().into()).collect(),
-            of_pools: selectors(spec.at("ipAddressPoolSelectors")),
-            of_nodes: selectors(spec.at("nodeSelectors")),
-            of_services: selectors(spec.at("serviceSelectors")),
+            pool_selectors: selectors(spec.at("ipAddressPoolSelectors")),
+            node_selectors: selectors(spec.at("nodeSelectors")),
+            service_selectors: selectors(spec.at("serviceSelectors")),
         }
     }
 
-    fn is_for(&self, pool: &Pool, service: &Typed<Service>) -> bool {
+    fn applies_to(&self, pool: &Pool, service: &Typed<Service>) -> bool {
         let any = |all: &[Selector], labels| all.iter().any(|selector| selector.matches(labels));
-        let names_none = self.pools.is_empty() && self.of_pools.is_empty();
-        let is_of_pool =
-            names_none || self.pools.contains(&pool.name) || any(&self.of_pools, &pool.labels);
+        let selects_all = self.pools.is_empty() && self.pool_selectors.is_empty();
+        let matches_pool = selects_all
+            || self.pools.contains(&pool.name)
+            || any(&self.pool_selectors, &pool.labels);
         let labels = &service.meta().labels;
-        is_of_pool && (self.of_services.is_empty() || any(&self.of_services, labels))
+        matches_pool && (self.service_selectors.is_empty() || any(&self.service_selectors, labels))
     }
 
-    fn takes(&self, node: &Object) -> bool {
+    fn matches_node(&self, node: &Object) -> bool {
         let labels = &node.meta().labels;
-        self.of_nodes.is_empty() || self.of_nodes.iter().any(|selector| selector.matches(labels))
+        self.node_selectors.is_empty()
+            || self.node_selectors.iter().any(|selector| selector.matches(labels))
     }
 }
 
@@ -60,10 +62,10 @@ impl Advertisement {
 ///
 /// Departure: upstream's speakers gossip and detect a failed peer within seconds. Here they learn
 /// from the API that its pod is not ready.
-fn speakers(caches: &Caches, speakers: Uid) -> VecSet<Str> {
+fn speaker_nodes(caches: &Caches, speakers: Uid) -> VecSet<Str> {
     let pods = caches.all(Resource::PODS).iter();
-    let own = pods.filter(|pod| pod.meta().controller().is_some_and(|it| it.uid == speakers));
-    let ready = own.filter_map(|pod| pod.get::<Pod>()).filter(|pod| pod.is_ready());
+    let owned = pods.filter(|pod| pod.meta().controller().is_some_and(|it| it.uid == speakers));
+    let ready = owned.filter_map(|pod| pod.get::<Pod>()).filter(|pod| pod.is_ready());
     ready.map(|pod| pod.spec.node_name.clone()).collect()
 }
 
@@ -71,12 +73,13 @@ fn speakers(caches: &Caches, speakers: Uid) -> VecSet<Str> {
 fn takes_traffic(node: &Object) -> bool {
     const EXCLUDED: &str = "node.kubernetes.io/exclude-from-external-load-balancers";
     let conditions = node.get::<Node>().map(|node| &node.status.conditions[..]).unwrap_or_default();
-    let is_cut = conditions.iter().any(|it| it.kind == "NetworkUnavailable" && it.status == "True");
-    !is_cut && !node.meta().labels.contains_key(EXCLUDED)
+    let is_unavailable =
+        conditions.iter().any(|it| it.kind == "NetworkUnavailable" && it.status == "True");
+    !is_unavailable && !node.meta().labels.contains_key(EXCLUDED)
 }
 
 /// Returns the nodes that have a serving endpoint of a Service.
-fn nodes_behind(caches: &Caches, service: &Key) -> Vec<Str> {
+fn endpoint_nodes(caches: &Caches, service: &Key) -> Vec<Str> {
     let endpoints = |slice: &'_ EndpointSlice| slice.body.endpoints.to_vec();
     let all = caches.slices(service).flat_map(endpoints);
     let serve = all.filter(|it| it.conditions.serving.or(it.conditions.ready) != Some(false));
@@ -87,21 +90,21 @@ fn nodes_behind(caches: &Caches, service: &Key) -> Vec<Str> {
 pub fn elected(
     (service, ip): (&Typed<Service>, Ipv4Addr),
     (pools, advertisements): (&[Pool], &[Advertisement]),
-    speakers_of: Uid,
+    speaker_owner: Uid,
     caches: &Caches,
 ) -> Option<Str> {
-    let pool = pools.iter().find(|pool| pool.has(ip))?;
-    let behind = nodes_behind(caches, &service.key());
-    if behind.is_empty() {
+    let pool = pools.iter().find(|pool| pool.contains(ip))?;
+    let with_endpoints = endpoint_nodes(caches, &service.key());
+    if with_endpoints.is_empty() {
         return None;
     }
-    let ours: Vec<_> = advertisements.iter().filter(|it| it.is_for(pool, service)).collect();
+    let ours: Vec<_> = advertisements.iter().filter(|it| it.applies_to(pool, service)).collect();
     let is_local =
         service.spec.other("externalTrafficPolicy").is_some_and(|it| it.text() == "Local");
-    let candidates = speakers(caches, speakers_of).into_iter().filter(|name| {
+    let candidates = speaker_nodes(caches, speaker_owner).into_iter().filter(|name| {
         let node = caches.get(Resource::NODES, &Key::new("", name));
-        node.is_some_and(|node| takes_traffic(node) && ours.iter().any(|it| it.takes(node)))
-            && (!is_local || behind.contains(name))
+        node.is_some_and(|node| takes_traffic(node) && ours.iter().any(|it| it.matches_node(node)))
+            && (!is_local || with_endpoints.contains(name))
     });
     candidates.min_by_key(|name| Sha256::digest(format!("{name}#{ip}")))
 }

@@ -10,7 +10,7 @@ mod election;
 mod pools;
 mod speaker;
 
-pub use controller::Controller;
+pub use controller::MetalLbController;
 pub use speaker::Speaker;
 
 use std::net::Ipv4Addr;
@@ -30,12 +30,12 @@ fn advertisements() -> Resource {
 }
 
 /// Selects the objects of a resource in the pod's namespace.
-fn own(resource: Resource, pod: &Object) -> Selection {
+fn in_pod_namespace(resource: Resource, pod: &Object) -> Selection {
     Selection { namespace: pod.namespace().into(), ..Selection::all(resource) }
 }
 
 /// Returns the load balancer IP in a Service's status.
-fn given(service: &Service) -> Option<Ipv4Addr> {
+fn assigned_ip(service: &Service) -> Option<Ipv4Addr> {
     let mut all = service.status.load_balancer.ingress.iter();
     all.find_map(|ingress| ingress.at("ip").text().parse().ok())
 }

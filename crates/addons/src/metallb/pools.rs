@@ -16,18 +16,18 @@ pub struct Pool {
     pub labels: StrMap,
     /// The first and last address of each range.
     ranges: Vec<(u32, u32)>,
-    avoids_buggy: bool,
-    is_automatic: bool,
-    for_whom: Option<ForWhom>,
+    avoid_buggy_ips: bool,
+    auto_assign: bool,
+    service_allocation: Option<ServiceAllocation>,
 }
 
 /// `spec.serviceAllocation`: the Services that a pool is reserved for.
 #[derive(Clone, Debug)]
-struct ForWhom {
+struct ServiceAllocation {
     priority: i64,
     namespaces: Vec<Str>,
-    of_namespaces: Vec<Selector>,
-    of_services: Vec<Selector>,
+    namespace_selectors: Vec<Selector>,
+    service_selectors: Vec<Selector>,
 }
 
 /// Parses a list of label selectors.
@@ -46,55 +46,61 @@ impl Pool {
         let value = object.to_value();
         let spec = value.at("spec");
         let ranges = spec.at("addresses").items().iter().filter_map(|it| range(it.text()));
-        let whom = spec.at("serviceAllocation");
-        let for_whom = ForWhom {
+        let allocation = spec.at("serviceAllocation");
+        let service_allocation = ServiceAllocation {
             // A pool without a priority sorts after all that have one.
-            priority: whom.at("priority").as_int().filter(|at| *at > 0).unwrap_or(i64::MAX),
-            namespaces: whom.at("namespaces").items().iter().map(|it| it.text().into()).collect(),
-            of_namespaces: selectors(whom.at("namespaceSelectors")),
-            of_services: selectors(whom.at("serviceSelectors")),
+            priority: allocation.at("priority").as_int().filter(|at| *at > 0).unwrap_or(i64::MAX),
+            namespaces: allocation
+                .at("namespaces")
+                .items()
+                .iter()
+                .map(|it| it.text().into())
+                .collect(),
+            namespace_selectors: selectors(allocation.at("namespaceSelectors")),
+            service_selectors: selectors(allocation.at("serviceSelectors")),
         };
         Self {
             name: object.name().into(),
             labels: object.meta().labels.clone(),
             ranges: ranges.collect(),
-            avoids_buggy: spec.at("avoidBuggyIPs").as_bool() == Some(true),
-            is_automatic: spec.at("autoAssign").as_bool() != Some(false),
-            for_whom: (!whom.is_null()).then_some(for_whom),
+            avoid_buggy_ips: spec.at("avoidBuggyIPs").as_bool() == Some(true),
+            auto_assign: spec.at("autoAssign").as_bool() != Some(false),
+            service_allocation: (!allocation.is_null()).then_some(service_allocation),
         }
     }
 
     /// Returns whether an address belongs to the pool.
-    pub fn has(&self, ip: Ipv4Addr) -> bool {
+    pub fn contains(&self, ip: Ipv4Addr) -> bool {
         let number = ip.to_bits();
-        let is_buggy = self.avoids_buggy && matches!(number & 0xff, 0 | 0xff);
+        let is_buggy = self.avoid_buggy_ips && matches!(number & 0xff, 0 | 0xff);
         !is_buggy && self.ranges.iter().any(|(first, last)| (*first..=*last).contains(&number))
     }
 
     /// Returns the pool's addresses in order.
     pub fn addresses(&self) -> impl Iterator<Item = Ipv4Addr> {
         let all = self.ranges.iter().flat_map(|(first, last)| *first..=*last);
-        all.map(Ipv4Addr::from_bits).filter(|ip| self.has(*ip))
+        all.map(Ipv4Addr::from_bits).filter(|ip| self.contains(*ip))
     }
 
     /// Returns the pool's priority for a Service that names no pool, lowest first; `None` if the
     /// Service cannot use it. Reserved pools come before unrestricted ones.
-    pub fn turn(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
-        if !self.is_automatic {
+    pub fn priority_for(&self, service: &Typed<Service>, caches: &Caches) -> Option<i64> {
+        if !self.auto_assign {
             return None;
         }
-        let Some(whom) = &self.for_whom else { return Some(i64::MAX) };
+        let Some(allocation) = &self.service_allocation else { return Some(i64::MAX) };
         let namespace = caches.get(Resource::NAMESPACES, &Key::new("", service.namespace()));
-        let is_named = whom.namespaces.iter().any(|name| name == service.namespace());
+        let is_named = allocation.namespaces.iter().any(|name| name == service.namespace());
         let is_selected = namespace.is_some_and(|namespace| {
-            whom.of_namespaces.iter().any(|it| it.matches(&namespace.meta().labels))
+            allocation.namespace_selectors.iter().any(|it| it.matches(&namespace.meta().labels))
         });
-        let names_none = whom.namespaces.is_empty() && whom.of_namespaces.is_empty();
+        let any_namespace =
+            allocation.namespaces.is_empty() && allocation.namespace_selectors.is_empty();
         let labels = &service.meta().labels;
-        let is_its = whom.of_services.is_empty()
-            || whom.of_services.iter().any(|selector| selector.matches(labels));
-        ((names_none || is_named || is_selected) && is_its)
-            .then_some(whom.priority.min(i64::MAX - 1))
+        let matches_service = allocation.service_selectors.is_empty()
+            || allocation.service_selectors.iter().any(|selector| selector.matches(labels));
+        ((any_namespace || is_named || is_selected) && matches_service)
+            .then_some(allocation.priority.min(i64::MAX - 1))
     }
 }
 
@@ -117,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_are_written_in_two_ways() {
+    fn parses_dashed_and_cidr_ranges() {
         let check = |text: &str, expected: Option<(&str, &str)>| {
             let found = range(text).map(|(a, b)| (Ipv4Addr::from_bits(a), Ipv4Addr::from_bits(b)));
             let found = found.map(|(a, b)| (a.to_string(), b.to_string()));

@@ -7,8 +7,8 @@ use std::net::Ipv4Addr;
 
 use super::election::{Advertisement, elected};
 use super::pools::Pool;
-use super::{advertisements, given, is_ours, own, pools};
-use crate::{Caches, Place, Program, Subject, Tasks, Work};
+use super::{advertisements, assigned_ip, in_pod_namespace, is_ours, pools};
+use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::Selection;
 use orrery_api::types::{Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Str, Uid};
@@ -24,28 +24,28 @@ pub struct Speaker {
     pools: Vec<Pool>,
     advertisements: Vec<Advertisement>,
     /// Services that have an address, with that address if this node announces it.
-    balanced: Map<Key, Option<Ipv4Addr>>,
+    services: Map<Key, Option<Ipv4Addr>>,
 }
 
 impl Speaker {
     /// Creates the speaker for a newly started container.
-    pub fn begin(place: &Place, _: Rng) -> Self {
+    pub fn begin(ctx: &ProgramContext, _: Rng) -> Self {
         Self {
-            pod: place.pod.clone(),
-            node: place.node(),
-            owner: place.pod.meta().controller().map(|owner| owner.uid).unwrap_or_default(),
+            pod: ctx.pod.clone(),
+            node: ctx.node(),
+            owner: ctx.pod.meta().controller().map(|owner| owner.uid).unwrap_or_default(),
             pools: Vec::new(),
             advertisements: Vec::new(),
-            balanced: Map::new(),
+            services: Map::new(),
         }
     }
 
     /// Enqueues all Services with an address, since another node may now be elected.
-    fn look_at_all(&self, tasks: &mut Tasks<'_>) {
-        self.balanced.keys().for_each(|key| tasks.add(Resource::SERVICES, key.clone()));
+    fn enqueue_all(&self, tasks: &mut Enqueuer<'_>) {
+        self.services.keys().for_each(|key| tasks.add(Resource::SERVICES, key.clone()));
     }
 
-    fn read(&mut self, caches: &Caches) {
+    fn reload_config(&mut self, caches: &Caches) {
         self.pools = Pool::all(caches);
         self.advertisements = Advertisement::all(caches);
     }
@@ -61,46 +61,46 @@ impl Program for Speaker {
             Selection::all(Resource::SERVICES),
             Selection::all(Resource::ENDPOINTSLICES),
             Selection::all(Resource::NODES),
-            own(Resource::PODS, &self.pod),
-            own(pools(), &self.pod),
-            own(advertisements(), &self.pod),
+            in_pod_namespace(Resource::PODS, &self.pod),
+            in_pod_namespace(pools(), &self.pod),
+            in_pod_namespace(advertisements(), &self.pod),
         ]
     }
 
-    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Tasks<'_>) {
+    fn on_change(&mut self, delta: &Delta, caches: &Caches, tasks: &mut Enqueuer<'_>) {
         let object = delta.object();
         match object.resource() {
             Resource::SERVICES => tasks.add(Resource::SERVICES, object.key()),
             Resource::ENDPOINTSLICES => {
                 let service = object.meta().label("kubernetes.io/service-name");
                 let key = service.map(|name| Key::new(object.namespace(), name));
-                if let Some(key) = key.filter(|key| self.balanced.contains_key(key)) {
+                if let Some(key) = key.filter(|key| self.services.contains_key(key)) {
                     tasks.add(Resource::SERVICES, key);
                 }
             }
-            Resource::NODES if matters(delta, |node| node.get().map(reachable)) => {
-                self.look_at_all(tasks);
+            Resource::NODES if has_changed(delta, |node| node.get().map(is_network_available)) => {
+                self.enqueue_all(tasks);
             }
-            Resource::PODS if matters(delta, |pod| pod.get().map(Pod::is_ready)) => {
-                self.look_at_all(tasks);
+            Resource::PODS if has_changed(delta, |pod| pod.get().map(Pod::is_ready)) => {
+                self.enqueue_all(tasks);
             }
             Resource::NODES | Resource::PODS => {}
             _ => {
-                self.read(caches);
-                self.look_at_all(tasks);
+                self.reload_config(caches);
+                self.enqueue_all(tasks);
             }
         }
     }
 
-    fn on_synced(&mut self, caches: &Caches, tasks: &mut Tasks<'_>) {
-        self.read(caches);
+    fn on_synced(&mut self, caches: &Caches, tasks: &mut Enqueuer<'_>) {
+        self.reload_config(caches);
         tasks.add_all(Resource::SERVICES, caches);
     }
 
-    fn look_after(&mut self, (_, key): &Subject, work: &mut Work<'_>) {
+    fn reconcile(&mut self, (_, key): &WorkItem, work: &mut ReconcileContext<'_>) {
         let service = work.caches.typed::<Service>(key).filter(|service| is_ours(service));
-        let found = service.and_then(|service| given(&service).map(|ip| (service, ip)));
-        let before = self.balanced.get(key).copied().flatten();
+        let found = service.and_then(|service| assigned_ip(&service).map(|ip| (service, ip)));
+        let before = self.services.get(key).copied().flatten();
         let config = (&self.pools[..], &self.advertisements[..]);
         let ours = found.as_ref().filter(|(service, ip)| {
             let elected = elected((service, *ip), config, self.owner, work.caches);
@@ -119,22 +119,23 @@ impl Program for Speaker {
             work.normal(service.object(), "nodeAssigned", message);
         }
         match found {
-            Some(_) => _ = self.balanced.insert(key.clone(), now),
-            None => _ = self.balanced.remove(key),
+            Some(_) => _ = self.services.insert(key.clone(), now),
+            None => _ = self.services.remove(key),
         }
     }
 }
 
 /// Returns whether an object's labels or the value selected by `field` changed.
-fn matters<T: PartialEq>(delta: &Delta, what: impl Fn(&Object) -> T) -> bool {
+fn has_changed<T: PartialEq>(delta: &Delta, field: impl Fn(&Object) -> T) -> bool {
     let of = |object: &Option<Object>| {
-        object.as_ref().map(|object| (object.meta().labels.clone(), what(object)))
+        object.as_ref().map(|object| (object.meta().labels.clone(), field(object)))
     };
     of(&delta.before) != of(&delta.after)
 }
 
 /// Returns whether a node does not have the condition NetworkUnavailable=True.
-fn reachable(node: &Node) -> bool {
-    let cut = |kind: &str, status: &str| kind == "NetworkUnavailable" && status == "True";
-    !node.status.conditions.iter().any(|it| cut(&it.kind, &it.status))
+fn is_network_available(node: &Node) -> bool {
+    let is_unavailable =
+        |kind: &str, status: &str| kind == "NetworkUnavailable" && status == "True";
+    !node.status.conditions.iter().any(|it| is_unavailable(&it.kind, &it.status))
 }

@@ -74,34 +74,36 @@ impl Location {
 
     /// Returns the location that best matches a path.
     pub fn find(all: Vec<Self>, path: &str) -> Option<Self> {
-        let enforces = all.iter().any(|location| location.is_regex);
-        let fitting = all.into_iter().filter(|location| location.fits(path, enforces));
+        let enforce_regex = all.iter().any(|location| location.is_regex);
+        let matching = all.into_iter().filter(|location| location.matches(path, enforce_regex));
         // On a tie the first location wins, which belongs to the older Ingress.
-        let rank = |it: &Self| (!enforces && it.kind == "Exact", it.path.len());
-        fitting.reduce(|best, other| if rank(&other) > rank(&best) { other } else { best })
+        let rank = |it: &Self| (!enforce_regex && it.kind == "Exact", it.path.len());
+        matching.reduce(|best, other| if rank(&other) > rank(&best) { other } else { best })
     }
 
-    fn fits(&self, path: &str, is_regex: bool) -> bool {
-        let own = self.path.as_str();
+    fn matches(&self, path: &str, is_regex: bool) -> bool {
+        let pattern = self.path.as_str();
         match self.kind.as_str() {
-            _ if is_regex => regex(&format!("^{own}")).is_some_and(|regex| regex.is_match(path)),
-            "Exact" => path == own,
+            _ if is_regex => {
+                regex(&format!("^{pattern}")).is_some_and(|regex| regex.is_match(path))
+            }
+            "Exact" => path == pattern,
             "Prefix" => {
-                let rest = path.strip_prefix(own.trim_end_matches('/'));
+                let rest = path.strip_prefix(pattern.trim_end_matches('/'));
                 rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
             }
-            _ => path.starts_with(own),
+            _ => path.starts_with(pattern),
         }
     }
 
-    pub fn is_beside(&self, other: &Self) -> bool {
+    pub fn has_same_path(&self, other: &Self) -> bool {
         self.path == other.path
     }
 
     /// Returns the path to send to the backend, after `rewrite-target`.
     pub fn rewritten(&self, path: &str) -> Str {
-        let is_asked = !self.target.is_empty() && self.target != self.path;
-        let regex = if is_asked { regex(&self.path) } else { None };
+        let needs_rewrite = !self.target.is_empty() && self.target != self.path;
+        let regex = if needs_rewrite { regex(&self.path) } else { None };
         let Some(found) = regex.as_ref().and_then(|regex| regex.captures(path)) else {
             return path.into();
         };
@@ -120,9 +122,9 @@ fn regex(text: &str) -> Option<Regex> {
 /// Rewrites `$1` as `${1}`, so that following characters are not parsed as part of the group name.
 fn braced(target: &str) -> String {
     let mut out = String::new();
-    let mut letters = target.chars().peekable();
-    while let Some(c) = letters.next() {
-        match letters.next_if(|next| c == '$' && next.is_ascii_digit()) {
+    let mut chars = target.chars().peekable();
+    while let Some(c) = chars.next() {
+        match chars.next_if(|next| c == '$' && next.is_ascii_digit()) {
             Some(digit) => out.push_str(&format!("${{{digit}}}")),
             None if c == '$' => out.push_str("$$"),
             None => out.push(c),
@@ -161,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_fall_into_locations_as_in_nginx() {
+    fn paths_match_locations_as_in_nginx() {
         let check = |paths: &[(&str, &str, &str)], target, path: &str, expected: &str| {
             let found = Location::find(Location::of(&ingress(paths, target), "a.b"), path);
             let found = found.map(|it| format!("{}{}", it.service.name(), it.rewritten(path)));

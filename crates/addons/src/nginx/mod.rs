@@ -7,4 +7,4 @@
 mod controller;
 mod locations;
 
-pub use controller::Ingress;
+pub use controller::IngressController;

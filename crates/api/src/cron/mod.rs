@@ -42,29 +42,29 @@ const STAR: u64 = 1 << 63;
 const YEARS_MAX: i64 = 5;
 
 /// The inclusive range of a cron field, and the names of its values.
-struct Part {
+struct Bounds {
     min: u64,
     max: u64,
     names: &'static [&'static str],
 }
 
 /// Returns the bounds of a field without named values.
-const fn part(min: u64, max: u64) -> Part {
-    Part { min, max, names: &[] }
+const fn bounds(min: u64, max: u64) -> Bounds {
+    Bounds { min, max, names: &[] }
 }
 
 /// The bounds of minute, hour, day of month, month and day of week.
-const PARTS: [Part; 5] = [
-    part(0, 59),
-    part(0, 23),
-    part(1, 31),
-    Part {
+const FIELD_BOUNDS: [Bounds; 5] = [
+    bounds(0, 59),
+    bounds(0, 23),
+    bounds(1, 31),
+    Bounds {
         names: &[
             "", "jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec",
         ],
-        ..part(1, 12)
+        ..bounds(1, 12)
     },
-    Part { names: &["sun", "mon", "tue", "wed", "thu", "fri", "sat"], ..part(0, 6) },
+    Bounds { names: &["sun", "mon", "tue", "wed", "thu", "fri", "sat"], ..bounds(0, 6) },
 ];
 
 impl Schedule {
@@ -77,8 +77,8 @@ impl Schedule {
             let (name, schedule) = zoned
                 .split_once(' ')
                 .ok_or("invalid schedule format: runtime error: slice bounds out of range [:-1]")?;
-            zone =
-                Zone::named(name).map_err(|why| format!("provided bad location {name}: {why}"))?;
+            zone = Zone::named(name)
+                .map_err(|reason| format!("provided bad location {name}: {reason}"))?;
             rest = schedule.trim();
         }
         let fields = match rest {
@@ -91,7 +91,7 @@ impl Schedule {
             other => match (other.strip_prefix("@every "), other.starts_with('@')) {
                 (Some(every), _) => {
                     let every = parse_duration(every)
-                        .map_err(|why| format!("failed to parse duration {rest}: {why}"))?;
+                        .map_err(|reason| format!("failed to parse duration {rest}: {reason}"))?;
                     return Ok(Self::Every(every.as_secs().max(1) as i64));
                 }
                 (None, true) => return Err(format!("unrecognized descriptor: {rest}")),
@@ -104,11 +104,11 @@ impl Schedule {
             return Err(format!("expected exactly 5 fields, found {count}: [{fields}]"));
         };
         Ok(Self::Fields(Fields {
-            minute: field(minute, &PARTS[0])?,
-            hour: field(hour, &PARTS[1])?,
-            day: field(day, &PARTS[2])?,
-            month: field(month, &PARTS[3])?,
-            weekday: field(weekday, &PARTS[4])?,
+            minute: parse_field(minute, &FIELD_BOUNDS[0])?,
+            hour: parse_field(hour, &FIELD_BOUNDS[1])?,
+            day: parse_field(day, &FIELD_BOUNDS[2])?,
+            month: parse_field(month, &FIELD_BOUNDS[3])?,
+            weekday: parse_field(weekday, &FIELD_BOUNDS[4])?,
             zone,
         }))
     }
@@ -142,17 +142,17 @@ impl Fields {
             return None;
         }
         let mut at = after.checked_add(1)?;
-        let year_max = self.zone.clock(at).year + YEARS_MAX;
-        let mut is_start = false;
-        'wrap: while self.zone.clock(at).year <= year_max {
+        let year_max = self.zone.local_time(at).year + YEARS_MAX;
+        let mut is_truncated = false;
+        'wrap: while self.zone.local_time(at).year <= year_max {
             for unit in [Unit::Month, Unit::Day, Unit::Hour, Unit::Minute, Unit::Second] {
-                while !self.fits(unit, &self.zone.clock(at)) {
-                    if !is_start {
-                        is_start = true;
-                        at = self.start(unit, at);
+                while !self.matches(unit, &self.zone.local_time(at)) {
+                    if !is_truncated {
+                        is_truncated = true;
+                        at = self.truncate(unit, at);
                     }
-                    at = self.later(unit, at);
-                    if is_first(unit, &self.zone.clock(at)) {
+                    at = self.advance(unit, at);
+                    if has_wrapped(unit, &self.zone.local_time(at)) {
                         continue 'wrap;
                     }
                 }
@@ -162,45 +162,45 @@ impl Fields {
         None
     }
 
-    fn fits(&self, unit: Unit, clock: &Civil) -> bool {
+    fn matches(&self, unit: Unit, local_time: &Civil) -> bool {
         let has = |bits: u64, number: i64| bits & (1 << number) != 0;
         match unit {
-            Unit::Month => has(self.month, clock.month),
+            Unit::Month => has(self.month, local_time.month),
             Unit::Day => {
                 let (by_date, by_weekday) =
-                    (has(self.day, clock.day), has(self.weekday, clock.weekday()));
+                    (has(self.day, local_time.day), has(self.weekday, local_time.weekday()));
                 match (self.day | self.weekday) & STAR {
                     0 => by_date || by_weekday,
                     _ => by_date && by_weekday,
                 }
             }
-            Unit::Hour => has(self.hour, clock.hour()),
-            Unit::Minute => has(self.minute, clock.minute()),
-            Unit::Second => clock.second_of_day % 60 == 0,
+            Unit::Hour => has(self.hour, local_time.hour()),
+            Unit::Minute => has(self.minute, local_time.minute()),
+            Unit::Second => local_time.second_of_day % 60 == 0,
         }
     }
 
     /// Rounds `at` down to the start of its month, day, hour or minute.
-    fn start(&self, unit: Unit, at: i64) -> i64 {
-        let Civil { year, month, day, second_of_day } = self.zone.clock(at);
+    fn truncate(&self, unit: Unit, at: i64) -> i64 {
+        let Civil { year, month, day, second_of_day } = self.zone.local_time(at);
         match unit {
-            Unit::Month => self.zone.moment((year, month, 1), 0),
-            Unit::Day => self.zone.moment((year, month, day), 0),
-            Unit::Hour => self.zone.moment((year, month, day), second_of_day / 3600 * 3600),
+            Unit::Month => self.zone.unix_time((year, month, 1), 0),
+            Unit::Day => self.zone.unix_time((year, month, day), 0),
+            Unit::Hour => self.zone.unix_time((year, month, day), second_of_day / 3600 * 3600),
             Unit::Minute => at - at.rem_euclid(60),
             Unit::Second => at,
         }
     }
 
     /// Advances `at` by one month, day, hour or minute; for `Second`, to the next full minute.
-    fn later(&self, unit: Unit, at: i64) -> i64 {
-        let Civil { year, month, day, second_of_day } = self.zone.clock(at);
+    fn advance(&self, unit: Unit, at: i64) -> i64 {
+        let Civil { year, month, day, second_of_day } = self.zone.local_time(at);
         match unit {
-            Unit::Month => self.zone.moment((year, month + 1, day), second_of_day),
+            Unit::Month => self.zone.unix_time((year, month + 1, day), second_of_day),
             Unit::Day => {
-                let at = self.zone.moment((year, month, day + 1), second_of_day);
+                let at = self.zone.unix_time((year, month, day + 1), second_of_day);
                 // Midnight does not exist on a day when DST starts at 00:00.
-                match self.zone.clock(at).hour() {
+                match self.zone.local_time(at).hour() {
                     hour @ 13.. => at + (24 - hour) * 3600,
                     hour => at - hour * 3600,
                 }
@@ -213,48 +213,48 @@ impl Fields {
 }
 
 /// Returns whether `unit` has wrapped around, so that the next larger unit has changed.
-fn is_first(unit: Unit, clock: &Civil) -> bool {
+fn has_wrapped(unit: Unit, local_time: &Civil) -> bool {
     match unit {
-        Unit::Month => clock.month == 1,
-        Unit::Day => clock.day == 1,
-        Unit::Hour => clock.hour() == 0,
-        Unit::Minute => clock.minute() == 0,
+        Unit::Month => local_time.month == 1,
+        Unit::Day => local_time.day == 1,
+        Unit::Hour => local_time.hour() == 0,
+        Unit::Minute => local_time.minute() == 0,
         Unit::Second => true,
     }
 }
 
 /// Models getField.
-fn field(text: &str, part: &Part) -> Result<u64, String> {
+fn parse_field(text: &str, bounds: &Bounds) -> Result<u64, String> {
     let mut ranges = text.split(',').filter(|range| !range.is_empty());
-    ranges.try_fold(0, |bits, one| Ok(bits | range(one, part)?))
+    ranges.try_fold(0, |bits, one| Ok(bits | parse_range(one, bounds)?))
 }
 
 /// Models getRange.
-fn range(text: &str, part: &Part) -> Result<u64, String> {
+fn parse_range(text: &str, bounds: &Bounds) -> Result<u64, String> {
     let steps: Vec<&str> = text.split('/').collect();
     let ends: Vec<&str> = steps[0].split('-').collect();
     let is_star = matches!(ends[0], "*" | "?");
     let (start, mut end) = match ends.as_slice() {
-        _ if is_star => (part.min, part.max),
-        [one] => (number(one, part)?, number(one, part)?),
-        [first, last] => (number(first, part)?, number(last, part)?),
+        _ if is_star => (bounds.min, bounds.max),
+        [one] => (number(one, bounds)?, number(one, bounds)?),
+        [first, last] => (number(first, bounds)?, number(last, bounds)?),
         _ => return Err(format!("too many hyphens: {text}")),
     };
     let step = match steps.as_slice() {
         [_] => 1,
         [_, step] => {
             if ends.len() == 1 {
-                end = part.max;
+                end = bounds.max;
             }
             integer(step)?
         }
         _ => return Err(format!("too many slashes: {text}")),
     };
-    if start < part.min {
-        return Err(format!("beginning of range ({start}) below minimum ({}): {text}", part.min));
+    if start < bounds.min {
+        return Err(format!("beginning of range ({start}) below minimum ({}): {text}", bounds.min));
     }
-    if end > part.max {
-        return Err(format!("end of range ({end}) above maximum ({}): {text}", part.max));
+    if end > bounds.max {
+        return Err(format!("end of range ({end}) above maximum ({}): {text}", bounds.max));
     }
     if start > end {
         return Err(format!("beginning of range ({start}) beyond end of range ({end}): {text}"));
@@ -263,24 +263,24 @@ fn range(text: &str, part: &Part) -> Result<u64, String> {
         return Err(format!("step of range should be a positive number: {text}"));
     }
     let numbers = (start..=end).step_by(step as usize);
-    let open = if is_star && step == 1 { STAR } else { 0 };
-    Ok(numbers.fold(open, |bits, number| bits | 1 << number))
+    let star_bit = if is_star && step == 1 { STAR } else { 0 };
+    Ok(numbers.fold(star_bit, |bits, number| bits | 1 << number))
 }
 
-fn number(text: &str, part: &Part) -> Result<u64, String> {
+fn number(text: &str, bounds: &Bounds) -> Result<u64, String> {
     let lower = text.to_lowercase();
-    let named = part.names.iter().position(|name| !lower.is_empty() && *name == lower);
+    let named = bounds.names.iter().position(|name| !lower.is_empty() && *name == lower);
     named.map_or_else(|| integer(text), |at| Ok(at as u64))
 }
 
 /// Models mustParseInt.
 fn integer(text: &str) -> Result<u64, String> {
     let number = text.parse::<i64>().map_err(|error| {
-        let why = match error.kind() {
+        let reason = match error.kind() {
             IntErrorKind::PosOverflow | IntErrorKind::NegOverflow => "value out of range",
             _ => "invalid syntax",
         };
-        format!("failed to parse int from {text}: strconv.Atoi: parsing {}: {why}", quote(text))
+        format!("failed to parse int from {text}: strconv.Atoi: parsing {}: {reason}", quote(text))
     })?;
     let negative = || format!("negative number ({number}) not allowed: {text}");
     u64::try_from(number).map_err(|_| negative())

@@ -16,7 +16,7 @@ fn check(schedule: &str, zone: &str, after: &str, expected: &[&str]) {
 }
 
 #[test]
-fn comes_round_when_cron_says() {
+fn computes_next_activations() {
     let after = "2026-01-01T00:00:30Z";
     check("*/5 * * * *", "", after, &["2026-01-01T00:05:00Z", "2026-01-01T00:10:00Z"]);
     check("0 0 1 1 *", "", after, &["2027-01-01T00:00:00Z"]);
@@ -30,7 +30,7 @@ fn comes_round_when_cron_says() {
 }
 
 #[test]
-fn says_what_is_wrong() {
+fn reports_parse_errors() {
     let check = |text: &str, expected: &str| {
         let parsed = Schedule::parse(text, Zone::default());
         assert_eq!(parsed, Err(expected.to_owned()), "{text}");
@@ -45,13 +45,13 @@ fn says_what_is_wrong() {
     check("1/2/3 * * * *", "too many slashes: 1/2/3");
     check("5/-1 * * * *", "negative number (-1) not allowed: -1");
     check("@never", "unrecognized descriptor: @never");
-    let why = "failed to parse duration @every 5: time: missing unit in duration \"5\"";
-    check("@every 5", why);
-    let why = "failed to parse int from : strconv.Atoi: parsing \"\": invalid syntax";
-    check("-1 * * * *", why);
+    let message = "failed to parse duration @every 5: time: missing unit in duration \"5\"";
+    check("@every 5", message);
+    let message = "failed to parse int from : strconv.Atoi: parsing \"\": invalid syntax";
+    check("-1 * * * *", message);
     let big = "99999999999999999999";
-    let why = format!("strconv.Atoi: parsing \"{big}\": value out of range");
-    check(&format!("{big} * * * *"), &format!("failed to parse int from {big}: {why}"));
+    let message = format!("strconv.Atoi: parsing \"{big}\": value out of range");
+    check(&format!("{big} * * * *"), &format!("failed to parse int from {big}: {message}"));
     check("TZ=0", "invalid schedule format: runtime error: slice bounds out of range [:-1]");
     check("TZ=Mars/Base @daily", "provided bad location Mars/Base: unknown time zone Mars/Base");
 }
@@ -59,7 +59,7 @@ fn says_what_is_wrong() {
 /// As in robfig/cron: runs in a skipped hour are skipped, runs in a repeated hour happen twice, and
 /// a day that starts at 01:00 has no midnight run.
 #[test]
-fn clocks_that_change_are_followed() {
+fn handles_dst_transitions() {
     let zone = "America/New_York";
     let after = "2026-03-07T12:00:00Z";
     check("30 2 * * *", zone, after, &["2026-03-09T02:30:00-04:00", "2026-03-10T02:30:00-04:00"]);
@@ -74,7 +74,7 @@ fn clocks_that_change_are_followed() {
 }
 
 #[test]
-fn what_fits_no_day_never_comes() {
+fn unsatisfiable_schedule_never_activates() {
     for never in ["0 0 30 2 *", ", * * * *"] {
         assert_eq!(Schedule::parse(never, Zone::default()).unwrap().next(0), None, "{never}");
     }

@@ -14,23 +14,23 @@ const DAY: i64 = 86_400;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Zone {
     /// The UTC offset outside daylight saving time.
-    winter: i64,
-    summer: Option<Summer>,
+    standard_offset: i64,
+    dst: Option<Dst>,
     /// Explicit transitions, as (Unix time, UTC offset from then on). The yearly rule applies from
     /// the last one.
-    announced: Vec<(i64, i64)>,
+    transitions: Vec<(i64, i64)>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Summer {
-    ahead: i64,
-    begins: Switch,
-    ends: Switch,
+struct Dst {
+    offset: i64,
+    begins: TransitionRule,
+    ends: TransitionRule,
 }
 
 /// A yearly DST transition: month, week of the month (5 is the last), weekday and time of day.
 #[derive(Clone, PartialEq, Eq, Debug)]
-struct Switch([i64; 4]);
+struct TransitionRule([i64; 4]);
 
 impl Zone {
     /// Loads a zone by name. The empty name and `Local` both mean UTC. Models time.LoadLocation.
@@ -43,8 +43,8 @@ impl Zone {
         }
         let mut names = TABLE.lines().flat_map(|line| line.split(' ').skip(1));
         // Go loads zones from files, so an area name such as `Asia` is a directory.
-        let is_folder = |other: &str| other.strip_prefix(name).is_some_and(|s| s.starts_with('/'));
-        Self::find(name).ok_or_else(|| match names.any(is_folder) {
+        let is_dir = |other: &str| other.strip_prefix(name).is_some_and(|s| s.starts_with('/'));
+        Self::find(name).ok_or_else(|| match names.any(is_dir) {
             true => "is a directory".into(),
             false => format!("unknown time zone {name}"),
         })
@@ -52,61 +52,62 @@ impl Zone {
 
     /// Finds and parses the table line for `name`.
     fn find(name: &str) -> Option<Self> {
-        let is_named = |line: &&str| line.split(' ').skip(1).any(|word| word == name);
-        let mut words = TABLE.lines().find(is_named)?.split(' ');
-        let mut rule = words.next()?.split(',');
-        let mut ahead = || rule.next()?.parse::<i64>().ok().map(|minutes| minutes * 60);
-        let (winter, summer) = (ahead()?, ahead());
-        let summer = summer.and_then(|ahead| {
-            Some(Summer {
-                ahead,
-                begins: Switch::read(rule.next()?)?,
-                ends: Switch::read(rule.next()?)?,
+        let is_named = |line: &&str| line.split(' ').skip(1).any(|token| token == name);
+        let mut tokens = TABLE.lines().find(is_named)?.split(' ');
+        let mut rule = tokens.next()?.split(',');
+        let mut rule_offset = || rule.next()?.parse::<i64>().ok().map(|minutes| minutes * 60);
+        let (standard_offset, dst) = (rule_offset()?, rule_offset());
+        let dst = dst.and_then(|rule_offset| {
+            Some(Dst {
+                offset: rule_offset,
+                begins: TransitionRule::parse(rule.next()?)?,
+                ends: TransitionRule::parse(rule.next()?)?,
             })
         });
-        let announced = words.map_while(|word| {
-            let (minute, offset) = word.split_once('=')?;
+        let transitions = tokens.map_while(|token| {
+            let (minute, offset) = token.split_once('=')?;
             Some((minute.parse::<i64>().ok()? * 60, offset.parse::<i64>().ok()? * 60))
         });
-        Some(Self { winter, summer, announced: announced.collect() })
+        Some(Self { standard_offset, dst, transitions: transitions.collect() })
     }
 
     /// Returns the UTC offset at Unix time `at`.
-    pub(super) fn ahead(&self, at: i64) -> i64 {
-        if self.announced.last().is_some_and(|(last, _)| at < *last) {
-            let since = self.announced.iter().rev().find(|(since, _)| *since <= at);
-            return since.unwrap_or(&self.announced[0]).1;
+    pub(super) fn offset(&self, at: i64) -> i64 {
+        if self.transitions.last().is_some_and(|(last, _)| at < *last) {
+            let since = self.transitions.iter().rev().find(|(since, _)| *since <= at);
+            return since.unwrap_or(&self.transitions[0]).1;
         }
-        let Some(Summer { ahead, begins, ends }) = &self.summer else { return self.winter };
-        let year = Civil::from_unix(at + self.winter).year;
-        let (begins, ends) = (begins.in_year(year) - self.winter, ends.in_year(year) - ahead);
-        let is_summer = match begins < ends {
+        let Some(Dst { offset, begins, ends }) = &self.dst else { return self.standard_offset };
+        let year = Civil::from_unix(at + self.standard_offset).year;
+        let (begins, ends) =
+            (begins.in_year(year) - self.standard_offset, ends.in_year(year) - offset);
+        let is_dst = match begins < ends {
             true => (begins..ends).contains(&at),
             false => !(ends..begins).contains(&at),
         };
-        if is_summer { *ahead } else { self.winter }
+        if is_dst { *offset } else { self.standard_offset }
     }
 
     /// Returns the local date and time at Unix time `at`.
-    pub(super) fn clock(&self, at: i64) -> Civil {
-        Civil::from_unix(at + self.ahead(at))
+    pub(super) fn local_time(&self, at: i64) -> Civil {
+        Civil::from_unix(at + self.offset(at))
     }
 
     /// Converts a local date and second of the day to Unix time. Overflowing days and months carry
     /// over. A skipped or repeated local time resolves with one of the two offsets. Models
     /// time.Date.
-    pub(super) fn moment(&self, (year, month, day): (i64, i64, i64), second: i64) -> i64 {
+    pub(super) fn unix_time(&self, (year, month, day): (i64, i64, i64), second: i64) -> i64 {
         let (year, month) = (year + (month - 1) / 12, (month - 1) % 12 + 1);
-        let shown = (days_from_civil(year, month, 1) + day - 1) * DAY + second;
-        shown - self.ahead(shown - self.ahead(shown))
+        let local = (days_from_civil(year, month, 1) + day - 1) * DAY + second;
+        local - self.offset(local - self.offset(local))
     }
 
     /// Formats `at` as RFC 3339 in this zone.
     pub fn rfc3339(&self, at: Timestamp) -> String {
-        let ahead = self.ahead(at.0);
-        let mut text = Timestamp(at.0 + ahead).to_string();
-        if ahead != 0 {
-            let (sign, minutes) = (if ahead < 0 { '-' } else { '+' }, ahead.abs() / 60);
+        let offset = self.offset(at.0);
+        let mut text = Timestamp(at.0 + offset).to_string();
+        if offset != 0 {
+            let (sign, minutes) = (if offset < 0 { '-' } else { '+' }, offset.abs() / 60);
             text.pop();
             text += &format!("{sign}{:02}:{:02}", minutes / 60, minutes % 60);
         }
@@ -114,8 +115,8 @@ impl Zone {
     }
 }
 
-impl Switch {
-    fn read(text: &str) -> Option<Self> {
+impl TransitionRule {
+    fn parse(text: &str) -> Option<Self> {
         let mut numbers = text.split('.').map(|number| number.parse::<i64>().ok());
         let mut next = || numbers.next()?;
         Some(Self([next()?, next()?, next()?, next()? * 60]))
@@ -142,7 +143,7 @@ mod tests {
     use crate::parse_rfc3339;
 
     #[test]
-    fn clocks_change_when_they_do() {
+    fn offsets_follow_dst_transitions() {
         let check = |name: &str, text: &str| {
             let at = Timestamp(parse_rfc3339(text).unwrap() / 1_000_000);
             assert_eq!(Zone::named(name).unwrap().rfc3339(at), text, "{name}");
@@ -165,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_those_of_the_database() {
+    fn accepts_only_tzdata_names() {
         for good in ["UTC", "Local", "Etc/GMT+9", "US/Eastern", "America/Argentina/Ushuaia", "ROK"]
         {
             assert!(Zone::named(good).is_ok(), "{good}");

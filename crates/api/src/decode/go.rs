@@ -34,7 +34,7 @@ pub(super) fn item_type_name(field: &Field) -> String {
 /// Returns the error for converting `value` (JSON kind `given`) from unstructured to `ty` (Go type
 /// `name`). "cannot convert" appears only for types that Go could convert; other scalars give
 /// "unrecognized type". Models apimachinery/pkg/runtime/converter.go fromUnstructured.
-pub(super) fn conversion(given: &str, value: &Value, ty: &Ty, name: &str) -> Str {
+pub(super) fn conversion_error(given: &str, value: &Value, ty: &Ty, name: &str) -> Str {
     let kind = match value {
         Value::Null => "nil",
         Value::Bool(_) => "bool",

@@ -5,9 +5,9 @@
 //! messages.
 
 mod go;
-mod moment;
 mod path;
 mod quantity;
+mod timestamp;
 
 pub use path::{Path, Step};
 
@@ -23,12 +23,12 @@ pub struct Decoded {
     /// The paths of unknown fields, in input order.
     pub unknown: Vec<Path>,
     /// The decoding errors, in input order.
-    pub mistakes: Vec<Mistake>,
+    pub mistakes: Vec<DecodeError>,
 }
 
 /// An error for a value that cannot be decoded into its field.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Mistake {
+pub struct DecodeError {
     /// The path of the value.
     pub path: Path,
     /// The error message, such as `json: cannot unmarshal string into Go struct field
@@ -54,19 +54,19 @@ const UNKNOWN_MAX: usize = 100;
 /// [`Decoded::strict`].
 pub fn decode(resource: Resource, value: &Value) -> Result<Decoded, Str> {
     let (api_version, kind) = (value.at("apiVersion").text(), value.at("kind").text());
-    if let Some(why) = other_kind(resource, api_version, kind) {
+    if let Some(reason) = kind_mismatch(resource, api_version, kind) {
         let version = api_version.rsplit('/').next().unwrap_or_default();
-        return Err(refusal(kind, version, resource.info().kind, &why));
+        return Err(format_decode_error(kind, version, resource.info().kind, &reason));
     }
     let decoded = examine(resource.ty(), value);
-    match decoded.mistake() {
-        Some(mistake) => Err(cannot_be_handled(resource, &mistake.text)),
+    match decoded.error() {
+        Some(error) => Err(cannot_be_handled(resource, &error.text)),
         None => Ok(decoded),
     }
 }
 
 /// Returns the error message if the object's kind is unregistered or is not the kind of `resource`.
-fn other_kind(resource: Resource, api_version: &str, kind: &str) -> Option<String> {
+fn kind_mismatch(resource: Resource, api_version: &str, kind: &str) -> Option<String> {
     let info = resource.info();
     if kind.is_empty() || kind == info.kind && Resource::of_kind(api_version, kind).is_some() {
         return None;
@@ -90,27 +90,33 @@ fn other_kind(resource: Resource, api_version: &str, kind: &str) -> Option<Strin
 /// Formats the decoding error for an object of `resource`:
 /// `Pod in version "v1" cannot be handled as a Pod: …`. Models
 /// apiserver/pkg/endpoints/handlers/create.go transformDecodeError.
-pub fn cannot_be_handled(resource: Resource, why: &str) -> Str {
+pub fn cannot_be_handled(resource: Resource, reason: &str) -> Str {
     let info = resource.info();
-    refusal(info.kind, info.version, info.kind, why)
+    format_decode_error(info.kind, info.version, info.kind, reason)
 }
 
-fn refusal(kind: &str, version: &str, expected: &str, why: &str) -> Str {
+fn format_decode_error(kind: &str, version: &str, expected: &str, reason: &str) -> Str {
     let version = quote(version);
-    format!("{kind} in version {version} cannot be handled as a {expected}: {why}").into()
+    format!("{kind} in version {version} cannot be handled as a {expected}: {reason}").into()
 }
 
 /// Decodes `value` as `ty`, collecting errors instead of failing.
 pub fn examine(ty: &'static Type, value: &Value) -> Decoded {
     let mut decoder = Decoder::default();
-    let decoded = decoder.any_struct(ty, value).unwrap_or_default();
-    Decoded { value: decoded, unknown: decoder.unknown, mistakes: decoder.mistakes }
+    let decoded = decoder.decode_root(ty, value).unwrap_or_default();
+    Decoded { value: decoded, unknown: decoder.unknown, mistakes: decoder.errors }
 }
 
 impl Decoded {
     /// Returns the error that the API server reports: the first fatal one, or else the first.
-    pub fn mistake(&self) -> Option<&Mistake> {
-        self.mistakes.iter().find(|mistake| mistake.fatal).or(self.mistakes.first())
+    pub fn error(&self) -> Option<&DecodeError> {
+        self.mistakes.iter().find(|error| error.fatal).or(self.mistakes.first())
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `error`")]
+    pub fn mistake(&self) -> Option<&DecodeError> {
+        self.error()
     }
 
     /// Returns the error for `fieldValidation=Strict` if there are unknown fields: `strict decoding
@@ -137,7 +143,7 @@ struct Decoder {
     /// The name of the struct type that declares the current field.
     owner: &'static str,
     unknown: Vec<Path>,
-    mistakes: Vec<Mistake>,
+    errors: Vec<DecodeError>,
 }
 
 /// The destination of a value, which determines the Go type named in errors.
@@ -161,21 +167,21 @@ impl Slot {
 
 impl Decoder {
     /// Decodes the top-level object.
-    fn any_struct(&mut self, ty: &'static Type, value: &Value) -> Option<Value> {
+    fn decode_root(&mut self, ty: &'static Type, value: &Value) -> Option<Value> {
         match value {
-            Value::Map(_) | Value::Null => Some(self.fields_of(ty, value)),
+            Value::Map(_) | Value::Null => Some(self.decode_struct(ty, value)),
             other => {
                 let kind = other.go_kind();
                 let name = go::struct_name(ty);
                 let text = format!("json: cannot unmarshal {kind} into Go value of type {name}");
-                self.mistake(text, false);
+                self.push_error(text, false);
                 None
             }
         }
     }
 
     /// Decodes a struct's fields in input order, and returns them as Go would serialize them.
-    fn fields_of(&mut self, ty: &'static Type, value: &Value) -> Value {
+    fn decode_struct(&mut self, ty: &'static Type, value: &Value) -> Value {
         let mut out = Fields::new();
         let given = value.as_map();
         for (key, item) in given.iter().flat_map(|fields| fields.iter()) {
@@ -194,20 +200,22 @@ impl Decoder {
             self.path.0.push(Step::Key(Str::new_static(field.name)));
             let outer = std::mem::replace(&mut self.owner, ty.name);
             let slot = Slot { field, item: false };
-            let read = if item.is_null() { None } else { self.read(&field.ty, item, slot) };
+            let decoded =
+                if item.is_null() { None } else { self.decode_value(&field.ty, item, slot) };
             self.owner = outer;
             self.path.0.pop();
             self.fields.truncate(depth);
-            if let Some(value) = read.filter(|value| keeps(field, value)) {
+            if let Some(value) = decoded.filter(|value| is_serialized(field, value)) {
                 // Empty lists and maps come back from storage as null.
-                let is_lost = matches!(field.ty, Ty::List(_) | Ty::Map(_)) && value.is_empty();
-                let value = if is_lost { Value::Null } else { value };
+                let is_empty_collection =
+                    matches!(field.ty, Ty::List(_) | Ty::Map(_)) && value.is_empty();
+                let value = if is_empty_collection { Value::Null } else { value };
                 out.insert(Str::new_static(field.name), value);
             }
         }
         for field in &ty.fields {
             if !out.contains_key(field.name)
-                && let Some(value) = absent(field)
+                && let Some(value) = unset_value(field)
             {
                 out.insert(Str::new_static(field.name), value);
             }
@@ -216,7 +224,7 @@ impl Decoder {
     }
 
     /// Decodes a non-null value. Returns `None` after recording an error.
-    fn read(&mut self, ty: &'static Ty, value: &Value, slot: Slot) -> Option<Value> {
+    fn decode_value(&mut self, ty: &'static Ty, value: &Value, slot: Slot) -> Option<Value> {
         match (ty, value) {
             (Ty::Any, _) | (Ty::Bool, Value::Bool(_)) => Some(value.clone()),
             (Ty::Text, Value::Str(text)) => Some(Value::Str(text.clone())),
@@ -227,25 +235,25 @@ impl Decoder {
                 Some(value.clone())
             }
             (Ty::Int32 | Ty::Int64, Value::Int(_) | Value::Float(_)) => {
-                self.wrong(&number_kind(value), value, ty, slot.type_name(ty), false)
+                self.push_type_error(&number_kind(value), value, ty, slot.type_name(ty), false)
             }
             (Ty::Bytes, Value::Str(text)) => self.bytes(text),
-            (Ty::Object(id), Value::Map(_)) => Some(self.fields_of(id.get(), value)),
+            (Ty::Object(id), Value::Map(_)) => Some(self.decode_struct(id.get(), value)),
             (Ty::List(item), Value::List(items)) => Some(self.list(item, items, slot)),
             (Ty::Map(item), Value::Map(fields)) => Some(self.map(item, fields, slot)),
             (Ty::Quantity, _) => {
-                let read = quantity::canonical(value);
-                read.map_err(|text| self.mistake(text, true)).ok()
+                let parsed = quantity::canonical(value);
+                parsed.map_err(|text| self.push_error(text, true)).ok()
             }
             (Ty::IntOrString, _) => self.int_or_string(value),
             (Ty::Time | Ty::MicroTime, Value::Str(text)) => {
-                let read = moment::canonical(text, matches!(ty, Ty::MicroTime));
-                read.map_err(|text| self.mistake(text, true)).ok()
+                let parsed = timestamp::canonical(text, matches!(ty, Ty::MicroTime));
+                parsed.map_err(|text| self.push_error(text, true)).ok()
             }
             (Ty::Time | Ty::MicroTime, _) => {
-                self.wrong(value.go_kind(), value, ty, "string".into(), true)
+                self.push_type_error(value.go_kind(), value, ty, "string".into(), true)
             }
-            _ => self.wrong(value.go_kind(), value, ty, slot.type_name(ty), false),
+            _ => self.push_type_error(value.go_kind(), value, ty, slot.type_name(ty), false),
         }
     }
 
@@ -272,10 +280,10 @@ impl Decoder {
     /// Decodes a list or map item. A null or invalid item becomes the zero value of its type.
     fn item(&mut self, ty: &'static Ty, value: &Value, slot: Slot) -> Value {
         let slot = Slot { item: true, ..slot };
-        let read = if value.is_null() { None } else { self.read(ty, value, slot) };
-        read.unwrap_or_else(|| match ty {
+        let decoded = if value.is_null() { None } else { self.decode_value(ty, value, slot) };
+        decoded.unwrap_or_else(|| match ty {
             Ty::Bytes => "".into(),
-            _ => zero(ty),
+            _ => zero_value(ty),
         })
     }
 
@@ -283,10 +291,16 @@ impl Decoder {
         match value {
             Value::Str(text) => Some(Value::Str(text.clone())),
             Value::Int(number) if i32::try_from(*number).is_ok() => Some(value.clone()),
-            Value::Int(_) | Value::Float(_) => {
-                self.wrong(&number_kind(value), value, &Ty::IntOrString, "int32".into(), true)
+            Value::Int(_) | Value::Float(_) => self.push_type_error(
+                &number_kind(value),
+                value,
+                &Ty::IntOrString,
+                "int32".into(),
+                true,
+            ),
+            other => {
+                self.push_type_error(other.go_kind(), other, &Ty::IntOrString, "int32".into(), true)
             }
-            other => self.wrong(other.go_kind(), other, &Ty::IntOrString, "int32".into(), true),
         }
     }
 
@@ -294,7 +308,7 @@ impl Decoder {
         match base64::decode(text) {
             Ok(bytes) => Some(base64::encode(&bytes).into()),
             Err(error) => {
-                self.mistake(format!("illegal base64 data at input byte {}", error.0), false);
+                self.push_error(format!("illegal base64 data at input byte {}", error.0), false);
                 None
             }
         }
@@ -302,7 +316,7 @@ impl Decoder {
 
     /// Records that `value` (`given` in the message) cannot be unmarshaled into `ty` (`name` in the
     /// message).
-    fn wrong(
+    fn push_type_error(
         &mut self,
         given: &str,
         value: &Value,
@@ -314,21 +328,21 @@ impl Decoder {
         let text = format!(
             "json: cannot unmarshal {given} into Go struct field {owner}.{field} of type {name}"
         );
-        let conversion = go::conversion(given, value, ty, &name);
+        let conversion = go::conversion_error(given, value, ty, &name);
         let path = self.path.clone();
-        self.mistakes.push(Mistake { path, text: text.into(), conversion, fatal });
+        self.errors.push(DecodeError { path, text: text.into(), conversion, fatal });
         None
     }
 
-    fn mistake(&mut self, text: String, fatal: bool) {
+    fn push_error(&mut self, text: String, fatal: bool) {
         let (path, text) = (self.path.clone(), Str::from(text));
-        self.mistakes.push(Mistake { path, conversion: text.clone(), text, fatal });
+        self.errors.push(DecodeError { path, conversion: text.clone(), text, fatal });
     }
 }
 
 /// Returns whether Go serializes the field with this value. `omitempty` drops zero values, but
 /// never structs.
-fn keeps(field: &Field, value: &Value) -> bool {
+fn is_serialized(field: &Field, value: &Value) -> bool {
     match field.ty {
         Ty::Object(_) | Ty::Time | Ty::MicroTime | Ty::Quantity | Ty::IntOrString => true,
         // Raw JSON is kept even when empty.
@@ -338,26 +352,28 @@ fn keeps(field: &Field, value: &Value) -> bool {
 }
 
 /// Returns the value that Go serializes for an unset field, if any.
-fn absent(field: &'static Field) -> Option<Value> {
+fn unset_value(field: &'static Field) -> Option<Value> {
     match field.ty {
         Ty::Time | Ty::MicroTime if field.required || !field.pointer => Some(Value::Null),
-        Ty::Object(_) | Ty::Quantity | Ty::IntOrString if !field.pointer => Some(zero(&field.ty)),
+        Ty::Object(_) | Ty::Quantity | Ty::IntOrString if !field.pointer => {
+            Some(zero_value(&field.ty))
+        }
         _ if !field.always => None,
         Ty::Bool | Ty::Int32 | Ty::Int64 | Ty::Double | Ty::Text if !field.pointer => {
-            Some(zero(&field.ty))
+            Some(zero_value(&field.ty))
         }
         _ => Some(Value::Null),
     }
 }
 
 /// Returns the JSON form of the zero value of a non-pointer Go type.
-fn zero(ty: &Ty) -> Value {
+fn zero_value(ty: &Ty) -> Value {
     match ty {
         Ty::Bool => Value::Bool(false),
         Ty::Int32 | Ty::Int64 | Ty::Double | Ty::IntOrString => Value::Int(0),
         Ty::Text => "".into(),
         Ty::Quantity => "0".into(),
-        Ty::Object(id) => Decoder::default().fields_of(id.get(), &Value::Null),
+        Ty::Object(id) => Decoder::default().decode_struct(id.get(), &Value::Null),
         Ty::Bytes | Ty::Time | Ty::MicroTime | Ty::Any | Ty::List(_) | Ty::Map(_) => Value::Null,
     }
 }

@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_what_it_writes() {
+    fn parse_and_display_round_trip() {
         for text in ["", "spec", "spec.containers[0].image", "a[1][2].b"] {
             assert_eq!(Path::parse(text).to_string(), text);
         }

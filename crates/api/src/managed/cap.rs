@@ -16,20 +16,20 @@ impl Managers {
     pub(super) fn cap(&mut self) {
         let updaters = self.0.iter().filter(|entry| !entry.applies);
         let mut updaters: Vec<(Option<Str>, String)> =
-            updaters.map(|entry| (entry.time.clone(), entry.identity())).collect();
+            updaters.map(|entry| (entry.time.clone(), entry.identifier())).collect();
         let mut count = updaters.len();
         if count <= UPDATERS_MAX {
             return;
         }
         updaters.shared_sort();
         let mut first: VecMap<Str, String> = VecMap::new();
-        for (time, identity) in updaters {
-            let Some(at) = self.position(&identity).filter(|_| count > UPDATERS_MAX) else {
+        for (time, identifier) in updaters {
+            let Some(at) = self.position(&identifier).filter(|_| count > UPDATERS_MAX) else {
                 continue;
             };
             let version = self.0[at].api_version.clone();
             let Some(oldest) = first.get(&version) else {
-                first.insert(version, identity);
+                first.insert(version, identifier);
                 continue;
             };
             let bucket = Entry {
@@ -38,18 +38,18 @@ impl Managers {
                 time,
                 ..self.0[at].clone()
             };
-            let name = bucket.identity();
-            let known = self.position(&name).or_else(|| self.position(oldest));
-            let fields = known.map(|known| self.0[known].fields.union(&bucket.fields));
-            let gone = [identity, oldest.clone(), name];
-            self.0.retain(|entry| !gone.contains(&entry.identity()));
+            let name = bucket.identifier();
+            let existing = self.position(&name).or_else(|| self.position(oldest));
+            let fields = existing.map(|existing| self.0[existing].fields.union(&bucket.fields));
+            let merged = [identifier, oldest.clone(), name];
+            self.0.retain(|entry| !merged.contains(&entry.identifier()));
             let fields = fields.unwrap_or_default();
             self.0.push(Entry { fields, ..bucket });
             count -= 1;
         }
     }
 
-    fn position(&self, identity: &str) -> Option<usize> {
-        self.0.iter().position(|entry| entry.identity() == identity)
+    fn position(&self, identifier: &str) -> Option<usize> {
+        self.0.iter().position(|entry| entry.identifier() == identifier)
     }
 }

@@ -9,7 +9,7 @@ use orrery_sim::{SharedSort, VecSet};
 #[derive(Clone, Debug)]
 pub(super) struct Conflict {
     /// The manager's identifier, by which conflicts are sorted.
-    identity: String,
+    identifier: String,
     /// The manager as printed in messages.
     manager: String,
     fields: Vec<String>,
@@ -17,7 +17,11 @@ pub(super) struct Conflict {
 
 impl Conflict {
     pub fn new(entry: &Entry, fields: &FieldSet) -> Self {
-        Self { identity: entry.identity(), manager: described(entry), fields: fields.paths() }
+        Self {
+            identifier: entry.identifier(),
+            manager: print_manager(entry),
+            fields: fields.paths(),
+        }
     }
 
     /// Removes the `allowed` fields. Returns `None` if no conflict remains.
@@ -28,7 +32,7 @@ impl Conflict {
 }
 
 /// Models printManager.
-fn described(entry: &Entry) -> String {
+fn print_manager(entry: &Entry) -> String {
     let mut text = quote(&entry.manager);
     if !entry.subresource.is_empty() {
         text += &format!(" with subresource {}", quote(&entry.subresource));
@@ -40,8 +44,8 @@ fn described(entry: &Entry) -> String {
 }
 
 /// Builds the 409 status for `conflicts`. Models NewConflictError.
-pub(super) fn refusal(mut conflicts: Vec<Conflict>) -> Status {
-    conflicts.shared_sort_by(|a, b| a.identity.cmp(&b.identity));
+pub(super) fn conflict_error(mut conflicts: Vec<Conflict>) -> Status {
+    conflicts.shared_sort_by(|a, b| a.identifier.cmp(&b.identifier));
     let cause = |manager: &str, field: &String| Cause {
         reason: "FieldManagerConflict".into(),
         message: format!("conflict with {manager}").into(),
@@ -66,7 +70,7 @@ pub(super) fn refusal(mut conflicts: Vec<Conflict>) -> Status {
 }
 
 /// Returns the JSON string that the API server uses internally to identify a manager.
-pub(super) fn identity(entry: &Entry) -> String {
+pub(super) fn identifier(entry: &Entry) -> String {
     let operation = if entry.applies { "Apply" } else { "Update" };
     let mut parts = vec![("manager", &*entry.manager), ("operation", operation)];
     if !entry.applies {

@@ -39,13 +39,13 @@ impl std::error::Error for Malformed {}
 impl Element {
     /// Parses an element. Returns `None` for an unknown type prefix.
     pub fn parse(text: &str) -> Result<Option<Self>, Malformed> {
-        let (sort, rest) = text.split_at_checked(2).ok_or(Malformed)?;
-        Ok(Some(match sort {
+        let (prefix, rest) = text.split_at_checked(2).ok_or(Malformed)?;
+        Ok(Some(match prefix {
             "f:" => Self::Field(rest.into()),
-            "k:" => Self::Keys(Reader(rest).keys().ok_or(Malformed)?),
-            "v:" => Self::Item(Reader(rest).scalar().ok_or(Malformed)?),
+            "k:" => Self::Keys(ElementParser(rest).keys().ok_or(Malformed)?),
+            "v:" => Self::Item(ElementParser(rest).scalar().ok_or(Malformed)?),
             "i:" => Self::Index(rest.parse().map_err(|_| Malformed)?),
-            _ if sort.ends_with(':') => return Ok(None),
+            _ if prefix.ends_with(':') => return Ok(None),
             _ => return Err(Malformed),
         }))
     }
@@ -76,16 +76,17 @@ impl fmt::Display for Element {
         match self {
             Self::Field(name) => write!(f, ".{name}"),
             Self::Keys(keys) => {
-                let keys = keys.iter().map(|(name, value)| format!("{name}={}", shown(value)));
+                let keys =
+                    keys.iter().map(|(name, value)| format!("{name}={}", format_value(value)));
                 write!(f, "[{}]", keys.collect::<Vec<_>>().join(","))
             }
-            Self::Item(value) => write!(f, "[={}]", shown(value)),
+            Self::Item(value) => write!(f, "[={}]", format_value(value)),
             Self::Index(at) => write!(f, "[{at}]"),
         }
     }
 }
 
-fn shown(value: &Value) -> String {
+fn format_value(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_json(), quote)
 }
 
@@ -149,19 +150,19 @@ fn compare(a: &Value, b: &Value) -> Ordering {
 }
 
 /// A parser for the JSON subset in path elements: scalars, and flat maps of scalars.
-struct Reader<'a>(&'a str);
+struct ElementParser<'a>(&'a str);
 
-impl Reader<'_> {
+impl ElementParser<'_> {
     fn keys(mut self) -> Option<Fields> {
         let mut keys = Fields::new();
-        self.take('{')?;
-        if self.take('}').is_none() {
+        self.consume('{')?;
+        if self.consume('}').is_none() {
             loop {
                 let name = self.string()?;
-                self.take(':')?;
+                self.consume(':')?;
                 keys.insert(name, self.value()?);
-                if self.take(',').is_none() {
-                    self.take('}')?;
+                if self.consume(',').is_none() {
+                    self.consume('}')?;
                     break;
                 }
             }
@@ -173,8 +174,8 @@ impl Reader<'_> {
         self.value().filter(|_| self.0.trim().is_empty())
     }
 
-    fn take(&mut self, wanted: char) -> Option<()> {
-        self.0 = self.0.trim_start().strip_prefix(wanted)?;
+    fn consume(&mut self, expected: char) -> Option<()> {
+        self.0 = self.0.trim_start().strip_prefix(expected)?;
         Some(())
     }
 
@@ -184,21 +185,21 @@ impl Reader<'_> {
             return self.string().map(Value::Str);
         }
         let end = self.0.find([',', '}', ' ']).unwrap_or(self.0.len());
-        let (word, rest) = self.0.split_at(end);
+        let (token, rest) = self.0.split_at(end);
         self.0 = rest;
-        Some(match word {
+        Some(match token {
             "null" => Value::Null,
             "true" => Value::Bool(true),
             "false" => Value::Bool(false),
             number => match number.parse() {
-                Ok(whole) => Value::Int(whole),
+                Ok(integer) => Value::Int(integer),
                 Err(_) => Value::Float(number.parse().ok().filter(|n: &f64| n.is_finite())?),
             },
         })
     }
 
     fn string(&mut self) -> Option<Str> {
-        self.take('"')?;
+        self.consume('"')?;
         let mut text = String::new();
         let mut chars = self.0.char_indices();
         loop {
@@ -233,10 +234,13 @@ mod tests {
     use orrery_sim::SharedSort;
 
     #[test]
-    fn reads_what_it_writes_and_shows_it() {
-        let check = |text: &str, written: &str, shown: &str| {
+    fn parses_serializes_and_displays() {
+        let check = |text: &str, written: &str, displayed: &str| {
             let element = Element::parse(text).unwrap().unwrap();
-            assert_eq!((element.text().as_str(), element.to_string().as_str()), (written, shown));
+            assert_eq!(
+                (element.text().as_str(), element.to_string().as_str()),
+                (written, displayed)
+            );
             assert_eq!(Element::parse(written), Ok(Some(element)));
         };
         check("f:a/b", "f:a/b", ".a/b");
@@ -252,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_is_none() {
+    fn rejects_malformed_elements() {
         for text in ["", "f", "fx:", "k:", "k:{", "k:{a:1}", r#"k:{"a":1"#, "v:x", "v:1 2", "i:a"] {
             assert_eq!(Element::parse(text), Err(Malformed), "{text}");
         }
@@ -260,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_in_the_order_of_numbers() {
+    fn numbers_sort_numerically() {
         let mut texts =
             vec!["v:\"a\"", "k:{\"port\":443}", "v:10", "k:{\"port\":80}", "v:9", "f:z"];
         texts.shared_sort_by_key(|text| Element::parse(text).unwrap());

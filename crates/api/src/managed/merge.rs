@@ -1,10 +1,10 @@
 //! Schema-aware merging of objects. Models structured-merge-diff/typed merge.go.
 
-use super::check;
 use super::element::Element;
-use super::shape::{Form, Shape};
+use super::shape::{AtomKind, Shape};
+use super::validate;
 use super::versions::Versions;
-use super::walk::{field, forms, is_nothing, names};
+use super::walk::{atom_kinds, field, field_names, is_empty};
 use crate::{Fields, Value};
 use orrery_sim::{VecMap, VecSet};
 
@@ -16,36 +16,36 @@ use orrery_sim::{VecMap, VecSet};
 /// other contents would be lost. Models ApplyStructuredMergeDiff of
 /// apiserver/pkg/admission/plugin/policy/mutating/patch/smd.go.
 pub fn overlaid(versions: Versions<'_>, live: &Value, config: &Value) -> Result<Value, String> {
-    let shape = versions.shape(&versions.asked()).unwrap_or(Shape::Free);
-    if let Some(why) = check::mistakes(config, shape) {
-        return Err(format!("failed to convert patch object to typed object: {why}"));
+    let shape = versions.shape(&versions.requested()).unwrap_or(Shape::Deduced);
+    if let Some(reason) = validate::validation_error(config, shape) {
+        return Err(format!("failed to convert patch object to typed object: {reason}"));
     }
-    let mut wholes = Vec::new();
-    find_wholes(config, shape, "", &mut wholes);
-    if wholes.is_empty() {
+    let mut atomics = Vec::new();
+    find_atomics(config, shape, "", &mut atomics);
+    if atomics.is_empty() {
         return Ok(merged(live, config, shape));
     }
-    let what = "may not mutate atomic arrays, maps or structs";
-    Err(format!("invalid ApplyConfiguration: {what}: {}", wholes.join(", ")))
+    let message = "may not mutate atomic arrays, maps or structs";
+    Err(format!("invalid ApplyConfiguration: {message}: {}", atomics.join(", ")))
 }
 
 /// Collects the paths of the atomic lists, maps and structs in `value`. Models findAtomics, which
 /// does not descend into map entries.
-fn find_wholes(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<String>) {
-    let form = shape.form(value);
-    let is_whole = shape.is_whole(form);
-    match (form, value) {
-        (Form::Fields, Value::Map(fields)) => {
-            found.extend(is_whole.then(|| path.to_owned()));
-            for (name, field) in fields.iter().filter(|(name, _)| shape.names(name)) {
-                let inner = shape.field(name).unwrap_or(Shape::Whole);
-                find_wholes(field, inner, &format!("{path}.{name}"), found);
+fn find_atomics(value: &Value, shape: Shape<'_>, path: &str, found: &mut Vec<String>) {
+    let kind = shape.atom_kind(value);
+    let is_atomic = shape.is_atomic(kind);
+    match (kind, value) {
+        (AtomKind::Fields, Value::Map(fields)) => {
+            found.extend(is_atomic.then(|| path.to_owned()));
+            for (name, field) in fields.iter().filter(|(name, _)| shape.declares_field(name)) {
+                let inner = shape.field(name).unwrap_or(Shape::Atomic);
+                find_atomics(field, inner, &format!("{path}.{name}"), found);
             }
         }
-        (Form::Items, Value::List(items)) => {
-            found.extend(is_whole.then(|| path.to_owned()));
+        (AtomKind::Items, Value::List(items)) => {
+            found.extend(is_atomic.then(|| path.to_owned()));
             for (at, item) in items.iter().enumerate() {
-                find_wholes(item, shape.item(), &format!("{path}[{at}]"), found);
+                find_atomics(item, shape.item(), &format!("{path}[{at}]"), found);
             }
         }
         _ => {}
@@ -59,55 +59,59 @@ pub(super) fn merged(live: &Value, config: &Value, shape: Shape<'_>) -> Value {
 
 /// Merges the two values at one path. Returns `None` if both are absent.
 fn merge(old: Option<&Value>, new: Option<&Value>, shape: Shape<'_>) -> Option<Value> {
-    let form = forms(old, new, shape).last()?;
-    if shape.is_whole(form) || is_nothing(old, form) && is_nothing(new, form) {
+    let kind = atom_kinds(old, new, shape).last()?;
+    if shape.is_atomic(kind) || is_empty(old, kind) && is_empty(new, kind) {
         return new.or(old).cloned();
     }
-    if form == Form::Items {
-        return Some(items(old.map_or(&[], Value::items), new.map_or(&[], Value::items), shape));
+    if kind == AtomKind::Items {
+        return Some(merge_lists(
+            old.map_or(&[], Value::items),
+            new.map_or(&[], Value::items),
+            shape,
+        ));
     }
-    let merged = names(old, new).into_iter().filter_map(|name| {
-        let inner = shape.field(name).unwrap_or(Shape::Whole);
+    let merged = field_names(old, new).into_iter().filter_map(|name| {
+        let inner = shape.field(name).unwrap_or(Shape::Atomic);
         Some((name.clone(), merge(field(old, name), field(new, name), inner)?))
     });
     Some(merged.collect::<Fields>().into())
 }
 
 /// Indexes list items by path element. Duplicates map to `None`, since they cannot be merged.
-fn observed<'v>(steps: &[Element], list: &'v [Value]) -> VecMap<Element, Option<&'v Value>> {
-    let mut observed = VecMap::new();
+fn index_items<'v>(steps: &[Element], list: &'v [Value]) -> VecMap<Element, Option<&'v Value>> {
+    let mut index = VecMap::new();
     for (step, item) in steps.iter().zip(list) {
-        let known = observed.entry(step.clone()).or_insert(Some(item));
-        if known.is_some_and(|known| !std::ptr::eq(known, item)) {
-            *known = None;
+        let existing = index.entry(step.clone()).or_insert(Some(item));
+        if existing.is_some_and(|existing| !std::ptr::eq(existing, item)) {
+            *existing = None;
         }
     }
-    observed
+    index
 }
 
 /// Merges two lists. Shared items take the order of `new`; the others stay next to their neighbors
 /// where possible. Models visitListItems.
-fn items(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
+fn merge_lists(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
     let steps = |list: &[Value]| -> Vec<Element> {
-        list.iter().map(|item| shape.step(item).unwrap_or(Element::Index(0))).collect()
+        list.iter().map(|item| shape.item_element(item).unwrap_or(Element::Index(0))).collect()
     };
     let (old_steps, new_steps) = (steps(old), steps(new));
-    let (had, has) = (observed(&old_steps, old), observed(&new_steps, new));
-    let mut shared = new_steps.iter().filter(|step| had.contains_key(step));
+    let (old_index, new_index) = (index_items(&old_steps, old), index_items(&new_steps, new));
+    let mut shared = new_steps.iter().filter(|step| old_index.contains_key(step));
     let mut next_shared = shared.next();
     let mut taken = VecSet::new();
     let (mut list, mut at_old, mut at_new) = (Vec::new(), 0, 0);
     loop {
         let (before, after) = (old_steps.get(at_old), new_steps.get(at_new));
         if let Some(step) = before {
-            if !has.contains_key(step) {
+            if !new_index.contains_key(step) {
                 list.push(old[at_old].clone());
                 at_old += 1;
                 continue;
             }
-            let waits =
+            let is_deferred =
                 after.is_some() && after != before && next_shared.is_some_and(|next| next != step);
-            if waits {
+            if is_deferred {
                 at_old += 1;
                 continue;
             }
@@ -122,8 +126,8 @@ fn items(old: &[Value], new: &[Value], shape: Shape<'_>) -> Value {
             break;
         };
         taken.insert(step);
-        let known = had.get(step).map(|item| item.unwrap_or(Value::null()));
-        list.extend(merge(known, Some(&new[at_new]), shape.item()));
+        let existing = old_index.get(step).map(|item| item.unwrap_or(Value::null()));
+        list.extend(merge(existing, Some(&new[at_new]), shape.item()));
         at_new += 1;
         if next_shared == Some(step) {
             next_shared = shared.next();

@@ -7,13 +7,13 @@
 //! only fields that its manager alone owned.
 
 mod cap;
-mod check;
 mod conflict;
 mod element;
 mod merge;
 mod scale;
 mod set;
 mod shape;
+mod validate;
 mod versions;
 mod walk;
 
@@ -90,8 +90,8 @@ const STRIPPED: [&[&str]; 10] = [
 
 /// Validates an apply configuration against its schema. Returns the error message, or `None` if it
 /// is valid.
-pub fn mistakes(versions: Versions<'_>, config: &Value) -> Option<String> {
-    check::mistakes(config, versions.shape(&versions.asked())?)
+pub fn validation_error(versions: Versions<'_>, config: &Value) -> Option<String> {
+    validate::validation_error(config, versions.shape(&versions.requested())?)
 }
 
 impl Managers {
@@ -100,10 +100,10 @@ impl Managers {
     pub fn load(list: &Value) -> Option<Self> {
         let mut managers = Self::default();
         for entry in list.items() {
-            let entry = Entry::load(entry)?;
-            let identity = entry.identity();
-            match managers.0.iter_mut().find(|known| known.identity() == identity) {
-                Some(known) => *known = entry,
+            let entry = Entry::decode(entry)?;
+            let identifier = entry.identifier();
+            match managers.0.iter_mut().find(|existing| existing.identifier() == identifier) {
+                Some(existing) => *existing = entry,
                 None => managers.0.push(entry),
             }
         }
@@ -113,8 +113,8 @@ impl Managers {
     /// Encodes `metadata.managedFields`: appliers before updaters, each oldest first.
     pub fn to_value(&self) -> Value {
         let mut sorted: Vec<&Entry> = self.0.iter().collect();
-        sorted.shared_sort_by(|a, b| a.order().cmp(&b.order()));
-        sorted.into_iter().map(Entry::dump).collect()
+        sorted.shared_sort_by(|a, b| a.sort_key().cmp(&b.sort_key()));
+        sorted.into_iter().map(Entry::encode).collect()
     }
 
     pub fn is_empty(&self) -> bool {
@@ -126,19 +126,21 @@ impl Managers {
     pub fn update(
         &mut self,
         versions: Versions<'_>,
-        by: &Manager,
+        manager: &Manager,
         (old, new): (&Value, &Value),
         now: Time,
     ) {
         self.reconcile(versions);
-        let mut changes = Changes { versions, by, old, new, known: VecMap::new() };
-        self.take(&mut changes, None);
-        let asked = versions.asked();
-        let own = changes.seen_in(&asked).map(|found| found.modified.union(&found.added));
-        let own = stripped(own.unwrap_or_default());
-        if !own.is_empty() {
-            let entry = self.entry(by, &asked);
-            entry.fields = entry.fields.union(&own);
+        let mut changes = Changes { versions, manager, old, new, cache: VecMap::new() };
+        self.release_changed_fields(&mut changes, None);
+        let request_version = versions.requested();
+        let changed = changes
+            .in_version(&request_version)
+            .map(|comparison| comparison.modified.union(&comparison.added));
+        let changed = strip_meta(changed.unwrap_or_default());
+        if !changed.is_empty() {
+            let entry = self.entry(manager, &request_version);
+            entry.fields = entry.fields.union(&changed);
             entry.time = Some(Timestamp::at(now).to_string().into());
         }
         self.cap();
@@ -152,55 +154,57 @@ impl Managers {
     pub fn apply(
         &self,
         versions: Versions<'_>,
-        by: &Manager,
+        manager: &Manager,
         live: &Value,
         apply: Apply<'_>,
         now: Time,
     ) -> Result<Applied, Status> {
-        let applied = |force| self.applied(versions, by, live, (apply.config, force), now);
+        let applied = |force| self.try_apply(versions, manager, live, (apply.config, force), now);
         let conflicts = match applied(apply.force) {
             Ok(applied) => return Ok(applied),
             Err(conflicts) => conflicts,
         };
-        let Some(allowed) = apply.last_applied.and_then(|last| unchanged(versions, last, live))
+        let Some(allowed) =
+            apply.last_applied.and_then(|last| allowed_conflicts(versions, last, live))
         else {
-            return Err(conflict::refusal(conflicts));
+            return Err(conflict::conflict_error(conflicts));
         };
-        let left = conflicts.into_iter().filter_map(|conflict| conflict.without(&allowed));
-        let left: Vec<Conflict> = left.collect();
-        if !left.is_empty() {
-            return Err(conflict::refusal(left));
+        let remaining = conflicts.into_iter().filter_map(|conflict| conflict.without(&allowed));
+        let remaining: Vec<Conflict> = remaining.collect();
+        if !remaining.is_empty() {
+            return Err(conflict::conflict_error(remaining));
         }
-        applied(true).map_err(conflict::refusal)
+        applied(true).map_err(conflict::conflict_error)
     }
 
     /// Models Updater.Apply.
-    fn applied(
+    fn try_apply(
         &self,
         versions: Versions<'_>,
-        by: &Manager,
+        manager: &Manager,
         live: &Value,
         (config, force): (&Value, bool),
         now: Time,
     ) -> Result<Applied, Vec<Conflict>> {
-        let asked = versions.asked();
-        let shape = versions.shape(&asked).unwrap_or(shape::Shape::Free);
+        let request_version = versions.requested();
+        let shape = versions.shape(&request_version).unwrap_or(shape::Shape::Deduced);
         let mut managers = self.clone();
         managers.reconcile(versions);
-        let mut set = walk::set_of(config, shape);
-        versions.reset(&mut set, by.subresource);
-        let entry = managers.entry(by, &asked);
+        let mut set = walk::to_field_set(config, shape);
+        versions.reset(&mut set, manager.subresource);
+        let entry = managers.entry(manager, &request_version);
         let last = std::mem::replace(&mut entry.fields, set);
-        let last_version = std::mem::replace(&mut entry.api_version, asked.clone());
+        let last_version = std::mem::replace(&mut entry.api_version, request_version.clone());
         let merged = merge::merged(live, config, shape);
-        let object = managers.pruned(versions, merged, (&last, &last_version));
-        let mut changes = Changes { versions, by, old: live, new: &object, known: VecMap::new() };
-        let conflicts = managers.take(&mut changes, Some(by));
+        let object = managers.prune(versions, merged, (&last, &last_version));
+        let mut changes =
+            Changes { versions, manager, old: live, new: &object, cache: VecMap::new() };
+        let conflicts = managers.release_changed_fields(&mut changes, Some(manager));
         if !force && !conflicts.is_empty() {
             return Err(conflicts);
         }
-        let entry = managers.entry(by, &asked);
-        entry.fields = stripped(std::mem::take(&mut entry.fields));
+        let entry = managers.entry(manager, &request_version);
+        entry.fields = strip_meta(std::mem::take(&mut entry.fields));
         if object != *live {
             entry.time = Some(Timestamp::at(now).to_string().into());
         }
@@ -210,19 +214,28 @@ impl Managers {
 
     /// Removes the changed fields from every entry but the Apply entry of `manager`, and returns
     /// the conflicts.
-    fn take(&mut self, changes: &mut Changes<'_>, by: Option<&Manager>) -> Vec<Conflict> {
+    fn release_changed_fields(
+        &mut self,
+        changes: &mut Changes<'_>,
+        manager: Option<&Manager>,
+    ) -> Vec<Conflict> {
         let mut conflicts = Vec::new();
-        for entry in self.0.iter_mut().filter(|entry| !by.is_some_and(|by| entry.is_applier(by))) {
+        for entry in self
+            .0
+            .iter_mut()
+            .filter(|entry| !manager.is_some_and(|manager| entry.is_applier(manager)))
+        {
             // An entry for a version that is no longer served loses its fields.
-            let Some(found) = changes.seen_in(&entry.api_version) else {
+            let Some(comparison) = changes.in_version(&entry.api_version) else {
                 entry.fields = FieldSet::default();
                 continue;
             };
-            let clash = entry.fields.intersection(&found.modified.union(&found.added));
-            if !clash.is_empty() {
-                conflicts.push(Conflict::new(entry, &clash));
+            let conflicting =
+                entry.fields.intersection(&comparison.modified.union(&comparison.added));
+            if !conflicting.is_empty() {
+                conflicts.push(Conflict::new(entry, &conflicting));
             }
-            entry.fields = entry.fields.without(&clash).without(&found.removed);
+            entry.fields = entry.fields.without(&conflicting).without(&comparison.removed);
         }
         self.0.retain(|entry| !entry.fields.is_empty());
         conflicts
@@ -242,7 +255,7 @@ impl Managers {
 
     /// Removes from `merged` the fields that the applier last applied and that no manager owns now.
     /// Models Updater.prune.
-    fn pruned(
+    fn prune(
         &self,
         versions: Versions<'_>,
         merged: Value,
@@ -251,10 +264,10 @@ impl Managers {
         let Some(shape) = versions.shape(last_version).filter(|_| !last.is_empty()) else {
             return merged;
         };
-        let asked = versions.asked();
-        let whole = versions.shown(merged, last_version);
+        let request_version = versions.requested();
+        let full = versions.convert(merged, last_version);
         let last = last.with_parents(shape);
-        let mut left = walk::removed(&whole, &last, shape);
+        let mut remaining = walk::remove_items(&full, &last, shape);
         let others = self.0.iter().map(|entry| &*entry.api_version);
         let mut seen = VecSet::new();
         for version in std::iter::once(last_version).chain(others) {
@@ -263,36 +276,41 @@ impl Managers {
             };
             let managed = self.0.iter().filter(|entry| entry.api_version == version);
             let managed = managed.fold(FieldSet::default(), |all, entry| all.union(&entry.fields));
-            let whole = versions.shown(whole.clone(), version);
-            let kept = walk::set_of(&versions.shown(left, version), shape).with_parents(shape);
+            let full = versions.convert(full.clone(), version);
+            let kept = walk::to_field_set(&versions.convert(remaining, version), shape)
+                .with_parents(shape);
             let kept = kept.union(&managed.with_parents(shape));
-            let gone = walk::set_of(&whole, shape).with_parents(shape).without(&kept);
-            left = walk::removed(&whole, &gone, shape);
+            let unowned = walk::to_field_set(&full, shape).with_parents(shape).without(&kept);
+            remaining = walk::remove_items(&full, &unowned, shape);
         }
         // Only fields that the applier previously owned may be pruned.
-        let kept = walk::set_of(&versions.shown(left, last_version), shape).with_parents(shape);
-        let gone = walk::set_of(&whole, shape).with_parents(shape).without(&kept);
-        versions.shown(walk::removed(&whole, &gone.intersection(&last), shape), &asked)
+        let kept = walk::to_field_set(&versions.convert(remaining, last_version), shape)
+            .with_parents(shape);
+        let unowned = walk::to_field_set(&full, shape).with_parents(shape).without(&kept);
+        versions.convert(
+            walk::remove_items(&full, &unowned.intersection(&last), shape),
+            &request_version,
+        )
     }
 
     /// Returns the entry of `manager`, creating it if needed. Updaters have one entry per API
     /// version.
-    fn entry(&mut self, by: &Manager, api_version: &Str) -> &mut Entry {
-        let is_it = |entry: &Entry| match by.applies {
-            true => entry.is_applier(by),
+    fn entry(&mut self, manager: &Manager, api_version: &Str) -> &mut Entry {
+        let is_match = |entry: &Entry| match manager.applies {
+            true => entry.is_applier(manager),
             false => {
                 !entry.applies
-                    && entry.manager == by.name
-                    && entry.subresource == by.subresource
+                    && entry.manager == manager.name
+                    && entry.subresource == manager.subresource
                     && entry.api_version == *api_version
             }
         };
-        let at = self.0.iter().position(is_it).unwrap_or_else(|| {
+        let at = self.0.iter().position(is_match).unwrap_or_else(|| {
             self.0.push(Entry {
-                manager: by.name.clone(),
-                applies: by.applies,
+                manager: manager.name.clone(),
+                applies: manager.applies,
                 api_version: api_version.clone(),
-                subresource: Str::new_static(by.subresource),
+                subresource: Str::new_static(manager.subresource),
                 time: None,
                 fields: FieldSet::default(),
             });
@@ -305,40 +323,40 @@ impl Managers {
 /// The diff between two states of an object, computed lazily per API version.
 struct Changes<'a> {
     versions: Versions<'a>,
-    by: &'a Manager,
+    manager: &'a Manager,
     old: &'a Value,
     new: &'a Value,
-    known: VecMap<Str, Option<Comparison>>,
+    cache: VecMap<Str, Option<Comparison>>,
 }
 
 impl Changes<'_> {
     /// Returns the diff in `version`, or `None` if that version does not exist.
-    fn seen_in(&mut self, version: &Str) -> Option<&Comparison> {
-        let known = self.known.entry(version.clone()).or_insert_with(|| {
+    fn in_version(&mut self, version: &Str) -> Option<&Comparison> {
+        let cached = self.cache.entry(version.clone()).or_insert_with(|| {
             let shape = self.versions.shape(version)?;
-            let shown = |object: &Value| self.versions.shown(object.clone(), version);
-            let mut found = walk::compare(&shown(self.old), &shown(self.new), shape);
-            for set in [&mut found.added, &mut found.modified, &mut found.removed] {
-                self.versions.reset(set, self.by.subresource);
+            let convert = |object: &Value| self.versions.convert(object.clone(), version);
+            let mut comparison = walk::compare(&convert(self.old), &convert(self.new), shape);
+            for set in [&mut comparison.added, &mut comparison.modified, &mut comparison.removed] {
+                self.versions.reset(set, self.manager.subresource);
             }
-            Some(found)
+            Some(comparison)
         });
-        known.as_ref()
+        cached.as_ref()
     }
 }
 
 impl Entry {
-    fn load(value: &Value) -> Option<Self> {
+    fn decode(value: &Value) -> Option<Self> {
         let text = |field: &str| Str::from(value.at(field).text());
         let operation = value.at("operation").text();
-        let is_known = matches!(operation, "Apply" | "Update")
+        let is_valid = matches!(operation, "Apply" | "Update")
             && value.at("fieldsType").text() == "FieldsV1"
             && !value.at("apiVersion").text().is_empty();
         let fields = match value.at("fieldsV1") {
             Value::Null => FieldSet::default(),
             fields => FieldSet::load(fields).ok()?,
         };
-        is_known.then(|| Self {
+        is_valid.then(|| Self {
             manager: text("manager"),
             applies: operation == "Apply",
             api_version: text("apiVersion"),
@@ -348,7 +366,7 @@ impl Entry {
         })
     }
 
-    fn dump(&self) -> Value {
+    fn encode(&self) -> Value {
         let operation = if self.applies { "Apply" } else { "Update" };
         let mut value = Value::map([
             ("apiVersion", Value::from(self.api_version.clone())),
@@ -368,17 +386,20 @@ impl Entry {
     }
 
     /// Models sortEncodedManagedFields.
-    fn order(&self) -> (bool, &Option<Str>, &str, &str, &str) {
+    fn sort_key(&self) -> (bool, &Option<Str>, &str, &str, &str) {
         (!self.applies, &self.time, &self.manager, &self.api_version, &self.subresource)
     }
 
-    fn is_applier(&self, by: &Manager) -> bool {
-        by.applies && self.applies && self.manager == by.name && self.subresource == by.subresource
+    fn is_applier(&self, manager: &Manager) -> bool {
+        manager.applies
+            && self.applies
+            && self.manager == manager.name
+            && self.subresource == manager.subresource
     }
 
     /// Models BuildManagerIdentifier.
-    fn identity(&self) -> String {
-        conflict::identity(self)
+    fn identifier(&self) -> String {
+        conflict::identifier(self)
     }
 }
 
@@ -400,21 +421,28 @@ pub fn upgraded(list: &Value, from: &str, to: &str) -> Option<Value> {
     Some(managers.to_value())
 }
 
-fn stripped(mut set: FieldSet) -> FieldSet {
+fn strip_meta(mut set: FieldSet) -> FieldSet {
     STRIPPED.iter().for_each(|path| set.dismiss(path));
     set
 }
 
 /// Returns the paths of the last-applied fields that are unchanged in `live`, or `None` if
 /// `applied` is invalid or has another API version. Models allowedConflictsFromLastApplied.
-fn unchanged(versions: Versions<'_>, applied: &Value, live: &Value) -> Option<VecSet<String>> {
-    let asked = versions.asked();
-    let shape = versions.shape(&asked).filter(|_| applied.at("apiVersion").text() == asked)?;
-    if check::mistakes(applied, shape).is_some() {
+fn allowed_conflicts(
+    versions: Versions<'_>,
+    applied: &Value,
+    live: &Value,
+) -> Option<VecSet<String>> {
+    let request_version = versions.requested();
+    let shape = versions
+        .shape(&request_version)
+        .filter(|_| applied.at("apiVersion").text() == request_version)?;
+    if validate::validation_error(applied, shape).is_some() {
         return None;
     }
     let changes = walk::compare(applied, live, shape);
-    let set = walk::set_of(applied, shape).without(&changes.modified).without(&changes.removed);
+    let set =
+        walk::to_field_set(applied, shape).without(&changes.modified).without(&changes.removed);
     Some(set.without(&changes.added).paths().into_iter().collect())
 }
 

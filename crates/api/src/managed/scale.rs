@@ -16,32 +16,33 @@ impl Managers {
     pub fn scaled(
         &self,
         versions: Versions<'_>,
-        by: &Manager,
-        (path, says): (&[&str], bool),
+        manager: &Manager,
+        (path, sets_replicas): (&[&str], bool),
         changes: bool,
         force: bool,
     ) -> Result<Self, Status> {
         let mut managers = self.clone();
         if changes {
             let others = managers.0.iter_mut();
-            let others = others.filter(|entry| !entry.is_applier(by) && entry.fields.has(path));
+            let others =
+                others.filter(|entry| !entry.is_applier(manager) && entry.fields.has(path));
             let mut conflicts = Vec::new();
             for entry in others {
-                conflicts.push(Conflict::new(entry, &field(&["spec", "replicas"])));
-                entry.fields = entry.fields.without(&field(path));
+                conflicts.push(Conflict::new(entry, &singleton_set(&["spec", "replicas"])));
+                entry.fields = entry.fields.without(&singleton_set(path));
             }
             if !force && !conflicts.is_empty() {
-                return Err(conflict::refusal(conflicts));
+                return Err(conflict::conflict_error(conflicts));
             }
         }
-        let entry = managers.entry(by, &versions.asked());
-        entry.fields = if says { field(path) } else { FieldSet::default() };
+        let entry = managers.entry(manager, &versions.requested());
+        entry.fields = if sets_replicas { singleton_set(path) } else { FieldSet::default() };
         managers.0.retain(|entry| !entry.fields.is_empty());
         Ok(managers)
     }
 }
 
-fn field(path: &[&str]) -> FieldSet {
+fn singleton_set(path: &[&str]) -> FieldSet {
     let mut set = FieldSet::default();
     let path: Vec<_> =
         path.iter().map(|name| super::element::Element::Field((*name).into())).collect();

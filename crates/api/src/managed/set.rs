@@ -5,7 +5,7 @@
 //! Invariant: every node below the root is a member or has a member below it.
 
 use super::element::{Element, Malformed};
-use super::shape::{Form, Shape};
+use super::shape::{AtomKind, Shape};
 use crate::{Fields, Value};
 use orrery_sim::VecMap;
 
@@ -14,11 +14,11 @@ use orrery_sim::VecMap;
 pub struct FieldSet {
     /// Whether this node itself is in the set.
     pub(super) member: bool,
-    below: VecMap<Element, FieldSet>,
+    children: VecMap<Element, FieldSet>,
 }
 
 /// The `fieldsV1` key that marks a node with children as a member.
-const ITSELF: &str = ".";
+const SELF_KEY: &str = ".";
 
 impl FieldSet {
     /// Parses `fieldsV1`.
@@ -33,36 +33,36 @@ impl FieldSet {
             Value::Null => None,
             _ => return Err(Malformed),
         };
-        for (key, below) in fields.iter().flat_map(|fields| fields.iter()) {
-            if key == ITSELF {
+        for (key, child) in fields.iter().flat_map(|fields| fields.iter()) {
+            if key == SELF_KEY {
                 set.member = true;
             } else if let Some(element) = Element::parse(key)? {
-                set.below.insert(element, Self::node(below)?);
+                set.children.insert(element, Self::node(child)?);
             }
         }
-        set.member |= set.below.is_empty();
+        set.member |= set.children.is_empty();
         Ok(set)
     }
 
     /// Encodes the set as `fieldsV1`.
     pub fn dump(&self) -> Value {
-        let below = self.below.iter().map(|(element, set)| (element.text(), set.dump()));
-        let mut fields: Fields = below.collect();
+        let children = self.children.iter().map(|(element, set)| (element.text(), set.dump()));
+        let mut fields: Fields = children.collect();
         if self.member && !fields.is_empty() {
-            fields.insert(ITSELF, Fields::new().into());
+            fields.insert(SELF_KEY, Fields::new().into());
         }
         fields.into()
     }
 
     pub fn is_empty(&self) -> bool {
-        !self.member && self.below.is_empty()
+        !self.member && self.children.is_empty()
     }
 
     /// Inserts `path`. The empty path is ignored, since the root object has no manager.
     pub fn insert(&mut self, path: &[Element]) {
         if !path.is_empty() {
             let node =
-                path.iter().fold(self, |set, step| set.below.entry(step.clone()).or_default());
+                path.iter().fold(self, |set, step| set.children.entry(step.clone()).or_default());
             node.member = true;
         }
     }
@@ -70,7 +70,7 @@ impl FieldSet {
     /// Sets the subtree at `step`, unless `set` is empty.
     pub fn put(&mut self, step: Element, set: Self) {
         if !set.is_empty() {
-            self.below.insert(step, set);
+            self.children.insert(step, set);
         }
     }
 
@@ -87,10 +87,10 @@ impl FieldSet {
     fn change(&mut self, path: &[&str], change: &dyn Fn(&mut Self)) {
         let [first, rest @ ..] = path else { return change(self) };
         let step = Element::Field((*first).into());
-        if let Some(set) = self.below.get_mut(&step) {
+        if let Some(set) = self.children.get_mut(&step) {
             set.change(rest, change);
             if set.is_empty() {
-                self.below.remove(&step);
+                self.children.remove(&step);
             }
         }
     }
@@ -101,63 +101,64 @@ impl FieldSet {
             return;
         }
         self.member = false;
-        self.below.retain(|step, set| {
-            let is_it =
+        self.children.retain(|step, set| {
+            let is_match =
                 |name: &str| name == "*" || matches!(step, Element::Field(field) if field == name);
-            let further = paths.iter().filter_map(|path| {
-                path.split_first().and_then(|(first, rest)| is_it(first).then_some(rest))
+            let suffixes = paths.iter().filter_map(|path| {
+                path.split_first().and_then(|(first, rest)| is_match(first).then_some(rest))
             });
-            set.keep_only(&further.collect::<Vec<_>>());
+            set.keep_only(&suffixes.collect::<Vec<_>>());
             !set.is_empty()
         });
     }
 
     /// Returns the subtree at `step`.
     pub fn step(&self, step: &Element) -> Option<&Self> {
-        self.below.get(step)
+        self.children.get(step)
     }
 
     /// Returns whether this node has children.
     pub fn is_parent(&self) -> bool {
-        !self.below.is_empty()
+        !self.children.is_empty()
     }
 
     /// Returns whether the field at `path` is a member.
     pub fn has(&self, path: &[&str]) -> bool {
-        let below =
-            path.iter().try_fold(self, |set, name| set.below.get(&Element::Field((*name).into())));
-        below.is_some_and(|set| set.member)
+        let node = path
+            .iter()
+            .try_fold(self, |set, name| set.children.get(&Element::Field((*name).into())));
+        node.is_some_and(|set| set.member)
     }
 
     #[must_use]
     pub fn union(&self, other: &Self) -> Self {
         let mut all = self.clone();
         all.member |= other.member;
-        for (step, set) in &other.below {
-            let known = all.below.entry(step.clone()).or_default();
-            *known = known.union(set);
+        for (step, set) in &other.children {
+            let existing = all.children.entry(step.clone()).or_default();
+            *existing = existing.union(set);
         }
         all
     }
 
     #[must_use]
     pub fn intersection(&self, other: &Self) -> Self {
-        self.combined(Some(other), |own, other| own && other)
+        self.combined(Some(other), |in_self, other| in_self && other)
     }
 
     /// Returns the set difference: the members that are not in `other`.
     #[must_use]
     pub fn without(&self, other: &Self) -> Self {
-        self.combined(Some(other), |own, other| own && !other)
+        self.combined(Some(other), |in_self, other| in_self && !other)
     }
 
     fn combined(&self, other: Option<&Self>, keeps: fn(bool, bool) -> bool) -> Self {
-        let below = self.below.iter().map(|(step, set)| {
-            (step.clone(), set.combined(other.and_then(|other| other.below.get(step)), keeps))
+        let children = self.children.iter().map(|(step, set)| {
+            (step.clone(), set.combined(other.and_then(|other| other.children.get(step)), keeps))
         });
         Self {
             member: keeps(self.member, other.is_some_and(|other| other.member)),
-            below: below.filter(|(_, set)| !set.is_empty()).collect(),
+            children: children.filter(|(_, set)| !set.is_empty()).collect(),
         }
     }
 
@@ -165,26 +166,27 @@ impl FieldSet {
     /// EnsureNamedFieldsAreMembers.
     #[must_use]
     pub fn with_parents(&self, shape: Shape<'_>) -> Self {
-        let below = self.below.iter().map(|(step, set)| {
-            let inner = shape.below(step);
+        let children = self.children.iter().map(|(step, set)| {
+            let inner = shape.child(step);
             let mut set = set.with_parents(inner);
-            set.member |= matches!(step, Element::Field(name) if shape.names(name));
+            set.member |= matches!(step, Element::Field(name) if shape.declares_field(name));
             (step.clone(), set)
         });
-        Self { member: self.member, below: below.collect() }
+        Self { member: self.member, children: children.collect() }
     }
 
     /// Returns the set with each subtree that the schema now marks atomic collapsed into one
     /// member. Models ReconcileFieldSetWithSchema.
     #[must_use]
     pub fn reconciled(&self, shape: Shape<'_>) -> Self {
-        let form = shape.form(Value::null());
-        if self.is_parent() && form != Form::Plain && shape.is_whole(form) {
-            return Self { member: true, below: VecMap::new() };
+        let kind = shape.atom_kind(Value::null());
+        if self.is_parent() && kind != AtomKind::Scalar && shape.is_atomic(kind) {
+            return Self { member: true, children: VecMap::new() };
         }
-        let below = self.below.iter();
-        let below = below.map(|(step, set)| (step.clone(), set.reconciled(shape.below(step))));
-        Self { member: self.member, below: below.collect() }
+        let children = self.children.iter();
+        let children =
+            children.map(|(step, set)| (step.clone(), set.reconciled(shape.child(step))));
+        Self { member: self.member, children: children.collect() }
     }
 
     /// Returns the members as paths, such as `.spec.containers[name="nginx"].image`. A node's
@@ -196,10 +198,10 @@ impl FieldSet {
     }
 
     fn collect(&self, path: &str, paths: &mut Vec<String>) {
-        let members = self.below.iter().filter(|(_, set)| set.member);
+        let members = self.children.iter().filter(|(_, set)| set.member);
         paths.extend(members.map(|(step, _)| format!("{path}{step}")));
-        for (step, below) in self.below.iter().filter(|(_, set)| set.is_parent()) {
-            below.collect(&format!("{path}{step}"), paths);
+        for (step, child) in self.children.iter().filter(|(_, set)| set.is_parent()) {
+            child.collect(&format!("{path}{step}"), paths);
         }
     }
 }

@@ -46,11 +46,11 @@ const GRANULAR: &str = "claimRef";
 #[derive(Clone, Copy, Debug)]
 pub enum Shape<'a> {
     /// A scalar.
-    Plain(Sort),
+    Scalar(ScalarType),
     /// An untyped value, managed atomically.
-    Whole,
+    Atomic,
     /// An untyped value: maps are granular, everything else is atomic.
-    Free,
+    Deduced,
     /// A struct, and whether it is atomic.
     Struct(&'static Type, bool),
     /// A map's value type, and whether the map is atomic.
@@ -58,96 +58,97 @@ pub enum Shape<'a> {
     /// A list's item type and list type.
     List(&'static Ty, &'static ListType),
     /// A value described by a CRD schema.
-    Custom(Node<'a>),
+    Custom(SchemaNode<'a>),
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Sort {
+pub enum ScalarType {
     Number,
     Text,
-    Truth,
+    Boolean,
     Any,
 }
 
 /// A node of a CRD's OpenAPI schema.
 #[derive(Clone, Copy, Debug)]
-pub struct Node<'a> {
+pub struct SchemaNode<'a> {
     schema: &'a Value,
     /// Whether unknown fields are preserved in this node and below.
-    keeps_unknown: bool,
+    preserves_unknown: bool,
     /// Whether the node is a root or embedded resource, with `kind` and `metadata`.
     is_object: bool,
 }
 
 /// The structural kind that a value is treated as (an atom in structured-merge-diff).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Form {
-    Plain,
+pub enum AtomKind {
+    Scalar,
     /// A struct or a map.
     Fields,
     Items,
 }
 
-impl<'a> Node<'a> {
-    fn new(schema: &'a Value, keeps_unknown: bool, is_object: bool) -> Self {
+impl<'a> SchemaNode<'a> {
+    fn new(schema: &'a Value, preserves_unknown: bool, is_object: bool) -> Self {
         let is = |key: &str| schema.at(key).as_bool() == Some(true);
         Self {
             schema,
-            keeps_unknown: keeps_unknown || is("x-kubernetes-preserve-unknown-fields"),
+            preserves_unknown: preserves_unknown || is("x-kubernetes-preserve-unknown-fields"),
             is_object: is_object || is("x-kubernetes-embedded-resource"),
         }
     }
 
     fn inner(self, schema: &'a Value) -> Shape<'a> {
-        Shape::Custom(Self::new(schema, self.keeps_unknown, false))
+        Shape::Custom(Self::new(schema, self.preserves_unknown, false))
     }
 
     fn field(self, name: &str) -> Option<Shape<'a>> {
-        if self.is_object && OF_OBJECTS.contains(&name) {
+        if self.is_object && META_FIELDS.contains(&name) {
             return Shape::custom_object().field(name);
         }
-        let (known, others) =
+        let (properties, additional) =
             (self.schema.at("properties"), self.schema.at("additionalProperties"));
-        match (known.at(name), others) {
-            (Value::Null, Value::Map(_)) => Some(self.inner(others)),
-            (Value::Null, Value::Bool(allowed)) => allowed.then_some(Shape::Free),
+        match (properties.at(name), additional) {
+            (Value::Null, Value::Map(_)) => Some(self.inner(additional)),
+            (Value::Null, Value::Bool(allowed)) => allowed.then_some(Shape::Deduced),
             (Value::Null, _) => {
-                let is_free = known.as_map().is_none_or(Fields::is_empty) && !self.is_object;
-                (self.keeps_unknown || is_free).then_some(Shape::Free)
+                let is_untyped =
+                    properties.as_map().is_none_or(Fields::is_empty) && !self.is_object;
+                (self.preserves_unknown || is_untyped).then_some(Shape::Deduced)
             }
             (schema, _) => Some(self.inner(schema)),
         }
     }
 
-    fn form(self) -> Option<Form> {
+    fn atom_kind(self) -> Option<AtomKind> {
         match self.schema.at("type").text() {
             "" => None,
-            "object" => Some(Form::Fields),
-            "array" => Some(Form::Items),
-            _ => Some(Form::Plain),
+            "object" => Some(AtomKind::Fields),
+            "array" => Some(AtomKind::Items),
+            _ => Some(AtomKind::Scalar),
         }
     }
 
-    fn sort(self) -> Sort {
+    fn scalar(self) -> ScalarType {
         match (self.schema.at("type").text(), self.schema.at("format").text()) {
-            ("integer" | "number", _) => Sort::Number,
-            ("boolean", _) => Sort::Truth,
-            ("string", "" | "byte") => Sort::Text,
-            _ => Sort::Any,
+            ("integer" | "number", _) => ScalarType::Number,
+            ("boolean", _) => ScalarType::Boolean,
+            ("string", "" | "byte") => ScalarType::Text,
+            _ => ScalarType::Any,
         }
     }
 }
 
 /// The fields that every object has, regardless of its schema.
-const OF_OBJECTS: [&str; 3] = ["apiVersion", "kind", "metadata"];
+const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 
 impl<'a> Shape<'a> {
     /// Returns the shape of custom resources with this schema.
-    pub fn custom(schema: &'a Value, keeps_unknown: bool) -> Self {
+    pub fn custom(schema: &'a Value, preserves_unknown: bool) -> Self {
         if schema.is_null() {
-            return Self::Free;
+            return Self::Deduced;
         }
-        Self::Custom(Node::new(schema, keeps_unknown, true))
+        Self::Custom(SchemaNode::new(schema, preserves_unknown, true))
     }
 
     fn custom_object() -> Self {
@@ -156,44 +157,44 @@ impl<'a> Shape<'a> {
 
     /// Returns the atom kind from the schema, or from `value` if the schema is untyped. Models
     /// deduceAtom.
-    pub fn form(self, value: &Value) -> Form {
-        let known = match self {
-            Self::Plain(_) => Some(Form::Plain),
-            Self::Struct(..) | Self::Map(..) => Some(Form::Fields),
-            Self::List(..) => Some(Form::Items),
-            Self::Whole | Self::Free => None,
-            Self::Custom(node) => node.form(),
+    pub fn atom_kind(self, value: &Value) -> AtomKind {
+        let declared = match self {
+            Self::Scalar(_) => Some(AtomKind::Scalar),
+            Self::Struct(..) | Self::Map(..) => Some(AtomKind::Fields),
+            Self::List(..) => Some(AtomKind::Items),
+            Self::Atomic | Self::Deduced => None,
+            Self::Custom(node) => node.atom_kind(),
         };
-        known.unwrap_or(match value {
-            Value::Map(_) | Value::Null => Form::Fields,
-            Value::List(_) => Form::Items,
-            _ => Form::Plain,
+        declared.unwrap_or(match value {
+            Value::Map(_) | Value::Null => AtomKind::Fields,
+            Value::List(_) => AtomKind::Items,
+            _ => AtomKind::Scalar,
         })
     }
 
     /// Returns whether a value of this atom kind is managed atomically.
-    pub fn is_whole(self, form: Form) -> bool {
-        match (self, form) {
-            (_, Form::Plain) | (Self::Whole, _) => true,
-            (Self::Free, Form::Fields) => false,
-            (Self::Struct(_, whole) | Self::Map(_, whole), _) => whole,
+    pub fn is_atomic(self, kind: AtomKind) -> bool {
+        match (self, kind) {
+            (_, AtomKind::Scalar) | (Self::Atomic, _) => true,
+            (Self::Deduced, AtomKind::Fields) => false,
+            (Self::Struct(_, atomic) | Self::Map(_, atomic), _) => atomic,
             (Self::List(_, list), _) => *list == ListType::Atomic,
-            (Self::Custom(node), Form::Fields) => {
+            (Self::Custom(node), AtomKind::Fields) => {
                 node.schema.at("x-kubernetes-map-type").text() == "atomic"
             }
-            (Self::Custom(node), Form::Items) => {
+            (Self::Custom(node), AtomKind::Items) => {
                 !matches!(node.schema.at("x-kubernetes-list-type").text(), "set" | "map")
             }
-            (Self::Free | Self::Plain(_), _) => true,
+            (Self::Deduced | Self::Scalar(_), _) => true,
         }
     }
 
     /// Returns the scalar type that this shape accepts.
-    pub fn sort(self) -> Sort {
+    pub fn scalar_type(self) -> ScalarType {
         match self {
-            Self::Plain(sort) => sort,
-            Self::Custom(node) => node.sort(),
-            _ => Sort::Any,
+            Self::Scalar(scalar) => scalar,
+            Self::Custom(node) => node.scalar(),
+            _ => ScalarType::Any,
         }
     }
 
@@ -203,17 +204,17 @@ impl<'a> Shape<'a> {
             Self::Struct(ty, _) => ty.field(name).map(Self::of_field),
             Self::Map(item, _) => Some(Self::of_type(item, false)),
             Self::Custom(node) => node.field(name),
-            Self::Free | Self::Whole => Some(self),
-            Self::Plain(_) | Self::List(..) => None,
+            Self::Deduced | Self::Atomic => Some(self),
+            Self::Scalar(_) | Self::List(..) => None,
         }
     }
 
     /// Returns whether `name` is a declared field rather than a map key.
-    pub fn names(self, name: &str) -> bool {
+    pub fn declares_field(self, name: &str) -> bool {
         match self {
             Self::Struct(ty, _) => ty.field(name).is_some(),
             Self::Custom(node) => {
-                node.is_object && OF_OBJECTS.contains(&name)
+                node.is_object && META_FIELDS.contains(&name)
                     || !node.schema.at("properties").at(name).is_null()
             }
             _ => false,
@@ -227,14 +228,14 @@ impl<'a> Shape<'a> {
             Self::Custom(node) if !node.schema.at("items").is_null() => {
                 node.inner(node.schema.at("items"))
             }
-            _ => Self::Whole,
+            _ => Self::Atomic,
         }
     }
 
     /// Returns the shape of the child at `step`.
-    pub fn below(self, step: &Element) -> Self {
+    pub fn child(self, step: &Element) -> Self {
         match step {
-            Element::Field(name) => self.field(name).unwrap_or(Self::Whole),
+            Element::Field(name) => self.field(name).unwrap_or(Self::Atomic),
             _ => self.item(),
         }
     }
@@ -278,10 +279,10 @@ impl<'a> Shape<'a> {
     /// # Errors
     ///
     /// Fails if the item has the wrong type for the list, or has none of its key fields.
-    pub fn step(self, item: &Value) -> Result<Element, String> {
+    pub fn item_element(self, item: &Value) -> Result<Element, String> {
         let keys = self.keys();
         if keys.is_empty() {
-            let why = match item {
+            let reason = match item {
                 Value::Map(_) => "associative list without keys has an element that's a map type",
                 Value::List(_) => "not supported: associative list with lists as elements",
                 Value::Null => {
@@ -289,7 +290,7 @@ impl<'a> Shape<'a> {
                 }
                 _ => return Ok(Element::Item(item.clone())),
             };
-            return Err(why.into());
+            return Err(reason.into());
         }
         let fields = match item {
             Value::Map(fields) => fields,
@@ -300,8 +301,8 @@ impl<'a> Shape<'a> {
         };
         let inner = self.item();
         let value = |key: &&str| {
-            let given = fields.get(key).cloned().or_else(|| inner.default_of(key))?;
-            Some((Str::from(*key), given))
+            let key_value = fields.get(key).cloned().or_else(|| inner.default_of(key))?;
+            Some((Str::from(*key), key_value))
         };
         let found: Fields = keys.iter().filter_map(value).collect();
         if found.is_empty() {
@@ -319,18 +320,20 @@ impl<'a> Shape<'a> {
         match (&field.ty, &field.merge.list) {
             (Ty::List(item), list) => Self::List(item, list),
             (Ty::Map(item), _) => Self::Map(item, field.merge.atomic_map),
-            (Ty::Any, _) if field.go_type == Some("runtime.RawExtension") => Self::Whole,
+            (Ty::Any, _) if field.go_type == Some("runtime.RawExtension") => Self::Atomic,
             (ty, _) => Self::of_type(ty, field.name == GRANULAR),
         }
     }
 
     fn of_type(ty: &'static Ty, granular: bool) -> Self {
         match ty {
-            Ty::Bool => Self::Plain(Sort::Truth),
-            Ty::Int32 | Ty::Int64 | Ty::Double => Self::Plain(Sort::Number),
-            Ty::Text | Ty::Bytes => Self::Plain(Sort::Text),
-            Ty::Time | Ty::MicroTime | Ty::Quantity | Ty::IntOrString => Self::Plain(Sort::Any),
-            Ty::Any => Self::Free,
+            Ty::Bool => Self::Scalar(ScalarType::Boolean),
+            Ty::Int32 | Ty::Int64 | Ty::Double => Self::Scalar(ScalarType::Number),
+            Ty::Text | Ty::Bytes => Self::Scalar(ScalarType::Text),
+            Ty::Time | Ty::MicroTime | Ty::Quantity | Ty::IntOrString => {
+                Self::Scalar(ScalarType::Any)
+            }
+            Ty::Any => Self::Deduced,
             Ty::Object(id) => Self::of(id.get(), granular),
             Ty::Map(item) => Self::Map(item, false),
             Ty::List(item) => Self::List(item, &ListType::Atomic),
@@ -348,6 +351,6 @@ impl<'a> Shape<'a> {
 
     /// Returns the shape of the `scale` subresource.
     pub fn scale() -> Self {
-        named("Scale").map_or(Self::Free, Self::object)
+        named("Scale").map_or(Self::Deduced, Self::object)
     }
 }

@@ -5,7 +5,7 @@ use super::element::Element;
 use super::shape::{ATOMIC, Shape};
 use super::*;
 use crate::schema::named;
-use crate::testkit::{document, json, outside};
+use crate::testkit::{document, json, third_party_data};
 use crate::{Fields, Resource};
 
 fn config_maps() -> Versions<'static> {
@@ -18,7 +18,7 @@ fn config(data: &[(&str, &str)]) -> Value {
     Value::map([("apiVersion", Value::from("v1")), ("data", data.into())])
 }
 
-fn by(name: &str, applies: bool) -> Manager {
+fn manager(name: &str, applies: bool) -> Manager {
     Manager { name: name.into(), applies, subresource: "" }
 }
 
@@ -30,7 +30,7 @@ fn apply(
     force: bool,
 ) -> Result<Applied, Str> {
     let apply = Apply { config, force, last_applied: None };
-    let applied = managers.apply(config_maps(), &by(name, true), live, apply, Time::default());
+    let applied = managers.apply(config_maps(), &manager(name, true), live, apply, Time::default());
     applied.map_err(|status| status.message)
 }
 
@@ -48,7 +48,7 @@ fn check(managers: &Managers, expected: &[(&str, &str)]) {
 }
 
 #[test]
-fn appliers_share_clash_and_give_up() {
+fn appliers_conflict_share_and_release_fields() {
     let first = config(&[("color", "blue"), ("size", "1")]);
     let one = apply(&Managers::default(), "a", &config(&[]), &first, false).unwrap();
     check(&one.managers, &[("a", r#"{"f:data":{"f:color":{},"f:size":{}}}"#)]);
@@ -72,12 +72,12 @@ fn appliers_share_clash_and_give_up() {
 }
 
 #[test]
-fn updates_take_over() {
+fn updates_take_ownership() {
     let old = config(&[("a", "1"), ("b", "2")]);
     let mut managers =
         apply(&Managers::default(), "x", &config(&[]), &old, false).unwrap().managers;
     let new = config(&[("a", "9"), ("c", "3")]);
-    managers.update(config_maps(), &by("y", false), (&old, &new), Time::default());
+    managers.update(config_maps(), &manager("y", false), (&old, &new), Time::default());
     check(&managers, &[("y", r#"{"f:data":{"f:a":{},"f:c":{}}}"#)]);
     let both = config(&[("a", "1"), ("c", "1")]);
     assert_eq!(
@@ -87,35 +87,40 @@ fn updates_take_over() {
 }
 
 #[test]
-fn who_scales_takes_the_number_over() {
+fn scaling_takes_ownership_of_replicas() {
     let versions = Versions::new(Resource::DEPLOYMENTS, None);
-    let scaler = |name: &str, applies| Manager { subresource: "scale", ..by(name, applies) };
+    let scaler = |name: &str, applies| Manager { subresource: "scale", ..manager(name, applies) };
     let path = &["spec", "replicas"][..];
-    let scaled = |managers: &Managers, by: &Manager, says, force| {
-        managers.scaled(versions, by, (path, says), true, force)
+    let scaled = |managers: &Managers, manager: &Manager, sets_replicas, force| {
+        managers.scaled(versions, manager, (path, sets_replicas), true, force)
     };
-    const NUMBER: &str = r#"{"f:spec":{"f:replicas":{}}}"#;
+    const REPLICAS: &str = r#"{"f:spec":{"f:replicas":{}}}"#;
     let one = scaled(&Managers::default(), &scaler("a", false), true, true).unwrap();
-    check(&one, &[("a", NUMBER)]);
+    check(&one, &[("a", REPLICAS)]);
     assert_eq!(
         scaled(&one, &scaler("b", true), true, false).unwrap_err().message,
         "Apply failed with 1 conflict: conflict with \"a\" with subresource \"scale\" using apps/v1: \
          .spec.replicas"
     );
-    check(&scaled(&one, &scaler("b", true), true, true).unwrap(), &[("b", NUMBER)]);
+    check(&scaled(&one, &scaler("b", true), true, true).unwrap(), &[("b", REPLICAS)]);
     // A Scale omits `replicas` when it is zero.
     check(&scaled(&one, &scaler("b", false), false, true).unwrap(), &[]);
 }
 
 #[test]
-fn the_oldest_of_many_updaters_become_one() {
+fn oldest_updaters_are_merged() {
     let mut managers = Managers::default();
     let mut data = Vec::new();
     let names: Vec<String> = (0..12).map(|n| format!("m{n:02}")).collect();
     for name in &names {
         let old = config(&data);
         data.push((name, "1"));
-        managers.update(config_maps(), &by(name, false), (&old, &config(&data)), Time::default());
+        managers.update(
+            config_maps(),
+            &manager(name, false),
+            (&old, &config(&data)),
+            Time::default(),
+        );
     }
     let list = managers.to_value();
     let found: Vec<&str> = list.items().iter().map(|entry| entry.at("manager").text()).collect();
@@ -127,7 +132,7 @@ fn the_oldest_of_many_updaters_become_one() {
 }
 
 #[test]
-fn broken_notes_are_none() {
+fn malformed_managed_fields_are_rejected() {
     let load = |text: &str| Managers::load(&document(text)).map(|managers| managers.0.len());
     const GOOD: &str = "operation: Update, apiVersion: v1, fieldsType: FieldsV1";
     assert_eq!(load(&format!("[{{{GOOD}, fieldsV1: {{'f:a': {{}}}}}}, {{{GOOD}}}]")), Some(1));
@@ -144,11 +149,11 @@ fn pod(container: &str) -> Value {
 }
 
 #[test]
-fn items_of_lists_are_managed_by_their_keys() {
+fn list_items_are_managed_by_key() {
     let shape = Shape::object(Resource::PODS.ty());
     let one = pod("{name: c, image: a, ports: [{containerPort: 443}, {containerPort: 80}]}");
     assert_eq!(
-        walk::set_of(&one, shape).paths(),
+        walk::to_field_set(&one, shape).paths(),
         [
             ".apiVersion",
             ".spec.containers[name=\"c\"]",
@@ -194,7 +199,7 @@ properties:
 }
 
 #[test]
-fn lists_merge_as_the_schema_says() {
+fn merge_follows_list_and_map_types() {
     let schema = schema();
     let shape = Shape::custom(&schema, false);
     let check = |live: &str, config: &str, expected: &str| {
@@ -224,12 +229,12 @@ fn lists_merge_as_the_schema_says() {
 }
 
 #[test]
-fn what_cannot_be_of_its_kind_is_refused() {
+fn invalid_configurations_are_rejected() {
     let schema = schema();
     let custom = Shape::custom(&schema, false);
     let check = |shape: Shape<'_>, text: &str, expected: Option<&str>| {
-        let mistakes = check::mistakes(&document(text), shape);
-        assert_eq!(mistakes.as_deref(), expected, "{text}");
+        let error = validate::validation_error(&document(text), shape);
+        assert_eq!(error.as_deref(), expected, "{text}");
     };
     check(custom, "{metadata: {name: a}, spec: {free: {a: [1]}, either: 1}}", None);
     check(custom, "{spec: {other: 1}}", Some(".spec.other: field not declared in schema"));
@@ -272,7 +277,7 @@ fn what_cannot_be_of_its_kind_is_refused() {
 }
 
 #[test]
-fn what_became_one_whole_is_managed_as_one() {
+fn newly_atomic_fields_are_collapsed() {
     let schema = schema();
     let set = document("{'f:spec': {'f:whole': {'v:\"a\"': {}}, 'f:map': {'f:a': {}}}}");
     let set = FieldSet::load(&set).unwrap().reconciled(Shape::custom(&schema, false));
@@ -280,10 +285,15 @@ fn what_became_one_whole_is_managed_as_one() {
 }
 
 #[test]
-fn what_a_client_applied_is_given_to_the_applier() {
+fn client_side_apply_fields_are_upgraded() {
     let mut managers = Managers::default();
     let object = config(&[("a", "1")]);
-    managers.update(config_maps(), &by("old", false), (&config(&[]), &object), Time::default());
+    managers.update(
+        config_maps(),
+        &manager("old", false),
+        (&config(&[]), &object),
+        Time::default(),
+    );
     let list = upgraded(&managers.to_value(), "old", "new").unwrap();
     assert_eq!(list.items()[0].at("operation").text(), "Apply");
     assert_eq!(list.items()[0].at("manager").text(), "new");
@@ -291,21 +301,21 @@ fn what_a_client_applied_is_given_to_the_applier() {
 }
 
 #[test]
-fn atomic_types_are_those_of_the_document() {
+fn atomic_types_match_openapi() {
     assert!(ATOMIC.is_sorted());
     let element = Element::parse("k:{\"name\":\"a\"}").unwrap().unwrap();
     let containers = Shape::object(Resource::PODS.ty()).field("spec").unwrap().field("containers");
-    assert!(containers.unwrap().below(&element).names("image"));
-    let Some(folder) = outside("openapi") else { return };
-    let text = std::fs::read_to_string(folder.join("swagger-v2.json")).unwrap();
+    assert!(containers.unwrap().child(&element).declares_field("image"));
+    let Some(dir) = third_party_data("openapi") else { return };
+    let text = std::fs::read_to_string(dir.join("swagger-v2.json")).unwrap();
     let document = json(&text);
     let definitions = document.at("definitions").as_map().unwrap().iter();
     let is_atomic = |ty: &Value| ty.at("x-kubernetes-map-type").text() == "atomic";
     let atomic = definitions.filter(|(_, ty)| is_atomic(ty)).map(|(name, _)| name.as_str());
-    let known = ATOMIC.iter().map(|key| {
+    let listed = ATOMIC.iter().map(|key| {
         let ty = named(key).unwrap();
         format!("{}.{}", ty.package, ty.name)
     });
-    let known: VecSet<String> = known.collect();
-    assert_eq!(known, atomic.map(str::to_owned).collect());
+    let listed: VecSet<String> = listed.collect();
+    assert_eq!(listed, atomic.map(str::to_owned).collect());
 }

@@ -12,7 +12,7 @@ use crate::{Fields, Resource, Str, Value, convert};
 #[derive(Clone, Copy, Debug)]
 pub struct Versions<'a> {
     /// The requested resource; `None` for the `scale` subresource.
-    asked: Option<Resource>,
+    requested: Option<Resource>,
     definition: Option<&'a Value>,
 }
 
@@ -30,22 +30,29 @@ const FIXED_METADATA: [Resource; 7] = [
 impl<'a> Versions<'a> {
     /// Creates the versions for a request to `requested`. `definition` is the CRD of a custom
     /// resource.
-    pub fn new(asked: Resource, definition: Option<&'a Value>) -> Self {
-        Self { asked: Some(asked), definition }
+    pub fn new(requested: Resource, definition: Option<&'a Value>) -> Self {
+        Self { requested: Some(requested), definition }
     }
 
     /// Returns the single version of the `scale` subresource.
     pub fn scale() -> Self {
-        Self { asked: None, definition: None }
+        Self { requested: None, definition: None }
     }
 
     pub fn kind(self) -> &'static str {
-        self.asked.map_or("Scale", |asked| asked.info().kind)
+        self.requested.map_or("Scale", |requested| requested.info().kind)
     }
 
     /// Returns the `apiVersion` of the request.
+    pub fn requested(self) -> Str {
+        self.requested
+            .map_or(Str::new_static("autoscaling/v1"), |requested| requested.api_version().into())
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `requested`")]
     pub fn asked(self) -> Str {
-        self.asked.map_or(Str::new_static("autoscaling/v1"), |asked| asked.api_version().into())
+        self.requested()
     }
 
     fn custom_version(self, version: &str) -> Option<&'a Value> {
@@ -57,27 +64,27 @@ impl<'a> Versions<'a> {
     /// Returns the merge schema for `version`, or `None` if that version does not exist.
     pub fn shape(self, version: &str) -> Option<Shape<'a>> {
         let Some(definition) = self.definition else {
-            return match self.asked {
+            return match self.requested {
                 Some(_) => self.resource(version).map(|resource| Shape::object(resource.ty())),
                 None => Some(Shape::scale()),
             };
         };
         let schema = self.custom_version(version)?.at_path(&["schema", "openAPIV3Schema"]);
-        let keeps_unknown = definition.at_path(&["spec", "preserveUnknownFields"]).as_bool();
-        Some(Shape::custom(schema, keeps_unknown == Some(true)))
+        let preserves_unknown = definition.at_path(&["spec", "preserveUnknownFields"]).as_bool();
+        Some(Shape::custom(schema, preserves_unknown == Some(true)))
     }
 
     fn resource(self, version: &str) -> Option<Resource> {
-        let asked = self.asked?;
-        if asked.api_version() == version {
-            return Some(asked);
+        let requested = self.requested?;
+        if requested.api_version() == version {
+            return Some(requested);
         }
-        let other = Resource::of_kind(version, asked.info().kind)?;
-        (other.stored() == asked.stored()).then_some(other)
+        let other = Resource::of_kind(version, requested.info().kind)?;
+        (other.stored() == requested.stored()).then_some(other)
     }
 
     /// Converts `object` to `version`.
-    pub fn shown(self, object: Value, version: &str) -> Value {
+    pub fn convert(self, object: Value, version: &str) -> Value {
         let from = object.at("apiVersion").text();
         if from == version {
             return object;
@@ -93,15 +100,21 @@ impl<'a> Versions<'a> {
         }
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `convert`")]
+    pub fn shown(self, object: Value, version: &str) -> Value {
+        self.convert(object, version)
+    }
+
     /// Removes from `set` the fields that a write to `subresource` cannot change.
-    pub fn reset(self, set: &mut FieldSet, part: &str) {
-        let Some(resource) = self.asked.map(Resource::stored) else { return };
-        match part {
+    pub fn reset(self, set: &mut FieldSet, subresource: &str) {
+        let Some(resource) = self.requested.map(Resource::stored) else { return };
+        match subresource {
             "" => {
                 if resource == Resource::CERTIFICATESIGNINGREQUESTS {
                     set.forget(&["spec"]);
                 }
-                if self.has_status() {
+                if self.has_status_subresource() {
                     set.forget(&["status"]);
                 }
             }
@@ -137,12 +150,19 @@ impl<'a> Versions<'a> {
     }
 
     /// Returns whether the resource has a `status` subresource.
-    fn has_status(self) -> bool {
-        let custom = self.custom_version(&self.asked());
-        let parts = custom.map(|version| version.at("subresources"));
-        parts.map_or_else(
-            || self.asked.is_some_and(|asked| asked.info().subresources.contains(&"status")),
-            |parts| parts.as_map().is_some_and(|parts| Fields::contains_key(parts, "status")),
+    fn has_status_subresource(self) -> bool {
+        let custom = self.custom_version(&self.requested());
+        let subresources = custom.map(|version| version.at("subresources"));
+        subresources.map_or_else(
+            || {
+                self.requested
+                    .is_some_and(|requested| requested.info().subresources.contains(&"status"))
+            },
+            |subresources| {
+                subresources
+                    .as_map()
+                    .is_some_and(|subresources| Fields::contains_key(subresources, "status"))
+            },
         )
     }
 }

@@ -4,7 +4,7 @@
 
 use super::element::Element;
 use super::set::FieldSet;
-use super::shape::{Form, Shape};
+use super::shape::{AtomKind, Shape};
 use crate::{Fields, Str, Value};
 use orrery_sim::{VecMap, VecSet};
 
@@ -20,22 +20,22 @@ pub(super) struct Comparison {
 }
 
 /// Returns the set of fields in `value`. Models ToFieldSet.
-pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
-    let form = shape.form(value);
+pub(super) fn to_field_set(value: &Value, shape: Shape<'_>) -> FieldSet {
+    let kind = shape.atom_kind(value);
     let mut set = FieldSet::default();
-    if shape.is_whole(form) {
+    if shape.is_atomic(kind) {
         set.member = true;
         return set;
     }
     for (name, field) in value.as_map().into_iter().flat_map(Fields::iter) {
-        let mut inner = set_of(field, shape.field(name).unwrap_or(Shape::Whole));
-        let is_nothing = field.is_null() || field.as_map().is_some_and(Fields::is_empty);
-        inner.member |= is_nothing || !shape.names(name);
+        let mut inner = to_field_set(field, shape.field(name).unwrap_or(Shape::Atomic));
+        let is_empty = field.is_null() || field.as_map().is_some_and(Fields::is_empty);
+        inner.member |= is_empty || !shape.declares_field(name);
         set.put(Element::Field(name.clone()), inner);
     }
-    for (step, items) in grouped(Some(value), shape) {
+    for (step, items) in group_items(Some(value), shape) {
         let mut inner = match items[..] {
-            [item] => set_of(item, shape.item()),
+            [item] => to_field_set(item, shape.item()),
             // Items with duplicate keys are recorded as one member, without their fields.
             _ => FieldSet::default(),
         };
@@ -46,10 +46,10 @@ pub(super) fn set_of(value: &Value, shape: Shape<'_>) -> FieldSet {
 }
 
 /// Groups list items by path element.
-fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec<&'v Value>> {
+fn group_items<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec<&'v Value>> {
     let mut groups: VecMap<Element, Vec<&Value>> = VecMap::new();
     for item in list.map_or(&[][..], Value::items) {
-        if let Ok(step) = shape.step(item) {
+        if let Ok(step) = shape.item_element(item) {
             groups.entry(step).or_default().push(item);
         }
     }
@@ -58,60 +58,60 @@ fn grouped<'v>(list: Option<&'v Value>, shape: Shape<'_>) -> VecMap<Element, Vec
 
 /// Compares `old` with `new`. Models Compare.
 pub(super) fn compare(old: &Value, new: &Value, shape: Shape<'_>) -> Comparison {
-    let mut found = Comparison::default();
-    differ(Some(old), Some(new), shape, &mut Vec::new(), &mut found);
-    found
+    let mut comparison = Comparison::default();
+    compare_values(Some(old), Some(new), shape, &mut Vec::new(), &mut comparison);
+    comparison
 }
 
-fn differ(
+fn compare_values(
     old: Option<&Value>,
     new: Option<&Value>,
     shape: Shape<'_>,
     path: &mut Vec<Element>,
-    found: &mut Comparison,
+    comparison: &mut Comparison,
 ) {
     if old == new {
         return;
     }
-    for form in forms(old, new, shape) {
-        if shape.is_whole(form) || is_nothing(old, form) && is_nothing(new, form) {
+    for kind in atom_kinds(old, new, shape) {
+        if shape.is_atomic(kind) || is_empty(old, kind) && is_empty(new, kind) {
             if old.is_some() && new.is_some() {
-                found.modified.insert(path);
+                comparison.modified.insert(path);
             }
-        } else if form == Form::Fields {
-            differ_fields(old, new, shape, path, found);
+        } else if kind == AtomKind::Fields {
+            compare_maps(old, new, shape, path, comparison);
         } else {
-            differ_items(old, new, shape, path, found);
+            compare_lists(old, new, shape, path, comparison);
         }
     }
     match (old, new) {
-        (None, Some(_)) => found.added.insert(path),
-        (Some(_), None) => found.removed.insert(path),
+        (None, Some(_)) => comparison.added.insert(path),
+        (Some(_), None) => comparison.removed.insert(path),
         _ => {}
     }
 }
 
 /// Returns the distinct atom kinds of the two values, old first.
-pub(super) fn forms(
+pub(super) fn atom_kinds(
     old: Option<&Value>,
     new: Option<&Value>,
     shape: Shape<'_>,
-) -> impl Iterator<Item = Form> {
-    let (old, new) = (old.map(|old| shape.form(old)), new.map(|new| shape.form(new)));
+) -> impl Iterator<Item = AtomKind> {
+    let (old, new) = (old.map(|old| shape.atom_kind(old)), new.map(|new| shape.atom_kind(new)));
     old.filter(|_| old != new).into_iter().chain(new)
 }
 
 /// Returns whether `value` is absent, empty, or not a map or list of the expected kind.
-pub(super) fn is_nothing(value: Option<&Value>, form: Form) -> bool {
-    match (form, value) {
-        (Form::Fields, Some(Value::Map(fields))) => fields.is_empty(),
-        (Form::Items, Some(Value::List(items))) => items.is_empty(),
+pub(super) fn is_empty(value: Option<&Value>, kind: AtomKind) -> bool {
+    match (kind, value) {
+        (AtomKind::Fields, Some(Value::Map(fields))) => fields.is_empty(),
+        (AtomKind::Items, Some(Value::List(items))) => items.is_empty(),
         _ => true,
     }
 }
 
 /// Returns the union of both values' field names.
-pub(super) fn names<'v>(old: Option<&'v Value>, new: Option<&'v Value>) -> VecSet<&'v Str> {
+pub(super) fn field_names<'v>(old: Option<&'v Value>, new: Option<&'v Value>) -> VecSet<&'v Str> {
     let maps = [old, new].into_iter().flatten().filter_map(Value::as_map);
     maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect()
 }
@@ -121,59 +121,59 @@ pub(super) fn field<'v>(value: Option<&'v Value>, name: &str) -> Option<&'v Valu
     value.and_then(Value::as_map).and_then(|fields| fields.get(name))
 }
 
-fn differ_fields(
+fn compare_maps(
     old: Option<&Value>,
     new: Option<&Value>,
     shape: Shape<'_>,
     path: &mut Vec<Element>,
-    found: &mut Comparison,
+    comparison: &mut Comparison,
 ) {
-    for name in names(old, new) {
+    for name in field_names(old, new) {
         let (old, new) = (field(old, name), field(new, name));
         if old == new {
             continue;
         }
         path.push(Element::Field(name.clone()));
-        differ(old, new, shape.field(name).unwrap_or(Shape::Whole), path, found);
+        compare_values(old, new, shape.field(name).unwrap_or(Shape::Atomic), path, comparison);
         path.pop();
     }
 }
 
-fn differ_items(
+fn compare_lists(
     old: Option<&Value>,
     new: Option<&Value>,
     shape: Shape<'_>,
     path: &mut Vec<Element>,
-    found: &mut Comparison,
+    comparison: &mut Comparison,
 ) {
-    let (before, after) = (grouped(old, shape), grouped(new, shape));
+    let (before, after) = (group_items(old, shape), group_items(new, shape));
     let steps: VecSet<&Element> = before.keys().chain(after.keys()).collect();
     for step in steps {
         let items = |groups: &VecMap<Element, Vec<&'_ Value>>| groups.get(step).map_or(0, Vec::len);
-        let (had, has) = (items(&before), items(&after));
+        let (old_count, new_count) = (items(&before), items(&after));
         let first = |groups: &VecMap<Element, Vec<&'_ Value>>| {
             groups.get(step).and_then(|items| items.first().map(|item| (*item).clone()))
         };
         path.push(step.clone());
         // Items with duplicate keys are compared as one atomic value.
-        match (had, has) {
+        match (old_count, new_count) {
             (0..=1, 0..=1) => {
                 let (old, new) = (first(&before), first(&after));
-                differ(old.as_ref(), new.as_ref(), shape.item(), path, found);
+                compare_values(old.as_ref(), new.as_ref(), shape.item(), path, comparison);
             }
-            (2.., 2..) if before.get(step) != after.get(step) => found.modified.insert(path),
+            (2.., 2..) if before.get(step) != after.get(step) => comparison.modified.insert(path),
             (2.., 2..) => {}
             (2.., _) => {
-                if has > 0 {
-                    differ(None, first(&after).as_ref(), shape.item(), path, found);
+                if new_count > 0 {
+                    compare_values(None, first(&after).as_ref(), shape.item(), path, comparison);
                 }
-                found.removed.insert(path);
+                comparison.removed.insert(path);
             }
             (_, 2..) => {
-                if had > 0 {
-                    differ(first(&before).as_ref(), None, shape.item(), path, found);
+                if old_count > 0 {
+                    compare_values(first(&before).as_ref(), None, shape.item(), path, comparison);
                 }
-                found.added.insert(path);
+                comparison.added.insert(path);
             }
         }
         path.pop();
@@ -182,20 +182,20 @@ fn differ_items(
 
 /// Returns `value` without the members of `set`. Maps and lists that become empty are kept. Models
 /// RemoveItems.
-pub(super) fn removed(value: &Value, set: &FieldSet, shape: Shape<'_>) -> Value {
+pub(super) fn remove_items(value: &Value, set: &FieldSet, shape: Shape<'_>) -> Value {
     let keep = |step: &Element, item: &Value| match set.step(step) {
-        Some(below) if below.member => None,
-        Some(below) => Some(match (removed(item, below, shape.below(step)), item) {
+        Some(child) if child.member => None,
+        Some(child) => Some(match (remove_items(item, child, shape.child(step)), item) {
             (Value::Null, Value::Map(_)) => Fields::new().into(),
             (Value::Null, Value::List(_)) => Vec::new().into(),
-            (left, _) => left,
+            (remaining, _) => remaining,
         }),
         None => Some(item.clone()),
     };
-    let form = shape.form(value);
+    let kind = shape.atom_kind(value);
     match value {
-        _ if form == Form::Plain => value.clone(),
-        _ if shape.is_whole(form) => Value::Null,
+        _ if kind == AtomKind::Scalar => value.clone(),
+        _ if shape.is_atomic(kind) => Value::Null,
         Value::Map(fields) => {
             let kept = fields.iter().filter_map(|(name, item)| {
                 Some((name.clone(), keep(&Element::Field(name.clone()), item)?))
@@ -203,7 +203,7 @@ pub(super) fn removed(value: &Value, set: &FieldSet, shape: Shape<'_>) -> Value 
             kept.collect::<Fields>().into()
         }
         Value::List(items) => {
-            let kept = items.iter().filter_map(|item| match shape.step(item) {
+            let kept = items.iter().filter_map(|item| match shape.item_element(item) {
                 Ok(step) => keep(&step, item),
                 Err(_) => Some(item.clone()),
             });

@@ -51,9 +51,9 @@ pub fn create(original: &Value, modified: &Value) -> Value {
 /// `current` to `modified`, and deletions from `original` to `modified`. Models
 /// CreateThreeWayJSONMergePatch.
 pub fn three_way(original: &Value, modified: &Value, current: &Value) -> Value {
-    let additions = only(&create(current, modified), false);
-    let removals = only(&create(original, modified), true);
-    join(&removals.unwrap_or_else(empty), &additions.unwrap_or_else(empty))
+    let additions = filter_nulls(&create(current, modified), false);
+    let removals = filter_nulls(&create(original, modified), true);
+    merge_patches(&removals.unwrap_or_else(empty), &additions.unwrap_or_else(empty))
 }
 
 fn empty() -> Value {
@@ -62,7 +62,7 @@ fn empty() -> Value {
 
 /// Keeps only the deletions of a patch if `removals`, or else everything but them. Returns `None`
 /// if nothing remains. Models keepOrDeleteNullInObj.
-fn only(patch: &Value, removals: bool) -> Option<Value> {
+fn filter_nulls(patch: &Value, removals: bool) -> Option<Value> {
     let mut kept = Fields::new();
     for (key, value) in patch.as_map().into_iter().flat_map(Fields::iter) {
         match value {
@@ -74,7 +74,7 @@ fn only(patch: &Value, removals: bool) -> Option<Value> {
                 let inner = if inner.is_empty() && !removals {
                     Some(value.clone())
                 } else {
-                    only(value, removals)
+                    filter_nulls(value, removals)
                 };
                 if let Some(inner) = inner {
                     kept.insert(key.clone(), inner);
@@ -88,13 +88,13 @@ fn only(patch: &Value, removals: bool) -> Option<Value> {
 }
 
 /// Merges two patches; `overlay` takes precedence.
-fn join(patch: &Value, more: &Value) -> Value {
-    let (Value::Map(_), Value::Map(added)) = (patch, more) else {
-        return more.clone();
+fn merge_patches(patch: &Value, overlay: &Value) -> Value {
+    let (Value::Map(_), Value::Map(added)) = (patch, overlay) else {
+        return overlay.clone();
     };
     let mut joined = patch.as_map().cloned().unwrap_or_default();
     for (key, value) in added.iter() {
-        let both = joined.get(key).map_or_else(|| value.clone(), |old| join(old, value));
+        let both = joined.get(key).map_or_else(|| value.clone(), |old| merge_patches(old, value));
         joined.insert(key.clone(), both);
     }
     joined.into()

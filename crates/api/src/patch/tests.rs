@@ -21,51 +21,51 @@ fn check_error(object: &str, patch: &str, expected: &str) {
     assert_eq!(result.unwrap_err().to_string(), expected, "{patch}");
 }
 
-const TWO: &str =
+const TWO_CONTAINERS: &str =
     "{spec: {template: {spec: {containers: [{name: a, image: x}, {name: b, image: y}]}}}}";
 
 #[test]
 fn merges_lists_by_key() {
     check(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{name: b, image: z}]}}}}",
         "{spec: {template: {spec: {containers: [{name: a, image: x}, {name: b, image: z}]}}}}",
     );
     check(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{name: c, image: z}]}}}}",
         "{spec: {template: {spec: {containers: [{name: c, image: z}, {name: a, image: x}, \
          {name: b, image: y}]}}}}",
     );
     check(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{name: a, $patch: delete}]}}}}",
         "{spec: {template: {spec: {containers: [{name: b, image: y}]}}}}",
     );
     check(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{name: c}, {$patch: replace}]}}}}",
         "{spec: {template: {spec: {containers: [{name: c}]}}}}",
     );
     check_error(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{image: z}]}}}}",
         "map: map[image:z] does not contain declared merge key: name",
     );
     check_error(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [{name: a, $patch: explode}]}}}}",
         "unknown patch type: explode in map: map[$patch:explode name:a]",
     );
     check_error(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {containers: [a]}}}}",
         "list element types are not identical: [[map[image:x name:a] map[image:y name:b]] [a]]",
     );
 }
 
 #[test]
-fn replaces_what_has_no_key() {
+fn replaces_unkeyed_lists_and_merges_maps() {
     check(
         "{spec: {template: {spec: {tolerations: [{key: a}]}}}}",
         "{spec: {template: {spec: {tolerations: [{key: b}]}}}}",
@@ -94,14 +94,14 @@ fn replaces_what_has_no_key() {
 }
 
 #[test]
-fn follows_directives_for_plain_lists_order_and_keys() {
+fn follows_delete_order_and_retain_keys_directives() {
     check(
         "{metadata: {finalizers: [a, b, c]}}",
         "{metadata: {$deleteFromPrimitiveList/finalizers: [b], finalizers: [d]}}",
         "{metadata: {finalizers: [d, a, c]}}",
     );
     check(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {$setElementOrder/containers: [{name: b}, {name: a}]}}}}",
         "{spec: {template: {spec: {containers: [{name: b, image: y}, {name: a, image: x}]}}}}",
     );
@@ -116,14 +116,14 @@ fn follows_directives_for_plain_lists_order_and_keys() {
         "invalid patch format of retainKeys",
     );
     check_error(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {$setElementOrder/containers: [{name: a}], containers: \
          [{name: b}]}}}}",
         "The order in patch list:\n[map[name:b]]\n doesn't match $setElementOrder list:\n\
          [map[name:a]]\n",
     );
     check_error(
-        TWO,
+        TWO_CONTAINERS,
         "{spec: {template: {spec: {$setElementOrder/containers: 1}}}}",
         "expected a []interface {}, but received a int64",
     );
@@ -131,7 +131,7 @@ fn follows_directives_for_plain_lists_order_and_keys() {
 
 /// The merge key cannot distinguish two protocols on the same port.
 #[test]
-fn items_with_one_key_are_left_alone() {
+fn unchanged_duplicate_keys_are_not_patched() {
     const PORTS: &str = "[{containerPort: 53, protocol: UDP}, {containerPort: 53, protocol: TCP}]";
     let dns = |image: &str| {
         let containers = format!("[{{name: a, image: {image}, ports: {PORTS}}}]");
@@ -144,7 +144,7 @@ fn items_with_one_key_are_left_alone() {
 
 /// Checks the patches that `kubectl apply` sends for a changed manifest.
 #[test]
-fn three_way_patches_are_kubectl_s() {
+fn three_way_patches_match_kubectl() {
     let check = |original: &str, modified: &str, current: &str, expected: &str| {
         let (original, modified, current) = (yaml(original), yaml(modified), yaml(current));
         let patch = three_way(Resource::DEPLOYMENTS, &original, &modified, &current, true);
@@ -200,7 +200,7 @@ fn conflicts_are_changes_of_the_same_field() {
 }
 
 #[test]
-fn json_patches_are_refused_in_the_library_s_words() {
+fn json_patch_errors_match_upstream() {
     let document = yaml("{spec: {list: [1, 2], a: x}}");
     let check = |patch: &str, expected: &str| {
         let result = apply_json(&document, &yaml(patch));
@@ -243,7 +243,7 @@ fn json_patches_are_refused_in_the_library_s_words() {
 }
 
 #[test]
-fn json_patches_find_every_key_in_a_map() {
+fn json_patch_replace_and_copy_accept_missing_keys() {
     let check = |patch: &str, expected: &str| {
         let result = apply_json(&yaml("{a: {b: x}}"), &yaml(patch));
         assert_eq!(result, Ok(yaml(expected)), "{patch}");
@@ -254,7 +254,7 @@ fn json_patches_find_every_key_in_a_map() {
 }
 
 #[test]
-fn no_json_patch_makes_much_of_little() {
+fn json_patch_limits_copy_size_and_depth() {
     let check = |operations: String, expected: &str| {
         let result = apply_json(&yaml("{a: {b: x}}"), &yaml(&format!("[{operations}]")));
         assert!(result.unwrap_err().to_string().contains(expected), "{operations}");
@@ -370,23 +370,23 @@ fn to_map(entries: std::collections::BTreeMap<String, Value>) -> Value {
 }
 
 fn fields<const N: usize>(entries: [(&str, Option<Value>); N]) -> Value {
-    let given = entries.into_iter().filter_map(|(key, value)| Some((key.into(), value?)));
-    given.collect::<Fields>().into()
+    let present = entries.into_iter().filter_map(|(key, value)| Some((key.into(), value?)));
+    present.collect::<Fields>().into()
 }
 
 /// Returns whether `found` contains everything in `desired`; lists may have extra items.
-fn reached(wanted: &Value, found: &Value) -> bool {
-    match (wanted, found) {
-        (Value::Map(wanted), Value::Map(_)) => {
-            wanted.iter().all(|(key, value)| reached(value, found.at(key)))
+fn is_subset(desired: &Value, found: &Value) -> bool {
+    match (desired, found) {
+        (Value::Map(desired), Value::Map(_)) => {
+            desired.iter().all(|(key, value)| is_subset(value, found.at(key)))
         }
-        (Value::List(wanted), Value::List(found)) => wanted.iter().all(|item| {
+        (Value::List(desired), Value::List(found)) => desired.iter().all(|item| {
             found.iter().any(|other| {
                 let same_name = item.at("name") == other.at("name");
-                (item.at("name").is_null() || same_name) && reached(item, other)
+                (item.at("name").is_null() || same_name) && is_subset(item, other)
             })
         }),
-        _ => wanted == found,
+        _ => desired == found,
     }
 }
 
@@ -394,7 +394,7 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn merge_patches_do_what_the_crate_does(document in any_json(), patch in any_json()) {
+    fn merge_patches_match_json_patch_crate(document in any_json(), patch in any_json()) {
         let mut expected = document.clone();
         json_patch::merge(&mut expected, &patch);
         let ours = apply_merge(&from_json(&document), &from_json(&patch));
@@ -402,14 +402,14 @@ proptest! {
     }
 
     #[test]
-    fn merge_patches_lead_where_they_were_made_for(a in any_deployment(), b in any_deployment()) {
+    fn merge_patches_round_trip(a in any_deployment(), b in any_deployment()) {
         prop_assert_eq!(apply_merge(&a, &create_merge(&a, &b)), b.clone());
         let patch = three_way_merge(&a, &b, &a);
         prop_assert_eq!(apply_merge(&a, &patch), b);
     }
 
     #[test]
-    fn json_patches_do_what_the_crate_does(
+    fn json_patches_match_json_patch_crate(
         a in any_object(),
         b in any_object(),
         c in any_object(),
@@ -432,13 +432,13 @@ proptest! {
     }
 
     #[test]
-    fn two_way_patches_lead_where_they_were_made_for(a in any_deployment(), b in any_deployment()) {
+    fn two_way_patches_round_trip(a in any_deployment(), b in any_deployment()) {
         let patch = two_way(Resource::DEPLOYMENTS, &a, &b).unwrap();
         prop_assert_eq!(apply_strategic(Resource::DEPLOYMENTS, &a, &patch), Ok(b));
     }
 
     #[test]
-    fn three_way_patches_reach_what_is_wanted_and_then_rest(
+    fn three_way_patches_converge(
         original in any_deployment(),
         modified in any_deployment(),
         current in any_deployment(),
@@ -446,7 +446,7 @@ proptest! {
         let resource = Resource::DEPLOYMENTS;
         let patch = three_way(resource, &original, &modified, &current, true).unwrap();
         let result = apply_strategic(resource, &current, &patch).unwrap();
-        prop_assert!(reached(&modified, &result), "{} of {}", patch.to_json(), result.to_json());
+        prop_assert!(is_subset(&modified, &result), "{} of {}", patch.to_json(), result.to_json());
         let again = three_way(resource, &modified, &modified, &result, true).unwrap();
         // The patch may be non-empty, since lists with other clients' items are reordered each
         // time, but applying it changes nothing.

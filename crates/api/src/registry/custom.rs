@@ -40,14 +40,14 @@ impl Served {
             || self.singular == name
             || info.kind.eq_ignore_ascii_case(name)
             || self.short_names.iter().any(|short| short == name);
-        is_named && group.is_none_or(|group| info.is_in(group))
+        is_named && group.is_none_or(|group| info.matches_group(group))
     }
 }
 
 /// The interned custom resources, which let a `Resource` fit in four bytes. An ID is a hash of the
 /// resource's identity, so it does not depend on registration order and this global state is not
 /// observable. Entries are never freed, like those of the built-in table.
-static KNOWN: RwLock<VecMap<u32, &'static ResourceInfo>> = RwLock::new(VecMap::new());
+static INTERNED: RwLock<VecMap<u32, &'static ResourceInfo>> = RwLock::new(VecMap::new());
 
 /// The verbs of custom resources, in discovery order.
 const VERBS: &[&str] =
@@ -56,21 +56,21 @@ const VERBS: &[&str] =
 impl Resource {
     /// Returns the custom resource for a `(group, version)` and `(kind, plural)`.
     pub fn custom(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
-        Self::added(api, names, namespaced, VERBS)
+        Self::intern(api, names, namespaced, VERBS)
     }
 
     /// Like [`Self::custom`], for a read-only resource of an aggregated API server.
     pub fn aggregated(api: (&str, &str), names: (&str, &str), namespaced: bool) -> Self {
-        Self::added(api, names, namespaced, &["get", "list"])
+        Self::intern(api, names, namespaced, &["get", "list"])
     }
 
-    fn added(
+    fn intern(
         (group, version): (&str, &str),
         (kind, plural): (&str, &str),
         namespaced: bool,
         verbs: &'static [&'static str],
     ) -> Self {
-        let is_it = |info: &ResourceInfo| {
+        let is_match = |info: &ResourceInfo| {
             (info.group, info.version, info.kind, info.plural) == (group, version, kind, plural)
                 && (info.namespaced, info.verbs) == (namespaced, verbs)
         };
@@ -78,31 +78,31 @@ impl Resource {
         [group, version, kind, plural].iter().for_each(|text| hash.str(text));
         hash.u64(u64::from(namespaced) | u64::from(verbs != VERBS) << 1);
         // IDs with the top bit set are custom; built-in indexes are far smaller.
-        let mut number = hash.finish() as u32 | 1 << 31;
-        let mut known = KNOWN.write().unwrap_or_else(|broken| broken.into_inner());
-        while let Some(info) = known.get(&number) {
-            if is_it(info) {
-                return Self(number);
+        let mut id = hash.finish() as u32 | 1 << 31;
+        let mut interned = INTERNED.write().unwrap_or_else(|poisoned| poisoned.into_inner());
+        while let Some(info) = interned.get(&id) {
+            if is_match(info) {
+                return Self(id);
             }
-            number = number.wrapping_add(1) | 1 << 31;
+            id = id.wrapping_add(1) | 1 << 31;
         }
-        let keep = |text: &str| -> &'static str { Box::leak(text.into()) };
+        let leak = |text: &str| -> &'static str { Box::leak(text.into()) };
         let info = ResourceInfo {
-            group: keep(group),
-            version: keep(version),
-            kind: keep(kind),
-            plural: keep(plural),
-            singular: keep(&kind.to_lowercase()),
+            group: leak(group),
+            version: leak(version),
+            kind: leak(kind),
+            plural: leak(plural),
+            singular: leak(&kind.to_lowercase()),
             short_names: &[],
             categories: &[],
             namespaced,
             verbs,
             subresources: &[],
             ty: TypeId::CUSTOM,
-            storage: keep(&format!("{group}/{plural}")),
+            storage: leak(&format!("{group}/{plural}")),
         };
-        known.insert(number, Box::leak(Box::new(info)));
-        Self(number)
+        interned.insert(id, Box::leak(Box::new(info)));
+        Self(id)
     }
 
     /// Returns the resource that the CRD `definition` defines in `version`.
@@ -121,8 +121,8 @@ impl Resource {
     }
 
     pub(super) fn custom_info(self) -> &'static ResourceInfo {
-        let known = KNOWN.read().unwrap_or_else(|broken| broken.into_inner());
-        known.get(&self.0).copied().expect("custom resource IDs are interned")
+        let interned = INTERNED.read().unwrap_or_else(|poisoned| poisoned.into_inner());
+        interned.get(&self.0).copied().expect("custom resource IDs are interned")
     }
 }
 
@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_resource_is_the_same() {
+    fn custom_resources_are_interned() {
         let tab = |version| Resource::custom(("example.com", version), ("Tab", "tabs"), true);
         assert_eq!(tab("v1"), tab("v1"));
         assert!(std::ptr::eq(tab("v1").info(), tab("v1").info()));

@@ -66,7 +66,7 @@ impl Resource {
         match self {
             Self::EVENTS_EVENTS => Self::EVENTS,
             Self::HORIZONTALPODAUTOSCALERS_V1 => Self::HORIZONTALPODAUTOSCALERS,
-            own => own,
+            other => other,
         }
     }
 
@@ -91,7 +91,8 @@ impl Resource {
             Some((name, group)) => (name, Some(group)),
             None => (lower.as_str(), None),
         };
-        Self::served().find(|r| r.info().is_called(name) && group.is_none_or(|g| r.info().is_in(g)))
+        Self::served()
+            .find(|r| r.info().has_name(name) && group.is_none_or(|g| r.info().matches_group(g)))
     }
 
     /// Returns the `apiVersion`: `apps/v1`, or `v1` for the core group.
@@ -141,11 +142,11 @@ impl ResourceInfo {
         if self.group.is_empty() { name.into() } else { format!("{name}.{}", self.group) }
     }
 
-    fn is_called(&self, name: &str) -> bool {
+    fn has_name(&self, name: &str) -> bool {
         self.plural == name || self.singular == name || self.short_names.contains(&name)
     }
 
-    fn is_in(&self, group: &str) -> bool {
+    fn matches_group(&self, group: &str) -> bool {
         let versioned = group.strip_prefix(self.version).map(|rest| rest.trim_start_matches('.'));
         group == self.group || versioned.is_some_and(|rest| rest == self.group)
     }

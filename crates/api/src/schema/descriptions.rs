@@ -14,24 +14,24 @@ use super::{TYPES, Ty, Type};
 use orrery_sim::VecMap;
 
 /// The descriptions by key: `PodSpec`, `PodSpec.containers`.
-type Texts = VecMap<String, &'static str>;
+type Descriptions = VecMap<String, &'static str>;
 
-static TEXTS: OnceLock<Texts> = OnceLock::new();
+static DESCRIPTIONS: OnceLock<Descriptions> = OnceLock::new();
 
 #[cfg(not(target_arch = "wasm32"))]
-fn texts() -> Option<&'static Texts> {
-    Some(TEXTS.get_or_init(|| read(include_str!("descriptions.txt"))))
+fn texts() -> Option<&'static Descriptions> {
+    Some(DESCRIPTIONS.get_or_init(|| parse(include_str!("descriptions.txt"))))
 }
 
 #[cfg(target_arch = "wasm32")]
-fn texts() -> Option<&'static Texts> {
-    TEXTS.get()
+fn texts() -> Option<&'static Descriptions> {
+    DESCRIPTIONS.get()
 }
 
 /// Installs the descriptions file after it has been fetched.
 pub fn provide(file: String) {
     // A second call has the same content, so it can be ignored.
-    let _ = TEXTS.set(read(file.leak()));
+    let _ = DESCRIPTIONS.set(parse(file.leak()));
 }
 
 /// Returns the description of a type; empty if it has none or the descriptions are not loaded.
@@ -67,24 +67,24 @@ pub fn of_definition(name: &str) -> (String, Vec<(&'static str, String)>) {
     (of_type(ty), fields.collect())
 }
 
-fn text(place: &str) -> String {
-    let found = texts().and_then(|texts| texts.get(place)).copied().unwrap_or_default();
+fn text(key: &str) -> String {
+    let found = texts().and_then(|texts| texts.get(key)).copied().unwrap_or_default();
     let mut out = String::with_capacity(found.len());
-    let mut signs = found.chars();
-    while let Some(sign) = signs.next() {
-        match sign {
-            '\\' => out.extend(signs.next().map(|sign| if sign == 'n' { '\n' } else { sign })),
-            _ => out.push(sign),
+    let mut chars = found.chars();
+    while let Some(ch) = chars.next() {
+        match ch {
+            '\\' => out.extend(chars.next().map(|ch| if ch == 'n' { '\n' } else { ch })),
+            _ => out.push(ch),
         }
     }
     out
 }
 
-fn read(file: &'static str) -> Texts {
-    let mut texts = Texts::new();
+fn parse(file: &'static str) -> Descriptions {
+    let mut texts = Descriptions::new();
     let mut ty = "";
     for line in file.lines() {
-        let (place, text) = match line.strip_prefix(' ') {
+        let (key, text) = match line.strip_prefix(' ') {
             Some(line) => {
                 let (field, text) = line.split_once(' ').unwrap_or((line, ""));
                 (format!("{ty}.{field}"), text)
@@ -95,9 +95,9 @@ fn read(file: &'static str) -> Texts {
                 (name.to_owned(), text)
             }
         };
-        let same = text.strip_prefix('=').and_then(|place| texts.get(place));
-        let text = same.copied().unwrap_or(text);
-        texts.insert(place, text);
+        let referenced = text.strip_prefix('=').and_then(|key| texts.get(key));
+        let text = referenced.copied().unwrap_or(text);
+        texts.insert(key, text);
     }
     texts
 }
@@ -108,16 +108,16 @@ mod tests {
     use crate::schema::named;
 
     #[test]
-    fn reads_every_sign() {
-        let texts = read("A An a.\n b a\\n\\\\b\n c \nB =A.b\n a =A\n");
+    fn parses_all_syntax() {
+        let texts = parse("A An a.\n b a\\n\\\\b\n c \nB =A.b\n a =A\n");
         let expected = [("A", "An a."), ("A.b", "a\\n\\\\b"), ("A.c", ""), ("B", "a\\n\\\\b")];
         assert_eq!(texts.len(), 5);
-        assert!(expected.iter().all(|(place, text)| texts[*place] == *text), "{texts:?}");
+        assert!(expected.iter().all(|(key, text)| texts[*key] == *text), "{texts:?}");
         assert_eq!(texts["B.a"], "An a.");
     }
 
     #[test]
-    fn says_what_the_reference_says() {
+    fn descriptions_match_the_api_reference() {
         let pod = named("PodSpec").unwrap();
         assert_eq!(of_type(pod), "PodSpec is a description of a pod.");
         let policy = of_field(pod, "restartPolicy");

@@ -5,7 +5,7 @@
 //! staging/src/k8s.io/api and apimachinery.
 
 pub mod descriptions;
-mod read;
+mod parse;
 
 use std::sync::LazyLock;
 
@@ -105,7 +105,7 @@ pub struct TypeId(pub(crate) u16);
 /// The field table, parsed on first use: as text it is a fraction of its size as static data, which
 /// keeps the page's download small. It is immutable, so the time of parsing has no effect.
 static TYPES: LazyLock<Vec<Type>> =
-    LazyLock::new(|| read::types(include_str!("table.txt"), include_str!("packages.txt")));
+    LazyLock::new(|| parse::types(include_str!("table.txt"), include_str!("packages.txt")));
 
 /// The fields common to all custom resources; CRDs define the rest.
 static CUSTOM: LazyLock<Type> = LazyLock::new(|| {

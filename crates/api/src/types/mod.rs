@@ -39,12 +39,12 @@ mod tests {
     fn check(name: &str, fields: &[(&str, bool)]) {
         let ty: &Type = crate::schema::named(name).unwrap_or_else(|| panic!("no type {name}"));
         for (field, always) in fields {
-            let known: &Field =
+            let declared: &Field =
                 ty.field(field).unwrap_or_else(|| panic!("{name} has no field {field}"));
             let path = format!("{name}.{field}");
-            assert!(!known.required || *always, "{path} is required but may be omitted");
-            let allowed = known.required
-                || is_struct_or_time(known)
+            assert!(!declared.required || *always, "{path} is required but may be omitted");
+            let allowed = declared.required
+                || is_struct_or_time(declared)
                 || WRITTEN_EMPTY.contains(&path.as_str());
             assert!(!always || allowed, "{path} is not required");
         }

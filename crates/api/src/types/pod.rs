@@ -275,14 +275,14 @@ impl PodStatus {
     /// Models pkg/api/v1/pod/util.go UpdatePodCondition.
     pub fn set_condition(&mut self, mut condition: PodCondition, now: Timestamp) {
         let mut conditions = self.conditions.to_vec();
-        let known = conditions.iter_mut().find(|known| known.kind == condition.kind);
+        let existing = conditions.iter_mut().find(|existing| existing.kind == condition.kind);
         condition.last_transition_time = Some(now);
-        match known {
-            Some(known) => {
-                if known.status == condition.status {
-                    condition.last_transition_time = known.last_transition_time;
+        match existing {
+            Some(existing) => {
+                if existing.status == condition.status {
+                    condition.last_transition_time = existing.last_transition_time;
                 }
-                *known = condition;
+                *existing = condition;
             }
             None => conditions.push(condition),
         }
@@ -375,14 +375,15 @@ impl Codec for ResourceList {
 
     fn share_with(&mut self, other: &Self) -> bool {
         let pairs = || self.0.iter().zip(other.0.iter());
-        let is_alike = |((name, own), (of, other)): (&(Str, Quantity), &(Str, Quantity))| {
-            name == of && own.clone().share_with(other)
-        };
-        let alike = self.0.len() == other.0.len() && pairs().all(is_alike);
-        if alike {
+        let is_equal =
+            |((name, quantity), (other_name, other)): (&(Str, Quantity), &(Str, Quantity))| {
+                name == other_name && quantity.clone().share_with(other)
+            };
+        let equal = self.0.len() == other.0.len() && pairs().all(is_equal);
+        if equal {
             *self = other.clone();
         }
-        alike
+        equal
     }
 }
 
@@ -391,7 +392,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_condition_keeps_when_it_began() {
+    fn transition_time_changes_only_with_status() {
         let condition = |status: &str, message: &str| PodCondition {
             kind: "PodScheduled".into(),
             status: status.into(),
@@ -399,11 +400,12 @@ mod tests {
             ..PodCondition::default()
         };
         let mut status = PodStatus::default();
-        let began = |status: &PodStatus| status.conditions[0].last_transition_time.unwrap().0;
+        let transition_time =
+            |status: &PodStatus| status.conditions[0].last_transition_time.unwrap().0;
         status.set_condition(condition("False", "a"), Timestamp(1));
         status.set_condition(condition("False", "b"), Timestamp(2));
-        assert_eq!((began(&status), status.conditions[0].message.as_str()), (1, "b"));
+        assert_eq!((transition_time(&status), status.conditions[0].message.as_str()), (1, "b"));
         status.set_condition(condition("True", ""), Timestamp(3));
-        assert_eq!((began(&status), status.conditions.len()), (3, 1));
+        assert_eq!((transition_time(&status), status.conditions.len()), (3, 1));
     }
 }

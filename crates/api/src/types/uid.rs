@@ -21,21 +21,22 @@ pub struct Uid(pub u128);
 /// The interned non-UUID strings, by ID. An ID is a hash of its string, so it does not depend on
 /// insertion order and this global state is not observable. Such strings come from users and are
 /// rare; they are never freed.
-static TEXTS: RwLock<Texts> = RwLock::new(Texts { known: VecMap::new(), bytes: 0 });
+static INTERNED: RwLock<InternTable> =
+    RwLock::new(InternTable { strings: VecMap::new(), bytes: 0 });
 
-struct Texts {
-    known: VecMap<u128, &'static str>,
+struct InternTable {
+    strings: VecMap<u128, &'static str>,
     /// The total size of the strings, including the overhead per entry.
     bytes: usize,
 }
 
 /// The size limit of the intern table, which a client sending ever new UIDs can reach. Later
 /// strings still get distinct IDs, but format as UUIDs.
-const TEXTS_BYTES_MAX: usize = 16 << 20;
-const PLACE_BYTES: usize = 64;
+const INTERNED_BYTES_MAX: usize = 16 << 20;
+const ENTRY_OVERHEAD_BYTES: usize = 64;
 
 /// The marker of an interned string: all version and variant bits set, which no valid UUID has.
-const OTHER: u128 = 0xf << 76 | 0xf << 60;
+const INTERNED_MASK: u128 = 0xf << 76 | 0xf << 60;
 
 impl Uid {
     /// Builds a version 4 UUID from the random bits `high` and `low`.
@@ -51,32 +52,32 @@ impl Uid {
 
     /// Parses a UID from any string. The empty string gives the unset UID.
     pub fn of(text: &str) -> Self {
-        match uuid(text).map(Self) {
+        match parse_uuid(text).map(Self) {
             _ if text.is_empty() => Self::default(),
-            Some(uid) if !uid.is_none() && !uid.is_other() => uid,
-            _ => Self::other(text),
+            Some(uid) if !uid.is_none() && !uid.is_interned() => uid,
+            _ => Self::intern(text),
         }
     }
 
-    fn is_other(self) -> bool {
-        self.0 & OTHER == OTHER
+    fn is_interned(self) -> bool {
+        self.0 & INTERNED_MASK == INTERNED_MASK
     }
 
     /// Interns a non-UUID string.
-    fn other(text: &str) -> Self {
+    fn intern(text: &str) -> Self {
         let mut hash = Fingerprint::new();
         hash.str(text);
         let high = u128::from(hash.finish());
         hash.str(text);
-        let mut number = high << 64 | u128::from(hash.finish()) | OTHER;
-        let mut texts = TEXTS.write().unwrap_or_else(|broken| broken.into_inner());
-        while texts.known.get(&number).is_some_and(|known| *known != text) {
-            number = number.wrapping_add(1) | OTHER;
+        let mut number = high << 64 | u128::from(hash.finish()) | INTERNED_MASK;
+        let mut table = INTERNED.write().unwrap_or_else(|poisoned| poisoned.into_inner());
+        while table.strings.get(&number).is_some_and(|existing| *existing != text) {
+            number = number.wrapping_add(1) | INTERNED_MASK;
         }
-        let bytes = texts.bytes + text.len() + PLACE_BYTES;
-        if bytes <= TEXTS_BYTES_MAX && !texts.known.contains_key(&number) {
-            texts.known.insert(number, Box::leak(text.into()));
-            texts.bytes = bytes;
+        let bytes = table.bytes + text.len() + ENTRY_OVERHEAD_BYTES;
+        if bytes <= INTERNED_BYTES_MAX && !table.strings.contains_key(&number) {
+            table.strings.insert(number, Box::leak(text.into()));
+            table.bytes = bytes;
         }
         Self(number)
     }
@@ -86,7 +87,7 @@ impl Uid {
 const DASHES: [usize; 4] = [8, 13, 18, 23];
 
 /// Parses a UUID in the canonical lowercase form that the API server generates.
-fn uuid(text: &str) -> Option<u128> {
+fn parse_uuid(text: &str) -> Option<u128> {
     let mut number = 0;
     for (at, byte) in text.bytes().enumerate() {
         let digit = match byte {
@@ -105,9 +106,9 @@ fn uuid(text: &str) -> Option<u128> {
 
 impl fmt::Display for Uid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.is_other() {
-            let texts = TEXTS.read().unwrap_or_else(|broken| broken.into_inner());
-            if let Some(text) = texts.known.get(&{ self.0 }) {
+        if self.is_interned() {
+            let table = INTERNED.read().unwrap_or_else(|poisoned| poisoned.into_inner());
+            if let Some(text) = table.strings.get(&{ self.0 }) {
                 return f.write_str(text);
             }
         }
@@ -116,8 +117,8 @@ impl fmt::Display for Uid {
         let digits =
             (0..32).rev().map(|at| b"0123456789abcdef"[(number >> (4 * at)) as usize % 16]);
         let mut text = [b'-'; 36];
-        let places = (0..text.len()).filter(|at| !DASHES.contains(at));
-        places.zip(digits).for_each(|(at, digit)| text[at] = digit);
+        let positions = (0..text.len()).filter(|at| !DASHES.contains(at));
+        positions.zip(digits).for_each(|(at, digit)| text[at] = digit);
         f.write_str(std::str::from_utf8(&text).unwrap_or_default())
     }
 }
@@ -152,14 +153,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn uids_of_the_server_are_version_4_uuids() {
+    fn generated_uids_are_version_4_uuids() {
         let text = Uid::random(u64::MAX, u64::MAX).to_string();
         assert_eq!(text, "ffffffff-ffff-4fff-bfff-ffffffffffff");
         assert_eq!(Uid::of(&text), Uid::random(u64::MAX, u64::MAX));
     }
 
     #[test]
-    fn any_text_is_kept_as_it_is() {
+    fn any_string_round_trips() {
         let texts = [
             "kept-uid",
             "node-1",
@@ -182,8 +183,8 @@ mod tests {
     }
 
     #[test]
-    fn a_text_that_has_no_place_is_told_apart_all_the_same() {
-        let texts = ["a", "b"].map(|letter| letter.repeat(TEXTS_BYTES_MAX));
+    fn strings_over_the_intern_limit_stay_distinct() {
+        let texts = ["a", "b"].map(|letter| letter.repeat(INTERNED_BYTES_MAX));
         let [a, b] = texts.each_ref().map(|text| Uid::of(text));
         assert_eq!(Uid::of(&texts[0]), a);
         assert_ne!(a, b);

@@ -3,27 +3,27 @@
 //!
 //! Models plugin/pkg/admission/certificates/{approval,signing,subjectrestriction}.
 
-use crate::authorization::{full, is_allowed, is_almighty};
-use crate::plan::{Ctx, Refusal};
+use crate::authorization::{is_allowed, is_superuser, with_implied_groups};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::rpc::{Access, Part, Request, Subject};
 use orrery_api::{Object, Resource, SigningRequest, Status, Str, quote};
 
 /// Rejects a request for a `system:masters` client certificate.
-pub fn restrict(request: &Object) -> Result<(), Refusal> {
+pub fn restrict_subject(request: &Object) -> Result<(), PlanError> {
     const SIGNER: &str = "kubernetes.io/kube-apiserver-client";
     let spec = request.part("spec");
     if spec.at("signerName").text() != SIGNER {
         return Ok(());
     }
     let parsed = SigningRequest::of_field(spec.at("request").text());
-    let is_almighty = parsed.is_some_and(|parsed| {
+    let is_superuser = parsed.is_some_and(|parsed| {
         parsed.attribute(SigningRequest::ORGANIZATION).contains(&"system:masters")
     });
-    if !is_almighty {
+    if !is_superuser {
         return Ok(());
     }
-    let why = format!("use of {SIGNER} signer with system:masters group is not allowed");
-    Err(Status::forbidden(request.resource(), request.name(), &why).into())
+    let reason = format!("use of {SIGNER} signer with system:masters group is not allowed");
+    Err(Status::forbidden(request.resource(), request.name(), &reason).into())
 }
 
 /// Rejects an approval or an issued certificate if the caller lacks permission on the signer.
@@ -32,8 +32,8 @@ pub fn validate(
     old: &Object,
     part: Part,
     request: &Request,
-    ctx: &Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
     let certificate = |object: &Object| object.part("status").at("certificate").clone();
     let verb = match part {
         _ if new.resource() != Resource::CERTIFICATESIGNINGREQUESTS => return Ok(()),
@@ -41,11 +41,14 @@ pub fn validate(
         Part::Status if certificate(new) != certificate(old) => "sign",
         _ => return Ok(()),
     };
-    let who = full(&Subject { user: request.user.clone(), groups: request.groups.clone() });
+    let subject = with_implied_groups(&Subject {
+        user: request.user.clone(),
+        groups: request.groups.clone(),
+    });
     let signer = new.part("spec").at("signerName").text();
     // The permission may cover one signer or its whole domain. Models IsAuthorizedForSignerName.
     let domain = signer.split_once('/').map_or("", |(domain, _)| domain);
-    let may = |name: &str| {
+    let is_authorized = |name: &str| {
         let access = Access {
             verb: Str::new_static(verb),
             group: Str::new_static("certificates.k8s.io"),
@@ -53,11 +56,14 @@ pub fn validate(
             name: name.into(),
             ..Access::default()
         };
-        is_allowed(ctx.cache, &who, &access)
+        is_allowed(ctx.cache, &subject, &access)
     };
-    if is_almighty(&who, request) || may(signer) || may(&format!("{domain}/*")) {
+    if is_superuser(&subject, request)
+        || is_authorized(signer)
+        || is_authorized(&format!("{domain}/*"))
+    {
         return Ok(());
     }
-    let why = format!("user not permitted to {verb} requests with signerName {}", quote(signer));
-    Err(Status::forbidden(new.resource(), new.name(), &why).into())
+    let reason = format!("user not permitted to {verb} requests with signerName {}", quote(signer));
+    Err(Status::forbidden(new.resource(), new.name(), &reason).into())
 }

@@ -22,6 +22,7 @@ pub fn admit(pod: &mut Value, seconds: [i64; 2]) {
 }
 
 fn tolerates(toleration: &Value, key: &str) -> bool {
-    let (given, effect) = (toleration.at("key").text(), toleration.at("effect").text());
-    (given == key || given.is_empty()) && (effect == "NoExecute" || effect.is_empty())
+    let (toleration_key, effect) = (toleration.at("key").text(), toleration.at("effect").text());
+    (toleration_key == key || toleration_key.is_empty())
+        && (effect == "NoExecute" || effect.is_empty())
 }

@@ -1,7 +1,7 @@
 //! The LimitRanger admission plugin: defaults container resources and enforces LimitRanges on pods
 //! and claims. Models plugin/pkg/admission/limitranger/admission.go.
 
-use crate::plan::{Ctx, Refusal};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::resources::{pod_limits, pod_requests};
 use orrery_api::types::{Pod, ResourceList};
 use orrery_api::{Codec, Fields, Object, Quantity, Resource, Status, Value};
@@ -11,7 +11,7 @@ use orrery_sim::VecSet;
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
 /// Applies the default requests and limits to containers that omit them.
-pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
+pub fn admit(pod: &mut Value, ctx: &WriteContext<'_>) {
     let namespace = pod.at_path(&["metadata", "namespace"]).text().to_owned();
     for limits in limits_of(&namespace, ctx) {
         let mut set = Vec::new();
@@ -20,7 +20,7 @@ pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
             let lists = items.clone().filter_map(|item| item.at(list).as_map());
             lists.flat_map(Fields::iter).map(|(k, v)| (k.clone(), v.clone())).collect::<Fields>()
         });
-        for (list, called) in [("containers", "container"), ("initContainers", "init container")] {
+        for (list, label) in [("containers", "container"), ("initContainers", "init container")] {
             if pod.at("spec").at(list).items().is_empty() {
                 continue;
             }
@@ -29,9 +29,9 @@ pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
                 for (kind, list, amounts) in
                     [("request", "requests", &request), ("limit", "limits", &default)]
                 {
-                    let names = fill(container, list, amounts);
+                    let names = fill_defaults(container, list, amounts);
                     if !names.is_empty() {
-                        set.push(format!("{} {kind} for {called} {name}", names.join(", ")));
+                        set.push(format!("{} {kind} for {label} {name}", names.join(", ")));
                     }
                 }
             }
@@ -44,37 +44,37 @@ pub fn admit(pod: &mut Value, ctx: &Ctx<'_>) {
 }
 
 /// Rejects a pod or claim that violates a LimitRange.
-pub fn validate(object: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate(object: &Object, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
     for limits in limits_of(object.namespace(), ctx) {
-        let mut complaints = Vec::new();
+        let mut errors = Vec::new();
         for item in limits.items() {
             match object.get::<Pod>() {
-                Some(pod) => of_pod(pod, item, &mut complaints),
-                None => of_claim(object, item, &mut complaints),
+                Some(pod) => validate_pod(pod, item, &mut errors),
+                None => validate_claim(object, item, &mut errors),
             }
         }
         // Upstream's aggregate error drops duplicate messages from several containers.
-        let mut told = VecSet::new();
-        complaints.retain(|complaint| told.insert(complaint.clone()));
-        let why = match complaints.as_slice() {
+        let mut seen = VecSet::new();
+        errors.retain(|error| seen.insert(error.clone()));
+        let message = match errors.as_slice() {
             [] => continue,
             [one] => one.clone(),
             many => format!("[{}]", many.join(", ")),
         };
-        return Err(Status::forbidden(object.resource(), object.name(), &why).into());
+        return Err(Status::forbidden(object.resource(), object.name(), &message).into());
     }
     Ok(())
 }
 
 /// Returns `spec.limits` of each LimitRange in a namespace.
-fn limits_of(namespace: &str, ctx: &Ctx<'_>) -> Vec<Value> {
+fn limits_of(namespace: &str, ctx: &WriteContext<'_>) -> Vec<Value> {
     let ranges = ctx.cache.collection(Resource::LIMITRANGES);
     let ranges = ranges.into_iter().flat_map(|ranges| ranges.in_namespace(namespace));
     ranges.map(|range| range.to_value().at_path(&["spec", "limits"]).clone()).collect()
 }
 
 /// Sets the missing amounts in a container's `list` and returns their resource names.
-fn fill(container: &mut Value, list: &str, amounts: &Fields) -> Vec<String> {
+fn fill_defaults(container: &mut Value, list: &str, amounts: &Fields) -> Vec<String> {
     let mut names = Vec::new();
     for (name, amount) in amounts.iter() {
         if container.at_path(&["resources", list, name]).is_null() {
@@ -86,13 +86,13 @@ fn fill(container: &mut Value, list: &str, amounts: &Fields) -> Vec<String> {
 }
 
 /// Models PodValidateLimitFunc.
-fn of_pod(pod: &Pod, item: &Value, complaints: &mut Vec<String>) {
+fn validate_pod(pod: &Pod, item: &Value, errors: &mut Vec<String>) {
     match item.at("type").text() {
         "Container" => {
             let spec = &pod.spec;
             for container in spec.containers.iter().chain(spec.init_containers.iter()) {
                 let resources = &container.resources;
-                check(item, (&resources.requests, &resources.limits), complaints);
+                check(item, (&resources.requests, &resources.limits), errors);
             }
         }
         "Pod" => {
@@ -101,7 +101,7 @@ fn of_pod(pod: &Pod, item: &Value, complaints: &mut Vec<String>) {
             if !spec.overhead.is_empty() {
                 spec.overhead = ResourceList::default();
             }
-            check(item, (&pod_requests(&spec), &pod_limits(&spec)), complaints);
+            check(item, (&pod_requests(&spec), &pod_limits(&spec)), errors);
         }
         _ => {}
     }
@@ -109,20 +109,20 @@ fn of_pod(pod: &Pod, item: &Value, complaints: &mut Vec<String>) {
 
 /// Models PersistentVolumeClaimValidateLimitFunc: only requests are checked, as claims have no
 /// limits.
-fn of_claim(claim: &Object, item: &Value, complaints: &mut Vec<String>) {
+fn validate_claim(claim: &Object, item: &Value, errors: &mut Vec<String>) {
     if item.at("type").text() != "PersistentVolumeClaim" {
         return;
     }
     let value = claim.to_value();
     let requests = ResourceList::load(value.at_path(&["spec", "resources", "requests"]));
-    for (name, least) in entries(item, "min") {
-        complaints.extend(below("PersistentVolumeClaim", name, least, requests.get(name), None));
+    for (name, min) in entries(item, "min") {
+        errors.extend(min_constraint("PersistentVolumeClaim", name, min, requests.get(name), None));
     }
-    for (name, most) in entries(item, "max") {
-        complaints.extend(match requests.get(name) {
-            None => Some(unspecified("maximum", name, "PersistentVolumeClaim", most, "request")),
-            Some(asked) if asked > most => Some(format!(
-                "maximum {name} usage per PersistentVolumeClaim is {most}, but request is {asked}"
+    for (name, max) in entries(item, "max") {
+        errors.extend(match requests.get(name) {
+            None => Some(unspecified("maximum", name, "PersistentVolumeClaim", max, "request")),
+            Some(requested) if requested > max => Some(format!(
+                "maximum {name} usage per PersistentVolumeClaim is {max}, but request is {requested}"
             )),
             Some(_) => None,
         });
@@ -132,17 +132,17 @@ fn of_claim(claim: &Object, item: &Value, complaints: &mut Vec<String>) {
 fn check(
     item: &Value,
     (requests, limits): (&ResourceList, &ResourceList),
-    complaints: &mut Vec<String>,
+    errors: &mut Vec<String>,
 ) {
     let kind = item.at("type").text();
-    for (name, least) in entries(item, "min") {
-        complaints.extend(below(kind, name, least, requests.get(name), limits.get(name)));
+    for (name, min) in entries(item, "min") {
+        errors.extend(min_constraint(kind, name, min, requests.get(name), limits.get(name)));
     }
-    for (name, most) in entries(item, "max") {
-        complaints.extend(above(kind, name, most, requests.get(name), limits.get(name)));
+    for (name, max) in entries(item, "max") {
+        errors.extend(max_constraint(kind, name, max, requests.get(name), limits.get(name)));
     }
     for (name, ratio) in entries(item, "maxLimitRequestRatio") {
-        complaints.extend(stretched(kind, name, ratio, requests.get(name), limits.get(name)));
+        errors.extend(ratio_constraint(kind, name, ratio, requests.get(name), limits.get(name)));
     }
 }
 
@@ -151,70 +151,70 @@ fn entries<'a>(item: &'a Value, list: &str) -> impl Iterator<Item = (&'a str, Qu
     amounts.filter_map(|(name, amount)| Some((name.as_str(), Quantity::parse(amount.text())?)))
 }
 
-fn unspecified(bound: &str, name: &str, kind: &str, amount: Quantity, what: &str) -> String {
-    format!("{bound} {name} usage per {kind} is {amount}.  No {what} is specified")
+fn unspecified(bound: &str, name: &str, kind: &str, amount: Quantity, field: &str) -> String {
+    format!("{bound} {name} usage per {kind} is {amount}.  No {field} is specified")
 }
 
 /// Models minConstraint.
-fn below(
+fn min_constraint(
     kind: &str,
     name: &str,
-    least: Quantity,
+    min: Quantity,
     request: Option<Quantity>,
     limit: Option<Quantity>,
 ) -> Option<String> {
-    let Some(asked) = request else {
-        return Some(unspecified("minimum", name, kind, least, "request"));
+    let Some(requested) = request else {
+        return Some(unspecified("minimum", name, kind, min, "request"));
     };
-    let head = format!("minimum {name} usage per {kind} is {least}, but");
-    if asked < least {
-        return Some(format!("{head} request is {asked}"));
+    let prefix = format!("minimum {name} usage per {kind} is {min}, but");
+    if requested < min {
+        return Some(format!("{prefix} request is {requested}"));
     }
-    let limit = limit.filter(|limit| *limit < least)?;
-    Some(format!("{head} limit is {limit}"))
+    let limit = limit.filter(|limit| *limit < min)?;
+    Some(format!("{prefix} limit is {limit}"))
 }
 
 /// Models maxConstraint.
-fn above(
+fn max_constraint(
     kind: &str,
     name: &str,
-    most: Quantity,
+    max: Quantity,
     request: Option<Quantity>,
     limit: Option<Quantity>,
 ) -> Option<String> {
     let Some(limit) = limit else {
-        return Some(unspecified("maximum", name, kind, most, "limit"));
+        return Some(unspecified("maximum", name, kind, max, "limit"));
     };
-    let head = format!("maximum {name} usage per {kind} is {most}, but");
-    if limit > most {
-        return Some(format!("{head} limit is {limit}"));
+    let prefix = format!("maximum {name} usage per {kind} is {max}, but");
+    if limit > max {
+        return Some(format!("{prefix} limit is {limit}"));
     }
-    let asked = request.filter(|asked| *asked > most)?;
-    Some(format!("{head} request is {asked}"))
+    let requested = request.filter(|requested| *requested > max)?;
+    Some(format!("{prefix} request is {requested}"))
 }
 
 /// Models limitRequestRatioConstraint.
-fn stretched(
+fn ratio_constraint(
     kind: &str,
     name: &str,
-    most: Quantity,
+    max: Quantity,
     request: Option<Quantity>,
     limit: Option<Quantity>,
 ) -> Option<String> {
-    let head = format!("{name} max limit to request ratio per {kind} is {most}, but");
-    let given = |amount: Option<Quantity>| amount.filter(|amount| !amount.is_zero());
-    let Some(asked) = given(request) else {
-        return Some(format!("{head} no request is specified or request is 0"));
+    let prefix = format!("{name} max limit to request ratio per {kind} is {max}, but");
+    let non_zero = |amount: Option<Quantity>| amount.filter(|amount| !amount.is_zero());
+    let Some(requested) = non_zero(request) else {
+        return Some(format!("{prefix} no request is specified or request is 0"));
     };
-    let Some(limit) = given(limit) else {
-        return Some(format!("{head} no limit is specified or limit is 0"));
+    let Some(limit) = non_zero(limit) else {
+        return Some(format!("{prefix} no limit is specified or limit is 0"));
     };
-    let (limit, asked) = (i128::from(limit.milli_value()), i128::from(asked.milli_value()));
-    let (most, asked) = (i128::from(most.milli_value()), asked.max(1));
-    (limit * 1000 > most * asked).then(|| {
-        let millionths = (limit * 2_000_000 / asked + 1) / 2;
-        let (whole, rest) = (millionths / 1_000_000, millionths % 1_000_000);
-        format!("{head} provided ratio is {whole}.{rest:06}")
+    let (limit, requested) = (i128::from(limit.milli_value()), i128::from(requested.milli_value()));
+    let (max, requested) = (i128::from(max.milli_value()), requested.max(1));
+    (limit * 1000 > max * requested).then(|| {
+        let millionths = (limit * 2_000_000 / requested + 1) / 2;
+        let (integer, fraction) = (millionths / 1_000_000, millionths % 1_000_000);
+        format!("{prefix} provided ratio is {integer}.{fraction:06}")
     })
 }
 
@@ -224,11 +224,11 @@ mod tests {
 
     #[test]
     fn ratios_are_rounded() {
-        let check = |limit: &str, asked: &str, expected: Option<&str>| {
-            let [most, limit, asked] =
-                ["2", limit, asked].map(|text| Quantity::parse(text).unwrap());
-            let why = stretched("Container", "cpu", most, Some(asked), Some(limit));
-            let ratio = why.as_deref().and_then(|why| why.rsplit(' ').next());
+        let check = |limit: &str, requested: &str, expected: Option<&str>| {
+            let [max, limit, requested] =
+                ["2", limit, requested].map(|text| Quantity::parse(text).unwrap());
+            let message = ratio_constraint("Container", "cpu", max, Some(requested), Some(limit));
+            let ratio = message.as_deref().and_then(|message| message.rsplit(' ').next());
             assert_eq!(ratio, expected);
         };
         check("2", "1", None);

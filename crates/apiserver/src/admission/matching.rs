@@ -4,7 +4,7 @@
 //! plugin/webhook/generic.
 
 use crate::custom;
-use crate::plan::Ctx;
+use crate::plan::WriteContext;
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Request;
 use orrery_api::types::LabelSelector;
@@ -40,9 +40,9 @@ impl Attributes<'_> {
         }
     }
 
-    fn metadata(&self, field: &str, asked: &str) -> Str {
-        let given = self.object.or(self.old).map(|o| o.at_path(&["metadata", field]).text());
-        given.filter(|given| !given.is_empty()).unwrap_or(asked).into()
+    fn metadata(&self, field: &str, fallback: &str) -> Str {
+        let value = self.object.or(self.old).map(|o| o.at_path(&["metadata", field]).text());
+        value.filter(|value| !value.is_empty()).unwrap_or(fallback).into()
     }
 
     /// Returns whether the request bypasses webhooks and policies, so that a broken one can still
@@ -54,62 +54,73 @@ impl Attributes<'_> {
 
 /// Returns the resource as which a request matches the `rules` of a policy or binding, if it does.
 /// Empty rules match everything.
-pub fn matched(rules: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Option<Resource> {
+pub fn match_resources(
+    rules: &Value,
+    a: Attributes<'_>,
+    ctx: &WriteContext<'_>,
+) -> Option<Resource> {
     let policy = rules.at("matchPolicy").text();
-    let excluded = in_rules(rules.at("excludeResourceRules").items(), policy, a, ctx).is_some();
-    let of = rules.at("resourceRules").items();
-    let found = if of.is_empty() { Some(a.resource) } else { in_rules(of, policy, a, ctx) };
-    found.filter(|_| !excluded && is_selected(rules, a, ctx))
+    let excluded = match_rules(rules.at("excludeResourceRules").items(), policy, a, ctx).is_some();
+    let resource_rules = rules.at("resourceRules").items();
+    let found = if resource_rules.is_empty() {
+        Some(a.resource)
+    } else {
+        match_rules(resource_rules, policy, a, ctx)
+    };
+    found.filter(|_| !excluded && matches_selectors(rules, a, ctx))
 }
 
 /// Returns the resource as which a request matches one of `rules`. With `matchPolicy: Equivalent`,
 /// this may be another group or version of the requested resource.
-pub fn in_rules(
+pub fn match_rules(
     rules: &[Value],
     policy: &str,
     a: Attributes<'_>,
-    ctx: &Ctx<'_>,
+    ctx: &WriteContext<'_>,
 ) -> Option<Resource> {
-    if rules.iter().any(|rule| is_in_rule(rule, a)) {
+    if rules.iter().any(|rule| rule_matches(rule, a)) {
         return Some(a.resource);
     }
-    let names_it = |rule: &Value| {
+    let names_resource = |rule: &Value| {
         let plural = a.resource.info().plural;
         let mut resources = rule.at("resources").items().iter().map(Value::text);
-        resources.any(|own| own.starts_with('*') || own.split('/').next() == Some(plural))
+        resources
+            .any(|pattern| pattern.starts_with('*') || pattern.split('/').next() == Some(plural))
     };
-    if policy == "Exact" || !rules.iter().any(names_it) {
+    if policy == "Exact" || !rules.iter().any(names_resource) {
         return None;
     }
     let others = equivalents(a.resource, ctx);
     rules.iter().find_map(|rule| {
         let mut others = others.iter().copied();
-        others.find(|other| is_in_rule(rule, Attributes { resource: *other, ..a }))
+        others.find(|other| rule_matches(rule, Attributes { resource: *other, ..a }))
     })
 }
 
 /// Returns the other resources that serve the same objects. Models
 /// runtime.EquivalentResourceRegistry.
-fn equivalents(resource: Resource, ctx: &Ctx<'_>) -> Vec<Resource> {
-    let (own, stored) = (resource.info(), resource.stored());
+fn equivalents(resource: Resource, ctx: &WriteContext<'_>) -> Vec<Resource> {
+    let (info, stored) = (resource.info(), resource.stored());
     if resource.is_custom() {
         let served = custom::served(ctx.cache);
         let all = served.iter().map(|served| served.resource).filter(|other| *other != resource);
-        let is_same =
-            |other: &Resource| (other.info().group, other.info().plural) == (own.group, own.plural);
+        let is_same = |other: &Resource| {
+            (other.info().group, other.info().plural) == (info.group, info.plural)
+        };
         return all.filter(is_same).collect();
     }
     Resource::served().filter(|other| other.stored() == stored && *other != resource).collect()
 }
 
-fn is_in_rule(rule: &Value, a: Attributes<'_>) -> bool {
+fn rule_matches(rule: &Value, a: Attributes<'_>) -> bool {
     let info = a.resource.info();
-    let holds = |field: &str, wanted: &str| {
-        rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == wanted)
+    let contains = |field: &str, value: &str| {
+        rule.at(field).items().iter().any(|item| item.text() == "*" || item.text() == value)
     };
     let is_resource = |item: &Value| {
-        let (whole, part) = item.text().split_once('/').unwrap_or((item.text(), ""));
-        (whole == "*" || whole == info.plural) && (part == "*" || part == a.subresource)
+        let (resource, subresource) = item.text().split_once('/').unwrap_or((item.text(), ""));
+        (resource == "*" || resource == info.plural)
+            && (subresource == "*" || subresource == a.subresource)
     };
     let scope = match rule.at("scope").text() {
         "Namespaced" => info.namespaced,
@@ -117,25 +128,25 @@ fn is_in_rule(rule: &Value, a: Attributes<'_>) -> bool {
         _ => true,
     };
     let names = rule.at("resourceNames").items();
-    holds("apiGroups", info.group)
-        && holds("apiVersions", info.version)
-        && holds("operations", a.operation)
+    contains("apiGroups", info.group)
+        && contains("apiVersions", info.version)
+        && contains("operations", a.operation)
         && rule.at("resources").items().iter().any(is_resource)
         && scope
         && (names.is_empty() || names.iter().any(|name| name.text() == a.name()))
 }
 
 /// Returns whether the object and its namespace match `objectSelector` and `namespaceSelector`.
-pub fn is_selected(selectors: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> bool {
+pub fn matches_selectors(selectors: &Value, a: Attributes<'_>, ctx: &WriteContext<'_>) -> bool {
     let selects = |selector: &Value, labels: &StrMap| {
         Selector::from(&LabelSelector::load(selector)).matches(labels)
     };
     let labels = |object: Option<&Value>| {
         object.map(|object| StrMap::load(object.at_path(&["metadata", "labels"])))
     };
-    let (of_namespace, of_object) =
+    let (namespace_selector, object_selector) =
         (selectors.at("namespaceSelector"), selectors.at("objectSelector"));
-    if !of_namespace.is_empty() {
+    if !namespace_selector.is_empty() {
         let namespace = match a.resource {
             Resource::NAMESPACES => labels(a.object.or(a.old)),
             // The namespace selector never excludes a cluster-scoped object.
@@ -145,10 +156,11 @@ pub fn is_selected(selectors: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> bool 
                 found.map(|namespace| namespace.meta().labels.clone())
             }
         };
-        if namespace.is_some_and(|labels| !selects(of_namespace, &labels)) {
+        if namespace.is_some_and(|labels| !selects(namespace_selector, &labels)) {
             return false;
         }
     }
     let objects = [a.object, a.old].into_iter().filter_map(labels);
-    of_object.is_empty() || objects.into_iter().any(|labels| selects(of_object, &labels))
+    object_selector.is_empty()
+        || objects.into_iter().any(|labels| selects(object_selector, &labels))
 }

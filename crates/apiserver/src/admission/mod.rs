@@ -26,7 +26,7 @@ pub mod webhook;
 pub mod webhook_calls;
 
 use super::custom::rules;
-use super::plan::{Ctx, Refusal};
+use super::plan::{PlanError, WriteContext};
 use orrery_api::rpc::{Part, Request};
 use orrery_api::{Cause, Object, Resource, Str, Value};
 
@@ -37,8 +37,8 @@ pub fn mutate(
     resource: Resource,
     object: &mut Value,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let attributes = Attributes {
         operation: "CREATE",
         resource: request.call.resource(),
@@ -47,37 +47,41 @@ pub fn mutate(
         old: None,
         request,
     };
-    change(object, attributes, &|object, ctx| run_plugins(resource, object, ctx), ctx)
+    run_mutating_chain(object, attributes, &|object, ctx| run_plugins(resource, object, ctx), ctx)
 }
 
 /// Runs the built-in mutating plugins, then policies, then webhooks. If a policy mutates the
 /// object, all plugins and the policies that request reinvocation run again. Models
 /// apiserver/pkg/admission/reinvocation.go.
-fn change(
+fn run_mutating_chain(
     object: &mut Value,
     attributes: Attributes<'_>,
-    run_plugins: &dyn Fn(&mut Value, &mut Ctx<'_>) -> Result<(), Refusal>,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    run_plugins: &dyn Fn(&mut Value, &mut WriteContext<'_>) -> Result<(), PlanError>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     run_plugins(object, ctx)?;
-    if let Some(waiting) = policy::mutate(object, attributes, None, ctx)? {
-        note_change("MutatingAdmissionPolicy", ctx);
+    if let Some(reinvocations) = policy::mutate(object, attributes, None, ctx)? {
+        record_mutation("MutatingAdmissionPolicy", ctx);
         run_plugins(object, ctx)?;
-        policy::mutate(object, attributes, Some(&waiting), ctx)?;
+        policy::mutate(object, attributes, Some(&reinvocations), ctx)?;
     }
-    webhook::ask(MUTATING, Attributes { object: Some(object), ..attributes }, ctx)
+    webhook::dispatch(MUTATING, Attributes { object: Some(object), ..attributes }, ctx)
 }
 
 /// Records in the trace that a plugin mutated the object.
-fn note_change(plugin: &'static str, ctx: &mut Ctx<'_>) {
-    let known = &ctx.stages.changed_by;
-    if !known.contains(&plugin) {
-        ctx.stages.changed_by = known.iter().copied().chain([plugin]).collect();
+fn record_mutation(plugin: &'static str, ctx: &mut WriteContext<'_>) {
+    let recorded = &ctx.stages.changed_by;
+    if !recorded.contains(&plugin) {
+        ctx.stages.changed_by = recorded.iter().copied().chain([plugin]).collect();
     }
 }
 
 /// Runs the built-in mutating plugins on a new object.
-fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+fn run_plugins(
+    resource: Resource,
+    object: &mut Value,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let options = &ctx.cache.options;
     if options.admits_by("NamespaceLifecycle") {
         namespace_lifecycle::admit(resource, object, ctx)?;
@@ -89,7 +93,7 @@ fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Res
             Ok(())
         })],
         Resource::INGRESSES => &[("DefaultIngressClass", |ingress, ctx| {
-            default_classes::of_ingress(ingress, ctx);
+            default_classes::admit_ingress(ingress, ctx);
             Ok(())
         })],
         Resource::PERSISTENTVOLUMECLAIMS => &CLAIM_PLUGINS,
@@ -103,7 +107,7 @@ fn run_plugins(resource: Resource, object: &mut Value, ctx: &mut Ctx<'_>) -> Res
         let before = object.clone();
         admit(object, ctx)?;
         if before != *object {
-            note_change(name, ctx);
+            record_mutation(name, ctx);
         }
     }
     Ok(())
@@ -115,13 +119,13 @@ pub fn mutate_update(
     object: &mut Value,
     old: &Value,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let resource = request.call.resource();
-    let run_plugins = |object: &mut Value, ctx: &mut Ctx<'_>| {
+    let run_plugins = |object: &mut Value, ctx: &mut WriteContext<'_>| {
         match (resource, part) {
             (Resource::PODS, Part::Main) => {
-                priority::keep(object, old);
+                priority::preserve_on_update(object, old);
                 if ctx.cache.options.admits_by("DefaultTolerationSeconds") {
                     default_toleration_seconds::admit(object, ctx.cache.options.tolerations);
                 }
@@ -134,29 +138,32 @@ pub fn mutate_update(
     let (subresource, old) = (part.name(), Some(old));
     let attributes =
         Attributes { operation: "UPDATE", resource, subresource, object: None, old, request };
-    change(object, attributes, &run_plugins, ctx)
+    run_mutating_chain(object, attributes, &run_plugins, ctx)
 }
 
 const MUTATING: Resource = Resource::MUTATINGWEBHOOKCONFIGURATIONS;
 const VALIDATING: Resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
 
 /// Runs the validating policies and webhooks, which come after the built-in plugins.
-pub fn judge(attributes: Attributes<'_>, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate_dynamic(
+    attributes: Attributes<'_>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     policy::validate(attributes, ctx)?;
-    webhook::ask(VALIDATING, attributes, ctx)
+    webhook::dispatch(VALIDATING, attributes, ctx)
 }
 
 /// Runs webhooks and validating policies for a request that no built-in plugin handles: a delete,
 /// or a typed write by a component. Objects are converted to values only if a policy or webhook
 /// exists.
-pub fn see(
+pub fn admit_dynamic(
     (operation, subresource): (&'static str, &str),
     object: Option<&dyn Fn() -> Value>,
     old: Option<&Object>,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
-    if !policy::are_any(ctx) && !webhook::are_any(ctx) {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
+    if !policy::any_configured(ctx) && !webhook::any_configured(ctx) {
         return Ok(());
     }
     let (object, old) = (object.map(|object| object()), old.map(Object::to_value));
@@ -168,12 +175,12 @@ pub fn see(
         old: old.as_ref(),
         request,
     };
-    webhook::ask(MUTATING, attributes, ctx)?;
-    judge(attributes, ctx)
+    webhook::dispatch(MUTATING, attributes, ctx)?;
+    validate_dynamic(attributes, ctx)
 }
 
 /// A mutating plugin, with its upstream name.
-type Plugin = (&'static str, fn(&mut Value, &mut Ctx<'_>) -> Result<(), Refusal>);
+type Plugin = (&'static str, fn(&mut Value, &mut WriteContext<'_>) -> Result<(), PlanError>);
 
 const POD_PLUGINS: [Plugin; 7] = [
     ("LimitRanger", |pod, ctx| {
@@ -200,13 +207,17 @@ const CLAIM_PLUGINS: [Plugin; 2] = [
         Ok(())
     }),
     ("DefaultStorageClass", |claim, ctx| {
-        default_classes::of_claim(claim, ctx);
+        default_classes::admit_claim(claim, ctx);
         Ok(())
     }),
 ];
 
 /// Runs the built-in validating plugins on a new object that has passed validation.
-pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate(
+    object: &Object,
+    value: &Value,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     optional::validate(object.resource(), value, Value::null(), ctx)?;
     match object.resource() {
         Resource::PODS | Resource::PERSISTENTVOLUMECLAIMS
@@ -214,7 +225,7 @@ pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(),
         {
             limit_ranger::validate(object, ctx)?
         }
-        Resource::CERTIFICATESIGNINGREQUESTS => certificates::restrict(object)?,
+        Resource::CERTIFICATESIGNINGREQUESTS => certificates::restrict_subject(object)?,
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
         Resource::NAMESPACES => pod_security::validate_namespace(value, None, ctx)?,
         _ => {}
@@ -230,8 +241,8 @@ pub fn validate_update(
     object: &Object,
     value: &Value,
     old: &Value,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     match object.resource() {
         Resource::NAMESPACES => pod_security::validate_namespace(value, Some(old), ctx)?,
         Resource::PRIORITYCLASSES => priority::validate(object, ctx)?,
@@ -253,41 +264,51 @@ pub fn validate_update(
 /// Returns the topology labels that a pod gets when it is bound to `node`.
 pub fn labels_of_node<'a>(
     node: &str,
-    ctx: &'a Ctx<'_>,
+    ctx: &'a WriteContext<'_>,
 ) -> impl Iterator<Item = (&'a Str, &'a Str)> {
-    pod_topology_labels::of(node, ctx)
+    pod_topology_labels::topology_labels(node, ctx)
 }
 
 /// Runs the validating plugins on ephemeral containers added to a running pod.
-pub fn validate_containers(pod: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate_containers(
+    pod: &Object,
+    value: &Value,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     pod_security::validate(pod, value, ctx)
 }
 
 /// Runs the validating plugins on an in-place pod resize.
-pub fn validate_resize(pod: &Object, old: &Object, ctx: &Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate_resize(
+    pod: &Object,
+    old: &Object,
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
     limit_ranger::validate(pod, ctx)?;
     pod_resize::validate(pod, old, ctx)
 }
 
 /// Validates the CEL expressions in an object to be stored. `others` are its other validation
 /// errors.
-pub fn mistakes(resource: Resource, object: &Value, others: &[Cause]) -> Vec<Cause> {
+pub fn validate_expressions(resource: Resource, object: &Value, others: &[Cause]) -> Vec<Cause> {
     match resource {
         Resource::MUTATINGADMISSIONPOLICIES | Resource::VALIDATINGADMISSIONPOLICIES => {
-            policy::mistakes(object)
+            policy::check_policy_expressions(object)
         }
         Resource::MUTATINGWEBHOOKCONFIGURATIONS | Resource::VALIDATINGWEBHOOKCONFIGURATIONS => {
-            policy::webhook_mistakes(object)
+            policy::check_webhook_expressions(object)
         }
         // Rules cannot be checked against an invalid schema.
-        Resource::CUSTOMRESOURCEDEFINITIONS if others.is_empty() => rules::mistakes(object),
+        Resource::CUSTOMRESOURCEDEFINITIONS if others.is_empty() => {
+            rules::validate_definition(object)
+        }
         _ => Vec::new(),
     }
 }
 
 /// Returns the name of a new object for error messages; upstream rejects before it generates a
 /// name. Models apiserver/pkg/admission/errors.go extractResourceName.
-fn called(object: &Value) -> Str {
+fn name_for_error(object: &Value) -> Str {
     let meta = object.at("metadata");
     let names = ["generateName", "name"].map(|field| meta.at(field).text());
     names.into_iter().find(|name| !name.is_empty()).unwrap_or("Unknown").into()

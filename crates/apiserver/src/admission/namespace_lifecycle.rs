@@ -1,11 +1,11 @@
 //! The NamespaceLifecycle admission plugin: rejects creates in a missing or terminating namespace.
 //! Models apiserver/pkg/admission/plugin/namespace/lifecycle/admission.go.
 
-use crate::plan::{Ctx, Refusal};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::types::Namespace;
 use orrery_api::{Key, Resource, Status, Value};
 
-pub fn admit(resource: Resource, object: &Value, ctx: &Ctx<'_>) -> Result<(), Refusal> {
+pub fn admit(resource: Resource, object: &Value, ctx: &WriteContext<'_>) -> Result<(), PlanError> {
     if !resource.info().namespaced {
         return Ok(());
     }
@@ -14,12 +14,12 @@ pub fn admit(resource: Resource, object: &Value, ctx: &Ctx<'_>) -> Result<(), Re
     let Some(found) = ctx.find(Resource::NAMESPACES, &Key::new("", namespace))? else {
         return Err(Status::not_found(Resource::NAMESPACES, namespace).into());
     };
-    let going = found.get::<Namespace>().is_some_and(|n| n.status.phase == "Terminating");
-    if going || found.meta().is_deleting() {
-        let why = format!(
+    let is_terminating = found.get::<Namespace>().is_some_and(|n| n.status.phase == "Terminating");
+    if is_terminating || found.meta().is_deleting() {
+        let reason = format!(
             "unable to create new content in namespace {namespace} because it is being terminated"
         );
-        return Err(Status::forbidden(resource, name, &why).into());
+        return Err(Status::forbidden(resource, name, &reason).into());
     }
     Ok(())
 }

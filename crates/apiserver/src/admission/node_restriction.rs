@@ -10,16 +10,16 @@ use orrery_api::types::Pod;
 use orrery_api::{Key, Object, Resource, Status, quote};
 
 /// Returns the error for a write that `node` may not make, or `None` if it is allowed.
-pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
+pub fn check(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
     let (resource, name) = (call.resource(), call.name());
-    let refused = |why: String| Some(Status::forbidden(resource, name, &why));
+    let forbidden = |reason: String| Some(Status::forbidden(resource, name, &reason));
     if !call.is_write() {
         return None;
     }
     match resource {
         Resource::NODES if name != node => {
             let verb = if matches!(call, Call::Create { .. }) { "create" } else { "modify" };
-            refused(format!("node {} is not allowed to {verb} node {}", quote(node), quote(name)))
+            forbidden(format!("node {} is not allowed to {verb} node {}", quote(node), quote(name)))
         }
         Resource::PODS => {
             let key = Key::new(call.namespace(), name);
@@ -32,22 +32,22 @@ pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
                         orrery_api::rpc::Payload::Text(value) => value.clone(),
                     };
                     const MIRROR: &str = "kubernetes.io/config.mirror";
-                    let mirrors = !body.at_path(&["metadata", "annotations", MIRROR]).is_null();
-                    let shown = quote(node);
+                    let is_mirror = !body.at_path(&["metadata", "annotations", MIRROR]).is_null();
+                    let quoted = quote(node);
                     match body.at_path(&["spec", "nodeName"]).text() {
-                        _ if !mirrors => refused(format!(
-                            "pod does not have {} annotation, node {shown} can only create mirror \
+                        _ if !is_mirror => forbidden(format!(
+                            "pod does not have {} annotation, node {quoted} can only create mirror \
                              pods",
                             quote(MIRROR)
                         )),
-                        own if own != node => refused(format!(
-                            "node {shown} can only create pods with spec.nodeName set to itself"
+                        node_name if node_name != node => forbidden(format!(
+                            "node {quoted} can only create pods with spec.nodeName set to itself"
                         )),
                         _ => None,
                     }
                 }
                 Call::Delete { .. } if bound.is_some_and(|bound| bound != node) => {
-                    refused(format!(
+                    forbidden(format!(
                         "node {} can only delete pods with spec.nodeName set to itself",
                         quote(node)
                     ))
@@ -55,7 +55,7 @@ pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
                 Call::Update { .. } | Call::Patch { .. }
                     if bound.is_some_and(|bound| bound != node) =>
                 {
-                    refused(format!(
+                    forbidden(format!(
                         "node {} can only update pod status for pods with spec.nodeName set to \
                          itself",
                         quote(node)
@@ -65,7 +65,7 @@ pub fn refusal(cache: &WatchCache, node: &str, call: &Call) -> Option<Status> {
             }
         }
         Resource::LEASES if name != node => {
-            refused("can only access node lease with the same name as the requesting node".into())
+            forbidden("can only access node lease with the same name as the requesting node".into())
         }
         _ => None,
     }

@@ -4,7 +4,7 @@
 //! charged in the transaction that writes the object, so concurrent creates cannot both take the
 //! last unit; the quota controller corrects usage after deletions.
 
-use crate::plan::{Ctx, Extra, Refusal};
+use crate::plan::{PlanError, TxnExtras, WriteContext};
 use crate::storage::{key_of, put};
 use orrery_api::quota::{counts, is_counted, is_terminating, usage};
 use orrery_api::resources::is_pod_level_resource;
@@ -22,14 +22,14 @@ const COMPUTE: [&str; 6] =
 pub fn charge(
     object: &Object,
     old: Option<(&Object, Part)>,
-    ctx: &Ctx<'_>,
-    extra: &mut Extra,
-) -> Result<(), Refusal> {
+    ctx: &WriteContext<'_>,
+    extra: &mut TxnExtras,
+) -> Result<(), PlanError> {
     let (resource, namespace) = (object.resource(), object.namespace());
     if namespace.is_empty()
         || resource == Resource::EVENTS
         || !ctx.cache.options.admits_by("ResourceQuota")
-        || !may_use_more(object, old)
+        || !may_increase_usage(object, old)
     {
         return Ok(());
     }
@@ -38,7 +38,7 @@ pub fn charge(
     let keys: Vec<Key> = cached.map(Object::key).collect();
     let mut relevant = Vec::new();
     for key in keys {
-        let Some(found) = ctx.find_again(Resource::RESOURCEQUOTAS, &key)? else { continue };
+        let Some(found) = ctx.find_for_update(Resource::RESOURCEQUOTAS, &key)? else { continue };
         let Some(quota) = found.typed::<ResourceQuota>() else { continue };
         let names = quota.status.hard.iter().map(|(name, _)| name);
         let names: Vec<Str> = names.filter(|name| counts(resource, name)).cloned().collect();
@@ -48,24 +48,25 @@ pub fn charge(
         }
     }
     for (quota, revision, names) in relevant {
-        if let Some(charged) = charged(&quota, object, old, (&names, ctx))? {
+        if let Some(updated) = add_usage(&quota, object, old, (&names, ctx))? {
             let key = key_of(Resource::RESOURCEQUOTAS, &quota.key());
-            extra.unchanged.push((key.clone(), revision));
-            extra.ops.push(put(key, &charged, 0));
+            extra.guards.push((key.clone(), revision));
+            extra.ops.push(put(key, &updated, 0));
         }
     }
     Ok(())
 }
 
 /// Returns whether the write can increase usage. Models the evaluators' Handles.
-fn may_use_more(object: &Object, old: Option<(&Object, Part)>) -> bool {
+fn may_increase_usage(object: &Object, old: Option<(&Object, Part)>) -> bool {
     let Some((old, part)) = old else { return true };
     match object.resource() {
         // Changing `activeDeadlineSeconds` can move a pod into a Terminating or NotTerminating
         // scope.
         Resource::PODS => {
-            let ends = |pod: &Object| pod.get::<Pod>().is_some_and(|pod| is_terminating(&pod.spec));
-            part == Part::Resize || part == Part::Main && ends(object) != ends(old)
+            let has_deadline =
+                |pod: &Object| pod.get::<Pod>().is_some_and(|pod| is_terminating(&pod.spec));
+            part == Part::Resize || part == Part::Main && has_deadline(object) != has_deadline(old)
         }
         Resource::SERVICES | Resource::RESOURCECLAIMS => part == Part::Main,
         Resource::PERSISTENTVOLUMECLAIMS => matches!(part, Part::Main | Part::Status),
@@ -76,12 +77,12 @@ fn may_use_more(object: &Object, old: Option<(&Object, Part)>) -> bool {
 /// Rejects a pod that omits resources the quota requires, and any object while the controller has
 /// not computed the quota's usage.
 fn check(quota: &Typed<ResourceQuota>, object: &Object, names: &[Str]) -> Result<(), Status> {
-    let forbidden = |why: String| Status::forbidden(object.resource(), object.name(), &why);
+    let forbidden = |reason: String| Status::forbidden(object.resource(), object.name(), &reason);
     if let Some(pod) = object.get::<Pod>() {
-        let missing = missing(&pod.spec, names);
-        if !missing.is_empty() {
-            let why = format!("failed quota: {}: must specify {missing}", quota.name());
-            return Err(forbidden(why));
+        let omitted = missing_resources(&pod.spec, names);
+        if !omitted.is_empty() {
+            let reason = format!("failed quota: {}: must specify {omitted}", quota.name());
+            return Err(forbidden(reason));
         }
     }
     if names.iter().any(|name| quota.status.used.get(name).is_none()) {
@@ -93,63 +94,65 @@ fn check(quota: &Typed<ResourceQuota>, object: &Object, names: &[Str]) -> Result
 
 /// Returns the quota with the usage increase for `names` added, or `None` if there is no increase.
 /// Fails if a hard limit is exceeded.
-fn charged(
+fn add_usage(
     quota: &Typed<ResourceQuota>,
     object: &Object,
     old: Option<(&Object, Part)>,
-    (names, ctx): (&[Str], &Ctx<'_>),
+    (names, ctx): (&[Str], &WriteContext<'_>),
 ) -> Result<Option<Object>, Status> {
     let amounts = |object| usage(object, names.iter().map(Str::as_str), ctx.now);
-    let mut more = amounts(object);
+    let mut delta = amounts(object);
     if let Some((old, _)) = old.filter(|(old, _)| is_counted(&quota.spec, old)) {
         let before = amounts(old);
-        more.iter_mut().zip(before).for_each(|(amount, before)| *amount = amount.minus(before));
+        delta.iter_mut().zip(before).for_each(|(amount, before)| *amount = amount.minus(before));
     }
-    let wanted = names.iter().zip(more).filter(|(_, amount)| *amount > Quantity::default());
-    let wanted: Vec<(&Str, Quantity)> = wanted.collect();
-    if wanted.is_empty() {
+    let increases = names.iter().zip(delta).filter(|(_, amount)| *amount > Quantity::default());
+    let increases: Vec<(&Str, Quantity)> = increases.collect();
+    if increases.is_empty() {
         return Ok(None);
     }
     let (hard, used) = (&quota.status.hard, &quota.status.used);
     let used = |name: &str| used.get(name).unwrap_or_default();
-    let too_much = |(name, amount): &&(&Str, Quantity)| {
-        hard.get(name).is_some_and(|most| used(name).plus(*amount) > most)
+    let exceeds = |(name, amount): &&(&Str, Quantity)| {
+        hard.get(name).is_some_and(|limit| used(name).plus(*amount) > limit)
     };
-    let exceeded: Vec<&(&Str, Quantity)> = wanted.iter().filter(too_much).collect();
+    let exceeded: Vec<&(&Str, Quantity)> = increases.iter().filter(exceeds).collect();
     // A claim's status update reports a change that already happened, so it is charged even over
     // the limit.
     if !exceeded.is_empty() && old.is_none_or(|(_, part)| part != Part::Status) {
         let list = |of: &dyn Fn(&(&Str, Quantity)) -> Quantity| {
-            let texts = exceeded.iter().map(|one| format!("{}={}", one.0, of(one)));
+            let texts = exceeded.iter().map(|entry| format!("{}={}", entry.0, of(entry)));
             texts.collect::<Vec<_>>().join(",")
         };
-        let requested = list(&|one| one.1);
-        let before = list(&|one| used(one.0));
-        let limited = list(&|one| hard.get(one.0).unwrap_or_default());
+        let requested = list(&|entry| entry.1);
+        let before = list(&|entry| used(entry.0));
+        let limited = list(&|entry| hard.get(entry.0).unwrap_or_default());
         let name = quota.name();
-        let why = format!(
+        let reason = format!(
             "exceeded quota: {name}, requested: {requested}, used: {before}, limited: {limited}"
         );
-        return Err(Status::forbidden(object.resource(), object.name(), &why));
+        return Err(Status::forbidden(object.resource(), object.name(), &reason));
     }
-    let now = quota.status.used.iter().map(|(name, before)| {
-        let more = wanted.iter().find(|(known, _)| *known == name);
-        (name.clone(), more.map_or(before, |(_, more)| before.plus(*more)))
+    let new_used = quota.status.used.iter().map(|(name, before)| {
+        let delta = increases.iter().find(|(other, _)| *other == name);
+        (name.clone(), delta.map_or(before, |(_, delta)| before.plus(*delta)))
     });
-    let status = ResourceQuotaStatus { used: now.collect(), ..(*quota.status).clone() };
+    let status = ResourceQuotaStatus { used: new_used.collect(), ..(*quota.status).clone() };
     Ok(Some(quota.with(|quota| quota.status = status.into()).into()))
 }
 
 /// Lists the required resources that containers omit, as `limits.cpu for: a,b; …`. Pod-level
 /// resources lift the requirement. Models podEvaluator Constraints.
-fn missing(spec: &PodSpec, names: &[Str]) -> String {
-    let own = spec.resources.as_ref();
-    let mut own = own.into_iter().flat_map(|own| own.requests.iter().chain(own.limits.iter()));
-    if own.any(|(name, _)| is_pod_level_resource(name)) {
+fn missing_resources(spec: &PodSpec, names: &[Str]) -> String {
+    let pod_level = spec.resources.as_ref();
+    let mut pod_level = pod_level
+        .into_iter()
+        .flat_map(|pod_level| pod_level.requests.iter().chain(pod_level.limits.iter()));
+    if pod_level.any(|(name, _)| is_pod_level_resource(name)) {
         return String::new();
     }
-    let mut complaints = Vec::new();
-    for name in COMPUTE.iter().filter(|name| names.iter().any(|own| own == *name)) {
+    let mut errors = Vec::new();
+    for name in COMPUTE.iter().filter(|name| names.iter().any(|pod_level| pod_level == *name)) {
         let lacks = |container: &&Container| {
             let resources = &container.resources;
             match (name.strip_prefix("limits."), name.strip_prefix("requests.")) {
@@ -163,8 +166,8 @@ fn missing(spec: &PodSpec, names: &[Str]) -> String {
             all.filter(lacks).map(|container| container.name.as_str()).collect();
         names.shared_sort();
         if !names.is_empty() {
-            complaints.push(format!("{name} for: {}", names.join(",")));
+            errors.push(format!("{name} for: {}", names.join(",")));
         }
     }
-    complaints.join("; ")
+    errors.join("; ")
 }

@@ -3,7 +3,7 @@
 
 use std::sync::LazyLock;
 
-use crate::plan::{Ctx, Refusal};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::{Key, Resource, Status, Str, Value, names, quote};
 
 /// The mount path of the token volume.
@@ -15,13 +15,13 @@ const DEFAULT_MODE: i64 = 420;
 /// The projected volume source. It is the same for all pods, so they share one copy.
 static PROJECTION: LazyLock<Value> = LazyLock::new(projection);
 
-pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+pub fn admit(pod: &mut Value, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
     let meta = pod.at("metadata");
     if !meta.at_path(&["annotations", "kubernetes.io/config.mirror"]).is_null() {
         // A mirror pod must not gain references that its static pod lacks.
         return Ok(());
     }
-    let (namespace, name) = (Str::from(meta.at("namespace").text()), super::called(pod));
+    let (namespace, name) = (Str::from(meta.at("namespace").text()), super::name_for_error(pod));
     let spec = pod.entry("spec");
     if spec.at("serviceAccountName").text().is_empty() {
         *spec.entry("serviceAccountName") = "default".into();
@@ -30,14 +30,14 @@ pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     *spec.entry("serviceAccount") = account.clone().into();
     let key = Key::new(&namespace, &account);
     let Some(found) = ctx.find(Resource::SERVICEACCOUNTS, &key)? else {
-        let why = format!(
+        let reason = format!(
             "error looking up service account {namespace}/{account}: serviceaccount {} not found",
             quote(&account)
         );
-        return Err(Status::forbidden(Resource::PODS, &name, &why).into());
+        return Err(Status::forbidden(Resource::PODS, &name, &reason).into());
     };
     let found = found.to_value();
-    if wants_token(spec, &found) {
+    if should_automount(spec, &found) {
         mount_token(spec, ctx);
     }
     let secrets = found.at("imagePullSecrets");
@@ -47,25 +47,25 @@ pub fn admit(pod: &mut Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
     Ok(())
 }
 
-fn wants_token(spec: &Value, account: &Value) -> bool {
+fn should_automount(spec: &Value, account: &Value) -> bool {
     const KEY: &str = "automountServiceAccountToken";
     spec.at(KEY).as_bool().or(account.at(KEY).as_bool()).unwrap_or(true)
 }
 
-fn mount_token(spec: &mut Value, ctx: &mut Ctx<'_>) {
+fn mount_token(spec: &mut Value, ctx: &mut WriteContext<'_>) {
     const PREFIX: &str = "kube-api-access-";
-    let own = spec.at("volumes").items().iter().map(|volume| volume.at("name").text());
-    let own = own.into_iter().find(|name| name.starts_with(PREFIX)).map(Str::from);
-    let is_there = own.is_some();
-    let volume = own.unwrap_or_else(|| names::generate(PREFIX, ctx.rng));
+    let existing = spec.at("volumes").items().iter().map(|volume| volume.at("name").text());
+    let existing = existing.into_iter().find(|name| name.starts_with(PREFIX)).map(Str::from);
+    let has_volume = existing.is_some();
+    let volume = existing.unwrap_or_else(|| names::generate(PREFIX, ctx.rng));
     let mut mounted = false;
     for group in ["initContainers", "containers"] {
         if spec.at(group).items().is_empty() {
             continue;
         }
         for container in spec.entry(group).make_list() {
-            let has = |mount: &Value| mount.at("mountPath").text() == MOUNT_PATH;
-            if container.at("volumeMounts").items().iter().any(has) {
+            let is_token_mount = |mount: &Value| mount.at("mountPath").text() == MOUNT_PATH;
+            if container.at("volumeMounts").items().iter().any(is_token_mount) {
                 continue;
             }
             mounted = true;
@@ -76,7 +76,7 @@ fn mount_token(spec: &mut Value, ctx: &mut Ctx<'_>) {
             ]));
         }
     }
-    if mounted && !is_there {
+    if mounted && !has_volume {
         spec.entry("volumes")
             .make_list()
             .push(Value::map([("name", volume.into()), ("projected", PROJECTION.clone())]));

@@ -4,9 +4,9 @@
 //! [`super::webhook_calls`] makes the calls. Invariant: a webhook is called once per request,
 //! however often the write is replanned.
 
-use super::matching::{Attributes, in_rules, is_selected};
-use super::policy::{conditions_hold, scope};
-use crate::plan::{Callee, Ctx, Question, Refusal};
+use super::matching::{Attributes, match_rules, matches_selectors};
+use super::policy::{match_conditions, scope};
+use crate::plan::{PlanError, WebhookBackend, WebhookCall, WriteContext};
 use orrery_api::{Cause, Key, Object, Resource, Status, Str, Value, quote};
 use orrery_cel::Val;
 use orrery_sim::Duration;
@@ -17,16 +17,16 @@ const TIMEOUT_SECS: i64 = 10;
 const NAMESERVER: &str = "192.168.1.1:53";
 
 /// The state of a webhook that matches a request.
-enum Known {
-    Question(Question),
+enum WebhookState {
+    NeedsCall(WebhookCall),
     /// A failure, with its position in the order of results (0 if no call was made) and its
     /// message.
-    Failure(usize, String),
-    Passes,
+    Failed(usize, String),
+    Allowed,
 }
 
 /// Returns whether any webhook configuration exists.
-pub fn are_any(ctx: &Ctx<'_>) -> bool {
+pub fn any_configured(ctx: &WriteContext<'_>) -> bool {
     [Resource::MUTATINGWEBHOOKCONFIGURATIONS, Resource::VALIDATINGWEBHOOKCONFIGURATIONS]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
@@ -34,103 +34,109 @@ pub fn are_any(ctx: &Ctx<'_>) -> bool {
 
 /// Runs the webhooks of all `configurations` on a request: mutating ones serially, validating ones
 /// in parallel.
-pub fn ask(
+pub fn dispatch(
     configurations: Resource,
     attributes: Attributes<'_>,
-    ctx: &Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &WriteContext<'_>,
+) -> Result<(), PlanError> {
     let all = ctx.cache.collection(configurations).filter(|all| !all.is_empty());
     let (Some(all), false) = (all, attributes.is_exempt()) else { return Ok(()) };
-    let one_by_one = configurations == Resource::MUTATINGWEBHOOKCONFIGURATIONS;
-    let (mut questions, mut failures) = (Vec::new(), Vec::new());
+    let is_serial = configurations == Resource::MUTATINGWEBHOOKCONFIGURATIONS;
+    let (mut calls, mut failures) = (Vec::new(), Vec::new());
     for configuration in all.iter() {
         let value = configuration.to_value();
         for webhook in value.at("webhooks").items() {
-            if !is_meant(webhook, attributes, ctx)? {
+            if !should_call_hook(webhook, attributes, ctx)? {
                 continue;
             }
-            match known(configuration, webhook, ctx) {
-                Known::Question(question) => questions.push(question),
-                Known::Failure(after, why) if webhook.at("failurePolicy").text() != "Ignore" => {
-                    failures.push((after, why));
+            match webhook_state(configuration, webhook, ctx) {
+                WebhookState::NeedsCall(call) => calls.push(call),
+                WebhookState::Failed(order, message)
+                    if webhook.at("failurePolicy").text() != "Ignore" =>
+                {
+                    failures.push((order, message));
                 }
-                Known::Failure(..) | Known::Passes => {}
+                WebhookState::Failed(..) | WebhookState::Allowed => {}
             }
-            if one_by_one {
-                decide(&mut questions, &mut failures)?;
+            if is_serial {
+                check_results(&mut calls, &mut failures)?;
             }
         }
     }
-    decide(&mut questions, &mut failures)
+    check_results(&mut calls, &mut failures)
 }
 
 /// Requests the outstanding calls, if any; otherwise rejects with the earliest failure.
-fn decide(
-    questions: &mut Vec<Question>,
+fn check_results(
+    calls: &mut Vec<WebhookCall>,
     failures: &mut Vec<(usize, String)>,
-) -> Result<(), Refusal> {
-    if !questions.is_empty() {
-        return Err(Refusal::Ask(std::mem::take(questions)));
+) -> Result<(), PlanError> {
+    if !calls.is_empty() {
+        return Err(PlanError::NeedsWebhooks(std::mem::take(calls)));
     }
-    let Some((_, why)) = failures.drain(..).min_by_key(|(after, _)| *after) else {
+    let Some((_, message)) = failures.drain(..).min_by_key(|(order, _)| *order) else {
         return Ok(());
     };
     let cause =
-        Cause { reason: Str::default(), message: why.as_str().into(), field: Str::default() };
-    Err(Status { causes: [cause].into(), ..Status::internal_error(&why) }.into())
+        Cause { reason: Str::default(), message: message.as_str().into(), field: Str::default() };
+    Err(Status { causes: [cause].into(), ..Status::internal_error(&message) }.into())
 }
 
 /// Returns whether a webhook matches a request. Models ShouldCallHook.
-fn is_meant(webhook: &Value, a: Attributes<'_>, ctx: &Ctx<'_>) -> Result<bool, Refusal> {
-    if !is_selected(webhook, a, ctx) {
+fn should_call_hook(
+    webhook: &Value,
+    a: Attributes<'_>,
+    ctx: &WriteContext<'_>,
+) -> Result<bool, PlanError> {
+    if !matches_selectors(webhook, a, ctx) {
         return Ok(false);
     }
     let policy = webhook.at("matchPolicy").text();
-    let Some(resource) = in_rules(webhook.at("rules").items(), policy, a, ctx) else {
+    let Some(resource) = match_rules(webhook.at("rules").items(), policy, a, ctx) else {
         return Ok(false);
     };
     let conditions = webhook.at("matchConditions");
     if conditions.items().is_empty() {
         return Ok(true);
     }
-    match conditions_hold(conditions, &mut scope(a, resource, Val::Null, ctx)) {
-        Ok(holds) => Ok(holds),
+    match match_conditions(conditions, &mut scope(a, resource, Val::Null, ctx)) {
+        Ok(is_match) => Ok(is_match),
         Err(_) if webhook.at("failurePolicy").text() == "Ignore" => Ok(false),
-        Err(why) => Err(Status::forbidden(a.resource, &a.name(), &why).into()),
+        Err(message) => Err(Status::forbidden(a.resource, &a.name(), &message).into()),
     }
 }
 
 /// Returns a webhook's result if it was already called, and otherwise the call to make.
-fn known(configuration: &Object, webhook: &Value, ctx: &Ctx<'_>) -> Known {
+fn webhook_state(configuration: &Object, webhook: &Value, ctx: &WriteContext<'_>) -> WebhookState {
     let (resource, name) = (configuration.resource(), webhook.at("name").text());
     let id = Str::from(format!("{}/{}/{name}", resource.info().plural, configuration.name()));
     let seconds = webhook.at("timeoutSeconds").as_int().unwrap_or(TIMEOUT_SECS).max(1);
     let client = webhook.at("clientConfig");
     let (url, path) = url(client);
-    let failure = |after, why: &str| {
+    let failure = |order, message: &str| {
         let post = format!("Post {}", quote(&format!("{url}?timeout={seconds}s")));
-        let head = format!("failed calling webhook {}", quote(name));
-        Known::Failure(after, format!("{head}: failed to call webhook: {post}: {why}"))
+        let prefix = format!("failed calling webhook {}", quote(name));
+        WebhookState::Failed(order, format!("{prefix}: failed to call webhook: {post}: {message}"))
     };
-    if let Some(at) = ctx.answered.iter().position(|(own, _)| *own == id) {
-        return match &ctx.answered[at].1 {
-            Ok(()) => Known::Passes,
-            Err(why) => failure(at + 1, why),
+    if let Some(at) = ctx.webhook_results.iter().position(|(other, _)| *other == id) {
+        return match &ctx.webhook_results[at].1 {
+            Ok(()) => WebhookState::Allowed,
+            Err(message) => failure(at + 1, message),
         };
     }
-    match callee(client, ctx) {
-        Ok((callee, host)) => {
+    match resolve_backend(client, ctx) {
+        Ok((backend, host)) => {
             let timeout = Duration::from_secs(seconds.unsigned_abs());
-            Known::Question(Question { webhook: id, callee, host, path, timeout })
+            WebhookState::NeedsCall(WebhookCall { webhook: id, backend, host, path, timeout })
         }
-        Err(why) => failure(0, &why),
+        Err(message) => failure(0, &message),
     }
 }
 
 /// Returns a webhook's URL and the path in it.
 fn url(client: &Value) -> (String, String) {
     let service = client.at("service");
-    let (start, path) = if service.is_null() {
+    let (origin, path) = if service.is_null() {
         let (scheme, rest) = client.at("url").text().split_once("://").unwrap_or_default();
         let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
         (format!("{scheme}://{host}"), path)
@@ -139,29 +145,42 @@ fn url(client: &Value) -> (String, String) {
         let (name, namespace) = (service.at("name").text(), service.at("namespace").text());
         (format!("https://{name}.{namespace}.svc:{port}"), service.at("path").text())
     };
-    let steps: Vec<&str> = path.split('/').filter(|step| !matches!(*step, "" | ".")).collect();
-    let path = format!("/{}", steps.join("/"));
-    (format!("{start}{path}"), path)
+    let segments: Vec<&str> =
+        path.split('/').filter(|segment| !matches!(*segment, "" | ".")).collect();
+    let path = format!("/{}", segments.join("/"));
+    (format!("{origin}{path}"), path)
 }
 
 /// Resolves a webhook's `clientConfig` to a backend and address, or returns the error.
-fn callee(client: &Value, ctx: &Ctx<'_>) -> Result<(Callee, String), String> {
+fn resolve_backend(
+    client: &Value,
+    ctx: &WriteContext<'_>,
+) -> Result<(WebhookBackend, String), String> {
     let service = client.at("service");
     if !service.is_null() {
         let port = service.at("port").as_int().unwrap_or(443);
-        return service_at(service.at("namespace").text(), service.at("name").text(), port, ctx);
+        return resolve_service(
+            service.at("namespace").text(),
+            service.at("name").text(),
+            port,
+            ctx,
+        );
     }
     let rest = client.at("url").text().split_once("://").map_or("", |(_, rest)| rest);
-    let whole = rest.split('/').next().unwrap_or_default();
-    let (host, port) = match whole.rsplit_once(':') {
+    let authority = rest.split('/').next().unwrap_or_default();
+    let (host, port) = match authority.rsplit_once(':') {
         Some((host, port)) if !port.contains(']') => (host, port),
-        _ => (whole, "443"),
+        _ => (authority, "443"),
     };
     dial(host, port, ctx)
 }
 
 /// Resolves an address to a pod or Service in the cluster; nothing else is reachable.
-fn dial(host: &str, port: &str, ctx: &Ctx<'_>) -> Result<(Callee, String), String> {
+fn dial(
+    host: &str,
+    port: &str,
+    ctx: &WriteContext<'_>,
+) -> Result<(WebhookBackend, String), String> {
     let host = if host.eq_ignore_ascii_case("localhost") { "[::1]" } else { host };
     let bare = host.trim_start_matches('[').trim_end_matches(']');
     if bare.parse::<std::net::IpAddr>().is_err() {
@@ -171,25 +190,25 @@ fn dial(host: &str, port: &str, ctx: &Ctx<'_>) -> Result<(Callee, String), Strin
     let address = format!("{host}:{port}");
     let is_at = |object: &&Object, path: &[&str]| object.to_value().at_path(path).text() == bare;
     if let Some(pod) = all(Resource::PODS).find(|pod| is_at(pod, &["status", "podIP"])) {
-        return Ok((Callee::Pod(pod.key(), port.into()), address));
+        return Ok((WebhookBackend::Pod(pod.key(), port.into()), address));
     }
     let services = all(Resource::SERVICES);
     let service = services.into_iter().find(|service| is_at(service, &["spec", "clusterIP"]));
     let found = service.and_then(|service| Some((service, port.parse().ok()?)));
     let found = found.and_then(|(service, port)| {
-        service_at(service.namespace(), service.name(), port, ctx).ok()
+        resolve_service(service.namespace(), service.name(), port, ctx).ok()
     });
     found.ok_or_else(|| format!("dial tcp {address}: connect: connection refused"))
 }
 
 /// Resolves a Service port to a backend at the Service's ClusterIP. Models ResolveCluster of
 /// apiserver/pkg/util/proxy.
-fn service_at(
+fn resolve_service(
     namespace: &str,
     name: &str,
     port: i64,
-    ctx: &Ctx<'_>,
-) -> Result<(Callee, String), String> {
+    ctx: &WriteContext<'_>,
+) -> Result<(WebhookBackend, String), String> {
     let key = Key::new(namespace, name);
     let Some(service) = ctx.cache.get(Resource::SERVICES, &key).map(Object::to_value) else {
         return Err(format!("service {} not found", quote(name)));
@@ -203,9 +222,9 @@ fn service_at(
         return Err("cannot route to service with ClusterIP \"None\"".into());
     }
     let mut ports = spec.at("ports").items().iter();
-    let Some(found) = ports.find(|own| own.at("port").as_int() == Some(port)) else {
+    let Some(found) = ports.find(|candidate| candidate.at("port").as_int() == Some(port)) else {
         return Err(format!("no service port {port} found for service {}", quote(name)));
     };
     let address = if address.contains(':') { format!("[{address}]") } else { address.to_owned() };
-    Ok((Callee::Service(key, found.at("name").text().into()), format!("{address}:{port}")))
+    Ok((WebhookBackend::Service(key, found.at("name").text().into()), format!("{address}:{port}")))
 }

@@ -4,9 +4,9 @@
 //! declared port is treated as a webhook that allows everything and mutates nothing; a known web
 //! server fails because it has no TLS. Certificates are not verified.
 
-use crate::connect::{SILENCE, Target, to_pod};
-use crate::jobs::{Job, Stage};
-use crate::plan::{Callee, Question};
+use crate::connect::{DIAL_TIMEOUT, ProxyTarget, pod_port_target};
+use crate::inflight::{JobState, RequestJob};
+use crate::plan::{WebhookBackend, WebhookCall};
 use crate::{Apiserver, Message, Out, Timer};
 use orrery_api::rpc::{FromNode, ToNode};
 use orrery_api::{HttpRequest, HttpResponse, Object, ProxyOptions, Str};
@@ -14,7 +14,7 @@ use orrery_sim::{Address, Time};
 
 /// An outstanding webhook call.
 #[derive(Clone, Debug)]
-pub struct Pending {
+pub struct PendingWebhookCall {
     /// The ID of the waiting request.
     job: u32,
     webhook: Str,
@@ -25,105 +25,113 @@ pub struct Pending {
 
 impl Apiserver {
     /// Calls webhooks for a request, which resumes when all have responded or failed.
-    pub(crate) fn ask_webhooks(
+    pub(crate) fn call_webhooks(
         &mut self,
-        mut job: Job,
+        mut job: RequestJob,
         current: Option<Object>,
-        questions: Vec<Question>,
+        calls: Vec<WebhookCall>,
         out: &mut Out,
     ) {
-        job.stage = Stage::Asked(current);
-        let job = self.keep(job);
-        for Question { webhook, callee, host, path, timeout } in questions {
-            let (node, request) = match self.whom(callee, path) {
-                Some(Target { node, request, .. }) => (self.kubelet_of(&node), request),
+        job.state = JobState::Webhooks(current);
+        let job = self.park(job);
+        for WebhookCall { webhook, backend, host, path, timeout } in calls {
+            let (node, request) = match self.webhook_target(backend, path) {
+                Some(ProxyTarget { node, request, .. }) => (self.kubelet_of(&node), request),
                 None => {
-                    let why = format!("dial tcp {host}: connect: connection refused");
-                    self.note_answer(job, webhook, Err(why));
+                    let error = format!("dial tcp {host}: connect: connection refused");
+                    self.record_webhook_result(job, webhook, Err(error));
                     continue;
                 }
             };
             let Some(node) = node else {
-                let why = format!("dial tcp {host}: connect: no route to host");
-                self.note_answer(job, webhook, Err(why));
+                let error = format!("dial tcp {host}: connect: no route to host");
+                self.record_webhook_result(job, webhook, Err(error));
                 continue;
             };
-            let number = self.number();
-            self.asked.insert(number, Pending { job, webhook, node, host, since: out.now() });
-            let ask = Message::Node(ToNode::Ask(number, request.into()));
-            out.send_after(self.settings.costs.read, node, ask);
-            out.timer(timeout, Timer::Webhook(number));
+            let id = self.next_request_id();
+            self.webhook_calls
+                .insert(id, PendingWebhookCall { job, webhook, node, host, since: out.now() });
+            let message = Message::Node(ToNode::Ask(id, request.into()));
+            out.send_after(self.settings.costs.read, node, message);
+            out.timer(timeout, Timer::Webhook(id));
         }
-        self.go_on(job, out);
+        self.resume_after_webhooks(job, out);
     }
 
     /// Picks the pod that serves a webhook backend, if there is one.
-    fn whom(&mut self, callee: Callee, path: String) -> Option<Target> {
+    fn webhook_target(&mut self, backend: WebhookBackend, path: String) -> Option<ProxyTarget> {
         let request =
             HttpRequest { method: "POST".into(), path: path.into(), ..HttpRequest::default() };
         let options = ProxyOptions { request: request.into(), ..ProxyOptions::default() };
-        match callee {
-            Callee::Service(key, port) => self.endpoint(&key, &port, &options).ok(),
-            Callee::Pod(key, port) => {
+        match backend {
+            WebhookBackend::Service(key, port) => self.pick_endpoint(&key, &port, &options).ok(),
+            WebhookBackend::Pod(key, port) => {
                 let pod = self.pod(&key).ok()?.get::<orrery_api::types::Pod>()?;
                 let (node, ip) = (pod.spec.node_name.clone(), pod.status.pod_ip.clone());
-                Some(to_pod(node, key, &ip, port, &options))
+                Some(pod_port_target(node, key, &ip, port, &options))
             }
         }
     }
 
     /// Handles a node's message if it responds to a webhook call; otherwise returns the message.
-    pub(crate) fn hear_webhook(&mut self, message: FromNode, out: &mut Out) -> Option<FromNode> {
-        let (number, answer) = match &message {
-            FromNode::Answer(number, answer) => (*number, Some(answer)),
-            FromNode::Refused(number) | FromNode::End(number) => (*number, None),
+    pub(crate) fn on_webhook_response(
+        &mut self,
+        message: FromNode,
+        out: &mut Out,
+    ) -> Option<FromNode> {
+        let (id, response) = match &message {
+            FromNode::Answer(id, response) => (*id, Some(response)),
+            FromNode::Refused(id) | FromNode::End(id) => (*id, None),
             FromNode::More(..) => return Some(message),
         };
-        let Some(pending) = self.asked.remove(&number) else { return Some(message) };
-        let result = match answer {
-            Some(answer) if speaks_plainly(answer) => {
+        let Some(pending) = self.webhook_calls.remove(&id) else { return Some(message) };
+        let result = match response {
+            Some(response) if is_plain_http(response) => {
                 Err("http: server gave HTTP response to HTTPS client".to_owned())
             }
-            Some(answer) if answer.code < 400 => Ok(()),
+            Some(response) if response.code < 400 => Ok(()),
             _ => Err(format!("dial tcp {}: connect: connection refused", pending.host)),
         };
-        self.note_answer(pending.job, pending.webhook, result);
-        self.go_on(pending.job, out);
+        self.record_webhook_result(pending.job, pending.webhook, result);
+        self.resume_after_webhooks(pending.job, out);
         None
     }
 
     /// Fails a webhook call whose timeout has expired.
-    pub(crate) fn give_up_webhook(&mut self, number: u32, out: &mut Out) {
-        let Some(pending) = self.asked.remove(&number) else { return };
-        out.send(pending.node, Message::Node(ToNode::Cancel(number)));
-        let why = "context deadline exceeded".to_owned();
-        self.note_answer(pending.job, pending.webhook, Err(why));
-        self.go_on(pending.job, out);
+    pub(crate) fn on_webhook_timeout(&mut self, id: u32, out: &mut Out) {
+        let Some(pending) = self.webhook_calls.remove(&id) else { return };
+        out.send(pending.node, Message::Node(ToNode::Cancel(id)));
+        let error = "context deadline exceeded".to_owned();
+        self.record_webhook_result(pending.job, pending.webhook, Err(error));
+        self.resume_after_webhooks(pending.job, out);
     }
 
-    /// Fails the calls to a node whose connection was refused or broke. Calls older than `SILENCE`
-    /// are left to their own timeout.
-    pub(crate) fn lose_webhooks(&mut self, node: Address, out: &mut Out) {
-        let is_refused = |one: &Pending| one.node == node && out.now().since(one.since) < SILENCE;
-        let lost = self.asked.iter().filter(|(_, one)| is_refused(one)).map(|(number, _)| *number);
-        for number in lost.collect::<Vec<_>>() {
-            self.hear_webhook(FromNode::Refused(number), out);
+    /// Fails the calls to a node whose connection was refused or broke. Calls older than
+    /// `DIAL_TIMEOUT` are left to their own timeout.
+    pub(crate) fn fail_webhooks_on_node(&mut self, node: Address, out: &mut Out) {
+        let is_refused = |call: &PendingWebhookCall| {
+            call.node == node && out.now().since(call.since) < DIAL_TIMEOUT
+        };
+        let lost =
+            self.webhook_calls.iter().filter(|(_, call)| is_refused(call)).map(|(id, _)| *id);
+        for id in lost.collect::<Vec<_>>() {
+            self.on_webhook_response(FromNode::Refused(id), out);
         }
     }
 
-    fn note_answer(&mut self, job: u32, webhook: Str, result: Result<(), String>) {
-        if let Some(job) = self.jobs.get_mut(&job) {
-            job.answered.push((webhook, result));
+    fn record_webhook_result(&mut self, job: u32, webhook: Str, result: Result<(), String>) {
+        if let Some(job) = self.inflight.get_mut(&job) {
+            job.webhook_results.push((webhook, result));
         }
     }
 
     /// Resumes a request once it has no outstanding webhook calls.
-    fn go_on(&mut self, number: u32, out: &mut Out) {
-        if self.asked.values().any(|pending| pending.job == number) {
+    fn resume_after_webhooks(&mut self, id: u32, out: &mut Out) {
+        if self.webhook_calls.values().any(|pending| pending.job == id) {
             return;
         }
-        let Some(mut job) = self.jobs.remove(&number) else { return };
-        if let Stage::Asked(current) = std::mem::replace(&mut job.stage, Stage::New) {
+        let Some(mut job) = self.inflight.remove(&id) else { return };
+        if let JobState::Webhooks(current) = std::mem::replace(&mut job.state, JobState::New) {
             self.write(job, current, false, out);
         }
     }
@@ -131,6 +139,6 @@ impl Apiserver {
 
 /// Returns whether a response comes from a plain HTTP server, which treats a TLS handshake as a bad
 /// request.
-fn speaks_plainly(answer: &HttpResponse) -> bool {
-    answer.media_type == "text/html"
+fn is_plain_http(response: &HttpResponse) -> bool {
+    response.media_type == "text/html"
 }

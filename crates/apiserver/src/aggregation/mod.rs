@@ -3,12 +3,12 @@
 //! Models kube-aggregator's handler_proxy.go. Requests are authorized here; the aggregated server
 //! trusts that decision.
 
-mod reading;
-mod served;
+mod discovery;
+mod typed_calls;
 
 use std::sync::Arc;
 
-pub use served::Aggregated;
+pub use discovery::AggregatedApis;
 
 use super::authorization;
 use super::cache::WatchCache;
@@ -16,13 +16,13 @@ use orrery_api::rpc::{Access, Call, Request};
 use orrery_api::{Connect, HttpRequest, Key, Object, ProxyOptions, Resource, Status, Str};
 
 /// The user that sends requests to aggregated servers.
-const OWN: &str = "system:apiserver";
+const PROXY_USER: &str = "system:apiserver";
 /// The error message for an unavailable API.
 const UNAVAILABLE: &str = "the server is currently unable to handle the request";
 
 /// Builds the proxy request if `http` targets an aggregated API. Fails if the user is not
 /// authorized or the APIService is unavailable.
-pub fn handed_on(
+pub fn proxy_request(
     cache: &WatchCache,
     request: &Request,
     http: &HttpRequest,
@@ -33,23 +33,23 @@ pub fn handed_on(
     else {
         return None;
     };
-    let api = cache.get(Resource::APISERVICES, &name_of(group, version))?;
-    let call = forwarded(api, http)?;
-    Some(match authorization::refusal_of(cache, request, &access(http, group, rest)) {
+    let api = cache.get(Resource::APISERVICES, &api_service_key(group, version))?;
+    let call = proxy_call(api, http)?;
+    Some(match authorization::authorize_aggregated(cache, request, &access(http, group, rest)) {
         Some(status) => Err(status),
-        None if !served::is_available(api) => Err(Status::unavailable(UNAVAILABLE)),
-        None => Ok(Request::new(Str::new_static(OWN), request.agent.clone(), call)),
+        None if !discovery::is_available(api) => Err(Status::unavailable(UNAVAILABLE)),
+        None => Ok(Request::new(Str::new_static(PROXY_USER), request.agent.clone(), call)),
     })
 }
 
 /// Returns the key of the APIService for a group and version.
-fn name_of(group: &str, version: &str) -> Key {
+fn api_service_key(group: &str, version: &str) -> Key {
     Key::new("", &format!("{version}.{group}"))
 }
 
 /// Builds the call that proxies `http` to an APIService's Service, or returns `None` for a local
 /// APIService.
-fn forwarded(api: &Object, http: &HttpRequest) -> Option<Call> {
+fn proxy_call(api: &Object, http: &HttpRequest) -> Option<Call> {
     let service = Some(api.part("spec").at("service")).filter(|service| !service.is_null())?;
     let port = service.at("port").as_int().unwrap_or(443).to_string();
     let options =
@@ -67,7 +67,7 @@ fn access(http: &HttpRequest, group: &str, rest: &[&str]) -> Access {
         ["namespaces", namespace, rest @ ..] if !rest.is_empty() => (*namespace, rest),
         rest => ("", rest),
     };
-    let part = |at: usize| Str::from(rest.get(at).copied().unwrap_or_default());
+    let segment = |at: usize| Str::from(rest.get(at).copied().unwrap_or_default());
     let verb = match (http.method.as_str(), rest.len()) {
         ("GET" | "HEAD", 0 | 1) => "list",
         ("GET" | "HEAD", _) => "get",
@@ -76,14 +76,14 @@ fn access(http: &HttpRequest, group: &str, rest: &[&str]) -> Access {
         ("PATCH", _) => "patch",
         _ => "delete",
     };
-    let is_page = rest.is_empty();
+    let is_non_resource = rest.is_empty();
     Access {
-        verb: if is_page { "get".into() } else { verb.into() },
-        group: if is_page { Str::default() } else { group.into() },
-        resource: part(0),
-        subresource: part(2),
-        name: part(1),
+        verb: if is_non_resource { "get".into() } else { verb.into() },
+        group: if is_non_resource { Str::default() } else { group.into() },
+        resource: segment(0),
+        subresource: segment(2),
+        name: segment(1),
         namespace: namespace.into(),
-        path: if is_page { http.path.clone() } else { Str::default() },
+        path: if is_non_resource { http.path.clone() } else { Str::default() },
     }
 }

@@ -38,7 +38,10 @@ const BUILT_IN: [(&str, &str, i64, i64); 21] = [
 
 static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| {
     let all = BUILT_IN.iter();
-    all.map(|(group, version, of, own)| service(group, version, (*of, *own), "onstart")).collect()
+    all.map(|(group, version, group_priority, version_priority)| {
+        local_api_service(group, version, (*group_priority, *version_priority), "onstart")
+    })
+    .collect()
 });
 
 /// Returns the APIServices of the built-in versions.
@@ -47,13 +50,18 @@ pub fn all() -> &'static [Object] {
 }
 
 /// Builds a local APIService. `managed` is its `automanaged` label: `onstart` or `true`.
-fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> Object {
+fn local_api_service(
+    group: &str,
+    version: &str,
+    (group_priority, version_priority): (i64, i64),
+    managed: &str,
+) -> Object {
     let labels = Value::map([("kube-aggregator.kubernetes.io/automanaged", Value::from(managed))]);
     let name = Value::from([version, ".", group].concat());
     let mut spec = Value::map([
-        ("groupPriorityMinimum", Value::from(of)),
+        ("groupPriorityMinimum", Value::from(group_priority)),
         ("version", version.into()),
-        ("versionPriority", own.into()),
+        ("versionPriority", version_priority.into()),
     ]);
     if !group.is_empty() {
         *spec.entry("group") = group.into();
@@ -65,14 +73,14 @@ fn service(group: &str, version: &str, (of, own): (i64, i64), managed: &str) -> 
 impl Apiserver {
     /// Registers and removes APIServices as CRD versions change, and refreshes aggregated discovery
     /// when an APIService changes.
-    pub(crate) fn tend_api_services(&mut self, changes: &[Arc<Change>], out: &mut Out) {
+    pub(crate) fn sync_api_services(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
         if changes.iter().any(|change| change.object().resource() == Resource::APISERVICES) {
-            self.discover_others(out);
+            self.discover_aggregated(out);
         }
-        let ours = changes.iter().filter(|change| change.object().resource() == DEFINITIONS);
+        let crd_changes = changes.iter().filter(|change| change.object().resource() == DEFINITIONS);
         let mut versions: Vec<(Str, Str)> = Vec::new();
-        for change in ours {
+        for change in crd_changes {
             let [before, after] = [&change.before, &change.after]
                 .map(|definition| definition.as_ref().map(served).unwrap_or_default());
             versions.extend(before.iter().filter(|version| !after.contains(version)).cloned());
@@ -82,16 +90,16 @@ impl Apiserver {
             let all = self.cache.collection(DEFINITIONS).into_iter().flat_map(|all| all.iter());
             let served = all.into_iter().flat_map(served);
             let is_served = served.into_iter().any(|(g, v)| g == group && v == version);
-            let wanted = service(&group, &version, (1000, 100), "true");
-            let (resource, key) = (Resource::APISERVICES, wanted.key());
+            let desired = local_api_service(&group, &version, (1000, 100), "true");
+            let (resource, key) = (Resource::APISERVICES, desired.key());
             match (self.cache.get(resource, &key).is_some(), is_served) {
                 (false, true) => {
-                    let (namespace, body) = (Str::default(), Payload::Object(wanted));
-                    self.ask_oneself(Call::Create { resource, namespace, body }, out);
+                    let (namespace, body) = (Str::default(), Payload::Object(desired));
+                    self.loopback_request(Call::Create { resource, namespace, body }, out);
                 }
                 (true, false) => {
                     let options = DeleteOptions::default();
-                    self.ask_oneself(Call::Delete { resource, key, options }, out);
+                    self.loopback_request(Call::Delete { resource, key, options }, out);
                 }
                 _ => {}
             }

@@ -5,12 +5,12 @@
 
 use std::sync::{Arc, LazyLock};
 
-use super::{split_name, texts};
+use super::{comma_list, split_name};
 use crate::{Apiserver, Out};
 use orrery_api::rpc::{Call, Part, Payload};
 use orrery_api::{Change, Key, Object, Resource, Timestamp, Value, quote};
 
-static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| read(include_str!("flow.txt")));
+static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| parse_table(include_str!("flow.txt")));
 
 /// Returns the default objects, priority levels before the FlowSchemas that reference them.
 pub fn all() -> &'static [Object] {
@@ -19,18 +19,20 @@ pub fn all() -> &'static [Object] {
 
 impl Apiserver {
     /// Updates the `Dangling` condition of the FlowSchemas that `changes` affect.
-    pub(crate) fn tend_flow_schemas(&mut self, changes: &[Arc<Change>], out: &mut Out) {
+    pub(crate) fn sync_flow_schemas(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             match (change.object().resource(), &change.after) {
-                (Resource::FLOWSCHEMAS, Some(schema)) => self.tend_flow_schema(schema, out),
+                (Resource::FLOWSCHEMAS, Some(schema)) => self.sync_flow_schema_status(schema, out),
                 (Resource::PRIORITYLEVELCONFIGURATIONS, after)
                     if after.is_none() || change.before.is_none() =>
                 {
                     let all = self.cache.collection(Resource::FLOWSCHEMAS).cloned();
                     let level = change.object().name();
-                    let names_it = |schema: &&Object| level_of(schema) == level;
+                    let references_level = |schema: &&Object| level_of(schema) == level;
                     let all = all.unwrap_or_default();
-                    all.iter().filter(names_it).for_each(|s| self.tend_flow_schema(s, out));
+                    all.iter()
+                        .filter(references_level)
+                        .for_each(|s| self.sync_flow_schema_status(s, out));
                 }
                 _ => {}
             }
@@ -38,17 +40,17 @@ impl Apiserver {
     }
 
     /// Models presyncFlowSchemaStatus.
-    fn tend_flow_schema(&mut self, schema: &Object, out: &mut Out) {
+    fn sync_flow_schema_status(&mut self, schema: &Object, out: &mut Out) {
         let level = level_of(schema);
         let key = Key::new("", level);
-        let is_there = self.cache.get(Resource::PRIORITYLEVELCONFIGURATIONS, &key).is_some();
-        let (status, reason, end) = match is_there {
+        let exists = self.cache.get(Resource::PRIORITYLEVELCONFIGURATIONS, &key).is_some();
+        let (status, reason, end) = match exists {
             true => ("False", "Found", "and it exists"),
             false => ("True", "NotFound", "but there is no such object"),
         };
         let conditions = schema.part("status").at("conditions").items();
-        let known = conditions.iter().find(|condition| condition.at("type").text() == "Dangling");
-        if known.is_some_and(|condition| condition.at("status").text() == status) {
+        let current = conditions.iter().find(|condition| condition.at("type").text() == "Dangling");
+        if current.is_some_and(|condition| condition.at("status").text() == status) {
             return;
         }
         let message = format!(
@@ -66,7 +68,7 @@ impl Apiserver {
         *value.entry("status") = Value::map([("conditions", vec![condition].into())]);
         let body = Payload::Object(Object::load(Resource::FLOWSCHEMAS, &value));
         let (resource, key, part) = (Resource::FLOWSCHEMAS, schema.key(), Part::Status);
-        self.ask_oneself(Call::Update { resource, key, part, body }, out);
+        self.loopback_request(Call::Update { resource, key, part, body }, out);
     }
 }
 
@@ -76,24 +78,25 @@ fn level_of(schema: &Object) -> &str {
 }
 
 /// Parses `flow.txt`, whose header documents the format.
-fn read(text: &str) -> Vec<Object> {
+fn parse_table(text: &str) -> Vec<Object> {
     let mut all: Vec<(Resource, Value)> = Vec::new();
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-        let words: Vec<&str> = line.split(' ').collect();
-        match words[..] {
-            ["level", name, ref words @ ..] => {
-                all.push((Resource::PRIORITYLEVELCONFIGURATIONS, object(name, level(words))));
+        let tokens: Vec<&str> = line.split(' ').collect();
+        match tokens[..] {
+            ["level", name, ref tokens @ ..] => {
+                all.push((Resource::PRIORITYLEVELCONFIGURATIONS, object(name, level(tokens))));
             }
-            ["schema", name, precedence, level, by, ref subjects @ ..] => {
-                let subjects: Value = subjects.iter().map(|word| subject(word)).collect();
+            ["schema", name, precedence, level, distinguisher, ref subjects @ ..] => {
+                let subjects: Value = subjects.iter().map(|token| subject(token)).collect();
                 let rules = vec![Value::map([("subjects", subjects)])];
                 let mut spec = Value::map([
                     ("matchingPrecedence", number(precedence)),
                     ("priorityLevelConfiguration", Value::map([("name", Value::from(level))])),
                     ("rules", rules.into()),
                 ]);
-                if by != "-" {
-                    *spec.entry("distinguisherMethod") = Value::map([("type", Value::from(by))]);
+                if distinguisher != "-" {
+                    *spec.entry("distinguisherMethod") =
+                        Value::map([("type", Value::from(distinguisher))]);
                 }
                 all.push((Resource::FLOWSCHEMAS, object(name, spec)));
             }
@@ -113,23 +116,23 @@ fn object(name: &str, spec: Value) -> Value {
     Value::map([("metadata", metadata), ("spec", spec)])
 }
 
-fn number(word: &str) -> Value {
-    word.parse::<i64>().expect("the table has a number here").into()
+fn number(token: &str) -> Value {
+    token.parse::<i64>().expect("the table has a number here").into()
 }
 
-fn level(words: &[&str]) -> Value {
+fn level(tokens: &[&str]) -> Value {
     let shares = |shares: Value, lendable: Value| {
         Value::map([("lendablePercent", lendable), ("nominalConcurrencyShares", shares)])
     };
-    let [of, lendable, queues @ ..] = words else {
-        let nothing = shares(0.into(), 0.into());
-        return Value::map([("exempt", nothing), ("type", "Exempt".into())]);
+    let [nominal, lendable, queues @ ..] = tokens else {
+        let zero_shares = shares(0.into(), 0.into());
+        return Value::map([("exempt", zero_shares), ("type", "Exempt".into())]);
     };
-    let mut limited = shares(number(of), number(lendable));
+    let mut limited = shares(number(nominal), number(lendable));
     *limited.entry("limitResponse") = match queues {
-        [queues, hand] => {
+        [queues, hand_size] => {
             let queuing = Value::map([
-                ("handSize", number(hand)),
+                ("handSize", number(hand_size)),
                 ("queueLengthLimit", 50.into()),
                 ("queues", number(queues)),
             ]);
@@ -140,19 +143,19 @@ fn level(words: &[&str]) -> Value {
     Value::map([("limited", limited), ("type", "Limited".into())])
 }
 
-fn subject(word: &str) -> Value {
-    let (kind, name) = word.split_once(':').expect("a subject has a kind");
+fn subject(token: &str) -> Value {
+    let (kind, name) = token.split_once(':').expect("a subject has a kind");
     let (namespace, name) = split_name(name);
-    let mut who = Value::map([("name", Value::from(name))]);
+    let mut identity = Value::map([("name", Value::from(name))]);
     let field = match kind {
         "ServiceAccount" => {
-            *who.entry("namespace") = namespace.into();
+            *identity.entry("namespace") = namespace.into();
             "serviceAccount"
         }
         "Group" => "group",
         _ => "user",
     };
-    Value::map([(field, who), ("kind", kind.into())])
+    Value::map([(field, identity), ("kind", kind.into())])
 }
 
 /// Parses a rule line and appends it to a FlowSchema's rules.
@@ -165,10 +168,10 @@ fn add_rule(rules: &mut Value, line: &str) {
     let (list, rule) = match parts[..] {
         [verbs, groups, resources, ref scope @ ..] => {
             let mut rule = Value::map([
-                ("apiGroups", texts(groups)),
-                ("namespaces", texts("*")),
-                ("resources", texts(resources)),
-                ("verbs", texts(verbs)),
+                ("apiGroups", comma_list(groups)),
+                ("namespaces", comma_list("*")),
+                ("resources", comma_list(resources)),
+                ("verbs", comma_list(verbs)),
             ]);
             if !scope.is_empty() {
                 *rule.entry("clusterScope") = true.into();
@@ -176,8 +179,8 @@ fn add_rule(rules: &mut Value, line: &str) {
             ("resourceRules", rule)
         }
         _ => {
-            let paths = texts(parts.get(1).copied().unwrap_or_default());
-            let rule = Value::map([("nonResourceURLs", paths), ("verbs", texts(parts[0]))]);
+            let paths = comma_list(parts.get(1).copied().unwrap_or_default());
+            let rule = Value::map([("nonResourceURLs", paths), ("verbs", comma_list(parts[0]))]);
             ("nonResourceRules", rule)
         }
     };

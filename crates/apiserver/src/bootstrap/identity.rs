@@ -10,21 +10,21 @@ use orrery_sim::{Fingerprint, Rng};
 
 const NAMESPACE: &str = "kube-system";
 /// Models IdentityLeaseDurationSeconds.
-const SECONDS: i32 = 3600;
+const LEASE_DURATION_SECS: i32 = 3600;
 
 /// The Lease name and holder identity of one apiserver process.
 #[derive(Clone, Debug)]
-pub struct Identity {
+pub struct ServerIdentity {
     name: Str,
     holder: Str,
 }
 
-impl Identity {
+impl ServerIdentity {
     /// Creates the identity of a new process on `host`.
     pub fn new(host: &str, rng: &Rng) -> Self {
-        let mut luck = rng.split("identity");
+        let mut uid_rng = rng.split("identity");
         let name = format!("apiserver-{}", base32(host));
-        let uid = Uid::random(luck.next_u64(), luck.next_u64());
+        let uid = Uid::random(uid_rng.next_u64(), uid_rng.next_u64());
         Self { holder: format!("{name}_{uid}").into(), name: name.into() }
     }
 }
@@ -43,14 +43,15 @@ impl Apiserver {
         let (resource, key) = (Resource::LEASES, Key::new(NAMESPACE, &self.identity.name));
         let spec = LeaseSpec {
             holder_identity: Some(self.identity.holder.clone()),
-            lease_duration_seconds: Some(SECONDS),
+            lease_duration_seconds: Some(LEASE_DURATION_SECS),
             renew_time: Some(MicroTime::at(out.now())),
             ..LeaseSpec::default()
         };
         let lease = Lease { spec: spec.into() };
-        if let Some(known) = self.cache.get(resource, &key) {
-            let body = Payload::Object(known.with_body(lease));
-            return self.ask_oneself(Call::Update { resource, key, part: Part::Main, body }, out);
+        if let Some(existing) = self.cache.get(resource, &key) {
+            let body = Payload::Object(existing.with_body(lease));
+            return self
+                .loopback_request(Call::Update { resource, key, part: Part::Main, body }, out);
         }
         let (host, address) = &self.settings.host;
         let labels = StrMap::default()
@@ -66,6 +67,6 @@ impl Apiserver {
             ..ObjectMeta::default()
         };
         let body = Payload::Object(Object::new(meta, lease));
-        self.ask_oneself(Call::Create { resource, namespace, body }, out);
+        self.loopback_request(Call::Create { resource, namespace, body }, out);
     }
 }

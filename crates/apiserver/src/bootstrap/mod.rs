@@ -8,11 +8,11 @@
 mod api_services;
 pub mod flow;
 mod identity;
-mod own_service;
+mod kubernetes_service;
 mod roles;
 
-pub use identity::Identity;
-pub use roles::of_nodes;
+pub use identity::ServerIdentity;
+pub use roles::node_rules;
 
 use super::{Apiserver, Out, Timer};
 use orrery_api::rpc::{Call, Payload};
@@ -23,7 +23,7 @@ use orrery_validation::SYSTEM_PRIORITY_CLASSES;
 const NAMESPACES: [&str; 4] = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
 /// The ConfigMap that records since when the use of legacy Secret-based tokens is tracked.
-const TRACKING: &str = "kube-apiserver-legacy-service-account-token-tracking";
+const TOKEN_TRACKING: &str = "kube-apiserver-legacy-service-account-token-tracking";
 
 /// The descriptions of `SYSTEM_PRIORITY_CLASSES`, in the same order.
 const DESCRIPTIONS: [&str; 2] = [
@@ -35,34 +35,34 @@ const DESCRIPTIONS: [&str; 2] = [
 /// The reconcile interval. Models EndpointInterval.
 const INTERVAL: Duration = Duration::from_secs(10);
 /// The reconcile interval during startup.
-const STARTING: Duration = Duration::from_millis(100);
+const STARTUP_INTERVAL: Duration = Duration::from_millis(100);
 
 impl Apiserver {
     /// Creates the missing bootstrap objects and schedules the next run.
     pub(super) fn bootstrap(&mut self, out: &mut Out) {
         if !self.is_connected(out.now()) {
-            return out.timer(STARTING, Timer::Bootstrap);
+            return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
         }
         for name in NAMESPACES {
             let namespace = Value::map([("metadata", named(name))]);
             self.ensure(Resource::NAMESPACES, "", name, namespace, out);
         }
         if self.cache.get(Resource::NAMESPACES, &Key::new("", "default")).is_none() {
-            return out.timer(STARTING, Timer::Bootstrap);
+            return out.timer(STARTUP_INTERVAL, Timer::Bootstrap);
         }
         // These objects are restored only once per start, unlike the flow control objects below.
-        if !self.has_begun {
+        if !self.is_bootstrapped {
             let missing =
                 api_services::all().iter().filter(|it| self.ensure_object(it, out)).count();
-            let wrong = roles::all().iter().filter(|it| self.reconcile_role(it, out)).count();
-            let absent = self.add_addons(out);
-            self.has_begun = missing + wrong + absent == 0;
+            let outdated = roles::all().iter().filter(|it| self.reconcile_role(it, out)).count();
+            let absent = self.ensure_addons(out);
+            self.is_bootstrapped = missing + outdated + absent == 0;
         }
         flow::all().iter().for_each(|object| _ = self.ensure_object(object, out));
-        out.timer(if self.has_begun { INTERVAL } else { STARTING }, Timer::Bootstrap);
-        self.ensure_own_service(out);
+        out.timer(if self.is_bootstrapped { INTERVAL } else { STARTUP_INTERVAL }, Timer::Bootstrap);
+        self.ensure_kubernetes_service(out);
         self.renew_identity(out);
-        self.discover_others(out);
+        self.discover_aggregated(out);
         for ((name, value), description) in SYSTEM_PRIORITY_CLASSES.into_iter().zip(DESCRIPTIONS) {
             let class = [
                 ("metadata", named(name)),
@@ -80,13 +80,13 @@ impl Apiserver {
         // Models pkg/controlplane/controller/legacytokentracking.
         let today = Timestamp::at(out.now()).to_string();
         let since = Value::map([("since", Value::from(&today[..10]))]);
-        let tracking = Value::map([("metadata", named(TRACKING)), ("data", since)]);
-        self.ensure(Resource::CONFIGMAPS, "kube-system", TRACKING, tracking, out);
+        let tracking = Value::map([("metadata", named(TOKEN_TRACKING)), ("data", since)]);
+        self.ensure(Resource::CONFIGMAPS, "kube-system", TOKEN_TRACKING, tracking, out);
     }
 
     /// Creates the missing addons and returns how many it requested. The last addon is created
     /// after all others and marks completion: while it exists, deleted addons are not recreated.
-    fn add_addons(&mut self, out: &mut Out) -> usize {
+    fn ensure_addons(&mut self, out: &mut Out) -> usize {
         let settings = self.settings.clone();
         let Some((last, rest)) = settings.addons.split_last() else { return 0 };
         let key = |value: &Value| {
@@ -95,20 +95,20 @@ impl Apiserver {
             let key = Key::new(meta.at("namespace").text(), meta.at("name").text());
             Some((Resource::of_kind(api_version, kind)?, key))
         };
-        let is_there = |server: &Self, value: &Value| {
+        let exists = |server: &Self, value: &Value| {
             key(value).is_none_or(|(resource, key)| server.cache.get(resource, &key).is_some())
         };
-        if is_there(self, last) {
+        if exists(self, last) {
             return 0;
         }
-        let missing: Vec<&Value> = rest.iter().filter(|value| !is_there(self, value)).collect();
-        let wanted = if missing.is_empty() { vec![last] } else { missing };
-        for value in &wanted {
+        let missing: Vec<&Value> = rest.iter().filter(|value| !exists(self, value)).collect();
+        let to_create = if missing.is_empty() { vec![last] } else { missing };
+        for value in &to_create {
             if let Some((resource, key)) = key(value) {
                 self.ensure(resource, key.namespace(), key.name(), (*value).clone(), out);
             }
         }
-        wanted.len()
+        to_create.len()
     }
 
     /// Creates an object if it is missing, and returns whether it was missing.
@@ -118,7 +118,7 @@ impl Apiserver {
         if is_missing {
             let namespace = object.meta().namespace.clone();
             let body = Payload::Object(object.clone());
-            self.ask_oneself(Call::Create { resource, namespace, body }, out);
+            self.loopback_request(Call::Create { resource, namespace, body }, out);
         }
         is_missing
     }
@@ -139,7 +139,7 @@ impl Apiserver {
         *value.entry("kind") = resource.info().kind.into();
         let body = Payload::Text(value);
         let namespace = Str::from(namespace);
-        self.ask_oneself(Call::Create { resource, namespace, body }, out);
+        self.loopback_request(Call::Create { resource, namespace, body }, out);
     }
 }
 
@@ -149,7 +149,7 @@ fn named(name: &str) -> Value {
 }
 
 /// Parses a comma-separated list, as used in this directory's tables.
-fn texts(list: &str) -> Value {
+fn comma_list(list: &str) -> Value {
     list.split(',').map(Value::from).collect()
 }
 

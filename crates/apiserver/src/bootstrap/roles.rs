@@ -5,15 +5,15 @@
 
 use std::sync::LazyLock;
 
-use super::{split_name, texts};
+use super::{comma_list, split_name};
 use crate::{Apiserver, Out};
-use orrery_api::rights::{self, Operation};
+use orrery_api::rbac::{self, Operation};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::{Fields, Object, Resource, Str, Value};
 
 const GROUP: &str = "rbac.authorization.k8s.io";
 
-static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| read(include_str!("roles.txt")));
+static ALL: LazyLock<Vec<Object>> = LazyLock::new(|| parse_table(include_str!("roles.txt")));
 
 /// Returns the default objects, roles before the bindings that reference them.
 pub fn all() -> &'static [Object] {
@@ -21,7 +21,7 @@ pub fn all() -> &'static [Object] {
 }
 
 /// Returns the rules that apply to every kubelet. Models NodeRules.
-pub fn of_nodes() -> &'static [Value] {
+pub fn node_rules() -> &'static [Value] {
     static RULES: LazyLock<&[Value]> = LazyLock::new(|| {
         let role = ALL.iter().find(|role| role.name() == "system:node");
         role.map(|role| role.part("rules").items()).unwrap_or_default()
@@ -32,25 +32,25 @@ pub fn of_nodes() -> &'static [Value] {
 impl Apiserver {
     /// Reconciles a role or binding with its default, unless auto-update is disabled on it. Returns
     /// whether a write was needed. Models EnsureRBACPolicy.
-    pub(super) fn reconcile_role(&mut self, wanted: &Object, out: &mut Out) -> bool {
-        let (resource, key) = (wanted.resource(), wanted.key());
+    pub(super) fn reconcile_role(&mut self, desired: &Object, out: &mut Out) -> bool {
+        let (resource, key) = (desired.resource(), desired.key());
         let Some(existing) = self.cache.get(resource, &key) else {
-            return self.ensure_object(wanted, out);
+            return self.ensure_object(desired, out);
         };
         let is_role = matches!(resource, Resource::CLUSTERROLES | Resource::ROLES);
         let part = if is_role { "rules" } else { "subjects" };
         // This fast path covers the usual unchanged case without comparing individual permissions.
-        let (own, there) = (wanted.meta(), existing.meta());
-        if own.labels == there.labels
-            && own.annotations == there.annotations
-            && (wanted.part(part).is_null() || wanted.body() == existing.body())
+        let (desired_meta, existing_meta) = (desired.meta(), existing.meta());
+        if desired_meta.labels == existing_meta.labels
+            && desired_meta.annotations == existing_meta.annotations
+            && (desired.part(part).is_null() || desired.body() == existing.body())
         {
             return false;
         }
         let existing = existing.to_value();
-        let plan = rights::plan(&wanted.to_value(), Some(&existing), part, false);
+        let plan = rbac::plan(&desired.to_value(), Some(&existing), part, false);
         let call = match plan.operation {
-            _ if rights::is_protected(&existing) => return false,
+            _ if rbac::is_protected(&existing) => return false,
             Operation::Nothing | Operation::Create => return false,
             Operation::Update => {
                 let body = Payload::Object(Object::load(resource, &plan.object));
@@ -61,19 +61,19 @@ impl Apiserver {
                 Call::Delete { resource, key, options: DeleteOptions::default() }
             }
         };
-        self.ask_oneself(call, out);
+        self.loopback_request(call, out);
         true
     }
 }
 
 /// Parses `roles.txt`, whose header documents the format.
-fn read(text: &str) -> Vec<Object> {
+fn parse_table(text: &str) -> Vec<Object> {
     let mut all: Vec<(Resource, Value)> = Vec::new();
     // `at` is the index of the role that the following rules and bindings belong to.
     let mut at = 0;
     for line in text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')) {
-        let (word, rest) = line.split_once(' ').unwrap_or((line, ""));
-        match word {
+        let (token, rest) = line.split_once(' ').unwrap_or((line, ""));
+        match token {
             "role" => {
                 at = all.len();
                 all.push(role(rest));
@@ -98,10 +98,10 @@ fn read(text: &str) -> Vec<Object> {
 
 /// Builds the metadata common to all bootstrap roles and bindings.
 fn metadata(namespace: &str, name: &str) -> Value {
-    let automatic = ("rbac.authorization.kubernetes.io/autoupdate", Value::from("true"));
+    let autoupdate = ("rbac.authorization.kubernetes.io/autoupdate", Value::from("true"));
     let defaults = ("kubernetes.io/bootstrapping", Value::from("rbac-defaults"));
     let mut metadata = Value::map([
-        ("annotations", Value::map([automatic])),
+        ("annotations", Value::map([autoupdate])),
         ("labels", Value::map([defaults])),
         ("name", name.into()),
     ]);
@@ -111,17 +111,17 @@ fn metadata(namespace: &str, name: &str) -> Value {
     metadata
 }
 
-fn role(words: &str) -> (Resource, Value) {
-    let mut words = words.split(' ');
-    let (namespace, name) = split_name(words.next().unwrap_or_default());
+fn role(tokens: &str) -> (Resource, Value) {
+    let mut tokens = tokens.split(' ');
+    let (namespace, name) = split_name(tokens.next().unwrap_or_default());
     let mut role = Value::map([("metadata", metadata(namespace, name))]);
-    while let Some(word) = words.next() {
-        let label = |word: &str| format!("{GROUP}/{word}");
-        if word != "<" {
-            *role.entry_path(&["metadata", "labels", &label(word)]) = "true".into();
+    while let Some(token) = tokens.next() {
+        let label = |token: &str| format!("{GROUP}/{token}");
+        if token != "<" {
+            *role.entry_path(&["metadata", "labels", &label(token)]) = "true".into();
             continue;
         }
-        let label = label(words.next().unwrap_or_default());
+        let label = label(tokens.next().unwrap_or_default());
         let labels = Value::map([(label, Value::from("true"))]);
         let selectors = vec![Value::map([("matchLabels", labels)])];
         *role.entry("aggregationRule") = Value::map([("clusterRoleSelectors", selectors.into())]);
@@ -135,22 +135,22 @@ fn rule(line: &str) -> Value {
         2 => &["verbs", "nonResourceURLs"],
         _ => &["verbs", "apiGroups", "resources", "resourceNames"],
     };
-    let fields = fields.iter().zip(parts).map(|(field, list)| (Str::new(field), texts(list)));
+    let fields = fields.iter().zip(parts).map(|(field, list)| (Str::new(field), comma_list(list)));
     fields.collect::<Fields>().into()
 }
 
-fn binding(words: &str, (resource, role): &(Resource, Value)) -> (Resource, Value) {
-    let mut words = words.split(' ');
+fn binding(tokens: &str, (resource, role): &(Resource, Value)) -> (Resource, Value) {
+    let mut tokens = tokens.split(' ');
     let metadata_of_role = role.at("metadata");
     let namespace = metadata_of_role.at("namespace").text();
-    let named = words.next().unwrap_or_default();
-    let about = |kind: &str, name: &str| {
+    let binding_name = tokens.next().unwrap_or_default();
+    let reference = |kind: &str, name: &str| {
         Value::map([("apiGroup", Value::from(GROUP)), ("kind", kind.into()), ("name", name.into())])
     };
-    let subjects: Vec<Value> = words
-        .filter_map(|word| word.split_once(':'))
+    let subjects: Vec<Value> = tokens
+        .filter_map(|token| token.split_once(':'))
         .map(|(kind, name)| match split_name(name) {
-            ("", name) => about(kind, name),
+            ("", name) => reference(kind, name),
             (namespace, name) => Value::map([
                 ("kind", Value::from(kind)),
                 ("name", name.into()),
@@ -159,8 +159,8 @@ fn binding(words: &str, (resource, role): &(Resource, Value)) -> (Resource, Valu
         })
         .collect();
     let mut binding = Value::map([
-        ("metadata", metadata(namespace, named)),
-        ("roleRef", about(resource.info().kind, metadata_of_role.at("name").text())),
+        ("metadata", metadata(namespace, binding_name)),
+        ("roleRef", reference(resource.info().kind, metadata_of_role.at("name").text())),
     ]);
     if !subjects.is_empty() {
         *binding.entry("subjects") = subjects.into();

@@ -19,21 +19,21 @@ impl Definition {
         let rows = objects.into_iter().map(|object| {
             let value = object.to_value();
             let cells = self.columns().map(|column| cell(column, &value, now));
-            let name = object.meta().name.clone();
-            Row { cells: std::iter::once(name).chain(cells).collect(), object: object.clone() }
+            let name_cell = object.meta().name.clone();
+            Row { cells: std::iter::once(name_cell).chain(cells).collect(), object: object.clone() }
         });
-        let name = Column { name: "Name".into(), priority: 0 };
+        let name_cell = Column { name: "Name".into(), priority: 0 };
         let columns = self.columns().map(|column| Column {
             name: column.at("name").text().into(),
             priority: u8::try_from(column.at("priority").as_int().unwrap_or(0)).unwrap_or(1),
         });
-        let columns: List<Column> = std::iter::once(name).chain(columns).collect();
+        let columns: List<Column> = std::iter::once(name_cell).chain(columns).collect();
         Table { resource, columns, rows: rows.collect(), meta: ListMeta::default() }
     }
 
     fn columns(&self) -> impl Iterator<Item = &Value> {
-        let own = self.version.at("additionalPrinterColumns").items();
-        let all = if own.is_empty() { std::slice::from_ref(age_column()) } else { own };
+        let declared = self.version.at("additionalPrinterColumns").items();
+        let all = if declared.is_empty() { std::slice::from_ref(age_column()) } else { declared };
         all.iter()
     }
 }
@@ -52,8 +52,10 @@ fn age_column() -> &'static Value {
 
 /// Models cellForJSONValue.
 fn cell(column: &Value, object: &Value, now: Time) -> Str {
-    let Some(found) = found(object, column.at("jsonPath").text()) else { return Str::default() };
-    match (column.at("type").text(), found) {
+    let Some(value) = json_path(object, column.at("jsonPath").text()) else {
+        return Str::default();
+    };
+    match (column.at("type").text(), value) {
         ("date", Value::Str(text)) => match parse_rfc3339(text) {
             Some(then) => age::since_micro(Some(MicroTime(then)), now),
             None => Str::new_static("<invalid>"),
@@ -70,18 +72,18 @@ fn cell(column: &Value, object: &Value, now: Time) -> Str {
 
 /// Returns the first match of a JSONPath such as `.status.conditions[?(@.type=="Ready")].status`.
 /// Models the subset of client-go/util/jsonpath that columns need.
-fn found<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
+fn json_path<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
     let mut value = object;
     let mut rest = path.trim_start_matches('$');
     while !rest.is_empty() {
         if let Some(inner) = rest.strip_prefix('[') {
-            let (step, after) = bracket(inner)?;
-            value = indexed(value, step)?;
+            let (subscript, after) = split_bracket(inner)?;
+            value = apply_subscript(value, subscript)?;
             rest = after;
             continue;
         }
         rest = rest.strip_prefix('.').unwrap_or(rest);
-        let (key, after) = name(rest);
+        let (key, after) = split_field(rest);
         if !key.is_empty() {
             value = value.as_map()?.get(&key)?;
         } else if after.len() == rest.len() && !after.starts_with('[') {
@@ -93,21 +95,21 @@ fn found<'a>(object: &'a Value, path: &str) -> Option<&'a Value> {
 }
 
 /// Splits off a field name at the next dot or bracket; a backslash escapes the next character.
-fn name(text: &str) -> (String, &str) {
-    let mut name = String::new();
+fn split_field(text: &str) -> (String, &str) {
+    let mut field = String::new();
     let mut characters = text.char_indices();
     while let Some((at, c)) = characters.next() {
         match c {
-            '.' | '[' => return (name, &text[at..]),
-            '\\' => name.extend(characters.next().map(|(_, c)| c)),
-            c => name.push(c),
+            '.' | '[' => return (field, &text[at..]),
+            '\\' => field.extend(characters.next().map(|(_, c)| c)),
+            c => field.push(c),
         }
     }
-    (name, "")
+    (field, "")
 }
 
 /// Splits at the closing bracket into the contents and the remainder.
-fn bracket(text: &str) -> Option<(&str, &str)> {
+fn split_bracket(text: &str) -> Option<(&str, &str)> {
     let end = match text.starts_with('?') {
         true => text.find(")]")? + 1,
         false => text.find(']')?,
@@ -115,19 +117,21 @@ fn bracket(text: &str) -> Option<(&str, &str)> {
     Some((&text[..end], &text[end + 1..]))
 }
 
-fn indexed<'a>(value: &'a Value, step: &str) -> Option<&'a Value> {
-    if let Some(condition) = step.strip_prefix("?(").and_then(|step| step.strip_suffix(')')) {
-        let (path, wanted) = condition.split_once("==")?;
+fn apply_subscript<'a>(value: &'a Value, subscript: &str) -> Option<&'a Value> {
+    if let Some(condition) =
+        subscript.strip_prefix("?(").and_then(|subscript| subscript.strip_suffix(')'))
+    {
+        let (path, expected) = condition.split_once("==")?;
         let path = path.trim().strip_prefix('@')?;
-        let wanted = wanted.trim().trim_matches(['"', '\'']);
-        let is_wanted = |item: &&Value| match found(item, path) {
-            Some(Value::Str(text)) => text == wanted,
-            Some(other) => other.to_json() == wanted,
+        let expected = expected.trim().trim_matches(['"', '\'']);
+        let is_match = |item: &&Value| match json_path(item, path) {
+            Some(Value::Str(text)) => text == expected,
+            Some(other) => other.to_json() == expected,
             None => false,
         };
-        return value.items().iter().find(is_wanted);
+        return value.items().iter().find(is_match);
     }
-    match step {
+    match subscript {
         "*" => value.items().first(),
         quoted if quoted.starts_with(['\'', '"']) => {
             value.as_map()?.get(quoted.trim_matches(['\'', '"']))

@@ -7,7 +7,7 @@ use orrery_api::{Value, base64, parse_rfc3339};
 use orrery_validation::{dns1123_label, dns1123_subdomain};
 
 /// The supported string formats, with dashes removed.
-const OF_TEXTS: [&str; 20] = [
+const STRING_FORMATS: [&str; 20] = [
     "bsonobjectid",
     "byte",
     "cidr",
@@ -44,26 +44,26 @@ const UNITS: [&[&str]; 9] = [
 
 /// Returns a schema's format if it is supported for the schema's type, and otherwise an empty
 /// string.
-pub fn of(schema: &Value) -> &str {
+pub fn supported_format(schema: &Value) -> &str {
     let format = schema.at("format").text();
-    let either = schema.at("x-kubernetes-int-or-string").as_bool() == Some(true);
-    let kind = if either { "" } else { schema.at("type").text() };
-    let is_one = match kind {
-        "" | "string" => is_known(format),
+    let is_int_or_string = schema.at("x-kubernetes-int-or-string").as_bool() == Some(true);
+    let kind = if is_int_or_string { "" } else { schema.at("type").text() };
+    let is_supported = match kind {
+        "" | "string" => is_string_format(format),
         "integer" => matches!(format, "int32" | "int64"),
         "number" => matches!(format, "float" | "double"),
         _ => false,
     };
-    if is_one { format } else { "" }
+    if is_supported { format } else { "" }
 }
 
 /// Returns whether `format` is a supported string format.
-pub fn is_known(format: &str) -> bool {
-    OF_TEXTS.contains(&format.replace('-', "").as_str())
+pub fn is_string_format(format: &str) -> bool {
+    STRING_FORMATS.contains(&format.replace('-', "").as_str())
 }
 
 /// Returns whether `text` is valid for `format`.
-pub fn is_one(format: &str, text: &str) -> bool {
+pub fn is_valid(format: &str, text: &str) -> bool {
     match format.replace('-', "").as_str() {
         "datetime" => parse_rfc3339(text).is_some(),
         "date" => parse_rfc3339(&format!("{text}T00:00:00Z")).is_some(),
@@ -101,12 +101,12 @@ fn is_uuid(text: &str, version: Option<char>) -> bool {
     for (at, length) in [8, 4, 4, 4, 12].into_iter().enumerate() {
         rest = if at > 0 { rest.strip_prefix('-').unwrap_or(rest) } else { rest };
         let Some((group, after)) = rest.split_at_checked(length) else { return false };
-        let is_right = match (at, version) {
+        let is_expected = match (at, version) {
             (2, Some(version)) => group.starts_with(version),
             (3, Some('4' | '5')) => group.starts_with(['8', '9', 'a', 'b', 'A', 'B']),
             _ => true,
         };
-        if !is_right || !is_hex(group) {
+        if !is_expected || !is_hex(group) {
             return false;
         }
         rest = after;
@@ -124,27 +124,27 @@ fn is_duration(text: &str) -> bool {
             let unit = text[at..].trim_start_matches(|c: char| c.is_ascii_digit()).trim_start();
             let end = unit.find(|c: char| !c.is_alphabetic()).unwrap_or(unit.len());
             let unit = unit[..end].to_lowercase();
-            let fits = |names: &&[&str]| {
+            let is_unit = |names: &&[&str]| {
                 names.contains(&unit.as_str())
                     || names.last().is_some_and(|last| unit.starts_with(last))
             };
-            UNITS.iter().any(fits)
+            UNITS.iter().any(is_unit)
         })
 }
 
 fn is_cidr(text: &str) -> bool {
     let Some((address, length)) = text.split_once('/') else { return false };
-    let most = match address.parse::<std::net::IpAddr>() {
+    let max = match address.parse::<std::net::IpAddr>() {
         Ok(std::net::IpAddr::V4(_)) => 32,
         Ok(std::net::IpAddr::V6(_)) => 128,
         Err(_) => return false,
     };
-    length.parse::<u8>().is_ok_and(|length| length <= most)
+    length.parse::<u8>().is_ok_and(|length| length <= max)
 }
 
 fn is_mac(text: &str) -> bool {
-    let groups = |sign: char, size: usize| {
-        let all: Vec<&str> = text.split(sign).collect();
+    let groups = |separator: char, size: usize| {
+        let all: Vec<&str> = text.split(separator).collect();
         all.iter().all(|group| group.len() == size && is_hex(group)).then_some(all.len() * size)
     };
     let length = groups(':', 2).or_else(|| groups('-', 2)).or_else(|| groups('.', 4));
@@ -158,7 +158,8 @@ fn is_uri(text: &str) -> bool {
             && scheme.bytes().all(|b| b.is_ascii_alphanumeric() || b"+-.".contains(&b))
     };
     !text.bytes().any(|b| b.is_ascii_control() || b == b' ')
-        && (text.starts_with('/') || text.split_once(':').is_some_and(|(own, _)| is_scheme(own)))
+        && (text.starts_with('/')
+            || text.split_once(':').is_some_and(|(prefix, _)| is_scheme(prefix)))
 }
 
 /// Returns whether `text` is an address, bare or as `Name <address>`. Models net/mail ParseAddress.
@@ -170,7 +171,7 @@ fn is_email(text: &str) -> bool {
     let is_part = |part: &str| {
         !part.is_empty()
             && !part.contains(|c: char| c.is_whitespace() || "()<>[]:;@\\,\"".contains(c))
-            && part.split('.').all(|word| !word.is_empty())
+            && part.split('.').all(|atom| !atom.is_empty())
     };
     address.rsplit_once('@').is_some_and(|(name, host)| is_part(name) && is_part(host))
 }
@@ -183,10 +184,10 @@ fn is_hostname(text: &str) -> bool {
             && !label.ends_with('-')
             && label.chars().all(|c| c == '-' || c.is_alphanumeric())
     };
-    let is_top = |label: &str| label.len() > 1 && label.chars().all(char::is_alphabetic);
+    let is_tld = |label: &str| label.len() > 1 && label.chars().all(char::is_alphabetic);
     text.len() <= 255
         && labels.iter().all(is_label)
-        && (labels.len() == 1 || labels.last().is_some_and(|last| is_top(last)))
+        && (labels.len() == 1 || labels.last().is_some_and(|last| is_tld(last)))
 }
 
 #[cfg(test)]
@@ -194,10 +195,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_are_of_formats_or_not() {
+    fn string_formats_are_validated() {
         let check = |format: &str, good: &[&str], bad: &[&str]| {
-            good.iter().for_each(|text| assert!(is_one(format, text), "{format} {text}"));
-            bad.iter().for_each(|text| assert!(!is_one(format, text), "{format} {text}"));
+            good.iter().for_each(|text| assert!(is_valid(format, text), "{format} {text}"));
+            bad.iter().for_each(|text| assert!(!is_valid(format, text), "{format} {text}"));
         };
         check("date-time", &["2020-01-02T03:04:05Z"], &["now", "2020-01-02"]);
         check("date", &["2020-01-02"], &["2020-13-01"]);

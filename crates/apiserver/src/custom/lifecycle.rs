@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::{DEFINITIONS, is_so};
+use super::{DEFINITIONS, is_condition_true};
 use crate::cache::WatchCache;
 use crate::{Apiserver, Out};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Selection, Version};
@@ -14,97 +14,99 @@ use orrery_api::{Change, Object, Resource, Timestamp, Value};
 use orrery_sim::Time;
 
 /// The finalizer that keeps a CRD until its objects are deleted.
-pub const CLEANUP: &str = "customresourcecleanup.apiextensions.k8s.io";
+pub const CLEANUP_FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";
 
 impl Apiserver {
     /// Reconciles the CRDs that changed, and those whose objects were deleted.
-    pub(crate) fn tend_definitions(&mut self, changes: &[Arc<Change>], out: &mut Out) {
+    pub(crate) fn sync_crds(&mut self, changes: &[Arc<Change>], out: &mut Out) {
         for change in changes {
             let object = change.object();
             let resource = object.resource();
             if resource == DEFINITIONS {
                 if let Some(object) = &change.after {
-                    self.tend(&object.clone(), out);
+                    self.sync_crd(&object.clone(), out);
                 }
             } else if resource.is_custom() && change.after.is_none() {
                 let key = orrery_api::Key::new("", &resource.qualified());
                 if let Some(object) = self.cache.get(DEFINITIONS, &key).cloned() {
-                    self.tend(&object, out);
+                    self.sync_crd(&object, out);
                 }
             }
         }
     }
 
     /// Reconciles all CRDs.
-    pub(crate) fn tend_all_definitions(&mut self, out: &mut Out) {
+    pub(crate) fn sync_all_crds(&mut self, out: &mut Out) {
         let all = self.cache.collection(DEFINITIONS).cloned().unwrap_or_default();
-        all.iter().for_each(|object| self.tend(object, out));
+        all.iter().for_each(|object| self.sync_crd(object, out));
     }
 
-    fn tend(&mut self, object: &Object, out: &mut Out) {
+    fn sync_crd(&mut self, object: &Object, out: &mut Out) {
         let value = object.to_value();
         if object.meta().is_deleting() {
-            if object.meta().finalizers.iter().any(|own| own == CLEANUP) {
-                self.clean_up(object, value, out);
+            if object.meta().finalizers.iter().any(|finalizer| finalizer == CLEANUP_FINALIZER) {
+                self.finalize_crd(object, value, out);
             }
             return;
         }
-        let mut told = value.clone();
-        accept_names(&self.cache, &mut told, out.now());
-        if told != value {
-            self.write_definition(told, Part::Status, out);
+        let mut updated = value.clone();
+        accept_names(&self.cache, &mut updated, out.now());
+        if updated != value {
+            self.update_crd(updated, Part::Status, out);
         }
     }
 
     /// Finalizes a CRD: sets `Terminating`, deletes the remaining objects, and removes the
     /// finalizer once none are left.
-    fn clean_up(&mut self, object: &Object, mut value: Value, out: &mut Out) {
-        let mut told = value.clone();
+    fn finalize_crd(&mut self, object: &Object, mut value: Value, out: &mut Out) {
+        let mut updated = value.clone();
         let progress = "CustomResource deletion is in progress";
-        condition(
-            &mut told,
+        set_condition(
+            &mut updated,
             "Terminating",
             (true, "InstanceDeletionInProgress", progress),
             out.now(),
         );
-        if told != value {
+        if updated != value {
             // The status update triggers another reconcile.
-            return self.write_definition(told, Part::Status, out);
+            return self.update_crd(updated, Part::Status, out);
         }
         let stored = value.at_path(&["spec", "versions"]).items().iter();
         let stored = stored.filter(|version| version.at("storage").as_bool() == Some(true));
         let stored =
             stored.map(|version| Resource::defined(&value, version.at("name").text())).next();
         if let Some(resource) = stored
-            && let Some(left) = self.cache.collection(resource).filter(|left| !left.is_empty())
+            && let Some(remaining) =
+                self.cache.collection(resource).filter(|remaining| !remaining.is_empty())
         {
             // Objects that are already terminating disappear once their finalizers are removed.
-            if left.iter().all(|object| object.meta().is_deleting()) {
+            if remaining.iter().all(|object| object.meta().is_deleting()) {
                 return;
             }
             let selection = Selection { version: Version::Any, ..Selection::all(resource) };
             let options = DeleteOptions::default();
-            return self.ask_oneself(Call::DeleteCollection { selection, options }, out);
+            return self.loopback_request(Call::DeleteCollection { selection, options }, out);
         }
-        let others = object.meta().finalizers.iter().filter(|own| *own != CLEANUP);
-        let others: Value = others.map(|own| Value::Str(own.clone())).collect();
+        let others =
+            object.meta().finalizers.iter().filter(|finalizer| *finalizer != CLEANUP_FINALIZER);
+        let others: Value = others.map(|finalizer| Value::Str(finalizer.clone())).collect();
         *value.entry_path(&["metadata", "finalizers"]) = others;
-        self.write_definition(value, Part::Main, out);
+        self.update_crd(value, Part::Main, out);
     }
 
-    fn write_definition(&mut self, value: Value, part: Part, out: &mut Out) {
+    fn update_crd(&mut self, value: Value, part: Part, out: &mut Out) {
         let key = orrery_api::Key::new("", value.at_path(&["metadata", "name"]).text());
         let body = Payload::Text(value);
-        self.ask_oneself(Call::Update { resource: DEFINITIONS, key, part, body }, out);
+        self.loopback_request(Call::Update { resource: DEFINITIONS, key, part, body }, out);
     }
 }
 
 /// Sets the `Terminating` condition on a deleted CRD. Models customresourcedefinition/etcd.go
 /// Delete.
 pub fn mark_deleted(definition: &mut Value, now: Time) {
-    let why =
+    let message =
         "CustomResourceDefinition marked for deletion; CustomResource deletion will begin soon";
-    condition(definition, "Terminating", (true, "InstanceDeletionPending", why), now);
+    set_condition(definition, "Terminating", (true, "InstanceDeletionPending", message), now);
 }
 
 /// Accepts a CRD's names and establishes it, unless a name conflicts. Models
@@ -116,16 +118,16 @@ fn accept_names(cache: &WatchCache, definition: &mut Value, now: Time) {
         None => {
             *definition.entry_path(&["status", "acceptedNames"]) = names;
             let accepted = (true, "NoConflicts", "no conflicts found");
-            condition(definition, "NamesAccepted", accepted, now);
+            set_condition(definition, "NamesAccepted", accepted, now);
             let established =
                 (true, "InitialNamesAccepted", "the initial names have been accepted");
-            condition(definition, "Established", established, now);
+            set_condition(definition, "Established", established, now);
         }
         Some((reason, message)) => {
-            condition(definition, "NamesAccepted", (false, reason, message), now);
-            if !is_so(definition, "Established") {
-                let waits = (false, "NotAccepted", "not all names are accepted");
-                condition(definition, "Established", waits, now);
+            set_condition(definition, "NamesAccepted", (false, reason, message), now);
+            if !is_condition_true(definition, "Established") {
+                let not_accepted = (false, "NotAccepted", "not all names are accepted");
+                set_condition(definition, "Established", not_accepted, now);
             }
         }
     }
@@ -137,10 +139,10 @@ fn conflict(
     definition: &Value,
     names: &Value,
 ) -> Option<(&'static str, String)> {
-    let own = definition.at_path(&["metadata", "name"]).text();
+    let crd_name = definition.at_path(&["metadata", "name"]).text();
     let group = definition.at_path(&["spec", "group"]);
     let all = cache.collection(DEFINITIONS).into_iter().flat_map(|all| all.iter());
-    let others = all.filter(|other| other.name() != own).map(Object::to_value);
+    let others = all.filter(|other| other.name() != crd_name).map(Object::to_value);
     let others = others.filter(|other| other.at_path(&["spec", "group"]) == group);
     let taken: Vec<Value> =
         others.map(|other| other.at_path(&["status", "acceptedNames"]).clone()).collect();
@@ -151,11 +153,11 @@ fn conflict(
                 || names.at("shortNames").items().iter().any(|short| short.text() == name)
         })
     };
-    let is_kind = |name: &str| {
+    let is_kind_taken = |name: &str| {
         taken.iter().any(|n| n.at("kind").text() == name || n.at("listKind").text() == name)
     };
-    let words = [("plural", "PluralConflict"), ("singular", "SingularConflict")];
-    for (field, reason) in words {
+    let name_fields = [("plural", "PluralConflict"), ("singular", "SingularConflict")];
+    for (field, reason) in name_fields {
         let name = names.at(field).text();
         if is_taken(name) {
             return Some((reason, in_use(name)));
@@ -167,7 +169,7 @@ fn conflict(
     }
     for (field, reason) in [("kind", "KindConflict"), ("listKind", "ListKindConflict")] {
         let name = names.at(field).text();
-        if is_kind(name) {
+        if is_kind_taken(name) {
             return Some((reason, in_use(name)));
         }
     }
@@ -180,18 +182,19 @@ fn in_use(name: &str) -> String {
 
 /// Sets a condition, keeping `lastTransitionTime` if the status is unchanged. Models
 /// SetCRDCondition.
-fn condition(
+fn set_condition(
     definition: &mut Value,
     kind: &str,
-    (is_so, reason, message): (bool, &str, &str),
+    (is_true, reason, message): (bool, &str, &str),
     now: Time,
 ) {
-    let status = if is_so { "True" } else { "False" };
+    let status = if is_true { "True" } else { "False" };
     let conditions = definition.entry_path(&["status", "conditions"]).make_list();
-    let at = conditions.iter().position(|own| own.at("type").text() == kind);
-    let since = at.map(|at| &conditions[at]).filter(|own| own.at("status").text() == status);
-    let since = since.map(|own| own.at("lastTransitionTime").clone());
-    let condition = Value::map([
+    let at = conditions.iter().position(|existing| existing.at("type").text() == kind);
+    let since =
+        at.map(|at| &conditions[at]).filter(|existing| existing.at("status").text() == status);
+    let since = since.map(|existing| existing.at("lastTransitionTime").clone());
+    let new_condition = Value::map([
         ("lastTransitionTime", since.unwrap_or_else(|| Timestamp::at(now).to_string().into())),
         ("message", message.into()),
         ("reason", reason.into()),
@@ -199,7 +202,7 @@ fn condition(
         ("type", kind.into()),
     ]);
     match at {
-        Some(at) => conditions[at] = condition,
-        None => conditions.push(condition),
+        Some(at) => conditions[at] = new_condition,
+        None => conditions.push(new_condition),
     }
 }

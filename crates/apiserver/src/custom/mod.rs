@@ -74,7 +74,7 @@ pub fn stored(cache: &WatchCache, resource: Resource) -> Resource {
 }
 
 /// Retargets a custom resource call to the storage version. Bodies are not converted.
-pub fn ask_of_stored(cache: &WatchCache, call: &mut Call) {
+pub fn use_storage_version(cache: &WatchCache, call: &mut Call) {
     if !call.resource().is_custom() || matches!(call, Call::Create { .. }) {
         return;
     }
@@ -93,29 +93,29 @@ pub fn ask_of_stored(cache: &WatchCache, call: &mut Call) {
 
 /// Returns the error for a call to an unserved custom resource or subresource, or for a create
 /// while the CRD is terminating. Returns `None` otherwise.
-pub fn refusal(cache: &WatchCache, call: &Call) -> Option<Status> {
+pub fn check_served(cache: &WatchCache, call: &Call) -> Option<Status> {
     let resource = call.resource();
     if !resource.is_custom() {
         return None;
     }
     let Some(definition) = Definition::of(cache, resource) else {
-        return Some(super::read::no_such_part());
+        return Some(super::read::resource_not_found());
     };
     let part = match call {
         Call::Get { part, .. } | Call::Update { part, .. } | Call::Patch { part, .. } => *part,
         _ => Part::Main,
     };
-    let has = match part {
+    let is_served = match part {
         Part::Main => true,
         Part::Status => definition.has_status(),
         Part::Scale => definition.scale().is_some(),
         _ => false,
     };
-    if !has {
-        return Some(super::read::no_such_part());
+    if !is_served {
+        return Some(super::read::resource_not_found());
     }
     let creates = matches!(call, Call::Create { .. });
-    if creates && is_so(&definition.value, "Terminating") {
+    if creates && is_condition_true(&definition.value, "Terminating") {
         const TEXT: &str = "create not allowed while custom resource definition is terminating";
         let status = Status::new(405, orrery_api::Reason::MethodNotAllowed, TEXT);
         return Some(status.about(resource, call.name()));
@@ -127,34 +127,34 @@ pub fn refusal(cache: &WatchCache, call: &Call) -> Option<Status> {
 fn in_status(cause: Cause) -> Cause {
     let field = match cause.field.as_str() {
         "" | "<nil>" => Str::new_static("status"),
-        below => format!("status.{below}").into(),
+        path => format!("status.{path}").into(),
     };
     Cause { field, ..cause }
 }
 
 /// Returns whether the CRD's condition `kind` is true.
-fn is_so(definition: &Value, kind: &str) -> bool {
+fn is_condition_true(definition: &Value, kind: &str) -> bool {
     let conditions = definition.at_path(&["status", "conditions"]).items();
     conditions.iter().any(|c| c.at("type").text() == kind && c.at("status").text() == "True")
 }
 
 fn is_established(definition: &Value) -> bool {
-    is_so(definition, "Established")
+    is_condition_true(definition, "Established")
 }
 
 /// Returns the resources for all served versions of a CRD.
 fn versions(definition: &Value) -> Vec<Served> {
     let names = definition.at_path(&["status", "acceptedNames"]);
-    let texts = |list: &str| -> List<Str> {
+    let strings = |list: &str| -> List<Str> {
         names.at(list).items().iter().map(|item| Str::from(item.text())).collect()
     };
     let versions = definition.at_path(&["spec", "versions"]).items().iter();
     let is_served = |version: &&Value| version.at("served").as_bool() == Some(true);
-    let one = |version: &Value| Served {
+    let to_served = |version: &Value| Served {
         resource: Resource::defined(definition, version.at("name").text()),
         singular: names.at("singular").text().into(),
-        short_names: texts("shortNames"),
-        categories: texts("categories"),
+        short_names: strings("shortNames"),
+        categories: strings("categories"),
         subresources: ["status", "scale"]
             .iter()
             .filter(|part| !version.at("subresources").at(part).is_null())
@@ -162,7 +162,7 @@ fn versions(definition: &Value) -> Vec<Served> {
             .collect(),
         list_kind: names.at("listKind").text().into(),
     };
-    versions.filter(is_served).map(one).collect()
+    versions.filter(is_served).map(to_served).collect()
 }
 
 impl Definition {
@@ -173,13 +173,13 @@ impl Definition {
         }
         let value = cache.get(DEFINITIONS, &Key::new("", &resource.qualified()))?.to_value();
         let versions = value.at_path(&["spec", "versions"]).items();
-        let is_it = |version: &&Value| {
+        let is_requested = |version: &&Value| {
             version.at("name").text() == resource.info().version
                 && version.at("served").as_bool() == Some(true)
         };
-        let version = versions.iter().find(is_it)?.clone();
-        let is_right = Resource::defined(&value, resource.info().version) == resource;
-        (is_right && is_established(&value)).then_some(Self { value, version })
+        let version = versions.iter().find(is_requested)?.clone();
+        let is_same_resource = Resource::defined(&value, resource.info().version) == resource;
+        (is_same_resource && is_established(&value)).then_some(Self { value, version })
     }
 
     /// Returns the whole CRD.
@@ -198,16 +198,16 @@ impl Definition {
         self.version.at_path(&["schema", "openAPIV3Schema"])
     }
 
-    fn keeps_unknown(&self) -> bool {
+    fn preserves_unknown_fields(&self) -> bool {
         self.value.at_path(&["spec", "preserveUnknownFields"]).as_bool() == Some(true)
     }
 
     /// Returns whether `path` is one of the `selectableFields`.
-    pub fn selects(&self, path: &str) -> bool {
+    pub fn is_selectable(&self, path: &str) -> bool {
         let fields = self.version.at("selectableFields").items().iter();
         fields
             .map(|field| field.at("jsonPath").text())
-            .any(|own| own.strip_prefix('.') == Some(path))
+            .any(|json_path| json_path.strip_prefix('.') == Some(path))
     }
 
     /// Returns whether the `status` subresource is enabled.
@@ -220,11 +220,11 @@ impl Definition {
         let scale = self.version.at_path(&["subresources", "scale"]);
         let path = |key: &str| -> Vec<Str> {
             let path = scale.at(key).text().trim_start_matches('.');
-            path.split('.').filter(|step| !step.is_empty()).map(Str::from).collect()
+            path.split('.').filter(|segment| !segment.is_empty()).map(Str::from).collect()
         };
         (!scale.is_null()).then(|| ScalePaths {
-            wanted: path("specReplicasPath"),
-            actual: path("statusReplicasPath"),
+            spec_replicas: path("specReplicasPath"),
+            status_replicas: path("statusReplicasPath"),
             selector: path("labelSelectorPath"),
         })
     }
@@ -235,18 +235,18 @@ impl Definition {
     ///
     /// Fails if the kind or version does not match, or if metadata fields have the wrong types.
     pub fn decode(&self, resource: Resource, value: &Value) -> Result<Decoded, Status> {
-        let (given, expected) = (value.at("apiVersion").text(), resource.api_version());
-        if given != expected {
+        let (actual, expected) = (value.at("apiVersion").text(), resource.api_version());
+        if actual != expected {
             return Err(Status::bad_request(format!(
-                "the API version in the data ({given}) does not match the expected API version \
+                "the API version in the data ({actual}) does not match the expected API version \
                  ({expected})"
             )));
         }
         let mut decoded = decode::examine(resource.ty(), value);
-        if let Some(mistake) = decoded.mistake() {
-            return Err(Status::bad_request(decode::cannot_be_handled(resource, &mistake.text)));
+        if let Some(error) = decoded.error() {
+            return Err(Status::bad_request(decode::cannot_be_handled(resource, &error.text)));
         }
-        if !self.keeps_unknown() {
+        if !self.preserves_unknown_fields() {
             decoded.unknown.extend(schema::prune(self.schema(), &mut decoded.value));
         }
         schema::default(self.schema(), &mut decoded.value);
@@ -276,18 +276,18 @@ impl Definition {
             _ => validate::validate(schema, object, old),
         };
         if let Some(paths) = self.scale() {
-            causes.extend(scale::mistakes(&paths, object, part));
+            causes.extend(scale::validate(&paths, object, part));
         }
-        causes.extend(validate::validate_parts(schema, object, old));
-        if !rules::are_any(schema, 0) {
+        causes.extend(validate::validate_embedded_and_lists(schema, object, old));
+        if !rules::has_rules(schema, 0) {
             return causes;
         }
         if causes.iter().any(|cause| BLOCKING.contains(&cause.reason.as_str())) {
             let mut errors = Errors::default();
-            errors.unplaced(&Value::Null, UNCHECKED);
+            errors.invalid_without_path(&Value::Null, UNCHECKED);
             causes.extend(errors.into_causes());
         } else {
-            causes.extend(rules::broken(schema, object, old, warnings));
+            causes.extend(rules::evaluate_rules(schema, object, old, warnings));
         }
         causes
     }
@@ -318,8 +318,9 @@ impl Definition {
             }
         }
         let generation = old.at_path(&["metadata", "generation"]).as_int().unwrap_or(0);
-        let grows = !semantically_equal(&counted(object), &counted(old));
-        *object.entry_path(&["metadata", "generation"]) = (generation + i64::from(grows)).into();
+        let is_changed = !semantically_equal(&counted(object), &counted(old));
+        *object.entry_path(&["metadata", "generation"]) =
+            (generation + i64::from(is_changed)).into();
     }
 
     /// Prepares an object for a status update of `old`. Models statusStrategy.

@@ -3,11 +3,11 @@
 //! Models apiextensions-apiserver/pkg/apiserver/schema/cel/validation.go. A transition rule (one
 //! that uses `oldSelf`) is skipped when there is no old value, unless it sets `optionalOldSelf`.
 
-use super::costs::{self, Costs};
+use super::costs::{self, RuleCosts};
 use super::schema::{DEPTH_MAX, prune};
-use super::validate::{old_item, validate_part};
+use super::validate::{old_item, validate_value};
 use orrery_api::{Cause, Fields, Str, Value};
-use orrery_cel::{Program, Scope, Type, Val, typed};
+use orrery_cel::{Program, Scope, Type, Val, type_check};
 use orrery_validation::{Errors, Field, Json, schemas, shown_rule};
 
 const RULES: &str = "x-kubernetes-validations";
@@ -15,82 +15,82 @@ const VARIABLES: [&str; 2] = ["self", "oldSelf"];
 
 /// Evaluates a schema's rules against `object`, which replaces `old` on update. Failures on
 /// unchanged values are ratcheted: they go to `warnings` instead.
-pub fn broken(
+pub fn evaluate_rules(
     schema: &Value,
     object: &Value,
     old: Option<&Value>,
     warnings: &mut Vec<Str>,
 ) -> Vec<Cause> {
-    let mut judge = Judge { errors: Errors::default(), warnings };
-    judge.check(schema, &Field::root(object), (old, false), 0);
-    judge.errors.into_causes()
+    let mut validator = RuleValidator { errors: Errors::default(), warnings };
+    validator.check(schema, &Field::root(object), (old, false), 0);
+    validator.errors.into_causes()
 }
 
 /// Returns whether a schema at nesting level `depth`, or any schema below it, has rules.
-pub fn are_any(schema: &Value, depth: usize) -> bool {
+pub fn has_rules(schema: &Value, depth: usize) -> bool {
     let mut parts = schema.at("properties").as_map().into_iter().flat_map(Fields::iter);
     depth <= DEPTH_MAX
         && (!schema.at(RULES).items().is_empty()
             || ["items", "additionalProperties"].iter().any(|below| {
-                schema.at(below).as_map().is_some() && are_any(schema.at(below), depth + 1)
+                schema.at(below).as_map().is_some() && has_rules(schema.at(below), depth + 1)
             })
-            || parts.any(|(_, part)| are_any(part, depth + 1)))
+            || parts.any(|(_, part)| has_rules(part, depth + 1)))
 }
 
-struct Judge<'w> {
+struct RuleValidator<'w> {
     errors: Errors,
     warnings: &'w mut Vec<Str>,
 }
 
-impl Judge<'_> {
+impl RuleValidator<'_> {
     /// Evaluates the rules of a value and its children. `old` is the correlated old value;
     /// `parent_unchanged` is whether the nearest correlated ancestor equals its old value.
     fn check(
         &mut self,
         schema: &Value,
         field: &Field,
-        (old, was_same): (Option<&Value>, bool),
+        (old, parent_unchanged): (Option<&Value>, bool),
         depth: usize,
     ) {
         if depth > DEPTH_MAX || field.value.is_null() || schema.as_map().is_none() {
             return;
         }
         let rules = schema.at(RULES).items();
-        let is_same = match old {
+        let is_unchanged = match old {
             Some(old) => old == field.value,
-            None => was_same,
+            None => parent_unchanged,
         };
-        rules.iter().for_each(|rule| self.judge(rule, schema, field, (old, is_same)));
+        rules.iter().for_each(|rule| self.evaluate_rule(rule, schema, field, (old, is_unchanged)));
         for item in field.items() {
             let before = old.and_then(|old| old_item(schema, old, item.value));
-            self.check(schema.at("items"), &item, (before, is_same), depth + 1);
+            self.check(schema.at("items"), &item, (before, is_unchanged), depth + 1);
         }
-        let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+        let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
         for (name, _) in field.value.as_map().into_iter().flat_map(Fields::iter) {
             let before = old.map(|old| old.at(name)).filter(|old| !old.is_null());
-            match known.at(name) {
+            match properties.at(name) {
                 Value::Null => {
-                    self.check(others, &field.key(name), (before, is_same), depth + 1);
+                    self.check(additional, &field.key(name), (before, is_unchanged), depth + 1);
                 }
-                below => self.check(below, &field.at(name), (before, is_same), depth + 1),
+                below => self.check(below, &field.at(name), (before, is_unchanged), depth + 1),
             }
         }
     }
 
-    fn judge(
+    fn evaluate_rule(
         &mut self,
         rule: &Value,
         schema: &Value,
         field: &Field,
-        (old, is_same): (Option<&Value>, bool),
+        (old, is_unchanged): (Option<&Value>, bool),
     ) {
         let text = rule.at("rule").text();
-        let may_be_new = rule.at("optionalOldSelf").as_bool() == Some(true);
-        let looks_back = text.contains("oldSelf");
-        if looks_back && old.is_none() && !may_be_new {
+        let optional_old_self = rule.at("optionalOldSelf").as_bool() == Some(true);
+        let uses_old_self = text.contains("oldSelf");
+        if uses_old_self && old.is_none() && !optional_old_self {
             return;
         }
-        let before = match (old, may_be_new) {
+        let before = match (old, optional_old_self) {
             (Some(old), true) => Val::Optional(Some(Box::new(Val::of(old)))),
             (None, true) => Val::Optional(None),
             (old, false) => old.map_or(Val::Null, Val::of),
@@ -101,22 +101,22 @@ impl Judge<'_> {
         };
         // Errors identify a rule by its message, if it has one.
         let (kind, message) = (schema.at("type").text(), rule.at("message").text().trim());
-        let shown = if message.is_empty() { text.trim() } else { message };
+        let label = if message.is_empty() { text.trim() } else { message };
         match run(text, &mut scope) {
             Ok(Val::Bool(true)) => {}
             Ok(_) => {
-                let told = match run(rule.at("messageExpression").text(), &mut scope) {
-                    Ok(Val::Text(told)) => told.trim().to_owned(),
+                let computed = match run(rule.at("messageExpression").text(), &mut scope) {
+                    Ok(Val::Text(computed)) => computed.trim().to_owned(),
                     _ => String::new(),
                 };
-                let message = match (told.as_str(), message) {
-                    (told, _) if is_message(told) => told.to_owned(),
-                    (_, "") => format!("failed rule: {shown}"),
+                let message = match (computed.as_str(), message) {
+                    (computed, _) if is_valid_message(computed) => computed.to_owned(),
+                    (_, "") => format!("failed rule: {label}"),
                     (_, message) => message.to_owned(),
                 };
                 let mut errors = Errors::default();
-                complain(rule, field, field, kind, &message, &mut errors);
-                match is_same && !looks_back {
+                report_failure(rule, field, field, kind, &message, &mut errors);
+                match is_unchanged && !uses_old_self {
                     true => {
                         let texts =
                             errors.into_causes().into_iter().map(|it| it.to_string().into());
@@ -125,37 +125,37 @@ impl Judge<'_> {
                     false => self.errors.append(errors),
                 }
             }
-            Err(why) => self.errors.invalid(field, kind, unsettled(&why, shown)),
+            Err(error) => self.errors.invalid(field, kind, evaluation_error(&error, label)),
         }
     }
 }
 
 /// Returns whether a `messageExpression` result is usable: one short, non-empty line.
-fn is_message(text: &str) -> bool {
+fn is_valid_message(text: &str) -> bool {
     !text.is_empty() && text.len() <= MESSAGE_MAX && !text.contains('\n')
 }
 
 const MESSAGE_MAX: usize = 5 * 1024;
 
 /// Formats the error for a rule that failed to evaluate.
-fn unsettled(why: &str, shown: &str) -> String {
-    if why.starts_with("no such overload") {
+fn evaluation_error(error: &str, label: &str) -> String {
+    if error.starts_with("no such overload") {
         let what = "call arguments did not match a supported operator, function or macro \
                     signature for rule";
-        return format!("'{why}': {what}: {shown}");
+        return format!("'{error}': {what}: {label}");
     }
-    if why.starts_with("operation cancelled") {
+    if error.starts_with("operation cancelled") {
         let what =
             "no further validation rules will be run due to call cost exceeds limit for rule";
-        return format!("'{why}': {what}: {shown}");
+        return format!("'{error}': {what}: {label}");
     }
-    format!("{why} evaluating rule: {shown}")
+    format!("{error} evaluating rule: {label}")
 }
 
 /// Reports a failed rule on `subject`, at the rule's `fieldPath` below it.
-fn complain(
+fn report_failure(
     rule: &Value,
-    whole: &Field,
+    subject: &Field,
     field: &Field,
     kind: &str,
     message: &str,
@@ -167,28 +167,28 @@ fn complain(
         let inner = field.at(step);
         let path = rest.join(".");
         let rule = Value::map([("reason", rule.at("reason").clone()), ("fieldPath", path.into())]);
-        return complain(&rule, whole, &inner, kind, message, errors);
+        return report_failure(&rule, subject, &inner, kind, message, errors);
     }
     // Errors omit list and object values.
-    let is_large = matches!(kind, "object" | "array");
+    let is_composite = matches!(kind, "object" | "array");
     match rule.at("reason").text() {
         "FieldValueForbidden" => errors.forbidden(field, message),
         "FieldValueRequired" => errors.required(field, message),
-        "FieldValueDuplicate" if is_large => errors.duplicate(field, Json(String::new()), ""),
-        "FieldValueDuplicate" => errors.duplicate(field, whole, ""),
-        _ if is_large => errors.omitted(field, message),
-        _ => errors.invalid(field, whole, message),
+        "FieldValueDuplicate" if is_composite => errors.duplicate(field, Json(String::new()), ""),
+        "FieldValueDuplicate" => errors.duplicate(field, subject, ""),
+        _ if is_composite => errors.omitted(field, message),
+        _ => errors.invalid(field, subject, message),
     }
 }
 
 /// Validates the defaults and rules of a CRD before it is stored.
-pub fn mistakes(definition: &Value) -> Vec<Cause> {
+pub fn validate_definition(definition: &Value) -> Vec<Cause> {
     let mut causes = Vec::new();
     let root = Field::root(definition);
     schemas(&root.at("spec"), &mut |schema| {
-        let mut costs = Costs::default();
-        read(schema, (0, None, Some(1)), &mut costs, &mut causes);
-        causes.extend(costs.excess(schema));
+        let mut costs = RuleCosts::default();
+        validate_schema(schema, (0, None, Some(1)), &mut costs, &mut causes);
+        causes.extend(costs.into_errors(schema));
     });
     causes
 }
@@ -196,27 +196,27 @@ pub fn mistakes(definition: &Value) -> Vec<Cause> {
 /// Validates the defaults and rules of a schema at nesting level `depth` that applies to at most
 /// `cardinality` values (`None` if unbounded). Below `uncorrelatable`, new values cannot be matched
 /// with old ones.
-fn read(
+fn validate_schema(
     schema: &Field,
-    (depth, apart, count): (usize, Option<&Field>, Option<u64>),
-    costs: &mut Costs,
+    (depth, uncorrelatable, cardinality): (usize, Option<&Field>, Option<u64>),
+    costs: &mut RuleCosts,
     causes: &mut Vec<Cause>,
 ) {
     if depth > DEPTH_MAX {
         return;
     }
-    default_mistakes(schema, causes);
+    validate_default(schema, causes);
     let rules = schema.at(RULES);
     if !rules.is_empty() {
-        let own = match depth {
+        let self_type = match depth {
             0 => Type::of_root(schema.value),
             _ => Type::of(schema.value),
         };
         let mut errors = Errors::default();
-        costs.enter(schema.value, depth == 0, count);
+        costs.enter(schema.value, depth == 0, cardinality);
         for rule in rules.items() {
             costs.add(&rule.at("rule"), "estimated rule cost", &mut errors);
-            rule_mistakes(&rule, &own, apart, &mut errors);
+            validate_rule(&rule, &self_type, uncorrelatable, &mut errors);
             costs.add(
                 &rule.at("messageExpression"),
                 "estimated messageExpression cost",
@@ -225,43 +225,55 @@ fn read(
         }
         causes.extend(errors.into_causes());
     }
-    let count = costs::count_below(schema.value, count);
+    let cardinality = costs::child_cardinality(schema.value, cardinality);
     for (_, property) in schema.at("properties").entries() {
-        read(&property, (depth + 1, apart, count), costs, causes);
+        validate_schema(&property, (depth + 1, uncorrelatable, cardinality), costs, causes);
     }
     let is_map = schema.at("x-kubernetes-list-type").text() == "map";
-    let inside = apart.or((!is_map).then_some(schema));
+    let inside = uncorrelatable.or((!is_map).then_some(schema));
     for below in ["items", "additionalProperties"] {
         if schema.value.at(below).as_map().is_some() {
-            let apart = if below == "items" { inside } else { apart };
-            read(&schema.at(below), (depth + 1, apart, count), costs, causes);
+            let uncorrelatable = if below == "items" { inside } else { uncorrelatable };
+            validate_schema(
+                &schema.at(below),
+                (depth + 1, uncorrelatable, cardinality),
+                costs,
+                causes,
+            );
         }
     }
 }
 
 /// Type-checks a rule and its `messageExpression`, with `self` of type `self_type`.
-fn rule_mistakes(rule: &Field, own: &Type, apart: Option<&Field>, errors: &mut Errors) {
+fn validate_rule(
+    rule: &Field,
+    self_type: &Type,
+    uncorrelatable: Option<&Field>,
+    errors: &mut Errors,
+) {
     let (field, message) = (rule.at("rule"), rule.at("messageExpression"));
-    let may_be_new = rule.at("optionalOldSelf");
-    let old = if may_be_new.is_true() { Type::Unknown } else { own.clone() };
-    let known = || vec![("self", own.clone()), ("oldSelf", old.clone())];
-    let looks_back = field.text().contains("oldSelf");
-    let shown = || shown_rule(rule.value);
-    match (typed(field.text(), known()), apart) {
-        (Err(why), _) => errors.invalid(&field, shown(), format!("compilation failed: {why}")),
-        (Ok(found), _) if !matches!(found.as_str(), "" | "bool" | "dyn") => {
-            errors.invalid(&field, shown(), "cel expression must evaluate to a bool");
+    let optional_old_self = rule.at("optionalOldSelf");
+    let old = if optional_old_self.is_true() { Type::Unknown } else { self_type.clone() };
+    let variables = || vec![("self", self_type.clone()), ("oldSelf", old.clone())];
+    let uses_old_self = field.text().contains("oldSelf");
+    let bad_value = || shown_rule(rule.value);
+    match (type_check(field.text(), variables()), uncorrelatable) {
+        (Err(error), _) => {
+            errors.invalid(&field, bad_value(), format!("compilation failed: {error}"))
         }
-        (Ok(_), Some(apart)) if looks_back => {
+        (Ok(found), _) if !matches!(found.as_str(), "" | "bool" | "dyn") => {
+            errors.invalid(&field, bad_value(), "cel expression must evaluate to a bool");
+        }
+        (Ok(_), Some(uncorrelatable)) if uses_old_self => {
             let detail =
                 "oldSelf cannot be used on the uncorrelatable portion of the schema within";
-            errors.invalid(&field, field.text(), format!("{detail} {apart}"));
+            errors.invalid(&field, field.text(), format!("{detail} {uncorrelatable}"));
         }
         _ => {}
     }
-    if may_be_new.is_set() && !looks_back {
+    if optional_old_self.is_set() && !uses_old_self {
         let detail = "may not be set if oldSelf is not used in rule";
-        errors.invalid(&may_be_new, &may_be_new, detail);
+        errors.invalid(&optional_old_self, &optional_old_self, detail);
     }
     if message.text().is_empty() {
         return;
@@ -269,21 +281,21 @@ fn rule_mistakes(rule: &Field, own: &Type, apart: Option<&Field>, errors: &mut E
     if message.text().trim().is_empty() {
         return errors.required(&message, "messageExpression must be non-empty if specified");
     }
-    match typed(message.text(), known()) {
+    match type_check(message.text(), variables()) {
         Ok(found) if matches!(found.as_str(), "" | "string" | "dyn") => {}
         Ok(_) => {
-            errors.invalid(&message, shown(), "messageExpression must evaluate to a string");
+            errors.invalid(&message, bad_value(), "messageExpression must evaluate to a string");
         }
-        Err(why) => {
-            let detail = format!("messageExpression compilation failed: {why}");
-            errors.invalid(&message, shown(), detail);
+        Err(error) => {
+            let detail = format!("messageExpression compilation failed: {error}");
+            errors.invalid(&message, bad_value(), detail);
         }
     }
 }
 
 /// Checks that a default matches its schema and has no unknown fields. Models
 /// schema/defaulting/validation.go ValidateDefaults.
-fn default_mistakes(schema: &Field, causes: &mut Vec<Cause>) {
+fn validate_default(schema: &Field, causes: &mut Vec<Cause>) {
     let default = schema.at("default");
     if !default.is_set() {
         return;
@@ -293,7 +305,7 @@ fn default_mistakes(schema: &Field, causes: &mut Vec<Cause>) {
         errors.invalid(&default, &default, "must not have unknown fields");
         return causes.extend(errors.into_causes());
     }
-    for cause in validate_part(schema.value, default.value) {
+    for cause in validate_value(schema.value, default.value) {
         let field = match cause.field.as_str() {
             "" => default.to_string(),
             below => format!("{default}.{below}"),
@@ -308,7 +320,7 @@ mod tests {
     use orrery_testkit::document;
 
     #[test]
-    fn rules_hold_or_are_complained_of() {
+    fn failed_rules_are_reported() {
         let schema = document(
             "type: object
 properties:
@@ -326,7 +338,7 @@ properties:
         );
         let check = |object: &str, old: Option<&str>, expected: &[&str]| {
             let old = old.map(document);
-            let found = broken(&schema, &document(object), old.as_ref(), &mut Vec::new());
+            let found = evaluate_rules(&schema, &document(object), old.as_ref(), &mut Vec::new());
             let found: Vec<String> = found.iter().map(Cause::to_string).collect();
             assert_eq!(found, expected, "{object}");
         };
@@ -354,12 +366,13 @@ properties:
     }
 
     #[test]
-    fn rules_that_cannot_be_read_are_not_stored() {
+    fn rules_that_do_not_compile_are_rejected() {
         let definition = document(
             "spec: {versions: [{schema: {openAPIV3Schema: {type: object, properties: {spec: {type: \
              integer, x-kubernetes-validations: [{rule: foo > 1}]}}}}}]}",
         );
-        let texts: Vec<String> = mistakes(&definition).iter().map(Cause::to_string).collect();
+        let texts: Vec<String> =
+            validate_definition(&definition).iter().map(Cause::to_string).collect();
         assert_eq!(
             texts,
             ["spec.validation.openAPIV3Schema.properties[spec].x-kubernetes-validations[0].rule: \
@@ -371,15 +384,16 @@ properties:
     }
 
     #[test]
-    fn defaults_are_what_the_schema_wants() {
+    fn defaults_must_match_the_schema() {
         let check = |schema: &str, expected: Option<&str>| {
             let definition = document(&format!(
                 "spec: {{versions: [{{schema: {{openAPIV3Schema: {{type: object, properties: {{a: \
                  {schema}}}}}}}}}]}}"
             ));
-            let found: Vec<String> = mistakes(&definition).iter().map(Cause::to_string).collect();
+            let found: Vec<String> =
+                validate_definition(&definition).iter().map(Cause::to_string).collect();
             const PATH: &str = "spec.validation.openAPIV3Schema.properties[a].default";
-            let expected: Vec<_> = expected.iter().map(|why| format!("{PATH}{why}")).collect();
+            let expected: Vec<_> = expected.iter().map(|error| format!("{PATH}{error}")).collect();
             assert_eq!(found, expected, "{schema}");
         };
         check("{type: boolean, default: false}", None);

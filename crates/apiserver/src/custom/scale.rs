@@ -8,61 +8,61 @@ use orrery_validation::{Errors, Field};
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ScalePaths {
     /// `specReplicasPath`: the desired replica count.
-    pub wanted: Vec<Str>,
+    pub spec_replicas: Vec<Str>,
     /// `statusReplicasPath`: the observed replica count.
-    pub actual: Vec<Str>,
+    pub status_replicas: Vec<Str>,
     /// `labelSelectorPath`: the serialized label selector. Empty if not configured.
     pub selector: Vec<Str>,
 }
 
 /// Validates the replica counts and selector in a write to `part` of an object. Models
 /// ValidateScaleSpec and ValidateScaleStatus of registry/customresource/validator.go.
-pub fn mistakes(paths: &ScalePaths, object: &Value, part: Part) -> Vec<Cause> {
+pub fn validate(paths: &ScalePaths, object: &Value, part: Part) -> Vec<Cause> {
     let mut errors = Errors::default();
     if part != Part::Status {
-        count(&paths.wanted, object, &mut errors);
+        validate_replicas(&paths.spec_replicas, object, &mut errors);
     }
-    count(&paths.actual, object, &mut errors);
-    let (path, found) = found(&paths.selector, object);
-    if !(paths.selector.is_empty() || found.is_null() || found.as_str().is_some()) {
-        let place = Field::root(object);
-        errors.invalid(&place.called(&path, found), "", accessor(&path, found, "string"));
+    validate_replicas(&paths.status_replicas, object, &mut errors);
+    let (path, value) = lookup(&paths.selector, object);
+    if !(paths.selector.is_empty() || value.is_null() || value.as_str().is_some()) {
+        let root = Field::root(object);
+        errors.invalid(&root.called(&path, value), "", accessor_error(&path, value, "string"));
     }
     errors.into_causes()
 }
 
-fn count(path: &[Str], object: &Value, errors: &mut Errors) {
-    let (path, found) = found(path, object);
+fn validate_replicas(path: &[Str], object: &Value, errors: &mut Errors) {
+    let (path, value) = lookup(path, object);
     let root = Field::root(object);
-    let place = root.called(&path, found);
-    match found.as_int() {
-        None if found.is_null() => {}
-        None => errors.invalid(&place, 0, accessor(&path, found, "int64")),
+    let field = root.called(&path, value);
+    match value.as_int() {
+        None if value.is_null() => {}
+        None => errors.invalid(&field, 0, accessor_error(&path, value, "int64")),
         Some(number) if number < 0 => {
-            errors.invalid(&place, number, "should be a non-negative integer");
+            errors.invalid(&field, number, "should be a non-negative integer");
         }
         Some(number) if number > i64::from(i32::MAX) => {
             let detail = format!("should be less than or equal to {}", i32::MAX);
-            errors.invalid(&place, number, detail);
+            errors.invalid(&field, number, detail);
         }
         Some(_) => {}
     }
 }
 
 /// Returns `path` in `.a.b` notation, and the value at that path.
-fn found<'a>(path: &[Str], object: &'a Value) -> (String, &'a Value) {
+fn lookup<'a>(path: &[Str], object: &'a Value) -> (String, &'a Value) {
     let steps: Vec<&str> = path.iter().map(Str::as_str).collect();
     (format!(".{}", steps.join(".")), object.at_path(&steps))
 }
 
-fn accessor(path: &str, found: &Value, wanted: &str) -> String {
-    let (shown, given) = match found {
+fn accessor_error(path: &str, value: &Value, expected: &str) -> String {
+    let (printed, go_type) = match value {
         Value::Str(text) => (text.to_string(), "string"),
-        Value::Bool(_) => (found.to_json(), "bool"),
-        Value::Int(_) => (found.to_json(), "int64"),
-        Value::Float(_) => (found.to_json(), "float64"),
-        Value::List(_) => (found.to_json(), "[]interface {}"),
-        _ => (found.to_json(), "map[string]interface {}"),
+        Value::Bool(_) => (value.to_json(), "bool"),
+        Value::Int(_) => (value.to_json(), "int64"),
+        Value::Float(_) => (value.to_json(), "float64"),
+        Value::List(_) => (value.to_json(), "[]interface {}"),
+        _ => (value.to_json(), "map[string]interface {}"),
     };
-    format!("{path} accessor error: {shown} is of the type {given}, expected {wanted}")
+    format!("{path} accessor error: {printed} is of the type {go_type}, expected {expected}")
 }

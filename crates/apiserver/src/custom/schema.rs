@@ -6,7 +6,7 @@
 use orrery_api::{Fields, Path, Resource, Step, Value, decode};
 
 /// Fields that every object has, whatever its schema declares.
-const OF_OBJECTS: [&str; 3] = ["apiVersion", "kind", "metadata"];
+const META_FIELDS: [&str; 3] = ["apiVersion", "kind", "metadata"];
 /// Maximum nesting depth to which lists and maps are traversed.
 pub const DEPTH_MAX: usize = 64;
 
@@ -46,18 +46,18 @@ fn prune_value(
     if value.as_map().is_none_or(Fields::is_empty) {
         return;
     }
-    let keeps = is_true(schema, "x-kubernetes-preserve-unknown-fields");
-    let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+    let preserves_unknown = is_true(schema, "x-kubernetes-preserve-unknown-fields");
+    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
     value.make_map().retain(|key, field| {
-        if is_object && OF_OBJECTS.contains(&key) {
+        if is_object && META_FIELDS.contains(&key) {
             if key == "metadata" && !path.0.is_empty() {
                 *field = metadata(field, path, unknown);
             }
             return true;
         }
-        let schema = match known.at(key) {
-            Value::Null if others.as_map().is_some() => others,
-            Value::Null if keeps || others.as_bool() == Some(true) => return true,
+        let schema = match properties.at(key) {
+            Value::Null if additional.as_map().is_some() => additional,
+            Value::Null if preserves_unknown || additional.as_bool() == Some(true) => return true,
             Value::Null => {
                 unknown.push(path.key(key));
                 return false;
@@ -98,13 +98,18 @@ fn drop_nulls_below(schema: &Value, value: &mut Value, depth: usize) {
     }
     match value {
         Value::List(items) if !items.is_empty() => {
-            let of_items = schema.at("items");
-            value.make_list().iter_mut().for_each(|it| drop_nulls_below(of_items, it, depth + 1));
+            let item_schema = schema.at("items");
+            value
+                .make_list()
+                .iter_mut()
+                .for_each(|it| drop_nulls_below(item_schema, it, depth + 1));
         }
         Value::Map(fields) if !fields.is_empty() => {
-            let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+            let (properties, additional) =
+                (schema.at("properties"), schema.at("additionalProperties"));
             value.make_map().retain(|key, field| {
-                let schema = if known.at(key).is_null() { others } else { known.at(key) };
+                let schema =
+                    if properties.at(key).is_null() { additional } else { properties.at(key) };
                 if field.is_null() {
                     return schema.as_map().is_none() || is_true(schema, "nullable");
                 }
@@ -126,9 +131,12 @@ fn default_below(schema: &Value, value: &mut Value, depth: usize) {
         return;
     }
     if let Value::List(items) = value {
-        let of_items = schema.at("items");
-        if !items.is_empty() && !of_items.is_null() {
-            value.make_list().iter_mut().for_each(|item| default_below(of_items, item, depth + 1));
+        let item_schema = schema.at("items");
+        if !items.is_empty() && !item_schema.is_null() {
+            value
+                .make_list()
+                .iter_mut()
+                .for_each(|item| default_below(item_schema, item, depth + 1));
         }
         return;
     }
@@ -152,11 +160,11 @@ fn default_below(schema: &Value, value: &mut Value, depth: usize) {
             default_below(schema, field, depth + 1);
         }
     }
-    let others = schema.at("additionalProperties");
-    if others.as_map().is_some() {
-        let known = schema.at("properties");
-        let rest = fields.iter_mut().filter(|(key, _)| known.at(key).is_null());
-        rest.for_each(|(_, field)| default_below(others, field, depth + 1));
+    let additional = schema.at("additionalProperties");
+    if additional.as_map().is_some() {
+        let properties = schema.at("properties");
+        let rest = fields.iter_mut().filter(|(key, _)| properties.at(key).is_null());
+        rest.for_each(|(_, field)| default_below(additional, field, depth + 1));
     }
 }
 
@@ -182,7 +190,7 @@ properties:
     }
 
     #[test]
-    fn drops_what_it_does_not_know() {
+    fn prunes_unknown_fields() {
         let check = |text: &str, expected: &str, unknown: &[&str]| {
             let mut value = document(text);
             let found = prune(&schema(), &mut value);
@@ -212,14 +220,14 @@ properties:
     }
 
     #[test]
-    fn drops_nulls_that_cannot_be_any() {
+    fn drops_non_nullable_nulls() {
         let mut value = document("{spec: {size: null, ports: [null], labels: {a: null}, x: null}}");
         drop_nulls(&schema(), &mut value);
         assert_eq!(value, document("{spec: {size: null, ports: [null], labels: {}, x: null}}"));
     }
 
     #[test]
-    fn metadata_within_are_like_any() {
+    fn embedded_metadata_is_pruned_as_object_meta() {
         let schema = document(
             "{type: object, properties: {o: {type: object, x-kubernetes-embedded-resource: true, \
              x-kubernetes-preserve-unknown-fields: true}}}",

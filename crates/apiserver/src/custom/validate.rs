@@ -19,11 +19,15 @@ pub fn validate(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Caus
 
 /// Validates the embedded resources and list types in `object`, which replaces `old` on update.
 /// List type errors are ignored if `old` already had any.
-pub fn validate_parts(schema: &Value, object: &Value, old: Option<&Value>) -> Vec<Cause> {
+pub fn validate_embedded_and_lists(
+    schema: &Value,
+    object: &Value,
+    old: Option<&Value>,
+) -> Vec<Cause> {
     let mut errors = Errors::default();
     check_embedded(schema, &Field::root(object), 0, &mut errors);
-    if old.is_none_or(|old| lists(schema, old).is_empty()) {
-        errors.append(lists(schema, object));
+    if old.is_none_or(|old| validate_list_types(schema, old).is_empty()) {
+        errors.append(validate_list_types(schema, object));
     }
     errors.into_causes()
 }
@@ -37,41 +41,41 @@ fn check_embedded(schema: &Value, field: &Field, depth: usize, errors: &mut Erro
         check_embedded(schema.at("items"), &item, depth + 1, errors);
     }
     let Some(fields) = field.value.as_map() else { return };
-    if depth > 0 && is_on(schema, "x-kubernetes-embedded-resource") {
+    if depth > 0 && is_true(schema, "x-kubernetes-embedded-resource") {
         embedded(field, errors);
     }
-    let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
     for (name, _) in fields.iter() {
-        match known.at(name) {
-            Value::Null => check_embedded(others, &field.key(name), depth + 1, errors),
+        match properties.at(name) {
+            Value::Null => check_embedded(additional, &field.key(name), depth + 1, errors),
             below => check_embedded(below, &field.at(name), depth + 1, errors),
         }
     }
 }
 
 /// Validates a value below the root of an object, such as a default.
-pub fn validate_part(schema: &Value, part: &Value) -> Vec<Cause> {
+pub fn validate_value(schema: &Value, part: &Value) -> Vec<Cause> {
     let mut found = check(schema, &Field::root(part), None, 1).errors;
-    found.append(lists(schema, part));
+    found.append(validate_list_types(schema, part));
     found.into_causes()
 }
 
 /// The errors from a check and the number of checks that passed. The count picks the best match
 /// among alternative schemas.
 #[derive(Default)]
-struct Found {
+struct ValidationResult {
     errors: Errors,
     matches: usize,
 }
 
-impl Found {
+impl ValidationResult {
     fn merge(&mut self, other: Self) {
         self.errors.append(other.errors);
         self.matches += other.matches;
     }
 
     /// Merges the result of one of a schema's validators and counts it as a match.
-    fn take(&mut self, other: Self) {
+    fn merge_match(&mut self, other: Self) {
         self.merge(other);
         self.matches += 1;
     }
@@ -94,24 +98,24 @@ fn type_name(value: &Value) -> &'static str {
     }
 }
 
-fn is_on(schema: &Value, key: &str) -> bool {
+fn is_true(schema: &Value, key: &str) -> bool {
     schema.at(key).as_bool() == Some(true)
 }
 
 /// Validates a value, dropping the errors if it is unchanged. Models ratchetingValueValidator.
-fn check(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
+fn check(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> ValidationResult {
     let found = check_all(schema, field, old, depth);
     match old {
         Some(old) if !found.is_valid() && old == field.value => {
-            Found { matches: found.matches, ..Found::default() }
+            ValidationResult { matches: found.matches, ..ValidationResult::default() }
         }
         _ => found,
     }
 }
 
 /// Validates a value without ratcheting at this level. Models SchemaValidator Validate.
-fn check_all(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
-    let mut found = Found::default();
+fn check_all(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> ValidationResult {
+    let mut found = ValidationResult::default();
     if depth > DEPTH_MAX || schema.as_map().is_none() {
         return found;
     }
@@ -120,66 +124,67 @@ fn check_all(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -
         found.merge(check_enum(schema, field));
         return found;
     }
-    if !schema.at("type").is_null() || is_on(schema, "x-kubernetes-int-or-string") {
-        found.take(check_type(schema, field));
+    if !schema.at("type").is_null() || is_true(schema, "x-kubernetes-int-or-string") {
+        found.merge_match(check_type(schema, field));
     }
-    found.take(check_compound(schema, field, old, depth));
+    found.merge_match(check_compound(schema, field, old, depth));
     match field.value {
-        Value::Str(text) => check_text(schema, field, text, &mut found),
-        Value::Int(_) | Value::Float(_) => found.take(check_number(schema, field)),
-        Value::List(_) => found.take(check_items(schema, field, old, depth)),
+        Value::Str(text) => check_string(schema, field, text, &mut found),
+        Value::Int(_) | Value::Float(_) => found.merge_match(check_number(schema, field)),
+        Value::List(_) => found.merge_match(check_items(schema, field, old, depth)),
         _ => {}
     }
-    found.take(check_enum(schema, field));
+    found.merge_match(check_enum(schema, field));
     if field.value.as_map().is_some() {
-        found.take(check_fields(schema, field, old, depth));
+        found.merge_match(check_fields(schema, field, old, depth));
     }
     found.matches += 1;
     found
 }
 
 /// Models typeValidator Validate.
-fn check_type(schema: &Value, field: &Field) -> Found {
-    let either = is_on(schema, "x-kubernetes-int-or-string");
-    let wanted = if either { "integer,string" } else { schema.at("type").text() };
-    let has = |name: &str| wanted.is_empty() || wanted.split(',').any(|own| own == name);
-    let (given, format) = (type_name(field.value), formats::of(schema));
-    let (is_right, own_format) = match field.value {
-        Value::Null => (has("null") || is_on(schema, "nullable"), ""),
+fn check_type(schema: &Value, field: &Field) -> ValidationResult {
+    let is_int_or_string = is_true(schema, "x-kubernetes-int-or-string");
+    let expected = if is_int_or_string { "integer,string" } else { schema.at("type").text() };
+    let has =
+        |name: &str| expected.is_empty() || expected.split(',').any(|allowed| allowed == name);
+    let (actual, format) = (type_name(field.value), formats::supported_format(schema));
+    let (is_valid, actual_format) = match field.value {
+        Value::Null => (has("null") || is_true(schema, "nullable"), ""),
         // A number with no fractional part is an integer, however it is written.
         Value::Float(number) => {
-            let is_whole = *number == number.trunc() && number.abs() < WHOLE_MAX;
-            (has("number") || is_whole && has("integer"), "float64")
+            let is_integer = *number == number.trunc() && number.abs() < EXACT_INTEGER_LIMIT;
+            (has("number") || is_integer && has("integer"), "float64")
         }
         Value::Int(_) => (has("integer") || has("number"), "int64"),
         // With a format set, strings and lists pass unless the type is numeric.
         Value::Str(_) | Value::List(_) => {
             let is_numeric = has("integer") || has("number");
-            (has(given) || !format.is_empty() && !is_numeric, "")
+            (has(actual) || !format.is_empty() && !is_numeric, "")
         }
-        _ => (has(given), ""),
+        _ => (has(actual), ""),
     };
-    if is_right {
-        return Found { matches: 1, ..Found::default() };
+    if is_valid {
+        return ValidationResult { matches: 1, ..ValidationResult::default() };
     }
-    let tells_format = !matches!(field.value, Value::Null | Value::Str(_) | Value::List(_));
-    let (wanted, given) = match format {
-        "" => (wanted, given),
-        format if tells_format => (format, own_format),
-        _ => (wanted, given),
+    let reports_format = !matches!(field.value, Value::Null | Value::Str(_) | Value::List(_));
+    let (expected, actual) = match format {
+        "" => (expected, actual),
+        format if reports_format => (format, actual_format),
+        _ => (expected, actual),
     };
-    let mut found = Found::default();
-    let detail = format!("{field} in body must be of type {wanted}: {}", quote(given));
-    found.errors.type_invalid(field, given, &detail);
+    let mut found = ValidationResult::default();
+    let detail = format!("{field} in body must be of type {expected}: {}", quote(actual));
+    found.errors.type_invalid(field, actual, &detail);
     found
 }
 
 /// 2^53. From here on, an `f64` no longer represents every integer exactly.
-const WHOLE_MAX: f64 = 9_007_199_254_740_992.0;
+const EXACT_INTEGER_LIMIT: f64 = 9_007_199_254_740_992.0;
 
-fn check_enum(schema: &Value, field: &Field) -> Found {
+fn check_enum(schema: &Value, field: &Field) -> ValidationResult {
     let allowed = schema.at("enum").items();
-    let mut found = Found::default();
+    let mut found = ValidationResult::default();
     if !allowed.is_empty() && !allowed.contains(field.value) {
         let text = |value: &Value| match value {
             Value::Str(text) => text.to_string(),
@@ -193,28 +198,28 @@ fn check_enum(schema: &Value, field: &Field) -> Found {
 }
 
 /// Checks a string's length and pattern, reporting only the first error, and its format.
-fn check_text(schema: &Value, field: &Field, text: &str, found: &mut Found) {
-    let mut own = Found::default();
+fn check_string(schema: &Value, field: &Field, text: &str, found: &mut ValidationResult) {
+    let mut result = ValidationResult::default();
     let length = text.chars().count() as i64;
-    let (least, most) = (schema.at("minLength").as_int(), schema.at("maxLength").as_int());
+    let (min, max) = (schema.at("minLength").as_int(), schema.at("maxLength").as_int());
     let pattern = schema.at("pattern").text();
-    if let Some(most) = most.filter(|most| length > *most) {
-        own.errors.too_long(field, usize::try_from(most).unwrap_or(0));
-    } else if let Some(least) = least.filter(|least| length < *least) {
-        let detail = format!("{field} in body should be at least {least} chars long");
-        own.errors.invalid(field, text, detail);
+    if let Some(max) = max.filter(|max| length > *max) {
+        result.errors.too_long(field, usize::try_from(max).unwrap_or(0));
+    } else if let Some(min) = min.filter(|min| length < *min) {
+        let detail = format!("{field} in body should be at least {min} chars long");
+        result.errors.invalid(field, text, detail);
     } else if !pattern.is_empty() && !matches(pattern, text) {
-        own.errors.invalid(field, text, format!("{field} in body should match '{pattern}'"));
+        result.errors.invalid(field, text, format!("{field} in body should match '{pattern}'"));
     }
-    found.take(own);
-    let format = formats::of(schema);
-    if formats::is_known(format) {
-        let mut own = Found::default();
-        if !formats::is_one(format, text) {
+    found.merge_match(result);
+    let format = formats::supported_format(schema);
+    if formats::is_string_format(format) {
+        let mut result = ValidationResult::default();
+        if !formats::is_valid(format, text) {
             let detail = format!("{field} in body must be of type {format}: {}", quote(text));
-            own.errors.type_invalid(field, text, &detail);
+            result.errors.type_invalid(field, text, &detail);
         }
-        found.take(own);
+        found.merge_match(result);
     }
 }
 
@@ -237,49 +242,50 @@ fn number(value: &Value) -> Option<f64> {
 }
 
 /// Models numberValidator Validate.
-fn check_number(schema: &Value, field: &Field) -> Found {
-    let mut found = Found { matches: 1, ..Found::default() };
-    let Some(given) = number(field.value) else { return found };
+fn check_number(schema: &Value, field: &Field) -> ValidationResult {
+    let mut found = ValidationResult { matches: 1, ..ValidationResult::default() };
+    let Some(actual) = number(field.value) else { return found };
     let (kind, format) = (schema.at("type").text(), schema.at("format").text());
-    let is_within = match format {
-        "int32" => given >= f64::from(i32::MIN) && given <= f64::from(i32::MAX),
-        "float" => given.abs() <= f64::from(f32::MAX),
+    let in_range = match format {
+        "int32" => actual >= f64::from(i32::MIN) && actual <= f64::from(i32::MAX),
+        "float" => actual.abs() <= f64::from(f32::MAX),
         _ => true,
     };
-    if matches!((kind, format), ("integer", "int32") | ("number", "float")) && !is_within {
+    if matches!((kind, format), ("integer", "int32") | ("number", "float")) && !in_range {
         let detail =
             format!("Checked value must be of type {kind} with format {format} in {field}");
-        found.errors.unplaced(Json("\"\"".into()), &detail);
+        found.errors.invalid_without_path(Json("\"\"".into()), &detail);
     }
-    let mut complain = |limit: &str, words: &str| {
-        let shown = schema.at(limit).to_json();
-        found.errors.invalid(field, field, format!("{field} in body should be {words} {shown}"));
+    let mut report = |limit: &str, relation: &str| {
+        let bound = schema.at(limit).to_json();
+        found.errors.invalid(field, field, format!("{field} in body should be {relation} {bound}"));
     };
-    if let Some(unit) = number(schema.at("multipleOf")) {
+    if let Some(factor) = number(schema.at("multipleOf")) {
         // For an integer value, the factor is truncated to an integer.
-        let unit = if matches!(field.value, Value::Int(_)) { unit.trunc() } else { unit };
-        if unit <= 0.0 {
-            let why = format!("factor MultipleOf declared for {field} must be positive: {unit}");
-            found.errors.invalid(field, Json(unit.to_string()), why);
-        } else if (given / unit).fract() != 0.0 {
-            complain("multipleOf", "a multiple of");
+        let factor = if matches!(field.value, Value::Int(_)) { factor.trunc() } else { factor };
+        if factor <= 0.0 {
+            let reason =
+                format!("factor MultipleOf declared for {field} must be positive: {factor}");
+            found.errors.invalid(field, Json(factor.to_string()), reason);
+        } else if (actual / factor).fract() != 0.0 {
+            report("multipleOf", "a multiple of");
         }
     }
-    let mut complain = |limit: &str, words: &str| {
-        let shown = schema.at(limit).to_json();
-        found.errors.invalid(field, field, format!("{field} in body should be {words} {shown}"));
+    let mut report = |limit: &str, relation: &str| {
+        let bound = schema.at(limit).to_json();
+        found.errors.invalid(field, field, format!("{field} in body should be {relation} {bound}"));
     };
-    if let Some(least) = number(schema.at("minimum")) {
-        match is_on(schema, "exclusiveMinimum") {
-            true if given <= least => complain("minimum", "greater than"),
-            false if given < least => complain("minimum", "greater than or equal to"),
+    if let Some(min) = number(schema.at("minimum")) {
+        match is_true(schema, "exclusiveMinimum") {
+            true if actual <= min => report("minimum", "greater than"),
+            false if actual < min => report("minimum", "greater than or equal to"),
             _ => {}
         }
     }
-    if let Some(most) = number(schema.at("maximum")) {
-        match is_on(schema, "exclusiveMaximum") {
-            true if given >= most => complain("maximum", "less than"),
-            false if given > most => complain("maximum", "less than or equal to"),
+    if let Some(max) = number(schema.at("maximum")) {
+        match is_true(schema, "exclusiveMaximum") {
+            true if actual >= max => report("maximum", "less than"),
+            false if actual > max => report("maximum", "less than or equal to"),
             _ => {}
         }
     }
@@ -287,20 +293,25 @@ fn check_number(schema: &Value, field: &Field) -> Found {
 }
 
 /// Models schemaSliceValidator Validate.
-fn check_items(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
-    let mut found = Found { matches: 1, ..Found::default() };
-    let of_items = schema.at("items");
+fn check_items(
+    schema: &Value,
+    field: &Field,
+    old: Option<&Value>,
+    depth: usize,
+) -> ValidationResult {
+    let mut found = ValidationResult { matches: 1, ..ValidationResult::default() };
+    let item_schema = schema.at("items");
     for item in field.items() {
         let before = old.and_then(|old| old_item(schema, old, item.value));
-        found.merge(check(of_items, &item, before, depth + 1));
+        found.merge(check(item_schema, &item, before, depth + 1));
     }
     let count = field.len();
-    if let Some(least) = schema.at("minItems").as_int().filter(|least| (count as i64) < *least) {
-        let detail = format!("{field} in body should have at least {least} items");
+    if let Some(min) = schema.at("minItems").as_int().filter(|min| (count as i64) < *min) {
+        let detail = format!("{field} in body should have at least {min} items");
         found.errors.invalid(field, count as i64, detail);
     }
-    if let Some(most) = schema.at("maxItems").as_int().filter(|most| count as i64 > *most) {
-        found.errors.too_many(field, count, usize::try_from(most).unwrap_or(0));
+    if let Some(max) = schema.at("maxItems").as_int().filter(|max| count as i64 > *max) {
+        found.errors.too_many(field, count, usize::try_from(max).unwrap_or(0));
     }
     found
 }
@@ -311,33 +322,39 @@ pub fn old_item<'a>(schema: &Value, old: &'a Value, item: &Value) -> Option<&'a 
     if schema.at("x-kubernetes-list-type").text() != "map" || keys.is_empty() {
         return None;
     }
-    let is_it = |old: &&Value| keys.iter().all(|key| old.at(key.text()) == item.at(key.text()));
-    old.items().iter().find(is_it)
+    let has_same_keys =
+        |old: &&Value| keys.iter().all(|key| old.at(key.text()) == item.at(key.text()));
+    old.items().iter().find(has_same_keys)
 }
 
 /// Checks an object's properties, then its required fields. Models objectValidator Validate.
-fn check_fields(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
-    let mut found = Found::default();
+fn check_fields(
+    schema: &Value,
+    field: &Field,
+    old: Option<&Value>,
+    depth: usize,
+) -> ValidationResult {
+    let mut found = ValidationResult::default();
     let Some(fields) = field.value.as_map() else { return found };
     let count = fields.len();
-    if let Some(least) = schema.at("minProperties").as_int().filter(|n| (count as i64) < *n) {
-        let detail = format!("{field} in body should have at least {least} properties");
+    if let Some(min) = schema.at("minProperties").as_int().filter(|n| (count as i64) < *n) {
+        let detail = format!("{field} in body should have at least {min} properties");
         found.errors.invalid(field, count as i64, detail);
     }
-    if let Some(most) = schema.at("maxProperties").as_int().filter(|n| count as i64 > *n) {
-        found.errors.too_many(field, count, usize::try_from(most).unwrap_or(0));
+    if let Some(max) = schema.at("maxProperties").as_int().filter(|n| count as i64 > *n) {
+        found.errors.too_many(field, count, usize::try_from(max).unwrap_or(0));
     }
-    let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
     for (name, _) in fields.iter() {
-        let below = match known.at(name) {
-            Value::Null if others.as_map().is_some() => others,
+        let below = match properties.at(name) {
+            Value::Null if additional.as_map().is_some() => additional,
             Value::Null => continue,
             below => below,
         };
         // `apiVersion` and `kind` are not ratcheted: the old object may be of another version.
-        let is_told = depth == 0 && matches!(name.as_str(), "apiVersion" | "kind");
+        let is_type_meta = depth == 0 && matches!(name.as_str(), "apiVersion" | "kind");
         let before = old.and_then(Value::as_map).and_then(|old| old.get(name));
-        found.merge(check(below, &field.at(name), before.filter(|_| !is_told), depth + 1));
+        found.merge(check(below, &field.at(name), before.filter(|_| !is_type_meta), depth + 1));
     }
     for name in schema.at("required").items() {
         if !fields.contains_key(name.text()) {
@@ -349,32 +366,37 @@ fn check_fields(schema: &Value, field: &Field, old: Option<&Value>, depth: usize
 
 /// Checks `anyOf`, `oneOf`, `allOf` and `not`. If no alternative is valid, reports the errors of
 /// the closest one. Models schemaPropsValidator Validate.
-fn check_compound(schema: &Value, field: &Field, old: Option<&Value>, depth: usize) -> Found {
-    let mut found = Found::default();
-    let results = |name: &str| -> Vec<Found> {
+fn check_compound(
+    schema: &Value,
+    field: &Field,
+    old: Option<&Value>,
+    depth: usize,
+) -> ValidationResult {
+    let mut found = ValidationResult::default();
+    let results = |name: &str| -> Vec<ValidationResult> {
         let all = schema.at(name).items().iter();
         all.map(|part| check_all(part, field, old, depth + 1)).collect()
     };
-    let shown = quote(&field.to_string());
-    let nothing = || Json("\"\"".into());
+    let path = quote(&field.to_string());
+    let empty = || Json("\"\"".into());
     let any = results("anyOf");
     if !any.is_empty() {
-        if !any.iter().any(Found::is_valid) {
-            let detail = format!("{shown} must validate at least one schema (anyOf)");
-            found.errors.unplaced(nothing(), &detail);
+        if !any.iter().any(ValidationResult::is_valid) {
+            let detail = format!("{path} must validate at least one schema (anyOf)");
+            found.errors.invalid_without_path(empty(), &detail);
         }
         best(any).into_iter().for_each(|best| found.merge(best));
     }
     let one = results("oneOf");
     if !one.is_empty() {
         let valid = one.iter().filter(|result| result.is_valid()).count();
-        let why = match valid {
+        let reason = match valid {
             0 => "Found none valid".to_owned(),
             valid => format!("Found {valid} valid alternatives"),
         };
         if valid != 1 {
-            let detail = format!("{shown} must validate one and only one schema (oneOf). {why}");
-            found.errors.unplaced(nothing(), &detail);
+            let detail = format!("{path} must validate one and only one schema (oneOf). {reason}");
+            found.errors.invalid_without_path(empty(), &detail);
         }
         if valid < 2 {
             best(one).into_iter().for_each(|best| found.merge(best));
@@ -385,30 +407,30 @@ fn check_compound(schema: &Value, field: &Field, old: Option<&Value>, depth: usi
     all.into_iter().for_each(|result| found.merge(result));
     if valid != count {
         let more = if valid == 0 { ". None validated" } else { "" };
-        let detail = format!("{shown} must validate all the schemas (allOf){more}");
-        found.errors.unplaced(nothing(), &detail);
+        let detail = format!("{path} must validate all the schemas (allOf){more}");
+        found.errors.invalid_without_path(empty(), &detail);
     }
     let not = schema.at("not");
     if !not.is_null() && check_all(not, field, old, depth + 1).is_valid() {
-        let detail = format!("{shown} must not validate the schema (not)");
-        found.errors.unplaced(nothing(), &detail);
+        let detail = format!("{path} must not validate the schema (not)");
+        found.errors.invalid_without_path(empty(), &detail);
     }
     found.matches += 1;
     found
 }
 
 /// Returns the first valid result, or else the first with the most matches.
-fn best(mut results: Vec<Found>) -> Option<Found> {
-    if let Some(at) = results.iter().position(Found::is_valid) {
+fn best(mut results: Vec<ValidationResult>) -> Option<ValidationResult> {
+    if let Some(at) = results.iter().position(ValidationResult::is_valid) {
         return Some(results.swap_remove(at));
     }
-    let most = results.iter().map(|result| result.matches).max()?;
-    let at = results.iter().position(|result| result.matches == most)?;
+    let max = results.iter().map(|result| result.matches).max()?;
+    let at = results.iter().position(|result| result.matches == max)?;
     Some(results.swap_remove(at))
 }
 
 /// Checks that set and map lists have no duplicates. Models ValidateListSetsAndMaps.
-fn lists(schema: &Value, object: &Value) -> Errors {
+fn validate_list_types(schema: &Value, object: &Value) -> Errors {
     let mut errors = Errors::default();
     check_lists(schema, &Field::root(object), 0, &mut errors);
     errors
@@ -419,51 +441,51 @@ fn check_lists(schema: &Value, field: &Field, depth: usize, errors: &mut Errors)
         return;
     }
     if let Value::List(items) = field.value {
-        unique(schema, field, items, errors);
+        check_unique(schema, field, items, errors);
         for item in field.items() {
             check_lists(schema.at("items"), &item, depth + 1, errors);
         }
         return;
     }
-    let (known, others) = (schema.at("properties"), schema.at("additionalProperties"));
+    let (properties, additional) = (schema.at("properties"), schema.at("additionalProperties"));
     for (name, _) in field.value.as_map().into_iter().flat_map(Fields::iter) {
-        match known.at(name) {
-            Value::Null => check_lists(others, &field.key(name), depth + 1, errors),
+        match properties.at(name) {
+            Value::Null => check_lists(additional, &field.key(name), depth + 1, errors),
             below => check_lists(below, &field.at(name), depth + 1, errors),
         }
     }
 }
 
 /// Reports each duplicated item once.
-fn unique(schema: &Value, field: &Field, items: &[Value], errors: &mut Errors) {
+fn check_unique(schema: &Value, field: &Field, items: &[Value], errors: &mut Errors) {
     let keys = schema.at("x-kubernetes-list-map-keys").items();
-    let mark = |item: &Value| -> Value {
-        let given = keys.iter().filter(|key| !item.at(key.text()).is_null());
+    let identity = |item: &Value| -> Value {
+        let present = keys.iter().filter(|key| !item.at(key.text()).is_null());
         let key = |key: &Value| (key.text().into(), item.at(key.text()).clone());
         match schema.at("x-kubernetes-list-type").text() {
             "set" => item.clone(),
-            _ => given.map(key).collect::<Fields>().into(),
+            _ => present.map(key).collect::<Fields>().into(),
         }
     };
     match schema.at("x-kubernetes-list-type").text() {
         "set" => {}
         "map" => {
-            let wrong =
+            let invalid =
                 field.items().find(|item| !item.value.is_null() && item.value.as_map().is_none());
-            if let Some(wrong) = wrong {
+            if let Some(invalid) = invalid {
                 let detail = "must be an object for an array of list-type map";
-                return errors.invalid(&wrong, &wrong, detail);
+                return errors.invalid(&invalid, &invalid, detail);
             }
         }
         _ => return,
     }
     let mut seen = orrery_sim::VecMap::new();
     for (at, item) in items.iter().enumerate() {
-        let mark = mark(item);
-        let times = seen.entry(mark.to_json()).or_insert(0);
+        let identity = identity(item);
+        let times = seen.entry(identity.to_json()).or_insert(0);
         *times += 1;
         if *times == 2 {
-            errors.duplicate(&field.index(at), &mark, "");
+            errors.duplicate(&field.index(at), &identity, "");
         }
     }
 }
@@ -473,9 +495,9 @@ mod tests {
     use super::*;
     use orrery_testkit::document;
 
-    fn whole(schema: &Value, object: &Value) -> Vec<Cause> {
+    fn validate_all(schema: &Value, object: &Value) -> Vec<Cause> {
         let mut causes = validate(schema, object, None);
-        causes.extend(validate_parts(schema, object, None));
+        causes.extend(validate_embedded_and_lists(schema, object, None));
         causes
     }
 
@@ -484,12 +506,12 @@ mod tests {
         let schema = format!("{{type: object, properties: {{spec: {schema}}}}}");
         let object = document(&format!("{{kind: A, spec: {value}}}"));
         let found: Vec<String> =
-            whole(&document(&schema), &object).iter().map(Cause::to_string).collect();
+            validate_all(&document(&schema), &object).iter().map(Cause::to_string).collect();
         assert_eq!(found, expected, "{schema} {value}");
     }
 
     #[test]
-    fn complains_of_plain_values_as_the_real_server_does() {
+    fn scalar_errors_match_upstream() {
         check(
             "{type: integer}",
             "many",
@@ -557,7 +579,7 @@ mod tests {
     }
 
     #[test]
-    fn complains_of_lists_and_maps_as_the_real_server_does() {
+    fn list_and_map_errors_match_upstream() {
         let spec = |fields: &str| format!("{{type: object, properties: {{{fields}}}}}");
         check(
             "{type: array, items: {type: string}, minItems: 1}",

@@ -15,10 +15,10 @@ pub const CATCH_ALL: &str = "catch-all";
 
 /// All FlowSchemas, in matching order.
 #[derive(Clone, Debug, Default)]
-pub struct Schemas(Vec<Schema>);
+pub struct FlowSchemas(Vec<FlowSchema>);
 
 #[derive(Clone, Debug)]
-struct Schema {
+struct FlowSchema {
     name: Str,
     precedence: i64,
     spec: Value,
@@ -33,100 +33,101 @@ pub struct Flow {
     pub hash: u64,
 }
 
-impl Schemas {
+impl FlowSchemas {
     /// Loads the FlowSchemas from the cache, skipping those whose priority level does not exist.
-    pub fn of(cache: &WatchCache, is_level: impl Fn(&str) -> bool) -> Self {
+    pub fn from_cache(cache: &WatchCache, level_exists: impl Fn(&str) -> bool) -> Self {
         let all = cache.collection(Resource::FLOWSCHEMAS);
         let schema = |object: &Object| {
             let spec = object.part("spec").clone();
             let precedence = spec.at("matchingPrecedence").as_int().unwrap_or(1000);
-            Schema { name: object.name().into(), precedence, spec }
+            FlowSchema { name: object.name().into(), precedence, spec }
         };
         let all = all.into_iter().flat_map(|all| all.iter()).map(schema);
-        let mut all: Vec<Schema> = all.filter(|schema| is_level(schema.level())).collect();
+        let mut all: Vec<FlowSchema> = all.filter(|schema| level_exists(schema.level())).collect();
         all.shared_sort_by(|a, b| (a.precedence, &a.name).cmp(&(b.precedence, &b.name)));
         Self(all)
     }
 
     /// Classifies a request by the first matching FlowSchema.
-    pub fn flow(&self, who: &Subject, access: &Access) -> Flow {
-        let Some(schema) = self.0.iter().find(|schema| schema.matches(who, access)) else {
+    pub fn classify(&self, requester: &Subject, access: &Access) -> Flow {
+        let Some(schema) = self.0.iter().find(|schema| schema.matches(requester, access)) else {
             return Flow { level: Str::new_static(CATCH_ALL), hash: 0 };
         };
-        let apart = match schema.spec.at_path(&["distinguisherMethod", "type"]).text() {
-            "ByUser" => who.user.as_str(),
+        let distinguisher = match schema.spec.at_path(&["distinguisherMethod", "type"]).text() {
+            "ByUser" => requester.user.as_str(),
             "ByNamespace" => &access.namespace,
             _ => "",
         };
         let digest = Sha256::new().chain_update(&*schema.name).chain_update([0]);
-        let digest = digest.chain_update(apart).finalize();
+        let digest = digest.chain_update(distinguisher).finalize();
         let hash = digest.iter().take(8).rev().fold(0, |hash, byte| hash << 8 | u64::from(*byte));
         Flow { level: schema.level().into(), hash }
     }
 }
 
-impl Schema {
+impl FlowSchema {
     fn level(&self) -> &str {
         self.spec.at_path(&["priorityLevelConfiguration", "name"]).text()
     }
 
-    fn matches(&self, who: &Subject, access: &Access) -> bool {
-        let is_meant = |rule: &Value, list: &str, matches: fn(&Value, &Access) -> bool| {
+    fn matches(&self, requester: &Subject, access: &Access) -> bool {
+        let any_matches = |rule: &Value, list: &str, matches: fn(&Value, &Access) -> bool| {
             rule.at(list).items().iter().any(|rule| matches(rule, access))
         };
         self.spec.at("rules").items().iter().any(|rule| {
-            rule.at("subjects").items().iter().any(|subject| is_subject(subject, who))
+            rule.at("subjects").items().iter().any(|subject| matches_subject(subject, requester))
                 && match access.path.is_empty() {
-                    true => is_meant(rule, "resourceRules", is_resource),
-                    false => is_meant(rule, "nonResourceRules", is_path),
+                    true => any_matches(rule, "resourceRules", matches_resource),
+                    false => any_matches(rule, "nonResourceRules", matches_non_resource),
                 }
         })
     }
 }
 
-fn is_subject(subject: &Value, who: &Subject) -> bool {
+fn matches_subject(subject: &Value, requester: &Subject) -> bool {
     let name = |field: &str| subject.at_path(&[field, "name"]).text();
     match subject.at("kind").text() {
-        "User" => matches!(name("user"), wanted if wanted == "*" || wanted == who.user),
+        "User" => matches!(name("user"), pattern if pattern == "*" || pattern == requester.user),
         "Group" => {
-            matches!(name("group"), wanted if wanted == "*" || who.groups.iter().any(|g| g == wanted))
+            matches!(name("group"), pattern if pattern == "*" || requester.groups.iter().any(|g| g == pattern))
         }
         "ServiceAccount" => {
             let namespace = subject.at_path(&["serviceAccount", "namespace"]).text();
-            let account = who.user.strip_prefix("system:serviceaccount:");
-            account.and_then(|account| account.split_once(':')).is_some_and(|(within, account)| {
-                within == namespace && matches!(name("serviceAccount"), wanted if wanted == "*" || wanted == account)
+            let account = requester.user.strip_prefix("system:serviceaccount:");
+            account.and_then(|account| account.split_once(':')).is_some_and(|(account_namespace, account)| {
+                account_namespace == namespace && matches!(name("serviceAccount"), pattern if pattern == "*" || pattern == account)
             })
         }
         _ => false,
     }
 }
 
-fn is_resource(rule: &Value, access: &Access) -> bool {
+fn matches_resource(rule: &Value, access: &Access) -> bool {
     let resource = match access.subresource.as_str() {
         "" => access.resource.to_string(),
         part => format!("{}/{part}", access.resource),
     };
-    names(rule, "verbs", &access.verb)
-        && names(rule, "resources", &resource)
-        && names(rule, "apiGroups", &access.group)
+    list_contains(rule, "verbs", &access.verb)
+        && list_contains(rule, "resources", &resource)
+        && list_contains(rule, "apiGroups", &access.group)
         && match access.namespace.as_str() {
             "" => rule.at("clusterScope").as_bool() == Some(true),
-            namespace => names(rule, "namespaces", namespace),
+            namespace => list_contains(rule, "namespaces", namespace),
         }
 }
 
-fn is_path(rule: &Value, access: &Access) -> bool {
+fn matches_non_resource(rule: &Value, access: &Access) -> bool {
     let paths = rule.at("nonResourceURLs").items().iter().map(Value::text);
-    let is_it = |path: &str| {
+    let matches_path = |path: &str| {
         let start = path.strip_suffix('*').unwrap_or(path).trim_end_matches('/');
         path == access.path
             || access.path.strip_prefix(start).is_some_and(|rest| rest.starts_with('/'))
     };
-    names(rule, "verbs", &access.verb) && paths.into_iter().any(|path| path == "*" || is_it(path))
+    list_contains(rule, "verbs", &access.verb)
+        && paths.into_iter().any(|path| path == "*" || matches_path(path))
 }
 
 /// Returns whether a rule's `list` contains `value` or `*`.
-fn names(rule: &Value, list: &str, what: &str) -> bool {
-    rule.at(list).items().iter().any(|item| matches!(item.text(), "*") || item.text() == what)
+fn list_contains(rule: &Value, list: &str, value: &str) -> bool {
+    rule.at(list).items().iter().any(|item| matches!(item.text(), "*") || item.text() == value)
 }

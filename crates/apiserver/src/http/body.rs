@@ -2,42 +2,42 @@
 //!
 //! Models apimachinery/pkg/runtime/serializer and the handlers that decode request bodies.
 
-use super::media::{self, Media};
-use super::path::Place;
+use super::negotiation::{self, MediaType};
+use super::request_info::RequestInfo;
 use orrery_api::rpc::Patch;
 use orrery_api::{Fields, HttpRequest, Reason, Status, Value};
 use orrery_manifest as manifest;
 
 /// Decodes a request body according to its `Content-Type`.
-pub fn of(http: &HttpRequest) -> Result<Value, Status> {
-    read(media::of_body(http.header("content-type"))?, &http.body)
+pub fn decode(http: &HttpRequest) -> Result<Value, Status> {
+    decode_as(negotiation::from_content_type(http.header("content-type"))?, &http.body)
 }
 
-fn read(media: Media, text: &str) -> Result<Value, Status> {
+fn decode_as(media: MediaType, text: &str) -> Result<Value, Status> {
     match media {
-        Media::Json => json(text),
-        Media::Yaml => yaml(text),
+        MediaType::Json => json(text),
+        MediaType::Yaml => yaml(text),
     }
 }
 
 /// Decodes the object in a request body, defaulting `apiVersion` and `kind` from the path.
-pub fn object(http: &HttpRequest, place: &Place) -> Result<Value, Status> {
-    let kind = match place.part.as_str() {
+pub fn object(http: &HttpRequest, info: &RequestInfo) -> Result<Value, Status> {
+    let kind = match info.subresource.as_str() {
         "scale" => "Scale",
         "eviction" => "Eviction",
         "binding" => "Binding",
         "token" => "TokenRequest",
-        _ => place.kind,
+        _ => info.kind,
     };
-    let unrecognized = |why: &str| {
+    let unrecognized = |reason: &str| {
         Status::bad_request(format!(
             "the object provided is unrecognized (must be of type {kind}): couldn't get \
-             version/kind; json parse error: {why} ({})",
-            beginning(&http.body)
+             version/kind; json parse error: {reason} ({})",
+            summarize_data(&http.body)
         ))
     };
-    let media = media::of_body(http.header("content-type"))?;
-    let mut value = read(media, &http.body).map_err(|status| unrecognized(&status.message))?;
+    let media = negotiation::from_content_type(http.header("content-type"))?;
+    let mut value = decode_as(media, &http.body).map_err(|status| unrecognized(&status.message))?;
     if value.as_map().is_none() {
         return Err(unrecognized(&format!(
             "json: cannot unmarshal {} into Go value of type struct {{ APIVersion string \
@@ -45,10 +45,12 @@ pub fn object(http: &HttpRequest, place: &Place) -> Result<Value, Status> {
             value.go_kind()
         )));
     }
-    if place.part.is_empty() || place.part == "status" || place.part == "finalize" {
-        for (field, own) in [("apiVersion", place.group_version.clone()), ("kind", kind.into())] {
+    if info.subresource.is_empty() || info.subresource == "status" || info.subresource == "finalize"
+    {
+        for (field, default) in [("apiVersion", info.group_version.clone()), ("kind", kind.into())]
+        {
             if value.at(field).is_empty() {
-                *value.entry(field) = own.into();
+                *value.entry(field) = default.into();
             }
         }
     }
@@ -57,15 +59,15 @@ pub fn object(http: &HttpRequest, place: &Place) -> Result<Value, Status> {
 
 /// Returns the start of an undecodable body for an error message, in hexadecimal unless it looks
 /// like a JSON object. Models summarizeData.
-fn beginning(body: &str) -> String {
-    const SHOWN: usize = 30;
-    let bytes = &body.as_bytes()[..body.len().min(SHOWN)];
-    let shown = match bytes.first() {
+fn summarize_data(body: &str) -> String {
+    const PREFIX_LEN: usize = 30;
+    let bytes = &body.as_bytes()[..body.len().min(PREFIX_LEN)];
+    let prefix = match bytes.first() {
         None => return "<empty>".to_owned(),
         Some(b'{') => String::from_utf8_lossy(bytes).into_owned(),
         Some(_) => bytes.iter().map(|byte| format!("{byte:02x}")).collect(),
     };
-    if body.len() > SHOWN { shown + " ..." } else { shown }
+    if body.len() > PREFIX_LEN { prefix + " ..." } else { prefix }
 }
 
 /// The patch media types.
@@ -79,7 +81,7 @@ fn patch_type(http: &HttpRequest) -> &str {
 }
 
 /// Returns whether the patch is a server-side apply. Fails on an unknown patch type.
-pub fn applies(http: &HttpRequest) -> Result<bool, Status> {
+pub fn is_apply(http: &HttpRequest) -> Result<bool, Status> {
     const PATCHES: [&str; 4] = [JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, APPLY_PATCH];
     match patch_type(http) {
         known if PATCHES.contains(&known) => Ok(known == APPLY_PATCH),
@@ -95,28 +97,29 @@ pub fn applies(http: &HttpRequest) -> Result<bool, Status> {
 pub fn patch(http: &HttpRequest, force: bool) -> Result<Patch, Status> {
     const DECODING: &str = "error decoding patch: ";
     let patch = || {
-        let said = |status: Status| Status::bad_request([DECODING, &status.message].concat());
-        json(&http.body).map_err(said)
+        let with_context =
+            |status: Status| Status::bad_request([DECODING, &status.message].concat());
+        json(&http.body).map_err(with_context)
     };
     // A null patch is a no-op, except that a JSON merge patch rejects it.
-    let nothing = |value| if value == Value::Null { Fields::new().into() } else { value };
+    let null_to_empty = |value| if value == Value::Null { Fields::new().into() } else { value };
     Ok(match patch_type(http) {
         JSON_PATCH => Patch::Json(patch()?),
         MERGE_PATCH => match patch()? {
             Value::Null => return Err(Status::bad_request("Invalid JSON Patch")),
-            patch => Patch::Merge(map(patch, DECODING)?),
+            patch => Patch::Merge(require_object(patch, DECODING)?),
         },
         APPLY_PATCH => {
             const UNMARSHALLING: &str =
                 "error decoding YAML: error unmarshaling JSON: while decoding JSON: ";
-            Patch::Apply(map(nothing(yaml(&http.body)?), UNMARSHALLING)?, force)
+            Patch::Apply(require_object(null_to_empty(yaml(&http.body)?), UNMARSHALLING)?, force)
         }
-        _ => Patch::Strategic(map(nothing(json(&http.body)?), "")?),
+        _ => Patch::Strategic(require_object(null_to_empty(json(&http.body)?), "")?),
     })
 }
 
 /// Checks that a patch is an object. `context` prefixes the error message.
-fn map(value: Value, context: &str) -> Result<Value, Status> {
+fn require_object(value: Value, context: &str) -> Result<Value, Status> {
     match value.as_map() {
         Some(_) => Ok(value),
         None => {

@@ -3,55 +3,59 @@
 //! Models the routes of apiserver/pkg/endpoints/installer.go and the request parsing in their
 //! handlers.
 
-use super::form::{Form, Purpose};
-use super::options::{self, Beginning, Writing};
+use super::options::{self, WatchStart, WriteOptions};
 use super::parameters::{self, Parameters};
-use super::path::Place;
+use super::request_info::RequestInfo;
+use super::response::{Operation, ResponseFormat};
 use super::{body, connect, delete, review};
 use orrery_api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, Subject, Version};
 use orrery_api::types::Uid;
 use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
 
 /// The enclosing request, its HTTP request, and the query parameters.
-type Came<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
+type Incoming<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
 
 /// Builds the typed request for the resource in `info`, and records in `format` how to respond.
-pub fn of(place: &Place, came: Came<'_>, form: &mut Form) -> Result<Request, Status> {
-    let (request, http, parameters) = came;
-    form.about(place);
-    let mut asked = Asked {
+pub fn build_request(
+    info: &RequestInfo,
+    incoming: Incoming<'_>,
+    format: &mut ResponseFormat,
+) -> Result<Request, Status> {
+    let (request, http, parameters) = incoming;
+    format.set_resource(info);
+    let mut builder = RequestBuilder {
         request: Request {
-            manager: parameters::manager(parameters, &request.agent),
-            as_table: form.is_table(),
+            manager: parameters::field_manager(parameters, &request.agent),
+            as_table: format.is_table(),
             field_validation: FieldValidation::Ignore,
             ..request.clone()
         },
-        place,
+        info,
         http,
         parameters,
     };
-    asked.request.call = match (place.resource, http.method.as_str(), place.part.as_str()) {
+    builder.request.call = match (info.resource, http.method.as_str(), info.subresource.as_str()) {
         (Some(_), _, "log" | "exec" | "attach" | "portforward" | "proxy") => {
-            if let Some(protocol) = connect::unspoken(http) {
-                form.purpose = Purpose::Unspoken(protocol);
+            if let Some(protocol) = connect::unsupported_protocol(http) {
+                format.operation = Operation::UnsupportedUpgrade(protocol);
             }
-            connect::of(place, http, parameters)?
+            connect::build_call(info, http, parameters)?
         }
-        (None, "POST", _) => asked.unstored(form)?,
+        (None, "POST", _) => builder.create_virtual(format)?,
         (None, ..) => return Err(not_allowed()),
-        (_, "PUT" | "PATCH", _) if place.name.is_empty() => return Err(not_allowed()),
-        (Some(resource), "GET", _) => asked.read(resource, form)?,
-        (Some(resource), "POST", _) => asked.create(resource, form)?,
+        (_, "PUT" | "PATCH", _) if info.name.is_empty() => return Err(not_allowed()),
+        (Some(resource), "GET", _) => builder.read(resource, format)?,
+        (Some(resource), "POST", _) => builder.create(resource, format)?,
         (Some(resource), "PUT", part) => {
-            asked.options("UpdateOptions")?;
-            let body = Payload::Text(body::object(http, place)?);
-            Call::Update { resource, key: place.key(), part: part_of(part)?, body }
+            builder.options("UpdateOptions")?;
+            let body = Payload::Text(body::object(http, info)?);
+            Call::Update { resource, key: info.key(), part: parse_subresource(part)?, body }
         }
-        (Some(resource), "PATCH", part) => asked.patch(resource, part_of(part)?)?,
-        (Some(resource), "DELETE", "") => asked.delete(resource, form)?,
+        (Some(resource), "PATCH", part) => builder.patch(resource, parse_subresource(part)?)?,
+        (Some(resource), "DELETE", "") => builder.delete(resource, format)?,
         _ => return Err(not_allowed()),
     };
-    Ok(asked.request)
+    Ok(builder.request)
 }
 
 /// Returns the 405 status for a method that the path does not support.
@@ -61,7 +65,7 @@ pub fn not_allowed() -> Status {
 }
 
 /// Parses the name of a subresource that supports get, update and patch.
-fn part_of(part: &str) -> Result<Part, Status> {
+fn parse_subresource(part: &str) -> Result<Part, Status> {
     match part {
         "" => Ok(Part::Main),
         "status" => Ok(Part::Status),
@@ -75,116 +79,119 @@ fn part_of(part: &str) -> Result<Part, Status> {
 }
 
 /// A typed request under construction.
-struct Asked<'a> {
+struct RequestBuilder<'a> {
     request: Request,
-    place: &'a Place,
+    info: &'a RequestInfo,
     http: &'a HttpRequest,
     parameters: &'a Parameters,
 }
 
-impl Asked<'_> {
+impl RequestBuilder<'_> {
     /// Validates and applies the options common to all writes.
     fn options(&mut self, kind: &str) -> Result<(), Status> {
-        self.take_in(options::write(self.parameters, kind)?);
+        self.set_write_options(options::write(self.parameters, kind)?);
         Ok(())
     }
 
-    fn take_in(&mut self, writing: Writing) {
-        self.request.dry_run = writing.dry_run;
-        self.request.field_validation = writing.field_validation;
+    fn set_write_options(&mut self, options: WriteOptions) {
+        self.request.dry_run = options.dry_run;
+        self.request.field_validation = options.field_validation;
     }
 
-    fn read(&mut self, resource: Resource, form: &mut Form) -> Result<Call, Status> {
-        let (place, parameters) = (self.place, self.parameters);
-        if !place.name.is_empty() {
-            return Ok(Call::Get { resource, key: place.key(), part: part_of(&place.part)? });
+    fn read(&mut self, resource: Resource, format: &mut ResponseFormat) -> Result<Call, Status> {
+        let (info, parameters) = (self.info, self.parameters);
+        if !info.name.is_empty() {
+            return Ok(Call::Get {
+                resource,
+                key: info.key(),
+                part: parse_subresource(&info.subresource)?,
+            });
         }
-        let selection = parameters::selection(resource, &place.namespace, parameters)?;
-        if !parameters::is_on(parameters, "watch") {
+        let selection = parameters::selection(resource, &info.namespace, parameters)?;
+        if !parameters::is_true(parameters, "watch") {
             let version = options::list(parameters, selection.limit)?;
             return Ok(Call::List(Selection { version, ..selection }));
         }
         let timeout_secs = parameters::number(parameters, "timeoutSeconds")?;
-        let beginning = options::watch(parameters)?;
-        let bookmarks = parameters::is_on(parameters, "allowWatchBookmarks");
-        form.watches(timeout_secs, beginning, bookmarks);
-        let (version, from) = match beginning {
-            Beginning::All(version) => (version, 0),
-            Beginning::After(revision) => (Version::Any, revision.unwrap_or(0)),
+        let start = options::watch(parameters)?;
+        let bookmarks = parameters::is_true(parameters, "allowWatchBookmarks");
+        format.set_watch(timeout_secs, start, bookmarks);
+        let (version, from) = match start {
+            WatchStart::InitialEvents(version) => (version, 0),
+            WatchStart::After(revision) => (Version::Any, revision.unwrap_or(0)),
         };
         // Watches are not paginated, so `limit` and `continue` are ignored.
         let selection = Selection { version, limit: 0, continuation: Str::default(), ..selection };
         Ok(Call::Watch { selection, from, bookmarks })
     }
 
-    fn create(&mut self, resource: Resource, form: &mut Form) -> Result<Call, Status> {
-        let (place, http) = (self.place, self.http);
+    fn create(&mut self, resource: Resource, format: &mut ResponseFormat) -> Result<Call, Status> {
+        let (info, http) = (self.info, self.http);
         self.options("CreateOptions")?;
-        match (resource, place.part.as_str()) {
+        match (resource, info.subresource.as_str()) {
             (Resource::PODS, "binding") => {
-                form.purpose = Purpose::Bind(place.part.clone());
-                bind(&place.name, place, &body::object(http, place)?)
+                format.operation = Operation::Bind(info.subresource.clone());
+                bind(&info.name, info, &body::object(http, info)?)
             }
             (Resource::PODS, "eviction") => {
-                form.purpose = Purpose::Evict;
-                let (options, dry_run) =
-                    delete::eviction(&body::object(http, place)?, &place.name)?;
+                format.operation = Operation::Evict;
+                let (options, dry_run) = delete::eviction(&body::object(http, info)?, &info.name)?;
                 self.request.dry_run |= dry_run;
-                Ok(Call::Delete { resource, key: place.key(), options })
+                Ok(Call::Delete { resource, key: info.key(), options })
             }
             (Resource::SERVICEACCOUNTS, "token") => {
-                form.purpose = Purpose::Create;
-                Ok(Call::Token { key: place.key(), asked: body::object(http, place)? })
+                format.operation = Operation::Create;
+                Ok(Call::Token { key: info.key(), asked: body::object(http, info)? })
             }
-            (_, "") if place.name.is_empty() => {
-                if place.namespaced && place.namespace.is_empty() {
+            (_, "") if info.name.is_empty() => {
+                if info.namespaced && info.namespace.is_empty() {
                     return Err(not_allowed());
                 }
-                form.purpose = Purpose::Create;
-                let body = Payload::Text(body::object(http, place)?);
-                Ok(Call::Create { resource, namespace: place.namespace.clone(), body })
+                format.operation = Operation::Create;
+                let body = Payload::Text(body::object(http, info)?);
+                Ok(Call::Create { resource, namespace: info.namespace.clone(), body })
             }
             _ => Err(not_allowed()),
         }
     }
 
     /// Handles a POST to a resource that is never stored: a Binding or a review.
-    fn unstored(&mut self, form: &mut Form) -> Result<Call, Status> {
-        let (place, http) = (self.place, self.http);
-        let body = body::object(http, place)?;
-        if place.plural == "bindings" {
+    fn create_virtual(&mut self, format: &mut ResponseFormat) -> Result<Call, Status> {
+        let (info, http) = (self.info, self.http);
+        let body = body::object(http, info)?;
+        if info.plural == "bindings" {
             self.options("CreateOptions")?;
-            form.purpose = Purpose::Bind(Str::new_static("binding"));
+            format.operation = Operation::Bind(Str::new_static("binding"));
             let name = body.at_path(&["metadata", "name"]).text().into();
-            return bind(&name, place, &body);
+            return bind(&name, info, &body);
         }
-        let who = Subject { user: self.request.user.clone(), groups: self.request.groups.clone() };
-        let review = review::of(place.kind, &body, &who).ok_or_else(not_allowed)??;
-        form.purpose = Purpose::Review(place.kind, body);
+        let subject =
+            Subject { user: self.request.user.clone(), groups: self.request.groups.clone() };
+        let review = review::parse(info.kind, &body, &subject).ok_or_else(not_allowed)??;
+        format.operation = Operation::Review(info.kind, body);
         Ok(Call::Review(review))
     }
 
     fn patch(&mut self, resource: Resource, part: Part) -> Result<Call, Status> {
-        let applies = body::applies(self.http)?;
-        self.take_in(options::patch(self.parameters, applies)?);
-        let patch = body::patch(self.http, parameters::is_on(self.parameters, "force"))?;
-        Ok(Call::Patch { resource, key: self.place.key(), part, patch })
+        let is_apply = body::is_apply(self.http)?;
+        self.set_write_options(options::patch(self.parameters, is_apply)?);
+        let patch = body::patch(self.http, parameters::is_true(self.parameters, "force"))?;
+        Ok(Call::Patch { resource, key: self.info.key(), part, patch })
     }
 
-    fn delete(&mut self, resource: Resource, form: &mut Form) -> Result<Call, Status> {
-        let place = self.place;
+    fn delete(&mut self, resource: Resource, format: &mut ResponseFormat) -> Result<Call, Status> {
+        let info = self.info;
         let (options, dry_run) = delete::options(self.http, self.parameters)?;
         self.request.dry_run = dry_run;
-        form.purpose = Purpose::Delete;
-        if !place.name.is_empty() {
-            return Ok(Call::Delete { resource, key: place.key(), options });
+        format.operation = Operation::Delete;
+        if !info.name.is_empty() {
+            return Ok(Call::Delete { resource, key: info.key(), options });
         }
-        if !place.verbs.contains(&"deletecollection")
-            || place.namespaced && place.namespace.is_empty()
+        if !info.verbs.contains(&"deletecollection") || info.namespaced && info.namespace.is_empty()
         {
             return Err(not_allowed());
         }
-        let selection = parameters::selection(resource, &place.namespace, self.parameters)?;
+        let selection = parameters::selection(resource, &info.namespace, self.parameters)?;
         let version = options::list(self.parameters, selection.limit)?;
         let selection = Selection { version, ..selection };
         Ok(Call::DeleteCollection { selection, options })
@@ -193,7 +200,7 @@ impl Asked<'_> {
 
 /// Builds the call that binds pod `name` to the node in `body`. Models BindingREST Create and
 /// ValidatePodBinding, whose errors carry no status reason.
-fn bind(name: &Str, place: &Place, body: &Value) -> Result<Call, Status> {
+fn bind(name: &Str, info: &RequestInfo, body: &Value) -> Result<Call, Status> {
     if name.is_empty() {
         return Err(Status::bad_request("Name parameter required."));
     }
@@ -201,21 +208,21 @@ fn bind(name: &Str, place: &Place, body: &Value) -> Result<Call, Status> {
         return Err(Status::bad_request("name in URL does not match name in Binding object"));
     }
     let (kind, node) = (body.at_path(&["target", "kind"]), body.at_path(&["target", "name"]));
-    let mut wrong = Vec::new();
+    let mut errors = Vec::new();
     if !matches!(kind.text(), "" | "Node") {
         let kind = quote(kind.text());
         let supported = "supported values: \"Node\", \"<empty>\"";
-        wrong.push(format!("target.kind: Unsupported value: {kind}: {supported}"));
+        errors.push(format!("target.kind: Unsupported value: {kind}: {supported}"));
     }
     if node.text().is_empty() {
-        wrong.push("target.name: Required value".into());
+        errors.push("target.name: Required value".into());
     }
-    match &wrong[..] {
+    match &errors[..] {
         [] => {}
         [one] => return Err(Status::new(500, Reason::Unknown, one.as_str())),
         all => return Err(Status::new(500, Reason::Unknown, format!("[{}]", all.join(", ")))),
     }
     let uid = Uid::of(body.at_path(&["metadata", "uid"]).text());
-    let key = orrery_api::Key::new(&place.namespace, name);
+    let key = orrery_api::Key::new(&info.namespace, name);
     Ok(Call::Bind { key, uid, node: node.text().into() })
 }

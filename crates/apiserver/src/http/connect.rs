@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::call::not_allowed;
-use super::parameters::{Parameters, is_on, number, text};
-use super::path::Place;
+use super::parameters::{Parameters, is_true, number, text};
+use super::request_info::RequestInfo;
 use orrery_api::rpc::Call;
 use orrery_api::{
     Cause, Connect, ExecOptions, HttpRequest, Key, List, LogOptions, ProxyOptions, Reason,
@@ -18,88 +18,92 @@ use orrery_api::{
 const PORTS_MAX: usize = 127;
 
 /// Builds the call for a request that is proxied to a node.
-pub fn of(place: &Place, http: &HttpRequest, parameters: &Parameters) -> Result<Call, Status> {
-    let resource = place.resource.ok_or_else(not_allowed)?;
+pub fn build_call(
+    info: &RequestInfo,
+    http: &HttpRequest,
+    parameters: &Parameters,
+) -> Result<Call, Status> {
+    let resource = info.resource.ok_or_else(not_allowed)?;
     let method = http.method.as_str();
-    let (key, how) = match (place.part.as_str(), method) {
-        ("log", "GET") => (place.key(), Connect::Log(log(place, parameters)?)),
+    let (key, connect) = match (info.subresource.as_str(), method) {
+        ("log", "GET") => (info.key(), Connect::Log(log(info, parameters)?)),
         ("exec", "GET" | "POST") => {
-            upgrades(http)?;
+            require_upgrade(http)?;
             let options = exec(http, parameters);
             if options.command.is_empty() {
                 return Err(Status::bad_request("you must specify at least 1 command"));
             }
-            (place.key(), Connect::Exec(options))
+            (info.key(), Connect::Exec(options))
         }
         ("attach", "GET" | "POST") => {
-            upgrades(http)?;
-            (place.key(), Connect::Attach(exec(http, parameters)))
+            require_upgrade(http)?;
+            (info.key(), Connect::Attach(exec(http, parameters)))
         }
         ("proxy", _) => {
-            let (name, port) = name_and_port(resource, &place.name)?;
-            let request = Arc::new(inner(place, http));
+            let (name, port) = name_and_port(resource, &info.name)?;
+            let request = Arc::new(proxied_request(info, http));
             let options = ProxyOptions { port: port.into(), from: Str::default(), request };
-            (Key::new(&place.namespace, name), Connect::Proxy(options))
+            (Key::new(&info.namespace, name), Connect::Proxy(options))
         }
         ("portforward", "GET" | "POST") => {
-            upgrades(http)?;
-            (place.key(), Connect::PortForward(ports(parameters)?))
+            require_upgrade(http)?;
+            (info.key(), Connect::PortForward(ports(parameters)?))
         }
         _ => return Err(not_allowed()),
     };
-    Ok(Call::Connect { resource, key, how: Arc::new(how) })
+    Ok(Call::Connect { resource, key, how: Arc::new(connect) })
 }
 
-fn log(place: &Place, given: &Parameters) -> Result<LogOptions, Status> {
-    let moment = text(given, "sinceTime");
-    let since_time = match moment {
+fn log(info: &RequestInfo, params: &Parameters) -> Result<LogOptions, Status> {
+    let since = text(params, "sinceTime");
+    let since_time = match since {
         "" => None,
-        moment => Some(parse_rfc3339(moment).map(|micros| Timestamp(micros.div_euclid(1_000_000))))
+        since => Some(parse_rfc3339(since).map(|micros| Timestamp(micros.div_euclid(1_000_000))))
             .map(|time| {
                 time.ok_or_else(|| {
-                    let moment = quote(moment);
-                    Status::bad_request(format!("parsing time {moment}: cannot parse it"))
+                    let since = quote(since);
+                    Status::bad_request(format!("parsing time {since}: cannot parse it"))
                 })
             })
             .transpose()?,
     };
     let options = LogOptions {
-        container: text(given, "container").into(),
-        follow: is_on(given, "follow"),
-        previous: is_on(given, "previous"),
-        since_seconds: number(given, "sinceSeconds")?,
+        container: text(params, "container").into(),
+        follow: is_true(params, "follow"),
+        previous: is_true(params, "previous"),
+        since_seconds: number(params, "sinceSeconds")?,
         since_time,
-        timestamps: is_on(given, "timestamps"),
-        tail_lines: number(given, "tailLines")?,
-        limit_bytes: number(given, "limitBytes")?,
+        timestamps: is_true(params, "timestamps"),
+        tail_lines: number(params, "tailLines")?,
+        limit_bytes: number(params, "limitBytes")?,
     };
-    match check(&options) {
-        Some(cause) => Err(invalid(&place.name, cause)),
+    match validate_log_options(&options) {
+        Some(cause) => Err(invalid(&info.name, cause)),
         None => Ok(options),
     }
 }
 
 /// Returns the first error in the log options. Models ValidatePodLogOptions.
-fn check(options: &LogOptions) -> Option<Cause> {
+fn validate_log_options(options: &LogOptions) -> Option<Cause> {
     let cause = |field: &str, reason: &str, message: String| {
         Some(Cause { reason: reason.into(), message: message.into(), field: field.into() })
     };
-    let wrong = |field: &str, value: i64, least: &str| {
-        let message = format!("Invalid value: {value}: must be greater than {least}");
+    let error = |field: &str, value: i64, bound: &str| {
+        let message = format!("Invalid value: {value}: must be greater than {bound}");
         cause(field, "FieldValueInvalid", message)
     };
     if let Some(tail) = options.tail_lines.filter(|tail| *tail < 0) {
-        return wrong("tailLines", tail, "or equal to 0");
+        return error("tailLines", tail, "or equal to 0");
     }
     if let Some(limit) = options.limit_bytes.filter(|limit| *limit < 1) {
-        return wrong("limitBytes", limit, "0");
+        return error("limitBytes", limit, "0");
     }
     match options.since_seconds {
         Some(_) if options.since_time.is_some() => {
             let text = "Forbidden: at most one of `sinceTime` or `sinceSeconds` may be specified";
             cause("", "FieldValueForbidden", text.to_owned())
         }
-        Some(secs) if secs < 1 => wrong("sinceSeconds", secs, "0"),
+        Some(secs) if secs < 1 => error("sinceSeconds", secs, "0"),
         _ => None,
     }
 }
@@ -111,7 +115,7 @@ fn invalid(name: &Str, cause: Cause) -> Status {
 }
 
 /// Requires an `Upgrade` header, because plain HTTP cannot stream in both directions.
-fn upgrades(http: &HttpRequest) -> Result<(), Status> {
+fn require_upgrade(http: &HttpRequest) -> Result<(), Status> {
     match http.header("upgrade") {
         "" => Err(Status::bad_request("Upgrade request required")),
         _ => Ok(()),
@@ -120,21 +124,21 @@ fn upgrades(http: &HttpRequest) -> Result<(), Status> {
 
 /// Returns the requested upgrade protocol if it is unsupported. Clients fall back to SPDY when a
 /// WebSocket is rejected and report only that second error, so this check must come last.
-pub fn unspoken(http: &HttpRequest) -> Option<Str> {
+pub fn unsupported_protocol(http: &HttpRequest) -> Option<Str> {
     let protocol = http.header("upgrade").to_ascii_lowercase();
     (!matches!(protocol.as_str(), "" | "websocket")).then(|| protocol.into())
 }
 
 /// Parses the ports to forward. Models Convert_Slice_string_To_Slice_int32 and the kubelet's own
 /// validation.
-fn ports(given: &Parameters) -> Result<List<u16>, Status> {
-    let given = given.iter().filter(|(name, _)| name == "ports");
-    let ports = given.flat_map(|(_, ports)| ports.split(',')).map(|port| {
-        let wrong = |why: &str| Status::bad_request(format!("port {} {why}", quote(port)));
+fn ports(params: &Parameters) -> Result<List<u16>, Status> {
+    let params = params.iter().filter(|(name, _)| name == "ports");
+    let ports = params.flat_map(|(_, ports)| ports.split(',')).map(|port| {
+        let error = |reason: &str| Status::bad_request(format!("port {} {reason}", quote(port)));
         match port.parse::<u16>() {
-            Ok(0) => Err(wrong("must be > 0")),
+            Ok(0) => Err(error("must be > 0")),
             Ok(number) => Ok(number),
-            Err(_) => Err(wrong("is not a valid port number")),
+            Err(_) => Err(error("is not a valid port number")),
         }
     });
     let ports: List<u16> = ports.collect::<Result<_, _>>()?;
@@ -145,16 +149,16 @@ fn ports(given: &Parameters) -> Result<List<u16>, Status> {
     }
 }
 
-fn exec(http: &HttpRequest, given: &Parameters) -> ExecOptions {
-    let command = given.iter().filter(|(name, _)| name == "command");
+fn exec(http: &HttpRequest, params: &Parameters) -> ExecOptions {
+    let command = params.iter().filter(|(name, _)| name == "command");
     let body = http.body.clone();
     ExecOptions {
-        container: text(given, "container").into(),
-        command: command.map(|(_, word)| Str::from(word.as_str())).collect(),
-        stdin: is_on(given, "stdin"),
-        stdout: is_on(given, "stdout"),
-        stderr: is_on(given, "stderr"),
-        tty: is_on(given, "tty"),
+        container: text(params, "container").into(),
+        command: command.map(|(_, arg)| Str::from(arg.as_str())).collect(),
+        stdin: is_true(params, "stdin"),
+        stdout: is_true(params, "stdout"),
+        stderr: is_true(params, "stderr"),
+        tty: is_true(params, "tty"),
         input: (!body.is_empty()).then_some(body),
     }
 }
@@ -174,17 +178,17 @@ fn name_and_port(resource: Resource, text: &str) -> Result<(&str, &str), Status>
 }
 
 /// Builds the request that the backend receives. Its path is what follows `proxy`.
-fn inner(place: &Place, http: &HttpRequest) -> HttpRequest {
-    let mark = format!("/{}/proxy", place.name);
-    let plain = http.path.replace("%3A", ":").replace("%3a", ":");
-    let path = plain.split_once(&mark).map_or("/", |(_, path)| path);
+fn proxied_request(info: &RequestInfo, http: &HttpRequest) -> HttpRequest {
+    let marker = format!("/{}/proxy", info.name);
+    let decoded = http.path.replace("%3A", ":").replace("%3a", ":");
+    let path = decoded.split_once(&marker).map_or("/", |(_, path)| path);
     let path = if path.is_empty() { "/" } else { path };
-    let shown = |(name, _): &&(Str, Str)| name != "authorization";
+    let is_forwarded = |(name, _): &&(Str, Str)| name != "authorization";
     HttpRequest {
         method: http.method.clone(),
         path: path.into(),
         query: http.query.clone(),
-        headers: http.headers.iter().filter(shown).cloned().collect(),
+        headers: http.headers.iter().filter(is_forwarded).cloned().collect(),
         body: http.body.clone(),
         ..HttpRequest::default()
     }
@@ -194,21 +198,21 @@ fn inner(place: &Place, http: &HttpRequest) -> HttpRequest {
 mod tests {
     use super::*;
 
-    fn meaning(http: &HttpRequest) -> Result<Connect, String> {
-        let place = Place::of(&http.segments(), List::default).unwrap();
-        match of(&place, http, &http.parameters()) {
-            Ok(Call::Connect { how, .. }) => Ok((*how).clone()),
+    fn parse_connect(http: &HttpRequest) -> Result<Connect, String> {
+        let info = RequestInfo::parse(&http.segments(), List::default).unwrap();
+        match build_call(&info, http, &http.parameters()) {
+            Ok(Call::Connect { how: connect, .. }) => Ok((*connect).clone()),
             Ok(_) => panic!("expected a connect call"),
             Err(status) => Err(format!("{} {}", status.code, status.message)),
         }
     }
 
     #[test]
-    fn logs_are_asked_for_by_parameters() {
+    fn log_options_come_from_the_query() {
         let path = "/api/v1/namespaces/a/pods/b/log";
         let check = |query: &str, expected: LogOptions| {
             let http = HttpRequest::get(&format!("{path}?{query}"));
-            assert_eq!(meaning(&http), Ok(Connect::Log(expected)), "{query}");
+            assert_eq!(parse_connect(&http), Ok(Connect::Log(expected)), "{query}");
         };
         let options = LogOptions::default;
         check("", options());
@@ -218,30 +222,30 @@ mod tests {
         check("sinceTime=1970-01-01T00:01:00Z&timestamps=1", {
             LogOptions { since_time: Some(Timestamp(60)), timestamps: true, ..options() }
         });
-        let refused = |query: &str, expected: &str| {
+        let check_rejected = |query: &str, expected: &str| {
             let http = HttpRequest::get(&format!("{path}?{query}"));
-            assert_eq!(meaning(&http), Err(expected.to_owned()), "{query}");
+            assert_eq!(parse_connect(&http), Err(expected.to_owned()), "{query}");
         };
-        refused("tailLines=-1", {
+        check_rejected("tailLines=-1", {
             "422 PodLogOptions \"b\" is invalid: tailLines: Invalid value: -1: must be greater than \
              or equal to 0"
         });
-        refused("limitBytes=0", {
+        check_rejected("limitBytes=0", {
             "422 PodLogOptions \"b\" is invalid: limitBytes: Invalid value: 0: must be greater than 0"
         });
-        refused("sinceSeconds=0", {
+        check_rejected("sinceSeconds=0", {
             "422 PodLogOptions \"b\" is invalid: sinceSeconds: Invalid value: 0: must be greater \
              than 0"
         });
-        refused("tailLines=x", "400 strconv.ParseInt: parsing \"x\": invalid syntax");
+        check_rejected("tailLines=x", "400 strconv.ParseInt: parsing \"x\": invalid syntax");
     }
 
     #[test]
-    fn programs_need_a_connection_that_goes_both_ways() {
+    fn exec_requires_an_upgrade() {
         let path = "/api/v1/namespaces/a/pods/b/exec?command=ls&command=-l&stdout=true";
         let with = |upgrade: &str| {
             let headers = vec![("upgrade".into(), upgrade.into())];
-            meaning(&HttpRequest { headers, ..HttpRequest::get(path) })
+            parse_connect(&HttpRequest { headers, ..HttpRequest::get(path) })
         };
         let command = ["ls", "-l"].map(Str::from).into_iter().collect();
         let options = ExecOptions { command, stdout: true, ..ExecOptions::default() };
@@ -249,14 +253,14 @@ mod tests {
         assert_eq!(with(""), Err("400 Upgrade request required".to_owned()));
         let headers = vec![("upgrade".into(), "SPDY/3.1".into())];
         let spdy = HttpRequest { headers, ..HttpRequest::get(path) };
-        assert!(meaning(&spdy).is_ok(), "other errors are reported first");
-        assert_eq!(unspoken(&spdy), Some("spdy/3.1".into()));
+        assert!(parse_connect(&spdy).is_ok(), "other errors are reported first");
+        assert_eq!(unsupported_protocol(&spdy), Some("spdy/3.1".into()));
     }
 
     #[test]
-    fn what_follows_proxy_is_the_path() {
+    fn proxy_forwards_the_rest_of_the_path() {
         let check = |path: &str, port: &str, inner: &str| {
-            let Ok(Connect::Proxy(options)) = meaning(&HttpRequest::get(path)) else {
+            let Ok(Connect::Proxy(options)) = parse_connect(&HttpRequest::get(path)) else {
                 panic!("{path}")
             };
             assert_eq!((&*options.port, &*options.request.path), (port, inner), "{path}");

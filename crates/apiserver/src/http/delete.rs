@@ -19,31 +19,31 @@ pub fn options(
 ) -> Result<(DeleteOptions, bool), Status> {
     if http.body.trim().is_empty() {
         let grace_period_seconds = parameters::number(parameters, "gracePeriodSeconds")?;
-        let given = parameters::is_given(parameters, "orphanDependents");
-        let orphans = given.then(|| parameters::is_on(parameters, "orphanDependents"));
+        let is_set = parameters::is_present(parameters, "orphanDependents");
+        let orphans = is_set.then(|| parameters::is_true(parameters, "orphanDependents"));
         let policy = text(parameters, "propagationPolicy");
         let dry = parameters.iter().filter(|(name, _)| name == "dryRun");
-        let (propagation, dry) = check(policy, orphans, dry.map(|(_, value)| value.as_str()))?;
+        let (propagation, dry) = validate(policy, orphans, dry.map(|(_, value)| value.as_str()))?;
         return Ok((
             DeleteOptions { grace_period_seconds, propagation, ..Default::default() },
             dry,
         ));
     }
-    let value = body::of(http)?;
+    let value = body::decode(http)?;
     let kind = value.at("kind").text();
     if !kind.is_empty() && kind != KIND {
         let text = format!("decoded object cannot be converted to {KIND}: {}", quote(kind));
         return Err(Status::bad_request(text));
     }
-    of(&value)
+    from_value(&value)
 }
 
 /// Parses a DeleteOptions object. Also returns whether it requests a dry run.
-pub fn of(value: &Value) -> Result<(DeleteOptions, bool), Status> {
+pub fn from_value(value: &Value) -> Result<(DeleteOptions, bool), Status> {
     let policy = value.at("propagationPolicy").text();
     let orphans = value.at("orphanDependents").as_bool();
     let dry = value.at("dryRun").items().iter().map(Value::text);
-    let (propagation, dry_run) = check(policy, orphans, dry)?;
+    let (propagation, dry_run) = validate(policy, orphans, dry)?;
     let preconditions = value.at("preconditions");
     let uid = preconditions.at("uid").text();
     let revision = preconditions.at("resourceVersion").text();
@@ -60,17 +60,17 @@ pub fn of(value: &Value) -> Result<(DeleteOptions, bool), Status> {
 
 /// Returns the propagation policy, from `propagationPolicy` or the deprecated `orphanDependents`,
 /// and whether this is a dry run. Models ValidateDeleteOptions.
-fn check<'a>(
+fn validate<'a>(
     policy: &str,
     orphans: Option<bool>,
     dry_run: impl Iterator<Item = &'a str>,
 ) -> Result<(Option<Propagation>, bool), Status> {
     let mut errors = Errors::default();
-    let nothing = Field::root(&Value::Null);
-    let at = nothing.at("propagationPolicy");
+    let root = Field::root(&Value::Null);
+    let at = root.at("propagationPolicy");
     if !policy.is_empty() && orphans.is_some() {
-        const WHY: &str = "orphanDependents and deletionPropagation cannot be both set";
-        errors.invalid(&at, policy, WHY);
+        const DETAIL: &str = "orphanDependents and deletionPropagation cannot be both set";
+        errors.invalid(&at, policy, DETAIL);
     }
     let propagation = match (policy, orphans) {
         ("Orphan", _) | ("", Some(true)) => Some(Propagation::Orphan),
@@ -84,16 +84,16 @@ fn check<'a>(
         }
     };
     let dry_run = options::dry_run(dry_run, &mut errors);
-    options::refuse(KIND, errors).map(|()| (propagation, dry_run))
+    options::reject_invalid(KIND, errors).map(|()| (propagation, dry_run))
 }
 
 /// Parses an Eviction into a deletion that respects PodDisruptionBudgets.
 pub fn eviction(value: &Value, name: &Str) -> Result<(DeleteOptions, bool), Status> {
-    let meant = value.at_path(&["metadata", "name"]).text();
-    if !meant.is_empty() && meant != name {
+    let body_name = value.at_path(&["metadata", "name"]).text();
+    if !body_name.is_empty() && body_name != name {
         let text = "name in URL does not match name in Eviction object";
         return Err(Status::bad_request(text));
     }
-    let (options, dry_run) = of(value.at("deleteOptions"))?;
+    let (options, dry_run) = from_value(value.at("deleteOptions"))?;
     Ok((DeleteOptions { evicts: true, ..options }, dry_run))
 }

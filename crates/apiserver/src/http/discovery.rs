@@ -3,15 +3,15 @@
 //! Models apiserver/pkg/endpoints/discovery and its aggregated form. Fields are written in Go
 //! struct order.
 
-use super::media::Shape;
+use super::negotiation::Representation;
 use orrery_api::discovery::{self, Entry};
 use orrery_api::{Served, Str, Value};
 use orrery_sim::{Fingerprint, SharedSort};
 
-type Api<'a> = (&'a str, &'a str);
+type GroupVersion<'a> = (&'a str, &'a str);
 
 /// A discovery entry for a built-in or custom resource.
-struct Listed {
+struct ApiResource {
     group: &'static str,
     version: &'static str,
     plural: &'static str,
@@ -21,7 +21,7 @@ struct Listed {
     verbs: &'static [&'static str],
     short_names: Vec<Str>,
     categories: Vec<Str>,
-    parts: Vec<Str>,
+    subresources: Vec<Str>,
 }
 
 /// Returns the JSON document at a path such as `/apis/apps/v1`, if any. `custom` resources are
@@ -29,16 +29,19 @@ struct Listed {
 /// servers do not respond.
 pub fn document(
     segments: &[&str],
-    shape: Shape,
+    shape: Representation,
     address: &str,
     (custom, stale): (&[Served], &[Str]),
 ) -> Option<String> {
-    let all: Vec<Listed> =
-        discovery::all().iter().map(Listed::from).chain(custom.iter().map(Listed::from)).collect();
-    let apis: Vec<Api<'_>> = (all.iter().map(|entry| (entry.group, entry.version)))
+    let all: Vec<ApiResource> = discovery::all()
+        .iter()
+        .map(ApiResource::from)
+        .chain(custom.iter().map(ApiResource::from))
+        .collect();
+    let apis: Vec<GroupVersion<'_>> = (all.iter().map(|entry| (entry.group, entry.version)))
         .chain(stale.iter().filter_map(|it| it.split_once('/')))
         .collect();
-    let aggregated = shape == Shape::Discovery;
+    let aggregated = shape == Representation::Discovery;
     match segments {
         ["api"] if aggregated => Some(aggregate(&all, &apis, &[""])),
         ["apis"] if aggregated => Some(aggregate(&all, &apis, &groups(&apis))),
@@ -80,13 +83,13 @@ pub fn has_group(group: &str) -> bool {
 
 /// Returns the non-core groups in upstream's order. The groups without storage go where upstream
 /// installs them.
-fn groups<'a>(apis: &[Api<'a>]) -> Vec<&'a str> {
-    const UNSTORED: [&str; 2] = ["authentication.k8s.io", "authorization.k8s.io"];
+fn groups<'a>(apis: &[GroupVersion<'a>]) -> Vec<&'a str> {
+    const VIRTUAL_GROUPS: [&str; 2] = ["authentication.k8s.io", "authorization.k8s.io"];
     let mut groups: Vec<&str> = Vec::new();
     for &(name, _) in apis.iter().filter(|(name, _)| !name.is_empty()) {
         if name == "autoscaling" {
             groups.extend(
-                UNSTORED
+                VIRTUAL_GROUPS
                     .iter()
                     .filter(|group| !groups.contains(group))
                     .copied()
@@ -101,7 +104,7 @@ fn groups<'a>(apis: &[Api<'a>]) -> Vec<&'a str> {
 }
 
 /// Returns a group's versions, preferred first.
-fn versions<'a>(apis: &[Api<'a>], name: &str) -> Vec<&'a str> {
+fn versions<'a>(apis: &[GroupVersion<'a>], name: &str) -> Vec<&'a str> {
     let mut versions: Vec<&str> = Vec::new();
     for &(_, version) in apis.iter().filter(|(group, _)| *group == name) {
         if !versions.contains(&version) {
@@ -124,7 +127,7 @@ fn rank(version: &str) -> (u8, u32, u32) {
     }
 }
 
-fn group(apis: &[Api<'_>], name: &str, head: &str) -> String {
+fn group(apis: &[GroupVersion<'_>], name: &str, head: &str) -> String {
     let one = |version: &&str| {
         format!("{{\"groupVersion\":\"{name}/{version}\",\"version\":\"{version}\"}}")
     };
@@ -134,20 +137,20 @@ fn group(apis: &[Api<'_>], name: &str, head: &str) -> String {
 }
 
 /// Returns the entries of a group version, sorted by name.
-fn entries<'a>(all: &'a [Listed], group_version: &str) -> Vec<&'a Listed> {
-    let mut entries: Vec<&Listed> =
+fn entries<'a>(all: &'a [ApiResource], group_version: &str) -> Vec<&'a ApiResource> {
+    let mut entries: Vec<&ApiResource> =
         all.iter().filter(|entry| entry.group_version() == group_version).collect();
     entries.shared_sort_by_key(|entry| entry.plural);
     entries
 }
 
 /// Returns the APIResourceList of a group version, or `None` if it has no resources.
-fn resources(all: &[Listed], group_version: &str) -> Option<String> {
+fn resources(all: &[ApiResource], group_version: &str) -> Option<String> {
     let entries = entries(all, group_version);
     if entries.is_empty() {
         return None;
     }
-    let items: Vec<String> = entries.iter().flat_map(|entry| lines(entry)).collect();
+    let items: Vec<String> = entries.iter().flat_map(|entry| resource_items(entry)).collect();
     let head = match group_version.contains('/') {
         true => "\"kind\":\"APIResourceList\",\"apiVersion\":\"v1\"",
         false => "\"kind\":\"APIResourceList\"",
@@ -161,45 +164,48 @@ fn texts<T: AsRef<str>>(texts: &[T]) -> String {
 }
 
 /// Returns the APIResource JSON for a resource and each of its subresources.
-fn lines(entry: &Listed) -> Vec<String> {
-    let Listed { plural, singular, kind, namespaced, .. } = entry;
-    let mut line = format!(
+fn resource_items(entry: &ApiResource) -> Vec<String> {
+    let ApiResource { plural, singular, kind, namespaced, .. } = entry;
+    let mut json = format!(
         "{{\"name\":\"{plural}\",\"singularName\":\"{singular}\",\"namespaced\":{namespaced},\
          \"kind\":\"{kind}\",\"verbs\":{}",
         texts(entry.verbs)
     );
     for (field, list) in [("shortNames", &entry.short_names), ("categories", &entry.categories)] {
         if !list.is_empty() {
-            line += &format!(",\"{field}\":{}", texts(list));
+            json += &format!(",\"{field}\":{}", texts(list));
         }
     }
     let path = format!("{}/{plural}", entry.group_version());
     if let Some((_, hash)) = STORAGE_HASHES.iter().find(|(name, _)| *name == path) {
-        line += &format!(",\"storageVersionHash\":\"{hash}\"");
+        json += &format!(",\"storageVersionHash\":\"{hash}\"");
     }
-    let mut lines = vec![line + "}"];
-    for part in &entry.parts {
-        let (other, kind, verbs) = part_of(entry, part);
+    let mut resource_items = vec![json + "}"];
+    for subresource in &entry.subresources {
+        let (other, kind, verbs) = subresource_info(entry, subresource);
         let other = match other.split_once('/') {
             Some((group, version)) => {
                 format!("\"group\":\"{group}\",\"version\":\"{version}\",")
             }
             None => String::new(),
         };
-        lines.push(format!(
-            "{{\"name\":\"{plural}/{part}\",\"singularName\":\"\",\"namespaced\":{namespaced},\
+        resource_items.push(format!(
+            "{{\"name\":\"{plural}/{subresource}\",\"singularName\":\"\",\"namespaced\":{namespaced},\
              {other}\"kind\":\"{kind}\",\"verbs\":{}}}",
             texts(verbs)
         ));
     }
-    lines
+    resource_items
 }
 
 /// Returns a subresource's group version (empty if the same as its parent's), kind and verbs.
-fn part_of(entry: &Listed, part: &str) -> (&'static str, &'static str, &'static [&'static str]) {
-    const PROXY: &[&str] = &["create", "delete", "get", "patch", "update"];
-    match (entry.plural, part) {
-        (_, "scale") => ("autoscaling/v1", "Scale", PART),
+fn subresource_info(
+    entry: &ApiResource,
+    subresource: &str,
+) -> (&'static str, &'static str, &'static [&'static str]) {
+    const PROXY_VERBS: &[&str] = &["create", "delete", "get", "patch", "update"];
+    match (entry.plural, subresource) {
+        (_, "scale") => ("autoscaling/v1", "Scale", SUBRESOURCE_VERBS),
         (_, "finalize") => ("", entry.kind, &["update"]),
         (_, "binding") => ("", "Binding", &["create"]),
         (_, "eviction") => ("policy/v1", "Eviction", &["create"]),
@@ -208,18 +214,18 @@ fn part_of(entry: &Listed, part: &str) -> (&'static str, &'static str, &'static 
         (_, "exec") => ("", "PodExecOptions", &["create", "get"]),
         (_, "attach") => ("", "PodAttachOptions", &["create", "get"]),
         (_, "portforward") => ("", "PodPortForwardOptions", &["create", "get"]),
-        ("nodes", "proxy") => ("", "NodeProxyOptions", PROXY),
-        ("services", "proxy") => ("", "ServiceProxyOptions", PROXY),
-        (_, "proxy") => ("", "PodProxyOptions", PROXY),
-        _ => ("", entry.kind, PART),
+        ("nodes", "proxy") => ("", "NodeProxyOptions", PROXY_VERBS),
+        ("services", "proxy") => ("", "ServiceProxyOptions", PROXY_VERBS),
+        (_, "proxy") => ("", "PodProxyOptions", PROXY_VERBS),
+        _ => ("", entry.kind, SUBRESOURCE_VERBS),
     }
 }
 
 /// The default verbs of a subresource.
-const PART: &[&str] = &["get", "patch", "update"];
+const SUBRESOURCE_VERBS: &[&str] = &["get", "patch", "update"];
 
 /// Returns the APIGroupDiscoveryList of `groups`. Models endpoints/discovery/aggregated.
-fn aggregate(all: &[Listed], apis: &[Api<'_>], groups: &[&str]) -> String {
+fn aggregate(all: &[ApiResource], apis: &[GroupVersion<'_>], groups: &[&str]) -> String {
     let group = |name: &&str| {
         let version = |version: &&str| {
             let group_version = match *name {
@@ -251,11 +257,11 @@ fn aggregate(all: &[Listed], apis: &[Api<'_>], groups: &[&str]) -> String {
     )
 }
 
-fn aggregated(entry: &Listed, version: &str) -> String {
+fn aggregated(entry: &ApiResource, version: &str) -> String {
     let kind = |group: &str, version: &str, kind: &str| {
         format!("{{\"group\":\"{group}\",\"version\":\"{version}\",\"kind\":\"{kind}\"}}")
     };
-    let mut line = format!(
+    let mut json = format!(
         "{{\"resource\":\"{}\",\"responseKind\":{},\"scope\":\"{}\",\
          \"singularResource\":\"{}\",\"verbs\":{}",
         entry.plural,
@@ -266,26 +272,26 @@ fn aggregated(entry: &Listed, version: &str) -> String {
     );
     for (field, list) in [("shortNames", &entry.short_names), ("categories", &entry.categories)] {
         if !list.is_empty() {
-            line += &format!(",\"{field}\":{}", texts(list));
+            json += &format!(",\"{field}\":{}", texts(list));
         }
     }
-    let parts = entry.parts.iter().map(|part| {
-        let (other, name, verbs) = part_of(entry, part);
+    let subresources = entry.subresources.iter().map(|subresource| {
+        let (other, name, verbs) = subresource_info(entry, subresource);
         let (group, version) = other.split_once('/').unwrap_or((entry.group, version));
         format!(
-            "{{\"subresource\":\"{part}\",\"responseKind\":{},\"verbs\":{}}}",
+            "{{\"subresource\":\"{subresource}\",\"responseKind\":{},\"verbs\":{}}}",
             kind(group, version, name),
             texts(verbs)
         )
     });
-    let parts: Vec<String> = parts.collect();
-    if !parts.is_empty() {
-        line += &format!(",\"subresources\":[{}]", parts.join(","));
+    let subresources: Vec<String> = subresources.collect();
+    if !subresources.is_empty() {
+        json += &format!(",\"subresources\":[{}]", subresources.join(","));
     }
-    line + "}"
+    json + "}"
 }
 
-impl Listed {
+impl ApiResource {
     fn group_version(&self) -> String {
         match self.group {
             "" => self.version.to_owned(),
@@ -294,7 +300,7 @@ impl Listed {
     }
 }
 
-impl From<&Entry> for Listed {
+impl From<&Entry> for ApiResource {
     fn from(entry: &Entry) -> Self {
         let texts = |texts: &[&'static str]| texts.iter().map(|t| Str::new_static(t)).collect();
         Self {
@@ -307,12 +313,12 @@ impl From<&Entry> for Listed {
             verbs: entry.verbs,
             short_names: texts(entry.short_names),
             categories: texts(entry.categories),
-            parts: texts(entry.subresources),
+            subresources: texts(entry.subresources),
         }
     }
 }
 
-impl From<&Served> for Listed {
+impl From<&Served> for ApiResource {
     fn from(served: &Served) -> Self {
         let info = served.resource.info();
         Self {
@@ -325,7 +331,7 @@ impl From<&Served> for Listed {
             verbs: info.verbs,
             short_names: served.short_names.to_vec(),
             categories: served.categories.to_vec(),
-            parts: served.subresources.to_vec(),
+            subresources: served.subresources.to_vec(),
         }
     }
 }

@@ -10,15 +10,15 @@ use orrery_api::HttpResponse;
 pub type Checks = [(&'static str, bool)];
 
 /// Serves a health path such as `readyz` or `livez/ping`. Returns `None` for any other path.
-pub fn page(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Option<HttpResponse> {
+pub fn serve(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Option<HttpResponse> {
     let (name, rest) = segments.split_first()?;
     if !matches!(*name, "healthz" | "livez" | "readyz") {
         return None;
     }
-    let one = rest.join("/");
-    if !one.is_empty() {
-        let (_, holds) = checks.iter().find(|(check, _)| *check == one)?;
-        return Some(match holds {
+    let check_name = rest.join("/");
+    if !check_name.is_empty() {
+        let (_, passes) = checks.iter().find(|(check, _)| *check == check_name)?;
+        return Some(match passes {
             true => plain(200, "ok".to_owned()),
             false => plain(500, "internal server error: reason withheld\n".to_owned()),
         });
@@ -26,17 +26,17 @@ pub fn page(segments: &[&str], checks: &Checks, parameters: &Parameters) -> Opti
     let excluded =
         |check: &str| parameters.iter().any(|(name, value)| name == "exclude" && value == check);
     let mut lines = String::new();
-    for (check, holds) in checks {
-        lines += &match (excluded(check), holds) {
+    for (check, passes) in checks {
+        lines += &match (excluded(check), passes) {
             (true, _) => format!("[+]{check} excluded: ok\n"),
             (false, true) => format!("[+]{check} ok\n"),
             (false, false) => format!("[-]{check} failed: reason withheld\n"),
         };
     }
-    if checks.iter().any(|(check, holds)| !holds && !excluded(check)) {
+    if checks.iter().any(|(check, passes)| !passes && !excluded(check)) {
         return Some(plain(500, lines + &format!("{name} check failed\n")));
     }
-    Some(match parameters::is_on(parameters, "verbose") {
+    Some(match parameters::is_true(parameters, "verbose") {
         true => plain(200, lines + &format!("{name} check passed\n")),
         false => plain(200, "ok".to_owned()),
     })

@@ -3,31 +3,31 @@
 //! Models apiserver/pkg/endpoints/metrics. Only values that are really measured are exposed.
 //! Durations are in simulated time: the wait for a seat, for webhooks and for etcd.
 
-use crate::What;
+use crate::RequestInfo;
 use orrery_api::Resource;
 use orrery_api::prometheus::{Histogram, Page};
 use orrery_sim::{Duration, Map};
 
 /// The bucket bounds of `apiserver_request_duration_seconds`.
-const SECONDS: [f64; 23] = [
+const DURATION_BUCKETS: [f64; 23] = [
     0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1.0, 1.25, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0,
     10.0, 15.0, 20.0, 30.0, 45.0, 60.0,
 ];
 
 /// Request counters and latency histograms.
 #[derive(Clone, Debug, Default)]
-pub struct Counts {
+pub struct RequestMetrics {
     /// Resource requests by resource, verb, subresource and status code.
-    answered: Map<(Kind, u16), u64>,
+    requests: Map<(RequestKey, u16), u64>,
     /// Latency of resource requests, across all status codes.
-    took: Map<Kind, Histogram<23>>,
+    durations: Map<RequestKey, Histogram<23>>,
     /// Non-resource requests by verb and status code.
-    pages: Map<(&'static str, u16), u64>,
+    non_resource_requests: Map<(&'static str, u16), u64>,
 }
 
 /// The server's current gauge values.
 #[derive(Clone, Copy, Debug)]
-pub struct Load {
+pub struct Gauges {
     /// The number of open watches.
     pub watches: usize,
     /// The number of in-flight requests: read-only, then mutating.
@@ -37,10 +37,10 @@ pub struct Load {
 }
 
 /// A request's resource, verb and subresource.
-type Kind = (Resource, &'static str, &'static str);
+type RequestKey = (Resource, &'static str, &'static str);
 
 /// Returns the `verb` label for an API verb: usually its HTTP method.
-fn method(verb: &'static str) -> &'static str {
+fn verb_label(verb: &'static str) -> &'static str {
     match verb {
         "create" => "post",
         "update" => "put",
@@ -50,51 +50,51 @@ fn method(verb: &'static str) -> &'static str {
 }
 
 /// Returns the labels for a request key, using `verb` as the verb label.
-fn labels((resource, _, part): Kind, verb: &str) -> [(&str, &str); 5] {
+fn labels((resource, _, subresource): RequestKey, verb: &str) -> [(&str, &str); 5] {
     let info = resource.info();
     [
         ("group", info.group),
         ("resource", info.plural),
-        ("subresource", part),
+        ("subresource", subresource),
         ("verb", verb),
         ("version", info.version),
     ]
 }
 
-impl Counts {
+impl RequestMetrics {
     /// Records a completed request and its duration.
-    pub fn count(&mut self, what: &What, code: u16, took: Duration) {
-        if what.path.is_some() {
-            *self.pages.entry_or((what.verb, code), || 0) += 1;
+    pub fn record(&mut self, request: &RequestInfo, code: u16, duration: Duration) {
+        if request.path.is_some() {
+            *self.non_resource_requests.entry_or((request.verb, code), || 0) += 1;
             return;
         }
-        let kind = (what.resource, method(what.verb), what.part.name());
-        *self.answered.entry_or((kind, code), || 0) += 1;
-        let histogram = self.took.entry_or(kind, Histogram::default);
-        histogram.observe(&SECONDS, took.as_secs_f64());
+        let key = (request.resource, verb_label(request.verb), request.part.name());
+        *self.requests.entry_or((key, code), || 0) += 1;
+        let histogram = self.durations.entry_or(key, Histogram::default);
+        histogram.observe(&DURATION_BUCKETS, duration.as_secs_f64());
     }
 
     /// Renders the metrics, including the object count of each resource.
-    pub fn page(&self, load: Load, objects: impl Iterator<Item = (Resource, usize)>) -> Page {
+    pub fn render(&self, gauges: Gauges, objects: impl Iterator<Item = (Resource, usize)>) -> Page {
         let mut page = Page::default();
         let help = "In-flight requests, by request kind.";
         let mut inflight = page.gauge("apiserver_current_inflight_requests", help);
-        inflight.add(&[("request_kind", "mutating")], load.inflight.1);
-        inflight.add(&[("request_kind", "readOnly")], load.inflight.0);
+        inflight.add(&[("request_kind", "mutating")], gauges.inflight.1);
+        inflight.add(&[("request_kind", "readOnly")], gauges.inflight.0);
         page.gauge("apiserver_longrunning_requests", "Watches that are open.")
-            .add(&[("verb", "WATCH")], load.watches);
+            .add(&[("verb", "WATCH")], gauges.watches);
         let help = "How long requests took, by verb and resource.";
         let mut times = page.histogram("apiserver_request_duration_seconds", help);
-        for (kind, took) in &self.took {
-            times.add_histogram(&labels(*kind, &kind.1.to_uppercase()), &SECONDS, took);
+        for (key, histogram) in &self.durations {
+            times.add_histogram(&labels(*key, &key.1.to_uppercase()), &DURATION_BUCKETS, histogram);
         }
         let help = "Completed requests, by verb, resource and code.";
         let mut requests = page.counter("apiserver_request_total", help);
-        for ((kind, code), count) in &self.answered {
-            let (code, verb) = (code.to_string(), kind.1.to_uppercase());
-            requests.add(&[&[("code", &*code)], &labels(*kind, &verb)[..]].concat(), count);
+        for ((key, code), count) in &self.requests {
+            let (code, verb) = (code.to_string(), key.1.to_uppercase());
+            requests.add(&[&[("code", &*code)], &labels(*key, &verb)[..]].concat(), count);
         }
-        for ((verb, code), count) in &self.pages {
+        for ((verb, code), count) in &self.non_resource_requests {
             requests.add(&[("code", &code.to_string()), ("verb", &verb.to_uppercase())], count);
         }
         let mut stored = page.gauge("apiserver_resource_objects", "Objects in the watch cache.");
@@ -103,7 +103,7 @@ impl Counts {
             stored.add(&[("group", info.group), ("resource", info.plural)], count);
         }
         let help = "Current resource version of the watch cache.";
-        page.gauge("apiserver_watch_cache_resource_version", help).add(&[], load.revision);
+        page.gauge("apiserver_watch_cache_resource_version", help).add(&[], gauges.revision);
         page
     }
 }

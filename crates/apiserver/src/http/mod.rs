@@ -12,16 +12,16 @@ mod call;
 mod connect;
 mod delete;
 mod discovery;
-mod form;
 mod health;
-mod media;
 mod metrics;
+mod negotiation;
+mod non_resource;
 mod objects;
 mod openapi;
 mod options;
-mod pages;
 mod parameters;
-mod path;
+mod request_info;
+mod response;
 mod review;
 mod status;
 #[cfg(test)]
@@ -35,43 +35,43 @@ use orrery_api::rpc::Request;
 use orrery_api::{HttpRequest, List, Served, Status};
 
 pub use call::not_allowed;
-pub use form::Form;
-pub use metrics::Counts;
-pub use parameters::selectable;
+pub use metrics::RequestMetrics;
+pub use parameters::validate_field_selector;
+pub use response::ResponseFormat;
 pub use status::failure;
 
 /// The destination of an HTTP request.
 #[derive(Clone, Debug)]
-pub enum Meant {
+pub enum Route {
     /// A resource request.
     Call(Arc<Request>),
     /// A non-resource URL, such as `/healthz`.
-    Page,
+    NonResource,
 }
 
 /// Parses `http`, which arrived in `request`, into its route and response format. `custom` lists
 /// the resources that CRDs serve.
-pub fn read(
+pub fn parse(
     request: &Request,
     http: &HttpRequest,
     custom: impl Fn() -> List<Served>,
-) -> (Form, Result<Meant, Status>) {
+) -> (ResponseFormat, Result<Route, Status>) {
     let mut parameters = http.parameters();
     let mut segments = http.segments();
-    path::watch_by_path(&mut segments, &mut parameters);
-    let place = path::Place::of(&segments, custom);
-    let refused = |status| (Form::default(), Err(status));
-    if let Err(status) = options::timeout(&parameters) {
-        return refused(status);
+    request_info::rewrite_watch_path(&mut segments, &mut parameters);
+    let info = request_info::RequestInfo::parse(&segments, custom);
+    let reject = |status| (ResponseFormat::default(), Err(status));
+    if let Err(status) = options::validate_timeout(&parameters) {
+        return reject(status);
     }
-    let mut form = match Form::wanted(place.as_ref(), http, &parameters) {
-        Ok(form) => form,
-        Err(status) => return refused(status),
+    let mut format = match ResponseFormat::negotiate(info.as_ref(), http, &parameters) {
+        Ok(format) => format,
+        Err(status) => return reject(status),
     };
-    let meant = match place {
-        Some(place) => call::of(&place, (request, http, &parameters), &mut form)
-            .map(|request| Meant::Call(Arc::new(request))),
-        None => Ok(Meant::Page),
+    let route = match info {
+        Some(info) => call::build_request(&info, (request, http, &parameters), &mut format)
+            .map(|request| Route::Call(Arc::new(request))),
+        None => Ok(Route::NonResource),
     };
-    (form, meant)
+    (format, route)
 }

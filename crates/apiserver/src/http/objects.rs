@@ -9,23 +9,23 @@ use orrery_api::{Fields, Object, Resource, Value, convert};
 
 /// The `includeObject` parameter: what each table row includes besides its cells.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Rows {
+pub enum IncludeObject {
     /// Nothing (`includeObject=None`).
     Bare,
     /// The object's metadata.
     #[default]
     Metadata,
     /// The full object.
-    Objects,
+    Full,
 }
 
 /// The fields written first in a document.
-const TYPE: [&str; 3] = ["kind", "apiVersion", "metadata"];
+const LEADING_FIELDS: [&str; 3] = ["kind", "apiVersion", "metadata"];
 
 /// Converts a stored object to the requested resource's version.
-pub fn shown(asked: Resource, object: &Object) -> Value {
+pub fn to_version(requested: Resource, object: &Object) -> Value {
     let value = object.to_value();
-    if asked == object.resource() { value } else { convert::from_stored(asked, value) }
+    if requested == object.resource() { value } else { convert::from_stored(requested, value) }
 }
 
 /// Serializes a top-level object.
@@ -35,7 +35,7 @@ pub fn value(value: &Value) -> String {
 
 /// Serializes a list item, omitting `kind` and `apiVersion`, which the list implies.
 pub fn item(value: &Value) -> String {
-    fields(value, &TYPE[..2])
+    fields(value, &LEADING_FIELDS[..2])
 }
 
 /// Serializes an object as PartialObjectMetadata.
@@ -69,17 +69,17 @@ fn list_metadata(meta: &ListMeta) -> String {
 }
 
 /// Serializes a Table, converting embedded objects to `requested`.
-pub fn table(asked: Resource, table: &Table, rows: Rows) -> String {
+pub fn table(requested: Resource, table: &Table, rows: IncludeObject) -> String {
     let resource = table.resource;
     let definitions: Vec<String> =
-        table.columns.iter().map(|column| definition(resource, column)).collect();
+        table.columns.iter().map(|column| column_definition(resource, column)).collect();
     let row = |row: &Row| {
         let cells = table.columns.iter().zip(&row.cells);
         let cells: Vec<String> = cells.map(|(column, text)| cell(resource, column, text)).collect();
         let object = match rows {
-            Rows::Bare => "null".to_owned(),
-            Rows::Metadata => metadata(&shown(asked, &row.object)),
-            Rows::Objects => value(&shown(asked, &row.object)),
+            IncludeObject::Bare => "null".to_owned(),
+            IncludeObject::Metadata => metadata(&to_version(requested, &row.object)),
+            IncludeObject::Full => value(&to_version(requested, &row.object)),
         };
         format!("{{\"cells\":[{}],\"object\":{object}}}", cells.join(","))
     };
@@ -96,7 +96,7 @@ pub fn table(asked: Resource, table: &Table, rows: Rows) -> String {
 fn fields(value: &Value, without: &[&str]) -> String {
     let mut out = String::new();
     let none = Fields::new();
-    let first = if without.is_empty() { &TYPE[..] } else { &TYPE[2..] };
+    let first = if without.is_empty() { &LEADING_FIELDS[..] } else { &LEADING_FIELDS[2..] };
     write::ordered(value.as_map().unwrap_or(&none), first, without, &mut out);
     out
 }
@@ -109,7 +109,7 @@ fn is_number(resource: Resource, column: &Column) -> bool {
     COUNTED.contains(&resource) && COLUMNS.contains(&column.name.as_str())
 }
 
-fn definition(resource: Resource, column: &Column) -> String {
+fn column_definition(resource: Resource, column: &Column) -> String {
     let Column { name, priority } = column;
     let kind = if is_number(resource, column) { "integer" } else { "string" };
     // kubectl uses this format to find the column to prefix with the kind.

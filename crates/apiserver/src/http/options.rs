@@ -4,7 +4,7 @@
 //! apimachinery/pkg/apis/meta, and their validation in meta/v1/validation and
 //! meta/internalversion/validation.
 
-use super::parameters::{self, Parameters, is_given, is_on, text};
+use super::parameters::{self, Parameters, is_present, is_true, text};
 use orrery_api::rpc::{FieldValidation, Version};
 use orrery_api::{Reason, Status, Value, parse_duration, quote};
 use orrery_validation::{Errors, Field};
@@ -17,28 +17,28 @@ const NOT_OLDER_THAN: &str = "NotOlderThan";
 
 /// The starting point of a watch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Beginning {
+pub enum WatchStart {
     /// Initial events for all objects that exist at this version.
-    All(Version),
+    InitialEvents(Version),
     /// Only changes after this revision; `None` means the latest.
     After(Option<u64>),
 }
 
 /// The options common to all writes.
-pub struct Writing {
+pub struct WriteOptions {
     pub dry_run: bool,
     /// The handling of unknown fields.
     pub field_validation: FieldValidation,
 }
 
 /// Rejects a `timeout` parameter that is not a duration. Models WithRequestDeadline.
-pub fn timeout(parameters: &Parameters) -> Result<(), Status> {
+pub fn validate_timeout(parameters: &Parameters) -> Result<(), Status> {
     let timeout = text(parameters, "timeout");
     if timeout.is_empty() || parse_duration(timeout).is_ok() {
         return Ok(());
     }
-    let why = format!("time: invalid duration {}", quote(timeout));
-    Err(Status::bad_request(format!("invalid timeout specified in the request URL - {why}")))
+    let reason = format!("time: invalid duration {}", quote(timeout));
+    Err(Status::bad_request(format!("invalid timeout specified in the request URL - {reason}")))
 }
 
 /// Returns the version at which to serve a list of at most `limit` objects (0 for no limit).
@@ -46,8 +46,8 @@ pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
     let [version, matching, continuation] =
         ["resourceVersion", "resourceVersionMatch", "continue"].map(|name| text(parameters, name));
     check_list(parameters)?;
-    let number = revision(version)
-        .map_err(|why| Status::bad_request(format!("invalid resource version: {why}")))?;
+    let number = parse_resource_version(version)
+        .map_err(|reason| Status::bad_request(format!("invalid resource version: {reason}")))?;
     match number {
         _ if version.is_empty() => Ok(Version::Newest),
         0 => Ok(Version::Any),
@@ -62,57 +62,58 @@ pub fn list(parameters: &Parameters, limit: u64) -> Result<Version, Status> {
 }
 
 /// Validates the watch options and returns the starting point.
-pub fn watch(parameters: &Parameters) -> Result<Beginning, Status> {
+pub fn watch(parameters: &Parameters) -> Result<WatchStart, Status> {
     check_watch(parameters)?;
     let version = text(parameters, "resourceVersion");
     // Upstream does not wrap this error in a `Status`, so clients see a plain 500.
-    let number = revision(version).map_err(|why| Status::new(500, Reason::Unknown, why))?;
+    let number = parse_resource_version(version)
+        .map_err(|reason| Status::new(500, Reason::Unknown, reason))?;
     let as_of = match number {
         _ if version.is_empty() => Version::Newest,
         0 => Version::Any,
         _ => Version::NotOlderThan(number),
     };
-    Ok(match is_given(parameters, "sendInitialEvents") {
-        true if is_on(parameters, "sendInitialEvents") => Beginning::All(as_of),
+    Ok(match is_present(parameters, "sendInitialEvents") {
+        true if is_true(parameters, "sendInitialEvents") => WatchStart::InitialEvents(as_of),
         // This is the legacy behavior from before `sendInitialEvents`.
-        false if number == 0 => Beginning::All(as_of),
-        _ => Beginning::After((number > 0).then_some(number)),
+        false if number == 0 => WatchStart::InitialEvents(as_of),
+        _ => WatchStart::After((number > 0).then_some(number)),
     })
 }
 
 /// Parses and validates write options. Errors name `kind`, such as `CreateOptions`.
-pub fn write(parameters: &Parameters, kind: &str) -> Result<Writing, Status> {
+pub fn write(parameters: &Parameters, kind: &str) -> Result<WriteOptions, Status> {
     let mut errors = Errors::default();
-    let writing = check_write(parameters, &mut errors);
-    refuse(kind, errors).map(|()| writing)
+    let parsed = check_write(parameters, &mut errors);
+    reject_invalid(kind, errors).map(|()| parsed)
 }
 
 /// Parses and validates PatchOptions. `is_apply` comes from the patch's media type.
-pub fn patch(parameters: &Parameters, applies: bool) -> Result<Writing, Status> {
+pub fn patch(parameters: &Parameters, is_apply: bool) -> Result<WriteOptions, Status> {
     let mut errors = Errors::default();
     let options = Field::root(&Value::Null);
-    if applies && text(parameters, "fieldManager").is_empty() {
+    if is_apply && text(parameters, "fieldManager").is_empty() {
         errors.required(&options.at("fieldManager"), "is required for apply patch");
     }
-    if !applies && is_given(parameters, "force") {
+    if !is_apply && is_present(parameters, "force") {
         errors.forbidden(&options.at("force"), "may not be specified for non-apply patch");
     }
-    let writing = check_write(parameters, &mut errors);
-    refuse("PatchOptions", errors).map(|()| writing)
+    let parsed = check_write(parameters, &mut errors);
+    reject_invalid("PatchOptions", errors).map(|()| parsed)
 }
 
 /// Validates the `dryRun` values and returns whether there are any.
 pub fn dry_run<'a>(values: impl Iterator<Item = &'a str>, errors: &mut Errors) -> bool {
     let values: Vec<&str> = values.collect();
     if values.iter().any(|value| *value != "All") {
-        let shown: Value = values.iter().map(|value| Value::from(*value)).collect();
-        errors.not_supported(&Field::root(&Value::Null).at("dryRun"), &shown, &["All"]);
+        let bad_value: Value = values.iter().map(|value| Value::from(*value)).collect();
+        errors.not_supported(&Field::root(&Value::Null).at("dryRun"), &bad_value, &["All"]);
     }
     !values.is_empty()
 }
 
 /// Returns an Invalid status for options of `kind` if there are any errors.
-pub fn refuse(kind: &str, errors: Errors) -> Result<(), Status> {
+pub fn reject_invalid(kind: &str, errors: Errors) -> Result<(), Status> {
     match errors.is_empty() {
         true => Ok(()),
         false => Err(Status::invalid_options(kind, errors.into_causes().into())),
@@ -120,13 +121,13 @@ pub fn refuse(kind: &str, errors: Errors) -> Result<(), Status> {
 }
 
 /// Parses a resource version; an empty one is 0. Models ParseResourceVersion.
-fn revision(text: &str) -> Result<u64, String> {
+fn parse_resource_version(text: &str) -> Result<u64, String> {
     if text.is_empty() {
         return Ok(0);
     }
     text.parse().map_err(|error| {
-        let why = parameters::unparsed("ParseUint", text, &error);
-        format!("resourceVersion: Invalid value: {}: {why}", quote(text))
+        let reason = parameters::strconv_error("ParseUint", text, &error);
+        format!("resourceVersion: Invalid value: {}: {reason}", quote(text))
     })
 }
 
@@ -138,25 +139,25 @@ fn check_list(parameters: &Parameters) -> Result<(), Status> {
         (text(parameters, "resourceVersion"), text(parameters, "resourceVersionMatch"));
     if !matching.is_empty() {
         if version.is_empty() {
-            const WHY: &str =
+            const DETAIL: &str =
                 "resourceVersionMatch is forbidden unless resourceVersion is provided";
-            errors.forbidden(&at, WHY);
+            errors.forbidden(&at, DETAIL);
         }
         check_continuation(parameters, &mut errors);
         if !matches!(matching, EXACT | NOT_OLDER_THAN) {
             errors.not_supported(&at, matching, &[EXACT, NOT_OLDER_THAN, ""]);
         }
         if matching == EXACT && version == "0" {
-            const WHY: &str =
+            const DETAIL: &str =
                 "resourceVersionMatch \"exact\" is forbidden for resourceVersion \"0\"";
-            errors.forbidden(&at, WHY);
+            errors.forbidden(&at, DETAIL);
         }
     }
-    if is_given(parameters, "sendInitialEvents") {
+    if is_present(parameters, "sendInitialEvents") {
         let at = options.at("sendInitialEvents");
         errors.forbidden(&at, "sendInitialEvents is forbidden for list");
     }
-    refuse("ListOptions", errors)
+    reject_invalid("ListOptions", errors)
 }
 
 fn check_watch(parameters: &Parameters) -> Result<(), Status> {
@@ -164,33 +165,34 @@ fn check_watch(parameters: &Parameters) -> Result<(), Status> {
     let at = options.at("resourceVersionMatch");
     let mut errors = Errors::default();
     let matching = text(parameters, "resourceVersionMatch");
-    let initial = is_given(parameters, "sendInitialEvents");
+    let initial = is_present(parameters, "sendInitialEvents");
     if initial && matching != NOT_OLDER_THAN {
-        const WHY: &str = "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
-        errors.forbidden(&at, WHY);
+        const DETAIL: &str =
+            "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan";
+        errors.forbidden(&at, DETAIL);
     }
     if !matching.is_empty() {
         if !initial {
-            const WHY: &str =
+            const DETAIL: &str =
                 "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided";
-            errors.forbidden(&at, WHY);
+            errors.forbidden(&at, DETAIL);
         }
         if matching != NOT_OLDER_THAN {
             errors.not_supported(&at, matching, &[NOT_OLDER_THAN]);
         }
         check_continuation(parameters, &mut errors);
     }
-    refuse("ListOptions", errors)
+    reject_invalid("ListOptions", errors)
 }
 
 fn check_continuation(parameters: &Parameters, errors: &mut Errors) {
     if !text(parameters, "continue").is_empty() {
-        const WHY: &str = "resourceVersionMatch is forbidden when continue is provided";
-        errors.forbidden(&Field::root(&Value::Null).at("resourceVersionMatch"), WHY);
+        const DETAIL: &str = "resourceVersionMatch is forbidden when continue is provided";
+        errors.forbidden(&Field::root(&Value::Null).at("resourceVersionMatch"), DETAIL);
     }
 }
 
-fn check_write(parameters: &Parameters, errors: &mut Errors) -> Writing {
+fn check_write(parameters: &Parameters, errors: &mut Errors) -> WriteOptions {
     let options = Field::root(&Value::Null);
     check_manager(text(parameters, "fieldManager"), &options.at("fieldManager"), errors);
     let dry = parameters.iter().filter(|(name, _)| name == "dryRun");
@@ -205,7 +207,7 @@ fn check_write(parameters: &Parameters, errors: &mut Errors) -> Writing {
             FieldValidation::Warn
         }
     };
-    Writing { dry_run, field_validation }
+    WriteOptions { dry_run, field_validation }
 }
 
 /// Models ValidateFieldManager.
@@ -215,8 +217,8 @@ fn check_manager(name: &str, at: &Field<'_>, errors: &mut Errors) {
     }
     for (index, c) in name.char_indices() {
         if c.is_control() || c.is_whitespace() && c != ' ' {
-            let why = format!("invalid character U+{:04X} (at position {index})", u32::from(c));
-            errors.invalid(at, name, why);
+            let reason = format!("invalid character U+{:04X} (at position {index})", u32::from(c));
+            errors.invalid(at, name, reason);
         }
     }
 }
@@ -231,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_are_as_of_a_revision() {
+    fn list_resource_version_semantics() {
         let check = |query: &str, limit, expected| {
             assert_eq!(list(&parameters(query), limit), Ok(expected), "{query}");
         };
@@ -245,24 +247,27 @@ mod tests {
     }
 
     #[test]
-    fn watches_begin_with_everything_or_after_a_revision() {
+    fn watches_start_with_initial_events_or_after_a_revision() {
         let check = |query: &str, expected| {
             assert_eq!(watch(&parameters(query)), Ok(expected), "{query}");
         };
-        check("", Beginning::All(Version::Newest));
-        check("resourceVersion=0", Beginning::All(Version::Any));
-        check("resourceVersion=7", Beginning::After(Some(7)));
+        check("", WatchStart::InitialEvents(Version::Newest));
+        check("resourceVersion=0", WatchStart::InitialEvents(Version::Any));
+        check("resourceVersion=7", WatchStart::After(Some(7)));
         const MATCH: &str = "resourceVersionMatch=NotOlderThan";
-        check(&format!("{MATCH}&sendInitialEvents=1"), Beginning::All(Version::Newest));
+        check(&format!("{MATCH}&sendInitialEvents=1"), WatchStart::InitialEvents(Version::Newest));
         check(&format!("{MATCH}&sendInitialEvents=1&resourceVersion=7"), {
-            Beginning::All(Version::NotOlderThan(7))
+            WatchStart::InitialEvents(Version::NotOlderThan(7))
         });
-        check(&format!("{MATCH}&sendInitialEvents=false"), Beginning::After(None));
-        check(&format!("{MATCH}&sendInitialEvents=0&resourceVersion=7"), Beginning::After(Some(7)));
+        check(&format!("{MATCH}&sendInitialEvents=false"), WatchStart::After(None));
+        check(
+            &format!("{MATCH}&sendInitialEvents=0&resourceVersion=7"),
+            WatchStart::After(Some(7)),
+        );
     }
 
     #[test]
-    fn contradictions_are_refused() {
+    fn conflicting_options_are_rejected() {
         const AT: &str = "resourceVersionMatch";
         let check = |result: Result<(), Status>, code, text: &str| {
             let status = result.expect_err(text);
@@ -305,10 +310,10 @@ mod tests {
     }
 
     #[test]
-    fn managers_have_names_that_can_be_printed() {
-        let refused = |query: &str| write(&parameters(query), "CreateOptions").err();
-        assert!(refused("fieldManager=a%20b").is_none());
-        let status = refused("fieldManager=a%07&dryRun=None&fieldValidation=Loose").unwrap();
+    fn field_manager_names_must_be_printable() {
+        let error_for = |query: &str| write(&parameters(query), "CreateOptions").err();
+        assert!(error_for("fieldManager=a%20b").is_none());
+        let status = error_for("fieldManager=a%07&dryRun=None&fieldValidation=Loose").unwrap();
         assert_eq!(
             status.message,
             "CreateOptions.meta.k8s.io \"\" is invalid: [fieldManager: Invalid value: \"a\\a\": \
@@ -316,7 +321,7 @@ mod tests {
              supported values: \"All\", fieldValidation: Unsupported value: \"Loose\": supported \
              values: \"\", \"Ignore\", \"Strict\", \"Warn\"]"
         );
-        let long = refused(&format!("fieldManager={}", "a".repeat(129))).unwrap();
+        let long = error_for(&format!("fieldManager={}", "a".repeat(129))).unwrap();
         assert!(long.message.ends_with("fieldManager: Too long: may not be more than 128 bytes"));
     }
 }

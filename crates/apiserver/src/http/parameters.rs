@@ -15,37 +15,37 @@ pub type Parameters = [(String, String)];
 
 /// Returns a parameter's first value, or the empty string if it is absent.
 pub fn text<'a>(parameters: &'a Parameters, name: &str) -> &'a str {
-    parameters.iter().find(|(known, _)| known == name).map_or("", |(_, value)| value)
+    parameters.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
 }
 
 /// Returns whether a parameter is present, with any value.
-pub fn is_given(parameters: &Parameters, name: &str) -> bool {
-    parameters.iter().any(|(known, _)| known == name)
+pub fn is_present(parameters: &Parameters, name: &str) -> bool {
+    parameters.iter().any(|(key, _)| key == name)
 }
 
 /// Parses a boolean parameter. Models Convert_Slice_string_To_bool.
-pub fn is_on(parameters: &Parameters, name: &str) -> bool {
-    let given = parameters.iter().find(|(known, _)| known == name);
-    given.is_some_and(|(_, value)| value != "0" && !value.eq_ignore_ascii_case("false"))
+pub fn is_true(parameters: &Parameters, name: &str) -> bool {
+    let found = parameters.iter().find(|(key, _)| key == name);
+    found.is_some_and(|(_, value)| value != "0" && !value.eq_ignore_ascii_case("false"))
 }
 
 /// Parses an integer parameter; `None` if it is absent.
 pub fn number(parameters: &Parameters, name: &str) -> Result<Option<i64>, Status> {
-    if !is_given(parameters, name) {
+    if !is_present(parameters, name) {
         return Ok(None);
     }
     let text = text(parameters, name);
     let number = text.parse::<i64>().map(Some);
-    number.map_err(|error| Status::bad_request(unparsed("ParseInt", text, &error)))
+    number.map_err(|error| Status::bad_request(strconv_error("ParseInt", text, &error)))
 }
 
 /// Formats an integer parse error as Go's strconv does.
-pub fn unparsed(function: &str, text: &str, error: &ParseIntError) -> String {
-    let why = match error.kind() {
+pub fn strconv_error(function: &str, text: &str, error: &ParseIntError) -> String {
+    let reason = match error.kind() {
         IntErrorKind::PosOverflow | IntErrorKind::NegOverflow => "value out of range",
         _ => "invalid syntax",
     };
-    format!("strconv.{function}: parsing {}: {why}", quote(text))
+    format!("strconv.{function}: parsing {}: {reason}", quote(text))
 }
 
 /// Parses the selectors and pagination options into a selection at the latest version.
@@ -68,7 +68,7 @@ pub fn selection(
 }
 
 /// Rejects a call whose field selector uses a field that its resource does not support.
-pub fn selectable(cache: &WatchCache, call: &Call) -> Result<(), Status> {
+pub fn validate_field_selector(cache: &WatchCache, call: &Call) -> Result<(), Status> {
     let (Call::List(selection)
     | Call::Watch { selection, .. }
     | Call::DeleteCollection { selection, .. }) = call
@@ -78,18 +78,18 @@ pub fn selectable(cache: &WatchCache, call: &Call) -> Result<(), Status> {
     let definition = Definition::of(cache, selection.resource);
     let is_selectable = |path: &str| {
         is_selectable(selection.resource, path)
-            || definition.as_ref().is_some_and(|definition| definition.selects(path))
+            || definition.as_ref().is_some_and(|definition| definition.is_selectable(path))
     };
     match selection.fields.paths().find(|path| !is_selectable(path)) {
-        Some(path) => Err(Status::bad_request(not_selectable(selection.resource, path))),
+        Some(path) => Err(Status::bad_request(unsupported_field_message(selection.resource, path))),
         None => Ok(()),
     }
 }
 
 /// Formats the error for an unsupported field selector. Models the field label conversion functions
 /// of pkg/apis; kinds without one use the default.
-fn not_selectable(resource: Resource, path: &str) -> String {
-    const NAMED: [Resource; 9] = [
+fn unsupported_field_message(resource: Resource, path: &str) -> String {
+    const WITH_CONVERSION_FUNC: [Resource; 9] = [
         Resource::PODS,
         Resource::NODES,
         Resource::REPLICATIONCONTROLLERS,
@@ -102,7 +102,7 @@ fn not_selectable(resource: Resource, path: &str) -> String {
     ];
     match resource {
         Resource::JOBS => format!("field label {} not supported for Job", quote(path)),
-        named if named.is_custom() || NAMED.contains(&named) => {
+        named if named.is_custom() || WITH_CONVERSION_FUNC.contains(&named) => {
             format!("field label not supported: {path}")
         }
         _ => format!(
@@ -116,19 +116,19 @@ fn not_selectable(resource: Resource, path: &str) -> String {
 /// AddFieldLabelConversionFunc calls in pkg/apis.
 fn is_selectable(resource: Resource, path: &str) -> bool {
     // These fields are accepted in addition to those that `Object::field` supports.
-    let known = match resource {
+    let is_extra = match resource {
         Resource::SECRETS => path == "type",
         Resource::JOBS => path == "status.successful",
         Resource::CERTIFICATESIGNINGREQUESTS => path == "spec.signerName",
         _ => false,
     };
-    let nothing = Value::map::<&str, 0>([]);
-    known || Object::load(resource, &nothing).field(path).is_some()
+    let empty = Value::map::<&str, 0>([]);
+    is_extra || Object::load(resource, &empty).field(path).is_some()
 }
 
 /// Returns the field manager: the `fieldManager` parameter, or else the user agent's program name.
 /// Models managerOrUserAgent.
-pub fn manager(parameters: &Parameters, agent: &str) -> Str {
+pub fn field_manager(parameters: &Parameters, agent: &str) -> Str {
     let program = agent.split('/').next().unwrap_or_default();
     let named = text(parameters, "fieldManager");
     let name = if named.is_empty() { program } else { named };

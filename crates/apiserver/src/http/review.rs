@@ -6,17 +6,19 @@ use orrery_api::rpc::{Access, Review, Subject};
 use orrery_api::{Status, Str, Value};
 
 /// Parses a review of `kind` submitted by `requester`; `None` if `kind` is not a review.
-pub fn of(kind: &str, body: &Value, who: &Subject) -> Option<Result<Review, Status>> {
+pub fn parse(kind: &str, body: &Value, requester: &Subject) -> Option<Result<Review, Status>> {
     let spec = body.at("spec");
     Some(match kind {
-        "SelfSubjectAccessReview" => access(spec).map(|access| Review::Access(who.clone(), access)),
+        "SelfSubjectAccessReview" => {
+            access(spec).map(|access| Review::Access(requester.clone(), access))
+        }
         "SubjectAccessReview" | "LocalSubjectAccessReview" => {
             access(spec).map(|access| Review::Access(subject(spec), access))
         }
         "SelfSubjectRulesReview" => {
-            Ok(Review::Rules(who.clone(), Str::from(spec.at("namespace").text())))
+            Ok(Review::Rules(requester.clone(), Str::from(spec.at("namespace").text())))
         }
-        "SelfSubjectReview" => Ok(Review::Who(who.clone())),
+        "SelfSubjectReview" => Ok(Review::Who(requester.clone())),
         "TokenReview" => match spec.at("token").text() {
             "" => {
                 let text = "token is required for TokenReview in authentication";
@@ -29,11 +31,11 @@ pub fn of(kind: &str, body: &Value, who: &Subject) -> Option<Result<Review, Stat
 }
 
 /// Returns the submitted review with its status filled in from `result`.
-pub fn answered(kind: &str, body: &Value, answer: Value) -> Value {
+pub fn with_status(kind: &str, body: &Value, result: Value) -> Value {
     let status = match kind {
-        "SelfSubjectReview" => Value::map([("userInfo", answer)]),
+        "SelfSubjectReview" => Value::map([("userInfo", result)]),
         "SelfSubjectRulesReview" => {
-            let rules = answer.at("rules").items();
+            let rules = result.at("rules").items();
             let is_path = |rule: &&Value| !rule.at("nonResourceURLs").is_null();
             let paths: Value = rules.iter().filter(is_path).cloned().collect();
             let resources: Value = rules.iter().filter(|rule| !is_path(rule)).cloned().collect();
@@ -43,7 +45,7 @@ pub fn answered(kind: &str, body: &Value, answer: Value) -> Value {
                 ("resourceRules", resources),
             ])
         }
-        _ => answer,
+        _ => result,
     };
     let mut review = body.clone();
     review.entry("metadata").make_map();

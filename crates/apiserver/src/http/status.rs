@@ -20,8 +20,8 @@ pub fn failure(status: &Status) -> String {
     }
     let details = details(status);
     // Errors raised before the object is known still have `details`, as an empty object.
-    let is_nothing = matches!(status.code, 404 | 405 | 406 | 415);
-    if details != "{}" || is_nothing && status.reason != Reason::Unknown {
+    let has_empty_details = matches!(status.code, 404 | 405 | 406 | 415);
+    if details != "{}" || has_empty_details && status.reason != Reason::Unknown {
         out.push_str(&format!(",\"details\":{details}"));
     }
     let code = status.code;
@@ -35,7 +35,7 @@ pub fn success(code: u16, deleted: Option<&Object>) -> String {
         let uid = object.uid().to_string();
         let details =
             [("name", object.name()), ("group", info.group), ("kind", info.plural), ("uid", &uid)];
-        format!(",\"details\":{}", document(texts(details)))
+        format!(",\"details\":{}", json_object(string_fields(details)))
     });
     let details = details.unwrap_or_default();
     // The code is omitted when it is 200.
@@ -48,7 +48,8 @@ pub fn success(code: u16, deleted: Option<&Object>) -> String {
 
 fn details(status: &Status) -> String {
     let (kind, group) = kind_and_group(&status.kind);
-    let mut fields = texts([("name", status.name.as_str()), ("group", group), ("kind", kind)]);
+    let mut fields =
+        string_fields([("name", status.name.as_str()), ("group", group), ("kind", kind)]);
     if !status.causes.is_empty() {
         let causes: Vec<String> = status.causes.iter().map(cause).collect();
         fields.push(("causes", format!("[{}]", causes.join(","))));
@@ -56,21 +57,25 @@ fn details(status: &Status) -> String {
     if status.retry_after_secs > 0 {
         fields.push(("retryAfterSeconds", status.retry_after_secs.to_string()));
     }
-    document(fields)
+    json_object(fields)
 }
 
 fn cause(cause: &Cause) -> String {
     let Cause { reason, message, field } = cause;
-    document(texts([("reason", reason.as_str()), ("message", message), ("field", field)]))
+    json_object(string_fields([
+        ("reason", reason.as_str()),
+        ("message", message),
+        ("field", field),
+    ]))
 }
 
 /// Returns the non-empty fields, with JSON-encoded values.
-fn texts<const N: usize>(fields: [(&'static str, &str); N]) -> Vec<(&'static str, String)> {
-    let said = fields.into_iter().filter(|(_, text)| !text.is_empty());
-    said.map(|(name, text)| (name, Value::from(text).to_json())).collect()
+fn string_fields<const N: usize>(fields: [(&'static str, &str); N]) -> Vec<(&'static str, String)> {
+    let non_empty = fields.into_iter().filter(|(_, text)| !text.is_empty());
+    non_empty.map(|(name, text)| (name, Value::from(text).to_json())).collect()
 }
 
-fn document(fields: Vec<(&str, String)>) -> String {
+fn json_object(fields: Vec<(&str, String)>) -> String {
     let fields: Vec<String> =
         fields.into_iter().map(|(name, json)| format!("\"{name}\":{json}")).collect();
     format!("{{{}}}", fields.join(","))

@@ -2,14 +2,14 @@
 
 use super::*;
 use crate::printers;
-use orrery_api::rpc::{Answer, Call, ListMeta, Part, Patch, Propagation, Response};
+use orrery_api::rpc::{Call, ListMeta, Part, Patch, Propagation, Response, ResponseBody};
 use orrery_api::{Key, List, Object, Resource, Value};
 use orrery_manifest::parse_json;
 use orrery_sim::Time;
 use orrery_testkit as testkit;
 
 /// Returns a placeholder request that carries only the user and user agent.
-fn plain() -> Request {
+fn base_request() -> Request {
     let call = Call::List(orrery_api::rpc::Selection::all(Resource::PODS));
     Request::new("kubernetes-admin".into(), "kubectl/v1.36.4 (linux/amd64)".into(), call)
 }
@@ -21,27 +21,27 @@ fn http(method: &str, target: &str, media: &str, body: &str) -> HttpRequest {
 
 /// Describes a parsed request: its verb, resource, subresource and object, or the error's code and
 /// message.
-fn meaning(http: &HttpRequest) -> String {
-    match read(&plain(), http, List::default).1 {
-        Ok(Meant::Page) => "page".to_owned(),
-        Ok(Meant::Call(request)) => crate::What::of(&request.call).to_string(),
+fn describe(http: &HttpRequest) -> String {
+    match parse(&base_request(), http, List::default).1 {
+        Ok(Route::NonResource) => "page".to_owned(),
+        Ok(Route::Call(request)) => crate::RequestInfo::of(&request.call).to_string(),
         Err(status) => format!("{} {}", status.code, status.message),
     }
 }
 
 fn call(http: &HttpRequest) -> Arc<Request> {
-    match read(&plain(), http, List::default).1 {
-        Ok(Meant::Call(request)) => request,
+    match parse(&base_request(), http, List::default).1 {
+        Ok(Route::Call(request)) => request,
         other => panic!("no call: {other:?}"),
     }
 }
 
 #[test]
-fn methods_and_paths_make_calls() {
+fn methods_and_paths_map_to_calls() {
     let check = |method: &str, target: &str, expected: &str| {
         let body = if method == "DELETE" { "" } else { "{}" };
         let media = if method == "PATCH" { "application/merge-patch+json" } else { "" };
-        assert_eq!(meaning(&http(method, target, media, body)), expected, "{method} {target}");
+        assert_eq!(describe(&http(method, target, media, body)), expected, "{method} {target}");
     };
     const POD: &str = "/api/v1/namespaces/a/pods/b";
     check("GET", POD, "get pods a/b");
@@ -69,15 +69,15 @@ fn methods_and_paths_make_calls() {
     check("DELETE", "/api/v1/namespaces/a/pods", "deletecollection pods a/");
     check("GET", "/healthz", "page");
     check("GET", "/api/v1/nope", "page");
-    const NO: &str = "405 the server does not allow this method on the requested resource";
-    check("POST", "/api/v1/pods", NO);
-    check("POST", POD, NO);
-    check("PUT", "/api/v1/namespaces/a/pods", NO);
-    check("PATCH", "/api/v1/nodes", NO);
-    check("DELETE", "/api/v1/pods", NO);
-    check("OPTIONS", POD, NO);
-    check("HEAD", POD, NO);
-    check("DELETE", "/api/v1/namespaces/a/pods/b/status", NO);
+    const NOT_ALLOWED: &str = "405 the server does not allow this method on the requested resource";
+    check("POST", "/api/v1/pods", NOT_ALLOWED);
+    check("POST", POD, NOT_ALLOWED);
+    check("PUT", "/api/v1/namespaces/a/pods", NOT_ALLOWED);
+    check("PATCH", "/api/v1/nodes", NOT_ALLOWED);
+    check("DELETE", "/api/v1/pods", NOT_ALLOWED);
+    check("OPTIONS", POD, NOT_ALLOWED);
+    check("HEAD", POD, NOT_ALLOWED);
+    check("DELETE", "/api/v1/namespaces/a/pods/b/status", NOT_ALLOWED);
     check(
         "PUT",
         "/apis/certificates.k8s.io/v1/certificatesigningrequests/a/approval",
@@ -85,7 +85,7 @@ fn methods_and_paths_make_calls() {
     );
     check("GET", "/api/v1/namespaces/a/pods/b/log", "get pods/log a/b");
     check("GET", "/api/v1/namespaces/a/services/b:80/proxy/x", "get services/proxy a/b");
-    check("DELETE", "/api/v1/namespaces/a/pods/b/log", NO);
+    check("DELETE", "/api/v1/namespaces/a/pods/b/log", NOT_ALLOWED);
     check("POST", "/api/v1/namespaces/a/pods/b/exec?command=ls", "400 Upgrade request required");
 }
 
@@ -95,7 +95,7 @@ fn bindings_name_a_node() {
         let body = format!("{{metadata: {{name: b}}, target: {target}}}");
         for path in ["pods/b/binding", "bindings"] {
             let path = format!("/api/v1/namespaces/a/{path}");
-            assert_eq!(meaning(&http("POST", &path, "application/yaml", &body)), expected);
+            assert_eq!(describe(&http("POST", &path, "application/yaml", &body)), expected);
         }
     };
     check("{name: node-1}", "create pods a/b");
@@ -108,9 +108,9 @@ fn bindings_name_a_node() {
 }
 
 #[test]
-fn what_cannot_be_meant_is_refused() {
+fn malformed_requests_are_rejected() {
     let check = |http: HttpRequest, expected: &str| {
-        assert_eq!(meaning(&http), expected, "{http:?}");
+        assert_eq!(describe(&http), expected, "{http:?}");
     };
     let get = HttpRequest::get;
     check(get("/api/v1/pods?limit=abc"), {
@@ -149,7 +149,7 @@ fn what_cannot_be_meant_is_refused() {
 }
 
 #[test]
-fn parameters_and_bodies_are_heard() {
+fn parameters_and_bodies_are_parsed() {
     const POD: &str = "/api/v1/namespaces/a/pods/b";
     let watch = call(&HttpRequest::get(
         "/api/v1/pods?watch=true&labelSelector=app%3Dweb&resourceVersion=7&allowWatchBookmarks=1",
@@ -179,25 +179,25 @@ fn parameters_and_bodies_are_heard() {
 }
 
 #[test]
-fn answers_come_in_the_form_that_is_wanted() {
+fn responses_use_the_negotiated_format() {
     let text = "{apiVersion: v1, kind: Pod, metadata: {name: b, namespace: a}}";
     let pod = Object::load(Resource::PODS, &testkit::document(text));
     let now = Time::from_secs(1_767_603_600);
     let check = |target: &str, accept: &str, part: &str| {
         let mut http = HttpRequest::get(target);
         http.headers.push(("accept".into(), accept.into()));
-        let (form, _) = read(&plain(), &http, List::default);
+        let (format, _) = parse(&base_request(), &http, List::default);
         let table = printers::table(Resource::PODS, [&pod], now);
         let result = Ok(match target.ends_with('s') {
-            true if form.is_table() => Answer::Table(table.into()),
-            true => Answer::List(
+            true if format.is_table() => ResponseBody::Table(table.into()),
+            true => ResponseBody::List(
                 Resource::PODS,
                 [pod.clone()].into_iter().collect(),
                 ListMeta::complete(9),
             ),
-            false => Answer::Object(pod.clone()),
+            false => ResponseBody::Object(pod.clone()),
         });
-        let body = form.answer(Response { result, warnings: List::default() }).body;
+        let body = format.encode(Response { result, warnings: List::default() }).body;
         assert!(body.contains(part), "{target} {accept}: {body}");
     };
     const POD: &str = "/api/v1/namespaces/a/pods/b";
@@ -217,11 +217,11 @@ fn answers_come_in_the_form_that_is_wanted() {
 }
 
 #[test]
-fn refusals_say_what_they_are_about() {
+fn failures_include_details() {
     let http = HttpRequest::get("/apis/apps/v1/namespaces/a/deployments/b");
-    let (form, _) = read(&plain(), &http, List::default);
+    let (format, _) = parse(&base_request(), &http, List::default);
     let status = Status::not_found(Resource::DEPLOYMENTS, "b");
-    let response = form.answer(Response::refused(status));
+    let response = format.encode(Response::refused(status));
     assert_eq!(response.code, 404);
     assert_eq!(
         response.body,
@@ -233,12 +233,12 @@ fn refusals_say_what_they_are_about() {
 
 /// Compares the discovery documents with those recorded from a real server.
 #[test]
-fn discovery_is_that_of_a_server() {
+fn discovery_matches_a_real_server() {
     let documents = |path: &str| {
         let request = HttpRequest::get(path);
         let segments = request.segments();
         let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
-        discovery::document(&segments, media::Shape::Whole, "HOST:6443", (&[], &[]))
+        discovery::document(&segments, negotiation::Representation::Full, "HOST:6443", (&[], &[]))
     };
     assert_eq!(
         documents("/apis/apps").unwrap(),
@@ -261,17 +261,17 @@ fn discovery_is_that_of_a_server() {
 }
 
 #[test]
-fn reviews_keep_what_was_asked() {
+fn review_responses_echo_the_spec() {
     let body = r#"{"kind":"SelfSubjectAccessReview","apiVersion":"authorization.k8s.io/v1",
                    "spec":{"resourceAttributes":{"verb":"get","resource":"pods"}}}"#;
     let path = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
-    let (form, meant) =
-        read(&plain(), &http("POST", path, "application/json", body), List::default);
-    assert!(matches!(meant, Ok(Meant::Call(request)) if matches!(request.call, Call::Review(_))));
-    let result = Ok(Answer::Value(Value::map([("allowed", true.into())])));
-    let answer = form.answer(Response { result, warnings: List::default() });
-    let value = parse_json(&answer.body).unwrap();
-    assert_eq!(answer.code, 201);
+    let (format, route) =
+        parse(&base_request(), &http("POST", path, "application/json", body), List::default);
+    assert!(matches!(route, Ok(Route::Call(request)) if matches!(request.call, Call::Review(_))));
+    let result = Ok(ResponseBody::Value(Value::map([("allowed", true.into())])));
+    let response = format.encode(Response { result, warnings: List::default() });
+    let value = parse_json(&response.body).unwrap();
+    assert_eq!(response.code, 201);
     assert_eq!(value.at_path(&["status", "allowed"]).as_bool(), Some(true));
     assert_eq!(value.at_path(&["spec", "resourceAttributes", "verb"]).text(), "get");
     let key = Key::new("a", "b");
@@ -286,7 +286,7 @@ mod fuzz {
     use super::*;
 
     /// Path segments that the fuzzer mixes with arbitrary text.
-    const PARTS: [&str; 24] = [
+    const SEGMENTS: [&str; 24] = [
         "api",
         "apis",
         "v1",
@@ -352,7 +352,7 @@ mod fuzz {
 
     fn request() -> impl Strategy<Value = HttpRequest> {
         let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "x"];
-        let path = prop::collection::vec(text(&PARTS), 0..9);
+        let path = prop::collection::vec(text(&SEGMENTS), 0..9);
         let value = prop_oneof![Just("true".to_owned()), Just("1".to_owned()), ".{0,12}"];
         let query = prop::collection::vec((text(&PARAMETERS), value), 0..5);
         let headers = [text(&MEDIA), text(&MEDIA)];
@@ -377,20 +377,20 @@ mod fuzz {
 
     proptest! {
         #[test]
-        fn every_request_is_answered(http in request()) {
-            let (form, meant) = read(&plain(), &http, List::default);
-            let answer = match meant {
-                Ok(Meant::Call(request)) => {
+        fn every_request_gets_a_response(http in request()) {
+            let (format, route) = parse(&base_request(), &http, List::default);
+            let response = match route {
+                Ok(Route::Call(request)) => {
                     prop_assert!(request.call.verb() != "");
-                    form.answer(Response { result: Ok(Answer::Done), warnings: List::default() })
+                    format.encode(Response { result: Ok(ResponseBody::Done), warnings: List::default() })
                 }
-                Ok(Meant::Page) => return Ok(()),
+                Ok(Route::NonResource) => return Ok(()),
                 Err(status) => {
                     prop_assert!((400..=500).contains(&status.code));
-                    form.answer(Response::refused(status))
+                    format.encode(Response::refused(status))
                 }
             };
-            prop_assert!(!answer.body.is_empty());
+            prop_assert!(!response.body.is_empty());
         }
     }
 }

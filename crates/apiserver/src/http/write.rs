@@ -57,16 +57,16 @@ pub fn ordered(fields: &Fields, first: &[&str], without: &[&str], out: &mut Stri
 /// Indents JSON by two spaces per level, as Go's encoder does.
 pub fn indented(json: &str) -> String {
     let mut out = String::with_capacity(json.len() * 2);
-    let (mut depth, mut in_text, mut escaped) = (0, false, false);
+    let (mut depth, mut in_string, mut escaped) = (0, false, false);
     let mut chars = json.chars().peekable();
     let line = |out: &mut String, depth: usize| {
         out.push('\n');
         out.extend(std::iter::repeat_n(' ', 2 * depth));
     };
     while let Some(char) = chars.next() {
-        if in_text {
+        if in_string {
             out.push(char);
-            in_text = escaped || char != '"';
+            in_string = escaped || char != '"';
             escaped = char == '\\' && !escaped;
             continue;
         }
@@ -92,7 +92,7 @@ pub fn indented(json: &str) -> String {
             }
             ':' => out.push_str(": "),
             char => {
-                in_text = char == '"';
+                in_string = char == '"';
                 out.push(char);
             }
         }

@@ -35,8 +35,8 @@ pub fn number(number: impl Into<i64>) -> Str {
 }
 
 /// Formats a fraction such as `2/3`.
-pub fn fraction(part: i32, whole: i32) -> Str {
-    format!("{part}/{whole}").into()
+pub fn fraction(part: i32, total: i32) -> Str {
+    format!("{part}/{total}").into()
 }
 
 /// Returns `text`, or `<none>` if it is empty.

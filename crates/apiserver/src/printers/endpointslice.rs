@@ -21,8 +21,8 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     vec![
         name(object),
         body.address_type.clone(),
-        shortened(ports.iter()),
-        shortened(addresses),
+        list_with_more(ports.iter()),
+        list_with_more(addresses),
         age(object, now),
     ]
 }
@@ -37,7 +37,7 @@ fn port(port: &EndpointPort) -> Str {
 }
 
 /// Models listWithMoreString.
-fn shortened<'a>(entries: impl Iterator<Item = &'a Str> + Clone) -> Str {
+fn list_with_more<'a>(entries: impl Iterator<Item = &'a Str> + Clone) -> Str {
     let count = entries.clone().count();
     let shown = joined(entries.take(SHOWN_MAX));
     if count > SHOWN_MAX {

@@ -5,10 +5,13 @@
 //! pkg/printers/internalversion/printers.go. A row has exactly one cell per column.
 
 mod cells;
+mod computed_cells;
 mod configmap;
+mod default_table;
 mod deployment;
 mod endpointslice;
 mod event;
+mod layout;
 mod lease;
 mod namespace;
 mod node;
@@ -19,11 +22,8 @@ mod resourcequota;
 mod scale;
 mod service;
 mod serviceaccount;
-mod sheet;
-mod sheet_cells;
 #[cfg(test)]
 mod tests;
-mod unlisted;
 
 use orrery_api::rpc::{Column, ListMeta, Row, Table};
 use orrery_api::{Object, Resource, Str};
@@ -96,8 +96,8 @@ fn printer(resource: Resource) -> Printer {
     if let Some((_, printer)) = PRINTERS.iter().find(|(of, _)| *of == resource) {
         return *printer;
     }
-    match sheet::of(resource) {
-        Some(sheet) => Printer { columns: sheet.columns, cells: sheet::cells },
-        None => unlisted::PRINTER,
+    match layout::of(resource) {
+        Some(layout) => Printer { columns: layout.columns, cells: layout::cells },
+        None => default_table::PRINTER,
     }
 }

@@ -32,7 +32,7 @@ const SCHEDULING_GATED: &str = "SchedulingGated";
 
 pub fn cells(object: &Object, now: Time) -> Vec<Str> {
     let Pod { spec, status } = object.get().cloned().unwrap_or_default();
-    let summary = Summary::of(&spec, &status);
+    let summary = PodSummary::of(&spec, &status);
     let deleting = object.meta().is_deleting();
     let reason = match status.phase.as_str() {
         _ if deleting && status.reason == NODE_LOST => Str::new_static("Unknown"),
@@ -55,7 +55,7 @@ pub fn cells(object: &Object, now: Time) -> Vec<Str> {
 }
 
 /// The values for the Ready, Status and Restarts columns.
-struct Summary {
+struct PodSummary {
     reason: Str,
     ready: usize,
     total: usize,
@@ -69,11 +69,11 @@ struct Restarts {
     last: Option<Timestamp>,
 }
 
-impl Summary {
+impl PodSummary {
     fn of(spec: &PodSpec, status: &PodStatus) -> Self {
         let sidecars = spec.init_containers.iter().filter(|container| is_sidecar(container));
         let mut summary = Self {
-            reason: own_reason(status),
+            reason: pod_reason(status),
             ready: 0,
             total: spec.containers.len() + sidecars.count(),
             restarts: Restarts::default(),
@@ -88,15 +88,20 @@ impl Summary {
     /// Adds the init container statuses and returns whether the pod is still initializing. All
     /// their restarts count until it is initialized; afterwards only those of sidecars do.
     fn add_init_containers(&mut self, spec: &PodSpec, status: &PodStatus) -> bool {
-        let mut of_sidecars = Restarts::default();
+        let mut sidecar_restarts = Restarts::default();
         for (at, container) in status.init_container_statuses.iter().enumerate() {
             let named = spec.init_containers.iter().find(|it| it.name == container.name);
             let is_sidecar = named.is_some_and(is_sidecar);
             self.restarts.add(container);
             if is_sidecar {
-                of_sidecars.add(container);
+                sidecar_restarts.add(container);
             }
-            if container.state.terminated.as_ref().is_some_and(|ended| ended.exit_code == 0) {
+            if container
+                .state
+                .terminated
+                .as_ref()
+                .is_some_and(|terminated| terminated.exit_code == 0)
+            {
                 continue;
             }
             if is_sidecar && container.started == Some(true) {
@@ -106,11 +111,11 @@ impl Summary {
             self.reason = init_reason(&container.state)
                 .unwrap_or_else(|| format!("Init:{at}/{}", spec.init_containers.len()).into());
             if is_true(status, "Initialized") {
-                self.restarts = of_sidecars;
+                self.restarts = sidecar_restarts;
             }
             return true;
         }
-        self.restarts = of_sidecars;
+        self.restarts = sidecar_restarts;
         false
     }
 
@@ -136,8 +141,8 @@ impl Summary {
 impl Restarts {
     fn add(&mut self, container: &ContainerStatus) {
         self.count += i64::from(container.restart_count);
-        if let Some(ended) = &container.last_state.terminated {
-            self.last = self.last.max(ended.finished_at);
+        if let Some(terminated) = &container.last_state.terminated {
+            self.last = self.last.max(terminated.finished_at);
         }
     }
 
@@ -152,7 +157,7 @@ impl Restarts {
 }
 
 /// Returns the pod-level reason, ignoring container states.
-fn own_reason(status: &PodStatus) -> Str {
+fn pod_reason(status: &PodStatus) -> Str {
     let is_gated = |condition: &PodCondition| {
         condition.kind == "PodScheduled" && condition.reason == SCHEDULING_GATED
     };
@@ -174,28 +179,28 @@ fn is_true(status: &PodStatus, kind: &str) -> bool {
 fn reason(state: &ContainerState) -> Option<Str> {
     match &state.waiting {
         Some(waiting) if !waiting.reason.is_empty() => Some(waiting.reason.clone()),
-        _ => state.terminated.as_ref().map(ending),
+        _ => state.terminated.as_ref().map(termination_reason),
     }
 }
 
 /// Returns the `Init:` reason of a blocking init container, or `None` if it is just in progress.
 fn init_reason(state: &ContainerState) -> Option<Str> {
     let reason = match (&state.terminated, &state.waiting) {
-        (Some(ended), _) => ending(ended),
+        (Some(terminated), _) => termination_reason(terminated),
         (None, Some(waiting)) => waiting.reason.clone(),
         (None, None) => return None,
     };
-    let is_news = !reason.is_empty() && reason != "PodInitializing";
-    is_news.then(|| format!("Init:{reason}").into())
+    let is_specific = !reason.is_empty() && reason != "PodInitializing";
+    is_specific.then(|| format!("Init:{reason}").into())
 }
 
-fn ending(ended: &ContainerStateTerminated) -> Str {
-    if !ended.reason.is_empty() {
-        ended.reason.clone()
-    } else if ended.signal != 0 {
-        format!("Signal:{}", ended.signal).into()
+fn termination_reason(terminated: &ContainerStateTerminated) -> Str {
+    if !terminated.reason.is_empty() {
+        terminated.reason.clone()
+    } else if terminated.signal != 0 {
+        format!("Signal:{}", terminated.signal).into()
     } else {
-        format!("ExitCode:{}", ended.exit_code).into()
+        format!("ExitCode:{}", terminated.exit_code).into()
     }
 }
 

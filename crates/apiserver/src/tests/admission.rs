@@ -1,6 +1,6 @@
 //! Admission tests: denials, mutations and warnings.
 
-use crate::testkit::{Server, request};
+use crate::testkit::{TestServer, request};
 use orrery_api::rpc::*;
 use orrery_api::{Key, Resource, Value};
 
@@ -38,14 +38,14 @@ fn deployment(name: &str, replicas: u32, image: &str) -> String {
 }
 
 #[test]
-fn policies_refuse_what_they_are_bound_to() {
-    let mut server = Server::new();
+fn bound_policies_deny_requests() {
+    let mut server = TestServer::new();
     server.create(POLICY).unwrap();
     let mut check = |text: &str, expected: Option<&str>| {
-        let told = server.create(text).err().map(|status| (status.code, status.message));
+        let actual = server.create(text).err().map(|status| (status.code, status.message));
         let expected = expected
-            .map(|why| (422, format!("deployments.apps \"web\" is forbidden: {why}").into()));
-        assert_eq!(told, expected, "{text}");
+            .map(|reason| (422, format!("deployments.apps \"web\" is forbidden: {reason}").into()));
+        assert_eq!(actual, expected, "{text}");
     };
     // A policy without a binding has no effect.
     check(&deployment("free", 9, "ok/a"), None);
@@ -65,8 +65,8 @@ fn policies_refuse_what_they_are_bound_to() {
 }
 
 #[test]
-fn policies_that_cannot_be_read_are_not_stored() {
-    let mut server = Server::new();
+fn policies_that_do_not_compile_are_rejected() {
+    let mut server = TestServer::new();
     let status = server.create(&POLICY.replace("variables.most", "most")).unwrap_err();
     assert_eq!(
         status.message,
@@ -78,8 +78,8 @@ fn policies_that_cannot_be_read_are_not_stored() {
 }
 
 #[test]
-fn a_policy_may_warn_and_may_look_at_parameters() {
-    let mut server = Server::new();
+fn policies_can_warn_and_use_params() {
+    let mut server = TestServer::new();
     let policy = POLICY
         .replace(
             "failurePolicy: Fail",
@@ -94,9 +94,9 @@ fn a_policy_may_warn_and_may_look_at_parameters() {
     );
     server.create(&binding).unwrap();
     // A misconfigured binding denies the request, even if its action is only `Warn`.
-    let refusal = server.create(&deployment("a", 4, "ok/a")).unwrap_err();
+    let error = server.create(&deployment("a", 4, "ok/a")).unwrap_err();
     assert_eq!(
-        refusal.message,
+        error.message,
         "deployments.apps \"a\" is forbidden: ValidatingAdmissionPolicy 'few.example.com' with \
          binding 'few-bound' denied request: failed to configure binding: no params found for \
          policy binding with `Deny` parameterNotFoundAction"
@@ -105,18 +105,18 @@ fn a_policy_may_warn_and_may_look_at_parameters() {
                         binding 'few-bound':";
     let limits = "{apiVersion: v1, kind: ConfigMap, metadata: {name: limits}, data: {most: '3'}}";
     server.create(limits).unwrap();
-    let creation = server.creation(&deployment("b", 4, "ok/a"));
+    let creation = server.create_request(&deployment("b", 4, "ok/a"));
     let response = server.request(creation);
     assert_eq!(
         response.warnings.to_vec(),
         [format!("{HEAD} failed expression: object.spec.replicas <= int(params.data.most)")]
     );
     // A variable that fails to evaluate is an error only where it is referenced.
-    let wrong =
+    let invalid =
         POLICY.replace("'most' in object", "'most' in object.none").replace("has(", "!has(");
-    server.create(&wrong.replace("few", "wrong")).unwrap();
+    server.create(&invalid.replace("few", "wrong")).unwrap();
     server.create(&BINDING.replace("few", "wrong").replace("Deny", "Warn")).unwrap();
-    let creation = server.creation(&deployment("c", 1, "ok/a"));
+    let creation = server.create_request(&deployment("c", 1, "ok/a"));
     assert_eq!(
         server.request(creation).warnings.to_vec(),
         ["Validation failed for ValidatingAdmissionPolicy 'wrong.example.com' with binding \
@@ -126,8 +126,8 @@ fn a_policy_may_warn_and_may_look_at_parameters() {
 }
 
 #[test]
-fn namespaces_say_how_secure_their_pods_have_to_be() {
-    let mut server = Server::new();
+fn namespace_labels_set_the_pod_security_level() {
+    let mut server = TestServer::new();
     let namespace = "{apiVersion: v1, kind: Namespace, metadata: {name: safe, labels: \
                      {pod-security.kubernetes.io/enforce: baseline, \
                      pod-security.kubernetes.io/warn: restricted}}}";
@@ -141,13 +141,13 @@ fn namespaces_say_how_secure_their_pods_have_to_be() {
              {{containers: [{{name: c, image: i}}]{spec}}}}}"
         )
     };
-    let refused = server.create(&pod(", hostNetwork: true")).unwrap_err();
+    let denied = server.create(&pod(", hostNetwork: true")).unwrap_err();
     assert_eq!(
-        refused.message,
+        denied.message,
         "pods \"p\" is forbidden: violates PodSecurity \"baseline:latest\": host namespaces \
          (hostNetwork=true)"
     );
-    let creation = server.creation(&pod(""));
+    let creation = server.create_request(&pod(""));
     let response = server.request(creation);
     assert!(response.result.is_ok());
     assert_eq!(response.warnings.len(), 1);
@@ -164,9 +164,9 @@ fn namespaces_say_how_secure_their_pods_have_to_be() {
             "{{metadata: {{labels: {{{labels}: {level}}}}}}}"
         ))),
     };
-    let told = server.request(request(change("restricted"))).warnings;
+    let warnings = server.request(request(change("restricted"))).warnings;
     assert_eq!(
-        told.to_vec(),
+        warnings.to_vec(),
         [
             "existing pods in namespace \"safe\" violate the new PodSecurity enforce level \
          \"restricted:latest\"",
@@ -174,17 +174,17 @@ fn namespaces_say_how_secure_their_pods_have_to_be() {
          seccompProfile",
         ]
     );
-    let wrong = server.ask(change("strict")).unwrap_err();
+    let invalid = server.call(change("strict")).unwrap_err();
     assert_eq!(
-        wrong.message,
+        invalid.message,
         "Namespace \"safe\" is invalid: metadata.labels[pod-security.kubernetes.io/enforce]: \
          Invalid value: \"strict\": must be one of privileged, baseline, restricted"
     );
 }
 
 #[test]
-fn pods_share_what_their_credentials_come_from() {
-    let mut server = Server::new();
+fn pods_share_one_projected_token_volume_allocation() {
+    let mut server = TestServer::new();
     let mut volume = |name: &str| {
         let pod = format!(
             "{{apiVersion: v1, kind: Pod, metadata: {{name: {name}}}, spec: {{containers: [{{name: \
@@ -220,14 +220,14 @@ spec:
     let binding = "{apiVersion: admissionregistration.k8s.io/v1, kind: \
                    MutatingAdmissionPolicyBinding, metadata: {name: mb}, spec: {policyName: \
                    m.example.com}}";
-    let mut server = Server::new();
-    let made = server
+    let mut server = TestServer::new();
+    let created = server
         .create(&policy)
         .and_then(|_| server.create(binding))
         .and_then(|_| server.create(&deployment("web", 1, "a")));
-    let found = match made {
-        Ok(made) => {
-            let value = made.to_value();
+    let found = match created {
+        Ok(created) => {
+            let value = created.to_value();
             let containers = value.at_path(&["spec", "template", "spec", "containers"]).items();
             let names: Vec<&str> = containers.iter().map(|it| it.at("name").text()).collect();
             let labels = value.at_path(&["metadata", "labels"]).to_json();
@@ -240,7 +240,7 @@ spec:
 }
 
 #[test]
-fn policies_change_what_they_are_bound_to() {
+fn policies_mutate_with_apply_configuration() {
     let apply = |expression: &str, expected: &str| {
         check_mutation("ApplyConfiguration", "applyConfiguration", expression, expected);
     };
@@ -282,7 +282,7 @@ fn policies_change_what_they_are_bound_to() {
 }
 
 #[test]
-fn policies_patch_what_they_are_bound_to() {
+fn policies_mutate_with_json_patch() {
     let patch = |expression: &str, expected: &str| {
         check_mutation("JSONPatch", "jsonPatch", expression, expected);
     };
@@ -312,15 +312,15 @@ fn policies_patch_what_they_are_bound_to() {
 /// A policy with `IfNeeded` is reinvoked after later mutations, if it ran in the first pass.
 /// Built-in plugins are always reinvoked.
 #[test]
-fn what_a_policy_changed_is_looked_at_again() {
-    let policy = |name: &str, again: &str, condition: &str, container: &str| {
+fn mutation_triggers_reinvocation() {
+    let policy = |name: &str, reinvocation: &str, condition: &str, container: &str| {
         format!(
             "
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
 metadata: {{name: {name}}}
 spec:
-  reinvocationPolicy: {again}
+  reinvocationPolicy: {reinvocation}
   matchConstraints:
     resourceRules:
     - {{apiGroups: [''], apiVersions: [v1], operations: [CREATE], resources: [pods]}}
@@ -334,13 +334,13 @@ spec:
         )
     };
     let counted = |letter: &str| format!("'{letter}' + string(object.spec.containers.size())");
-    let mut server = Server::new();
-    for (name, again, condition) in [
+    let mut server = TestServer::new();
+    for (name, reinvocation, condition) in [
         ("a", "IfNeeded", "true"),
         ("b", "Never", "true"),
         ("c", "IfNeeded", "object.spec.containers.size() > 3"),
     ] {
-        server.create(&policy(name, again, condition, &counted(name))).unwrap();
+        server.create(&policy(name, reinvocation, condition, &counted(name))).unwrap();
         let binding = format!(
             "{{apiVersion: admissionregistration.k8s.io/v1, kind: MutatingAdmissionPolicyBinding, \
              metadata: {{name: {name}}}, spec: {{policyName: {name}}}}}"
@@ -362,7 +362,7 @@ spec:
 
 /// A policy sees and mutates objects in the version it matches, whatever the request's version.
 #[test]
-fn policies_change_what_is_written_in_another_version() {
+fn policies_mutate_requests_in_another_version() {
     let policy = "
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingAdmissionPolicy
@@ -385,17 +385,17 @@ spec:
     let scaler = "{apiVersion: autoscaling/v2, kind: HorizontalPodAutoscaler, metadata: {name: h}, \
                   spec: {maxReplicas: 3, scaleTargetRef: {apiVersion: apps/v1, kind: Deployment, \
                   name: d}}}";
-    let mut server = Server::new();
+    let mut server = TestServer::new();
     server.create(policy).unwrap();
     server.create(binding).unwrap();
-    let made = server.create(scaler).unwrap().to_value();
-    assert_eq!(made.at("apiVersion").text(), "autoscaling/v2");
-    let metric = made.at_path(&["spec", "metrics"]).items()[0].at_path(&["resource", "target"]);
+    let created = server.create(scaler).unwrap().to_value();
+    assert_eq!(created.at("apiVersion").text(), "autoscaling/v2");
+    let metric = created.at_path(&["spec", "metrics"]).items()[0].at_path(&["resource", "target"]);
     assert_eq!(metric.at("averageUtilization").as_int(), Some(70));
 }
 
 #[test]
-fn nobody_asks_for_a_certificate_of_the_masters() {
+fn csr_for_system_masters_is_forbidden() {
     const REQUEST: &str = "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlIZ01JR0hBZ0VBTUNVeEZ6QVZCZ05W\
                            QkFvTURuTjVjM1JsYlRwdFlYTjBaWEp6TVFvd0NBWURWUVFEREFGNApNRmt3RXdZSEtvWkl6ajBDQVFZ\
                            SUtvWkl6ajBEQVFjRFFnQUVUcnd2UkVhTHJLTVN0a2d5RkxFbjQzK3h4NVhiCndWQXhRR1UxTStkS01H\
@@ -403,8 +403,8 @@ fn nobody_asks_for_a_certificate_of_the_masters() {
                            QU1DQTBnQU1FVUNJR2JSYW8yZllNVmdReDQzUFNxYmhpSzI4T0s3RGlwL3lWbkxmeGRtZ3FQMQpBaUVB\
                            d05GWnBYeUNsS2diaUFoUVIvdXVhZXpJZGJvVC9JNWRvT2FFVDdEbDV3ST0KLS0tLS1FTkQgQ0VSVElG\
                            SUNBVEUgUkVRVUVTVC0tLS0tCg==";
-    let mut server = Server::new();
-    let refusal = server
+    let mut server = TestServer::new();
+    let error = server
         .create(&format!(
             "{{apiVersion: certificates.k8s.io/v1, kind: CertificateSigningRequest, metadata: \
              {{name: x}}, spec: {{request: {REQUEST}, usages: [client auth], signerName: \
@@ -412,7 +412,7 @@ fn nobody_asks_for_a_certificate_of_the_masters() {
         ))
         .unwrap_err();
     assert_eq!(
-        refusal.message,
+        error.message,
         "certificatesigningrequests.certificates.k8s.io \"x\" is forbidden: use of \
          kubernetes.io/kube-apiserver-client signer with system:masters group is not allowed"
     );

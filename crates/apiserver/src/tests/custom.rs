@@ -1,6 +1,6 @@
 //! Custom resource tests, from CRD creation to deletion.
 
-use crate::testkit::{Server, object, request};
+use crate::testkit::{TestServer, object, request};
 use orrery_api::rpc::*;
 use orrery_api::{Key, Resource, Status, Value};
 
@@ -49,8 +49,8 @@ spec:
 const TAB: &str = "{apiVersion: stable.example.com/v1, kind: CronTab, metadata: {name: tab}, \
                    spec: {cronSpec: '* * * * */5', replicas: 3}}";
 
-fn with_tabs() -> (Server, Resource) {
-    let mut server = Server::new();
+fn with_tabs() -> (TestServer, Resource) {
+    let mut server = TestServer::new();
     server.create(CRON_TABS).unwrap();
     let tabs = server.served("stable.example.com/v1", "CronTab").expect("it is served");
     (server, tabs)
@@ -63,16 +63,16 @@ fn update(resource: Resource, part: Part, value: Value) -> Call {
 }
 
 #[test]
-fn a_definition_is_established_and_tells_its_names() {
+fn crd_is_established_and_reports_accepted_names() {
     let (mut server, tabs) = with_tabs();
     let definition = server.get(DEFINITIONS, "", "crontabs.stable.example.com").unwrap().to_value();
     let conditions = definition.at_path(&["status", "conditions"]).items();
-    let told: Vec<String> = conditions
+    let summaries: Vec<String> = conditions
         .iter()
         .map(|c| ["type", "status", "reason", "message"].map(|key| c.at(key).text()).join(" "))
         .collect();
     assert_eq!(
-        told,
+        summaries,
         [
             "NamesAccepted True NoConflicts no conflicts found",
             "Established True InitialNamesAccepted the initial names have been accepted",
@@ -80,7 +80,9 @@ fn a_definition_is_established_and_tells_its_names() {
     );
     let accepted = definition.at_path(&["status", "acceptedNames", "listKind"]);
     assert_eq!(accepted.text(), "CronTabList");
-    let Ok(Answer::Served(served, _)) = server.ask(Call::Discover) else { panic!("no discovery") };
+    let Ok(ResponseBody::Served(served, _)) = server.call(Call::Discover) else {
+        panic!("no discovery")
+    };
     let versions: Vec<&str> = served.iter().map(|s| s.resource.info().version).collect();
     assert_eq!(versions, ["v1", "v1beta1"]);
     assert!(served[0].is_called("ct") && served[0].resource == tabs);
@@ -88,7 +90,7 @@ fn a_definition_is_established_and_tells_its_names() {
 }
 
 #[test]
-fn names_that_are_taken_are_not_given_again() {
+fn conflicting_names_are_not_accepted() {
     let (mut server, _) = with_tabs();
     let other = CRON_TABS
         .replace("crontabs", "tabs")
@@ -103,7 +105,7 @@ fn names_that_are_taken_are_not_given_again() {
 }
 
 #[test]
-fn objects_are_held_against_the_schema() {
+fn objects_are_validated_against_the_schema() {
     let (mut server, tabs) = with_tabs();
     let tab = server.create(TAB).unwrap();
     assert_eq!(tab.resource(), tabs);
@@ -136,7 +138,7 @@ fn objects_are_held_against_the_schema() {
 }
 
 #[test]
-fn what_was_wrong_before_and_is_not_touched_stays() {
+fn unchanged_invalid_fields_are_ratcheted() {
     let (mut server, tabs) = with_tabs();
     server.create(TAB).unwrap();
     let mut definition =
@@ -144,12 +146,12 @@ fn what_was_wrong_before_and_is_not_touched_stays() {
     let path = ["schema", "openAPIV3Schema", "properties", "spec", "properties", "replicas"];
     let versions = definition.entry_path(&["spec", "versions"]).make_list();
     *versions[0].entry_path(&path).entry("maximum") = 2.into();
-    server.ask(update(DEFINITIONS, Part::Main, definition)).unwrap();
+    server.call(update(DEFINITIONS, Part::Main, definition)).unwrap();
     let mut change = |patch: &str| {
         let patch = Patch::Merge(orrery_testkit::document(patch));
         let key = Key::new("default", "tab");
         let call = Call::Patch { resource: tabs, key, part: Part::Main, patch };
-        server.ask(call).err().map(|status| status.message.to_string())
+        server.call(call).err().map(|status| status.message.to_string())
     };
     assert_eq!(change("{spec: {image: other}}"), None);
     assert_eq!(
@@ -162,10 +164,10 @@ fn what_was_wrong_before_and_is_not_touched_stays() {
 }
 
 #[test]
-fn unknown_fields_are_dropped_warned_of_or_refused() {
+fn unknown_fields_are_pruned_with_a_warning_or_rejected() {
     let (mut server, _) = with_tabs();
     let text = TAB.replace("replicas: 3", "replicas: 3, extra: 1");
-    let creation = server.creation(&text);
+    let creation = server.create_request(&text);
     let strict = Request { field_validation: FieldValidation::Strict, ..creation.clone() };
     let status = server.request(strict).result.unwrap_err();
     assert_eq!(
@@ -179,34 +181,34 @@ fn unknown_fields_are_dropped_warned_of_or_refused() {
 }
 
 #[test]
-fn status_and_scale_are_written_by_themselves() {
+fn status_and_scale_are_separate_subresources() {
     let (mut server, tabs) = with_tabs();
     let mut value = server.create(TAB).unwrap().to_value();
     *value.entry_path(&["status", "replicas"]) = 2.into();
     *value.entry_path(&["spec", "replicas"]) = 5.into();
-    let main = object(server.ask(update(tabs, Part::Main, value.clone())).unwrap()).to_value();
+    let main = object(server.call(update(tabs, Part::Main, value.clone())).unwrap()).to_value();
     assert!(main.at("status").is_null());
     assert_eq!(main.at_path(&["metadata", "generation"]).as_int(), Some(2));
     let mut value = main;
     *value.entry_path(&["status", "replicas"]) = 2.into();
     *value.entry_path(&["spec", "replicas"]) = 9.into();
-    let status = object(server.ask(update(tabs, Part::Status, value)).unwrap()).to_value();
+    let status = object(server.call(update(tabs, Part::Status, value)).unwrap()).to_value();
     assert_eq!(status.at_path(&["status", "replicas"]).as_int(), Some(2));
     assert_eq!(status.at_path(&["spec", "replicas"]).as_int(), Some(5));
     assert_eq!(status.at_path(&["metadata", "generation"]).as_int(), Some(2));
     let key = Key::new("default", "tab");
     let get = Call::Get { resource: tabs, key, part: Part::Scale };
-    let Ok(Answer::Value(mut scale)) = server.ask(get) else { panic!("no Scale") };
+    let Ok(ResponseBody::Value(mut scale)) = server.call(get) else { panic!("no Scale") };
     assert_eq!(scale.at_path(&["spec", "replicas"]).as_int(), Some(5));
     assert_eq!(scale.at_path(&["status", "replicas"]).as_int(), Some(2));
     *scale.entry_path(&["spec", "replicas"]) = 7.into();
-    server.ask(update(tabs, Part::Scale, scale)).unwrap();
+    server.call(update(tabs, Part::Scale, scale)).unwrap();
     let tab = server.get(tabs, "default", "tab").unwrap().to_value();
     assert_eq!(tab.at_path(&["spec", "replicas"]).as_int(), Some(7));
     // v1beta1 has neither subresource.
     let beta = server.served("stable.example.com/v1beta1", "CronTab").unwrap();
     let key = Key::new("default", "tab");
-    let missing = server.ask(Call::Get { resource: beta, key, part: Part::Scale }).unwrap_err();
+    let missing = server.call(Call::Get { resource: beta, key, part: Part::Scale }).unwrap_err();
     assert_eq!(missing.code, 404);
 }
 
@@ -215,39 +217,39 @@ fn a_table_has_the_columns_of_the_definition() {
     let (mut server, tabs) = with_tabs();
     server.create(TAB).unwrap();
     let list = request(Call::List(Selection::all(tabs)));
-    let answer = server.request(Request { as_table: true, ..list }).result;
-    let Ok(Answer::Table(table)) = answer else { panic!("not a table") };
-    let heads: Vec<String> =
+    let response = server.request(Request { as_table: true, ..list }).result;
+    let Ok(ResponseBody::Table(table)) = response else { panic!("not a table") };
+    let headers: Vec<String> =
         table.columns.iter().map(|c| format!("{}{}", c.name, c.priority)).collect();
-    assert_eq!(heads, ["Name0", "Spec0", "Replicas0", "Image1", "Age0"]);
+    assert_eq!(headers, ["Name0", "Spec0", "Replicas0", "Image1", "Age0"]);
     assert_eq!(table.rows[0].cells[..4], ["tab", "* * * * */5", "3", "tabs"]);
 }
 
 #[test]
-fn one_object_is_seen_in_every_version() {
+fn objects_are_served_in_every_version() {
     let (mut server, _) = with_tabs();
     server.create(TAB).unwrap();
     let beta = server.served("stable.example.com/v1beta1", "CronTab").unwrap();
     let tab = server.get(beta, "default", "tab").unwrap().to_value();
     assert_eq!(tab.at("apiVersion").text(), "stable.example.com/v1beta1");
     let text = TAB.replace("example.com/v1", "example.com/v1beta1").replace("name: tab", "name: b");
-    let made = server.create(&text).unwrap().to_value();
-    assert_eq!(made.at("apiVersion").text(), "stable.example.com/v1beta1");
-    let Ok(Answer::List(_, all, _)) = server.ask(Call::List(Selection::all(beta))) else {
+    let created = server.create(&text).unwrap().to_value();
+    assert_eq!(created.at("apiVersion").text(), "stable.example.com/v1beta1");
+    let Ok(ResponseBody::List(_, all, _)) = server.call(Call::List(Selection::all(beta))) else {
         panic!("not a list")
     };
     assert_eq!(all.len(), 2);
 }
 
 #[test]
-fn the_objects_go_with_their_definition() {
+fn deleting_a_crd_deletes_its_objects() {
     let (mut server, tabs) = with_tabs();
     server.create(TAB).unwrap();
     let held = TAB.replace("name: tab", "name: held, finalizers: [a.example.com/b]");
     server.create(&held).unwrap();
     let key = Key::new("", "crontabs.stable.example.com");
     let options = DeleteOptions::default();
-    server.ask(Call::Delete { resource: DEFINITIONS, key, options }).unwrap();
+    server.call(Call::Delete { resource: DEFINITIONS, key, options }).unwrap();
     let definition = server.get(DEFINITIONS, "", "crontabs.stable.example.com").unwrap();
     assert_eq!(
         definition.meta().finalizers.to_vec(),
@@ -259,8 +261,8 @@ fn the_objects_go_with_their_definition() {
     assert!(server.get(tabs, "default", "tab").is_none());
     let mut held = server.get(tabs, "default", "held").unwrap().to_value();
     held.entry("metadata").make_map().remove("finalizers");
-    server.ask(update(tabs, Part::Main, held)).unwrap();
+    server.call(update(tabs, Part::Main, held)).unwrap();
     assert!(server.get(DEFINITIONS, "", "crontabs.stable.example.com").is_none());
-    let gone: Status = server.ask(Call::List(Selection::all(tabs))).unwrap_err();
+    let gone: Status = server.call(Call::List(Selection::all(tabs))).unwrap_err();
     assert_eq!(gone.message, "the server could not find the requested resource");
 }

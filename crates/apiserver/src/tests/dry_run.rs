@@ -1,13 +1,13 @@
 //! Dry-run tests.
 
-use crate::testkit::Server;
+use crate::testkit::TestServer;
 
 #[test]
-fn a_name_that_is_taken_is_taken_all_the_same() {
-    let mut server = Server::new();
+fn dry_run_create_reports_already_exists() {
+    let mut server = TestServer::new();
     let mut dry = |name: &str, stores: bool| {
         let text = format!("{{apiVersion: v1, kind: ConfigMap, metadata: {{name: {name}}}}}");
-        let mut creation = server.creation(&text);
+        let mut creation = server.create_request(&text);
         creation.dry_run = !stores;
         server.request(creation).result.err().map(|status| status.message.to_string())
     };

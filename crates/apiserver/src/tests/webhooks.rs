@@ -1,6 +1,6 @@
 //! Admission webhook tests: which requests an unreachable webhook blocks.
 
-use crate::testkit::{Server, request};
+use crate::testkit::{TestServer, request};
 use orrery_api::rpc::*;
 use orrery_api::{Key, Resource};
 
@@ -26,10 +26,10 @@ webhooks:
     text.replace("KIND", kind).replacen(from, to, 1)
 }
 
-fn failed(url: &str, why: &str) -> String {
+fn failed(url: &str, reason: &str) -> String {
     format!(
         "Internal error occurred: failed calling webhook \"deny.example.com\": failed to call \
-         webhook: Post \"{url}?timeout=2s\": {why}"
+         webhook: Post \"{url}?timeout=2s\": {reason}"
     )
 }
 
@@ -37,23 +37,23 @@ fn failed(url: &str, why: &str) -> String {
 #[track_caller]
 fn check(from: &str, to: &str, expected: Option<String>) {
     for kind in ["ValidatingWebhookConfiguration", "MutatingWebhookConfiguration"] {
-        let mut server = Server::new();
+        let mut server = TestServer::new();
         server.create(&configuration(kind, from, to)).expect("valid config");
-        let refusal = server.create(MAP).err();
-        assert_eq!(refusal.as_ref().map(|status| status.message.to_string()), expected, "{to}");
-        assert!(refusal.is_none_or(|status| status.code == 500), "{to}");
+        let error = server.create(MAP).err();
+        assert_eq!(error.as_ref().map(|status| status.message.to_string()), expected, "{to}");
+        assert!(error.is_none_or(|status| status.code == 500), "{to}");
     }
 }
 
 #[test]
-fn a_webhook_that_nobody_answers_refuses_unless_it_is_to_be_ignored() {
+fn unreachable_webhook_denies_unless_failure_policy_is_ignore() {
     let refused = || Some(failed("https://127.0.0.1:18444/", REFUSED));
     check("failurePolicy: Fail", "failurePolicy: Fail", refused());
     check("failurePolicy: Fail", "failurePolicy: Ignore", None);
 }
 
 #[test]
-fn a_webhook_is_asked_only_of_what_it_is_for() {
+fn webhook_is_called_only_for_matching_requests() {
     let refused = || Some(failed("https://127.0.0.1:18444/", REFUSED));
     let rule = "apiVersions: [v1], operations: [CREATE], resources: [configmaps]";
     let is_for = |rest: &str| check(rule, rest, refused());
@@ -66,9 +66,9 @@ fn a_webhook_is_asked_only_of_what_it_is_for() {
     is_not_for("apiVersions: [v1], operations: [CREATE], resources: [configmaps/status]");
     let more = |rest: &str| format!("sideEffects: None\n  {rest}");
     let selects = |rest: &str, expected| check("sideEffects: None", &more(rest), expected);
-    let own = "kubernetes.io/metadata.name";
-    selects(&format!("namespaceSelector: {{matchLabels: {{{own}: default}}}}"), refused());
-    selects(&format!("namespaceSelector: {{matchLabels: {{{own}: other}}}}"), None);
+    let name_label = "kubernetes.io/metadata.name";
+    selects(&format!("namespaceSelector: {{matchLabels: {{{name_label}: default}}}}"), refused());
+    selects(&format!("namespaceSelector: {{matchLabels: {{{name_label}: other}}}}"), None);
     selects("objectSelector: {matchLabels: {a: b}}", refused());
     selects("objectSelector: {matchLabels: {a: c}}", None);
     let condition = |text: &str| format!("matchConditions: [{{name: c, expression: \"{text}\"}}]");
@@ -77,25 +77,25 @@ fn a_webhook_is_asked_only_of_what_it_is_for() {
 }
 
 #[test]
-fn a_condition_that_comes_to_nothing_refuses() {
-    let mut server = Server::new();
+fn match_condition_error_denies_the_request() {
+    let mut server = TestServer::new();
     let condition = "matchConditions: [{name: c, expression: \"object.data.x == 'a'\"}]";
     let more = format!("sideEffects: None\n  {condition}");
     let kind = "ValidatingWebhookConfiguration";
     server.create(&configuration(kind, "sideEffects: None", &more)).unwrap();
-    let refusal = server.create(MAP).unwrap_err();
+    let error = server.create(MAP).unwrap_err();
     assert_eq!(
-        refusal.message,
+        error.message,
         "configmaps \"a\" is forbidden: expression 'object.data.x == 'a'' resulted in error: no \
          such key: data"
     );
 }
 
 #[test]
-fn a_webhook_is_called_where_it_is_said_to_be() {
+fn webhook_is_called_at_its_client_config() {
     let client = "url: 'https://127.0.0.1:18444/'";
-    let url = |url: &str, at: &str, why: &str| {
-        check(client, &format!("url: '{url}'"), Some(failed(at, why)));
+    let url = |url: &str, at: &str, reason: &str| {
+        check(client, &format!("url: '{url}'"), Some(failed(at, reason)));
     };
     url("https://127.0.0.1:18444", "https://127.0.0.1:18444/", REFUSED);
     url("https://127.0.0.1:18444/a/", "https://127.0.0.1:18444/a", REFUSED);
@@ -114,9 +114,9 @@ fn a_webhook_is_called_where_it_is_said_to_be() {
         "https://hooks.example.com/a",
         "dial tcp: lookup hooks.example.com on 192.168.1.1:53: no such host",
     );
-    let service = |rest: &str, at: &str, why: &str| {
+    let service = |rest: &str, at: &str, reason: &str| {
         let text = format!("service: {{namespace: default{rest}}}");
-        check(client, &text, Some(failed(at, why)));
+        check(client, &text, Some(failed(at, reason)));
     };
     service(
         ", name: hook, path: /validate",
@@ -131,8 +131,8 @@ fn a_webhook_is_called_where_it_is_said_to_be() {
 }
 
 #[test]
-fn a_service_without_endpoints_refuses_at_its_own_address() {
-    let mut server = Server::new();
+fn service_without_endpoints_refuses_at_its_cluster_ip() {
+    let mut server = TestServer::new();
     let service = "{apiVersion: v1, kind: Service, metadata: {name: hook}, spec: {selector: {a: \
                    b}, clusterIP: 10.96.7.7, ports: [{port: 443}]}}";
     server.create(service).unwrap();
@@ -140,33 +140,33 @@ fn a_service_without_endpoints_refuses_at_its_own_address() {
     let (url, to) =
         ("url: 'https://127.0.0.1:18444/'", "service: {name: hook, namespace: default}");
     server.create(&configuration(kind, url, to)).unwrap();
-    let refusal = server.create(MAP).unwrap_err();
-    let why = "dial tcp 10.96.7.7:443: connect: connection refused";
-    assert_eq!(refusal.message, failed("https://hook.default.svc:443/", why));
+    let error = server.create(MAP).unwrap_err();
+    let reason = "dial tcp 10.96.7.7:443: connect: connection refused";
+    assert_eq!(error.message, failed("https://hook.default.svc:443/", reason));
 }
 
 #[test]
-fn webhooks_see_updates_deletions_and_parts_but_no_webhooks() {
-    let mut server = Server::new();
+fn webhooks_see_updates_deletes_and_subresources_but_not_webhook_configs() {
+    let mut server = TestServer::new();
     let map = server.create(MAP).unwrap();
     let rule = "operations: [CREATE], resources: [configmaps]";
     let kind = "ValidatingWebhookConfiguration";
     let all = "operations: [UPDATE, DELETE], resources: ['*/*']";
     let all = configuration(kind, rule, all).replace("apiGroups: ['']", "apiGroups: ['*']");
     server.create(&all).unwrap();
-    let why = failed("https://127.0.0.1:18444/", REFUSED);
+    let reason = failed("https://127.0.0.1:18444/", REFUSED);
     let (resource, key) = (Resource::CONFIGMAPS, Key::new("default", "a"));
     let patch = Patch::Merge(orrery_testkit::document("{data: {a: b}}"));
     let change = Call::Patch { resource, key: key.clone(), part: Part::Main, patch };
-    assert_eq!(server.ask(change).unwrap_err().message, why);
+    assert_eq!(server.call(change).unwrap_err().message, reason);
     let options = DeleteOptions::default();
     let delete = Call::Delete { resource, key, options: options.clone() };
-    assert_eq!(server.ask(delete).unwrap_err().message, why);
+    assert_eq!(server.call(delete).unwrap_err().message, reason);
     // Typed writes from components also go through webhooks.
     let body = Payload::Object(map.clone());
     let typed = Call::Update { resource, key: map.key(), part: Part::Status, body };
-    assert_eq!(server.request(request(typed)).result.unwrap_err().message, why);
+    assert_eq!(server.request(request(typed)).result.unwrap_err().message, reason);
     // Webhook configurations are exempt; otherwise a broken one could never be deleted.
     let (resource, key) = (Resource::VALIDATINGWEBHOOKCONFIGURATIONS, Key::new("", "deny"));
-    server.ask(Call::Delete { resource, key, options }).unwrap();
+    server.call(Call::Delete { resource, key, options }).unwrap();
 }

@@ -2,7 +2,7 @@
 //! pkg/registry/core/pod/storage/storage.go BindingREST.
 
 use crate::admission;
-use crate::plan::{Ctx, Extra, Plan, Refusal};
+use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use orrery_api::rpc::Request;
 use orrery_api::types::{Pod, PodCondition, Uid};
 use orrery_api::{Object, Status, Str, Timestamp, Value, quote};
@@ -12,8 +12,8 @@ pub fn plan(
     uid: Uid,
     node: &Str,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let (resource, name) = (current.resource(), current.name());
     let binding = || {
         Value::map([
@@ -23,21 +23,22 @@ pub fn plan(
             ("target", Value::map([("kind", "Node".into()), ("name", node.clone().into())])),
         ])
     };
-    admission::see(("CREATE", "binding"), Some(&binding), None, request, ctx)?;
+    admission::admit_dynamic(("CREATE", "binding"), Some(&binding), None, request, ctx)?;
     super::update::check_preconditions(current, 0, uid)?;
-    let Some(pod) = current.get::<Pod>() else { return Ok(Plan::Keep(current.clone())) };
-    let conflict = |why: String| Refusal::from(Status::conflict(resource, name, &why));
+    let Some(pod) = current.get::<Pod>() else { return Ok(WritePlan::Unchanged(current.clone())) };
+    let conflict = |reason: String| PlanError::from(Status::conflict(resource, name, &reason));
     if current.meta().is_deleting() {
-        let why = format!("pod {name} is being deleted, cannot be assigned to a host");
-        return Err(conflict(why));
+        let reason = format!("pod {name} is being deleted, cannot be assigned to a host");
+        return Err(conflict(reason));
     }
     if pod.is_assigned() {
-        let why = format!("pod {name} is already assigned to node {}", quote(&pod.spec.node_name));
-        return Err(conflict(why));
+        let reason =
+            format!("pod {name} is already assigned to node {}", quote(&pod.spec.node_name));
+        return Err(conflict(reason));
     }
     if !pod.spec.scheduling_gates.is_empty() {
-        let why = format!("pod {name} has non-empty .spec.schedulingGates");
-        return Err(conflict(why));
+        let reason = format!("pod {name} has non-empty .spec.schedulingGates");
+        return Err(conflict(reason));
     }
     let mut bound = pod.clone();
     let mut spec = (*pod.spec).clone();
@@ -60,12 +61,12 @@ pub fn plan(
     let bound = current.with_body(bound);
     let mut labels = admission::labels_of_node(node, ctx).peekable();
     if labels.peek().is_none() {
-        return Ok(Plan::Store(bound, Extra::default()));
+        return Ok(WritePlan::Store(bound, TxnExtras::default()));
     }
     let bound = bound.with_meta(|meta| {
         for (key, value) in labels {
             meta.labels = std::mem::take(&mut meta.labels).with(key.clone(), value.clone());
         }
     });
-    Ok(Plan::Store(bound, Extra::default()))
+    Ok(WritePlan::Store(bound, TxnExtras::default()))
 }

@@ -1,10 +1,10 @@
 //! Object creation. Models apiserver/pkg/registry/rest/create.go BeforeCreate and
 //! generic/registry/store.go Create.
 
-use super::managers;
+use super::managed_fields;
 use crate::admission::Attributes;
 use crate::custom::{self, Definition};
-use crate::plan::{Ctx, Plan, Refusal};
+use crate::plan::{PlanError, WriteContext, WritePlan};
 use crate::stages::Stage;
 use crate::{admission, allocation, authorization, escalation};
 use orrery_api::convert;
@@ -17,28 +17,31 @@ use orrery_validation::defaults;
 use orrery_validation::warnings;
 
 pub fn plan(
-    asked: Resource,
+    requested: Resource,
     namespace: &str,
     body: &Payload,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
-    let resource = custom::stored(ctx.cache, asked);
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
+    let resource = custom::stored(ctx.cache, requested);
     let mut value = match body {
         Payload::Object(object) => object.to_value(),
-        Payload::Text(value) => convert::to_stored(asked, ctx.decode(asked, value, request)?),
+        Payload::Text(value) => {
+            convert::to_stored(requested, ctx.decode(requested, value, request)?)
+        }
     };
     defaults::apply(resource, &mut value);
     untyped(resource, namespace, value, (request, None), ctx)
 }
 
 /// Records the requesting user in a CertificateSigningRequest. Models csrStrategy PrepareForCreate.
-fn note_requester(value: &mut Value, request: &Request) {
+fn record_requester(value: &mut Value, request: &Request) {
     let user = request.user.clone();
-    let who = authorization::full(&Subject { user, groups: request.groups.clone() });
+    let subject =
+        authorization::with_implied_groups(&Subject { user, groups: request.groups.clone() });
     let spec = value.entry("spec");
-    *spec.entry("username") = who.user.into();
-    *spec.entry("groups") = who.groups.iter().cloned().map(Value::Str).collect();
+    *spec.entry("username") = subject.user.into();
+    *spec.entry("groups") = subject.groups.iter().cloned().map(Value::Str).collect();
 }
 
 /// Plans creating `value`, running admission and validation. `applied` holds the field managers of
@@ -48,26 +51,32 @@ pub fn untyped(
     namespace: &str,
     mut value: Value,
     (request, applied): (&Request, Option<Managers>),
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let revision = value.at_path(&["metadata", "resourceVersion"]).text().parse::<u64>();
     fill_metadata(resource, namespace, &mut value, ctx)?;
     // Fields that the server adds after this point have no manager.
     match applied {
-        Some(applied) => managers::put(&mut value, applied.to_value()),
+        Some(applied) => managed_fields::put(&mut value, applied.to_value()),
         None => {
-            let noted = managers::noted(&mut value, None, (request, Part::Main), ctx);
-            managers::put(&mut value, noted);
+            let managed_fields =
+                managed_fields::update_entries(&mut value, None, (request, Part::Main), ctx);
+            managed_fields::put(&mut value, managed_fields);
         }
     }
     ctx.stages.reached = Stage::MutatingAdmission;
     admission::mutate(resource, &mut value, request, ctx)?;
     escalation::check(resource, &value, None, request, ctx)?;
     ctx.stages.reached = Stage::Validation;
-    super::gated::drop_fields(resource, &mut value, &Value::Null, &ctx.cache.options.gates);
+    super::disabled_fields::drop_disabled_fields(
+        resource,
+        &mut value,
+        &Value::Null,
+        &ctx.cache.options.gates,
+    );
     defaults::prepare_create(resource, &mut value);
     if resource == Resource::CERTIFICATESIGNINGREQUESTS {
-        note_requester(&mut value, request);
+        record_requester(&mut value, request);
     }
     let definition = Definition::of(ctx.cache, resource);
     if let Some(definition) = &definition {
@@ -78,8 +87,8 @@ pub fn untyped(
     if let Some(definition) = &definition {
         causes.extend(definition.validate(&value, None, Part::Main, &mut ctx.warnings));
     }
-    let mistakes = admission::mistakes(resource, &value, &causes);
-    causes.extend(mistakes);
+    let admission_causes = admission::validate_expressions(resource, &value, &causes);
+    causes.extend(admission_causes);
     if !causes.is_empty() {
         let name = name_of(&value);
         return Err(Status::invalid(resource, &name, List::from(causes)).into());
@@ -101,14 +110,14 @@ pub fn untyped(
         old: None,
         request,
     };
-    admission::judge(attributes, ctx)?;
+    admission::validate_dynamic(attributes, ctx)?;
     admission::resource_quota::charge(&object, None, ctx, &mut extra)?;
     if !ctx.dry_run && revision.is_ok_and(|revision| revision > 0) {
         // Upstream's storage layer raises this error, and a dry run never reaches it.
         const TEXT: &str = "resourceVersion should not be set on objects to be created";
         return Err(Status::new(500, Reason::Unknown, TEXT).into());
     }
-    Ok(Plan::Store(object, extra))
+    Ok(WritePlan::Store(object, extra))
 }
 
 /// Sets the namespace, UID, creation time and generated name. Models
@@ -117,12 +126,12 @@ fn fill_metadata(
     resource: Resource,
     namespace: &str,
     value: &mut Value,
-    ctx: &mut Ctx<'_>,
+    ctx: &mut WriteContext<'_>,
 ) -> Result<(), Status> {
     let meta = value.entry("metadata");
     if resource.info().namespaced {
-        let given = meta.at("namespace").text();
-        if !given.is_empty() && given != namespace {
+        let body_namespace = meta.at("namespace").text();
+        if !body_namespace.is_empty() && body_namespace != namespace {
             return Err(namespace_mismatch());
         }
         *meta.entry("namespace") = namespace.into();

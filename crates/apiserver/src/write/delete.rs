@@ -5,7 +5,7 @@
 
 use super::evict;
 use crate::custom::lifecycle;
-use crate::plan::{Ctx, Extra, Plan, Refusal};
+use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use crate::{admission, allocation};
 use orrery_api::rpc::{DeleteOptions, Propagation, Request};
 use orrery_api::types::{Namespace, ObjectMeta, Pod};
@@ -23,59 +23,60 @@ pub fn plan(
     current: &Object,
     options: &DeleteOptions,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let (resource, name) = (current.resource(), current.name());
     check_preconditions(current, options)?;
     let is_system = |(class, _): &(&str, i64)| *class == name;
     if resource == Resource::PRIORITYCLASSES && SYSTEM_PRIORITY_CLASSES.iter().any(is_system) {
-        let why = "this is a system priority class and cannot be deleted";
-        return Err(Status::forbidden(resource, name, why).into());
+        let reason = "this is a system priority class and cannot be deleted";
+        return Err(Status::forbidden(resource, name, reason).into());
     }
     if resource == Resource::NAMESPACES && IMMORTAL.contains(&name) {
-        let why = "this namespace may not be deleted";
-        return Err(Status::forbidden(resource, name, why).into());
+        let reason = "this namespace may not be deleted";
+        return Err(Status::forbidden(resource, name, reason).into());
     }
     match options.evicts {
         true => {
             let eviction = || eviction(current);
-            admission::see(("CREATE", "eviction"), Some(&eviction), None, request, ctx)?;
+            admission::admit_dynamic(("CREATE", "eviction"), Some(&eviction), None, request, ctx)?;
         }
-        false => admission::see(("DELETE", ""), None, Some(current), request, ctx)?,
+        false => admission::admit_dynamic(("DELETE", ""), None, Some(current), request, ctx)?,
     }
     if resource == Resource::NAMESPACES {
         return Ok(namespace(current, ctx));
     }
-    let mut extra = Extra::default();
+    let mut extra = TxnExtras::default();
     if options.evicts {
-        evict::charge(current, ctx, &mut extra)?;
+        evict::check_and_decrement(current, ctx, &mut extra)?;
     }
     let grace = grace_seconds(current, options);
     let mut finalizers = finalizers(current, options);
-    let is_definition = resource == Resource::CUSTOMRESOURCEDEFINITIONS;
-    let is_marked = finalizers.iter().any(|finalizer| finalizer == lifecycle::CLEANUP);
-    if is_definition && !current.meta().is_deleting() && !is_marked {
-        finalizers.push(Str::new_static(lifecycle::CLEANUP));
+    let is_crd = resource == Resource::CUSTOMRESOURCEDEFINITIONS;
+    let has_cleanup_finalizer =
+        finalizers.iter().any(|finalizer| finalizer == lifecycle::CLEANUP_FINALIZER);
+    if is_crd && !current.meta().is_deleting() && !has_cleanup_finalizer {
+        finalizers.push(Str::new_static(lifecycle::CLEANUP_FINALIZER));
     }
-    let held = !finalizers.is_empty();
-    let at_once = grace == 0 && !held;
-    if at_once {
+    let has_finalizers = !finalizers.is_empty();
+    let is_immediate = grace == 0 && !has_finalizers;
+    if is_immediate {
         let released = allocation::release(current);
-        extra.unchanged.extend(released.unchanged);
+        extra.guards.extend(released.guards);
         extra.ops.extend(released.ops);
-        return Ok(Plan::Remove(current.clone(), extra));
+        return Ok(WritePlan::Remove(current.clone(), extra));
     }
     let new = current.with_meta(|meta| {
         meta.finalizers = finalizers.iter().cloned().collect();
         mark_deleted(meta, grace, ctx);
     });
-    let new = match is_definition && !current.meta().is_deleting() {
-        true => going(&new, ctx),
-        false if options.evicts => evict::mark(&new, ctx.now),
+    let new = match is_crd && !current.meta().is_deleting() {
+        true => mark_crd_terminating(&new, ctx),
+        false if options.evicts => evict::add_disruption_target(&new, ctx.now),
         false => new,
     };
     Ok(match super::replace(current, new) {
-        Plan::Store(object, _) => Plan::Store(object, extra),
+        WritePlan::Store(object, _) => WritePlan::Store(object, extra),
         other => other,
     })
 }
@@ -94,26 +95,26 @@ fn eviction(pod: &Object) -> Value {
 /// whose error names the kind rather than the resource.
 fn check_preconditions(current: &Object, options: &DeleteOptions) -> Result<(), Status> {
     let (uid, revision) = (current.uid(), current.revision);
-    let why = match (options.uid, options.revision) {
-        (Some(wanted), _) if wanted != uid => format!(
-            "the UID in the precondition ({wanted}) does not match the UID in record ({uid}). The \
+    let reason = match (options.uid, options.revision) {
+        (Some(expected), _) if expected != uid => format!(
+            "the UID in the precondition ({expected}) does not match the UID in record ({uid}). The \
              object might have been deleted and then recreated"
         ),
-        (_, Some(wanted)) if wanted != revision => format!(
-            "the ResourceVersion in the precondition ({wanted}) does not match the \
+        (_, Some(expected)) if expected != revision => format!(
+            "the ResourceVersion in the precondition ({expected}) does not match the \
              ResourceVersion in record ({revision}). The object might have been modified"
         ),
         _ => return Ok(()),
     };
     let (info, name) = (current.resource().info(), quote(current.name()));
     let kind = Str::from(info.with_group(info.kind));
-    let text = format!("Operation cannot be fulfilled on {kind} {name}: {why}");
+    let text = format!("Operation cannot be fulfilled on {kind} {name}: {reason}");
     let status = Status::new(409, Reason::Conflict, text);
     Err(Status { kind, name: current.name().into(), ..status })
 }
 
 /// Returns the CRD with its status marked as terminating.
-fn going(definition: &Object, ctx: &Ctx<'_>) -> Object {
+fn mark_crd_terminating(definition: &Object, ctx: &WriteContext<'_>) -> Object {
     let mut value = definition.to_value();
     lifecycle::mark_deleted(&mut value, ctx.now);
     Object::load(definition.resource(), &value).at_revision(definition.revision)
@@ -126,13 +127,13 @@ fn grace_seconds(current: &Object, options: &DeleteOptions) -> i64 {
     if !pod.is_assigned() || pod.is_terminal() {
         return 0;
     }
-    let wanted = options.grace_period_seconds.or(pod.spec.termination_grace_period_seconds);
-    let wanted = wanted.unwrap_or(30);
-    let wanted = if wanted < 0 { 1 } else { wanted };
+    let grace = options.grace_period_seconds.or(pod.spec.termination_grace_period_seconds);
+    let grace = grace.unwrap_or(30);
+    let grace = if grace < 0 { 1 } else { grace };
     // A pending deletion's grace period can be shortened but not extended.
     match current.meta().deletion_grace_period_seconds {
-        Some(under_way) if current.meta().is_deleting() => wanted.min(under_way),
-        _ => wanted,
+        Some(pending) if current.meta().is_deleting() => grace.min(pending),
+        _ => grace,
     }
 }
 
@@ -140,7 +141,7 @@ fn grace_seconds(current: &Object, options: &DeleteOptions) -> i64 {
 /// deletionFinalizersForGarbageCollection.
 fn finalizers(current: &Object, options: &DeleteOptions) -> Vec<Str> {
     let has = |finalizer: &str| current.meta().finalizers.iter().any(|f| f == finalizer);
-    let wanted = match options.propagation {
+    let policy = match options.propagation {
         Some(propagation) => propagation,
         None if has(ORPHAN) => Propagation::Orphan,
         None if has(FOREGROUND) => Propagation::Foreground,
@@ -150,7 +151,7 @@ fn finalizers(current: &Object, options: &DeleteOptions) -> Vec<Str> {
     };
     let others = current.meta().finalizers.iter().filter(|f| *f != ORPHAN && *f != FOREGROUND);
     let mut finalizers: Vec<Str> = others.cloned().collect();
-    match wanted {
+    match policy {
         Propagation::Orphan => finalizers.push(Str::new_static(ORPHAN)),
         Propagation::Foreground => finalizers.push(Str::new_static(FOREGROUND)),
         Propagation::Background => {}
@@ -158,24 +159,26 @@ fn finalizers(current: &Object, options: &DeleteOptions) -> Vec<Str> {
     finalizers
 }
 
-fn mark_deleted(meta: &mut ObjectMeta, grace: i64, ctx: &Ctx<'_>) {
-    let again = meta.is_deleting();
-    if again && meta.deletion_grace_period_seconds.is_some_and(|under_way| under_way <= grace) {
+fn mark_deleted(meta: &mut ObjectMeta, grace: i64, ctx: &WriteContext<'_>) {
+    let was_deleting = meta.is_deleting();
+    if was_deleting && meta.deletion_grace_period_seconds.is_some_and(|pending| pending <= grace) {
         return;
     }
     let end = ctx.now + Duration::from_secs(grace.unsigned_abs());
     meta.deletion_timestamp = Some(Timestamp::at(end));
     meta.deletion_grace_period_seconds = Some(grace);
-    if !again && meta.generation > 0 {
+    if !was_deleting && meta.generation > 0 {
         meta.generation += 1;
     }
 }
 
 /// Plans a namespace deletion. The namespace stays Terminating until its controller has emptied it.
-fn namespace(current: &Object, ctx: &Ctx<'_>) -> Plan {
-    let Some(namespace) = current.get::<Namespace>() else { return Plan::Keep(current.clone()) };
+fn namespace(current: &Object, ctx: &WriteContext<'_>) -> WritePlan {
+    let Some(namespace) = current.get::<Namespace>() else {
+        return WritePlan::Unchanged(current.clone());
+    };
     if namespace.spec.finalizers.is_empty() && current.meta().finalizers.is_empty() {
-        return Plan::Remove(current.clone(), Extra::default());
+        return WritePlan::Remove(current.clone(), TxnExtras::default());
     }
     let mut terminating = namespace.clone();
     let mut status = (*namespace.status).clone();

@@ -4,7 +4,7 @@
 //! transaction that deletes the pod, so concurrent evictions cannot both take the last allowed
 //! disruption.
 
-use crate::plan::{Ctx, Extra, Refusal};
+use crate::plan::{PlanError, TxnExtras, WriteContext};
 use crate::storage::{key_of, put};
 use orrery_api::types::{Pod, PodCondition};
 use orrery_api::{
@@ -13,10 +13,14 @@ use orrery_api::{
 use orrery_sim::Time;
 
 const BUDGETS: Resource = Resource::PODDISRUPTIONBUDGETS;
-const REFUSED: &str = "Cannot evict pod as it would violate the pod's disruption budget.";
+const VIOLATION: &str = "Cannot evict pod as it would violate the pod's disruption budget.";
 
 /// Checks and decrements the pod's PodDisruptionBudget, if it has one.
-pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refusal> {
+pub fn check_and_decrement(
+    pod: &Object,
+    ctx: &WriteContext<'_>,
+    extra: &mut TxnExtras,
+) -> Result<(), PlanError> {
     let Some(body) = pod.get::<Pod>() else { return Ok(()) };
     let phase = body.status.phase.as_str();
     if pod.meta().is_deleting() || matches!(phase, "Succeeded" | "Failed" | "Pending") {
@@ -36,41 +40,46 @@ pub fn charge(pod: &Object, ctx: &Ctx<'_>, extra: &mut Extra) -> Result<(), Refu
             return Err(Status::new(500, Reason::Unknown, TEXT).into());
         }
     };
-    let Some(budget) = ctx.find_again(BUDGETS, key)? else { return Ok(()) };
+    let Some(budget) = ctx.find_for_update(BUDGETS, key)? else { return Ok(()) };
     let mut value = budget.to_value();
     let number = |field: &str| value.at_path(&["status", field]).as_int().unwrap_or(0);
     let (healthy, desired) = (number("currentHealthy"), number("desiredHealthy"));
     // An unready pod can be evicted if enough others are healthy, or under `AlwaysAllow`.
-    let always = value.at_path(&["spec", "unhealthyPodEvictionPolicy"]).text() == "AlwaysAllow";
-    if !body.is_ready() && (always || healthy >= desired && desired > 0) {
+    let always_allow =
+        value.at_path(&["spec", "unhealthyPodEvictionPolicy"]).text() == "AlwaysAllow";
+    if !body.is_ready() && (always_allow || healthy >= desired && desired > 0) {
         return Ok(());
     }
     let name = budget.name();
     if number("observedGeneration") < budget.meta().generation {
-        let why = format!("The disruption budget {name} is still being processed by the server.");
-        return Err(refusal(why, 10));
+        let message =
+            format!("The disruption budget {name} is still being processed by the server.");
+        return Err(too_many_requests(message, 10));
     }
     let allowed = number("disruptionsAllowed");
     if allowed <= 0 {
-        return Err(refusal(why_not(name, value.at("status"), (healthy, desired)), 0));
+        return Err(too_many_requests(
+            denial_message(name, value.at("status"), (healthy, desired)),
+            0,
+        ));
     }
     let status = value.entry("status");
     *status.entry("disruptionsAllowed") = (allowed - 1).into();
     if allowed == 1 {
-        of_budget::note_allowed(status, ctx.now);
+        of_budget::update_disruption_allowed_condition(status, ctx.now);
     }
     // The disruption controller must count the pod as disrupted even while it still sees it.
-    let moment = Timestamp::at(ctx.now).to_string();
-    *status.entry_path(&["disruptedPods", pod.name()]) = moment.into();
+    let timestamp = Timestamp::at(ctx.now).to_string();
+    *status.entry_path(&["disruptedPods", pod.name()]) = timestamp.into();
     let charged = Object::load(BUDGETS, &value).at_revision(budget.revision);
     let key = key_of(BUDGETS, key);
-    extra.unchanged.push((key.clone(), budget.revision));
+    extra.guards.push((key.clone(), budget.revision));
     extra.ops.push(put(key, &charged, 0));
     Ok(())
 }
 
 /// Adds the `DisruptionTarget` condition to a pod. Models addConditionAndDeletePod.
-pub fn mark(object: &Object, now: Time) -> Object {
+pub fn add_disruption_target(object: &Object, now: Time) -> Object {
     let Some(pod) = object.typed::<Pod>() else { return object.clone() };
     let condition = PodCondition {
         kind: Str::new_static("DisruptionTarget"),
@@ -85,15 +94,15 @@ pub fn mark(object: &Object, now: Time) -> Object {
 }
 
 /// Explains why a budget allows no disruption. Models checkAndDecrement.
-fn why_not(name: &str, status: &Value, (healthy, desired): (i64, i64)) -> String {
+fn denial_message(name: &str, status: &Value, (healthy, desired): (i64, i64)) -> String {
     let mut condition = status.at("conditions").items().iter();
     let condition = condition.find(|condition| !condition.at("message").is_empty());
     let of = |field: &str| condition.map_or("", |condition| condition.at(field).text());
     if of("reason") == "SyncFailed" {
-        let why = of("message");
+        let message = of("message");
         return format!(
             "The disruption budget {name} does not allow evicting pods currently because it \
-             failed sync: {why}"
+             failed sync: {message}"
         );
     }
     if healthy <= desired {
@@ -104,12 +113,12 @@ fn why_not(name: &str, status: &Value, (healthy, desired): (i64, i64)) -> String
     format!("The disruption budget {name} does not allow evicting pods currently")
 }
 
-fn refusal(why: String, retry_after_secs: u32) -> Refusal {
+fn too_many_requests(message: String, retry_after_secs: u32) -> PlanError {
     let cause = Cause {
         reason: Str::new_static("DisruptionBudget"),
-        message: why.into(),
+        message: message.into(),
         field: Str::default(),
     };
-    let status = Status::new(429, Reason::TooManyRequests, REFUSED);
+    let status = Status::new(429, Reason::TooManyRequests, VIOLATION);
     Status { causes: [cause].into(), retry_after_secs, ..status }.into()
 }

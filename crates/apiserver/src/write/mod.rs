@@ -8,21 +8,21 @@ mod apply;
 mod bind;
 mod create;
 mod delete;
+mod disabled_fields;
 mod evict;
-mod gated;
-mod managers;
+mod managed_fields;
 mod patch;
 mod scale;
 mod update;
 
 use super::admission;
 use super::custom::Definition;
-use super::plan::{Ctx, Extra, Plan, Refusal};
+use super::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use super::stages::Stage;
 use orrery_api::rpc::{Call, FieldValidation, Part, Patch, Payload, Request};
 use orrery_api::{Object, Resource, Status, Str, Value, decode};
 
-impl Ctx<'_> {
+impl WriteContext<'_> {
     /// Decodes a request body, handling unknown fields according to `fieldValidation`.
     fn decode(
         &mut self,
@@ -30,15 +30,15 @@ impl Ctx<'_> {
         value: &Value,
         request: &Request,
     ) -> Result<Value, Status> {
-        let bad_request = |why| Status::bad_request(why);
+        let bad_request = |reason| Status::bad_request(reason);
         let decoded = match Definition::of(self.cache, resource) {
             Some(definition) => definition.decode(resource, value)?,
             None => decode::decode(resource, value).map_err(bad_request)?,
         };
         match request.field_validation {
             FieldValidation::Strict => {
-                if let Some(why) = decoded.strict() {
-                    return Err(bad_request(decode::cannot_be_handled(resource, &why)));
+                if let Some(reason) = decoded.strict() {
+                    return Err(bad_request(decode::cannot_be_handled(resource, &reason)));
                 }
             }
             FieldValidation::Warn => {
@@ -55,8 +55,8 @@ pub fn plan(
     call: &Call,
     request: &Request,
     current: Option<&Object>,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     ctx.stages.reached = Stage::Validation;
     if let Call::Create { resource, namespace, body } = call {
         return create::plan(*resource, namespace, body, request, ctx);
@@ -77,45 +77,51 @@ pub fn plan(
         Call::Patch { part, patch, .. } => patch::plan(current, *part, patch, request, ctx),
         Call::Delete { options, .. } => delete::plan(current, options, request, ctx),
         Call::Create { .. } | Call::Get { .. } | Call::List(_) | Call::Watch { .. } => {
-            Ok(Plan::Keep(current.clone()))
+            Ok(WritePlan::Unchanged(current.clone()))
         }
         Call::DeleteCollection { .. }
         | Call::Connect { .. }
         | Call::Review(_)
         | Call::Token { .. }
         | Call::Discover
-        | Call::Http(_) => Ok(Plan::Keep(current.clone())),
+        | Call::Http(_) => Ok(WritePlan::Unchanged(current.clone())),
     }
 }
 
 /// Runs admission policies and webhooks, then [`replace`].
-fn replace_seen(
+fn admit_and_replace(
     current: &Object,
     new: Object,
     part: Part,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let as_value = || new.to_value();
-    admission::see(("UPDATE", part.name()), Some(&as_value), Some(current), request, ctx)?;
+    admission::admit_dynamic(
+        ("UPDATE", part.name()),
+        Some(&as_value),
+        Some(current),
+        request,
+        ctx,
+    )?;
     Ok(replace(current, new))
 }
 
 /// Plans replacing `current` with `new`: a no-op if they are equal, and removal if a terminating
 /// object has lost its last finalizer. Models apiserver/pkg/registry/generic/registry
 /// ShouldDeleteDuringUpdate.
-fn replace(current: &Object, new: Object) -> Plan {
+fn replace(current: &Object, new: Object) -> WritePlan {
     if new == *current {
-        return Plan::Keep(current.clone());
+        return WritePlan::Unchanged(current.clone());
     }
     let meta = new.meta();
     let grace_is_over = meta.deletion_grace_period_seconds.is_none_or(|grace| grace == 0);
-    let held = match new.get::<orrery_api::types::Namespace>() {
+    let has_spec_finalizers = match new.get::<orrery_api::types::Namespace>() {
         Some(namespace) => !namespace.spec.finalizers.is_empty(),
         None => false,
     };
-    if meta.is_deleting() && meta.finalizers.is_empty() && grace_is_over && !held {
-        return Plan::Remove(new, Extra::default());
+    if meta.is_deleting() && meta.finalizers.is_empty() && grace_is_over && !has_spec_finalizers {
+        return WritePlan::Remove(new, TxnExtras::default());
     }
-    Plan::Store(new, Extra::default())
+    WritePlan::Store(new, TxnExtras::default())
 }

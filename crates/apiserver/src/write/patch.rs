@@ -2,10 +2,10 @@
 //! apiserver/pkg/endpoints/handlers/patch.go.
 
 use super::update::{self, check_name, check_preconditions, with_status};
-use super::{managers, replace_seen, scale};
-use crate::plan::{Ctx, Plan, Refusal};
-use crate::read::{no_such_part, scale_of};
-use orrery_api::decode::{self, Mistake};
+use super::{admit_and_replace, managed_fields, scale};
+use crate::plan::{PlanError, WriteContext, WritePlan};
+use crate::read::{resource_not_found, scale_of};
+use orrery_api::decode::{self, DecodeError};
 use orrery_api::patch::{PatchError, apply_json, apply_merge, apply_strategic, printed};
 use orrery_api::rpc::{FieldValidation, Part, Patch, Request};
 use orrery_api::types::{ObjectMeta, OwnerReference, Uid};
@@ -19,19 +19,19 @@ pub fn plan(
     part: Part,
     patch: &Patch,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     match patch {
         Patch::Status(object) => {
             check_preconditions(current, 0, object.uid())?;
-            replace_seen(current, with_status(current, object), Part::Status, request, ctx)
+            admit_and_replace(current, with_status(current, object), Part::Status, request, ctx)
         }
         Patch::Metadata { from, to } => {
             if !to.uid.is_none() {
                 check_preconditions(current, 0, to.uid)?;
             }
-            let new = current.with_meta(|meta| change_metadata(meta, from, to));
-            replace_seen(current, new, part, request, ctx)
+            let new = current.with_meta(|meta| patch_metadata(meta, from, to));
+            admit_and_replace(current, new, part, request, ctx)
         }
         Patch::Merge(_) | Patch::Strategic(_) | Patch::Json(_) | Patch::Apply(..) => {
             untyped(current, part, patch, request, ctx)
@@ -44,45 +44,45 @@ fn untyped(
     part: Part,
     patch: &Patch,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let resource = current.resource();
     if part == Part::Scale {
-        let scale = scale_of(ctx.cache, current).ok_or_else(no_such_part)?;
+        let scale = scale_of(ctx.cache, current).ok_or_else(resource_not_found)?;
         let patched = apply(resource, &scale, patch)?;
-        if let Some(mistake) = scale::examined(&patched).mistake() {
-            return Err(unfit(patch, &patched, mistake).into());
+        if let Some(error) = scale::decode_scale(&patched).error() {
+            return Err(type_error(patch, &patched, error).into());
         }
         return scale::plan(current, &patched, (request, None), ctx);
     }
-    let asked = request.call.resource();
-    if asked.is_custom() && matches!(patch, Patch::Strategic(_)) {
+    let requested = request.call.resource();
+    if requested.is_custom() && matches!(patch, Patch::Strategic(_)) {
         const TEXT: &str = "the body of the request was in an unknown format - accepted media \
                             types include: application/json-patch+json, \
                             application/merge-patch+json, application/apply-patch+yaml";
         return Err(Status::new(415, Reason::UnsupportedMediaType, TEXT).into());
     }
-    let shown = convert::from_stored(asked, current.to_value());
-    let patched = apply(asked, &shown, patch)?;
-    if let Some(mistake) = decode::examine(asked.ty(), &patched).mistake() {
-        return Err(unfit(patch, &patched, mistake).into());
+    let converted = convert::from_stored(requested, current.to_value());
+    let patched = apply(requested, &converted, patch)?;
+    if let Some(error) = decode::examine(requested.ty(), &patched).error() {
+        return Err(type_error(patch, &patched, error).into());
     }
-    let strays = stray_members(patch);
+    let unknown = unknown_members(patch);
     match request.field_validation {
-        FieldValidation::Strict if !strays.is_empty() => {
-            let why = format!("strict decoding error: {}", strays.join(", "));
-            return Err(invalid(patch, &patched, &why).into());
+        FieldValidation::Strict if !unknown.is_empty() => {
+            let reason = format!("strict decoding error: {}", unknown.join(", "));
+            return Err(invalid(patch, &patched, &reason).into());
         }
-        FieldValidation::Warn => ctx.warnings.extend(strays.into_iter().map(Str::from)),
+        FieldValidation::Warn => ctx.warnings.extend(unknown.into_iter().map(Str::from)),
         _ => {}
     }
-    let decoded = ctx.decode(asked, &patched, request);
+    let decoded = ctx.decode(requested, &patched, request);
     let decoded = decoded.map_err(|status| match status.message.split_once(": ") {
-        Some((_, why)) if !asked.is_custom() => invalid(patch, &patched, why),
+        Some((_, reason)) if !requested.is_custom() => invalid(patch, &patched, reason),
         _ => status,
     })?;
-    let mut value = convert::to_stored(asked, decoded);
-    managers::keep_reset(&patched, &mut value);
+    let mut value = convert::to_stored(requested, decoded);
+    managed_fields::keep_reset(&patched, &mut value);
     let meta = value.at("metadata");
     check_name(current, meta)?;
     let revision = update::revision(meta)?;
@@ -94,21 +94,21 @@ fn untyped(
 
 /// Returns the error for a patch whose result does not fit the object's type. It quotes a strategic
 /// patch itself, and the patched object for the other patch types.
-fn unfit(patch: &Patch, patched: &Value, mistake: &Mistake) -> Status {
-    let why = match patch {
-        Patch::Strategic(_) => &mistake.conversion,
-        _ => &mistake.text,
+fn type_error(patch: &Patch, patched: &Value, error: &DecodeError) -> Status {
+    let reason = match patch {
+        Patch::Strategic(_) => &error.conversion,
+        _ => &error.text,
     };
-    invalid(patch, patched, why)
+    invalid(patch, patched, reason)
 }
 
 /// Returns the 422 status for a patch with an invalid result.
-fn invalid(patch: &Patch, patched: &Value, why: &str) -> Status {
-    let shown = match patch {
+fn invalid(patch: &Patch, patched: &Value, reason: &str) -> Status {
+    let bad_value = match patch {
         Patch::Strategic(patch) => printed(patch),
         _ => patched.to_json(),
     };
-    let message = format!("Invalid value: {}: {why}", quote(&shown));
+    let message = format!("Invalid value: {}: {reason}", quote(&bad_value));
     let cause = Cause {
         reason: "FieldValueInvalid".into(),
         message: message.as_str().into(),
@@ -127,7 +127,7 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
         Patch::Strategic(patch) => {
             let patched = apply_strategic(resource, value, patch);
             let mut patched = patched.map_err(|error| match error {
-                PatchError::Malformed(why) => Status::bad_request(why),
+                PatchError::Malformed(reason) => Status::bad_request(reason),
                 other => Status::new(500, Reason::Unknown, other.to_string()),
             })?;
             // A strategic patch applies to a fixed type, so it cannot change `apiVersion` or
@@ -141,7 +141,7 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
         Patch::Json(patch) => {
             check_operations(patch)?;
             apply_json(value, patch).map_err(|error| match error {
-                PatchError::Malformed(why) => Status::bad_request(why),
+                PatchError::Malformed(reason) => Status::bad_request(reason),
                 // Upstream does not reveal which operation failed, or why.
                 _ => Status::new(422, Reason::Invalid, REJECTED),
             })
@@ -151,14 +151,14 @@ fn apply(resource: Resource, value: &Value, patch: &Patch) -> Result<Value, Stat
 }
 
 /// Returns an error message for each unknown member of a JSON patch operation.
-fn stray_members(patch: &Patch) -> Vec<String> {
+fn unknown_members(patch: &Patch) -> Vec<String> {
     let Patch::Json(operations) = patch else { return Vec::new() };
-    let strays = operations.items().iter().enumerate().flat_map(|(at, operation)| {
+    let unknown = operations.items().iter().enumerate().flat_map(|(at, operation)| {
         let members = operation.as_map().into_iter().flat_map(Fields::iter);
-        let strays = members.filter(|(name, _)| !MEMBERS.contains(&name.as_str()));
-        strays.map(move |(name, _)| format!("json patch unknown field \"[{at}].{name}\""))
+        let unknown = members.filter(|(name, _)| !MEMBERS.contains(&name.as_str()));
+        unknown.map(move |(name, _)| format!("json patch unknown field \"[{at}].{name}\""))
     });
-    strays.collect()
+    unknown.collect()
 }
 
 /// The valid members of a JSON patch operation.
@@ -168,42 +168,43 @@ const MEMBERS: [&str; 4] = ["op", "path", "from", "value"];
 /// jsonPatchOp of applyJSPatch.
 fn check_operations(patch: &Value) -> Result<(), Status> {
     const OPERATION: &str = "handlers.jsonPatchOp";
-    let (wrong, wanted) = match patch {
+    let (mismatch, expected) = match patch {
         Value::List(operations) => {
-            let wrong = operations.iter().find(|operation| operation.as_map().is_none());
-            (wrong, OPERATION.to_owned())
+            let mismatch = operations.iter().find(|operation| operation.as_map().is_none());
+            (mismatch, OPERATION.to_owned())
         }
         other => (Some(other), format!("[]{OPERATION}")),
     };
-    let of_operation = |operation: &Value| {
+    let check_members = |operation: &Value| {
         let texts = ["op", "path", "from"].into_iter();
-        let mut wrong =
+        let mut mismatch =
             texts.filter(|name| !matches!(operation.at(name), Value::Str(_) | Value::Null));
-        let name = wrong.next()?;
+        let name = mismatch.next()?;
         Some((
             operation.at(name).go_kind(),
             format!("struct field jsonPatchOp.{name} of type string"),
         ))
     };
-    let wrong = wrong.map(|value| (value.go_kind(), format!("value of type {wanted}")));
-    let Some((kind, wanted)) = wrong.or_else(|| patch.items().iter().find_map(of_operation)) else {
+    let mismatch = mismatch.map(|value| (value.go_kind(), format!("value of type {expected}")));
+    let Some((kind, expected)) = mismatch.or_else(|| patch.items().iter().find_map(check_members))
+    else {
         return Ok(());
     };
     Err(Status::bad_request(format!(
-        "error decoding patch: json: cannot unmarshal {kind} into Go {wanted}"
+        "error decoding patch: json: cannot unmarshal {kind} into Go {expected}"
     )))
 }
 
 /// Applies the difference between `from` and `to` to `meta`.
-fn change_metadata(meta: &mut ObjectMeta, from: &ObjectMeta, to: &ObjectMeta) {
-    change_map(&mut meta.labels, &from.labels, &to.labels);
-    change_map(&mut meta.annotations, &from.annotations, &to.annotations);
-    change_list(&mut meta.finalizers, &from.finalizers, &to.finalizers, |a: &Str, b: &Str| a == b);
+fn patch_metadata(meta: &mut ObjectMeta, from: &ObjectMeta, to: &ObjectMeta) {
+    patch_map(&mut meta.labels, &from.labels, &to.labels);
+    patch_map(&mut meta.annotations, &from.annotations, &to.annotations);
+    patch_list(&mut meta.finalizers, &from.finalizers, &to.finalizers, |a: &Str, b: &Str| a == b);
     let same = |a: &OwnerReference, b: &OwnerReference| a.uid == b.uid;
-    change_list(&mut meta.owner_references, &from.owner_references, &to.owner_references, same);
+    patch_list(&mut meta.owner_references, &from.owner_references, &to.owner_references, same);
 }
 
-fn change_map(map: &mut StrMap, from: &StrMap, to: &StrMap) {
+fn patch_map(map: &mut StrMap, from: &StrMap, to: &StrMap) {
     if from.same(to) {
         return;
     }
@@ -215,7 +216,7 @@ fn change_map(map: &mut StrMap, from: &StrMap, to: &StrMap) {
     }
 }
 
-fn change_list<T: Clone + PartialEq>(
+fn patch_list<T: Clone + PartialEq>(
     list: &mut List<T>,
     from: &List<T>,
     to: &List<T>,

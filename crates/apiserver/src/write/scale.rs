@@ -1,10 +1,10 @@
 //! The `scale` subresource: writes a workload's desired replicas. Models
 //! pkg/registry/apps/*/storage/storage.go scaleUpdatedObjectInfo.
 
-use super::{managers, update};
+use super::{managed_fields, update};
 use crate::custom::Definition;
-use crate::plan::{Ctx, Plan, Refusal};
-use crate::read::{no_such_part, scale_of, scale_paths};
+use crate::plan::{PlanError, WriteContext, WritePlan};
+use crate::read::{resource_not_found, scale_of, scale_paths};
 use orrery_api::decode::{self, Decoded};
 use orrery_api::managed::{Manager, Managers, Versions};
 use orrery_api::rpc::{Part, Request};
@@ -17,11 +17,11 @@ pub fn plan(
     current: &Object,
     scale: &Value,
     (request, applied): (&Request, Option<Managers>),
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
-    if let Some(mistake) = examined(scale).mistake() {
-        let why = &mistake.text;
-        let text = format!("Scale in version \"v1\" cannot be handled as a Scale: {why}");
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
+    if let Some(error) = decode_scale(scale).error() {
+        let reason = &error.text;
+        let text = format!("Scale in version \"v1\" cannot be handled as a Scale: {reason}");
         return Err(Status::bad_request(text).into());
     }
     let (resource, name) = (current.resource(), current.name());
@@ -30,55 +30,64 @@ pub fn plan(
         return Err(Status::modified(resource, name).into());
     }
     let replicas = scale.at_path(&["spec", "replicas"]);
-    let wanted = replicas.as_int().unwrap_or(0);
-    if wanted < 0 {
+    let desired = replicas.as_int().unwrap_or(0);
+    if desired < 0 {
         let cause = Cause {
             reason: "FieldValueInvalid".into(),
-            message: format!("Invalid value: {wanted}: must be greater than or equal to 0").into(),
+            message: format!("Invalid value: {desired}: must be greater than or equal to 0").into(),
             field: "spec.replicas".into(),
         };
         let status = Status::invalid(resource, name, [cause].into());
         // The error names the Scale, not the workload.
         let message = format!(
-            "Scale.autoscaling {} is invalid: spec.replicas: Invalid value: {wanted}: must be greater than or equal to 0",
+            "Scale.autoscaling {} is invalid: spec.replicas: Invalid value: {desired}: must be greater than or equal to 0",
             orrery_api::quote(name)
         );
         return Err(Status { kind: "Scale".into(), message: message.into(), ..status }.into());
     }
     let mut value = current.to_value();
-    let paths = scale_paths(ctx.cache, resource).ok_or_else(no_such_part)?;
-    let path: Vec<&str> = paths.wanted.iter().map(Str::as_str).collect();
-    let changes = value.at_path(&path).as_int().unwrap_or(0) != wanted;
-    let by = managers::manager(request, Part::Scale, managers::are_any(&value));
-    let managers = match (applied, by) {
-        (None, Some(by)) if changes => {
+    let paths = scale_paths(ctx.cache, resource).ok_or_else(resource_not_found)?;
+    let path: Vec<&str> = paths.spec_replicas.iter().map(Str::as_str).collect();
+    let changes = value.at_path(&path).as_int().unwrap_or(0) != desired;
+    let manager =
+        managed_fields::manager(request, Part::Scale, managed_fields::has_entries(&value));
+    let managers = match (applied, manager) {
+        (None, Some(manager)) if changes => {
             // A Scale omits zero replicas, so scaling to zero leaves the field without a manager.
-            Some(managed(current, &by, (&path, wanted != 0), (changes, true), request, ctx)?)
+            Some(managers_after_scale(
+                current,
+                &manager,
+                (&path, desired != 0),
+                (changes, true),
+                request,
+                ctx,
+            )?)
         }
         (applied, _) => applied,
     };
-    *value.entry_path(&path) = wanted.into();
+    *value.entry_path(&path) = desired.into();
     update::untyped(current, Part::Scale, value, (request, managers), ctx)
 }
 
 /// Returns a workload's field managers after `manager` has written to its Scale.
-fn managed(
+fn managers_after_scale(
     current: &Object,
-    by: &Manager,
-    number: (&[&str], bool),
+    manager: &Manager,
+    replicas_field: (&[&str], bool),
     (changes, force): (bool, bool),
     request: &Request,
-    ctx: &Ctx<'_>,
+    ctx: &WriteContext<'_>,
 ) -> Result<Managers, Status> {
-    let known = Managers::load(&managers::take(&mut current.to_value())).unwrap_or_default();
+    let existing =
+        Managers::load(&managed_fields::take(&mut current.to_value())).unwrap_or_default();
     let resource = request.call.resource();
     let definition = Definition::of(ctx.cache, resource);
     let versions = Versions::new(resource, definition.as_ref().map(Definition::value));
-    known.scaled(versions, by, number, changes, force)
+    existing.scaled(versions, manager, replicas_field, changes, force)
 }
 
 /// Decodes a Scale, collecting any errors.
-pub fn examined(scale: &Value) -> Decoded {
+pub fn decode_scale(scale: &Value) -> Decoded {
     decode::examine(named("Scale").expect("the API has a Scale"), scale)
 }
 
@@ -86,21 +95,22 @@ pub fn examined(scale: &Value) -> Decoded {
 /// field.
 pub fn apply(
     current: &Object,
-    by: &Manager,
+    manager: &Manager,
     (config, force): (&Value, bool),
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
-    let mut scale = scale_of(ctx.cache, current).ok_or_else(no_such_part)?;
-    let paths = scale_paths(ctx.cache, current.resource()).ok_or_else(no_such_part)?;
-    super::apply::check(Versions::scale(), config)?;
-    let path: Vec<&str> = paths.wanted.iter().map(Str::as_str).collect();
-    let wanted = config.at_path(&["spec", "replicas"]);
-    let changes = !wanted.is_null() && wanted != scale.at_path(&["spec", "replicas"]);
-    let number = (&*path, !wanted.is_null());
-    let applied = managed(current, by, number, (changes, force), request, ctx)?;
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
+    let mut scale = scale_of(ctx.cache, current).ok_or_else(resource_not_found)?;
+    let paths = scale_paths(ctx.cache, current.resource()).ok_or_else(resource_not_found)?;
+    super::apply::check_config(Versions::scale(), config)?;
+    let path: Vec<&str> = paths.spec_replicas.iter().map(Str::as_str).collect();
+    let desired = config.at_path(&["spec", "replicas"]);
+    let changes = !desired.is_null() && desired != scale.at_path(&["spec", "replicas"]);
+    let replicas_field = (&*path, !desired.is_null());
+    let applied =
+        managers_after_scale(current, manager, replicas_field, (changes, force), request, ctx)?;
     if changes {
-        *scale.entry_path(&["spec", "replicas"]) = wanted.clone();
+        *scale.entry_path(&["spec", "replicas"]) = desired.clone();
     }
     plan(current, &scale, (request, Some(applied)), ctx)
 }

@@ -1,10 +1,10 @@
 //! Object update (PUT). Models apiserver/pkg/registry/rest/update.go BeforeUpdate and
 //! generic/registry/store.go Update.
 
-use super::{managers, replace, replace_seen, scale};
+use super::{admit_and_replace, managed_fields, replace, scale};
 use crate::admission::{self, Attributes};
 use crate::custom::Definition;
-use crate::plan::{Ctx, Extra, Plan, Refusal};
+use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use crate::stages::Stage;
 use crate::storage::key_of;
 use crate::{allocation, escalation};
@@ -22,8 +22,8 @@ pub fn plan(
     part: Part,
     body: &Payload,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     match (part, body) {
         (Part::Scale, Payload::Text(value)) => scale::plan(current, value, (request, None), ctx),
         (Part::Scale, Payload::Object(_)) => Err(Status::bad_request("expected a Scale").into()),
@@ -32,17 +32,17 @@ pub fn plan(
             typed(current, part, object, request, ctx)
         }
         (_, Payload::Text(value)) => {
-            let (asked, resource) = (request.call.resource(), current.resource());
-            let given = value;
-            let mut value = convert::to_stored(asked, ctx.decode(asked, value, request)?);
-            managers::keep_reset(given, &mut value);
+            let (requested, resource) = (request.call.resource(), current.resource());
+            let submitted = value;
+            let mut value = convert::to_stored(requested, ctx.decode(requested, value, request)?);
+            managed_fields::keep_reset(submitted, &mut value);
             let meta = value.at("metadata");
             let revision = revision(meta)?;
             let uid = Uid::of(meta.at("uid").text());
             check_name(current, meta)?;
             check_preconditions(current, revision, uid)?;
-            if revision == 0 && CONDITIONAL.contains(&resource) {
-                return Err(no_revision(current).into());
+            if revision == 0 && REQUIRES_RESOURCE_VERSION.contains(&resource) {
+                return Err(missing_resource_version(current).into());
             }
             defaults::apply(resource, &mut value);
             if part == Part::Approval {
@@ -63,17 +63,18 @@ fn approval(old: &Value, new: &Value) -> Value {
 
 /// Fills in each condition's missing `lastUpdateTime` and `lastTransitionTime`. Models
 /// populateConditionTimestamps.
-fn stamp_conditions(value: &mut Value, old: &Object, now: Time) {
+fn populate_condition_timestamps(value: &mut Value, old: &Object, now: Time) {
     if value.at_path(&["status", "conditions"]).items().is_empty() {
         return;
     }
     let now = Value::from(Timestamp::at(now).to_string());
-    let known = old.part("status").at("conditions").items();
+    let previous = old.part("status").at("conditions").items();
     for condition in value.entry_path(&["status", "conditions"]).make_list() {
-        let same = known.iter().find(|known| {
-            ["type", "status"].iter().all(|field| known.at(field) == condition.at(field))
+        let same = previous.iter().find(|previous| {
+            ["type", "status"].iter().all(|field| previous.at(field) == condition.at(field))
         });
-        let since = same.map(|known| known.at("lastTransitionTime")).filter(|t| !t.is_empty());
+        let since =
+            same.map(|previous| previous.at("lastTransitionTime")).filter(|t| !t.is_empty());
         let since = since.unwrap_or(&now).clone();
         for (field, time) in [("lastUpdateTime", now.clone()), ("lastTransitionTime", since)] {
             if condition.at(field).is_empty() {
@@ -86,10 +87,10 @@ fn stamp_conditions(value: &mut Value, old: &Object, now: Time) {
 /// Parses `resourceVersion` from an object's metadata; 0 if it is unset.
 pub fn revision(meta: &Value) -> Result<u64, Status> {
     let text = meta.at("resourceVersion").text();
-    let why = || format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
+    let reason = || format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
     match text {
         "" => Ok(0),
-        _ => text.parse().map_err(|_| Status::new(500, Reason::Unknown, why())),
+        _ => text.parse().map_err(|_| Status::new(500, Reason::Unknown, reason())),
     }
 }
 
@@ -108,7 +109,7 @@ pub fn check_name(current: &Object, meta: &Value) -> Result<(), Status> {
 
 /// Kinds whose updates must specify a `resourceVersion`. Models AllowUnconditionalUpdate of
 /// pkg/registry/*/*/strategy.go.
-const CONDITIONAL: &[Resource] = &[
+const REQUIRES_RESOURCE_VERSION: &[Resource] = &[
     Resource::APISERVICES,
     Resource::CSIDRIVERS,
     Resource::CUSTOMRESOURCEDEFINITIONS,
@@ -125,14 +126,14 @@ const CONDITIONAL: &[Resource] = &[
 
 /// Returns the error for an update without a `resourceVersion`. It names the resource, not the
 /// kind.
-fn no_revision(current: &Object) -> Status {
+fn missing_resource_version(current: &Object) -> Status {
     const FIELD: &str = "metadata.resourceVersion";
-    const WHY: &str = "Invalid value: 0: must be specified for an update";
+    const DETAIL: &str = "Invalid value: 0: must be specified for an update";
     let (resource, name) = (current.resource(), current.name());
     let cause =
-        Cause { reason: "FieldValueInvalid".into(), message: WHY.into(), field: FIELD.into() };
-    let what = resource.qualified();
-    let message = format!("{what} {} is invalid: {FIELD}: {WHY}", quote(name));
+        Cause { reason: "FieldValueInvalid".into(), message: DETAIL.into(), field: FIELD.into() };
+    let qualified = resource.qualified();
+    let message = format!("{qualified} {} is invalid: {FIELD}: {DETAIL}", quote(name));
     let status = Status::new(422, Reason::Invalid, message).about(resource, name);
     Status { causes: [cause].into(), ..status }
 }
@@ -144,29 +145,29 @@ pub fn untyped(
     part: Part,
     mut value: Value,
     (request, applied): (&Request, Option<Managers>),
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     let resource = current.resource();
     let old = current.to_value();
     // Fields that the server changes after this point have no manager.
-    let noted = match applied {
+    let entries = match applied {
         Some(applied) => applied.to_value(),
-        None => managers::noted(&mut value, Some(&old), (request, part), ctx),
+        None => managed_fields::update_entries(&mut value, Some(&old), (request, part), ctx),
     };
     keep_metadata(&mut value, &old);
     if resource == Resource::CERTIFICATESIGNINGREQUESTS {
-        stamp_conditions(&mut value, current, ctx.now);
+        populate_condition_timestamps(&mut value, current, ctx.now);
     }
     admission::mutate_update(part, &mut value, &old, request, ctx)?;
     escalation::check(resource, &value, Some(&old), request, ctx)?;
-    let (causes, mut extra) = judge(resource, part, &mut value, &old, ctx)?;
+    let (causes, mut extra) = prepare_and_validate(resource, part, &mut value, &old, ctx)?;
     if !causes.is_empty() {
         return Err(Status::invalid(resource, current.name(), List::from(causes)).into());
     }
     if part == Part::Main && resource != Resource::PODS && value.at("spec") != old.at("spec") {
         ctx.warnings.extend(warnings::of(resource, &value).into_iter().map(Str::from));
     }
-    let (new, value) = managers::settled(current, value, &old, noted);
+    let (new, value) = managed_fields::with_entries(current, value, &old, entries);
     let attributes = Attributes {
         operation: "UPDATE",
         resource: request.call.resource(),
@@ -182,24 +183,24 @@ pub fn untyped(
         Part::Resize => admission::validate_resize(&new, current, ctx)?,
         _ => admission::certificates::validate(&new, current, part, request, ctx)?,
     }
-    admission::judge(attributes, ctx)?;
+    admission::validate_dynamic(attributes, ctx)?;
     admission::resource_quota::charge(&new, Some((current, part)), ctx, &mut extra)?;
     Ok(match replace(current, new) {
-        Plan::Store(object, _) => Plan::Store(object, extra),
+        WritePlan::Store(object, _) => WritePlan::Store(object, extra),
         other => other,
     })
 }
 
 /// Prepares and validates the replacement for `old`. Returns the errors and the extra operations
 /// for the same transaction.
-fn judge(
+fn prepare_and_validate(
     resource: Resource,
     part: Part,
     value: &mut Value,
     old: &Value,
-    ctx: &mut Ctx<'_>,
-) -> Result<(Vec<Cause>, Extra), Refusal> {
-    let mut extra = Extra::default();
+    ctx: &mut WriteContext<'_>,
+) -> Result<(Vec<Cause>, TxnExtras), PlanError> {
+    let mut extra = TxnExtras::default();
     let definition = Definition::of(ctx.cache, resource);
     let mut causes = if let Some(definition) = &definition {
         match part {
@@ -217,7 +218,12 @@ fn judge(
         defaults::prepare_resize_update(value, old);
         validation::validate_resize_update(value, old)
     } else {
-        super::gated::drop_fields(resource, value, old, &ctx.cache.options.gates);
+        super::disabled_fields::drop_disabled_fields(
+            resource,
+            value,
+            old,
+            &ctx.cache.options.gates,
+        );
         defaults::prepare_update(resource, value, old);
         extra = allocation::allocate(resource, value, Some(old), ctx)?;
         validation::validate_update(resource, value, old)
@@ -225,8 +231,8 @@ fn judge(
     if let Some(definition) = &definition {
         causes.extend(definition.validate(value, Some(old), part, &mut ctx.warnings));
     }
-    let mistakes = admission::mistakes(resource, value, &causes);
-    causes.extend(mistakes);
+    let admission_causes = admission::validate_expressions(resource, value, &causes);
+    causes.extend(admission_causes);
     Ok((causes, extra))
 }
 
@@ -236,8 +242,8 @@ fn typed(
     part: Part,
     object: &Object,
     request: &Request,
-    ctx: &mut Ctx<'_>,
-) -> Result<Plan, Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
     match part {
         // A typed status needs no decoding or validation. CSRs are the exception, because the
         // signer must be authorized.
@@ -248,26 +254,26 @@ fn typed(
             // PrepareForUpdate.
             let annotations = &object.meta().annotations;
             if *annotations == current.meta().annotations {
-                return replace_seen(current, new, part, request, ctx);
+                return admit_and_replace(current, new, part, request, ctx);
             }
             let new = new.with_meta(|meta| meta.annotations = annotations.clone());
-            replace_seen(current, new, part, request, ctx)
+            admit_and_replace(current, new, part, request, ctx)
         }
         Part::Finalize => {
             let body = object.body().clone();
-            replace_seen(current, current.with_body(body), part, request, ctx)
+            admit_and_replace(current, current.with_body(body), part, request, ctx)
         }
-        _ if is_plain(current.resource()) => {
-            let meta = current.with_meta(|meta| take_metadata(meta, object.meta()));
+        _ if skips_validation(current.resource()) => {
+            let meta = current.with_meta(|meta| copy_writable_metadata(meta, object.meta()));
             let new = meta.with_body(object.body().clone());
-            replace_seen(current, new, part, request, ctx)
+            admit_and_replace(current, new, part, request, ctx)
         }
         _ => untyped(current, part, object.to_value(), (request, None), ctx),
     }
 }
 
 /// Returns whether a kind is written often by components and needs no checks beyond its type.
-fn is_plain(resource: Resource) -> bool {
+fn skips_validation(resource: Resource) -> bool {
     matches!(resource, Resource::LEASES | Resource::EVENTS)
 }
 
@@ -277,7 +283,7 @@ pub fn with_status(current: &Object, object: &Object) -> Object {
 }
 
 /// Copies the client-writable metadata.
-fn take_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
+fn copy_writable_metadata(meta: &mut ObjectMeta, from: &ObjectMeta) {
     meta.labels = from.labels.clone();
     meta.annotations = from.annotations.clone();
     meta.owner_references = from.owner_references.clone();
@@ -289,14 +295,14 @@ pub fn check_preconditions(current: &Object, revision: u64, uid: Uid) -> Result<
     let (resource, name) = (current.resource(), current.name());
     if !uid.is_none() && uid != current.uid() {
         // Upstream's storage layer raises this error, so it has the etcd key, not the name.
-        let why = format!(
+        let reason = format!(
             "StorageError: invalid object, Code: 4, Key: {}, ResourceVersion: 0, \
              AdditionalErrorMsg: Precondition failed: UID in precondition: {uid}, UID in object \
              meta: {}",
             key_of(resource, &current.key()),
             current.uid()
         );
-        return Err(Status::conflict(resource, name, &why));
+        return Err(Status::conflict(resource, name, &reason));
     }
     if revision != 0 && revision != current.revision {
         return Err(Status::modified(resource, name));

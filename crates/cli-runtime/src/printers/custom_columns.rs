@@ -2,36 +2,36 @@
 //!
 //! Models kubectl/pkg/cmd/get/customcolumn.go.
 
-use super::jsonpath::Template;
+use super::jsonpath::JsonPathTemplate;
 use super::tabwriter::TabWriter;
 use crate::text::Text;
 use orrery_api::{Value, patch};
 
 /// A parsed column spec: a header and a JSONPath per column.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Columns {
-    columns: Vec<(String, Template)>,
+pub struct CustomColumnsPrinter {
+    columns: Vec<(String, JsonPathTemplate)>,
 }
 
-impl Columns {
+impl CustomColumnsPrinter {
     /// Parses a spec such as `NAME:.metadata.name,IMAGE:.spec.containers[*].image`.
     pub fn parse(spec: &str) -> Result<Self, String> {
         if spec.is_empty() {
             return Err("custom-columns format specified but no custom columns given".into());
         }
         let column = |part: &str| {
-            let (heading, path) = part.split_once(':').ok_or_else(|| {
+            let (header, path) = part.split_once(':').ok_or_else(|| {
                 format!(
                     "unexpected custom-columns spec: {part}, expected <header>:<json-path-expr>"
                 )
             })?;
-            Ok((heading.to_owned(), Template::parse(&relaxed(path)?)?))
+            Ok((header.to_owned(), JsonPathTemplate::parse(&relaxed_jsonpath(path)?)?))
         };
         Ok(Self { columns: spec.split(',').map(column).collect::<Result<_, String>>()? })
     }
 
-    pub fn headings(&self) -> Vec<Text> {
-        self.columns.iter().map(|(heading, _)| heading.into()).collect()
+    pub fn headers(&self) -> Vec<Text> {
+        self.columns.iter().map(|(header, _)| header.into()).collect()
     }
 
     /// Evaluates every column for one object.
@@ -40,10 +40,10 @@ impl Columns {
     }
 
     /// Renders a table with one row per object.
-    pub fn table(&self, objects: &[Value], headings: bool) -> Result<Text, String> {
+    pub fn table(&self, objects: &[Value], with_headers: bool) -> Result<Text, String> {
         let mut writer = TabWriter::table();
-        if headings {
-            writer.line(self.headings());
+        if with_headers {
+            writer.line(self.headers());
         }
         for object in objects {
             writer.line(self.row(object)?);
@@ -52,19 +52,19 @@ impl Columns {
     }
 }
 
-fn cell(path: &Template, object: &Value) -> Result<Text, String> {
+fn cell(path: &JsonPathTemplate, object: &Value) -> Result<Text, String> {
     let found = path.find(object)?;
-    let mut shown: Vec<String> = Vec::new();
+    let mut values: Vec<String> = Vec::new();
     if found.first().is_none_or(Vec::is_empty) {
-        shown.push("<none>".into());
+        values.push("<none>".into());
     }
-    shown.extend(found.iter().flatten().map(patch::printed));
-    Ok((&*super::escaped(&shown.join(","))).into())
+    values.extend(found.iter().flatten().map(patch::printed));
+    Ok((&*super::escaped(&values.join(","))).into())
 }
 
 /// Normalizes a path to `{.a.b}`; the braces and the leading dot are optional in the input. Models
 /// RelaxedJSONPathExpression.
-pub fn relaxed(path: &str) -> Result<String, String> {
+pub fn relaxed_jsonpath(path: &str) -> Result<String, String> {
     if path.is_empty() {
         return Ok(String::new());
     }
@@ -87,20 +87,21 @@ mod tests {
     fn check(spec: &str, expected: &str) {
         let text = "metadata: {name: a, labels: {x: z}}\nspec: {ports: [80, 443], none: null}";
         let object = manifest::read(text).0.remove(0).value;
-        let table = Columns::parse(spec).and_then(|columns| columns.table(&[object], true));
+        let table =
+            CustomColumnsPrinter::parse(spec).and_then(|columns| columns.table(&[object], true));
         let table = table.map(|table| table.to_string());
         assert_eq!(table.as_deref().unwrap_or_else(|error| error), expected, "{spec}");
     }
 
     #[test]
-    fn columns_of_an_object() {
+    fn columns_are_evaluated_per_object() {
         check("NAME:.metadata.name,P:spec.ports[*]", "NAME   P\na      80,443\n");
         check("L:{.metadata.labels},N:{.spec.none}", "L          N\nmap[x:z]   <nil>\n");
         check("X:.missing.deep,Y:.spec.missing[*].x", "X        Y\n<none>   <none>\n");
     }
 
     #[test]
-    fn bad_columns_are_refused() {
+    fn invalid_specs_are_rejected() {
         check("", "custom-columns format specified but no custom columns given");
         check("A", "unexpected custom-columns spec: A, expected <header>:<json-path-expr>");
         check(

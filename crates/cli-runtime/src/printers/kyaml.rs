@@ -37,9 +37,9 @@ fn write(out: &mut String, value: &Value, first: &[&str], depth: usize) {
         }
         Value::Map(fields) if !fields.is_empty() => {
             out.push('{');
-            let place = |key: &str| first.iter().position(|known| *known == key);
+            let rank = |key: &str| first.iter().position(|candidate| *candidate == key);
             let mut entries: Vec<_> = fields.iter().collect();
-            entries.shared_sort_by_key(|(key, _)| place(key).unwrap_or(usize::MAX));
+            entries.shared_sort_by_key(|(key, _)| rank(key).unwrap_or(usize::MAX));
             for (key, item) in entries {
                 indent(out, depth + 1);
                 match is_plain(key) {
@@ -96,7 +96,7 @@ mod tests {
     use orrery_manifest::parse_json;
 
     #[test]
-    fn maps_lists_and_texts() {
+    fn prints_maps_lists_and_strings() {
         let check = |json: &str, expected: &str| {
             let value = parse_json(json).expect("a value");
             assert_eq!(print(&value, &["kind"]), expected);

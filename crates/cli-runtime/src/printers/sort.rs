@@ -5,15 +5,15 @@
 
 use std::cmp::Ordering;
 
-use super::custom_columns::relaxed;
-use super::jsonpath::Template;
+use super::custom_columns::relaxed_jsonpath;
+use super::jsonpath::JsonPathTemplate;
 use orrery_api::{Quantity, Value, quote};
 use orrery_sim::SharedSort;
 
 /// Returns the indices of `objects`, sorted by the value at `path`.
 pub fn order(objects: &[Value], path: &str) -> Result<Vec<usize>, String> {
-    let path = relaxed(path)?;
-    let template = Template::parse(&path)?;
+    let path = relaxed_jsonpath(path)?;
+    let template = JsonPathTemplate::parse(&path)?;
     let first = |object: &Value| -> Result<Option<Value>, String> {
         Ok(template.find(object)?.into_iter().next().and_then(|found| found.into_iter().next()))
     };
@@ -36,7 +36,7 @@ fn compare(a: &Value, b: &Value) -> Ordering {
         (Value::Int(a), Value::Int(b)) => a.cmp(b),
         (Value::Str(a), Value::Str(b)) => match (Quantity::parse(a), Quantity::parse(b)) {
             (Some(a), Some(b)) => a.cmp(&b),
-            _ => natural(a, b),
+            _ => natural_cmp(a, b),
         },
         // Null sorts before everything else, as for events without a timestamp.
         _ => (!a.is_null()).cmp(&!b.is_null()),
@@ -45,7 +45,7 @@ fn compare(a: &Value, b: &Value) -> Ordering {
 
 /// Compares strings with runs of digits ordered numerically. Models github.com/fvbommel/sortorder
 /// NaturalLess.
-fn natural(a: &str, b: &str) -> Ordering {
+fn natural_cmp(a: &str, b: &str) -> Ordering {
     let (mut a, mut b) = (a.as_bytes(), b.as_bytes());
     while let (Some(&x), Some(&y)) = (a.first(), b.first()) {
         if !x.is_ascii_digit() || !y.is_ascii_digit() {
@@ -55,8 +55,8 @@ fn natural(a: &str, b: &str) -> Ordering {
             (a, b) = (&a[1..], &b[1..]);
             continue;
         }
-        let (first, rest_a) = number(a);
-        let (second, rest_b) = number(b);
+        let (first, rest_a) = split_digits(a);
+        let (second, rest_b) = split_digits(b);
         let order = first.len().cmp(&second.len()).then_with(|| first.cmp(second));
         if order != Ordering::Equal {
             return order;
@@ -67,7 +67,7 @@ fn natural(a: &str, b: &str) -> Ordering {
 }
 
 /// Splits off the leading digits, dropping leading zeros, and returns them with the remainder.
-fn number(text: &[u8]) -> (&[u8], &[u8]) {
+fn split_digits(text: &[u8]) -> (&[u8], &[u8]) {
     let end = text.iter().position(|b| !b.is_ascii_digit()).unwrap_or(text.len());
     let zeros = text[..end].iter().take_while(|&&b| b == b'0').count();
     (&text[zeros..end], &text[end..])
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn sorts_numbers_quantities_and_texts() {
+    fn sorts_numbers_quantities_and_strings() {
         check(&["10", "9", "-1"], &[2, 1, 0]);
         check(&["1Gi", "500Mi", "2Ki"], &[2, 1, 0]);
         check(&["node-10", "node-9", "node-1"], &[2, 1, 0]);
@@ -105,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn a_field_nobody_has_is_refused() {
+    fn field_missing_from_all_objects_is_an_error() {
         let objects = [Value::map::<&str, 0>([])];
         let error = "couldn't find any field with path \"{.y}\" in the list of objects";
         assert_eq!(order(&objects, "y"), Err(error.into()));

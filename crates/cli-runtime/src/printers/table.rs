@@ -9,7 +9,7 @@ use orrery_api::{Object, Resource, Str};
 
 /// Options of the table printer.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Options {
+pub struct PrintOptions {
     /// Whether to include the `-o wide` columns.
     pub wide: bool,
     /// Whether to omit the header row.
@@ -31,32 +31,32 @@ pub struct TablePrinter {
     /// The resource of the current group of rows.
     last: Option<Resource>,
     /// Whether the current group's header row has been printed.
-    headed: bool,
+    printed_headers: bool,
     out: Text,
 }
 
 impl TablePrinter {
     pub fn new() -> Self {
-        Self { writer: TabWriter::table(), last: None, headed: false, out: Text::new() }
+        Self { writer: TabWriter::table(), last: None, printed_headers: false, out: Text::new() }
     }
 
     /// Creates a printer that remembers column widths, for tables printed incrementally.
-    pub fn remembering() -> Self {
-        Self { writer: TabWriter::table().remembering(), ..Self::new() }
+    pub fn with_remembered_widths() -> Self {
+        Self { writer: TabWriter::table().with_remembered_widths(), ..Self::new() }
     }
 
     /// Appends a table.
-    pub fn print(&mut self, table: &Table, options: &Options) {
+    pub fn print(&mut self, table: &Table, options: &PrintOptions) {
         if self.last != Some(table.resource) {
             self.end_group(!options.no_headers);
-            (self.last, self.headed) = (Some(table.resource), false);
+            (self.last, self.printed_headers) = (Some(table.resource), false);
         }
         if table.rows.is_empty() {
             return;
         }
-        if !options.no_headers && !self.headed {
-            self.headed = true;
-            self.writer.line(headings(table, options));
+        if !options.no_headers && !self.printed_headers {
+            self.printed_headers = true;
+            self.writer.line(headers(table, options));
         }
         for row in &table.rows {
             write_row(&mut self.writer, table, row, options);
@@ -65,16 +65,16 @@ impl TablePrinter {
 
     /// Flushes and returns the output so far.
     pub fn take(&mut self) -> Text {
-        self.end_group(self.headed);
+        self.end_group(self.printed_headers);
         std::mem::take(&mut self.out)
     }
 
-    fn end_group(&mut self, apart: bool) {
+    fn end_group(&mut self, add_blank_line: bool) {
         let group = self.writer.take();
         if self.out.is_empty() {
             self.out = group;
         } else if !group.is_empty() {
-            self.out.push_str(if apart { "\n" } else { "" });
+            self.out.push_str(if add_blank_line { "\n" } else { "" });
             self.out.push(&group);
         }
     }
@@ -86,45 +86,50 @@ impl Default for TablePrinter {
     }
 }
 
-fn shown<'a>(table: &'a Table, options: &Options) -> impl Iterator<Item = (usize, &'a Column)> {
+fn visible_columns<'a>(
+    table: &'a Table,
+    options: &PrintOptions,
+) -> impl Iterator<Item = (usize, &'a Column)> {
     let wide = options.wide;
     table.columns.iter().enumerate().filter(move |(_, column)| wide || column.priority == 0)
 }
 
-fn headings(table: &Table, options: &Options) -> Vec<Text> {
-    let mut headings = Vec::new();
+fn headers(table: &Table, options: &PrintOptions) -> Vec<Text> {
+    let mut headers = Vec::new();
     if options.with_namespace {
-        headings.push("NAMESPACE".into());
+        headers.push("NAMESPACE".into());
     }
-    headings.extend(shown(table, options).map(|(_, column)| column.name.to_uppercase().into()));
+    headers.extend(
+        visible_columns(table, options).map(|(_, column)| column.name.to_uppercase().into()),
+    );
     for label in &options.label_columns {
         let short = label.rsplit('/').next().unwrap_or(label);
-        headings.push(short.to_uppercase().into());
+        headers.push(short.to_uppercase().into());
     }
     if options.show_labels {
-        headings.push("LABELS".into());
+        headers.push("LABELS".into());
     }
-    headings
+    headers
 }
 
-fn write_row(writer: &mut TabWriter, table: &Table, row: &Row, options: &Options) {
+fn write_row(writer: &mut TabWriter, table: &Table, row: &Row, options: &PrintOptions) {
     let object = &row.object;
     if options.with_namespace {
         writer.cell(|cell| cell.push_str(object.namespace()));
     }
-    for (at, column) in shown(table, options) {
+    for (at, column) in visible_columns(table, options) {
         let text = row.cells.get(at).map(Str::as_str).unwrap_or_default();
         writer.cell(|cell| {
             let start = cell.as_str().len();
             if column.name != "Name" {
-                return push_line(cell, text);
+                return push_first_line(cell, text);
             }
             if options.with_kind {
                 let info = table.resource.info();
                 cell.push_str(&info.with_group(info.singular));
                 cell.push_str("/");
             }
-            push_line(cell, text);
+            push_first_line(cell, text);
             cell.link_since(start, object);
         });
     }
@@ -132,7 +137,7 @@ fn write_row(writer: &mut TabWriter, table: &Table, row: &Row, options: &Options
     writer.end_line();
 }
 
-fn write_labels(writer: &mut TabWriter, object: &Object, options: &Options) {
+fn write_labels(writer: &mut TabWriter, object: &Object, options: &PrintOptions) {
     let labels = &object.meta().labels;
     for label in &options.label_columns {
         writer.cell(|cell| cell.push_str(labels.get(label).map(Str::as_str).unwrap_or_default()));
@@ -145,7 +150,7 @@ fn write_labels(writer: &mut TabWriter, object: &Object, options: &Options) {
 }
 
 /// Appends the first line of `text`, followed by `...` if there are more.
-fn push_line(cell: &mut Text, text: &str) {
+fn push_first_line(cell: &mut Text, text: &str) {
     if !text.bytes().any(|byte| byte.is_ascii_control()) {
         return cell.push_str(text);
     }
@@ -185,7 +190,7 @@ mod tests {
     }
 
     #[track_caller]
-    fn check(options: &Options, expected: &str) {
+    fn check(options: &PrintOptions, expected: &str) {
         let mut printer = TablePrinter::new();
         printer.print(&table(Resource::CONFIGMAPS, &["a", "b"]), options);
         printer.print(&table(Resource::CONFIGMAPS, &["c"]), options);
@@ -195,14 +200,19 @@ mod tests {
     }
 
     #[test]
-    fn groups_have_headings_and_room_between_them() {
+    fn groups_have_headers_and_are_separated() {
         check(
-            &Options { with_kind: true, ..Options::default() },
+            &PrintOptions { with_kind: true, ..PrintOptions::default() },
             "NAME          DATA\nconfigmap/a   1\nconfigmap/b   1\nconfigmap/c   1\n\n\
              NAME        DATA\nservice/d   1\n",
         );
         check(
-            &Options { no_headers: true, wide: true, with_namespace: true, ..Options::default() },
+            &PrintOptions {
+                no_headers: true,
+                wide: true,
+                with_namespace: true,
+                ..PrintOptions::default()
+            },
             "default   a     1     two...\ndefault   b     1     two...\n\
              default   c     1     two...\ndefault   d     1     two...\n",
         );
@@ -210,10 +220,10 @@ mod tests {
 
     #[test]
     fn labels_get_columns() {
-        let options = Options {
+        let options = PrintOptions {
             show_labels: true,
             label_columns: vec!["b/c".into(), "none".into()],
-            ..Options::default()
+            ..PrintOptions::default()
         };
         let mut printer = TablePrinter::new();
         printer.print(&table(Resource::CONFIGMAPS, &["a"]), &options);

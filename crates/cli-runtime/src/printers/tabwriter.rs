@@ -6,7 +6,7 @@
 
 use std::ops::Range;
 
-use crate::text::{Pieces, Text};
+use crate::text::{Text, TextCursor};
 
 /// A writer that aligns cells into columns.
 #[derive(Clone, Debug)]
@@ -16,7 +16,7 @@ pub struct TabWriter {
     /// The number of spaces between cells.
     padding: usize,
     /// Column widths from earlier flushes; `None` if widths are not remembered.
-    remembered: Option<Vec<usize>>,
+    remembered_widths: Option<Vec<usize>>,
     /// Whether cells are joined with tabs instead of aligned.
     is_raw: bool,
     block: Block,
@@ -66,13 +66,13 @@ impl TabWriter {
 
     fn new(width_min: usize, padding: usize) -> Self {
         let (block, out) = (Block::default(), Text::new());
-        Self { width_min, padding, remembered: None, is_raw: false, block, out }
+        Self { width_min, padding, remembered_widths: None, is_raw: false, block, out }
     }
 
     /// Keeps column widths across flushes, so later output lines up with earlier output.
     #[must_use]
-    pub fn remembering(self) -> Self {
-        Self { remembered: Some(Vec::new()), ..self }
+    pub fn with_remembered_widths(self) -> Self {
+        Self { remembered_widths: Some(Vec::new()), ..self }
     }
 
     /// Appends a line of cells.
@@ -112,7 +112,7 @@ impl TabWriter {
         std::mem::take(&mut self.out)
     }
 
-    fn join(&mut self, block: &Block, text: &mut Pieces) {
+    fn join(&mut self, block: &Block, text: &mut TextCursor) {
         for line in 0..block.lines.len() {
             for (at, cell) in block.cells(line).iter().enumerate() {
                 self.out.push_str(if at > 0 { "\t" } else { "" });
@@ -126,15 +126,15 @@ impl TabWriter {
     fn format(
         &mut self,
         block: &Block,
-        text: &mut Pieces,
+        text: &mut TextCursor,
         mut lines: Range<usize>,
         widths: &mut Vec<usize>,
     ) {
         let column = widths.len();
-        let reaches = |line: &usize| block.cells(*line).len() > column + 1;
-        while let Some(first) = lines.clone().find(reaches) {
+        let has_cell = |line: &usize| block.cells(*line).len() > column + 1;
+        while let Some(first) = lines.clone().find(has_cell) {
             self.write(block, text, lines.start..first, widths);
-            let end = (first..lines.end).find(|line| !reaches(line)).unwrap_or(lines.end);
+            let end = (first..lines.end).find(|line| !has_cell(line)).unwrap_or(lines.end);
             widths.push(self.width(block, first..end, column));
             self.format(block, text, first..end, widths);
             widths.pop();
@@ -146,17 +146,23 @@ impl TabWriter {
     fn width(&mut self, block: &Block, lines: Range<usize>, column: usize) -> usize {
         let widest = lines.map(|line| block.cells(line)[column].width + self.padding).max();
         let mut width = widest.unwrap_or(0).max(self.width_min);
-        if let Some(remembered) = &mut self.remembered {
-            if column >= remembered.len() {
-                remembered.resize(column + 1, 0);
+        if let Some(remembered_widths) = &mut self.remembered_widths {
+            if column >= remembered_widths.len() {
+                remembered_widths.resize(column + 1, 0);
             }
-            width = width.max(remembered[column]);
-            remembered[column] = width;
+            width = width.max(remembered_widths[column]);
+            remembered_widths[column] = width;
         }
         width
     }
 
-    fn write(&mut self, block: &Block, text: &mut Pieces, lines: Range<usize>, widths: &[usize]) {
+    fn write(
+        &mut self,
+        block: &Block,
+        text: &mut TextCursor,
+        lines: Range<usize>,
+        widths: &[usize],
+    ) {
         for line in lines {
             for (at, cell) in block.cells(line).iter().enumerate() {
                 text.move_to(cell.end, &mut self.out);
@@ -182,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn tables_have_room() {
+    fn table_columns_are_padded() {
         check(
             TabWriter::table(),
             "NAME\tAGE\tLAST\na\t2m\tx\nlonger-name\t\ty",
@@ -191,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn a_column_ends_where_a_line_does_not_reach_it() {
+    fn shorter_line_ends_a_column() {
         check(
             TabWriter::description(),
             "Name:\ta\nLonger Name:\tb\nBlock:\n  x:\t1\n  long:\t2",
@@ -206,7 +212,7 @@ mod tests {
 
     #[test]
     fn widths_are_remembered() {
-        let mut writer = TabWriter::table().remembering();
+        let mut writer = TabWriter::table().with_remembered_widths();
         writer.line(vec!["a-long-name".into(), "x".into()]);
         assert_eq!(writer.take().to_string(), "a-long-name   x\n");
         writer.line(vec!["b".into(), "y".into()]);

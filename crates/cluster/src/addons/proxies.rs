@@ -4,7 +4,7 @@
 //! Models cmd/kubeadm/app/phases/addons/proxy, and the configuration that cmd/kube-proxy reads at
 //! startup.
 
-use super::super::place::Component;
+use super::super::topology::Component;
 use super::super::{Cluster, Sink};
 use orrery_api::types::Uid;
 use orrery_api::{Key, Object, Resource};
@@ -23,7 +23,7 @@ pub fn is_proxy(image: &str) -> bool {
 
 impl Cluster {
     /// Starts kube-proxy after its container has started in `pod`.
-    pub(super) fn on_proxy_begun(
+    pub(super) fn on_proxy_started(
         &mut self,
         host: HostId,
         pod: Uid,
@@ -35,7 +35,7 @@ impl Cluster {
     }
 
     /// Stops kube-proxy if the container that exited belongs to its pod.
-    pub(super) fn on_proxy_ended(
+    pub(super) fn on_proxy_exited(
         &mut self,
         host: HostId,
         pod: Uid,
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_known_by_its_image() {
+    fn kube_proxy_is_recognized_by_image() {
         assert!(is_proxy("registry.k8s.io/kube-proxy:v1.36.2") && is_proxy("kube-proxy"));
         assert!(!is_proxy("team/kube-proxy-debug:1") && !is_proxy(""));
     }

@@ -46,63 +46,65 @@ const SPECS: &[(&str, &[&str])] = &[
 pub fn clean(resource: Resource, object: &Value) -> Value {
     let mut value = object.clone();
     strip(resource, &mut value);
-    let full = filled(resource, &value);
+    let full = defaulted(resource, &value);
     let mut root = value.clone();
     let keys: Vec<String> = keys(&value);
     for key in keys.iter().filter(|key| !matches!(key.as_str(), "apiVersion" | "kind")) {
-        reduce(resource, &full, &mut root, &mut vec![Step::Key(key.clone())]);
+        reduce(resource, &full, &mut root, &mut vec![PathSegment::Key(key.clone())]);
     }
     root
 }
 
 /// One segment of a field path.
 #[derive(Clone, Debug)]
-enum Step {
+enum PathSegment {
     Key(String),
     Item(usize),
 }
 
 /// Returns the object with the server's defaults applied.
-fn filled(resource: Resource, value: &Value) -> Value {
+fn defaulted(resource: Resource, value: &Value) -> Value {
     let mut value = decode::decode(resource, value).map_or_else(|_| value.clone(), |it| it.value);
     defaults::apply(resource, &mut value);
     value
 }
 
 /// Removes the field at `path`, or as much inside it as defaulting would restore.
-fn reduce(resource: Resource, full: &Value, root: &mut Value, path: &mut Vec<Step>) {
-    if let Some(Step::Key(_)) = path.last() {
+fn reduce(resource: Resource, full: &Value, root: &mut Value, path: &mut Vec<PathSegment>) {
+    if let Some(PathSegment::Key(_)) = path.last() {
         let mut without = root.clone();
         remove(&mut without, path);
-        if filled(resource, &without) == *full {
+        if defaulted(resource, &without) == *full {
             *root = without;
             return;
         }
     }
-    let steps: Vec<Step> = match at(root, path) {
-        Value::Map(fields) => fields.iter().map(|(key, _)| Step::Key(key.to_string())).collect(),
-        Value::List(items) => (0..items.len()).map(Step::Item).collect(),
+    let segments: Vec<PathSegment> = match at(root, path) {
+        Value::Map(fields) => {
+            fields.iter().map(|(key, _)| PathSegment::Key(key.to_string())).collect()
+        }
+        Value::List(items) => (0..items.len()).map(PathSegment::Item).collect(),
         _ => Vec::new(),
     };
-    for step in steps {
-        path.push(step);
+    for segment in segments {
+        path.push(segment);
         reduce(resource, full, root, path);
         path.pop();
     }
 }
 
-fn at<'a>(value: &'a Value, path: &[Step]) -> &'a Value {
-    path.iter().fold(value, |value, step| match step {
-        Step::Key(key) => value.at(key),
-        Step::Item(item) => value.items().get(*item).unwrap_or(&Value::Null),
+fn at<'a>(value: &'a Value, path: &[PathSegment]) -> &'a Value {
+    path.iter().fold(value, |value, segment| match segment {
+        PathSegment::Key(key) => value.at(key),
+        PathSegment::Item(item) => value.items().get(*item).unwrap_or(&Value::Null),
     })
 }
 
-fn remove(value: &mut Value, path: &[Step]) {
+fn remove(value: &mut Value, path: &[PathSegment]) {
     match path {
-        [Step::Key(key)] => _ = value.make_map().remove(key),
-        [Step::Key(key), rest @ ..] => remove(value.entry(key), rest),
-        [Step::Item(item), rest @ ..] => {
+        [PathSegment::Key(key)] => _ = value.make_map().remove(key),
+        [PathSegment::Key(key), rest @ ..] => remove(value.entry(key), rest),
+        [PathSegment::Item(item), rest @ ..] => {
             if let Some(item) = value.make_list().get_mut(*item) {
                 remove(item, rest);
             }
@@ -163,13 +165,13 @@ fn strip_job(value: &mut Value) {
         return;
     }
     value.entry("spec").make_map().remove("selector");
-    let own = |key: &str| {
+    let is_generated = |key: &str| {
         matches!(key, "controller-uid" | "job-name") || key.starts_with("batch.kubernetes.io/")
     };
-    retain(value.entry("metadata").make_map(), "labels", |key| !own(key));
+    retain(value.entry("metadata").make_map(), "labels", |key| !is_generated(key));
     let meta = value.entry_path(&["spec", "template", "metadata"]).make_map();
     meta.remove("creationTimestamp");
-    retain(meta, "labels", |key| !own(key));
+    retain(meta, "labels", |key| !is_generated(key));
 }
 
 /// Removes what admission adds to pods, and fields that duplicate others.
@@ -199,18 +201,18 @@ fn strip_pod(spec: &mut Value, is_pod: bool) {
     drop_items(spec, "tolerations", is_default);
 }
 
-fn drop_items(value: &mut Value, list: &str, goes: impl Fn(&Value) -> bool) {
+fn drop_items(value: &mut Value, list: &str, should_drop: impl Fn(&Value) -> bool) {
     if value.at(list).is_null() {
         return;
     }
-    value.entry(list).make_list().retain(|item| !goes(item));
+    value.entry(list).make_list().retain(|item| !should_drop(item));
     if value.at(list).items().is_empty() {
         value.make_map().remove(list);
     }
 }
 
 /// Classifies an object by its creator.
-pub fn origin(resource: Resource, object: &Value) -> Origin {
+pub fn creator(resource: Resource, object: &Value) -> Creator {
     /// Kinds whose objects the cluster creates.
     const KINDS: [&str; 14] = [
         "APIService",
@@ -235,9 +237,9 @@ pub fn origin(resource: Resource, object: &Value) -> Origin {
     let kind = resource.info().kind;
     let mut owners = meta.at("ownerReferences").items().iter();
     if owners.any(|owner| owner.at("controller").as_bool() == Some(true)) {
-        return Origin::Owned;
+        return Creator::Owned;
     }
-    let made = match kind {
+    let is_builtin = match kind {
         _ if KINDS.contains(&kind) || is_system(namespace) => true,
         "Namespace" => name == "default" || is_system(name),
         "ServiceAccount" => name == "default",
@@ -251,14 +253,14 @@ pub fn origin(resource: Resource, object: &Value) -> Origin {
         }
         _ => false,
     };
-    if made { Origin::Cluster } else { Origin::Person }
+    if is_builtin { Creator::Cluster } else { Creator::User }
 }
 
 /// The creator of an object.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Origin {
+pub enum Creator {
     /// Created by a user.
-    Person,
+    User,
     /// Created by a controller for an owner, and recreated automatically.
     Owned,
     /// Present in every cluster.

@@ -1,6 +1,6 @@
 //! Cluster export: one script that recreates the cluster on a real machine with kind.
 
-use super::clean::{Origin, clean, origin};
+use super::clean::{Creator, clean, creator};
 use crate::{Command, Session};
 use orrery_api::{Object, Resource, Value};
 use orrery_manifest as manifest;
@@ -52,15 +52,15 @@ impl Export {
         let cluster = session.cluster();
         let mut objects: Vec<(usize, Resource, Value)> = Vec::new();
         for resource in Resource::all() {
-            let place = ORDER.iter().position(|kind| *kind == resource.info().kind);
+            let rank = ORDER.iter().position(|kind| *kind == resource.info().kind);
             let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
             for value in all.map(Object::to_value) {
-                if origin(resource, &value) == Origin::Person {
-                    objects.push((place.unwrap_or(ORDER.len()), resource, clean(resource, &value)));
+                if creator(resource, &value) == Creator::User {
+                    objects.push((rank.unwrap_or(ORDER.len()), resource, clean(resource, &value)));
                 }
             }
         }
-        objects.shared_sort_by_key(|(place, ..)| *place);
+        objects.shared_sort_by_key(|(rank, ..)| *rank);
         let texts: Vec<String> =
             objects.iter().map(|(_, _, value)| manifest::to_yaml(value)).collect();
         let nodes: Vec<Value> = cluster
@@ -70,11 +70,11 @@ impl Export {
             .map(Object::to_value)
             .collect();
         let masters = usize::from(cluster.config().masters);
-        let (kind, commands) = kind_of(&nodes, masters);
+        let (kind, commands) = kind_config(&nodes, masters);
         let is_kubectl = |line: &&String| {
             line.starts_with("kubectl ") || line.starts_with("k ") || line.contains("| kubectl ")
         };
-        let lines = session.commands().iter().filter_map(|given| match &*given.command {
+        let lines = session.commands().iter().filter_map(|issued| match &*issued.command {
             Command::Type { line } => Some(line),
             _ => None,
         });
@@ -118,12 +118,12 @@ impl Export {
 }
 
 /// Returns the kind configuration for `nodes`, and kubectl commands for what it cannot express.
-fn kind_of(nodes: &[Value], masters: usize) -> (String, Vec<String>) {
+fn kind_config(nodes: &[Value], masters: usize) -> (String, Vec<String>) {
     const MASTER: &str = "node-role.kubernetes.io/control-plane";
     let is_master = |node: &&Value| !node.at_path(&["metadata", "labels", MASTER]).is_null();
-    let shown = nodes.iter().filter(is_master).count().max(masters).max(1);
+    let control_planes = nodes.iter().filter(is_master).count().max(masters).max(1);
     let mut text = "kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\nnodes:\n".to_owned();
-    text += &"- role: control-plane\n".repeat(shown);
+    text += &"- role: control-plane\n".repeat(control_planes);
     let mut lines = Vec::new();
     let workers = nodes.iter().filter(|node| !is_master(node));
     for (at, node) in workers.enumerate() {
@@ -131,12 +131,12 @@ fn kind_of(nodes: &[Value], masters: usize) -> (String, Vec<String>) {
             0 => "kind-worker".to_owned(),
             at => format!("kind-worker{}", at + 1),
         };
-        let own = node.at_path(&["metadata", "name"]).text();
-        text += &format!("- role: worker # {own}\n");
+        let original_name = node.at_path(&["metadata", "name"]).text();
+        text += &format!("- role: worker # {original_name}\n");
         let labels =
             node.at_path(&["metadata", "labels"]).as_map().into_iter().flat_map(|l| l.iter());
-        let is_own = |key: &str| !COMMON_LABELS.iter().any(|start| key.starts_with(start));
-        let labels: Vec<_> = labels.filter(|(key, _)| is_own(key)).collect();
+        let is_custom = |key: &str| !COMMON_LABELS.iter().any(|start| key.starts_with(start));
+        let labels: Vec<_> = labels.filter(|(key, _)| is_custom(key)).collect();
         if !labels.is_empty() {
             text += "  labels:\n";
         }

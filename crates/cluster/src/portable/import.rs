@@ -1,6 +1,6 @@
 //! Cluster import: builds a simulated cluster from a real one's `kubectl get -o yaml` output.
 
-use super::clean::{Origin, clean, origin};
+use super::clean::{Creator, clean, creator};
 use crate::{Config, Machine, Style};
 use orrery_api::{Fields, Resource, Str, Value};
 use orrery_manifest as manifest;
@@ -30,7 +30,7 @@ const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const MASTERS_MAX: usize = 5;
 
 /// Labels that every node gets automatically.
-const GIVEN_LABELS: [&str; 6] = [
+const DEFAULT_LABELS: [&str; 6] = [
     "kubernetes.io/hostname",
     "kubernetes.io/os",
     "kubernetes.io/arch",
@@ -54,8 +54,10 @@ impl Import {
         let mut texts = Vec::new();
         for document in &documents {
             match document.value.at("items") {
-                Value::List(items) => items.iter().for_each(|item| import.take(item, &mut texts)),
-                _ => import.take(&document.value, &mut texts),
+                Value::List(items) => {
+                    items.iter().for_each(|item| import.add_object(item, &mut texts))
+                }
+                _ => import.add_object(&document.value, &mut texts),
             }
         }
         import.objects = texts.len();
@@ -63,7 +65,7 @@ impl Import {
         Ok(import)
     }
 
-    fn take(&mut self, object: &Value, texts: &mut Vec<String>) {
+    fn add_object(&mut self, object: &Value, texts: &mut Vec<String>) {
         let (version, kind) = (object.at("apiVersion").text(), object.at("kind").text());
         if version.is_empty() && kind.is_empty() {
             return;
@@ -80,10 +82,10 @@ impl Import {
             }
             return;
         }
-        match origin(resource, object) {
-            Origin::Person => texts.push(manifest::to_yaml(&clean(resource, object))),
-            Origin::Owned => self.owned += 1,
-            Origin::Cluster => self.common += 1,
+        match creator(resource, object) {
+            Creator::User => texts.push(manifest::to_yaml(&clean(resource, object))),
+            Creator::Owned => self.owned += 1,
+            Creator::Cluster => self.common += 1,
         }
     }
 
@@ -112,28 +114,28 @@ fn is_master(machine: &Machine) -> bool {
 
 /// Converts a Node to a machine with its allocatable resources, custom labels and taints.
 fn machine(node: &Value) -> Machine {
-    let amount = |name: &str, otherwise: &str| -> Str {
+    let amount = |name: &str, default: &str| -> Str {
         let found = ["allocatable", "capacity"]
             .iter()
             .map(|field| node.at_path(&["status", field, name]).text())
             .find(|text| !text.is_empty());
-        found.unwrap_or(otherwise).into()
+        found.unwrap_or(default).into()
     };
     let labels = node.at_path(&["metadata", "labels"]).as_map().into_iter().flat_map(Fields::iter);
-    let own = labels.filter(|(key, _)| !GIVEN_LABELS.contains(&key.as_str()));
+    let custom = labels.filter(|(key, _)| !DEFAULT_LABELS.contains(&key.as_str()));
     let taints = node.at_path(&["spec", "taints"]).items().iter();
-    let is_passing = |taint: &&Value| {
+    let is_transient = |taint: &&Value| {
         let domain = taint.at("key").text().split('/').next().unwrap_or_default();
         ["node.kubernetes.io", "node.cloudprovider.kubernetes.io"].contains(&domain)
     };
-    let lasting = taints.filter(|taint| !is_passing(taint));
+    let permanent = taints.filter(|taint| !is_transient(taint));
     let text = |value: &Value, field: &str| Str::from(value.at(field).text());
     Machine {
         cpu: amount("cpu", "4"),
         memory: amount("memory", "8Gi"),
         pods: amount("pods", "110").parse().unwrap_or(110),
-        labels: own.map(|(key, value)| (key.clone(), value.text().into())).collect(),
-        taints: lasting
+        labels: custom.map(|(key, value)| (key.clone(), value.text().into())).collect(),
+        taints: permanent
             .map(|taint| (text(taint, "key"), text(taint, "value"), text(taint, "effect")))
             .collect(),
         ..Machine::new(node.at_path(&["metadata", "name"]).text())

@@ -32,7 +32,7 @@ spec:
             cpu: 100m
 ";
 
-fn played(config: Config, commands: &[Command]) -> Session {
+fn run_commands(config: Config, commands: &[Command]) -> Session {
     let mut session = Session::new(config);
     let wait = |session: &mut Session| {
         let until = session.cluster().now() + Duration::from_secs(20);
@@ -55,7 +55,7 @@ fn written(text: &str) -> Command {
 }
 
 #[test]
-fn a_cluster_goes_out_and_comes_in_again() {
+fn export_and_import_round_trip() {
     let mut config = Config::bare(1, 2);
     config.workers[1].labels.push(("disk".into(), "ssd".into()));
     config.workers[1].taints.push(("dedicated".into(), "db".into(), "NoSchedule".into()));
@@ -71,13 +71,13 @@ fn a_cluster_goes_out_and_comes_in_again() {
         typed("kubectl create role r --verb=get --resource=pods"),
         typed("kubectl create pdb web --selector=app=web --min-available=1"),
     ];
-    let session = played(config, &first);
+    let session = run_commands(config, &first);
     let export = Export::of(&session);
     // The manifest matches the original, without server-added fields or the last-applied
     // annotation.
     assert!(export.manifests.contains(WEB), "{}", export.manifests);
-    for word in ["uid", "status", "managedFields", "clusterIP", "kube-api-access", "ReplicaSet"] {
-        assert!(!export.manifests.contains(word), "{word} in\n{}", export.manifests);
+    for needle in ["uid", "status", "managedFields", "clusterIP", "kube-api-access", "ReplicaSet"] {
+        assert!(!export.manifests.contains(needle), "{needle} in\n{}", export.manifests);
     }
     assert!(export.kind.contains("- role: worker # node-2\n  labels:\n    disk: \"ssd\"\n"));
     assert_eq!(export.nodes, ["kubectl taint nodes kind-worker2 dedicated=db:NoSchedule"]);
@@ -86,12 +86,12 @@ fn a_cluster_goes_out_and_comes_in_again() {
 
     let import = Import::read(&export.manifests).expect("YAML");
     assert_eq!((import.objects, import.owned, import.common), (8, 0, 0));
-    let again = played(Config::bare(2, 2), &[written(&import.manifests), apply]);
+    let again = run_commands(Config::bare(2, 2), &[written(&import.manifests), apply]);
     assert_eq!(Export::of(&again).manifests, export.manifests);
 }
 
 #[test]
-fn what_a_real_cluster_prints_becomes_one_here() {
+fn real_cluster_output_is_imported() {
     let list = "\
 apiVersion: v1
 kind: List
@@ -126,14 +126,19 @@ items:
 }
 
 #[test]
-fn masters_come_in_as_masters() {
+fn tainted_control_plane_nodes_are_imported_as_masters() {
     let node = |name: &str, taints: &str| {
         format!(
             "apiVersion: v1\nkind: Node\nmetadata: {{name: {name}}}\nspec: {{taints: [{taints}]}}\n"
         )
     };
-    let kept = "{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}";
-    let text = [node("cp-a", kept), node("cp-b", kept), node("all-in-one", ""), node("w", "")];
+    let control_plane_taint = "{key: node-role.kubernetes.io/control-plane, effect: NoSchedule}";
+    let text = [
+        node("cp-a", control_plane_taint),
+        node("cp-b", control_plane_taint),
+        node("all-in-one", ""),
+        node("w", ""),
+    ];
     let config = Import::read(&text.join("---\n")).expect("YAML").config(1).expect("nodes");
     assert_eq!(*config.master_names(), ["cp-a", "cp-b"]);
     let workers: Vec<&str> = config.workers.iter().map(|worker| worker.name.as_str()).collect();

@@ -11,12 +11,12 @@ use orrery_timeline::{Moment, Timeline};
 #[derive(Clone, Debug)]
 pub struct Branch {
     /// The session's switch count when this branch was last deactivated, for LRU eviction.
-    pub(super) left: usize,
+    pub(super) last_active: usize,
     /// The parent branch and the fork point.
     pub(super) parent: Option<(BranchId, Moment)>,
     /// The number of commands inherited from the parent.
     pub(super) shared: usize,
-    pub(super) commands: Vec<Given>,
+    pub(super) commands: Vec<IssuedCommand>,
     pub(super) timeline: Timeline<Record>,
     /// Empty if the branch was evicted, which also drops its records.
     pub(super) checkpoints: Vec<Checkpoint>,
@@ -26,7 +26,7 @@ pub struct Branch {
 
 /// A command and the moment it was issued.
 #[derive(Clone, Debug)]
-pub struct Given {
+pub struct IssuedCommand {
     /// The time and event position.
     pub at: Moment,
     pub command: Arc<Command>,
@@ -44,25 +44,27 @@ pub(super) struct Checkpoint {
 const CHECKPOINT_EVENTS: u64 = 2048;
 /// Events per host between checkpoints, and the cap on that interval. A checkpoint's cost grows
 /// with the number of hosts, so large clusters take them less often.
-const CHECKPOINT_EVENTS_A_HOST: (u64, u64) = (64, 32_768);
+const CHECKPOINT_EVENTS_PER_HOST: (u64, u64) = (64, 32_768);
 /// Maximum number of checkpoints across all branches. Large clusters keep fewer, because unshared
 /// state grows with the cluster: this number times [`FULL_BUDGET_HOSTS`], divided by the number of
 /// hosts.
 const CHECKPOINTS_MAX: usize = 160;
 /// The largest cluster, in hosts, that gets all [`CHECKPOINTS_MAX`] checkpoints.
-const CROWD: usize = 100;
+const FULL_BUDGET_HOSTS: usize = 100;
 /// The lower bound on the checkpoint limit: the first, and the latest few for stepping back. One in
 /// between would share little state with either and use much memory.
 const CHECKPOINTS_MIN: usize = 4;
 
 impl Checkpoint {
     /// Returns whether this checkpoint of `branch` is also valid for a branch with `commands`.
-    pub(super) fn is_of(&self, branch: &Branch, commands: &[Given]) -> bool {
-        let same = |(a, b): (&Given, &Given)| a.at == b.at && Arc::ptr_eq(&a.command, &b.command);
-        let given = &branch.commands[..self.commands];
+    pub(super) fn is_valid_for(&self, branch: &Branch, commands: &[IssuedCommand]) -> bool {
+        let same = |(a, b): (&IssuedCommand, &IssuedCommand)| {
+            a.at == b.at && Arc::ptr_eq(&a.command, &b.command)
+        };
+        let issued = &branch.commands[..self.commands];
         let position = self.cluster.moment().position;
-        given.len() <= commands.len()
-            && given.iter().zip(commands).all(same)
+        issued.len() <= commands.len()
+            && issued.iter().zip(commands).all(same)
             && commands.get(self.commands).is_none_or(|next| {
                 next.at.position >= position && next.at.time >= self.cluster.now()
             })
@@ -70,11 +72,11 @@ impl Checkpoint {
 }
 
 /// The weight of an unshared checkpoint; a shared one is split among its branches.
-pub(super) const WHOLE: usize = 1000;
+pub(super) const CHECKPOINT_WEIGHT: usize = 1000;
 
 /// Returns the maximum number of checkpoints for a cluster with `hosts` hosts.
 pub(super) fn checkpoints_max(hosts: usize) -> usize {
-    (CHECKPOINTS_MAX * CROWD / hosts.max(CROWD)).max(CHECKPOINTS_MIN)
+    (CHECKPOINTS_MAX * FULL_BUDGET_HOSTS / hosts.max(FULL_BUDGET_HOSTS)).max(CHECKPOINTS_MIN)
 }
 
 impl Branch {
@@ -85,12 +87,18 @@ impl Branch {
 
     /// Returns branch `to` followed by its ancestors, each with the moment up to which it shares
     /// the history of `to`.
-    pub fn way(branches: &[Self], to: BranchId) -> impl Iterator<Item = (BranchId, Moment)> {
+    pub fn ancestry(branches: &[Self], to: BranchId) -> impl Iterator<Item = (BranchId, Moment)> {
         let end = Moment { position: u64::MAX, time: Time::from_micros(u64::MAX) };
         std::iter::successors(Some((to, end)), |(branch, until)| {
-            let (parent, left) = branches[*branch].parent?;
-            Some((parent, left.min(*until)))
+            let (parent, forked_at) = branches[*branch].parent?;
+            Some((parent, forked_at.min(*until)))
         })
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `ancestry`")]
+    pub fn way(branches: &[Self], to: BranchId) -> impl Iterator<Item = (BranchId, Moment)> {
+        Self::ancestry(branches, to)
     }
 
     /// Returns the furthest moment reached.
@@ -99,23 +107,29 @@ impl Branch {
     }
 
     /// Returns all commands, including those inherited from the parent.
-    pub fn commands(&self) -> &[Given] {
+    pub fn commands(&self) -> &[IssuedCommand] {
         &self.commands
     }
 
     /// Returns the commands issued since the fork.
-    pub fn own_commands(&self) -> &[Given] {
+    pub fn own_commands(&self) -> &[IssuedCommand] {
         &self.commands[self.shared..]
     }
 
     /// Returns the number of commands issued up to and including `moment`.
-    pub fn given_by(&self, moment: Moment) -> usize {
+    pub fn issued_by(&self, moment: Moment) -> usize {
         let by = (moment.time, moment.position);
-        self.commands.iter().take_while(|given| (given.at.time, given.at.position) <= by).count()
+        self.commands.iter().take_while(|issued| (issued.at.time, issued.at.position) <= by).count()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `issued_by`")]
+    pub fn given_by(&self, moment: Moment) -> usize {
+        self.issued_by(moment)
     }
 
     /// Moves the head forward to `moment`, unless it is already further.
-    pub(super) fn reach(&mut self, moment: Moment) {
+    pub(super) fn advance_head(&mut self, moment: Moment) {
         if moment.position > self.head.position || moment.time > self.head.time {
             self.head = moment;
         }
@@ -124,20 +138,21 @@ impl Branch {
     /// Takes a checkpoint if one is due. Returns whether it did.
     pub(super) fn checkpoint(&mut self, cluster: &Cluster, commands: usize) -> bool {
         let last = self.checkpoints.last().map_or(0, |c| c.cluster.moment().position);
-        let (each, most) = CHECKPOINT_EVENTS_A_HOST;
-        let gap = (cluster.config().workers.len() as u64 * each).clamp(CHECKPOINT_EVENTS, most);
+        let (per_host, cap) = CHECKPOINT_EVENTS_PER_HOST;
+        let gap = (cluster.config().workers.len() as u64 * per_host).clamp(CHECKPOINT_EVENTS, cap);
         let is_due = cluster.moment().position >= last + gap;
         if is_due {
             self.checkpoints.push(Checkpoint { cluster: Arc::new(cluster.clone()), commands });
-            self.thin_out(checkpoints_max(cluster.places().hosts().count()));
+            self.thin_out(checkpoints_max(cluster.topology().hosts().count()));
         }
         is_due
     }
 
     /// Returns this branch's total checkpoint weight, splitting shared checkpoints evenly among
     /// their branches.
-    pub(super) fn checkpoints_shared(&self) -> usize {
-        let parts = self.checkpoints.iter().map(|it| WHOLE / Arc::strong_count(&it.cluster));
+    pub(super) fn checkpoint_weight(&self) -> usize {
+        let parts =
+            self.checkpoints.iter().map(|it| CHECKPOINT_WEIGHT / Arc::strong_count(&it.cluster));
         parts.sum()
     }
 

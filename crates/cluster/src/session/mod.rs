@@ -16,11 +16,11 @@ mod branch;
 use std::sync::Arc;
 
 use super::{Cluster, Command, Config, Record};
-use branch::{Checkpoint, WHOLE, checkpoints_max};
+use branch::{CHECKPOINT_WEIGHT, Checkpoint, checkpoints_max};
 use orrery_sim::{Duration, Time};
-use orrery_timeline::{Grain, Moment, Timeline};
+use orrery_timeline::{Moment, StepSize, Timeline};
 
-pub use branch::{Branch, Given};
+pub use branch::{Branch, IssuedCommand};
 
 /// The index of a branch, in creation order.
 pub type BranchId = usize;
@@ -31,10 +31,10 @@ pub struct Session {
     branches: Vec<Branch>,
     active: BranchId,
     /// The number of branch switches so far.
-    left: usize,
+    switch_count: usize,
     cluster: Cluster,
     /// The number of the active branch's commands applied at the current position.
-    given: usize,
+    applied: usize,
     /// The target of the seek in progress.
     seeking: Option<Target>,
 }
@@ -45,7 +45,7 @@ struct Target {
     moment: Moment,
     /// The exact number of commands applied at the target. With `None`, the seek stops right after
     /// the last event before it.
-    given: Option<usize>,
+    applied: Option<usize>,
 }
 
 /// The bounds of a step.
@@ -69,9 +69,9 @@ pub enum Stepped {
 }
 
 /// The number of commands that one call may replay, unless its event limit is higher.
-const GIVEN_MAX: u64 = 128;
+const REPLAY_BATCH: u64 = 128;
 /// Maximum number of commands in a loaded session, counting shared ones once per branch.
-const NOTED_MAX: usize = 1_000_000;
+const LOADED_COMMANDS_MAX: usize = 1_000_000;
 /// The approximate memory budget for the records of all branches.
 const RECORD_BYTES_MAX: usize = 40 << 20;
 
@@ -82,7 +82,7 @@ impl Session {
         let cluster = Cluster::new(config, &mut timeline);
         let checkpoint = Checkpoint { cluster: Arc::new(cluster.clone()), commands: 0 };
         let branch = Branch {
-            left: 0,
+            last_active: 0,
             parent: None,
             shared: 0,
             commands: Vec::new(),
@@ -90,7 +90,14 @@ impl Session {
             checkpoints: vec![checkpoint],
             head: cluster.moment(),
         };
-        Self { branches: vec![branch], active: 0, left: 0, cluster, given: 0, seeking: None }
+        Self {
+            branches: vec![branch],
+            active: 0,
+            switch_count: 0,
+            cluster,
+            applied: 0,
+            seeking: None,
+        }
     }
 
     /// Returns the cluster at the current position.
@@ -119,7 +126,7 @@ impl Session {
 
     /// Returns whether the cluster is at the head of its branch.
     pub fn is_at_head(&self) -> bool {
-        self.cluster.moment() == self.head() && self.given == self.commands().len()
+        self.cluster.moment() == self.head() && self.applied == self.commands().len()
     }
 
     pub fn is_seeking(&self) -> bool {
@@ -134,8 +141,8 @@ impl Session {
         }
         let (at, command) = (self.cluster.moment(), Arc::new(command));
         let branch = &mut self.branches[self.active];
-        branch.commands.push(Given { at, command: command.clone() });
-        self.given = branch.commands.len();
+        branch.commands.push(IssuedCommand { at, command: command.clone() });
+        self.applied = branch.commands.len();
         self.cluster.execute(&command, &mut branch.timeline);
         branch.head = self.cluster.moment();
     }
@@ -143,22 +150,22 @@ impl Session {
     /// Advances time to `until`, handling at most `events_max` events. Returns the number handled.
     pub fn play(&mut self, until: Time, events_max: u64) -> u64 {
         self.settle();
-        self.go(Target::by(u64::MAX, until), events_max).0
+        self.advance(Target::before(u64::MAX, until), events_max).0
     }
 
     /// Advances by one step of `step_size`, within `limit`.
-    pub fn step(&mut self, grain: Grain, limit: Limit) -> Stepped {
+    pub fn step(&mut self, step_size: StepSize, limit: Limit) -> Stepped {
         self.settle();
         let time = self.cluster.now() + limit.time;
         for _ in 0..limit.events {
             let position = self.cluster.moment().position;
-            match self.go(Target::by(position + 1, time), 1) {
+            match self.advance(Target::before(position + 1, time), 1) {
                 (0, true) => return Stepped::Nothing,
                 // This moment has more commands than one call replays.
                 (0, false) => continue,
                 _ => {}
             }
-            if grain == Grain::Message || self.timeline().is_step(grain, position) {
+            if step_size == StepSize::Message || self.timeline().is_step(step_size, position) {
                 return Stepped::Arrived;
             }
         }
@@ -166,12 +173,12 @@ impl Session {
     }
 
     /// Goes back one step of `step_size`, to just before the previous event of that kind.
-    pub fn step_back(&mut self, grain: Grain) -> Stepped {
+    pub fn step_back(&mut self, step_size: StepSize) -> Stepped {
         self.settle();
         let position = self.cluster.moment().position;
-        let target = match grain {
-            Grain::Message => position.checked_sub(1),
-            _ => self.timeline().previous_step(grain, position),
+        let target = match step_size {
+            StepSize::Message => position.checked_sub(1),
+            _ => self.timeline().previous_step(step_size, position),
         };
         let Some(target) = target else { return Stepped::Nothing };
         self.seek_position(target);
@@ -183,12 +190,12 @@ impl Session {
         if time >= self.head().time {
             return self.seek_head();
         }
-        self.begin_seek(Target::by(u64::MAX, time), false);
+        self.begin_seek(Target::before(u64::MAX, time), false);
     }
 
     /// Starts a seek to the head of the branch.
     pub fn seek_head(&mut self) {
-        self.begin_seek(self.end(), false);
+        self.begin_seek(self.head_target(), false);
     }
 
     /// Starts a seek to just before the event at `position`, or to the head if that comes first.
@@ -196,13 +203,13 @@ impl Session {
         if position >= self.head().position {
             return self.seek_head();
         }
-        self.begin_seek(Target::by(position, self.head().time), false);
+        self.begin_seek(Target::before(position, self.head().time), false);
     }
 
     /// Continues a seek for at most `events_max` events. Returns whether it is complete.
     pub fn seek_on(&mut self, events_max: u64) -> bool {
         if let Some(target) = self.seeking
-            && self.go(target, events_max).1
+            && self.advance(target, events_max).1
         {
             self.seeking = None;
         }
@@ -210,8 +217,14 @@ impl Session {
     }
 
     /// Returns the simulated time remaining in the current seek.
-    pub fn seek_left(&self) -> Duration {
+    pub fn seek_remaining(&self) -> Duration {
         self.seeking.map_or(Duration::ZERO, |target| target.moment.time.since(self.cluster.now()))
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `seek_remaining`")]
+    pub fn seek_left(&self) -> Duration {
+        self.seek_remaining()
     }
 
     /// Seeks synchronously to just before the event at `position` on the active branch.
@@ -224,26 +237,33 @@ impl Session {
     pub fn switch(&mut self, branch: BranchId) {
         if branch < self.branches.len() {
             self.settle();
-            self.bring_back(branch);
-            self.leave_for(branch);
-            self.begin_seek(self.end(), true);
+            self.restore_branch(branch);
+            self.activate(branch);
+            self.begin_seek(self.head_target(), true);
         }
     }
 
     /// Starts a seek to an exact moment of a branch, leaving the last `undone` commands of that
     /// moment unapplied.
-    pub fn stand(&mut self, branch: BranchId, moment: Moment, undone: usize) {
-        let Some(there) = self.branches.get(branch) else { return };
-        let by = there.given_by(moment);
-        let is_before =
-            |given: &&Given| given.at.position < moment.position && given.at.time < moment.time;
-        let before = there.commands[..by].iter().take_while(is_before).count();
-        let given = Some(by.saturating_sub(undone).max(before));
-        let elsewhere = branch != self.active;
-        if elsewhere {
+    pub fn seek_exact(&mut self, branch: BranchId, moment: Moment, undone: usize) {
+        let Some(target_branch) = self.branches.get(branch) else { return };
+        let issued_count = target_branch.issued_by(moment);
+        let is_before = |issued: &&IssuedCommand| {
+            issued.at.position < moment.position && issued.at.time < moment.time
+        };
+        let before = target_branch.commands[..issued_count].iter().take_while(is_before).count();
+        let issued = Some(issued_count.saturating_sub(undone).max(before));
+        let other_branch = branch != self.active;
+        if other_branch {
             self.switch(branch);
         }
-        self.begin_seek(Target { moment, given }, elsewhere);
+        self.begin_seek(Target { moment, applied: issued }, other_branch);
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `seek_exact`")]
+    pub fn stand(&mut self, branch: BranchId, moment: Moment, undone: usize) {
+        self.seek_exact(branch, moment, undone)
     }
 
     /// Extends the last branch to `moment` and appends `command` there, without replaying.
@@ -253,7 +273,9 @@ impl Session {
             branch.head = moment;
         }
         let at = branch.head;
-        branch.commands.extend(command.map(|command| Given { at, command: Arc::new(command) }));
+        branch
+            .commands
+            .extend(command.map(|command| IssuedCommand { at, command: Arc::new(command) }));
     }
 
     /// Adds a branch that forks from `parent` at `moment`, without the last `undone` commands of
@@ -261,13 +283,13 @@ impl Session {
     /// exceeded.
     pub fn note_branch(&mut self, parent: BranchId, moment: Moment, undone: usize) -> bool {
         let Some(old) = self.branches.get(parent) else { return false };
-        let shared = old.given_by(moment).saturating_sub(undone);
-        let known: usize = self.branches.iter().map(|branch| branch.commands.len()).sum();
-        if known + shared > NOTED_MAX {
+        let shared = old.issued_by(moment).saturating_sub(undone);
+        let total: usize = self.branches.iter().map(|branch| branch.commands.len()).sum();
+        if total + shared > LOADED_COMMANDS_MAX {
             return false;
         }
         self.branches.push(Branch {
-            left: 0,
+            last_active: 0,
             parent: Some((parent, moment)),
             shared,
             commands: old.commands[..shared].to_vec(),
@@ -279,18 +301,18 @@ impl Session {
     }
 
     /// Returns all commands of the active branch, including inherited ones.
-    pub fn commands(&self) -> &[Given] {
+    pub fn commands(&self) -> &[IssuedCommand] {
         &self.branches[self.active].commands
     }
 
     /// Returns the commands applied at the current position.
-    pub fn done(&self) -> &[Given] {
-        &self.commands()[..self.given]
+    pub fn done(&self) -> &[IssuedCommand] {
+        &self.commands()[..self.applied]
     }
 
     /// Returns the head of the active branch, with all its commands applied.
-    fn end(&self) -> Target {
-        Target { moment: self.head(), given: Some(self.commands().len()) }
+    fn head_target(&self) -> Target {
+        Target { moment: self.head(), applied: Some(self.commands().len()) }
     }
 
     /// Completes any seek in progress.
@@ -300,7 +322,7 @@ impl Session {
 
     /// Starts a seek to `target`, from the current state if that is nearest, otherwise from a
     /// checkpoint. `other_branch` means that the current state belongs to another branch.
-    fn begin_seek(&mut self, target: Target, elsewhere: bool) {
+    fn begin_seek(&mut self, target: Target, other_branch: bool) {
         let Moment { position, time } = target.moment;
         let before = |here: Moment| here.position <= position && here.time <= time;
         let checkpoints = &self.branches[self.active].checkpoints;
@@ -308,13 +330,13 @@ impl Session {
         let nearest = nearest.expect("the first checkpoint precedes every target");
         let here = self.cluster.moment();
         // Moving forward cannot undo commands that are already applied at this moment.
-        let too_much_done = match target.given {
-            Some(given) => self.given > given,
-            None => self.done().last().is_some_and(|given| given.at.position >= position),
+        let overshot = match target.applied {
+            Some(applied) => self.applied > applied,
+            None => self.done().last().is_some_and(|applied| applied.at.position >= position),
         };
         let nearer = nearest.cluster.moment().position > here.position;
-        if elsewhere || !before(here) || nearer || too_much_done {
-            self.given = nearest.commands;
+        if other_branch || !before(here) || nearer || overshot {
+            self.applied = nearest.commands;
             self.cluster = (*nearest.cluster).clone();
         }
         self.seeking = Some(target);
@@ -322,12 +344,12 @@ impl Session {
 
     /// Advances toward `target` by at most `events_max` events, replaying commands at their
     /// positions. Returns the number of events handled and whether the target was reached.
-    fn go(&mut self, target: Target, events_max: u64) -> (u64, bool) {
-        let (mut handled, mut given) = (0, 0);
+    fn advance(&mut self, target: Target, events_max: u64) -> (u64, bool) {
+        let (mut handled, mut replayed) = (0, 0);
         loop {
-            if self.give_next(target) {
-                given += 1;
-                if given >= events_max.max(GIVEN_MAX) {
+            if self.replay_next_command(target) {
+                replayed += 1;
+                if replayed >= events_max.max(REPLAY_BATCH) {
                     return (handled, false);
                 }
                 continue;
@@ -341,14 +363,14 @@ impl Session {
             }
             let branch = &mut self.branches[self.active];
             if !self.cluster.step(target.moment.time, &mut branch.timeline) {
-                self.cluster.pass_until(target.moment.time);
+                self.cluster.advance_clock(target.moment.time);
                 self.arrive(target);
                 return (handled, true);
             }
-            branch.reach(self.cluster.moment());
-            if branch.checkpoint(&self.cluster, self.given) {
-                let hosts = self.cluster.places().hosts().count();
-                self.put_aside(RECORD_BYTES_MAX, checkpoints_max(hosts));
+            branch.advance_head(self.cluster.moment());
+            if branch.checkpoint(&self.cluster, self.applied) {
+                let hosts = self.cluster.topology().hosts().count();
+                self.evict_branches(RECORD_BYTES_MAX, checkpoints_max(hosts));
             }
             handled += 1;
         }
@@ -356,30 +378,32 @@ impl Session {
 
     /// Finishes advancing once all events before `target` are handled.
     fn arrive(&mut self, target: Target) {
-        if target.given.is_some() {
-            self.pass(target.moment.time);
+        if target.applied.is_some() {
+            self.advance_clock(target.moment.time);
         }
-        let (here, end) = (self.cluster.moment(), self.end());
+        let (here, head_target) = (self.cluster.moment(), self.head_target());
         let branch = &mut self.branches[self.active];
-        if target.moment == end.moment && target.given == end.given {
+        if target.moment == head_target.moment && target.applied == head_target.applied {
             // A loaded head may have been inexact.
             branch.head = here;
         } else {
-            branch.reach(here);
+            branch.advance_head(here);
         }
     }
 
     /// Advances the clock to `time` or to the next event, whichever comes first.
-    fn pass(&mut self, time: Time) {
-        self.cluster.pass_until(self.cluster.next_event().map_or(time, |next| next.min(time)));
+    fn advance_clock(&mut self, time: Time) {
+        self.cluster.advance_clock(self.cluster.next_event().map_or(time, |next| next.min(time)));
     }
 
     /// Replays the next command if it is due here and before `target`. Returns whether it did.
-    fn give_next(&mut self, target: Target) -> bool {
+    fn replay_next_command(&mut self, target: Target) -> bool {
         let here = self.cluster.moment();
-        let Some(Given { at, .. }) = self.commands().get(self.given) else { return false };
-        let (at, is_wanted) = match target.given {
-            Some(given) => (*at, self.given < given),
+        let Some(IssuedCommand { at, .. }) = self.commands().get(self.applied) else {
+            return false;
+        };
+        let (at, is_wanted) = match target.applied {
+            Some(applied) => (*at, self.applied < applied),
             None => (*at, here.position < target.moment.position),
         };
         let happens_later = || self.cluster.next_event().is_none_or(|next| next > at.time);
@@ -387,12 +411,12 @@ impl Session {
         if !is_wanted || at.time > target.moment.time || !is_due() {
             return false;
         }
-        self.pass(at.time);
+        self.advance_clock(at.time);
         let branch = &mut self.branches[self.active];
-        let given = &mut branch.commands[self.given];
-        given.at = self.cluster.moment();
-        self.given += 1;
-        self.cluster.execute(&given.command.clone(), &mut branch.timeline);
+        let applied = &mut branch.commands[self.applied];
+        applied.at = self.cluster.moment();
+        self.applied += 1;
+        self.cluster.execute(&applied.command.clone(), &mut branch.timeline);
         true
     }
 
@@ -403,52 +427,52 @@ impl Session {
         let mut timeline = old.timeline.clone();
         timeline.cut(self.cluster.next_record());
         let before =
-            |point: &&Checkpoint| point.cluster.moment() <= here && point.commands <= self.given;
+            |point: &&Checkpoint| point.cluster.moment() <= here && point.commands <= self.applied;
         let branch = Branch {
-            left: 0,
+            last_active: 0,
             parent: Some((self.active, here)),
-            shared: self.given,
-            commands: old.commands[..self.given].to_vec(),
+            shared: self.applied,
+            commands: old.commands[..self.applied].to_vec(),
             timeline,
             checkpoints: old.checkpoints.iter().filter(before).cloned().collect(),
             head: here,
         };
         self.branches.push(branch);
-        self.leave_for(self.branches.len() - 1);
+        self.activate(self.branches.len() - 1);
     }
 
-    fn leave_for(&mut self, branch: BranchId) {
-        self.left += 1;
-        self.branches[self.active].left = self.left;
+    fn activate(&mut self, branch: BranchId) {
+        self.switch_count += 1;
+        self.branches[self.active].last_active = self.switch_count;
         self.active = branch;
     }
 
     /// Evicts the records and checkpoints of the least recently used branches until the totals are
     /// within both limits.
-    fn put_aside(&mut self, record_bytes_max: usize, checkpoints_max: usize) {
-        let is_too_much = |branches: &[Branch]| {
+    fn evict_branches(&mut self, record_bytes_max: usize, checkpoints_max: usize) {
+        let is_over_budget = |branches: &[Branch]| {
             let bytes: usize = branches.iter().map(|it| it.timeline.bytes_shared()).sum();
-            let parts: usize = branches.iter().map(Branch::checkpoints_shared).sum();
-            bytes > record_bytes_max || parts > checkpoints_max.saturating_mul(WHOLE)
+            let parts: usize = branches.iter().map(Branch::checkpoint_weight).sum();
+            bytes > record_bytes_max || parts > checkpoints_max.saturating_mul(CHECKPOINT_WEIGHT)
         };
-        while is_too_much(&self.branches) {
+        while is_over_budget(&self.branches) {
             let others = self.branches.iter_mut().enumerate().filter(|(id, _)| *id != self.active);
-            let full = others.map(|(_, branch)| branch).filter(|it| !it.checkpoints.is_empty());
-            let Some(first) = full.min_by_key(|branch| branch.left) else { break };
-            first.checkpoints = Vec::new();
-            first.timeline = Timeline::new(RECORD_BYTES_MAX);
+            let resident = others.map(|(_, branch)| branch).filter(|it| !it.checkpoints.is_empty());
+            let Some(oldest) = resident.min_by_key(|branch| branch.last_active) else { break };
+            oldest.checkpoints = Vec::new();
+            oldest.timeline = Timeline::new(RECORD_BYTES_MAX);
         }
     }
 
     /// Restores an evicted branch from the branch that shares the most history with it.
-    fn bring_back(&mut self, branch: BranchId) {
+    fn restore_branch(&mut self, branch: BranchId) {
         let commands = &self.branches[branch].commands;
         if !self.branches[branch].checkpoints.is_empty() {
             return;
         }
         let common = |other: &Branch| -> Vec<Checkpoint> {
             let points = other.checkpoints.iter();
-            points.take_while(|point| point.is_of(other, commands)).cloned().collect()
+            points.take_while(|point| point.is_valid_for(other, commands)).cloned().collect()
         };
         let position = |points: &[Checkpoint]| points.last().map(|it| it.cluster.moment().position);
         let pasts = self.branches.iter().map(|other| (common(other), &other.timeline));
@@ -463,8 +487,8 @@ impl Session {
 
 impl Target {
     /// Returns a target right after the last event before `position`, and no later than `time`.
-    const fn by(position: u64, time: Time) -> Self {
-        Self { moment: Moment { position, time }, given: None }
+    const fn before(position: u64, time: Time) -> Self {
+        Self { moment: Moment { position, time }, applied: None }
     }
 }
 
@@ -489,7 +513,7 @@ mod tests {
     }
 
     #[test]
-    fn a_branch_that_was_put_aside_is_made_again() {
+    fn evicted_branch_is_rebuilt() {
         let mut session = Session::new(Config::bare(7, 4));
         let start = session.cluster().now();
         let play = |session: &mut Session, second: u64| {
@@ -511,9 +535,9 @@ mod tests {
         scale(&mut session, 1);
         play(&mut session, 90);
 
-        session.put_aside(usize::MAX, usize::MAX);
+        session.evict_branches(usize::MAX, usize::MAX);
         assert!(!session.branches[0].checkpoints.is_empty(), "both fit the budget");
-        session.put_aside(0, 0);
+        session.evict_branches(0, 0);
         assert!(session.branches[0].checkpoints.is_empty());
         assert!(!session.branches[1].checkpoints.is_empty(), "the active branch is kept");
 

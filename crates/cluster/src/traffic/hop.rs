@@ -3,7 +3,7 @@
 use std::fmt;
 use std::net::Ipv4Addr;
 
-use super::Trouble;
+use super::CallError;
 use orrery_api::Str;
 use orrery_sim::Fingerprint;
 
@@ -19,7 +19,7 @@ pub enum Hop {
     /// A pod responded with this status code.
     Answered(Str, u16),
     /// The call failed.
-    Failed(Trouble),
+    Failed(CallError),
 }
 
 impl Hop {
@@ -29,7 +29,7 @@ impl Hop {
             Self::Rule(rule) => (1, rule, 0),
             Self::Reached(pod, port) => (2, pod, (*port).into()),
             Self::Answered(pod, code) => (3, pod, (*code).into()),
-            Self::Failed(why) => return hash.str(&why.to_string()),
+            Self::Failed(error) => return hash.str(&error.to_string()),
         };
         hash.u64(kind << 32 | u64::from(number));
         hash.str(text);
@@ -43,7 +43,7 @@ impl fmt::Display for Hop {
             Self::Rule(rule) => write!(f, "rule {rule}"),
             Self::Reached(pod, port) => write!(f, "to port {port} of {pod}"),
             Self::Answered(pod, code) => write!(f, "{pod} answers {code}"),
-            Self::Failed(why) => why.fmt(f),
+            Self::Failed(error) => error.fmt(f),
         }
     }
 }

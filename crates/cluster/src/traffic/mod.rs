@@ -7,50 +7,52 @@
 //! Invariant: this module makes no decisions: CoreDNS resolves names, the rules pick endpoints, and
 //! the policies give verdicts. A pod that makes no calls costs nothing.
 
+mod diagnosis;
+mod error;
 mod hop;
-mod trouble;
-mod way;
-mod why;
+mod routing;
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+pub use error::CallError;
 pub use hop::Hop;
-pub use trouble::Trouble;
 
-use self::way::{Origin, Way};
+use self::routing::{Destination, PacketSource};
 use super::event::{Event, Payload, Process};
-use super::place::{Component, port};
 use super::record::Record;
+use super::topology::{Component, port};
 use super::{Cluster, Sink, Timer};
 use orrery_addons as addons;
-use orrery_api::rpc::{self, Answer, FromNode, NodeRequest, Request, ToClient, ToNode, ToServer};
+use orrery_api::rpc::{
+    self, FromNode, NodeRequest, Request, ResponseBody, ToClient, ToNode, ToServer,
+};
 use orrery_api::types::Pod;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
 use orrery_dns::tools;
 use orrery_kubelet::{self as kubelet, Call};
 use orrery_network::{Packet, Transport};
-use orrery_programs::net::{Fetch, Heard, Want, in_hosts};
+use orrery_programs::net::{Fetch, NetRequest, NetResult, lookup_hosts_file};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
 
 /// The duration of a DNS query.
-const LOOKUP: Duration = Duration::from_micros(600);
+const LOOKUP_DURATION: Duration = Duration::from_micros(600);
 /// The default TCP connect timeout: a SYN and its six retransmissions.
-const PATIENCE: Duration = Duration::from_secs(127);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(127);
 
 /// Returns whether an address is a pod or Service IP, reachable only from the cluster's machines.
-fn is_inside(ip: Ipv4Addr) -> bool {
+fn is_cluster_internal(ip: Ipv4Addr) -> bool {
     ip.octets()[0] == 10
 }
 
 /// Requests that await a response, keyed by the caller's host and request ID.
-pub type Waiting = BTreeMap<(HostId, u32), Asked>;
+pub type PendingRequests = BTreeMap<(HostId, u32), PendingRequest>;
 
 /// A request that was sent and awaits a response.
 #[derive(Clone, Debug)]
-pub struct Asked {
+pub struct PendingRequest {
     /// The address that the caller dialed.
     ip: Ipv4Addr,
     /// The host that the request was routed to.
@@ -60,82 +62,82 @@ pub struct Asked {
 }
 
 /// The hops of a call in progress; each is caused by the previous one.
-struct Trail {
+struct CallTrace {
     host: HostId,
     last: RecordId,
-    took: Duration,
+    elapsed: Duration,
 }
 
-impl Trail {
-    fn tell(&mut self, hop: Hop, cluster: &mut Cluster, sink: &mut impl Sink) {
+impl CallTrace {
+    fn record_hop(&mut self, hop: Hop, cluster: &mut Cluster, sink: &mut impl Sink) {
         let record = Record::Hop(self.host, Arc::new(hop));
         self.last = cluster.record(Causes::one(self.last), record, sink);
     }
 
     /// Times out a call that gets no response, after the program's own timeout or the default.
-    fn wait(&mut self, want: &Want, ip: Ipv4Addr) -> Heard {
-        let patience = want.patience().unwrap_or(PATIENCE);
-        self.took += patience;
-        Heard::Silent(ip, patience)
+    fn time_out(&mut self, intent: &NetRequest, ip: Ipv4Addr) -> NetResult {
+        let timeout = intent.timeout().unwrap_or(CONNECT_TIMEOUT);
+        self.elapsed += timeout;
+        NetResult::TimedOut(ip, timeout)
     }
 }
 
 impl Cluster {
     /// Routes the pending calls of the programs on a node.
-    pub(super) fn carry_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
         for call in kubelet.take_calls() {
-            let mut trail = Trail { host, last: record, took: Duration::ZERO };
-            let heard = self.begin(&call, &mut trail, sink);
-            if let Some(heard) = heard {
-                self.tell(host, call.number, heard, &trail);
+            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+            let result = self.start_call(&call, &mut trace, sink);
+            if let Some(result) = result {
+                self.complete_call(host, call.number, result, &trace);
             }
         }
     }
 
     /// Routes the pending calls of programs on the user's machine, or on a machine where the user
     /// is logged in.
-    pub(super) fn carry_own_calls(&mut self, record: RecordId, sink: &mut impl Sink) {
+    pub(super) fn route_terminal_calls(&mut self, record: RecordId, sink: &mut impl Sink) {
         if !self.terminal.has_calls() {
             return;
         }
-        let host = self.places.person();
-        for (number, from, want) in Arc::make_mut(&mut self.terminal).take_calls() {
-            let mut trail = Trail { host, last: record, took: Duration::ZERO };
-            let ip = want.host().and_then(|host| self.own_name(host));
-            let heard = match (ip, from) {
+        let host = self.topology.user_host();
+        for (number, from, intent) in Arc::make_mut(&mut self.terminal).take_calls() {
+            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+            let ip = intent.host().and_then(|host| self.resolve_on_user_host(host));
+            let result = match (ip, from) {
                 (Some(ip), Some(node)) => {
-                    let origin = Origin::node(self, node);
-                    self.go((number, &want), ip, &origin, &mut trail, sink)
+                    let source = PacketSource::node(self, node);
+                    self.route_call((number, &intent), ip, &source, &mut trace, sink)
                 }
-                (Some(ip), None) if is_inside(ip) => {
-                    trail.tell(Hop::Failed(Trouble::Inside(ip)), self, sink);
-                    Some(trail.wait(&want, ip))
+                (Some(ip), None) if is_cluster_internal(ip) => {
+                    trace.record_hop(Hop::Failed(CallError::Inside(ip)), self, sink);
+                    Some(trace.time_out(&intent, ip))
                 }
                 (Some(ip), None) => {
-                    let origin = Origin::person(self, ip);
-                    self.go((number, &want), ip, &origin, &mut trail, sink)
+                    let source = PacketSource::user_host(self, ip);
+                    self.route_call((number, &intent), ip, &source, &mut trace, sink)
                 }
                 // Cluster DNS names resolve only inside the cluster, and other names not at all.
-                (None, _) => Some(Heard::Unknown),
+                (None, _) => Some(NetResult::UnknownHost),
             };
-            if let Some(heard) = heard {
-                self.tell(host, number, heard, &trail);
+            if let Some(result) = result {
+                self.complete_call(host, number, result, &trace);
             }
         }
     }
 
     /// Resolves a name on the user's machine.
-    fn own_name(&self, name: &str) -> Option<Ipv4Addr> {
+    fn resolve_on_user_host(&self, name: &str) -> Option<Ipv4Addr> {
         if name == "localhost" {
             return Some(Ipv4Addr::LOCALHOST);
         }
         let hosts = self.terminal.file("/etc/hosts").map_or("", Str::as_str);
-        name.parse().ok().or_else(|| in_hosts(hosts, name))
+        name.parse().ok().or_else(|| lookup_hosts_file(hosts, name))
     }
 
     /// Forwards a request that a program in a pod received.
-    pub(super) fn hand_on(
+    pub(super) fn forward_request(
         &mut self,
         host: HostId,
         (number, pod): (u32, &Key),
@@ -144,113 +146,120 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let mut trail = Trail { host, last: record, took: Duration::ZERO };
-        let own = self.kubelet(host).and_then(|kubelet| kubelet.pod(pod)?.get::<Pod>());
-        let own = own.and_then(|pod| pod.status.pod_ip.parse().ok());
-        let Some(origin) = own.and_then(|own| Origin::of(self, host, pod, own)) else {
+        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        let pod_ip = self.kubelet(host).and_then(|kubelet| kubelet.pod(pod)?.get::<Pod>());
+        let pod_ip = pod_ip.and_then(|pod| pod.status.pod_ip.parse().ok());
+        let Some(source) = pod_ip.and_then(|pod_ip| PacketSource::of(self, host, pod, pod_ip))
+        else {
             // The pod was deleted in the meantime, along with its network.
-            return self.tell(host, number, Heard::Refused(ip), &trail);
+            return self.complete_call(host, number, NetResult::Refused(ip), &trace);
         };
-        let want = Want::Page(Fetch::to(ip, port, request).into());
-        if let Some(heard) = self.go((number, &want), ip, &origin, &mut trail, sink) {
-            self.tell(host, number, heard, &trail);
+        let intent = NetRequest::Http(Fetch::proxied(ip, port, request).into());
+        if let Some(result) = self.route_call((number, &intent), ip, &source, &mut trace, sink) {
+            self.complete_call(host, number, result, &trace);
         }
     }
 
     /// Starts a call from a program in a pod. Returns `None` if the response will arrive later.
-    fn begin(&mut self, call: &Call, trail: &mut Trail, sink: &mut impl Sink) -> Option<Heard> {
-        let Some(origin) = Origin::of(self, trail.host, &call.pod, call.call.from) else {
-            return Some(Heard::Unknown);
+    fn start_call(
+        &mut self,
+        call: &Call,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Option<NetResult> {
+        let Some(source) = PacketSource::of(self, trace.host, &call.pod, call.call.from) else {
+            return Some(NetResult::UnknownHost);
         };
-        let want = &call.call.want;
-        let name = match want {
-            Want::Names(words) => {
-                return Some(self.look_up(words, &call.image, &origin, trail, sink));
+        let intent = &call.call.want;
+        let name = match intent {
+            NetRequest::Dns(argv) => {
+                return Some(self.run_dns_tool(argv, &call.image, &source, trace, sink));
             }
-            Want::Page(fetch) => fetch.whom(),
-            Want::Reach(reach) => &reach.host,
+            NetRequest::Http(fetch) => fetch.connect_host(),
+            NetRequest::Reach(reach) => &reach.host,
         };
-        let known = call.call.ip;
-        let Some(ip) = known.or_else(|| self.find(&origin, name, trail, sink)) else {
-            return Some(Heard::Unknown);
+        let resolved = call.call.ip;
+        let Some(ip) = resolved.or_else(|| self.resolve_name(&source, name, trace, sink)) else {
+            return Some(NetResult::UnknownHost);
         };
-        self.go((call.number, want), ip, &origin, trail, sink)
+        self.route_call((call.number, intent), ip, &source, trace, sink)
     }
 
     /// Routes a call to an address. Returns `None` if the response will arrive later.
-    fn go(
+    fn route_call(
         &mut self,
-        (number, want): (u32, &Want),
+        (number, intent): (u32, &NetRequest),
         ip: Ipv4Addr,
-        origin: &Origin,
-        trail: &mut Trail,
+        source: &PacketSource,
+        trace: &mut CallTrace,
         sink: &mut impl Sink,
-    ) -> Option<Heard> {
-        let way = match want.port() {
-            Some(port) => self.way(origin, ip, port, trail, sink),
-            None => self.echo(origin, ip, trail, sink),
+    ) -> Option<NetResult> {
+        let destination = match intent.port() {
+            Some(port) => self.route_packet(source, ip, port, trace, sink),
+            None => self.route_ping(source, ip, trace, sink),
         };
-        match (way, want) {
-            (Way::Refused, _) => Some(Heard::Refused(ip)),
-            (Way::Silent, _) => Some(trail.wait(want, ip)),
-            (Way::Answered(answer), _) => Some(Heard::Answer(ip, answer.into())),
-            (Way::Pod(host, key, port), Want::Reach(_)) => {
-                Some(self.knock((host, &key, port), ip, trail, sink))
+        match (destination, intent) {
+            (Destination::Refused, _) => Some(NetResult::Refused(ip)),
+            (Destination::Dropped, _) => Some(trace.time_out(intent, ip)),
+            (Destination::Immediate(http), _) => Some(NetResult::Response(ip, http.into())),
+            (Destination::Pod(host, key, port), NetRequest::Reach(_)) => {
+                Some(self.probe_port((host, &key, port), ip, trace, sink))
             }
             // Add-ons serve self-signed certificates.
-            (Way::Pod(to, pod, port), Want::Page(fetch))
-                if fetch.speaks_tls == (true, false) && self.is_addon(to, &pod, port) =>
+            (Destination::Pod(to, pod, port), NetRequest::Http(fetch))
+                if fetch.tls == (true, false) && self.is_addon(to, &pod, port) =>
             {
-                Some(Heard::Untrusted)
+                Some(NetResult::UntrustedCert)
             }
-            (Way::Pod(to, pod, port), Want::Page(fetch)) => {
-                self.send((number, fetch), (to, pod, port), (origin, ip), trail, sink);
+            (Destination::Pod(to, pod, port), NetRequest::Http(fetch)) => {
+                self.send_to_pod((number, fetch), (to, pod, port), (source, ip), trace, sink);
                 None
             }
-            (Way::Server(_), Want::Reach(_)) => Some(Heard::Reached(ip)),
-            (Way::Server(_), Want::Page(fetch)) if fetch.speaks_tls == (true, false) => {
-                Some(Heard::Untrusted)
+            (Destination::Apiserver(_), NetRequest::Reach(_)) => Some(NetResult::Reached(ip)),
+            (Destination::Apiserver(_), NetRequest::Http(fetch)) if fetch.tls == (true, false) => {
+                Some(NetResult::UntrustedCert)
             }
-            (Way::Server(_), Want::Page(fetch)) if !fetch.speaks_tls.0 => {
+            (Destination::Apiserver(_), NetRequest::Http(fetch)) if !fetch.tls.0 => {
                 let text = "Client sent an HTTP request to an HTTPS server.\n";
-                Some(Heard::Answer(ip, HttpResponse::new(400, "text/plain", text).into()))
+                Some(NetResult::Response(ip, HttpResponse::new(400, "text/plain", text).into()))
             }
-            (Way::Server(at), Want::Page(fetch)) => {
-                self.ask_server((number, fetch), at, ip, trail, sink);
+            (Destination::Apiserver(at), NetRequest::Http(fetch)) => {
+                self.send_to_apiserver((number, fetch), at, ip, trace, sink);
                 None
             }
-            (Way::Pod(..) | Way::Server(_), Want::Names(_)) => None,
+            (Destination::Pod(..) | Destination::Apiserver(_), NetRequest::Dns(_)) => None,
         }
     }
 
     /// Sends a request to a pod.
-    fn send(
+    fn send_to_pod(
         &mut self,
         (number, fetch): (u32, &Fetch),
         (to, pod, port): (HostId, Key, u16),
-        (origin, ip): (&Origin, Ipv4Addr),
-        trail: &Trail,
+        (source, ip): (&PacketSource, Ipv4Addr),
+        trace: &CallTrace,
         sink: &mut impl Sink,
     ) {
         let options = ProxyOptions {
             port: port.to_string().into(),
-            from: origin.ip.to_string().into(),
+            from: source.ip.to_string().into(),
             request: Arc::new(fetch.request.clone()),
         };
         let name = Str::from(pod.name());
         let how = Arc::new(Connect::Proxy(options));
         let request = NodeRequest { pod, container: Str::default(), how };
         let payload = Payload::ToNode(ToNode::Ask(number, Arc::new(request)));
-        self.waiting.insert((trail.host, number), Asked { ip, to, pod: name, port });
-        let from = self.end_on(trail.host);
+        self.pending_requests
+            .insert((trace.host, number), PendingRequest { ip, to, pod: name, port });
+        let from = self.response_address(trace.host);
         let to = Address::new(to, port::KUBELET_API);
-        let (via, sent, cause) = (Transport::Stream, self.now + trail.took, trail.last);
+        let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
         let packet = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, packet, sink);
     }
 
     /// Opens and returns the address where a host's programs receive responses.
-    fn end_on(&mut self, host: HostId) -> Address {
+    fn response_address(&mut self, host: HostId) -> Address {
         let end = Address::new(host, port::KUBELET_API);
         if !self.network.is_open(end) {
             self.network.open(end);
@@ -260,28 +269,29 @@ impl Cluster {
 
     /// Sends a request to an apiserver, authenticated by the token in its headers or else
     /// anonymous.
-    fn ask_server(
+    fn send_to_apiserver(
         &mut self,
         (number, fetch): (u32, &Fetch),
         at: u8,
         ip: Ipv4Addr,
-        trail: &Trail,
+        trace: &CallTrace,
         sink: &mut impl Sink,
     ) {
         let call = rpc::Call::Http(Arc::new(fetch.request.clone()));
         let request = Request::new(Str::new_static("system:anonymous"), Str::default(), call);
-        let to = self.places.address(Component::Apiserver(at));
-        let asked = Asked { ip, to: to.host, pod: "kube-apiserver".into(), port: fetch.port };
-        self.waiting.insert((trail.host, number), asked);
+        let to = self.topology.address(Component::Apiserver(at));
+        let pending =
+            PendingRequest { ip, to: to.host, pod: "kube-apiserver".into(), port: fetch.port };
+        self.pending_requests.insert((trace.host, number), pending);
         let payload = Payload::ToServer(ToServer::Request(number, Arc::new(request)));
-        let from = self.end_on(trail.host);
-        let (via, sent, cause) = (Transport::Stream, self.now + trail.took, trail.last);
+        let from = self.response_address(trace.host);
+        let (via, sent, cause) = (Transport::Stream, self.now + trace.elapsed, trace.last);
         let packet = Packet { from, to, via, through: None, sent, cause, payload };
         self.transmit(sent, packet, sink);
     }
 
     /// Handles an apiserver's response to a pod's request.
-    pub(super) fn on_api_answer(
+    pub(super) fn on_apiserver_response(
         &mut self,
         host: HostId,
         message: &ToClient,
@@ -289,49 +299,53 @@ impl Cluster {
         sink: &mut impl Sink,
     ) {
         let ToClient::Response(number, response) = message else { return };
-        let Some(asked) = self.waiting.remove(&(host, *number)) else { return };
-        let mut trail = Trail { host, last: record, took: Duration::ZERO };
-        let heard = match &response.result {
-            Ok(Answer::Http(answer)) => {
-                trail.tell(Hop::Answered(asked.pod.clone(), answer.code), self, sink);
-                Heard::Answer(asked.ip, answer.clone())
+        let Some(pending) = self.pending_requests.remove(&(host, *number)) else { return };
+        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        let result = match &response.result {
+            Ok(ResponseBody::Http(http)) => {
+                trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
+                NetResult::Response(pending.ip, http.clone())
             }
             // Anything else is not a valid HTTP response.
-            _ => Heard::Refused(asked.ip),
+            _ => NetResult::Refused(pending.ip),
         };
-        self.tell(host, *number, heard, &trail);
+        self.complete_call(host, *number, result, &trace);
     }
 
-    fn look_up(
+    fn run_dns_tool(
         &mut self,
-        words: &[Str],
+        argv: &[Str],
         image: &str,
-        origin: &Origin,
-        trail: &mut Trail,
+        source: &PacketSource,
+        trace: &mut CallTrace,
         sink: &mut impl Sink,
-    ) -> Heard {
-        let words: Vec<&str> = words.iter().map(Str::as_str).collect();
-        let Some((program, args)) = words.split_first() else { return Heard::Unknown };
-        let call = tools::Call { args, resolver: &origin.resolver };
-        let ask = &mut |question: &_| self.ask(origin, question, trail, sink);
+    ) -> NetResult {
+        let argv: Vec<&str> = argv.iter().map(Str::as_str).collect();
+        let Some((program, args)) = argv.split_first() else { return NetResult::UnknownHost };
+        let call = tools::Call { args, resolver: &source.resolver };
+        let query = &mut |question: &_| self.query_dns(source, question, trace, sink);
         let (text, code) = match program.rsplit('/').next().unwrap_or_default() {
             "nslookup" if image.contains("busybox:1.28") => {
-                tools::nslookup_of_old_busybox(call, ask)
+                tools::nslookup_of_old_busybox(call, query)
             }
             "nslookup" if image.contains("busybox") || image.contains("alpine") => {
-                let (text, code) = tools::nslookup_of_busybox(call, ask);
-                (self.refused_names(origin).filter(|_| code != 0).unwrap_or_default() + &text, code)
+                let (text, code) = tools::nslookup_of_busybox(call, query);
+                (
+                    self.dns_refused_message(source).filter(|_| code != 0).unwrap_or_default()
+                        + &text,
+                    code,
+                )
             }
-            "nslookup" => tools::nslookup_of_bind(call, ask),
-            "host" => tools::host(call, ask),
-            "dig" => tools::dig(call, ask),
-            _ => tools::getent(call, ask),
+            "nslookup" => tools::nslookup_of_bind(call, query),
+            "host" => tools::host(call, query),
+            "dig" => tools::dig(call, query),
+            _ => tools::getent(call, query),
         };
-        Heard::Text(text, code)
+        NetResult::Text(text, code)
     }
 
     /// Handles a node's response to a pod's request.
-    pub(super) fn on_answer(
+    pub(super) fn on_node_response(
         &mut self,
         host: HostId,
         message: FromNode,
@@ -340,20 +354,20 @@ impl Cluster {
     ) {
         let (FromNode::Answer(number, _) | FromNode::Refused(number)) = &message else { return };
         let number = *number;
-        let Some(asked) = self.waiting.remove(&(host, number)) else { return };
-        let mut trail = Trail { host, last: record, took: Duration::ZERO };
-        let heard = match message {
-            FromNode::Answer(_, answer) if answer.code != 404 || answer.body != NO_POD => {
-                trail.tell(Hop::Answered(asked.pod.clone(), answer.code), self, sink);
-                Heard::Answer(asked.ip, answer)
+        let Some(pending) = self.pending_requests.remove(&(host, number)) else { return };
+        let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+        let result = match message {
+            FromNode::Answer(_, http) if http.code != 404 || http.body != NO_POD => {
+                trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
+                NetResult::Response(pending.ip, http)
             }
             _ => {
-                let why = Trouble::Closed(asked.port, asked.pod);
-                trail.tell(Hop::Failed(why), self, sink);
-                Heard::Refused(asked.ip)
+                let error = CallError::Closed(pending.port, pending.pod);
+                trace.record_hop(Hop::Failed(error), self, sink);
+                NetResult::Refused(pending.ip)
             }
         };
-        self.tell(host, number, heard, &trail);
+        self.complete_call(host, number, result, &trace);
     }
 
     /// Fails the pending requests on a broken connection between two nodes.
@@ -364,38 +378,44 @@ impl Cluster {
         record: RecordId,
         sink: &mut impl Sink,
     ) {
-        let broken = self.waiting.extract_if(.., |(from, _), it| *from == host && it.to == peer);
-        for ((_, number), asked) in broken.collect::<Vec<_>>() {
-            let mut trail = Trail { host, last: record, took: Duration::ZERO };
-            let node = self.places.name(peer).clone();
-            trail.tell(Hop::Failed(Trouble::Silent(node)), self, sink);
-            self.tell(host, number, Heard::Silent(asked.ip, PATIENCE), &trail);
+        let broken =
+            self.pending_requests.extract_if(.., |(from, _), it| *from == host && it.to == peer);
+        for ((_, number), pending) in broken.collect::<Vec<_>>() {
+            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+            let node = self.topology.name(peer).clone();
+            trace.record_hop(Hop::Failed(CallError::Silent(node)), self, sink);
+            self.complete_call(
+                host,
+                number,
+                NetResult::TimedOut(pending.ip, CONNECT_TIMEOUT),
+                &trace,
+            );
         }
     }
 
     /// Delivers a call's result to the calling program.
-    fn tell(&mut self, host: HostId, number: u32, heard: Heard, trail: &Trail) {
-        let at = self.now + trail.took.max(Duration::from_micros(1));
-        if host == self.places.person() {
-            Arc::make_mut(&mut self.terminal).hear(number, at, heard);
+    fn complete_call(&mut self, host: HostId, number: u32, result: NetResult, trace: &CallTrace) {
+        let at = self.now + trace.elapsed.max(Duration::from_micros(1));
+        if host == self.topology.user_host() {
+            Arc::make_mut(&mut self.terminal).complete_call(number, at, result);
             let component = Component::Terminal;
             let process = Process { component, incarnation: self.incarnation(component) };
             let timer = Timer::Terminal(terminal::MACHINE);
-            self.queue.push(at, Event::Timer(process, timer, trail.last));
+            self.queue.push(at, Event::Timer(process, timer, trace.last));
             return;
         }
         let slot = usize::from(host.0);
-        let (component, timer) = if number >= addons::FIRST {
+        let (component, timer) = if number >= addons::FIRST_PROXY_REQUEST {
             let Some(addons) = self.addons[slot].get_mut() else { return };
-            addons.hear(number, heard);
-            (Component::Addons(host), Timer::Addons(addons::Timer::Heard(number)))
+            addons.set_proxy_result(number, result);
+            (Component::Addons(host), Timer::Addons(addons::Timer::ProxyResponse(number)))
         } else {
             let Some(kubelet) = self.kubelets[slot].get_mut() else { return };
-            kubelet.hear(number, heard);
+            kubelet.set_call_result(number, result);
             (Component::Kubelet(host), Timer::Kubelet(kubelet::Timer::Heard(number)))
         };
         let process = Process { component, incarnation: self.incarnation(component) };
-        self.queue.push(at, Event::Timer(process, timer, trail.last));
+        self.queue.push(at, Event::Timer(process, timer, trace.last));
     }
 }
 

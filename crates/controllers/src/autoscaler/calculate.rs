@@ -10,13 +10,13 @@ use orrery_sim::{Duration, Time, VecMap};
 /// Default tolerance: no scaling happens while the usage ratio is within this distance of 1.
 pub const TOLERANCE: f64 = 0.1;
 /// Time after pod start during which CPU samples may reflect startup.
-const YOUNG: Duration = Duration::from_secs(300);
+const CPU_INITIALIZATION_PERIOD: Duration = Duration::from_secs(300);
 /// A pod that became unready within this time after its start is treated as never ready.
-const FIRST: Duration = Duration::from_secs(30);
+const INITIAL_READINESS_DELAY: Duration = Duration::from_secs(30);
 
 /// The target value of a resource metric.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Target {
+pub enum MetricTarget {
     /// A percentage of the pods' requests.
     Utilization(i64),
     /// An average value per pod, in milli-units.
@@ -25,19 +25,19 @@ pub enum Target {
 
 /// A resource metric with its target and tolerances.
 #[derive(Clone, Copy, Debug)]
-pub struct Aim<'a> {
+pub struct ResourceMetric<'a> {
     /// The resource name, such as `cpu`.
     pub resource: &'a str,
     /// The container to measure; empty for the whole pod.
     pub container: &'a str,
-    pub target: Target,
+    pub target: MetricTarget,
     /// The scale-down and scale-up tolerances.
     pub tolerance: (f64, f64),
 }
 
 /// A pod's usage of a resource in milli-units, with the sample's timestamp and window.
 #[derive(Clone, Copy, Debug)]
-pub struct Measured {
+pub struct PodMetric {
     value: i64,
     at: Time,
     window: Duration,
@@ -45,7 +45,7 @@ pub struct Measured {
 
 /// The result of a replica calculation.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Wanted {
+pub struct ReplicaCalculation {
     pub replicas: i64,
     /// Usage as a percentage of requests; `None` unless the target is a utilization.
     pub utilization: Option<i64>,
@@ -54,60 +54,63 @@ pub struct Wanted {
 }
 
 /// Extracts each pod's usage from a metrics.k8s.io list, by pod name. Models resourceMetricsClient.
-pub fn measured(list: &Value, aim: &Aim<'_>) -> VecMap<Str, Measured> {
-    let Aim { resource, container, .. } = *aim;
+pub fn parse_pod_metrics(list: &Value, metric: &ResourceMetric<'_>) -> VecMap<Str, PodMetric> {
+    let ResourceMetric { resource, container, .. } = *metric;
     let mut all = VecMap::new();
     for item in list.at("items").items() {
         let containers = item.at("containers").items().iter();
-        let meant =
+        let selected =
             containers.filter(|it| container.is_empty() || it.at("name").text() == container);
-        let amounts = meant.map(|it| {
+        let amounts = selected.map(|it| {
             let amount = Quantity::parse(it.at_path(&["usage", resource]).text());
             amount.unwrap_or_default().milli_value()
         });
         let window = item.at("window").text().trim_end_matches('s').parse::<f64>().unwrap_or(0.0);
         let at = Timestamp::load(item.at("timestamp")).time();
-        let measured =
-            Measured { value: amounts.sum(), at, window: Duration::from_secs_f64(window.max(0.0)) };
-        all.insert(item.at_path(&["metadata", "name"]).text().into(), measured);
+        let pod_usage = PodMetric {
+            value: amounts.sum(),
+            at,
+            window: Duration::from_secs_f64(window.max(0.0)),
+        };
+        all.insert(item.at_path(&["metadata", "name"]).text().into(), pod_usage);
     }
     all
 }
 
 /// Returns whether a pod has been ready long enough for its CPU sample to count. Models groupPods.
-fn counts(pod: &Pod, measured: &Measured, now: Time) -> bool {
+fn is_cpu_sample_usable(pod: &Pod, sample: &PodMetric, now: Time) -> bool {
     let (Some(ready), Some(started)) = (pod.condition("Ready"), pod.status.start_time) else {
         return false;
     };
     let since = ready.last_transition_time.map(|at| at.time()).unwrap_or_default();
     let started = started.time();
-    match started + YOUNG > now {
-        true => ready.status == "True" && measured.at >= since + measured.window,
-        false => ready.status == "True" || started + FIRST <= since,
+    match started + CPU_INITIALIZATION_PERIOD > now {
+        true => ready.status == "True" && sample.at >= since + sample.window,
+        false => ready.status == "True" || started + INITIAL_READINESS_DELAY <= since,
     }
 }
 
 /// A workload's pods, grouped by readiness and metric availability.
 #[derive(Default)]
-struct Groups {
+struct PodGroups {
     /// Number of ready pods with metrics.
     ready: i64,
     /// Usage of each ready pod, in milli-units.
-    used: VecMap<Str, i64>,
+    usage: VecMap<Str, i64>,
     /// Pods that are pending, or not yet ready for CPU sampling.
     unready: Vec<Str>,
     /// Pods without metrics.
     missing: Vec<Str>,
     /// Request of each pod, in milli-units.
-    asked: VecMap<Str, i64>,
+    requests: VecMap<Str, i64>,
 }
 
-impl Groups {
+impl PodGroups {
     /// Groups the pods, ignoring failed and terminating ones. Models groupPods.
     fn of(
         pods: &[Object],
-        aim: &Aim<'_>,
-        used: &VecMap<Str, Measured>,
+        metric: &ResourceMetric<'_>,
+        usage: &VecMap<Str, PodMetric>,
         now: Time,
     ) -> Result<Self, String> {
         let mut groups = Self::default();
@@ -117,19 +120,21 @@ impl Groups {
                 continue;
             }
             let name = Str::from(object.name());
-            if let Target::Utilization(_) = aim.target {
-                let asked = request(pod, object.name(), (aim.resource, aim.container))?;
-                groups.asked.insert(name.clone(), asked);
+            if let MetricTarget::Utilization(_) = metric.target {
+                let requested = request(pod, object.name(), (metric.resource, metric.container))?;
+                groups.requests.insert(name.clone(), requested);
             }
-            match used.get(&name) {
+            match usage.get(&name) {
                 _ if pod.status.phase == "Pending" => groups.unready.push(name),
                 None => groups.missing.push(name),
-                Some(measured) if aim.resource == "cpu" && !counts(pod, measured, now) => {
+                Some(sample)
+                    if metric.resource == "cpu" && !is_cpu_sample_usable(pod, sample, now) =>
+                {
                     groups.unready.push(name);
                 }
-                Some(measured) => {
+                Some(sample) => {
                     groups.ready += 1;
-                    groups.used.insert(name, measured.value);
+                    groups.usage.insert(name, sample.value);
                 }
             }
         }
@@ -138,45 +143,46 @@ impl Groups {
 
     /// Returns the ratio of usage to target and, for a utilization target, usage as a percentage of
     /// requests.
-    fn ratio(&self, target: Target, used: &VecMap<Str, i64>) -> (f64, Option<i64>) {
-        let total = used.values().sum::<i64>();
+    fn ratio(&self, target: MetricTarget, usage: &VecMap<Str, i64>) -> (f64, Option<i64>) {
+        let total = usage.values().sum::<i64>();
         match target {
-            Target::Utilization(percent) => {
-                let asked = used.keys().filter_map(|name| self.asked.get(name)).sum::<i64>();
-                let found = (total * 100).checked_div(asked).unwrap_or(0);
-                (found as f64 / percent.max(1) as f64, Some(found))
+            MetricTarget::Utilization(percent) => {
+                let requested =
+                    usage.keys().filter_map(|name| self.requests.get(name)).sum::<i64>();
+                let utilization = (total * 100).checked_div(requested).unwrap_or(0);
+                (utilization as f64 / percent.max(1) as f64, Some(utilization))
             }
-            Target::Average(wanted) => {
-                (total as f64 / used.len().max(1) as f64 / wanted.max(1) as f64, None)
+            MetricTarget::Average(average) => {
+                (total as f64 / usage.len().max(1) as f64 / average.max(1) as f64, None)
             }
         }
     }
 
     /// Returns the usage with conservative values for missing pods and, on a scale-up, unready
     /// pods.
-    fn completed(&self, target: Target, is_above: bool) -> VecMap<Str, i64> {
+    fn with_fallbacks(&self, target: MetricTarget, is_scale_up: bool) -> VecMap<Str, i64> {
         let value = |name: &Str| match target {
-            _ if is_above => 0,
-            Target::Average(value) => value,
-            Target::Utilization(percent) => {
-                self.asked.get(name).copied().unwrap_or(0) * percent.max(100) / 100
+            _ if is_scale_up => 0,
+            MetricTarget::Average(value) => value,
+            MetricTarget::Utilization(percent) => {
+                self.requests.get(name).copied().unwrap_or(0) * percent.max(100) / 100
             }
         };
         let missing = self.missing.iter().map(|name| (name.clone(), value(name)));
-        let young = self.unready.iter().filter(|_| is_above).map(|name| (name.clone(), 0));
-        self.used.clone().into_iter().chain(missing).chain(young).collect()
+        let unready = self.unready.iter().filter(|_| is_scale_up).map(|name| (name.clone(), 0));
+        self.usage.clone().into_iter().chain(missing).chain(unready).collect()
     }
 }
 
 /// Computes the desired replica count. Fails if metrics, pods or requests are missing.
 pub fn replicas(
     pods: &[Object],
-    aim: &Aim<'_>,
-    used: &VecMap<Str, Measured>,
+    metric: &ResourceMetric<'_>,
+    usage: &VecMap<Str, PodMetric>,
     (current, now): (i64, Time),
-) -> Result<Wanted, String> {
-    if used.is_empty() {
-        let resource = aim.resource;
+) -> Result<ReplicaCalculation, String> {
+    if usage.is_empty() {
+        let resource = metric.resource;
         return Err(format!(
             "unable to get metrics for resource {resource}: no metrics returned from resource \
              metrics API"
@@ -185,34 +191,35 @@ pub fn replicas(
     if pods.is_empty() {
         return Err("no pods returned by selector while calculating replica count".to_owned());
     }
-    let groups = Groups::of(pods, aim, used, now)?;
-    if groups.used.is_empty() {
-        let why = "did not receive metrics for targeted pods (pods might be unready)";
-        return Err(why.to_owned());
+    let groups = PodGroups::of(pods, metric, usage, now)?;
+    if groups.usage.is_empty() {
+        let error = "did not receive metrics for targeted pods (pods might be unready)";
+        return Err(error.to_owned());
     }
-    let average = groups.used.values().sum::<i64>() / groups.used.len() as i64;
-    let (first, utilization) = groups.ratio(aim.target, &groups.used);
-    let wanted = |replicas| Ok(Wanted { replicas, utilization, average });
-    let (below, above) = aim.tolerance;
-    let is_near = |ratio: f64| 1.0 - below <= ratio && ratio <= 1.0 + above;
-    if groups.missing.is_empty() && (groups.unready.is_empty() || first <= 1.0) {
-        let exact = (first * groups.ready as f64).ceil() as i64;
-        return wanted(if is_near(first) { current } else { exact });
+    let average = groups.usage.values().sum::<i64>() / groups.usage.len() as i64;
+    let (usage_ratio, utilization) = groups.ratio(metric.target, &groups.usage);
+    let result = |replicas| Ok(ReplicaCalculation { replicas, utilization, average });
+    let (below, above) = metric.tolerance;
+    let is_within_tolerance = |ratio: f64| 1.0 - below <= ratio && ratio <= 1.0 + above;
+    if groups.missing.is_empty() && (groups.unready.is_empty() || usage_ratio <= 1.0) {
+        let exact = (usage_ratio * groups.ready as f64).ceil() as i64;
+        return result(if is_within_tolerance(usage_ratio) { current } else { exact });
     }
-    let all = groups.completed(aim.target, first > 1.0);
-    let (second, _) = groups.ratio(aim.target, &all);
-    if is_near(second) || (first < 1.0) != (second < 1.0) {
-        return wanted(current);
+    let all = groups.with_fallbacks(metric.target, usage_ratio > 1.0);
+    let (adjusted_ratio, _) = groups.ratio(metric.target, &all);
+    if is_within_tolerance(adjusted_ratio) || (usage_ratio < 1.0) != (adjusted_ratio < 1.0) {
+        return result(current);
     }
-    let replicas = (second * all.len() as f64).ceil() as i64;
-    wanted(if second < 1.0 { replicas.min(current) } else { replicas.max(current) })
+    let replicas = (adjusted_ratio * all.len() as f64).ceil() as i64;
+    result(if adjusted_ratio < 1.0 { replicas.min(current) } else { replicas.max(current) })
 }
 
 /// Returns a pod's request for a resource, in milli-units. Models calculatePodRequests.
-fn request(pod: &Pod, name: &str, (resource, only): (&str, &str)) -> Result<i64, String> {
+fn request(pod: &Pod, name: &str, (resource, container_name): (&str, &str)) -> Result<i64, String> {
     let containers = pod.spec.containers.iter();
     let mut sum = 0;
-    for container in containers.filter(|it| only.is_empty() || it.name == only) {
+    for container in containers.filter(|it| container_name.is_empty() || it.name == container_name)
+    {
         let Some(amount) = container.resources.requests.get(resource) else {
             let container = &container.name;
             return Err(format!(
@@ -233,10 +240,10 @@ mod tests {
     /// Checks the replica count for pods that request 100m each and have the given usage. `-` is a
     /// pod without metrics and `y` an unready pod.
     #[track_caller]
-    fn check(used: &[&str], target: Target, expected: i64) {
+    fn check(usage: &[&str], target: MetricTarget, expected: i64) {
         let now = Time::from_secs(10_000);
-        let pod = |(at, used): (usize, &&str)| {
-            let ready = if *used == "y" { "False" } else { "True" };
+        let pod = |(at, usage): (usize, &&str)| {
+            let ready = if *usage == "y" { "False" } else { "True" };
             let text = format!(
                 "{{metadata: {{name: p{at}}}, spec: {{containers: [{{name: c, resources: {{requests:
                 {{cpu: 100m}}}}}}]}}, status: {{phase: Running, startTime: '1970-01-01T01:00:00Z',
@@ -246,22 +253,22 @@ mod tests {
             let value = manifest::read(&text).0.remove(0).value;
             Object::load(Resource::PODS, &value)
         };
-        let pods: Vec<Object> = used.iter().enumerate().map(pod).collect();
-        let told = used.iter().enumerate().filter_map(|(at, used)| {
-            let value = if *used == "y" { 0 } else { used.parse().ok()? };
-            let measured = Measured { value, at: now, window: Duration::from_secs(15) };
-            Some((Str::from(format!("p{at}")), measured))
+        let pods: Vec<Object> = usage.iter().enumerate().map(pod).collect();
+        let samples = usage.iter().enumerate().filter_map(|(at, usage)| {
+            let value = if *usage == "y" { 0 } else { usage.parse().ok()? };
+            let sample = PodMetric { value, at: now, window: Duration::from_secs(15) };
+            Some((Str::from(format!("p{at}")), sample))
         });
-        let current = used.len() as i64;
+        let current = usage.len() as i64;
         let tolerance = (TOLERANCE, TOLERANCE);
-        let aim = Aim { resource: "cpu", container: "", target, tolerance };
-        let found = replicas(&pods, &aim, &told.collect(), (current, now));
-        assert_eq!(found.map(|wanted| wanted.replicas), Ok(expected), "{used:?}");
+        let metric = ResourceMetric { resource: "cpu", container: "", target, tolerance };
+        let found = replicas(&pods, &metric, &samples.collect(), (current, now));
+        assert_eq!(found.map(|result| result.replicas), Ok(expected), "{usage:?}");
     }
 
     #[test]
-    fn as_many_pods_as_their_use_asks_for() {
-        let half = Target::Utilization(50);
+    fn replicas_follow_usage() {
+        let half = MetricTarget::Utilization(50);
         check(&["50", "50"], half, 2);
         check(&["54", "54"], half, 2);
         check(&["100", "100"], half, 4);
@@ -270,6 +277,6 @@ mod tests {
         check(&["100", "-"], half, 2);
         check(&["10", "-"], half, 2);
         check(&["150", "y"], half, 3);
-        check(&["300", "300"], Target::Average(200), 3);
+        check(&["300", "300"], MetricTarget::Average(200), 3);
     }
 }

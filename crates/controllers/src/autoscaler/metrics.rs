@@ -1,17 +1,17 @@
 //! HPA metrics: the replica count that each metric proposes, and the errors for unavailable
 //! metrics.
 
-use super::calculate::{self, Aim, TOLERANCE, Target, measured};
+use super::calculate::{self, MetricTarget, ResourceMetric, TOLERANCE, parse_pod_metrics};
 use crate::disruption::go_selector;
 use orrery_api::{Object, Quantity, Value};
 use orrery_sim::Time;
 
 /// A metric that could not be computed.
-pub struct Unknown {
+pub struct MetricError {
     /// The event reason.
     pub reason: &'static str,
     /// The underlying error, used in the event and the `ScalingActive` condition.
-    pub why: String,
+    pub cause: String,
     /// `cause` wrapped with the metric's description, for the summary event.
     pub error: String,
 }
@@ -27,101 +27,109 @@ pub struct Proposal {
 
 /// Computes the proposal for one metric. Models computeReplicasForMetric.
 pub fn propose(
-    scaler: &Object,
+    hpa: &Object,
     metric: &Value,
-    page: &Result<Value, String>,
+    pod_metrics: &Result<Value, String>,
     (pods, current, now): (&[Object], i64, Time),
-) -> Result<Proposal, Unknown> {
+) -> Result<Proposal, MetricError> {
     let (reason, field) = match metric.at("type").text() {
         "Resource" => ("FailedGetResourceMetric", "resource"),
         "ContainerResource" => ("FailedGetContainerResourceMetric", "containerResource"),
-        _ => return Err(custom(scaler, metric)),
+        _ => return Err(unavailable_metric_error(hpa, metric)),
     };
     let source = metric.at(field);
     let (resource, container) = (source.at("name").text(), source.at("container").text());
     let amount = |value: &Value| Quantity::parse(value.text()).unwrap_or_default().milli_value();
     let (target, kind) = match source.at_path(&["target", "averageUtilization"]).as_int() {
-        Some(percent) => (Target::Utilization(percent), "utilization"),
-        None => (Target::Average(amount(source.at_path(&["target", "averageValue"]))), "usage"),
+        Some(percent) => (MetricTarget::Utilization(percent), "utilization"),
+        None => {
+            (MetricTarget::Average(amount(source.at_path(&["target", "averageValue"]))), "usage")
+        }
     };
-    let rules = scaler.to_value().at_path(&["spec", "behavior"]).clone();
-    let tolerance = |way: &str| match rules.at_path(&[way, "tolerance"]) {
+    let behavior = hpa.to_value().at_path(&["spec", "behavior"]).clone();
+    let tolerance = |direction: &str| match behavior.at_path(&[direction, "tolerance"]) {
         Value::Null => TOLERANCE,
         value => amount(value) as f64 / 1000.0,
     };
-    let aim = Aim {
+    let resource_metric = ResourceMetric {
         resource,
         container,
         target,
         tolerance: (tolerance("scaleDown"), tolerance("scaleUp")),
     };
-    let wanted = match page {
-        Ok(page) => calculate::replicas(pods, &aim, &measured(page, &aim), (current, now)),
-        Err(why) => Err(format!(
+    let calculation = match pod_metrics {
+        Ok(pod_metrics) => calculate::replicas(
+            pods,
+            &resource_metric,
+            &parse_pod_metrics(pod_metrics, &resource_metric),
+            (current, now),
+        ),
+        Err(cause) => Err(format!(
             "unable to get metrics for resource {resource}: unable to fetch metrics from resource \
-             metrics API: {why}"
+             metrics API: {cause}"
         )),
     };
-    let wanted = wanted.map_err(|why| {
-        let what = match container {
+    let calculation = calculation.map_err(|cause| {
+        let description = match container {
             "" => format!("{resource} resource"),
             container => format!("{container} container"),
         };
-        let why = format!("failed to get {resource} {kind}: {why}");
-        let error = format!("failed to get {what} metric value: {why}");
-        Unknown { reason, why, error }
+        let cause = format!("failed to get {resource} {kind}: {cause}");
+        let error = format!("failed to get {description} metric value: {cause}");
+        MetricError { reason, cause, error }
     })?;
     let of = if container.is_empty() { "resource" } else { "container resource" };
     let mut name = format!("{resource} {of}");
-    let average = Quantity::milli(wanted.average).to_string();
-    let mut found = Value::map([("averageValue", average.into())]);
-    if let Some(percent) = wanted.utilization {
+    let average = Quantity::milli(calculation.average).to_string();
+    let mut current_value = Value::map([("averageValue", average.into())]);
+    if let Some(percent) = calculation.utilization {
         name.push_str(" utilization (percentage of request)");
-        *found.entry("averageUtilization") = percent.into();
+        *current_value.entry("averageUtilization") = percent.into();
     }
-    let mut told = Value::map([("current", found), ("name", resource.into())]);
+    let mut source_status = Value::map([("current", current_value), ("name", resource.into())]);
     if !container.is_empty() {
-        *told.entry("container") = container.into();
+        *source_status.entry("container") = container.into();
     }
     let kind = Value::from(metric.at("type").text());
-    let status = Value::map([(field, told), ("type", kind)]);
-    Ok(Proposal { replicas: wanted.replicas, name, status })
+    let status = Value::map([(field, source_status), ("type", kind)]);
+    Ok(Proposal { replicas: calculation.replicas, name, status })
 }
 
 /// Returns the error for a custom or external metric, whose APIs are not served. Models
 /// replica_calculator.go.
-fn custom(scaler: &Object, metric: &Value) -> Unknown {
-    const CUSTOM: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \
+fn unavailable_metric_error(hpa: &Object, metric: &Value) -> MetricError {
+    const NO_CUSTOM_METRICS_API: &str = "unable to fetch metrics from custom metrics API: no custom metrics API \
                           (custom.metrics.k8s.io) registered";
     let of = |field: &str| metric.at_path(&[field, "metric", "name"]).text();
-    let namespace = scaler.namespace();
-    let (reason, what, why) = match metric.at("type").text() {
+    let namespace = hpa.namespace();
+    let (reason, description, cause) = match metric.at("type").text() {
         "Pods" => {
-            let why = format!("unable to get metric {}: {CUSTOM}", of("pods"));
-            ("FailedGetPodsMetric", "pods", why)
+            let cause = format!("unable to get metric {}: {NO_CUSTOM_METRICS_API}", of("pods"));
+            ("FailedGetPodsMetric", "pods", cause)
         }
         "Object" => {
             let target = metric.at_path(&["object", "describedObject"]);
             let (kind, name) = (target.at("kind").text(), target.at("name").text());
             let at = format!("{kind} on {namespace} {name}");
-            let why = format!("unable to get metric {}: {at}/{CUSTOM}", of("object"));
-            ("FailedGetObjectMetric", "object", why)
+            let cause =
+                format!("unable to get metric {}: {at}/{NO_CUSTOM_METRICS_API}", of("object"));
+            ("FailedGetObjectMetric", "object", cause)
         }
         _ => {
             let selector = go_selector(metric.at_path(&["external", "metric", "selector"]));
             let name = of("external");
-            let why = format!(
+            let cause = format!(
                 "unable to get external metric {namespace}/{name}/{selector}: unable to fetch \
                  metrics from external metrics API: the server could not find the requested \
                  resource (get {name}.external.metrics.k8s.io)"
             );
             let error = format!(
                 "failed to get {name} external metric value: failed to get {name} external \
-                 metric: {why}"
+                 metric: {cause}"
             );
-            return Unknown { reason: "FailedGetExternalMetric", why, error };
+            return MetricError { reason: "FailedGetExternalMetric", cause, error };
         }
     };
-    let error = format!("failed to get {what} metric value: {why}");
-    Unknown { reason, why, error }
+    let error = format!("failed to get {description} metric value: {cause}");
+    MetricError { reason, cause, error }
 }

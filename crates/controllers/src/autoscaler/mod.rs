@@ -3,20 +3,20 @@
 //! Models pkg/controller/podautoscaler/horizontal.go. Invariants: a workload scaled to zero is not
 //! autoscaled; with several metrics, the highest proposed replica count wins.
 
+mod behavior;
 mod calculate;
 mod metrics;
-mod rate;
 
 use std::sync::Arc;
 
+use self::behavior::ScaleHistory;
 use self::metrics::Proposal;
-use self::rate::Past;
 use crate::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
-use crate::disruption::size;
+use crate::disruption::desired_scale;
 use crate::record::Subject;
 use crate::{Caches, Config};
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Answer, Call, Part, Payload};
+use orrery_api::rpc::{Call, Part, Payload, ResponseBody};
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, HttpRequest, Key, Object, Resource, StrMap, Timestamp, Value};
 use orrery_client::Delta;
@@ -27,12 +27,12 @@ use orrery_sim::{Duration, Map, Rng};
 #[derive(Clone, Debug)]
 pub struct Autoscalers {
     /// State per HPA.
-    known: Map<Key, Known>,
+    states: Map<Key, HpaState>,
 }
 
 #[derive(Clone, Default, Debug)]
-struct Known {
-    past: Past,
+struct HpaState {
+    history: ScaleHistory,
     /// The target's pod selector; `None` until the HPA first lists its pods.
     selector: Option<Selector>,
 }
@@ -41,17 +41,17 @@ struct Known {
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// Fetching pod metrics for the target.
-    Measuring(Box<Measuring>),
+    FetchingMetrics(Box<MetricsFetch>),
     /// Updating the target's scale; the status update follows.
-    Scaling(Box<Scaling>),
+    Scaling(Box<Rescale>),
     /// Updating the HPA's status.
-    Writing,
+    UpdatingStatus,
 }
 
 /// The state of a sync that is waiting for metrics.
 #[derive(Clone, Debug)]
-pub struct Measuring {
-    scaler: Object,
+pub struct MetricsFetch {
+    hpa: Object,
     status: Value,
     workload: Object,
     pods: Vec<Object>,
@@ -59,15 +59,15 @@ pub struct Measuring {
 
 /// The state of a sync that is waiting for a scale update.
 #[derive(Clone, Debug)]
-pub struct Scaling {
-    scaler: Object,
+pub struct Rescale {
+    hpa: Object,
     status: Value,
     from: i64,
     to: i64,
-    why: String,
+    cause: String,
 }
 
-const SCALERS: Resource = Resource::HORIZONTALPODAUTOSCALERS;
+const HPAS: Resource = Resource::HORIZONTALPODAUTOSCALERS;
 /// The supported scale targets.
 const WORKLOADS: [Resource; 4] = [
     Resource::DEPLOYMENTS,
@@ -76,7 +76,7 @@ const WORKLOADS: [Resource; 4] = [
     Resource::STATEFULSETS,
 ];
 /// Interval between syncs of each HPA. Models --horizontal-pod-autoscaler-sync-period.
-const PERIOD: Duration = Duration::from_secs(15);
+const SYNC_PERIOD: Duration = Duration::from_secs(15);
 
 impl Controller for Autoscalers {
     type Key = Key;
@@ -88,24 +88,24 @@ impl Controller for Autoscalers {
     };
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { known: Map::new() }
+        Self { states: Map::new() }
     }
 
     fn watches() -> Vec<Resource> {
-        [SCALERS, Resource::PODS].into_iter().chain(WORKLOADS).collect()
+        [HPAS, Resource::PODS].into_iter().chain(WORKLOADS).collect()
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
         let object = delta.object();
-        if object.resource() != SCALERS {
+        if object.resource() != HPAS {
             return;
         }
         // Only new HPAs are enqueued; after that each one requeues itself.
         if delta.before.is_none() {
-            queue.add_after(object.key(), PERIOD);
+            queue.add_after(object.key(), SYNC_PERIOD);
         }
         if delta.after.is_none() {
-            self.known.remove(&object.key());
+            self.states.remove(&object.key());
         }
     }
 
@@ -117,236 +117,258 @@ impl Controller for Autoscalers {
     ) -> Next<Progress> {
         match resume {
             None => self.begin(ctx, key),
-            Some((Progress::Measuring(asked), replies)) => {
-                self.decide(ctx, *asked, &page_of(&replies))
+            Some((Progress::FetchingMetrics(fetch), replies)) => {
+                self.compute_replicas(ctx, *fetch, &pod_metrics_of(&replies))
             }
-            Some((Progress::Scaling(step), replies)) => self.on_scaled(ctx, *step, &replies),
-            Some((Progress::Writing, _)) => Next::Requeue(PERIOD),
+            Some((Progress::Scaling(rescale), replies)) => self.on_scaled(ctx, *rescale, &replies),
+            Some((Progress::UpdatingStatus, _)) => Next::Requeue(SYNC_PERIOD),
         }
     }
 
     fn subject(&self, key: &Key) -> Subject {
-        Subject(SCALERS, key.clone())
+        Subject(HPAS, key.clone())
     }
 }
 
 impl Autoscalers {
     /// Starts the sync of one HPA. Models reconcileAutoscaler.
     fn begin(&mut self, ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
-        let Some(scaler) = ctx.caches.of(SCALERS).get(key).cloned() else { return Next::Done };
-        let value = scaler.to_value();
+        let Some(hpa) = ctx.caches.of(HPAS).get(key).cloned() else { return Next::Done };
+        let value = hpa.to_value();
         let target = value.at_path(&["spec", "scaleTargetRef"]);
         let (version, kind) = (target.at("apiVersion").text(), target.at("kind").text());
         let resource = Resource::of_kind(version, kind);
         let resource = resource.filter(|resource| WORKLOADS.contains(resource));
-        let at = Key::new(scaler.namespace(), target.at("name").text());
+        let at = Key::new(hpa.namespace(), target.at("name").text());
         let workload = resource.and_then(|resource| ctx.caches.of(resource).get(&at).cloned());
         let Some(workload) = workload else {
-            let what = resource.map_or_else(|| kind.to_lowercase(), Resource::qualified);
+            let resource_name = resource.map_or_else(|| kind.to_lowercase(), Resource::qualified);
             let name = orrery_api::quote(at.name());
-            let why = format!(
-                "the HPA controller was unable to get the target's current scale: {what} {name} not \
+            let cause = format!(
+                "the HPA controller was unable to get the target's current scale: {resource_name} {name} not \
                  found"
             );
-            ctx.warning(&scaler, "FailedGetScale", format!("{what} {name} not found"));
-            let status =
-                with(value.at("status"), "AbleToScale", ("False", "FailedGetScale", &why), ctx);
-            return write(&scaler, status);
+            ctx.warning(&hpa, "FailedGetScale", format!("{resource_name} {name} not found"));
+            let status = with_condition(
+                value.at("status"),
+                "AbleToScale",
+                ("False", "FailedGetScale", &cause),
+                ctx,
+            );
+            return update_status(&hpa, status);
         };
         let message = "the HPA controller was able to get the target's current scale";
         let able = ("True", "SucceededGetScale", message);
-        let mut status = with(value.at("status"), "AbleToScale", able, ctx);
+        let mut status = with_condition(value.at("status"), "AbleToScale", able, ctx);
         let spec = value.at("spec");
-        let least = spec.at("minReplicas").as_int().unwrap_or(1);
-        let most = spec.at("maxReplicas").as_int().unwrap_or(i64::MAX);
-        let current = size(&workload);
-        self.known.entry_or(key.clone(), Known::default).past.begin(current, ctx.now);
-        let (to, why) = match current {
+        let min_replicas = spec.at("minReplicas").as_int().unwrap_or(1);
+        let max_replicas = spec.at("maxReplicas").as_int().unwrap_or(i64::MAX);
+        let current = desired_scale(&workload);
+        self.states
+            .entry_or(key.clone(), HpaState::default)
+            .history
+            .record_initial(current, ctx.now);
+        let (to, cause) = match current {
             0 => {
                 let message = "scaling is disabled since the replica count of the target is zero";
-                let off = ("False", "ScalingDisabled", message);
+                let inactive = ("False", "ScalingDisabled", message);
                 *status.entry("currentReplicas") = 0.into();
                 *status.entry("desiredReplicas") = 0.into();
                 status.make_map().remove("currentMetrics");
-                return write(&scaler, with(&status, "ScalingActive", off, ctx));
+                return update_status(
+                    &hpa,
+                    with_condition(&status, "ScalingActive", inactive, ctx),
+                );
             }
-            _ if current > most => (most, "Current number of replicas above Spec.MaxReplicas"),
-            _ if current < least => (least, "Current number of replicas below Spec.MinReplicas"),
-            _ => return self.measure(ctx, scaler, status, workload),
+            _ if current > max_replicas => {
+                (max_replicas, "Current number of replicas above Spec.MaxReplicas")
+            }
+            _ if current < min_replicas => {
+                (min_replicas, "Current number of replicas below Spec.MinReplicas")
+            }
+            _ => return self.fetch_metrics(ctx, hpa, status, workload),
         };
         status.make_map().remove("currentMetrics");
-        scale(&workload, Scaling { scaler, status, from: current, to, why: why.into() })
+        scale(&workload, Rescale { hpa, status, from: current, to, cause: cause.into() })
     }
 
     /// Rejects an ambiguous selector, then fetches pod metrics if any metric needs them. Models
     /// validateAndParseSelector.
-    fn measure(
+    fn fetch_metrics(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
-        scaler: Object,
+        hpa: Object,
         mut status: Value,
         workload: Object,
     ) -> Next<Progress> {
         let selector = selector_of(&workload);
-        let all = ctx.caches.of(Resource::PODS).objects().in_namespace(scaler.namespace());
+        let all = ctx.caches.of(Resource::PODS).objects().in_namespace(hpa.namespace());
         let pods: Vec<Object> =
             all.filter(|pod| selector.matches(&pod.meta().labels)).cloned().collect();
         let text = selector.to_string();
-        if let Some(known) = self.known.get_mut(&scaler.key()) {
-            known.selector = Some(selector);
+        if let Some(state) = self.states.get_mut(&hpa.key()) {
+            state.selector = Some(selector);
         }
-        let is_rival = |(key, known): &(&Key, &Known)| {
-            key.namespace() == scaler.namespace()
-                && known.selector.as_ref().is_some_and(|selector| {
+        let overlaps = |(key, state): &(&Key, &HpaState)| {
+            key.namespace() == hpa.namespace()
+                && state.selector.as_ref().is_some_and(|selector| {
                     pods.iter().any(|pod| selector.matches(&pod.meta().labels))
                 })
         };
-        let rivals: Vec<String> = self
-            .known
+        let overlapping: Vec<String> = self
+            .states
             .iter()
-            .filter(is_rival)
+            .filter(overlaps)
             .map(|(key, _)| format!("{}/{}", key.namespace(), key.name()))
             .collect();
-        if rivals.len() > 1 {
-            let rivals = rivals.join(" ");
-            let why =
-                format!("pods by selector {text} are controlled by multiple HPAs: [{rivals}]");
-            ctx.warning(&scaler, "AmbiguousSelector", why.clone());
-            ctx.warning(&scaler, "FailedComputeMetricsReplicas", why.clone());
-            *status.entry("currentReplicas") = size(&workload).into();
+        if overlapping.len() > 1 {
+            let overlapping = overlapping.join(" ");
+            let cause =
+                format!("pods by selector {text} are controlled by multiple HPAs: [{overlapping}]");
+            ctx.warning(&hpa, "AmbiguousSelector", cause.clone());
+            ctx.warning(&hpa, "FailedComputeMetricsReplicas", cause.clone());
+            *status.entry("currentReplicas") = desired_scale(&workload).into();
             status.make_map().remove("currentMetrics");
-            let off = ("False", "AmbiguousSelector", why.as_str());
-            return write(&scaler, with(&status, "ScalingActive", off, ctx));
+            let inactive = ("False", "AmbiguousSelector", cause.as_str());
+            return update_status(&hpa, with_condition(&status, "ScalingActive", inactive, ctx));
         }
-        let value = scaler.to_value();
+        let value = hpa.to_value();
         let metrics = value.at_path(&["spec", "metrics"]).items();
-        let is_asked = metrics.iter().any(|it| it.at("type").text().ends_with("Resource"));
-        let asked = Measuring { scaler, status, workload, pods };
-        if !is_asked {
-            return self.decide(ctx, asked, &Ok(Value::Null));
+        let needs_pod_metrics = metrics.iter().any(|it| it.at("type").text().ends_with("Resource"));
+        let fetch = MetricsFetch { hpa, status, workload, pods };
+        if !needs_pod_metrics {
+            return self.compute_replicas(ctx, fetch, &Ok(Value::Null));
         }
-        let namespace = asked.scaler.namespace();
+        let namespace = fetch.hpa.namespace();
         let text = text.replace(' ', "+");
         let path = format!(
             "/apis/metrics.k8s.io/v1beta1/namespaces/{namespace}/pods?labelSelector={text}"
         );
         let call = Call::Http(Arc::new(HttpRequest::get(&path)));
-        Next::Call(vec![call], Progress::Measuring(Box::new(asked)))
+        Next::Call(vec![call], Progress::FetchingMetrics(Box::new(fetch)))
     }
 
     /// Computes the desired replica count from the metrics and applies it. Models
     /// computeReplicasForMetrics.
-    fn decide(
+    fn compute_replicas(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
-        Measuring { scaler, mut status, workload, pods }: Measuring,
-        page: &Result<Value, String>,
+        MetricsFetch { hpa, mut status, workload, pods }: MetricsFetch,
+        pod_metrics: &Result<Value, String>,
     ) -> Next<Progress> {
-        let current = size(&workload);
-        let value = scaler.to_value();
+        let current = desired_scale(&workload);
+        let value = hpa.to_value();
         let spec = value.at("spec");
         let metrics = spec.at("metrics").items();
-        let (mut best, mut unknown, mut told) = (None::<Proposal>, Vec::new(), Vec::new());
+        let (mut best, mut failures, mut metric_statuses) =
+            (None::<Proposal>, Vec::new(), Vec::new());
         for metric in metrics {
-            match metrics::propose(&scaler, metric, page, (&pods, current, ctx.now)) {
+            match metrics::propose(&hpa, metric, pod_metrics, (&pods, current, ctx.now)) {
                 Ok(proposal) => {
-                    told.push(proposal.status.clone());
+                    metric_statuses.push(proposal.status.clone());
                     if best.as_ref().is_none_or(|best| proposal.replicas > best.replicas) {
                         best = Some(proposal);
                     }
                 }
-                Err(problem) => {
+                Err(failure) => {
                     // A failed metric keeps an empty entry in the status.
-                    told.push(Value::map([("type", "".into())]));
-                    ctx.warning(&scaler, problem.reason, problem.why.clone());
-                    unknown.push(problem);
+                    metric_statuses.push(Value::map([("type", "".into())]));
+                    ctx.warning(&hpa, failure.reason, failure.cause.clone());
+                    failures.push(failure);
                 }
             }
         }
         *status.entry("currentReplicas") = current.into();
-        *status.entry("currentMetrics") = told.into();
-        if let Some(first) = unknown.first() {
-            let (count, all) = (unknown.len(), metrics.len());
+        *status.entry("currentMetrics") = metric_statuses.into();
+        if let Some(first) = failures.first() {
+            let (count, all) = (failures.len(), metrics.len());
             let summary = format!(
                 "invalid metrics ({count} invalid out of {all}), first error is: {}",
                 first.error
             );
             // Partial metrics are enough to scale up, but not to scale down.
             if best.as_ref().is_none_or(|best| best.replicas < current) {
-                ctx.warning(&scaler, "FailedComputeMetricsReplicas", summary);
+                ctx.warning(&hpa, "FailedComputeMetricsReplicas", summary);
                 // `desiredReplicas` keeps its last value, which is initially 0.
                 let desired = status.at("desiredReplicas").as_int().unwrap_or(0);
                 *status.entry("desiredReplicas") = desired.into();
                 let message =
-                    format!("the HPA was unable to compute the replica count: {}", first.why);
-                let off = ("False", first.reason, message.as_str());
-                return write(&scaler, with(&status, "ScalingActive", off, ctx));
+                    format!("the HPA was unable to compute the replica count: {}", first.cause);
+                let inactive = ("False", first.reason, message.as_str());
+                return update_status(
+                    &hpa,
+                    with_condition(&status, "ScalingActive", inactive, ctx),
+                );
             }
         }
-        let Some(Proposal { replicas, name, .. }) = best else { return write(&scaler, status) };
+        let Some(Proposal { replicas, name, .. }) = best else {
+            return update_status(&hpa, status);
+        };
         let message =
             format!("the HPA was able to successfully calculate a replica count from {name}");
-        status = with(&status, "ScalingActive", ("True", "ValidMetricFound", &message), ctx);
-        let past = &mut self.known.entry_or(scaler.key(), Known::default).past;
-        let allowed = past.allow(spec, (replicas, current), ctx.now);
-        let (reason, message) =
-            allowed.steady.unwrap_or(("ReadyForNewScale", "recommended size matches current size"));
-        status = with(&status, "AbleToScale", ("True", reason, message), ctx);
-        status = with(&status, "ScalingLimited", allowed.limited, ctx);
-        let to = allowed.replicas;
+        status =
+            with_condition(&status, "ScalingActive", ("True", "ValidMetricFound", &message), ctx);
+        let history = &mut self.states.entry_or(hpa.key(), HpaState::default).history;
+        let normalized = history.normalize(spec, (replicas, current), ctx.now);
+        let (reason, message) = normalized
+            .stabilized
+            .unwrap_or(("ReadyForNewScale", "recommended size matches current size"));
+        status = with_condition(&status, "AbleToScale", ("True", reason, message), ctx);
+        status = with_condition(&status, "ScalingLimited", normalized.limited, ctx);
+        let to = normalized.replicas;
         if to == current {
             *status.entry("desiredReplicas") = current.into();
-            return write(&scaler, status);
+            return update_status(&hpa, status);
         }
-        let why = match replicas > current {
+        let cause = match replicas > current {
             true => format!("{name} above target"),
             false => "All metrics below target".to_owned(),
         };
-        scale(&workload, Scaling { scaler, status, from: current, to, why })
+        scale(&workload, Rescale { hpa, status, from: current, to, cause })
     }
 
     fn on_scaled(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
-        Scaling { scaler, mut status, from, to, why }: Scaling,
+        Rescale { hpa, mut status, from, to, cause }: Rescale,
         replies: &Replies,
     ) -> Next<Progress> {
         *status.entry("currentReplicas") = from.into();
-        if let Some(refusal) = replies.refusal(|_| true) {
-            let message = &refusal.message;
-            let event = format!("New size: {to}; reason: {why}; error: {message}");
-            ctx.warning(&scaler, "FailedRescale", event);
+        if let Some(error) = replies.first_error(|_| true) {
+            let message = &error.message;
+            let event = format!("New size: {to}; reason: {cause}; error: {message}");
+            ctx.warning(&hpa, "FailedRescale", event);
             let message =
                 format!("the HPA controller was unable to update the target scale: {message}");
             let unable = ("False", "FailedUpdateScale", message.as_str());
-            return write(&scaler, with(&status, "AbleToScale", unable, ctx));
+            return update_status(&hpa, with_condition(&status, "AbleToScale", unable, ctx));
         }
-        if let Some(known) = self.known.get_mut(&scaler.key()) {
-            known.past.note(to - from, ctx.now);
+        if let Some(state) = self.states.get_mut(&hpa.key()) {
+            state.history.record_scale_event(to - from, ctx.now);
         }
-        ctx.normal(&scaler, "SuccessfulRescale", format!("New size: {to}; reason: {why}"));
+        ctx.normal(&hpa, "SuccessfulRescale", format!("New size: {to}; reason: {cause}"));
         let message = format!("the HPA controller was able to update the target scale to {to}");
         let able = ("True", "SucceededRescale", message.as_str());
-        let mut status = with(&status, "AbleToScale", able, ctx);
+        let mut status = with_condition(&status, "AbleToScale", able, ctx);
         *status.entry("desiredReplicas") = to.into();
         *status.entry("lastScaleTime") = Timestamp::at(ctx.now).to_string().into();
-        write(&scaler, status)
+        update_status(&hpa, status)
     }
 }
 
 /// Returns the pod metrics list from a metrics.k8s.io response, or the error message.
-fn page_of(replies: &Replies) -> Result<Value, String> {
-    const WHERE: &str = "(get pods.metrics.k8s.io)";
-    let answer = match replies.iter().next() {
-        Some(Ok(Answer::Http(answer))) => answer,
+fn pod_metrics_of(replies: &Replies) -> Result<Value, String> {
+    const REQUEST: &str = "(get pods.metrics.k8s.io)";
+    let response = match replies.iter().next() {
+        Some(Ok(ResponseBody::Http(response))) => response,
         Some(Err(status)) => return Err(status.message.to_string()),
-        _ => return Err(format!("an error on the server has prevented the request {WHERE}")),
+        _ => return Err(format!("an error on the server has prevented the request {REQUEST}")),
     };
-    let body = manifest::parse_json(&answer.body).unwrap_or_default();
-    match answer.code {
+    let body = manifest::parse_json(&response.body).unwrap_or_default();
+    match response.code {
         200 => Ok(body),
-        404 => Err(format!("the server could not find the requested resource {WHERE}")),
-        503 => Err(format!("the server is currently unable to handle the request {WHERE}")),
+        404 => Err(format!("the server could not find the requested resource {REQUEST}")),
+        503 => Err(format!("the server is currently unable to handle the request {REQUEST}")),
         _ => Err(body.at("message").text().to_owned()),
     }
 }
@@ -361,21 +383,21 @@ fn selector_of(workload: &Object) -> Selector {
     }
 }
 
-fn scale(workload: &Object, step: Scaling) -> Next<Progress> {
+fn scale(workload: &Object, rescale: Rescale) -> Next<Progress> {
     let at = workload.key();
-    let mut scale = Value::map([("spec", Value::map([("replicas", Value::Int(step.to))]))]);
+    let mut scale = Value::map([("spec", Value::map([("replicas", Value::Int(rescale.to))]))]);
     *scale.entry_path(&["metadata", "name"]) = at.name().into();
     *scale.entry_path(&["metadata", "namespace"]) = at.namespace().into();
     let (resource, body) = (workload.resource(), Payload::Text(scale));
     let call = Call::Update { resource, key: at, part: Part::Scale, body };
-    Next::Call(vec![call], Progress::Scaling(Box::new(step)))
+    Next::Call(vec![call], Progress::Scaling(Box::new(rescale)))
 }
 
 /// Returns `status` with the condition of type `kind` set.
-fn with(
+fn with_condition(
     status: &Value,
     kind: &str,
-    (truth, reason, message): (&str, &str, &str),
+    (condition_status, reason, message): (&str, &str, &str),
     ctx: &Ctx<'_, Key>,
 ) -> Value {
     let mut status = status.clone();
@@ -386,23 +408,23 @@ fn with(
         conditions.len() - 1
     });
     let condition = &mut conditions[at];
-    if condition.at("status").text() != truth {
+    if condition.at("status").text() != condition_status {
         *condition.entry("lastTransitionTime") = Timestamp::at(ctx.now).to_string().into();
     }
-    for (field, text) in [("status", truth), ("reason", reason), ("message", message)] {
+    for (field, text) in [("status", condition_status), ("reason", reason), ("message", message)] {
         *condition.entry(field) = text.into();
     }
     status
 }
 
-fn write(scaler: &Object, status: Value) -> Next<Progress> {
-    let mut value = scaler.to_value();
+fn update_status(hpa: &Object, status: Value) -> Next<Progress> {
+    let mut value = hpa.to_value();
     if *value.at("status") == status {
-        return Next::Requeue(PERIOD);
+        return Next::Requeue(SYNC_PERIOD);
     }
     *value.entry("status") = status;
-    let body = Payload::Object(Object::load(SCALERS, &value).at_revision(scaler.revision));
-    let key = scaler.key();
-    let call = Call::Update { resource: SCALERS, key, part: Part::Status, body };
-    Next::Call(vec![call], Progress::Writing)
+    let body = Payload::Object(Object::load(HPAS, &value).at_revision(hpa.revision));
+    let key = hpa.key();
+    let call = Call::Update { resource: HPAS, key, part: Part::Status, body };
+    Next::Call(vec![call], Progress::UpdatingStatus)
 }

@@ -7,13 +7,13 @@
 //!
 //! Models GarbageCollector.Sync of pkg/controller/garbagecollector and its REST mapper.
 
-use super::{Caches, Shared, indexes};
+use super::{Caches, SharedInformer, indexes};
 use crate::manager::Out;
 use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource, Value};
 use orrery_client::{Delta, Informer};
 
-pub(super) const DEFINITIONS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
+pub(super) const CRDS: Resource = Resource::CUSTOMRESOURCEDEFINITIONS;
 
 impl Caches {
     /// Returns the informers of custom resources.
@@ -29,51 +29,52 @@ impl Caches {
             return Some(resource.stored());
         }
         let (group, version) = api_version.split_once('/')?;
-        let is_it = |resource: &Resource| {
+        let has_kind = |resource: &Resource| {
             let info = resource.info();
             (info.group, info.kind) == (group, kind)
         };
-        let resource = self.custom().map(Informer::resource).find(is_it)?;
-        let definition = self.of(DEFINITIONS).get(&Key::new("", &resource.qualified()))?;
-        served(&definition.to_value())
-            .any(|own| own.at("name").text() == version)
+        let resource = self.custom().map(Informer::resource).find(has_kind)?;
+        let definition = self.of(CRDS).get(&Key::new("", &resource.qualified()))?;
+        served_versions(&definition.to_value())
+            .any(|entry| entry.at("name").text() == version)
             .then_some(resource)
     }
 
     /// Starts and stops informers after definitions have changed. Returns whether any was removed,
     /// which may unblock controllers that wait for it to sync.
-    pub(super) fn follow(&mut self, deltas: &[Delta], out: &mut Out) -> bool {
-        let mut given_up = false;
+    pub(super) fn sync_custom_informers(&mut self, deltas: &[Delta], out: &mut Out) -> bool {
+        let mut removed_any = false;
         for delta in deltas {
             let [before, after] =
-                [&delta.before, &delta.after].map(|o| o.as_ref().and_then(stored));
+                [&delta.before, &delta.after].map(|o| o.as_ref().and_then(storage_resource));
             if before == after {
                 continue;
             }
             if let Some(resource) = before {
                 self.shared.retain(|shared| shared.resource != resource);
                 self.client.abandon(out, |token| *token == resource);
-                given_up = true;
+                removed_any = true;
             }
             if let Some(resource) = after {
-                self.begin(resource, out);
+                self.start_custom_informer(resource, out);
             }
         }
-        given_up
+        removed_any
     }
 
-    fn begin(&mut self, resource: Resource, out: &mut Out) {
-        let place = |of: Resource| self.shared.binary_search_by_key(&of, |shared| shared.resource);
-        let (Err(at), Ok(definitions)) = (place(resource), place(DEFINITIONS)) else { return };
+    fn start_custom_informer(&mut self, resource: Resource, out: &mut Out) {
+        let position =
+            |of: Resource| self.shared.binary_search_by_key(&of, |shared| shared.resource);
+        let (Err(at), Ok(definitions)) = (position(resource), position(CRDS)) else { return };
         let watchers = self.shared[definitions].watchers.clone();
         let mut informer = Informer::new(Selection::all(resource), indexes(resource));
         informer.start(&mut self.client, out, resource);
-        self.shared.insert(at, Shared { resource, informer, watchers });
+        self.shared.insert(at, SharedInformer { resource, informer, watchers });
     }
 }
 
 /// Returns the versions that a definition serves; none until it is established.
-fn served(definition: &Value) -> impl Iterator<Item = &Value> {
+fn served_versions(definition: &Value) -> impl Iterator<Item = &Value> {
     let conditions = definition.at_path(&["status", "conditions"]).items();
     let is_established = conditions
         .iter()
@@ -83,8 +84,9 @@ fn served(definition: &Value) -> impl Iterator<Item = &Value> {
 }
 
 /// Returns a definition's resource in its storage version, if that version is served.
-fn stored(definition: &Object) -> Option<Resource> {
+fn storage_resource(definition: &Object) -> Option<Resource> {
     let value = definition.to_value();
-    let version = served(&value).find(|version| version.at("storage").as_bool() == Some(true))?;
+    let version =
+        served_versions(&value).find(|version| version.at("storage").as_bool() == Some(true))?;
     Some(Resource::defined(&value, version.at("name").text()))
 }

@@ -9,24 +9,26 @@ mod x509;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::record::Subject;
 use super::{Caches, Config};
-use orrery_api::rpc::{Access, Answer, Call, DeleteOptions, Part, Payload, Review, Subject as Who};
+use orrery_api::rpc::{
+    Access, Call, DeleteOptions, Part, Payload, ResponseBody, Review, Subject as Who,
+};
 use orrery_api::{
     Key, Object, Resource, SigningRequest, Status, Timestamp, Value, base64, parse_rfc3339, quote,
 };
 use orrery_client::Delta;
 use orrery_sim::{Duration, Fingerprint, Rng, SharedSort, Time};
 
-const REQUESTS: Resource = Resource::CERTIFICATESIGNINGREQUESTS;
+const CSRS: Resource = Resource::CERTIFICATESIGNINGREQUESTS;
 
 const CLIENT: &str = "kubernetes.io/kube-apiserver-client";
 const KUBELET_CLIENT: &str = "kubernetes.io/kube-apiserver-client-kubelet";
 const KUBELET_SERVING: &str = "kubernetes.io/kubelet-serving";
-const UNKNOWN: &str = "kubernetes.io/legacy-unknown";
+const LEGACY_UNKNOWN: &str = "kubernetes.io/legacy-unknown";
 
 /// Maximum certificate lifetime. Models --cluster-signing-duration.
-const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
+const MAX_DURATION: Duration = Duration::from_secs(365 * 24 * 3600);
 /// Minimum certificate lifetime.
-const LIFE_MIN: Duration = Duration::from_secs(10 * 60);
+const MIN_DURATION: Duration = Duration::from_secs(10 * 60);
 
 const HOUR: Duration = Duration::from_secs(3600);
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -41,7 +43,7 @@ pub enum Progress {
     /// One SubjectAccessReview per matching recognizer.
     Reviews,
     /// Updating or deleting the CSR.
-    Writing,
+    WritingCsr,
 }
 
 impl Controller for Certificates {
@@ -55,7 +57,7 @@ impl Controller for Certificates {
     }
 
     fn watches() -> Vec<Resource> {
-        vec![REQUESTS]
+        vec![CSRS]
     }
 
     fn on_change(&mut self, delta: &Delta, _caches: &Caches, queue: &mut Keys<'_, Key>) {
@@ -69,7 +71,7 @@ impl Controller for Certificates {
         resume: Option<(Progress, Replies)>,
     ) -> Next<Progress> {
         let reviews = match resume {
-            Some((Progress::Writing, replies)) => {
+            Some((Progress::WritingCsr, replies)) => {
                 return match replies.object() {
                     Err(status) if !status.is_not_found() => Next::refused(status),
                     _ => Next::Done,
@@ -78,17 +80,17 @@ impl Controller for Certificates {
             Some((Progress::Reviews, replies)) => Some(replies),
             None => None,
         };
-        let Some(object) = ctx.caches.of(REQUESTS).get(key) else { return Next::Done };
+        let Some(object) = ctx.caches.of(CSRS).get(key) else { return Next::Done };
         let status = object.part("status");
         let is_pending = status.at("conditions").is_empty();
         let left = time_left(object, is_pending, ctx.now);
         if left == Some(Duration::ZERO) {
-            let (resource, key, options) = (REQUESTS, key.clone(), DeleteOptions::default());
-            return Next::Call(vec![Call::Delete { resource, key, options }], Progress::Writing);
+            let (resource, key, options) = (CSRS, key.clone(), DeleteOptions::default());
+            return Next::Call(vec![Call::Delete { resource, key, options }], Progress::WritingCsr);
         }
         let next = if is_pending {
             approve(object, reviews)
-        } else if is_so(status, "Approved") && status.at("certificate").is_null() {
+        } else if has_condition(status, "Approved") && status.at("certificate").is_null() {
             sign(object, ctx.now)
         } else {
             Next::Done
@@ -100,7 +102,7 @@ impl Controller for Certificates {
     }
 
     fn subject(&self, key: &Key) -> Subject {
-        Subject(REQUESTS, key.clone())
+        Subject(CSRS, key.clone())
     }
 }
 
@@ -125,38 +127,41 @@ fn time_left(object: &Object, is_pending: bool, now: Time) -> Option<Duration> {
 /// Approves a kubelet client CSR if a SubjectAccessReview allows it. Models sarapprove.go.
 fn approve(object: &Object, reviews: Option<Replies>) -> Next<Progress> {
     let spec = object.part("spec");
-    let ways = ways(spec);
+    let recognizers = recognizers(spec);
     let Some(replies) = reviews else {
-        let ask = |(part, _): &(&'static str, _)| Call::Review(review(spec, part));
-        let calls: Vec<Call> = ways.iter().map(ask).collect();
+        let review_call =
+            |(subresource, _): &(&'static str, _)| Call::Review(review(spec, subresource));
+        let calls: Vec<Call> = recognizers.iter().map(review_call).collect();
         return if calls.is_empty() { Next::Done } else { Next::Call(calls, Progress::Reviews) };
     };
-    if let Some(status) = replies.refusal(|_| true) {
+    if let Some(status) = replies.first_error(|_| true) {
         return Next::refused(status);
     }
-    let allows = |reply: Result<&Answer, &Status>| match reply {
-        Ok(Answer::Value(answer)) => answer.at("allowed").as_bool() == Some(true),
+    let allows = |reply: Result<&ResponseBody, &Status>| match reply {
+        Ok(ResponseBody::Value(review_status)) => {
+            review_status.at("allowed").as_bool() == Some(true)
+        }
         _ => false,
     };
-    let allowed = ways.iter().zip(replies.iter()).find(|(_, reply)| allows(*reply));
+    let allowed = recognizers.iter().zip(replies.iter()).find(|(_, reply)| allows(*reply));
     let Some(((_, message), _)) = allowed else {
         // The key is retried, because the permission may be granted later.
-        let tried: Vec<&str> = ways.iter().map(|(part, _)| *part).collect();
+        let tried: Vec<&str> = recognizers.iter().map(|(subresource, _)| *subresource).collect();
         let (name, tried) = (quote(object.name()), tried.join(" "));
-        let why = "but subject access review was not approved";
-        return Next::Failed(format!("recognized csr {name} as [{tried}] {why}").into());
+        let error = "but subject access review was not approved";
+        return Next::Failed(format!("recognized csr {name} as [{tried}] {error}").into());
     };
     let mut value = object.to_value();
     add_condition(&mut value, "Approved", "AutoApproved", message);
-    Next::Call(vec![update(object, &value, Part::Approval)], Progress::Writing)
+    Next::Call(vec![update(object, &value, Part::Approval)], Progress::WritingCsr)
 }
 
 /// Signs a CSR, or marks it Failed if validation fails. Models signer.go.
 fn sign(object: &Object, now: Time) -> Next<Progress> {
     let spec = object.part("spec");
     let signer = spec.at("signerName").text();
-    let is_ours = [CLIENT, KUBELET_CLIENT, KUBELET_SERVING, UNKNOWN].contains(&signer);
-    if !is_ours || is_so(object.part("status"), "Failed") {
+    let is_ours = [CLIENT, KUBELET_CLIENT, KUBELET_SERVING, LEGACY_UNKNOWN].contains(&signer);
+    if !is_ours || has_condition(object.part("status"), "Failed") {
         return Next::Done;
     }
     let Some(request) = SigningRequest::of_field(spec.at("request").text()) else {
@@ -164,23 +169,25 @@ fn sign(object: &Object, now: Time) -> Next<Progress> {
     };
     let usages: Vec<&str> = spec.at("usages").items().iter().map(Value::text).collect();
     let mut value = object.to_value();
-    if let Err(why) = check(&request, &usages, signer) {
-        add_condition(&mut value, "Failed", "SignerValidationFailure", &why);
+    if let Err(error) = validate_csr(&request, &usages, signer) {
+        add_condition(&mut value, "Failed", "SignerValidationFailure", &error);
     } else {
-        let wanted = spec.at("expirationSeconds").as_int();
-        let wanted = wanted.map(|secs| Duration::from_secs(secs.max(0).unsigned_abs()));
-        let lives = wanted.map_or(LIFE, |wanted| wanted.clamp(LIFE_MIN, LIFE));
+        let requested = spec.at("expirationSeconds").as_int();
+        let requested = requested.map(|secs| Duration::from_secs(secs.max(0).unsigned_abs()));
+        let duration =
+            requested.map_or(MAX_DURATION, |requested| requested.clamp(MIN_DURATION, MAX_DURATION));
         let serial = Fingerprint::of_str(&object.uid().to_string());
-        let certificate = x509::sign(&request, serial, &usages, now, lives);
+        let certificate = x509::sign(&request, serial, &usages, now, duration);
         *value.entry_path(&["status", "certificate"]) =
             base64::encode(certificate.as_bytes()).into();
     }
-    Next::Call(vec![update(object, &value, Part::Status)], Progress::Writing)
+    Next::Call(vec![update(object, &value, Part::Status)], Progress::WritingCsr)
 }
 
-fn is_so(status: &Value, condition: &str) -> bool {
+fn has_condition(status: &Value, condition: &str) -> bool {
     let mut conditions = status.at("conditions").items().iter();
-    conditions.any(|own| own.at("type").text() == condition && own.at("status").text() != "False")
+    conditions
+        .any(|entry| entry.at("type").text() == condition && entry.at("status").text() != "False")
 }
 
 fn add_condition(value: &mut Value, kind: &str, reason: &str, message: &str) {
@@ -194,52 +201,52 @@ fn add_condition(value: &mut Value, kind: &str, reason: &str, message: &str) {
 }
 
 fn update(object: &Object, value: &Value, part: Part) -> Call {
-    let (resource, key) = (REQUESTS, object.key());
+    let (resource, key) = (CSRS, object.key());
     let body = Payload::Object(Object::load(resource, value));
     Call::Update { resource, key, part, body }
 }
 
 /// Returns the subresource and approval message of each recognizer that matches a kubelet client
 /// CSR. Models recognizers.
-fn ways(spec: &Value) -> Vec<(&'static str, &'static str)> {
+fn recognizers(spec: &Value) -> Vec<(&'static str, &'static str)> {
     let usages: Vec<&str> = spec.at("usages").items().iter().map(Value::text).collect();
     let is_kubelet = spec.at("signerName").text() == KUBELET_CLIENT;
     let request = SigningRequest::of_field(spec.at("request").text());
     let Some(request) = request.filter(|_| is_kubelet) else { return Vec::new() };
-    if check(&request, &usages, KUBELET_CLIENT).is_err() {
+    if validate_csr(&request, &usages, KUBELET_CLIENT).is_err() {
         return Vec::new();
     }
-    let own = "Auto approving self kubelet client certificate after SubjectAccessReview.";
-    let other = "Auto approving kubelet client certificate after SubjectAccessReview.";
-    let mut ways = vec![("selfnodeclient", own), ("nodeclient", other)];
+    let self_message = "Auto approving self kubelet client certificate after SubjectAccessReview.";
+    let node_message = "Auto approving kubelet client certificate after SubjectAccessReview.";
+    let mut recognizers = vec![("selfnodeclient", self_message), ("nodeclient", node_message)];
     if spec.at("username").text() != request.common_name() {
-        ways.remove(0);
+        recognizers.remove(0);
     }
-    ways
+    recognizers
 }
 
-fn review(spec: &Value, part: &'static str) -> Review {
+fn review(spec: &Value, subresource: &'static str) -> Review {
     let groups = spec.at("groups").items().iter().map(|group| group.text().into());
-    let who = Who { user: spec.at("username").text().into(), groups: groups.collect() };
-    let info = REQUESTS.info();
+    let user_info = Who { user: spec.at("username").text().into(), groups: groups.collect() };
+    let info = CSRS.info();
     let access = Access {
         verb: "create".into(),
         group: info.group.into(),
         resource: info.plural.into(),
-        subresource: part.into(),
+        subresource: subresource.into(),
         ..Access::default()
     };
-    Review::Access(who, access)
+    Review::Access(user_info, access)
 }
 
 /// Validates a CSR against a signer's rules. Models validAPIServerClientUsages,
 /// ValidateKubeletClientCSR and ValidateKubeletServingCSR.
-fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), String> {
+fn validate_csr(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), String> {
     const NAMES: [(u8, &str); 4] = [(2, "DNS"), (1, "Email"), (7, "IP"), (6, "URI")];
-    let (own_usage, is_serving) = match signer {
+    let (required_usage, is_serving) = match signer {
         CLIENT => {
-            let known = ["digital signature", "key encipherment", "client auth"];
-            if let Some(usage) = usages.iter().find(|usage| !known.contains(usage)) {
+            let valid = ["digital signature", "key encipherment", "client auth"];
+            if let Some(usage) = usages.iter().find(|usage| !valid.contains(usage)) {
                 return Err(format!("invalid usage for client certificate: {usage}"));
             }
             return match usages.contains(&"client auth") {
@@ -256,26 +263,27 @@ fn check(request: &SigningRequest, usages: &[&str], signer: &str) -> Result<(), 
     if request.attribute(SigningRequest::ORGANIZATION) != ["system:nodes"] {
         return Err("subject organization is not system:nodes".to_owned());
     }
-    let is_reachable = request.names.iter().any(|(kind, _)| matches!(kind, 2 | 7));
-    if is_serving && !is_reachable {
+    let has_dns_or_ip = request.names.iter().any(|(kind, _)| matches!(kind, 2 | 7));
+    if is_serving && !has_dns_or_ip {
         return Err("DNS or IP subjectAltName is required".to_owned());
     }
-    let mut barred = NAMES.iter().filter(|(kind, _)| !is_serving || matches!(kind, 1 | 6));
+    let mut forbidden = NAMES.iter().filter(|(kind, _)| !is_serving || matches!(kind, 1 | 6));
     if let Some((_, name)) =
-        barred.find(|(kind, _)| request.names.iter().any(|(own, _)| own == kind))
+        forbidden.find(|(kind, _)| request.names.iter().any(|(name_kind, _)| name_kind == kind))
     {
         return Err(format!("{name} subjectAltNames are not allowed"));
     }
     if !request.common_name().starts_with("system:node:") {
         return Err("subject common name does not begin with system:node:".to_owned());
     }
-    let mut wanted = [own_usage, "digital signature", "key encipherment"];
-    wanted.shared_sort();
+    let mut allowed_usages = [required_usage, "digital signature", "key encipherment"];
+    allowed_usages.shared_sort();
     // Key encipherment is optional, since not all key types support it.
-    let is_all = wanted.iter().all(|usage| *usage == "key encipherment" || usages.contains(usage));
-    match is_all && usages.iter().all(|usage| wanted.contains(usage)) {
+    let has_required =
+        allowed_usages.iter().all(|usage| *usage == "key encipherment" || usages.contains(usage));
+    match has_required && usages.iter().all(|usage| allowed_usages.contains(usage)) {
         true => Ok(()),
-        false => Err(format!("usages did not match [{}]", wanted.join(" "))),
+        false => Err(format!("usages did not match [{}]", allowed_usages.join(" "))),
     }
 }
 
@@ -297,19 +305,19 @@ aeXwGM52LN7LCQIhALd23e8FSZAWT4qF4TGcTpG/oDjCbcQ0zUbxioiIpyG2
 ";
 
     #[test]
-    fn signers_grant_what_is_theirs() {
+    fn signers_validate_requests() {
         let request = SigningRequest::parse(SERVING).expect("a request");
         let names = [(2, b"node-1".to_vec()), (7, vec![192, 168, 1, 101])];
         assert_eq!((request.common_name(), &request.names[..]), ("system:node:node-1", &names[..]));
         let serving = ["digital signature", "server auth"];
-        assert_eq!(check(&request, &serving, KUBELET_SERVING), Ok(()));
-        let refuses = |usages: &[&str], signer: &str, why: &str| {
-            assert_eq!(check(&request, usages, signer), Err(why.to_owned()), "{signer}");
+        assert_eq!(validate_csr(&request, &serving, KUBELET_SERVING), Ok(()));
+        let assert_rejected = |usages: &[&str], signer: &str, error: &str| {
+            assert_eq!(validate_csr(&request, usages, signer), Err(error.to_owned()), "{signer}");
         };
-        refuses(&serving, KUBELET_CLIENT, "DNS subjectAltNames are not allowed");
-        refuses(&serving, CLIENT, "invalid usage for client certificate: server auth");
-        let why = "usages did not match [digital signature key encipherment server auth]";
-        refuses(&["client auth"], KUBELET_SERVING, why);
+        assert_rejected(&serving, KUBELET_CLIENT, "DNS subjectAltNames are not allowed");
+        assert_rejected(&serving, CLIENT, "invalid usage for client certificate: server auth");
+        let error = "usages did not match [digital signature key encipherment server auth]";
+        assert_rejected(&["client auth"], KUBELET_SERVING, error);
         assert!(SigningRequest::parse("-----BEGIN CERTIFICATE REQUEST-----MIIB").is_none());
         for end in 0..SERVING.len() {
             let cut = format!("{}\n-----END CERTIFICATE REQUEST-----", &SERVING[..end]);
@@ -318,19 +326,19 @@ aeXwGM52LN7LCQIhALd23e8FSZAWT4qF4TGcTpG/oDjCbcQ0zUbxioiIpyG2
     }
 
     #[test]
-    fn what_is_approved_is_signed() {
+    fn approved_requests_are_signed() {
         let mut world = World::new();
         world.run(4000);
         let text = base64::encode(SERVING.as_bytes());
         let text = format!(
-            r#"{{"metadata":{{"name":"one"}},"spec":{{"request":"{text}","signerName":"{UNKNOWN}",
+            r#"{{"metadata":{{"name":"one"}},"spec":{{"request":"{text}","signerName":"{LEGACY_UNKNOWN}",
                 "usages":["server auth"]}},"status":{{"conditions":[{{"type":"Approved",
                 "status":"True","lastUpdateTime":"2026-01-05T09:00:00Z"}}]}}}}"#
         );
-        world.create(Object::load(REQUESTS, &json(&text)));
+        world.create(Object::load(CSRS, &json(&text)));
         world.run(2000);
         let key = Key::new("", "one");
-        let signed = world.stored(REQUESTS, &key).expect("the request");
+        let signed = world.stored(CSRS, &key).expect("the request");
         let certificate = signed.part("status").at("certificate").text();
         let pem = base64::decode(certificate).expect("base64");
         assert!(pem.starts_with(b"-----BEGIN CERTIFICATE-----\nMII"));

@@ -18,7 +18,7 @@ const BASIC_CONSTRAINTS: &[u8] = &[0x55, 0x1d, 0x13];
 const EXTENDED_USAGE: &[u8] = &[0x55, 0x1d, 0x25];
 
 /// KeyUsage names with their bit positions, most significant first. Models keyUsageDict.
-const USAGES: [(&str, u8); 9] = [
+const KEY_USAGES: [(&str, u8); 9] = [
     ("signing", 0),
     ("digital signature", 0),
     ("content commitment", 1),
@@ -30,7 +30,7 @@ const USAGES: [(&str, u8); 9] = [
     ("encipher only", 7),
 ];
 /// ExtendedKeyUsage names with the last arc of their OID. Models extKeyUsageDict.
-const PURPOSES: [(&str, u8); 9] = [
+const EXT_KEY_USAGES: [(&str, u8); 9] = [
     ("server auth", 1),
     ("client auth", 2),
     ("code signing", 3),
@@ -49,13 +49,13 @@ pub fn sign(
     serial: u64,
     usages: &[&str],
     now: Time,
-    lives: Duration,
+    duration: Duration,
 ) -> String {
     // `notBefore` is always backdated. For long-lived certificates `notAfter` is too, so that the
     // total validity equals the requested duration.
     let backdate = Duration::from_secs(5 * 60);
-    let is_short = lives < Duration::from_secs(8 * 3600);
-    let end = now + lives - if is_short { Duration::ZERO } else { backdate };
+    let is_short = duration < Duration::from_secs(8 * 3600);
+    let end = now + duration - if is_short { Duration::ZERO } else { backdate };
     let start = Time::from_secs(now.as_secs().saturating_sub(backdate.as_secs()));
     let issuer = [wrap(OID, &[COMMON_NAME]), wrap(PRINTABLE, &[b"kubernetes"])].concat();
     let issuer = wrap(SEQUENCE, &[&wrap(SET, &[&wrap(SEQUENCE, &[&issuer])])]);
@@ -69,15 +69,15 @@ pub fn sign(
             &der::integer(&(serial | 1 << 63).to_be_bytes()),
             ALGORITHM,
             &issuer,
-            &wrap(SEQUENCE, &[&instant(start), &instant(end)]),
+            &wrap(SEQUENCE, &[&encode_time(start), &encode_time(end)]),
             &request.ordered_subject(),
             &request.key,
             &wrap(0xa3, &[&wrap(SEQUENCE, &[&extensions])]),
         ],
     );
     let signature = certificate::signature(&signed, &[]);
-    let whole = wrap(SEQUENCE, &[&signed, ALGORITHM, &der::bits(&signature)]);
-    der::to_pem("CERTIFICATE", &whole)
+    let der = wrap(SEQUENCE, &[&signed, ALGORITHM, &der::bits(&signature)]);
+    der::to_pem("CERTIFICATE", &der)
 }
 
 /// Encodes an element whose contents are the concatenated `parts`.
@@ -92,14 +92,14 @@ fn extension(kind: &[u8], is_critical: bool, value: &[u8]) -> Vec<u8> {
 
 fn usage_extensions(usages: &[&str]) -> Vec<u8> {
     let has = |usage: &str| usages.contains(&usage);
-    let bits = USAGES.iter().filter(|(usage, _)| has(usage));
+    let bits = KEY_USAGES.iter().filter(|(usage, _)| has(usage));
     let bits = bits.fold(0u8, |bits, (_, at)| bits | 0x80 >> at);
     let mut all = Vec::new();
     if bits != 0 {
         let unused = bits.trailing_zeros() as u8;
         all.extend(extension(KEY_USAGE, true, &wrap(BITS, &[&[unused, bits]])));
     }
-    let purposes = PURPOSES.iter().filter(|(usage, _)| has(usage)).map(|(_, number)| *number);
+    let purposes = EXT_KEY_USAGES.iter().filter(|(usage, _)| has(usage)).map(|(_, number)| *number);
     let purposes: Vec<u8> = purposes
         .flat_map(|number| wrap(OID, &[&[0x2b, 0x06, 0x01, 0x05, 0x05, 0x07, 0x03, number]]))
         .collect();
@@ -110,7 +110,7 @@ fn usage_extensions(usages: &[&str]) -> Vec<u8> {
 }
 
 /// Encodes a time as UTCTime before 2050 and as GeneralizedTime from then on.
-fn instant(time: Time) -> Vec<u8> {
+fn encode_time(time: Time) -> Vec<u8> {
     let text = Timestamp::at(time).to_string();
     let digits: String = text.chars().filter(char::is_ascii_digit).chain(['Z']).collect();
     match digits.as_str() < "2050" {

@@ -6,7 +6,7 @@ use orrery_api::cron::Schedule;
 
 /// The runs that were scheduled between two times.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Missed {
+pub struct MissedRuns {
     /// The most recent run; `None` if none was found.
     pub latest: Option<i64>,
     /// The number of runs, estimated from the interval between the first two; 0 if fewer than two.
@@ -15,37 +15,37 @@ pub struct Missed {
 
 /// Finds the runs after `since` up to `now`. Fails if the schedule never fires. Models
 /// mostRecentScheduleTime.
-pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<Missed, &'static str> {
+pub fn missed(schedule: &Schedule, since: i64, now: i64) -> Result<MissedRuns, &'static str> {
     const NEVER: &str = "time difference between two schedules is less than 1 second";
     let first = schedule.next(since).ok_or(NEVER)?;
     if now < first {
-        return Ok(Missed { latest: None, count: 0 });
+        return Ok(MissedRuns { latest: None, count: 0 });
     }
     let second = schedule.next(first).ok_or(NEVER)?;
     if now < second {
-        return Ok(Missed { latest: Some(first), count: 0 });
+        return Ok(MissedRuns { latest: Some(first), count: 0 });
     }
-    let between = second - first;
-    let count = (now - first) / between + 1;
+    let interval = second - first;
+    let count = (now - first) / interval + 1;
     // The search starts near the end so that a long gap stays cheap. This is exact for regular
     // schedules; for irregular ones it may miss the latest run, as upstream does.
-    let mut at = first + (count - 2) * between;
+    let mut at = first + (count - 2) * interval;
     let mut latest = None;
     while let Some(next) = schedule.next(at).filter(|next| *next <= now) {
         (latest, at) = (Some(next), next);
     }
-    Ok(Missed { latest, count })
+    Ok(MissedRuns { latest, count })
 }
 
 /// Returns the first run after those that are due between `since` and `now`. Models
 /// nextScheduleTimeDuration.
 pub fn next(schedule: &Schedule, since: i64, now: i64) -> Option<i64> {
-    let known = match missed(schedule, since, now) {
-        Ok(Missed { latest: Some(latest), .. }) => latest,
-        Ok(Missed { count: 0, .. }) => since,
+    let after = match missed(schedule, since, now) {
+        Ok(MissedRuns { latest: Some(latest), .. }) => latest,
+        Ok(MissedRuns { count: 0, .. }) => since,
         _ => now,
     };
-    schedule.next(known)
+    schedule.next(after)
 }
 
 #[cfg(test)]
@@ -56,7 +56,14 @@ mod tests {
 
     /// Checks the latest run between two times, the run count and the next run.
     #[track_caller]
-    fn check(schedule: &str, since: &str, now: &str, latest: &str, count: i64, then: &str) {
+    fn check(
+        schedule: &str,
+        since: &str,
+        now: &str,
+        latest: &str,
+        count: i64,
+        expected_next: &str,
+    ) {
         let schedule = Schedule::parse(schedule, Zone::default()).unwrap();
         let at = |text: &str| parse_rfc3339(&format!("2026-{text}Z")).unwrap() / 1_000_000;
         let text = |at: i64| Timestamp(at).to_string()[5..19].to_owned();
@@ -65,11 +72,11 @@ mod tests {
             (found.latest.map(text).unwrap_or_default().as_str(), found.count),
             (latest, count)
         );
-        assert_eq!(next(&schedule, at(since), at(now)).map(text).unwrap(), then);
+        assert_eq!(next(&schedule, at(since), at(now)).map(text).unwrap(), expected_next);
     }
 
     #[test]
-    fn the_last_run_is_due() {
+    fn finds_the_most_recent_run() {
         let since = "05-19T10:00:00";
         check("0 * * * *", since, "05-19T10:00:30", "", 0, "05-19T11:00:00");
         check("0 * * * *", since, "05-19T11:01:00", "05-19T11:00:00", 0, "05-19T12:00:00");
@@ -96,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_comes_is_an_error() {
+    fn schedule_that_never_fires_is_an_error() {
         let schedule = Schedule::parse("59 23 31 2 *", Zone::default()).unwrap();
         assert!(missed(&schedule, 0, 10).is_err());
         assert_eq!(next(&schedule, 0, 10), None);

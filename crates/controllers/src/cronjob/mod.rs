@@ -24,35 +24,35 @@ pub struct CronJobs;
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// The requests of one sync step.
-    Acting(Box<Attempt>, Step),
+    Syncing(Box<CronJobSync>, SyncStep),
     /// The status update, with the result to return afterwards.
-    Writing(End),
+    UpdatingStatus(SyncResult),
 }
 
 /// The steps of a sync that send requests, in order.
 #[derive(Clone, Debug)]
-pub enum Step {
+pub enum SyncStep {
     /// Deleting finished Jobs beyond the history limits.
-    Cleaning(Vec<Job>),
+    Cleaning(Vec<JobRef>),
     /// Getting the live CronJob if there are unexpected running Jobs (first list), and the active
     /// Jobs that are missing from the cache (second list).
-    Looking(Vec<Job>, Vec<Job>),
+    CheckingActive(Vec<JobRef>, Vec<JobRef>),
     /// Deleting the active Jobs, to replace them with the Job for this scheduled time.
-    Replacing(Vec<Job>, i64),
+    Replacing(Vec<JobRef>, i64),
     /// Creating the Job for this scheduled time.
     Creating(i64),
     /// Getting the Job for this scheduled time after an AlreadyExists error.
-    Finding(i64),
+    GettingExisting(i64),
 }
 
 /// The result of a sync: the requeue delay, if any, or an error.
-type End = Result<Option<Duration>, Str>;
+type SyncResult = Result<Option<Duration>, Str>;
 /// A Job's UID and name, as listed in `status.active`.
-type Job = (Uid, Str);
+type JobRef = (Uid, Str);
 
 /// The state of one CronJob sync.
 #[derive(Clone, Debug)]
-pub struct Attempt {
+pub struct CronJobSync {
     cron_job: Object,
     /// The CronJob with its pending status changes.
     value: Value,
@@ -62,7 +62,7 @@ pub struct Attempt {
 const CRON_JOBS: Resource = Resource::CRONJOBS;
 const JOBS: Resource = Resource::JOBS;
 /// Delay after the scheduled time before the Job is created. Models nextScheduleDelta.
-const DELTA: Duration = Duration::from_millis(100);
+const NEXT_SCHEDULE_DELTA: Duration = Duration::from_millis(100);
 /// Number of missed runs above which a warning is emitted.
 const MISSED_MAX: i64 = 100;
 
@@ -92,9 +92,9 @@ impl Controller for CronJobs {
         match values.collect::<Vec<_>>().as_slice() {
             // A schedule change does not trigger the runs that only the new schedule would have
             // had.
-            [old, new] if times(old) != times(new) => {
+            [old, new] if schedule_fields(old) != schedule_fields(new) => {
                 let Some(schedule) = schedule(new) else { return };
-                let after = again(delta.object(), new, &schedule, queue.now);
+                let after = requeue_after(delta.object(), new, &schedule, queue.now);
                 queue.add_after(key, after.unwrap_or_default());
             }
             _ => queue.add(key),
@@ -109,11 +109,11 @@ impl Controller for CronJobs {
     ) -> Next<Progress> {
         match resume {
             None => begin(ctx, key),
-            Some((Progress::Acting(attempt, step), replies)) => {
-                go_on(ctx, *attempt, step, &replies)
+            Some((Progress::Syncing(state, step), replies)) => {
+                resume_sync(ctx, *state, step, &replies)
             }
-            Some((Progress::Writing(end), replies)) => match replies.object() {
-                Ok(_) => finish(end),
+            Some((Progress::UpdatingStatus(result), replies)) => match replies.object() {
+                Ok(_) => finish(result),
                 Err(status) => Next::refused(status),
             },
         }
@@ -125,29 +125,34 @@ impl Controller for CronJobs {
 }
 
 /// Returns `spec.schedule` and `spec.timeZone`.
-fn times(cron_job: &Value) -> (&Value, &Value) {
+fn schedule_fields(cron_job: &Value) -> (&Value, &Value) {
     let spec = cron_job.at("spec");
     (spec.at("schedule"), spec.at("timeZone"))
 }
 
 /// Parses a CronJob's schedule, which the apiserver has already validated.
 fn schedule(cron_job: &Value) -> Option<Schedule> {
-    let (schedule, zone) = times(cron_job);
+    let (schedule, zone) = schedule_fields(cron_job);
     Schedule::parse(schedule.text(), Zone::named(zone.text()).ok()?).ok()
 }
 
 /// Returns `lastScheduleTime`, or else the creation time, in Unix seconds.
-fn last(cron_job: &Object, value: &Value) -> i64 {
+fn last_scheduled(cron_job: &Object, value: &Value) -> i64 {
     match value.at_path(&["status", "lastScheduleTime"]) {
         Value::Null => cron_job.meta().creation_timestamp.unwrap_or_default().0,
-        last => Timestamp::load(last).0,
+        last_scheduled => Timestamp::load(last_scheduled).0,
     }
 }
 
 /// Returns the time until the next scheduled run.
-fn again(cron_job: &Object, value: &Value, schedule: &Schedule, now: Time) -> Option<Duration> {
-    let next = missed::next(schedule, last(cron_job, value), Timestamp::at(now).0)?;
-    Some((Timestamp(next).time() + DELTA).since(now))
+fn requeue_after(
+    cron_job: &Object,
+    value: &Value,
+    schedule: &Schedule,
+    now: Time,
+) -> Option<Duration> {
+    let next = missed::next(schedule, last_scheduled(cron_job, value), Timestamp::at(now).0)?;
+    Some((Timestamp(next).time() + NEXT_SCHEDULE_DELTA).since(now))
 }
 
 /// Starts a sync by deleting finished Jobs beyond the history limits. Models cleanupFinishedJobs.
@@ -157,10 +162,10 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
     let jobs: Vec<Object> = ctx.caches.controlled_by(JOBS, cron_job.uid()).cloned().collect();
     let mut surplus = Vec::new();
     let limits = [("Complete", "successfulJobsHistoryLimit"), ("Failed", "failedJobsHistoryLimit")];
-    for (how, field) in limits {
+    for (finished_type, field) in limits {
         let Some(limit) = value.at_path(&["spec", field]).as_int() else { continue };
         let done = jobs.iter().map(|job| (job, job.to_value()));
-        let done = done.filter(|(_, value)| end_of(value) == Some(how));
+        let done = done.filter(|(_, value)| finished_condition(value) == Some(finished_type));
         let mut done: Vec<_> = done
             .map(|(job, value)| {
                 let start = value.at_path(&["status", "startTime"]);
@@ -172,154 +177,168 @@ fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
         let count = done.len().saturating_sub(limit.max(0) as usize);
         surplus.extend(done[..count].iter().map(|(_, object)| job(object)));
     }
-    let attempt = Attempt { cron_job, value, jobs };
+    let state = CronJobSync { cron_job, value, jobs };
     match surplus.is_empty() {
-        true => look(ctx, attempt),
-        false => attempt.delete(surplus, Step::Cleaning),
+        true => check_active(ctx, state),
+        false => state.delete(surplus, SyncStep::Cleaning),
     }
 }
 
 /// Compares the cached Jobs with `status.active`. A mismatch may be a stale cache, so it is checked
 /// against the apiserver.
-fn look(ctx: &mut Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
-    let active = attempt.active();
-    let running = attempt.jobs.iter().filter(|job| end_of(&job.to_value()).is_none());
-    let strange = running.map(job).filter(|job| !active.contains(job));
-    let strange: Vec<Job> = strange.collect();
-    let is_missing = |(uid, _): &Job| attempt.jobs.iter().all(|job| job.uid() != *uid);
-    let missing: Vec<Job> = active.into_iter().filter(is_missing).collect();
-    if strange.is_empty() && missing.is_empty() {
-        return sync(ctx, attempt);
+fn check_active(ctx: &mut Ctx<'_, Key>, state: CronJobSync) -> Next<Progress> {
+    let active = state.active();
+    let running = state.jobs.iter().filter(|job| finished_condition(&job.to_value()).is_none());
+    let unexpected = running.map(job).filter(|job| !active.contains(job));
+    let unexpected: Vec<JobRef> = unexpected.collect();
+    let is_missing = |(uid, _): &JobRef| state.jobs.iter().all(|job| job.uid() != *uid);
+    let missing: Vec<JobRef> = active.into_iter().filter(is_missing).collect();
+    if unexpected.is_empty() && missing.is_empty() {
+        return sync(ctx, state);
     }
     let get = |resource, key| Call::Get { resource, key, part: Part::Main };
-    let itself = strange.first().map(|_| get(CRON_JOBS, attempt.cron_job.key()));
-    let jobs = missing.iter().map(|(_, name)| get(JOBS, attempt.key(name)));
-    let calls = itself.into_iter().chain(jobs).collect();
-    Next::Call(calls, Progress::Acting(attempt.into(), Step::Looking(strange, missing)))
+    let get_cron_job = unexpected.first().map(|_| get(CRON_JOBS, state.cron_job.key()));
+    let jobs = missing.iter().map(|(_, name)| get(JOBS, state.key(name)));
+    let calls = get_cron_job.into_iter().chain(jobs).collect();
+    Next::Call(
+        calls,
+        Progress::Syncing(state.into(), SyncStep::CheckingActive(unexpected, missing)),
+    )
 }
 
 /// Continues a sync with the responses to a step. Models the request handling in syncCronJob.
-fn go_on(
+fn resume_sync(
     ctx: &mut Ctx<'_, Key>,
-    mut attempt: Attempt,
-    step: Step,
+    mut state: CronJobSync,
+    step: SyncStep,
     replies: &Replies,
 ) -> Next<Progress> {
     match step {
-        Step::Cleaning(jobs) => {
-            attempt.deleted(ctx, &jobs, replies);
-            look(ctx, attempt)
+        SyncStep::Cleaning(jobs) => {
+            state.on_deleted(ctx, &jobs, replies);
+            check_active(ctx, state)
         }
-        Step::Looking(strange, missing) => on_looked(ctx, attempt, (&strange, &missing), replies),
-        Step::Replacing(jobs, time) => match attempt.deleted(ctx, &jobs, replies) {
+        SyncStep::CheckingActive(unexpected, missing) => {
+            on_active_checked(ctx, state, (&unexpected, &missing), replies)
+        }
+        SyncStep::Replacing(jobs, time) => match state.on_deleted(ctx, &jobs, replies) {
             Some(job) => {
-                let why = format!("could not replace job {}", attempt.key(&job));
-                attempt.write(Err(why.into()))
+                let error = format!("could not replace job {}", state.key(&job));
+                state.update_status(Err(error.into()))
             }
-            None => attempt.create(time),
+            None => state.create(time),
         },
-        Step::Creating(time) | Step::Finding(time) => match replies.object() {
-            Ok(job) => on_there(ctx, attempt, job, matches!(step, Step::Creating(_)), time),
+        SyncStep::Creating(time) | SyncStep::GettingExisting(time) => match replies.object() {
+            Ok(job) => on_job_exists(ctx, state, job, matches!(step, SyncStep::Creating(_)), time),
             Err(status) if status.is_already_exists() => {
-                let key = attempt.key(&attempt.job_name(time));
+                let key = state.key(&state.job_name(time));
                 let call = Call::Get { resource: JOBS, key, part: Part::Main };
-                Next::Call(vec![call], Progress::Acting(attempt.into(), Step::Finding(time)))
+                Next::Call(
+                    vec![call],
+                    Progress::Syncing(state.into(), SyncStep::GettingExisting(time)),
+                )
             }
             Err(status) => {
-                let ends = status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
-                if matches!(step, Step::Creating(_)) && !ends {
+                let is_namespace_terminating =
+                    status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
+                if matches!(step, SyncStep::Creating(_)) && !is_namespace_terminating {
                     let message = format!("Error creating job: {}", status.message);
-                    ctx.warning(&attempt.cron_job, "FailedCreate", message);
+                    ctx.warning(&state.cron_job, "FailedCreate", message);
                 }
-                attempt.write(Err(status.message.clone()))
+                state.update_status(Err(status.message.clone()))
             }
         },
     }
 }
 
-fn on_looked(
+fn on_active_checked(
     ctx: &mut Ctx<'_, Key>,
-    mut attempt: Attempt,
-    (strange, missing): (&[Job], &[Job]),
+    mut state: CronJobSync,
+    (unexpected, missing): (&[JobRef], &[JobRef]),
     replies: &Replies,
 ) -> Next<Progress> {
     let mut replies = replies.objects();
-    if !strange.is_empty() {
+    if !unexpected.is_empty() {
         match replies.next() {
             Some(Ok(Some(live))) => {
                 let active = active(&live.to_value());
-                if strange.iter().any(|job| active.contains(job)) {
+                if unexpected.iter().any(|job| active.contains(job)) {
                     // The cache is stale. The pending watch event will requeue the CronJob.
                     return Next::Done;
                 }
             }
-            Some(Err(status)) => return attempt.write(Err(status.message.clone())),
+            Some(Err(status)) => return state.update_status(Err(status.message.clone())),
             _ => return Next::Done,
         }
     }
-    for (_, name) in strange {
+    for (_, name) in unexpected {
         let message = format!("Saw a job that the controller did not create or forgot: {name}");
-        ctx.warning(&attempt.cron_job, "UnexpectedJob", message);
+        ctx.warning(&state.cron_job, "UnexpectedJob", message);
     }
     for (job, reply) in missing.iter().zip(replies) {
         match reply {
             Ok(_) => {}
             Err(status) if status.is_not_found() => {
                 let message = format!("Active job went missing: {}", job.1);
-                ctx.normal(&attempt.cron_job, "MissingJob", message);
-                attempt.forget(job);
+                ctx.normal(&state.cron_job, "MissingJob", message);
+                state.remove_active(job);
             }
-            Err(status) => return attempt.write(Err(status.message.clone())),
+            Err(status) => return state.update_status(Err(status.message.clone())),
         }
     }
-    sync(ctx, attempt)
+    sync(ctx, state)
 }
 
 /// Records finished Jobs in the status, then checks whether a run is due. Models syncCronJob.
-fn sync(ctx: &mut Ctx<'_, Key>, mut attempt: Attempt) -> Next<Progress> {
-    for object in attempt.jobs.clone() {
+fn sync(ctx: &mut Ctx<'_, Key>, mut state: CronJobSync) -> Next<Progress> {
+    for object in state.jobs.clone() {
         let value = object.to_value();
-        let Some(how) = end_of(&value) else { continue };
+        let Some(finished_type) = finished_condition(&value) else { continue };
         let job = job(&object);
-        if attempt.active().contains(&job) {
-            let message = format!("Saw completed job: {}, condition: {how}", job.1);
-            ctx.normal(&attempt.cron_job, "SawCompletedJob", message);
-            attempt.forget(&job);
+        if state.active().contains(&job) {
+            let message = format!("Saw completed job: {}, condition: {finished_type}", job.1);
+            ctx.normal(&state.cron_job, "SawCompletedJob", message);
+            state.remove_active(&job);
         }
-        let end = value.at_path(&["status", "completionTime"]);
-        let known = attempt.value.at_path(&["status", "lastSuccessfulTime"]);
+        let completion_time = value.at_path(&["status", "completionTime"]);
+        let last_successful = state.value.at_path(&["status", "lastSuccessfulTime"]);
         // These RFC 3339 timestamps compare correctly as strings.
-        if how == "Complete" && end.text() > known.text() {
-            *attempt.value.entry_path(&["status", "lastSuccessfulTime"]) = end.clone();
+        if finished_type == "Complete" && completion_time.text() > last_successful.text() {
+            *state.value.entry_path(&["status", "lastSuccessfulTime"]) = completion_time.clone();
         }
     }
-    let (meta, spec) = (attempt.cron_job.meta(), attempt.value.at("spec"));
-    let rests = meta.is_deleting() || spec.at("suspend").as_bool() == Some(true);
-    match schedule(&attempt.value).filter(|_| !rests) {
-        Some(schedule) => due(ctx, attempt, &schedule),
-        None => attempt.write(Ok(None)),
+    let (meta, spec) = (state.cron_job.meta(), state.value.at("spec"));
+    let is_suspended_or_deleting = meta.is_deleting() || spec.at("suspend").as_bool() == Some(true);
+    match schedule(&state.value).filter(|_| !is_suspended_or_deleting) {
+        Some(schedule) => create_if_due(ctx, state, &schedule),
+        None => state.update_status(Ok(None)),
     }
 }
 
 /// Creates the Job that is due, if the starting deadline and concurrency policy allow it.
-fn due(ctx: &mut Ctx<'_, Key>, attempt: Attempt, schedule: &Schedule) -> Next<Progress> {
-    let Attempt { cron_job, value, .. } = &attempt;
+fn create_if_due(
+    ctx: &mut Ctx<'_, Key>,
+    state: CronJobSync,
+    schedule: &Schedule,
+) -> Next<Progress> {
+    let CronJobSync { cron_job, value, .. } = &state;
     let spec = value.at("spec");
-    let again = Ok(again(cron_job, value, schedule, ctx.now));
-    let last = last(cron_job, value);
+    let requeue_after = Ok(requeue_after(cron_job, value, schedule, ctx.now));
+    let last_scheduled = last_scheduled(cron_job, value);
     let deadline = spec.at("startingDeadlineSeconds").as_int();
     let deadline = deadline.map(|seconds| Duration::from_secs(seconds.max(0) as u64));
     // Runs missed before this time are skipped.
-    let since = deadline.map_or(last, |wait| last.max(Timestamp::at(ctx.now - wait).0));
+    let since =
+        deadline.map_or(last_scheduled, |wait| last_scheduled.max(Timestamp::at(ctx.now - wait).0));
     let found = match missed(schedule, since, Timestamp::at(ctx.now).0) {
         Ok(found) => found,
-        Err(why) => {
-            let message = format!("invalid schedule: {} : {why}", spec.at("schedule").text());
+        Err(error) => {
+            let message = format!("invalid schedule: {} : {error}", spec.at("schedule").text());
             ctx.warning(cron_job, "InvalidSchedule", message);
-            return attempt.write(Ok(None));
+            return state.update_status(Ok(None));
         }
     };
-    let Some(time) = found.latest else { return attempt.write(again) };
+    let Some(time) = found.latest else { return state.update_status(requeue_after) };
     if found.count > MISSED_MAX {
         let message = "too many missed start times. Set or decrease \
                        .spec.startingDeadlineSeconds or check clock skew";
@@ -329,61 +348,61 @@ fn due(ctx: &mut Ctx<'_, Key>, attempt: Attempt, schedule: &Schedule) -> Next<Pr
         let message =
             format!("Missed scheduled time to start a job: {}", Timestamp(time).rfc1123());
         ctx.warning(cron_job, "MissSchedule", message);
-        return attempt.write(again);
+        return state.update_status(requeue_after);
     }
-    let (active, name) = (attempt.active(), attempt.job_name(time));
-    if time == last || active.iter().any(|(_, other)| *other == name) {
-        return attempt.write(again);
+    let (active, name) = (state.active(), state.job_name(time));
+    if time == last_scheduled || active.iter().any(|(_, other)| *other == name) {
+        return state.update_status(requeue_after);
     }
     match spec.at("concurrencyPolicy").text() {
         "Forbid" if !active.is_empty() => {
             let message = "Not starting job because prior execution is running and concurrency \
                            policy is Forbid";
             ctx.normal(cron_job, "JobAlreadyActive", message);
-            attempt.write(again)
+            state.update_status(requeue_after)
         }
         "Replace" if !active.is_empty() => {
-            attempt.delete(active, |jobs| Step::Replacing(jobs, time))
+            state.delete(active, |jobs| SyncStep::Replacing(jobs, time))
         }
-        _ => attempt.create(time),
+        _ => state.create(time),
     }
 }
 
 /// Records the Job for a scheduled time in the status, whether newly created or already existing.
-fn on_there(
+fn on_job_exists(
     ctx: &mut Ctx<'_, Key>,
-    mut attempt: Attempt,
-    made: Option<&Object>,
+    mut state: CronJobSync,
+    created: Option<&Object>,
     is_new: bool,
     time: i64,
 ) -> Next<Progress> {
-    let Some(made) = made else { return attempt.write(Ok(None)) };
-    let is_ours = made.meta().controller().is_some_and(|c| c.uid == attempt.cron_job.uid());
+    let Some(created) = created else { return state.update_status(Ok(None)) };
+    let is_ours = created.meta().controller().is_some_and(|c| c.uid == state.cron_job.uid());
     if is_new {
-        let message = format!("Created job {}", made.name());
-        ctx.normal(&attempt.cron_job, "SuccessfulCreate", message);
-    } else if !is_ours || attempt.active().contains(&job(made)) {
-        return attempt.write(Ok(None));
+        let message = format!("Created job {}", created.name());
+        ctx.normal(&state.cron_job, "SuccessfulCreate", message);
+    } else if !is_ours || state.active().contains(&job(created)) {
+        return state.update_status(Ok(None));
     }
-    let status = attempt.value.entry("status");
-    status.entry("active").make_list().push(made.reference().dump());
+    let status = state.value.entry("status");
+    status.entry("active").make_list().push(created.reference().dump());
     *status.entry("lastScheduleTime") = Timestamp(time).to_string().into();
-    let schedule = schedule(&attempt.value);
-    let again = |schedule| again(&attempt.cron_job, &attempt.value, &schedule, ctx.now);
-    let again = schedule.and_then(again);
-    attempt.write(Ok(again))
+    let schedule = schedule(&state.value);
+    let requeue_after = |schedule| requeue_after(&state.cron_job, &state.value, &schedule, ctx.now);
+    let requeue_after = schedule.and_then(requeue_after);
+    state.update_status(Ok(requeue_after))
 }
 
-fn finish(end: End) -> Next<Progress> {
-    match end {
+fn finish(result: SyncResult) -> Next<Progress> {
+    match result {
         Ok(Some(after)) => Next::Requeue(after),
         Ok(None) => Next::Done,
-        Err(why) => Next::Failed(why),
+        Err(error) => Next::Failed(error),
     }
 }
 
 /// Returns a finished Job's condition type, `Complete` or `Failed`.
-fn end_of(job: &Value) -> Option<&str> {
+fn finished_condition(job: &Value) -> Option<&str> {
     let conditions = job.at_path(&["status", "conditions"]).items();
     let done = conditions.iter().find(|condition| {
         matches!(condition.at("type").text(), "Complete" | "Failed")
@@ -392,18 +411,18 @@ fn end_of(job: &Value) -> Option<&str> {
     done.map(|condition| condition.at("type").text())
 }
 
-fn job(job: &Object) -> Job {
+fn job(job: &Object) -> JobRef {
     (job.uid(), job.name().into())
 }
 
 /// Returns the Jobs in a CronJob's `status.active`.
-fn active(cron_job: &Value) -> Vec<Job> {
+fn active(cron_job: &Value) -> Vec<JobRef> {
     let active = cron_job.at_path(&["status", "active"]).items().iter();
     active.map(|job| (Uid::load(job.at("uid")), job.at("name").text().into())).collect()
 }
 
-impl Attempt {
-    fn active(&self) -> Vec<Job> {
+impl CronJobSync {
+    fn active(&self) -> Vec<JobRef> {
         active(&self.value)
     }
 
@@ -417,7 +436,7 @@ impl Attempt {
     }
 
     /// Removes a Job from `status.active`.
-    fn forget(&mut self, job: &Job) {
+    fn remove_active(&mut self, job: &JobRef) {
         let status = self.value.entry("status");
         let active = status.entry("active").make_list();
         active.retain(|other| Uid::load(other.at("uid")) != job.0);
@@ -426,33 +445,42 @@ impl Attempt {
         }
     }
 
-    fn delete(self, jobs: Vec<Job>, step: impl FnOnce(Vec<Job>) -> Step) -> Next<Progress> {
+    fn delete(
+        self,
+        jobs: Vec<JobRef>,
+        step: impl FnOnce(Vec<JobRef>) -> SyncStep,
+    ) -> Next<Progress> {
         let propagation = Some(Propagation::Background);
         let options = DeleteOptions { propagation, ..DeleteOptions::default() };
-        let delete = |(_, name): &Job| Call::Delete {
+        let delete = |(_, name): &JobRef| Call::Delete {
             resource: JOBS,
             key: self.key(name),
             options: options.clone(),
         };
         let calls = jobs.iter().map(delete).collect();
-        Next::Call(calls, Progress::Acting(self.into(), step(jobs)))
+        Next::Call(calls, Progress::Syncing(self.into(), step(jobs)))
     }
 
     /// Handles the responses to Job deletions and returns the first Job that failed to be deleted.
     /// Models deleteJob.
-    fn deleted(&mut self, ctx: &mut Ctx<'_, Key>, jobs: &[Job], replies: &Replies) -> Option<Str> {
-        let mut left = None;
+    fn on_deleted(
+        &mut self,
+        ctx: &mut Ctx<'_, Key>,
+        jobs: &[JobRef],
+        replies: &Replies,
+    ) -> Option<Str> {
+        let mut first_failed = None;
         for (job, reply) in jobs.iter().zip(replies.iter()) {
             if let Err(status) = reply {
                 let message = format!("Deleted job: {}", status.message);
                 ctx.warning(&self.cron_job, "FailedDelete", message);
-                left.get_or_insert(job.1.clone());
+                first_failed.get_or_insert(job.1.clone());
                 continue;
             }
             ctx.normal(&self.cron_job, "SuccessfulDelete", format!("Deleted job {}", job.1));
-            self.forget(job);
+            self.remove_active(job);
         }
-        left
+        first_failed
     }
 
     /// Creates the Job for a scheduled time. Models getJobFromTemplate2.
@@ -466,8 +494,8 @@ impl Attempt {
             ("ownerReferences", vec![controller_ref(&self.cron_job).dump()].into()),
             ("annotations", template.at_path(&["metadata", "annotations"]).clone()),
         ]);
-        let note = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-        *metadata.entry_path(&["annotations", note]) = zone.rfc3339(Timestamp(time)).into();
+        let annotation = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+        *metadata.entry_path(&["annotations", annotation]) = zone.rfc3339(Timestamp(time)).into();
         let labels = template.at_path(&["metadata", "labels"]);
         if !labels.is_null() {
             *metadata.entry("labels") = labels.clone();
@@ -480,19 +508,19 @@ impl Attempt {
         ]);
         let (namespace, body) = (self.cron_job.namespace().into(), Payload::Text(job));
         let call = Call::Create { resource: JOBS, namespace, body };
-        Next::Call(vec![call], Progress::Acting(self.into(), Step::Creating(time)))
+        Next::Call(vec![call], Progress::Syncing(self.into(), SyncStep::Creating(time)))
     }
 
     /// Updates the status if it changed, then finishes with `result`.
-    fn write(self, end: End) -> Next<Progress> {
+    fn update_status(self, result: SyncResult) -> Next<Progress> {
         let (before, after) = (self.cron_job.to_value(), self.value);
         let (before, status) = (before.at("status"), after.at("status"));
         if before == status || before.is_empty() && status.is_empty() {
-            return finish(end);
+            return finish(result);
         }
         let body = Object::load(CRON_JOBS, &after).at_revision(self.cron_job.revision);
         let (key, body) = (self.cron_job.key(), Payload::Object(body));
         let call = Call::Update { resource: CRON_JOBS, key, part: Part::Status, body };
-        Next::Call(vec![call], Progress::Writing(end))
+        Next::Call(vec![call], Progress::UpdatingStatus(result))
     }
 }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use super::revision::{self, HASH_LABEL};
 use super::rollout::{Rollout, has_template, size};
 use super::status::{PROGRESSING, new_condition, progress_deadline};
-use super::sync::{Goal, Out, Waiting, note_revision, status_update, wait};
+use super::sync::{Goal, Out, Waiting, status_update, wait, write_revision};
 use crate::condition;
 use crate::controller::{Ctx, Next, Replies};
 use crate::ownership::controller_ref;
@@ -83,7 +83,7 @@ pub(super) fn on_created(
         Ok(Some(created)) => created,
         Ok(None) => return Next::Done,
         Err(status) if status.is_already_exists() => {
-            return on_name_taken(ctx, rollout, &set.key(), status);
+            return on_already_exists(ctx, rollout, &set.key(), status);
         }
         Err(status) => return on_create_failed(ctx, rollout, set, status),
     };
@@ -98,12 +98,17 @@ pub(super) fn on_created(
         new_condition(PROGRESSING, ("True", "NewReplicaSetCreated"), message, ctx.now)
     });
     let revision = revision::revision(created.meta());
-    note_revision(ctx, rollout, revision, condition, Goal::Roll)
+    write_revision(ctx, rollout, revision, condition, Goal::Roll)
 }
 
 /// Handles AlreadyExists: either the cache was stale and the ReplicaSet is the right one, or the
 /// template hash collided.
-fn on_name_taken(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout, key: &Key, status: &Status) -> Out {
+fn on_already_exists(
+    ctx: &mut Ctx<'_, Key>,
+    mut rollout: Rollout,
+    key: &Key,
+    status: &Status,
+) -> Out {
     let Some(set) = ctx.caches.get::<ReplicaSet>(key) else {
         return Next::Failed(Status::not_found(Resource::REPLICASETS, key.name()).message);
     };
@@ -112,14 +117,14 @@ fn on_name_taken(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout, key: &Key, status
     if is_ours && has_template(&set, deployment) {
         let revision = revision::revision(set.meta());
         rollout.put(set.object());
-        return note_revision(ctx, rollout, revision, None, Goal::Roll);
+        return write_revision(ctx, rollout, revision, None, Goal::Roll);
     }
     ctx.log(deployment.object(), "Found a hash collision - bumping collisionCount", &[]);
     rollout.set_status(|status| {
         status.collision_count = Some(status.collision_count.unwrap_or_default() + 1);
     });
     let error = status.message.clone();
-    wait(vec![status_update(&rollout)], rollout, Waiting::FailureNoted(error))
+    wait(vec![status_update(&rollout)], rollout, Waiting::FailureWritten(error))
 }
 
 fn on_create_failed(
@@ -141,5 +146,5 @@ fn on_create_failed(
     let reason = ("False", "ReplicaSetCreateError");
     let condition = new_condition(PROGRESSING, reason, message, ctx.now);
     rollout.set_status(|status| status.conditions = condition::set(&status.conditions, condition));
-    wait(vec![status_update(&rollout)], rollout, Waiting::FailureNoted(error.clone()))
+    wait(vec![status_update(&rollout)], rollout, Waiting::FailureWritten(error.clone()))
 }

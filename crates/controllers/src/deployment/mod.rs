@@ -5,8 +5,8 @@
 //!
 //! Models pkg/controller/deployment.
 
-mod changes;
 mod create;
+mod handlers;
 mod revision;
 mod rollout;
 mod status;
@@ -44,8 +44,8 @@ impl Controller for Deployments {
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         match delta.object().resource() {
             Resource::DEPLOYMENTS => queue.add(delta.object().key()),
-            Resource::REPLICASETS => changes::on_replica_set(delta, caches, queue),
-            Resource::PODS => changes::on_pod(delta, caches, queue),
+            Resource::REPLICASETS => handlers::on_replica_set(delta, caches, queue),
+            Resource::PODS => handlers::on_pod(delta, caches, queue),
             _ => {}
         }
     }

@@ -70,13 +70,13 @@ pub(super) fn annotate(deployment: &ObjectMeta, set: &ObjectMeta, new_revision: 
     annotations = annotations.with(REVISION, new_revision.to_string());
     if let Some(old) = old {
         let history = set.annotation(REVISION_HISTORY).unwrap_or_default();
-        annotations = annotations.with(REVISION_HISTORY, longer(history, old));
+        annotations = annotations.with(REVISION_HISTORY, append_history(history, old));
     }
     annotations
 }
 
 /// Appends a revision to a history, dropping the oldest entries to fit the length limit.
-fn longer(history: &str, revision: &str) -> Str {
+fn append_history(history: &str, revision: &str) -> Str {
     if history.is_empty() {
         return revision.into();
     }
@@ -90,8 +90,8 @@ fn longer(history: &str, revision: &str) -> Str {
 
 /// Returns whether a Deployment annotation is excluded from copying to its ReplicaSets.
 fn is_skipped(key: &str) -> bool {
-    let own = [REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS];
-    own.contains(&key) || key == LAST_APPLIED || key == ROLLBACK_TO
+    let managed = [REVISION, REVISION_HISTORY, DESIRED_REPLICAS, MAX_REPLICAS];
+    managed.contains(&key) || key == LAST_APPLIED || key == ROLLBACK_TO
 }
 
 #[cfg(test)]
@@ -103,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn copies_what_is_the_sets_business_and_counts_revisions() {
+    fn copies_annotations_and_tracks_revisions() {
         let deployment = meta(StrMap::from([
             ("kubernetes.io/change-cause", "first"),
             (REVISION, "1"),
@@ -111,22 +111,22 @@ mod tests {
         ]));
         let first = annotate(&deployment, &meta(StrMap::default()), 1);
         assert_eq!(first, StrMap::from([(REVISION, "1"), ("kubernetes.io/change-cause", "first")]));
-        let back = annotate(&deployment, &meta(first.clone()), 3);
+        let rolled_back = annotate(&deployment, &meta(first.clone()), 3);
         let expected = StrMap::from([
             (REVISION, "3"),
             (REVISION_HISTORY, "1"),
             ("kubernetes.io/change-cause", "first"),
         ]);
-        assert_eq!(back, expected);
-        let again = annotate(&deployment, &meta(back.clone()), 5);
+        assert_eq!(rolled_back, expected);
+        let again = annotate(&deployment, &meta(rolled_back.clone()), 5);
         assert_eq!(again.get(REVISION_HISTORY).map(Str::as_str), Some("1,3"));
-        assert_eq!(annotate(&deployment, &meta(back.clone()), 2), back);
+        assert_eq!(annotate(&deployment, &meta(rolled_back.clone()), 2), rolled_back);
     }
 
     #[test]
-    fn a_history_stays_short() {
+    fn history_is_truncated() {
         let long = vec!["12345"; 400].join(",");
-        let longer = longer(&long, "9");
-        assert!(longer.len() <= HISTORY_MAX && longer.ends_with("12345,9"));
+        let history = append_history(&long, "9");
+        assert!(history.len() <= HISTORY_MAX && history.ends_with("12345,9"));
     }
 }

@@ -25,7 +25,7 @@ pub(super) struct Rollout {
 
 /// A scale operation on one ReplicaSet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) struct Scaling {
+pub(super) struct ScaleStep {
     /// The ReplicaSet's UID.
     pub(super) set: Uid,
     /// The new replica count.
@@ -72,8 +72,8 @@ impl Rollout {
     /// Inserts or replaces a ReplicaSet from an API response.
     pub(super) fn put(&mut self, object: &Object) {
         let Some(set) = object.typed::<ReplicaSet>() else { return };
-        match self.sets.iter_mut().find(|known| known.uid() == set.uid()) {
-            Some(known) => *known = set,
+        match self.sets.iter_mut().find(|existing| existing.uid() == set.uid()) {
+            Some(existing) => *existing = set,
             None => self.sets.push(set),
         }
         self.sort();
@@ -134,17 +134,17 @@ impl Rollout {
 
     /// Returns the steps that scale down old ReplicaSets as far as availability allows, unhealthy
     /// replicas first. Models reconcileOldReplicaSets.
-    pub(super) fn shrink_old(&self, new: &Typed<ReplicaSet>) -> Vec<Scaling> {
+    pub(super) fn scale_down_old(&self, new: &Typed<ReplicaSet>) -> Vec<ScaleStep> {
         let old: Vec<_> = self.old_sets().into_iter().filter(|set| size(set) > 0).collect();
         let min_available = self.replicas() - self.max_unavailable();
         let new_unavailable = size(new) - new.status.available_replicas;
-        let max_shrunk = total(self.sets.iter()) - min_available - new_unavailable;
-        if old.is_empty() || max_shrunk <= 0 {
+        let max_scale_down = total(self.sets.iter()) - min_available - new_unavailable;
+        if old.is_empty() || max_scale_down <= 0 {
             return Vec::new();
         }
         let mut steps = Vec::new();
         let mut sizes: Vec<i32> = old.iter().map(|set| size(set)).collect();
-        let mut left = max_shrunk;
+        let mut left = max_scale_down;
         for (set, size) in old.iter().zip(&mut sizes) {
             let unhealthy = *size - set.status.available_replicas;
             // The status still counts pods from before the last scale-down, so availability is
@@ -156,7 +156,7 @@ impl Rollout {
             if by > 0 {
                 *size -= by;
                 left -= by;
-                steps.push(Scaling { set: set.uid(), to: *size, annotate: false });
+                steps.push(ScaleStep { set: set.uid(), to: *size, annotate: false });
             }
         }
         let all = old.iter().copied().chain([new]);
@@ -167,7 +167,7 @@ impl Rollout {
             if by > 0 {
                 *size -= by;
                 left -= by;
-                steps.push(Scaling { set: set.uid(), to: *size, annotate: false });
+                steps.push(ScaleStep { set: set.uid(), to: *size, annotate: false });
             }
         }
         steps
@@ -175,8 +175,9 @@ impl Rollout {
 
     /// Returns the steps that apply a change of `spec.replicas` without advancing the rollout.
     /// Models scale.
-    pub(super) fn resize(&self) -> Vec<Scaling> {
-        let plain = |set: &Typed<ReplicaSet>, to| Scaling { set: set.uid(), to, annotate: false };
+    pub(super) fn resize(&self) -> Vec<ScaleStep> {
+        let scale_to =
+            |set: &Typed<ReplicaSet>, to| ScaleStep { set: set.uid(), to, annotate: false };
         let (replicas, new, old) = (self.replicas(), self.new_set(), self.old_sets());
         let active: Vec<_> = self.sets.iter().filter(|set| size(set) > 0).collect();
         let only = match &active[..] {
@@ -186,13 +187,13 @@ impl Rollout {
             _ => None,
         };
         if let Some(set) = only {
-            return vec![plain(set, replicas)];
+            return vec![scale_to(set, replicas)];
         }
         if new.is_some_and(|new| self.is_saturated(new)) {
-            return old.iter().filter(|set| size(set) > 0).map(|set| plain(set, 0)).collect();
+            return old.iter().filter(|set| size(set) > 0).map(|set| scale_to(set, 0)).collect();
         }
         if active.len() > 1 && self.is_rolling() {
-            self.resize_in_proportion(active)
+            self.scale_proportionally(active)
         } else {
             vec![]
         }
@@ -207,7 +208,7 @@ impl Rollout {
     }
 
     /// Distributes the replicas to add or remove among the ReplicaSets in proportion to their size.
-    fn resize_in_proportion(&self, mut active: Vec<&Typed<ReplicaSet>>) -> Vec<Scaling> {
+    fn scale_proportionally(&self, mut active: Vec<&Typed<ReplicaSet>>) -> Vec<ScaleStep> {
         let replicas = self.replicas();
         let allowed = if replicas > 0 { replicas + self.max_surge() } else { 0 };
         let to_add = allowed - total(active.iter().copied());
@@ -226,8 +227,11 @@ impl Rollout {
         if let Some(first) = sizes.first_mut() {
             *first = (*first + to_add - added).max(0);
         }
-        let scaling =
-            |(set, to): (&&Typed<ReplicaSet>, i32)| Scaling { set: set.uid(), to, annotate: true };
+        let scaling = |(set, to): (&&Typed<ReplicaSet>, i32)| ScaleStep {
+            set: set.uid(),
+            to,
+            annotate: true,
+        };
         active.iter().zip(sizes).map(scaling).collect()
     }
 
@@ -249,16 +253,16 @@ impl Rollout {
         }
         let before = revision::max_replicas(set.meta()).filter(|max| *max != 0);
         let before = i64::from(before.unwrap_or(self.deployment.status.replicas).max(1));
-        let hundredfold = i64::from(size(set)) * i64::from(self.replicas() + self.max_surge());
+        let numerator = i64::from(size(set)) * i64::from(self.replicas() + self.max_surge());
         // The division rounds to the nearest integer, halves up.
-        ((2 * hundredfold + before) / (2 * before)) as i32 - size(set)
+        ((2 * numerator + before) / (2 * before)) as i32 - size(set)
     }
 
     /// Returns whether an active ReplicaSet's `desired-replicas` annotation differs from
     /// `spec.replicas`. Models isScalingEvent.
-    pub(super) fn is_resized(&self) -> bool {
+    pub(super) fn is_scaling_event(&self) -> bool {
         self.sets.iter().filter(|set| size(set) > 0).any(|set| {
-            revision::desired_replicas(set.meta()).is_some_and(|known| known != self.replicas())
+            revision::desired_replicas(set.meta()).is_some_and(|desired| desired != self.replicas())
         })
     }
 
@@ -395,10 +399,10 @@ mod tests {
     }
 
     #[test]
-    fn shrinks_old_sets_unhealthy_pods_first() {
+    fn scales_down_unhealthy_replicas_first() {
         let check = |replicas, bounds, sets: &[Set], expected: &[(u128, i32)]| {
             let rollout = rollout(replicas, bounds, sets);
-            let steps = rollout.shrink_old(rollout.new_set().unwrap());
+            let steps = rollout.scale_down_old(rollout.new_set().unwrap());
             let steps: Vec<_> = steps.iter().map(|step| (step.set.0, step.to)).collect();
             assert_eq!(steps, expected);
         };
@@ -422,7 +426,7 @@ mod tests {
     }
 
     #[test]
-    fn shares_a_resize_in_proportion() {
+    fn scales_proportionally() {
         let check = |replicas, sets: &[Set], expected: &[(u128, i32)]| {
             let rollout = rollout(replicas, ("3", "2"), sets);
             let mut steps: Vec<_> =

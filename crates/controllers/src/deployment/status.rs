@@ -80,7 +80,7 @@ pub(super) fn calculate_progress(rollout: &Rollout, now: Time) -> DeploymentStat
     let was_complete = status.replicas == status.updated_replicas
         && current.is_some_and(|current| current.reason == NEW_SET_AVAILABLE);
     if let Some(deadline) = deadline.filter(|_| !was_complete) {
-        note_progress(rollout, &mut status, deadline, now);
+        set_progressing_condition(rollout, &mut status, deadline, now);
     }
     status.conditions = match replica_failure(rollout) {
         Some(failure) => condition::set(&status.conditions, failure),
@@ -113,7 +113,12 @@ pub(super) fn is_complete(deployment: &Typed<Deployment>, status: &DeploymentSta
     counts == [replicas; 3] && status.observed_generation >= deployment.meta().generation
 }
 
-fn note_progress(rollout: &Rollout, status: &mut DeploymentStatus, deadline: i32, now: Time) {
+fn set_progressing_condition(
+    rollout: &Rollout,
+    status: &mut DeploymentStatus,
+    deadline: i32,
+    now: Time,
+) {
     let deployment = &rollout.deployment;
     let name = match rollout.new_set() {
         Some(set) => format!("ReplicaSet {}", orrery_api::quote(set.name())),
@@ -126,20 +131,21 @@ fn note_progress(rollout: &Rollout, status: &mut DeploymentStatus, deadline: i32
         status.conditions = condition::set(&status.conditions, done);
     } else if is_progressing(&deployment.status, status) {
         let message = format!("{name} is progressing.");
-        let mut on = new_condition(PROGRESSING, ("True", "ReplicaSetUpdated"), message, now);
+        let mut progressing =
+            new_condition(PROGRESSING, ("True", "ReplicaSetUpdated"), message, now);
         if let Some(current) = current {
             if current.status == "True" {
-                on.last_transition_time = current.last_transition_time;
+                progressing.last_transition_time = current.last_transition_time;
             }
             // The condition is removed first so that `lastUpdateTime` advances even if the reason
             // is unchanged.
             status.conditions = condition::without(&status.conditions, PROGRESSING);
         }
-        status.conditions = condition::set(&status.conditions, on);
+        status.conditions = condition::set(&status.conditions, progressing);
     } else if has_timed_out(status, deadline, now) {
         let message = format!("{name} has timed out progressing.");
-        let out = new_condition(PROGRESSING, ("False", TIMED_OUT), message, now);
-        status.conditions = condition::set(&status.conditions, out);
+        let timed_out = new_condition(PROGRESSING, ("False", TIMED_OUT), message, now);
+        status.conditions = condition::set(&status.conditions, timed_out);
     }
 }
 
@@ -174,17 +180,17 @@ fn replica_failure(rollout: &Rollout) -> Option<Condition> {
 
 /// Returns the scaled-down old ReplicaSets beyond `revisionHistoryLimit`, lowest revision first.
 /// Models cleanupDeployment.
-pub(super) fn superfluous(rollout: &Rollout) -> Vec<&Typed<ReplicaSet>> {
+pub(super) fn sets_to_clean_up(rollout: &Rollout) -> Vec<&Typed<ReplicaSet>> {
     let limit = rollout.deployment.spec.revision_history_limit.filter(|limit| *limit != i32::MAX);
     let Some(limit) = limit else { return Vec::new() };
     let mut old = rollout.old_sets();
     old.retain(|set| !set.meta().is_deleting());
-    let beyond = old.len().saturating_sub(limit.max(0) as usize);
+    let excess = old.len().saturating_sub(limit.max(0) as usize);
     old.shared_sort_by_key(|set| revision::revision(set.meta()));
     let is_idle = |set: &&Typed<ReplicaSet>| {
         set.status.replicas == 0
             && super::rollout::size(set) == 0
             && set.meta().generation <= set.status.observed_generation
     };
-    old.into_iter().take(beyond).filter(is_idle).collect()
+    old.into_iter().take(excess).filter(is_idle).collect()
 }

@@ -9,7 +9,7 @@
 
 use super::create::{create, on_created};
 use super::revision::{self, REVISION};
-use super::rollout::{Rollout, Scaling, size, with_spec};
+use super::rollout::{Rollout, ScaleStep, size, with_spec};
 use super::status::{self, PROGRESSING, TIMED_OUT, new_condition, progress_deadline};
 use crate::condition;
 use crate::controller::{Ctx, Next, Replies};
@@ -34,19 +34,19 @@ pub(super) enum Waiting {
     /// The patches that adopt and release ReplicaSets.
     Claims,
     /// The status update that sets the paused or resumed condition.
-    PauseNoted,
+    PausedConditionWritten,
     /// The update of the new ReplicaSet's annotations.
     Annotated(Goal),
     /// The update of the Deployment's revision and its `Progressing` condition.
-    Noted(Goal),
+    RevisionWritten(Goal),
     /// The creation of the new ReplicaSet.
     Created(Object),
     /// The status update that records a failure; the sync then fails with this error.
-    FailureNoted(Str),
+    FailureWritten(Str),
     /// The update that scales one ReplicaSet, with the remaining scaling steps.
-    Scaled(Scaling, Vec<Scaling>, Then),
+    Scaled(ScaleStep, Vec<ScaleStep>, AfterScaling),
     /// The deletions of old ReplicaSets.
-    Cleaned(Then),
+    Cleaned(AfterScaling),
     /// The final status update.
     StatusWritten,
 }
@@ -66,7 +66,7 @@ pub(super) enum Goal {
 
 /// The stage that follows scaling.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Then {
+pub(super) enum AfterScaling {
     /// Write the rollout status.
     Progress,
     /// Clean up if the rollout is complete, then write the rollout status.
@@ -96,7 +96,7 @@ pub(super) fn begin(ctx: &mut Ctx<'_, Key>, key: &Key) -> Out {
 pub(super) fn resume(ctx: &mut Ctx<'_, Key>, progress: Progress, replies: &Replies) -> Out {
     let Progress { mut rollout, waiting } = progress;
     match waiting {
-        Waiting::Recheck => match ownership::may_adopt(rollout.deployment.object(), replies) {
+        Waiting::Recheck => match ownership::can_adopt(rollout.deployment.object(), replies) {
             Ok(()) => {
                 let claims = claims(ctx, &rollout);
                 claim(ctx, rollout, claims)
@@ -106,25 +106,25 @@ pub(super) fn resume(ctx: &mut Ctx<'_, Key>, progress: Progress, replies: &Repli
         Waiting::Claims => match ownership::adopted(rollout.deployment.object(), replies) {
             Ok(adopted) => {
                 let owned = claims(ctx, &rollout).owned;
-                claimed(ctx, rollout, ownership::with_adopted(owned, adopted))
+                on_claimed(ctx, rollout, ownership::with_adopted(owned, adopted))
             }
             Err(error) => Next::Failed(error),
         },
         Waiting::Created(set) => on_created(ctx, rollout, &set, replies),
-        Waiting::FailureNoted(error) => Next::Failed(error),
+        Waiting::FailureWritten(error) => Next::Failed(error),
         Waiting::Scaled(step, rest, then) => on_scaled(ctx, rollout, (step, rest, then), replies),
-        Waiting::Cleaned(then) => match replies.refusal(|status| !status.is_not_found()) {
+        Waiting::Cleaned(then) => match replies.first_error(|status| !status.is_not_found()) {
             Some(status) => Next::refused(status),
-            None => tell(ctx, &rollout, then),
+            None => sync_status(ctx, &rollout, then),
         },
         waiting => match (replies.object(), waiting) {
             (Err(status), _) => Next::refused(status),
-            (Ok(_), Waiting::PauseNoted) => route(ctx, rollout),
+            (Ok(_), Waiting::PausedConditionWritten) => sync_claimed(ctx, rollout),
             (Ok(set), Waiting::Annotated(goal)) => {
                 set.into_iter().for_each(|set| rollout.put(set));
-                note(ctx, rollout, goal)
+                copy_revision(ctx, rollout, goal)
             }
-            (Ok(_), Waiting::Noted(goal)) => go(ctx, rollout, goal),
+            (Ok(_), Waiting::RevisionWritten(goal)) => dispatch(ctx, rollout, goal),
             (Ok(_), _) => Next::Done,
         },
     }
@@ -146,7 +146,7 @@ fn claims(ctx: &Ctx<'_, Key>, rollout: &Rollout) -> Claims {
 /// Adopts and releases ReplicaSets. Models claimReplicaSets.
 fn claim(ctx: &mut Ctx<'_, Key>, rollout: Rollout, claims: Claims) -> Out {
     match claims.calls(rollout.deployment.object()) {
-        calls if calls.is_empty() => claimed(ctx, rollout, claims.owned),
+        calls if calls.is_empty() => on_claimed(ctx, rollout, claims.owned),
         calls => wait(calls, rollout, Waiting::Claims),
     }
 }
@@ -163,24 +163,24 @@ fn selects_everything(ctx: &mut Ctx<'_, Key>, deployment: Typed<Deployment>) -> 
     wait(vec![status_update(&rollout)], rollout, Waiting::StatusWritten)
 }
 
-fn claimed(ctx: &mut Ctx<'_, Key>, rollout: Rollout, sets: Vec<Object>) -> Out {
+fn on_claimed(ctx: &mut Ctx<'_, Key>, rollout: Rollout, sets: Vec<Object>) -> Out {
     let sets = sets.iter().filter_map(Object::typed).collect();
     let rollout = Rollout::new(rollout.deployment, sets);
     if rollout.deployment.meta().is_deleting() {
-        return revise(ctx, rollout, Goal::Status);
+        return sync_revision(ctx, rollout, Goal::Status);
     }
-    note_pause(ctx, rollout)
+    check_paused_conditions(ctx, rollout)
 }
 
 /// Sets the paused or resumed condition, so that time spent paused does not count toward the
 /// progress deadline. Models checkPausedConditions.
-fn note_pause(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout) -> Out {
+fn check_paused_conditions(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout) -> Out {
     let deployment = &rollout.deployment;
     let current = condition::find(&deployment.status.conditions, PROGRESSING);
-    let is_told = |reason| current.is_some_and(|current| current.reason == reason);
-    let (paused, told) = (deployment.spec.paused, is_told("DeploymentPaused"));
-    if progress_deadline(deployment).is_none() || is_told(TIMED_OUT) || paused == told {
-        return route(ctx, rollout);
+    let has_reason = |reason| current.is_some_and(|current| current.reason == reason);
+    let (paused, was_paused) = (deployment.spec.paused, has_reason("DeploymentPaused"));
+    if progress_deadline(deployment).is_none() || has_reason(TIMED_OUT) || paused == was_paused {
+        return sync_claimed(ctx, rollout);
     }
     let (reason, message) = if paused {
         ("DeploymentPaused", "Deployment is paused")
@@ -189,23 +189,23 @@ fn note_pause(ctx: &mut Ctx<'_, Key>, mut rollout: Rollout) -> Out {
     };
     let condition = new_condition(PROGRESSING, ("Unknown", reason), message, ctx.now);
     rollout.set_status(|status| status.conditions = condition::set(&status.conditions, condition));
-    wait(vec![status_update(&rollout)], rollout, Waiting::PauseNoted)
+    wait(vec![status_update(&rollout)], rollout, Waiting::PausedConditionWritten)
 }
 
-fn route(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
+fn sync_claimed(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let goal = if rollout.deployment.spec.paused { Goal::Resize } else { Goal::Decide };
-    revise(ctx, rollout, goal)
+    sync_revision(ctx, rollout, goal)
 }
 
 /// Updates the annotations and `minReadySeconds` of the new ReplicaSet. Models getNewReplicaSet for
 /// a ReplicaSet that already exists.
-fn revise(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
-    let Some(new) = rollout.new_set() else { return go(ctx, rollout, goal) };
+fn sync_revision(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
+    let Some(new) = rollout.new_set() else { return dispatch(ctx, rollout, goal) };
     let deployment = &rollout.deployment;
     let annotations = revision::annotate(deployment.meta(), new.meta(), rollout.next_revision());
     let min_ready_seconds = deployment.spec.min_ready_seconds;
     if annotations == new.meta().annotations && new.spec.min_ready_seconds == min_ready_seconds {
-        return note(ctx, rollout, goal);
+        return copy_revision(ctx, rollout, goal);
     }
     let set = with_spec(new, |spec| spec.min_ready_seconds = min_ready_seconds);
     let set = set.with_meta(|meta| meta.annotations = annotations);
@@ -213,20 +213,20 @@ fn revise(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
 }
 
 /// Copies the revision of the new ReplicaSet to the Deployment.
-fn note(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
-    let Some(new) = rollout.new_set() else { return go(ctx, rollout, goal) };
+fn copy_revision(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
+    let Some(new) = rollout.new_set() else { return dispatch(ctx, rollout, goal) };
     let deployment = &rollout.deployment;
-    let known = condition::find(&deployment.status.conditions, PROGRESSING);
-    let found = (progress_deadline(deployment).is_some() && known.is_none()).then(|| {
+    let current = condition::find(&deployment.status.conditions, PROGRESSING);
+    let found = (progress_deadline(deployment).is_some() && current.is_none()).then(|| {
         let message = format!("Found new replica set {}", quote(new.name()));
         new_condition(PROGRESSING, ("True", "FoundNewReplicaSet"), message, ctx.now)
     });
     let revision = revision::revision(new.meta());
-    note_revision(ctx, rollout, revision, found, goal)
+    write_revision(ctx, rollout, revision, found, goal)
 }
 
 /// Writes the revision annotation and the optional condition to the Deployment.
-pub(super) fn note_revision(
+pub(super) fn write_revision(
     ctx: &mut Ctx<'_, Key>,
     mut rollout: Rollout,
     revision: i64,
@@ -236,7 +236,7 @@ pub(super) fn note_revision(
     let revision: Str = revision.to_string().into();
     let annotations = &rollout.deployment.meta().annotations;
     if annotations.get(REVISION) == Some(&revision) && condition.is_none() {
-        return go(ctx, rollout, goal);
+        return dispatch(ctx, rollout, goal);
     }
     let annotations = annotations.with(REVISION, revision);
     rollout.deployment = rollout.deployment.with_meta(|meta| meta.annotations = annotations);
@@ -245,59 +245,64 @@ pub(super) fn note_revision(
             status.conditions = condition::set(&status.conditions, condition);
         });
     }
-    wait(vec![status_update(&rollout)], rollout, Waiting::Noted(goal))
+    wait(vec![status_update(&rollout)], rollout, Waiting::RevisionWritten(goal))
 }
 
-fn go(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
+fn dispatch(ctx: &mut Ctx<'_, Key>, rollout: Rollout, goal: Goal) -> Out {
     match goal {
-        Goal::Status => tell(ctx, &rollout, Then::Resized),
+        Goal::Status => sync_status(ctx, &rollout, AfterScaling::Resized),
         Goal::Resize => resize(ctx, rollout),
-        Goal::Decide if rollout.is_resized() => resize(ctx, rollout),
-        Goal::Decide | Goal::Roll if rollout.is_rolling() => roll(ctx, rollout),
-        Goal::Decide | Goal::Roll => recreate(ctx, rollout),
+        Goal::Decide if rollout.is_scaling_event() => resize(ctx, rollout),
+        Goal::Decide | Goal::Roll if rollout.is_rolling() => rollout_rolling(ctx, rollout),
+        Goal::Decide | Goal::Roll => rollout_recreate(ctx, rollout),
     }
 }
 
 fn resize(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let steps = rollout.resize();
-    scale(ctx, rollout, steps, Then::Resized)
+    scale(ctx, rollout, steps, AfterScaling::Resized)
 }
 
 /// Advances a rolling update; one sync scales either up or down. Models rolloutRolling.
-fn roll(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
+fn rollout_rolling(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let Some(new) = rollout.new_set() else { return create(ctx, rollout) };
     let (current, replicas) = (size(new), rollout.replicas());
     let to = if current > replicas { replicas } else { rollout.new_set_size(current) };
     if to != current {
-        let step = Scaling { set: new.uid(), to, annotate: false };
-        return scale(ctx, rollout, vec![step], Then::Progress);
+        let step = ScaleStep { set: new.uid(), to, annotate: false };
+        return scale(ctx, rollout, vec![step], AfterScaling::Progress);
     }
-    let steps = rollout.shrink_old(new);
-    let then = if steps.is_empty() { Then::Finish } else { Then::Progress };
+    let steps = rollout.scale_down_old(new);
+    let then = if steps.is_empty() { AfterScaling::Finish } else { AfterScaling::Progress };
     scale(ctx, rollout, steps, then)
 }
 
 /// Stops all old pods, then starts the new ones. Models rolloutRecreate.
-fn recreate(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
+fn rollout_recreate(ctx: &mut Ctx<'_, Key>, rollout: Rollout) -> Out {
     let old = rollout.old_sets();
     let active = old.iter().filter(|set| size(set) > 0);
-    let to_nothing = |set: &&Typed<ReplicaSet>| Scaling { set: set.uid(), to: 0, annotate: false };
-    let steps: Vec<_> = active.map(to_nothing).collect();
+    let to_zero = |set: &&Typed<ReplicaSet>| ScaleStep { set: set.uid(), to: 0, annotate: false };
+    let steps: Vec<_> = active.map(to_zero).collect();
     if !steps.is_empty() {
-        return scale(ctx, rollout, steps, Then::Progress);
+        return scale(ctx, rollout, steps, AfterScaling::Progress);
     }
-    let runs = |pod: &Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
+    let is_running = |pod: &Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
     let pods = |set: &&Typed<ReplicaSet>| ctx.caches.controlled_by(Resource::PODS, set.uid());
-    if old.iter().any(|set| set.status.replicas > 0) || old.iter().flat_map(pods).any(runs) {
-        return tell(ctx, &rollout, Then::Progress);
+    if old.iter().any(|set| set.status.replicas > 0) || old.iter().flat_map(pods).any(is_running) {
+        return sync_status(ctx, &rollout, AfterScaling::Progress);
     }
     let Some(new) = rollout.new_set() else { return create(ctx, rollout) };
-    let step = Scaling { set: new.uid(), to: rollout.replicas(), annotate: false };
-    scale(ctx, rollout, vec![step], Then::Finish)
+    let step = ScaleStep { set: new.uid(), to: rollout.replicas(), annotate: false };
+    scale(ctx, rollout, vec![step], AfterScaling::Finish)
 }
 
 /// Scales ReplicaSets one at a time. Models scaleReplicaSetAndRecordEvent.
-fn scale(ctx: &mut Ctx<'_, Key>, rollout: Rollout, mut steps: Vec<Scaling>, then: Then) -> Out {
+fn scale(
+    ctx: &mut Ctx<'_, Key>,
+    rollout: Rollout,
+    mut steps: Vec<ScaleStep>,
+    then: AfterScaling,
+) -> Out {
     while !steps.is_empty() {
         let step = steps.remove(0);
         if let Some(set) = scaled(&rollout, step) {
@@ -306,12 +311,12 @@ fn scale(ctx: &mut Ctx<'_, Key>, rollout: Rollout, mut steps: Vec<Scaling>, then
         }
     }
     match then {
-        Then::Progress => tell(ctx, &rollout, then),
-        Then::Finish => {
+        AfterScaling::Progress => sync_status(ctx, &rollout, then),
+        AfterScaling::Finish => {
             let done = status::is_complete(&rollout.deployment, &rollout.deployment.status);
             clean_up(ctx, rollout, done, then)
         }
-        Then::Resized => {
+        AfterScaling::Resized => {
             let paused = rollout.deployment.spec.paused;
             clean_up(ctx, rollout, paused, then)
         }
@@ -319,7 +324,7 @@ fn scale(ctx: &mut Ctx<'_, Key>, rollout: Rollout, mut steps: Vec<Scaling>, then
 }
 
 /// Returns the ReplicaSet with `step` applied, or `None` if it needs no update.
-fn scaled(rollout: &Rollout, step: Scaling) -> Option<Typed<ReplicaSet>> {
+fn scaled(rollout: &Rollout, step: ScaleStep) -> Option<Typed<ReplicaSet>> {
     let set = rollout.set(step.set)?;
     let replicas = rollout.replicas();
     let max = replicas + rollout.max_surge();
@@ -335,26 +340,26 @@ fn scaled(rollout: &Rollout, step: Scaling) -> Option<Typed<ReplicaSet>> {
 fn on_scaled(
     ctx: &mut Ctx<'_, Key>,
     mut rollout: Rollout,
-    (step, rest, then): (Scaling, Vec<Scaling>, Then),
+    (step, rest, then): (ScaleStep, Vec<ScaleStep>, AfterScaling),
     replies: &Replies,
 ) -> Out {
     let set = match replies.object() {
         Ok(set) => set,
         // A failed scale-down of an old ReplicaSet is retried on the next change.
         Err(_)
-            if then == Then::Progress
+            if then == AfterScaling::Progress
                 && rollout.new_set().is_none_or(|new| new.uid() != step.set) =>
         {
-            return scale(ctx, rollout, Vec::new(), Then::Finish);
+            return scale(ctx, rollout, Vec::new(), AfterScaling::Finish);
         }
         Err(status) => return Next::refused(status),
     };
     let from = rollout.set(step.set).map_or(0, size);
     if let Some(set) = set {
         if from != step.to {
-            let way = if step.to > from { "up" } else { "down" };
+            let direction = if step.to > from { "up" } else { "down" };
             let (name, to) = (set.name(), step.to);
-            let message = format!("Scaled {way} replica set {name} from {from} to {to}");
+            let message = format!("Scaled {direction} replica set {name} from {from} to {to}");
             ctx.normal(rollout.deployment.object(), "ScalingReplicaSet", message);
         }
         rollout.put(set);
@@ -363,10 +368,10 @@ fn on_scaled(
 }
 
 /// Deletes the old ReplicaSets beyond `revisionHistoryLimit`, if `is_due`.
-fn clean_up(ctx: &mut Ctx<'_, Key>, rollout: Rollout, is_time: bool, then: Then) -> Out {
-    let sets = if is_time { status::superfluous(&rollout) } else { Vec::new() };
+fn clean_up(ctx: &mut Ctx<'_, Key>, rollout: Rollout, is_due: bool, then: AfterScaling) -> Out {
+    let sets = if is_due { status::sets_to_clean_up(&rollout) } else { Vec::new() };
     if sets.is_empty() {
-        return tell(ctx, &rollout, then);
+        return sync_status(ctx, &rollout, then);
     }
     ctx.log(
         rollout.deployment.object(),
@@ -383,17 +388,20 @@ fn clean_up(ctx: &mut Ctx<'_, Key>, rollout: Rollout, is_time: bool, then: Then)
 }
 
 /// Writes the status if it changed; otherwise requeues a stuck rollout for its progress deadline.
-fn tell(ctx: &mut Ctx<'_, Key>, rollout: &Rollout, then: Then) -> Out {
+fn sync_status(ctx: &mut Ctx<'_, Key>, rollout: &Rollout, then: AfterScaling) -> Out {
     let new: DeploymentStatus = match then {
-        Then::Resized => status::calculate(rollout, ctx.now),
-        Then::Progress | Then::Finish => status::calculate_progress(rollout, ctx.now),
+        AfterScaling::Resized => status::calculate(rollout, ctx.now),
+        AfterScaling::Progress | AfterScaling::Finish => {
+            status::calculate_progress(rollout, ctx.now)
+        }
     };
     if new != *rollout.deployment.status {
         let mut rollout = rollout.clone();
         rollout.set_status(|status| *status = new);
         return wait(vec![status_update(&rollout)], rollout, Waiting::StatusWritten);
     }
-    let check = (then != Then::Resized).then(|| status::next_progress_check(rollout, ctx.now));
+    let check =
+        (then != AfterScaling::Resized).then(|| status::next_progress_check(rollout, ctx.now));
     check.flatten().map_or(Next::Done, Next::Requeue)
 }
 

@@ -83,8 +83,8 @@ fn conditions(world: &World) -> Vec<String> {
 /// Returns the scaling events as `direction from-to`.
 fn scalings(world: &World) -> Vec<String> {
     let short = |message: &Str| {
-        let words: Vec<_> = message.split(' ').collect();
-        format!("{} {}-{}", words[1], words[6], words[8])
+        let tokens: Vec<_> = message.split(' ').collect();
+        format!("{} {}-{}", tokens[1], tokens[6], tokens[8])
     };
     let mut events: Vec<_> = world.all::<Event>();
     events.retain(|event| event.body.reason == "ScalingReplicaSet");
@@ -105,7 +105,7 @@ fn revisions(world: &World) -> Vec<(Str, Str)> {
 }
 
 #[test]
-fn makes_a_replica_set_that_makes_pods() {
+fn creates_a_replica_set_and_its_pods() {
     let mut world = world();
     world.create(deployment(3, "RollingUpdate", (1, 0)));
     world.run(4000);
@@ -122,8 +122,8 @@ fn makes_a_replica_set_that_makes_pods() {
     let deployment = world.get::<Deployment>("web").unwrap();
     let set = &world.all::<ReplicaSet>()[0];
     let annotation = |key: &str| set.meta().annotation(&format!("deployment.kubernetes.io/{key}"));
-    let told = ["revision", "desired-replicas", "max-replicas"].map(annotation);
-    assert_eq!(told, [Some("1"), Some("3"), Some("4")]);
+    let values = ["revision", "desired-replicas", "max-replicas"].map(annotation);
+    assert_eq!(values, [Some("1"), Some("3"), Some("4")]);
     assert_eq!(deployment.meta().annotation("deployment.kubernetes.io/revision"), Some("1"));
     assert_eq!(deployment.status.terminating_replicas, Some(0));
     let hash = set.meta().label("pod-template-hash").unwrap();
@@ -133,7 +133,7 @@ fn makes_a_replica_set_that_makes_pods() {
 }
 
 #[test]
-fn rolls_step_by_step() {
+fn rolls_out_step_by_step() {
     let check = |kind, bounds, expected: &[&str]| {
         let mut world = world();
         world.create(deployment(3, kind, bounds));
@@ -180,7 +180,7 @@ fn rolls_back_with_a_new_revision() {
 }
 
 #[test]
-fn keeps_as_much_history_as_it_may() {
+fn honors_the_revision_history_limit() {
     let mut world = world();
     world.create(deployment(1, "RollingUpdate", (1, 0)));
     change(&mut world, |spec| spec.revision_history_limit = Some(1));
@@ -194,7 +194,7 @@ fn keeps_as_much_history_as_it_may() {
 }
 
 #[test]
-fn says_when_it_hangs() {
+fn reports_an_exceeded_progress_deadline() {
     let mut world = world();
     world.pods_run = false;
     world.create(deployment(1, "RollingUpdate", (1, 0)));
@@ -217,7 +217,7 @@ fn says_when_it_hangs() {
 }
 
 #[test]
-fn resizes_in_the_middle_of_a_rollout_in_proportion() {
+fn scales_proportionally_during_a_rollout() {
     let mut world = world();
     world.create(deployment(10, "RollingUpdate", (3, 2)));
     world.run(8000);
@@ -237,7 +237,7 @@ fn resizes_in_the_middle_of_a_rollout_in_proportion() {
 }
 
 #[test]
-fn rests_while_paused() {
+fn does_not_roll_out_while_paused() {
     let mut world = world();
     world.create(deployment(2, "RollingUpdate", (1, 0)));
     world.run(4000);
@@ -255,9 +255,13 @@ fn rests_while_paused() {
 }
 
 #[test]
-fn passes_on_why_pods_cannot_be_made() {
+fn propagates_the_replica_failure_condition() {
     let mut world = world();
-    world.refuse.push(("create", Resource::PODS, Status::forbidden(Resource::PODS, "web-", "no")));
+    world.injected_errors.push((
+        "create",
+        Resource::PODS,
+        Status::forbidden(Resource::PODS, "web-", "no"),
+    ));
     world.create(deployment(1, "RollingUpdate", (1, 0)));
     world.run(3000);
     let deployment = world.get::<Deployment>("web").unwrap();
@@ -288,7 +292,7 @@ fn a_replica_set_of_the_same_name_counts_as_a_collision() {
 }
 
 #[test]
-fn a_long_name_is_cut_for_the_replica_set() {
+fn a_long_name_is_truncated_for_the_replica_set() {
     let mut world = world();
     let long = "a".repeat(250);
     world.create(deployment(1, "RollingUpdate", (1, 0)).with_meta(|meta| {
@@ -303,14 +307,14 @@ fn a_long_name_is_cut_for_the_replica_set() {
 }
 
 #[test]
-fn nothing_is_tried_again_in_a_namespace_that_goes() {
+fn does_not_retry_in_a_terminating_namespace() {
     let mut world = world();
-    let refusal = Status::forbidden(Resource::REPLICASETS, "web", "the namespace is going");
+    let error = Status::forbidden(Resource::REPLICASETS, "web", "the namespace is going");
     let reason = "NamespaceTerminating".into();
     let cause = Cause { reason, message: Str::default(), field: Str::default() };
-    let refusal = Status { causes: [cause].into(), ..refusal };
-    world.refuse.push(("create", Resource::REPLICASETS, refusal));
+    let error = Status { causes: [cause].into(), ..error };
+    world.injected_errors.push(("create", Resource::REPLICASETS, error));
     world.create(deployment(1, "RollingUpdate", (1, 0)));
     world.run(5000);
-    assert_eq!(world.asked("create replicasets"), 1);
+    assert_eq!(world.request_count("create replicasets"), 1);
 }

@@ -91,11 +91,11 @@ pub(super) fn endpoint(
         ..ObjectReference::default()
     };
     let zone = node.and_then(|node| node.meta().labels.get("topology.kubernetes.io/zone"));
-    let named = !pod.spec.hostname.is_empty() && pod.spec.subdomain == service.name();
+    let has_hostname = !pod.spec.hostname.is_empty() && pod.spec.subdomain == service.name();
     Some(Endpoint {
         addresses,
         conditions,
-        hostname: named.then(|| pod.spec.hostname.clone()),
+        hostname: has_hostname.then(|| pod.spec.hostname.clone()),
         node_name: Some(pod.spec.node_name.clone()).filter(|name| !name.is_empty()),
         target_ref: Some(target),
         zone: zone.filter(|zone| !zone.is_empty()).cloned(),
@@ -122,22 +122,22 @@ pub(crate) fn ports(service: &Service, pod: &Pod) -> Vec<EndpointPort> {
 
 /// Sorts ports into the order used in slices. Models endpointslice/util NewPortMapKey.
 pub(crate) fn sort_ports(ports: &mut [EndpointPort]) {
-    sort_by_hash(ports, |[name, port, protocol, above]| {
+    sort_by_hash(ports, |[name, port, protocol, app_protocol]| {
         format!(
             "(v1.EndpointPort){{Name:(*string){name} Protocol:(*v1.Protocol){protocol} \
-             Port:(*int32){port} AppProtocol:(*string){above}}}"
+             Port:(*int32){port} AppProtocol:(*string){app_protocol}}}"
         )
     });
 }
 
 /// Sorts ports by the MD5 hash of their Go dump, which `dump` builds from the name, number,
 /// protocol and app protocol. Models DeepHashObject.
-pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], shown: impl Fn([&str; 4]) -> String) {
+pub(crate) fn sort_by_hash(ports: &mut [EndpointPort], dump: impl Fn([&str; 4]) -> String) {
     let text = |field: &Option<Str>| field.clone().unwrap_or(Str::new_static("<nil>"));
     ports.shared_sort_by_cached_key(|port| {
         let (name, protocol) = (text(&port.name), text(&port.protocol));
-        let (number, above) = (port.port.unwrap_or(0).to_string(), text(&port.app_protocol));
-        Md5::digest(shown([&name, &number, &protocol, &above]))
+        let (number, app_protocol) = (port.port.unwrap_or(0).to_string(), text(&port.app_protocol));
+        Md5::digest(dump([&name, &number, &protocol, &app_protocol]))
     });
 }
 
@@ -150,6 +150,7 @@ fn find_port(pod: &Pod, port: &ServicePort) -> Option<i32> {
     let is_sidecar = |restart_policy: &Option<Str>| restart_policy.as_deref() == Some("Always");
     let sidecars = pod.spec.init_containers.iter().filter(|c| is_sidecar(&c.restart_policy));
     let all = pod.spec.containers.iter().chain(sidecars).flat_map(|c| c.ports.iter());
-    let mut named = all.filter(|known| known.name == *name && known.protocol == port.protocol);
-    named.next().map(|known| known.container_port)
+    let mut named =
+        all.filter(|candidate| candidate.name == *name && candidate.protocol == port.protocol);
+    named.next().map(|candidate| candidate.container_port)
 }

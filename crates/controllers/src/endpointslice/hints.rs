@@ -12,63 +12,65 @@ use orrery_api::{Key, Object, Str, Typed, Value};
 use orrery_sim::{Map, VecMap};
 
 /// The fraction by which the load on a zone's endpoints may exceed an even share.
-const OVERLOAD: f64 = 0.2;
+const OVERLOAD_THRESHOLD: f64 = 0.2;
 const ZONE: &str = "topology.kubernetes.io/zone";
 
 /// The number of endpoints per zone.
 type Counts = VecMap<Str, usize>;
 
 /// An event about Topology Aware Hints: whether it is a warning, and its message.
-pub(super) type Told = (bool, String);
+pub(super) type HintEvent = (bool, String);
 
 /// The endpoints allocated per zone, for each Service that enables hints by annotation.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Topology(Map<Key, VecMap<Family, Counts>>);
+pub(super) struct TopologyCache(Map<Key, VecMap<Family, Counts>>);
 
-impl Topology {
+impl TopologyCache {
     /// Sets the hints that the Service requests on the slices of one family. Models the end of
     /// reconcileByAddressType.
-    pub(super) fn hint(
+    pub(super) fn apply_hints(
         &mut self,
         caches: &Caches,
         service: &Typed<Service>,
         (family, existing): (Family, &[Typed<EndpointSlice>]),
         plan: &mut Plan,
-    ) -> Vec<Told> {
-        let mut told = Vec::new();
-        let mut tell = |is_warning, text: &str| {
-            told.push((is_warning, format!("{text}, addressType: {}", family.as_str())));
+    ) -> Vec<HintEvent> {
+        let mut events = Vec::new();
+        let mut emit = |is_warning, text: &str| {
+            events.push((is_warning, format!("{text}, addressType: {}", family.as_str())));
         };
         let key = service.key();
-        if is_asked_for(service) {
-            match spread(&ratios(caches), existing, plan) {
+        if hints_enabled(service) {
+            match add_hints(&ratios(caches), existing, plan) {
                 Ok(counts) => {
                     if !self.0.contains_key(&key) {
-                        tell(false, "Topology Aware Hints has been enabled");
+                        emit(false, "Topology Aware Hints has been enabled");
                     }
                     self.0.entry_or(key, VecMap::new).insert(family, counts);
                 }
-                Err(why) => {
-                    tell(true, &why);
+                Err(reason) => {
+                    emit(true, &reason);
                     self.forget(&key);
                     rewrite(plan, existing, &|_| Some(Value::Null));
                 }
             }
-            return told;
+            return events;
         }
         if self.0.contains_key(&key) {
-            tell(true, "Topology Aware Hints has been disabled");
+            emit(true, "Topology Aware Hints has been disabled");
             self.forget(&key);
         }
         let distribution = service.spec.rest.get("trafficDistribution").map_or("", Value::text);
         match distribution {
             "PreferClose" | "PreferSameZone" => {
-                rewrite(plan, existing, &|endpoint| nearby(endpoint, false));
+                rewrite(plan, existing, &|endpoint| prefer_close_hints(endpoint, false));
             }
-            "PreferSameNode" => rewrite(plan, existing, &|endpoint| nearby(endpoint, true)),
+            "PreferSameNode" => {
+                rewrite(plan, existing, &|endpoint| prefer_close_hints(endpoint, true))
+            }
             _ => rewrite(plan, existing, &|_| Some(Value::Null)),
         }
-        told
+        events
     }
 
     /// Removes the cached hints of a Service.
@@ -85,11 +87,11 @@ impl Topology {
         let ratios = ratios(caches);
         let is_overloaded = |counts: &Counts| {
             let total = counts.values().sum::<usize>() as f64;
-            let few = |(zone, ratio): (&Str, &f64)| {
-                let least = (total * ratio * (1.0 / (1.0 + OVERLOAD))).ceil();
-                counts.get(zone).is_none_or(|count| (*count as f64) < least)
+            let too_few = |(zone, ratio): (&Str, &f64)| {
+                let minimum = (total * ratio * (1.0 / (1.0 + OVERLOAD_THRESHOLD))).ceil();
+                counts.get(zone).is_none_or(|count| (*count as f64) < minimum)
             };
-            !counts.is_empty() && (ratios.is_empty() || ratios.iter().any(few))
+            !counts.is_empty() && (ratios.is_empty() || ratios.iter().any(too_few))
         };
         let hinted = self.0.iter().filter(|(_, families)| families.values().any(is_overloaded));
         hinted.map(|(service, _)| service.clone()).collect()
@@ -97,17 +99,17 @@ impl Topology {
 }
 
 /// Returns whether a node change may affect the zones' CPU ratios.
-pub(super) fn moves_shares(before: Option<&Object>, after: Option<&Object>) -> bool {
-    let share = |node: &Object| {
+pub(super) fn affects_zone_ratios(before: Option<&Object>, after: Option<&Object>) -> bool {
+    let topology = |node: &Object| {
         let is_ready = node.get::<Node>().is_some_and(Node::is_ready);
         (is_ready, node.meta().labels.get(ZONE).cloned())
     };
-    before.map(share) != after.map(share)
+    before.map(topology) != after.map(topology)
 }
 
 /// Returns whether an annotation enables hints; the deprecated one takes precedence. Models
 /// hintsEnabled.
-fn is_asked_for(service: &Typed<Service>) -> bool {
+fn hints_enabled(service: &Typed<Service>) -> bool {
     let of = |name| service.meta().annotation(name);
     let mode = of("service.kubernetes.io/topology-aware-hints");
     let mode = mode.or_else(|| of("service.kubernetes.io/topology-mode"));
@@ -153,19 +155,19 @@ fn set_hints(endpoint: &mut Endpoint, hints: Value) {
 }
 
 /// Builds `[{name: …}]`.
-fn one(name: &Str) -> Value {
+fn name_list(name: &Str) -> Value {
     Value::from(vec![Value::map([("name", name.clone().into())])])
 }
 
 /// Returns hints for an endpoint's own zone and, if `with_node`, its node; `None` for an unready
 /// endpoint, which keeps its hints. Models preferCloseHeuristic.
-fn nearby(endpoint: &Endpoint, with_node: bool) -> Option<Value> {
+fn prefer_close_hints(endpoint: &Endpoint, with_node: bool) -> Option<Value> {
     if !is_ready(endpoint) {
         return None;
     }
     let node =
-        endpoint.node_name.as_ref().filter(|_| with_node).map(|node| ("forNodes", one(node)));
-    let zone = endpoint.zone.as_ref().map(|zone| ("forZones", one(zone)));
+        endpoint.node_name.as_ref().filter(|_| with_node).map(|node| ("forNodes", name_list(node)));
+    let zone = endpoint.zone.as_ref().map(|zone| ("forZones", name_list(zone)));
     let hints: Vec<(Str, Value)> =
         node.into_iter().chain(zone).map(|(key, value)| (Str::new_static(key), value)).collect();
     if hints.is_empty() {
@@ -181,12 +183,13 @@ fn rewrite(
     existing: &[Typed<EndpointSlice>],
     wanted: &dyn Fn(&Endpoint) -> Option<Value>,
 ) {
-    let differs = |endpoint: &Endpoint| wanted(endpoint).is_some_and(|own| own != *hints(endpoint));
-    let is_amiss = |slice: &Typed<EndpointSlice>| slice.body.endpoints.iter().any(differs);
-    let amiss = plan.unchanged(existing).filter(|slice| is_amiss(slice));
-    let amiss: Vec<Typed<EndpointSlice>> = amiss.cloned().collect();
-    plan.update.extend(amiss);
-    for slice in plan.create.iter_mut().chain(&mut plan.update).filter(|slice| is_amiss(slice)) {
+    let differs =
+        |endpoint: &Endpoint| wanted(endpoint).is_some_and(|desired| desired != *hints(endpoint));
+    let is_stale = |slice: &Typed<EndpointSlice>| slice.body.endpoints.iter().any(differs);
+    let stale = plan.unchanged(existing).filter(|slice| is_stale(slice));
+    let stale: Vec<Typed<EndpointSlice>> = stale.cloned().collect();
+    plan.update.extend(stale);
+    for slice in plan.create.iter_mut().chain(&mut plan.update).filter(|slice| is_stale(slice)) {
         let mut endpoints = slice.body.endpoints.to_vec();
         for endpoint in &mut endpoints {
             if let Some(wanted) = wanted(endpoint) {
@@ -198,59 +201,60 @@ fn rewrite(
 }
 
 /// The maximum and desired number of endpoints for a zone.
-struct Share {
-    most: usize,
+struct Allocation {
+    maximum: usize,
     desired: f64,
 }
 
 /// Computes the allocation of `count` endpoints for each zone. Models getAllocations.
-fn shares(ratios: &VecMap<Str, f64>, count: usize) -> Result<VecMap<Str, Share>, String> {
+fn allocations(ratios: &VecMap<Str, f64>, count: usize) -> Result<VecMap<Str, Allocation>, String> {
     let zones = ratios.len();
     if zones == 0 {
-        const WHY: &str = "Insufficient Node information: allocatable CPU or zone not specified on \
+        const REASON: &str = "Insufficient Node information: allocatable CPU or zone not specified on \
                            one or more nodes";
-        return Err(WHY.to_owned());
+        return Err(REASON.to_owned());
     }
     if zones > count {
         return Err(format!("Insufficient number of endpoints ({count} endpoints, {zones} zones)"));
     }
-    let least = |ratio: f64| (ratio * count as f64 * (1.0 / (1.0 + OVERLOAD))).ceil() as usize;
-    let total: usize = ratios.values().map(|ratio| least(*ratio)).sum();
+    let minimum =
+        |ratio: f64| (ratio * count as f64 * (1.0 / (1.0 + OVERLOAD_THRESHOLD))).ceil() as usize;
+    let total: usize = ratios.values().map(|ratio| minimum(*ratio)).sum();
     let Some(spare) = count.checked_sub(total) else {
         return Err(format!(
             "Unable to allocate minimum required endpoints to each zone without exceeding overload \
              threshold ({count} endpoints, {zones} zones)"
         ));
     };
-    let share = |(zone, ratio): (&Str, &f64)| {
-        let least = least(*ratio);
-        let desired = (ratio * count as f64).max(least as f64);
-        (zone.clone(), Share { most: least + spare, desired })
+    let allocation = |(zone, ratio): (&Str, &f64)| {
+        let minimum = minimum(*ratio);
+        let desired = (ratio * count as f64).max(minimum as f64);
+        (zone.clone(), Allocation { maximum: minimum + spare, desired })
     };
-    Ok(ratios.iter().map(share).collect())
+    Ok(ratios.iter().map(allocation).collect())
 }
 
 /// Distributes endpoints over zones by CPU ratio. Returns the count per zone, or the reason why
 /// hints cannot be set. Models AddHints.
-fn spread(
+fn add_hints(
     ratios: &VecMap<Str, f64>,
     existing: &[Typed<EndpointSlice>],
     plan: &mut Plan,
 ) -> Result<Counts, String> {
     let all = plan.create.iter().chain(&plan.update).chain(plan.unchanged(existing));
     let count = all.flat_map(|slice| slice.body.endpoints.iter()).filter(|e| is_ready(e)).count();
-    let shares = shares(ratios, count)?;
+    let allocations = allocations(ratios, count)?;
     let mut counts = Counts::new();
-    let mut amiss = Vec::new();
+    let mut stale = Vec::new();
     for slice in plan.unchanged(existing) {
-        match hinted(slice, &counts, &shares) {
+        match hinted(slice, &counts, &allocations) {
             Some(more) => {
                 more.into_iter().for_each(|(zone, n)| *counts.entry(zone).or_default() += n);
             }
-            None => amiss.push(slice.clone()),
+            None => stale.push(slice.clone()),
         }
     }
-    plan.update.extend(amiss);
+    plan.update.extend(stale);
     let written = || plan.create.iter().chain(&plan.update);
     for endpoint in written().flat_map(|s| s.body.endpoints.iter()).filter(|e| is_ready(e)) {
         let Some(zone) = endpoint.zone.as_ref().filter(|zone| !zone.is_empty()) else {
@@ -258,29 +262,29 @@ fn spread(
         };
         *counts.entry(zone.clone()).or_default() += 1;
     }
-    let (mut givers, mut takers) = moves(&shares, &counts);
+    let (mut givers, mut receivers) = giving_and_receiving_zones(&allocations, &counts);
     for slice in plan.create.iter_mut().chain(&mut plan.update) {
         let mut endpoints = slice.body.endpoints.to_vec();
         for endpoint in endpoints.iter_mut().filter(|endpoint| is_ready(endpoint)) {
-            let Some(own) = endpoint.zone.clone() else { continue };
-            let mut zone = own.clone();
-            if givers.contains_key(&own)
-                && let Some(taker) = takers.iter().next().map(|(zone, _)| zone.clone())
+            let Some(own_zone) = endpoint.zone.clone() else { continue };
+            let mut zone = own_zone.clone();
+            if givers.contains_key(&own_zone)
+                && let Some(receiver) = receivers.iter().next().map(|(zone, _)| zone.clone())
             {
-                take_one(&mut givers, &own);
-                take_one(&mut takers, &taker);
-                take_one(&mut counts, &own);
-                *counts.entry(taker.clone()).or_default() += 1;
-                zone = taker;
+                decrement(&mut givers, &own_zone);
+                decrement(&mut receivers, &receiver);
+                decrement(&mut counts, &own_zone);
+                *counts.entry(receiver.clone()).or_default() += 1;
+                zone = receiver;
             }
-            set_hints(endpoint, Value::map([("forZones", one(&zone))]));
+            set_hints(endpoint, Value::map([("forZones", name_list(&zone))]));
         }
         *slice = with_endpoints(slice, endpoints);
     }
     Ok(counts)
 }
 
-fn take_one(counts: &mut Counts, zone: &Str) {
+fn decrement(counts: &mut Counts, zone: &Str) {
     if let Some(count) = counts.get_mut(zone) {
         *count -= 1;
         if *count == 0 {
@@ -294,7 +298,7 @@ fn take_one(counts: &mut Counts, zone: &Str) {
 fn hinted(
     slice: &Typed<EndpointSlice>,
     counts: &Counts,
-    shares: &VecMap<Str, Share>,
+    allocations: &VecMap<Str, Allocation>,
 ) -> Option<Counts> {
     let mut hinted = Counts::new();
     for endpoint in slice.body.endpoints.iter().filter(|endpoint| is_ready(endpoint)) {
@@ -307,45 +311,50 @@ fn hinted(
         }
     }
     let fits = |(zone, more): (&Str, &usize)| {
-        let known = counts.get(zone).copied().unwrap_or(0);
-        shares.get(zone).is_some_and(|share| known + more <= share.most)
+        let current = counts.get(zone).copied().unwrap_or(0);
+        allocations.get(zone).is_some_and(|allocation| current + more <= allocation.maximum)
     };
     hinted.iter().all(fits).then_some(hinted)
 }
 
 /// Returns how many endpoints each zone gives away, and how many each receives. Models
 /// getGivingAndReceivingZones.
-fn moves(shares: &VecMap<Str, Share>, counts: &Counts) -> (Counts, Counts) {
+fn giving_and_receiving_zones(
+    allocations: &VecMap<Str, Allocation>,
+    counts: &Counts,
+) -> (Counts, Counts) {
     let (mut spare, mut lacking) = (VecMap::new(), VecMap::new());
-    for (zone, share) in shares {
-        let surplus = counts.get(zone).copied().unwrap_or(0) as f64 - share.desired;
+    for (zone, allocation) in allocations {
+        let surplus = counts.get(zone).copied().unwrap_or(0) as f64 - allocation.desired;
         let list = if surplus > 0.0 { &mut spare } else { &mut lacking };
         list.insert(zone.clone(), surplus.abs());
     }
-    let (mut givers, mut takers) = (Counts::new(), Counts::new());
-    while let (Some((giver, spared)), Some((taker, lacked))) = (most(&spare), most(&lacking)) {
+    let (mut givers, mut receivers) = (Counts::new(), Counts::new());
+    while let (Some((giver, spared)), Some((receiver, lacked))) =
+        (largest(&spare), largest(&lacking))
+    {
         if (spared < 1.0 && lacked < 1.0) || spared < 0.5 || lacked < 0.5 {
             break;
         }
         for (zone, left, moved) in
-            [(giver, &mut spare, &mut givers), (taker, &mut lacking, &mut takers)]
+            [(giver, &mut spare, &mut givers), (receiver, &mut lacking, &mut receivers)]
         {
             *left.entry(zone.clone()).or_default() -= 1.0;
             *moved.entry(zone).or_default() += 1;
         }
     }
-    (givers, takers)
+    (givers, receivers)
 }
 
 /// Returns the first zone with the largest positive amount.
-fn most(amounts: &VecMap<Str, f64>) -> Option<(Str, f64)> {
-    let mut most: Option<(&Str, f64)> = None;
+fn largest(amounts: &VecMap<Str, f64>) -> Option<(Str, f64)> {
+    let mut largest: Option<(&Str, f64)> = None;
     for (zone, amount) in amounts {
-        if *amount > most.map_or(0.0, |(_, most)| most) {
-            most = Some((zone, *amount));
+        if *amount > largest.map_or(0.0, |(_, largest)| largest) {
+            largest = Some((zone, *amount));
         }
     }
-    most.map(|(zone, amount)| (zone.clone(), amount))
+    largest.map(|(zone, amount)| (zone.clone(), amount))
 }
 
 #[cfg(test)]
@@ -357,13 +366,18 @@ mod tests {
     }
 
     #[test]
-    fn zones_give_what_they_have_too_much() {
+    fn zones_give_away_surplus_endpoints() {
         let check =
-            |cpu: &[(&str, f64)], there: &[(&str, usize)], given: &[(&str, usize)], taken| {
+            |cpu: &[(&str, f64)], current: &[(&str, usize)], given: &[(&str, usize)], taken| {
                 let ratios = cpu.iter().map(|(zone, ratio)| (Str::from(*zone), *ratio)).collect();
-                let shares = shares(&ratios, there.iter().map(|(_, count)| count).sum()).unwrap();
+                let allocations =
+                    allocations(&ratios, current.iter().map(|(_, count)| count).sum()).unwrap();
                 let expected = (counts(given), counts(taken));
-                assert_eq!(moves(&shares, &counts(there)), expected, "{there:?}");
+                assert_eq!(
+                    giving_and_receiving_zones(&allocations, &counts(current)),
+                    expected,
+                    "{current:?}"
+                );
             };
         let halves = [("a", 0.5), ("b", 0.5)];
         check(&halves, &[("a", 2), ("b", 2)], &[], &[]);
@@ -375,17 +389,17 @@ mod tests {
     }
 
     #[test]
-    fn shares_need_enough_endpoints() {
+    fn allocation_requires_enough_endpoints() {
         let ratios = |zones: &[(&str, f64)]| -> VecMap<Str, f64> {
             zones.iter().map(|(zone, ratio)| (Str::from(*zone), *ratio)).collect()
         };
-        let why = |zones: &[(&str, f64)], count| shares(&ratios(zones), count).err();
-        assert!(why(&[], 3).unwrap().starts_with("Insufficient Node information"));
+        let reason = |zones: &[(&str, f64)], count| allocations(&ratios(zones), count).err();
+        assert!(reason(&[], 3).unwrap().starts_with("Insufficient Node information"));
         let halves = [("a", 0.5), ("b", 0.5)];
-        let few = "Insufficient number of endpoints (1 endpoints, 2 zones)";
-        assert_eq!(why(&halves, 1).as_deref(), Some(few));
-        assert_eq!(why(&halves, 2), None);
-        let uneven = why(&[("a", 0.45), ("b", 0.45), ("c", 0.1)], 3).unwrap();
+        let too_few = "Insufficient number of endpoints (1 endpoints, 2 zones)";
+        assert_eq!(reason(&halves, 1).as_deref(), Some(too_few));
+        assert_eq!(reason(&halves, 2), None);
+        let uneven = reason(&[("a", 0.45), ("b", 0.45), ("c", 0.1)], 3).unwrap();
         assert!(uneven.starts_with("Unable to allocate minimum required endpoints"), "{uneven}");
     }
 }

@@ -14,7 +14,7 @@ mod tracker;
 
 use self::endpoints::{Family, endpoint, is_endpoint};
 pub(super) use self::endpoints::{is_headless, ports, sort_by_hash, sort_ports};
-use self::hints::{Told, Topology, moves_shares};
+use self::hints::{HintEvent, TopologyCache, affects_zone_ratios};
 use self::packing::{Group, MANAGER, Plan, plan};
 pub(super) use self::packing::{MANAGED_BY, SERVICE_NAME};
 use self::tracker::Tracker;
@@ -23,7 +23,7 @@ use super::record::Subject;
 use super::trigger_time::{TRIGGER_TIME, TriggerTimes};
 use super::{Caches, Config};
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Answer, Call, DeleteOptions, Part, Payload};
+use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, ResponseBody};
 use orrery_api::types::{Endpoint, EndpointPort, EndpointSlice, Node, Pod, Service};
 use orrery_api::{Key, Object, Resource, Status, Str, Timestamp, Typed};
 use orrery_client::Delta;
@@ -31,19 +31,19 @@ use orrery_sim::{Duration, Rng};
 
 /// The delay before syncing a Service whose slice another client changed, to batch such changes.
 /// Models endpointSliceChangeMinSyncDelay.
-const BATCH: Duration = Duration::from_secs(1);
+const MIN_SYNC_DELAY: Duration = Duration::from_secs(1);
 
 /// The EndpointSlice controller.
 #[derive(Clone, Debug)]
 pub struct EndpointSlices {
-    written: Tracker,
-    told: TriggerTimes,
-    topology: Topology,
+    tracker: Tracker,
+    trigger_times: TriggerTimes,
+    topology: TopologyCache,
 }
 
 /// The state of a sync that is waiting for the responses to its writes.
 #[derive(Clone, Debug)]
-pub struct Writing {
+pub struct PendingSliceWrites {
     service: Typed<Service>,
     /// The slices being deleted; their requests come last.
     deleted: Vec<Object>,
@@ -53,7 +53,7 @@ pub struct Writing {
 
 impl Controller for EndpointSlices {
     type Key = Key;
-    type Progress = Writing;
+    type Progress = PendingSliceWrites;
 
     const PROFILE: Profile = Profile {
         source: "endpoint-slice-controller",
@@ -64,9 +64,9 @@ impl Controller for EndpointSlices {
 
     fn new(_config: &Config, _rng: Rng) -> Self {
         Self {
-            written: Tracker::default(),
-            told: TriggerTimes::default(),
-            topology: Topology::default(),
+            tracker: Tracker::default(),
+            trigger_times: TriggerTimes::default(),
+            topology: TopologyCache::default(),
         }
     }
 
@@ -79,10 +79,10 @@ impl Controller for EndpointSlices {
             Resource::SERVICES => queue.add(delta.object().key()),
             Resource::PODS => on_pod(delta, caches, queue),
             Resource::ENDPOINTSLICES => {
-                let disturbed = self.written.disturbed(delta);
-                disturbed.into_iter().for_each(|service| queue.add_after(service, BATCH));
+                let services = self.tracker.externally_changed(delta);
+                services.into_iter().for_each(|service| queue.add_after(service, MIN_SYNC_DELAY));
             }
-            Resource::NODES if moves_shares(delta.before.as_ref(), delta.after.as_ref()) => {
+            Resource::NODES if affects_zone_ratios(delta.before.as_ref(), delta.after.as_ref()) => {
                 self.topology.overloaded(caches).into_iter().for_each(|key| queue.add(key));
             }
             _ => {}
@@ -93,14 +93,14 @@ impl Controller for EndpointSlices {
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         key: &Key,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((writing, replies)) = resume {
-            return self.on_written(ctx, writing, &replies);
+        resume: Option<(PendingSliceWrites, Replies)>,
+    ) -> Next<PendingSliceWrites> {
+        if let Some((pending, replies)) = resume {
+            return self.on_written(ctx, pending, &replies);
         }
         let Some(service) = ctx.caches.get::<Service>(key) else {
-            self.told.forget(key);
-            self.written.forget(key);
+            self.trigger_times.forget(key);
+            self.tracker.forget(key);
             self.topology.forget(key);
             return Next::Done;
         };
@@ -109,22 +109,22 @@ impl Controller for EndpointSlices {
             return Next::Done;
         }
         let slices = slices_of(ctx.caches, &service);
-        if self.written.is_ahead(key, &slices) {
+        if self.tracker.is_cache_stale(key, &slices) {
             return Next::Failed(Str::new_static("EndpointSlice informer cache is out of date"));
         }
         let selector = Selector::from_map(&service.spec.selector);
         let pods = ctx.caches.objects::<Pod>().in_namespace(service.namespace());
         let pods: Vec<&Object> = pods.filter(|pod| selector.matches(&pod.meta().labels)).collect();
-        let since = self.told.next(&service, &pods);
-        let (plan, error, told) = self.plan_all(ctx.caches, &service, &slices, &pods);
-        for (is_warning, text) in told {
+        let trigger_time = self.trigger_times.compute(&service, &pods);
+        let (plan, error, trigger_times) = self.plan_all(ctx.caches, &service, &slices, &pods);
+        for (is_warning, text) in trigger_times {
             let reason = match is_warning {
                 true => "TopologyAwareHintsDisabled",
                 false => "TopologyAwareHintsEnabled",
             };
-            ctx.tell(service.object().reference(), (is_warning, reason), text.into());
+            ctx.emit_event(service.object().reference(), (is_warning, reason), text.into());
         }
-        write(service, plan, since, error)
+        write(service, plan, trigger_time, error)
     }
 
     fn subject(&self, key: &Key) -> Subject {
@@ -141,52 +141,59 @@ impl EndpointSlices {
         service: &Typed<Service>,
         slices: &[Typed<EndpointSlice>],
         pods: &[&Object],
-    ) -> (Plan, Option<Str>, Vec<Told>) {
+    ) -> (Plan, Option<Str>, Vec<HintEvent>) {
         let families = Family::all_of(service);
-        let is_of = |slice: &Typed<EndpointSlice>, family: &Family| {
+        let has_family = |slice: &Typed<EndpointSlice>, family: &Family| {
             slice.body.address_type == family.as_str()
         };
         let mut all = Plan::default();
-        let unsupported = slices.iter().filter(|slice| !families.iter().any(|f| is_of(slice, f)));
+        let unsupported =
+            slices.iter().filter(|slice| !families.iter().any(|f| has_family(slice, f)));
         all.delete.extend(unsupported.cloned());
-        let (mut error, mut told) = (None, Vec::new());
+        let (mut error, mut trigger_times) = (None, Vec::new());
         for family in families {
             let existing: Vec<_> =
-                slices.iter().filter(|slice| is_of(slice, &family)).cloned().collect();
+                slices.iter().filter(|slice| has_family(slice, &family)).cloned().collect();
             let groups = group(caches, service, pods, family, &mut error);
             let mut plan = plan(service, &existing, groups, family);
-            told.extend(self.topology.hint(caches, service, (family, &existing), &mut plan));
+            trigger_times.extend(self.topology.apply_hints(
+                caches,
+                service,
+                (family, &existing),
+                &mut plan,
+            ));
             all.create.extend(plan.create);
             all.update.extend(plan.update);
             all.delete.extend(plan.delete);
         }
-        (all, error, told)
+        (all, error, trigger_times)
     }
 
     fn on_written(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
-        writing: Writing,
+        pending: PendingSliceWrites,
         replies: &Replies,
-    ) -> Next<Writing> {
-        let Writing { service, deleted, error } = writing;
+    ) -> Next<PendingSliceWrites> {
+        let PendingSliceWrites { service, deleted, error } = pending;
         let kept = replies.iter().count() - deleted.len();
         for reply in replies.iter().take(kept) {
-            if let Ok(Answer::Object(slice)) = reply {
-                self.written.note(&service.key(), slice.uid(), Some(slice.revision));
+            if let Ok(ResponseBody::Object(slice)) = reply {
+                self.tracker.record(&service.key(), slice.uid(), Some(slice.revision));
             }
         }
         for (slice, reply) in deleted.iter().zip(replies.iter().skip(kept)) {
             if reply.is_ok() {
-                self.written.note(&service.key(), slice.uid(), None);
+                self.tracker.record(&service.key(), slice.uid(), None);
             }
         }
-        let matters = |status: &Status| {
-            let ends = status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
-            !ends && !status.is_not_found()
+        let is_error = |status: &Status| {
+            let is_terminating =
+                status.causes.iter().any(|cause| cause.reason == "NamespaceTerminating");
+            !is_terminating && !status.is_not_found()
         };
-        let refused = replies.refusal(matters).map(|status| status.message.clone());
-        let Some(error) = refused.or(error) else { return Next::Done };
+        let rejected = replies.first_error(is_error).map(|status| status.message.clone());
+        let Some(error) = rejected.or(error) else { return Next::Done };
         let key = service.key();
         let message = format!("Error updating Endpoint Slices for Service {key}: {error}");
         ctx.warning(service.object(), "FailedToUpdateEndpointSlices", message);
@@ -232,10 +239,10 @@ fn endpoint_changed(before: &Object, after: &Object) -> bool {
 /// Returns the Service's slices that this controller manages, except terminating ones.
 fn slices_of(caches: &Caches, service: &Typed<Service>) -> Vec<Typed<EndpointSlice>> {
     let owned = caches.of(Resource::ENDPOINTSLICES).owned_by(service.uid());
-    let ours = owned.filter(|slice| {
+    let managed = owned.filter(|slice| {
         slice.meta().label(MANAGED_BY) == Some(MANAGER) && !slice.meta().is_deleting()
     });
-    ours.filter_map(Object::typed).collect()
+    managed.filter_map(Object::typed).collect()
 }
 
 /// Builds the IPv4 slices for a Service that has none yet from these pods, ignoring nodes.
@@ -281,8 +288,8 @@ fn group(
 
 /// Adds the endpoint, if any, to the group with these ports, creating the group if needed.
 fn add(groups: &mut Vec<Group>, ports: Vec<EndpointPort>, endpoint: Option<Endpoint>) {
-    let known = groups.iter().position(|(known, _)| **known == *ports);
-    let at = known.unwrap_or_else(|| {
+    let existing = groups.iter().position(|(existing, _)| **existing == *ports);
+    let at = existing.unwrap_or_else(|| {
         groups.push((ports.into(), Vec::new()));
         groups.len() - 1
     });
@@ -293,13 +300,13 @@ fn add(groups: &mut Vec<Group>, ports: Vec<EndpointPort>, endpoint: Option<Endpo
 fn write(
     service: Typed<Service>,
     plan: Plan,
-    since: Option<Timestamp>,
+    trigger_time: Option<Timestamp>,
     error: Option<Str>,
-) -> Next<Writing> {
-    let dated = |slice: &Typed<EndpointSlice>| {
+) -> Next<PendingSliceWrites> {
+    let with_trigger_time = |slice: &Typed<EndpointSlice>| {
         let slice = slice.with_meta(|meta| {
-            meta.annotations = match since {
-                Some(since) => meta.annotations.with(TRIGGER_TIME, since.to_string()),
+            meta.annotations = match trigger_time {
+                Some(trigger_time) => meta.annotations.with(TRIGGER_TIME, trigger_time.to_string()),
                 None => meta.annotations.without(TRIGGER_TIME),
             };
         });
@@ -312,14 +319,14 @@ fn write(
         calls.extend(plan.create.iter().map(|slice| Call::Create {
             resource,
             namespace: namespace.clone(),
-            body: dated(slice),
+            body: with_trigger_time(slice),
         }));
     }
     calls.extend(plan.update.iter().map(|slice| Call::Update {
         resource,
         key: slice.key(),
         part: Part::Main,
-        body: dated(slice),
+        body: with_trigger_time(slice),
     }));
     calls.extend(plan.delete.iter().map(|slice| Call::Delete {
         resource,
@@ -330,5 +337,5 @@ fn write(
         return error.map_or(Next::Done, Next::Failed);
     }
     let deleted = plan.delete.iter().map(|slice| slice.object().clone()).collect();
-    Next::Call(calls, Writing { service, deleted, error })
+    Next::Call(calls, PendingSliceWrites { service, deleted, error })
 }

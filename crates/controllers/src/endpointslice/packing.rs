@@ -55,7 +55,7 @@ pub(super) fn plan(
     if existing.len() == plan.delete.len() && plan.create.is_empty() {
         let placeholder = new_slice(service, List::default(), family);
         match &plan.delete[..] {
-            [slice] if is_like(slice, &placeholder) => plan.delete.clear(),
+            [slice] if equals_placeholder(slice, &placeholder) => plan.delete.clear(),
             _ => plan.create.push(placeholder),
         }
     }
@@ -82,7 +82,9 @@ impl Plan {
             let labels = labels(service);
             if kept.is_empty() && !slice.body.endpoints.is_empty() {
                 self.delete.push(slice);
-            } else if !are_same(&kept, &slice.body.endpoints) || labels != slice.meta().labels {
+            } else if !equal_ignoring_hints(&kept, &slice.body.endpoints)
+                || labels != slice.meta().labels
+            {
                 changed.push((slice.with_meta(|meta| meta.labels = labels), kept));
             } else {
                 unchanged.push(slice);
@@ -94,7 +96,7 @@ impl Plan {
             fill(endpoints, &mut desired);
         }
         while !desired.is_empty() {
-            let slice = match fitting(&unchanged, desired.len()) {
+            let slice = match slice_to_fill(&unchanged, desired.len()) {
                 Some(at) => unchanged.remove(at),
                 None => empty.clone(),
             };
@@ -153,16 +155,16 @@ fn keep(slice: &Typed<EndpointSlice>, desired: &mut Desired) -> Vec<Endpoint> {
 
 /// Returns whether the endpoints are equal, ignoring hints, which are set later. Models
 /// EndpointsEqualBeyondHash.
-fn are_same(wanted: &[Endpoint], there: &[Endpoint]) -> bool {
+fn equal_ignoring_hints(wanted: &[Endpoint], current: &[Endpoint]) -> bool {
     let bare = |endpoint: &Endpoint| {
         let mut bare = endpoint.clone();
         bare.rest.remove("hints");
         bare
     };
-    let is_same = |(wanted, there): (&Endpoint, &Endpoint)| {
-        wanted == there || there.rest.get("hints").is_some() && *wanted == bare(there)
+    let is_same = |(wanted, current): (&Endpoint, &Endpoint)| {
+        wanted == current || current.rest.get("hints").is_some() && *wanted == bare(current)
     };
-    wanted.len() == there.len() && wanted.iter().zip(there).all(is_same)
+    wanted.len() == current.len() && wanted.iter().zip(current).all(is_same)
 }
 
 fn fill(endpoints: &mut Vec<Endpoint>, desired: &mut Desired) {
@@ -175,14 +177,15 @@ fn fill(endpoints: &mut Vec<Endpoint>, desired: &mut Desired) {
 
 /// Returns the index of the slice that is closest to full after adding `count` endpoints. Models
 /// getSliceToFill.
-fn fitting(slices: &[Typed<EndpointSlice>], count: usize) -> Option<usize> {
+fn slice_to_fill(slices: &[Typed<EndpointSlice>], count: usize) -> Option<usize> {
     if count >= SLICE_MAX {
         return None;
     }
-    let room =
+    let capacity =
         |slice: &Typed<EndpointSlice>| SLICE_MAX.checked_sub(count + slice.body.endpoints.len());
-    let rooms = slices.iter().enumerate().filter_map(|(at, slice)| Some((room(slice)?, at)));
-    rooms.min().filter(|(room, _)| *room < SLICE_MAX).map(|(_, at)| at)
+    let capacities =
+        slices.iter().enumerate().filter_map(|(at, slice)| Some((capacity(slice)?, at)));
+    capacities.min().filter(|(capacity, _)| *capacity < SLICE_MAX).map(|(_, at)| at)
 }
 
 pub(super) fn with_endpoints(
@@ -218,16 +221,16 @@ fn new_slice(
 /// setEndpointSliceLabels.
 fn labels(service: &Typed<Service>) -> StrMap {
     let is_reserved = |key: &str| [SERVICE_NAME, MANAGED_BY, HEADLESS].contains(&key);
-    let own = service.meta().labels.iter().filter(|(key, _)| !is_reserved(key));
-    let own = own.map(|(key, value)| (key.clone(), value.clone()));
+    let inherited = service.meta().labels.iter().filter(|(key, _)| !is_reserved(key));
+    let inherited = inherited.map(|(key, value)| (key.clone(), value.clone()));
     let headless = is_headless(service).then(|| (Str::new_static(HEADLESS), Str::default()));
     let name = (Str::new_static(SERVICE_NAME), Str::from(service.name()));
     let manager = (Str::new_static(MANAGED_BY), Str::new_static(MANAGER));
-    own.chain(headless).chain([name, manager]).collect()
+    inherited.chain(headless).chain([name, manager]).collect()
 }
 
 /// Returns whether a slice has the same body and labels as the placeholder.
-fn is_like(slice: &Typed<EndpointSlice>, placeholder: &Typed<EndpointSlice>) -> bool {
+fn equals_placeholder(slice: &Typed<EndpointSlice>, placeholder: &Typed<EndpointSlice>) -> bool {
     slice.body == placeholder.body && slice.meta().labels == placeholder.meta().labels
 }
 
@@ -287,10 +290,10 @@ mod tests {
             let group = vec![(port(80), endpoints(wanted))];
             let plan = plan(&service(), &slices(before), group, Family::IPv4);
             let written = [&plan.create, &plan.update, &plan.delete].map(|list| sizes(list));
-            let own = |sizes: Sizes| -> Vec<(Str, usize)> {
+            let to_owned = |sizes: Sizes| -> Vec<(Str, usize)> {
                 sizes.iter().map(|(name, size)| (Str::from(*name), *size)).collect()
             };
-            assert_eq!(written, expected.map(own));
+            assert_eq!(written, expected.map(to_owned));
         };
         check(&[], 0..3, [&[("", 3)], &[], &[]]);
         check(&[], 0..250, [&[("", 100), ("", 100), ("", 50)], &[], &[]]);

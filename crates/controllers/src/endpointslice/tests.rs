@@ -44,18 +44,18 @@ fn pod(name: &str, number: i32) -> Object {
 }
 
 /// A slice's port, and the name, `ready` and `terminating` of each endpoint.
-type Told = (i32, Vec<(Str, bool, bool)>);
+type SliceSummary = (i32, Vec<(Str, bool, bool)>);
 
 /// Returns a sorted summary of all slices.
-fn slices(world: &World) -> Vec<Told> {
-    let told = |endpoint: &Endpoint| {
+fn slices(world: &World) -> Vec<SliceSummary> {
+    let summary = |endpoint: &Endpoint| {
         let conditions = &endpoint.conditions;
         let name = endpoint.target_ref.as_ref().unwrap().name.clone();
         (name, conditions.ready.unwrap(), conditions.terminating.unwrap())
     };
     let slice = |slice: &EndpointSlice| {
         let port = slice.body.ports.first().and_then(|port| port.port).unwrap_or_default();
-        (port, slice.body.endpoints.iter().map(told).collect())
+        (port, slice.body.endpoints.iter().map(summary).collect())
     };
     let mut slices: Vec<_> = world.all::<EndpointSlice>().iter().map(|s| slice(s)).collect();
     slices.shared_sort();
@@ -72,7 +72,7 @@ fn world() -> World {
 }
 
 #[test]
-fn follow_the_pods() {
+fn slices_track_the_pods() {
     let mut world = world();
     assert_eq!(slices(&world), [(0, vec![])]);
     world.create(pod("a", 8080));
@@ -86,7 +86,7 @@ fn follow_the_pods() {
     assert_eq!(slice.meta().label("app"), Some("web"));
     assert!(slice.meta().annotation("endpoints.kubernetes.io/last-change-trigger-time").is_some());
     // A terminating pod stays in the slice, marked as terminating.
-    world.silent.insert("node-1".into());
+    world.unresponsive_nodes.insert("node-1".into());
     world.delete::<Pod>("a", &DeleteOptions::default());
     world.run(2000);
     assert_eq!(slices(&world), [(8080, vec![("a".into(), false, true), ready("b")])]);
@@ -108,7 +108,7 @@ fn ports_may_differ_from_pod_to_pod() {
 }
 
 #[test]
-fn a_cache_that_lags_makes_no_second_slice() {
+fn a_stale_cache_creates_no_duplicate_slice() {
     let mut world = world();
     world.watch_lag = Duration::from_secs(3);
     for n in 0..20 {
@@ -118,11 +118,11 @@ fn a_cache_that_lags_makes_no_second_slice() {
     world.run(60_000);
     assert_eq!(slices(&world).len(), 1);
     assert_eq!(slices(&world)[0].1.len(), 20);
-    assert_eq!(world.asked("create endpointslices"), 1);
+    assert_eq!(world.request_count("create endpointslices"), 1);
 }
 
 #[test]
-fn another_hand_is_corrected() {
+fn external_changes_are_reverted() {
     let mut world = world();
     world.create(pod("a", 8080));
     world.run(3000);
@@ -186,17 +186,17 @@ fn routed(service: Object, distribution: &str, annotation: &str) -> Object {
 fn hints(world: &World) -> Vec<(Str, String)> {
     let slices = world.all::<EndpointSlice>();
     let all = slices.iter().flat_map(|slice| slice.body.endpoints.iter());
-    let told = |endpoint: &Endpoint| {
+    let summary = |endpoint: &Endpoint| {
         let hints = endpoint.rest.get("hints").map_or(String::new(), |hints| hints.to_json());
         (endpoint.node_name.clone().unwrap(), hints)
     };
-    let mut told: Vec<_> = all.map(told).collect();
-    told.shared_sort();
-    told
+    let mut summary: Vec<_> = all.map(summary).collect();
+    summary.shared_sort();
+    summary
 }
 
 #[test]
-fn hints_say_where_traffic_should_come_from() {
+fn hints_follow_traffic_distribution() {
     let nodes = ["node-1", "node-2", "node-3"];
     let zones_of = ["a", "a", "b"];
     let expected = |with_nodes: bool| -> Vec<(Str, String)> {
@@ -237,18 +237,18 @@ fn hints_by_annotation_follow_the_cpu_of_the_zones() {
     world.run(3000);
     assert!(hints(&world).iter().all(|(_, hints)| hints.is_empty()));
     let disabled = world.events("TopologyAwareHintsDisabled");
-    let why = "Insufficient number of endpoints (1 endpoints, 2 zones), addressType: IPv4";
-    assert!(disabled.iter().any(|text| text == why), "{disabled:?}");
+    let message = "Insufficient number of endpoints (1 endpoints, 2 zones), addressType: IPv4";
+    assert!(disabled.iter().any(|text| text == message), "{disabled:?}");
 }
 
 #[test]
-fn a_refused_write_is_tried_again_after_a_second() {
+fn a_rejected_write_is_retried_after_a_second() {
     let mut world = world();
-    let refusal = orrery_api::Status::bad_request("no");
-    world.refuse.push(("update", orrery_api::Resource::ENDPOINTSLICES, refusal));
+    let error = orrery_api::Status::bad_request("no");
+    world.injected_errors.push(("update", orrery_api::Resource::ENDPOINTSLICES, error));
     world.create(pod("a", 8080));
     world.run(1000);
-    let tries = |world: &World| world.asked("update endpointslices");
+    let tries = |world: &World| world.request_count("update endpointslices");
     assert_eq!(tries(&world), 1);
     world.run(900);
     assert_eq!(tries(&world), 2);

@@ -15,7 +15,7 @@ pub(super) struct Tracker(Map<Key, Map<Uid, Option<u64>>>);
 
 impl Tracker {
     /// Records the latest write of a slice.
-    pub(super) fn note(&mut self, service: &Key, slice: Uid, revision: Option<u64>) {
+    pub(super) fn record(&mut self, service: &Key, slice: Uid, revision: Option<u64>) {
         self.0.entry_or(service.clone(), Map::new).insert(slice, revision);
     }
 
@@ -25,7 +25,7 @@ impl Tracker {
     }
 
     /// Returns whether the cached slices do not yet reflect a write. Models StaleSlices.
-    pub(super) fn is_ahead(&self, service: &Key, slices: &[Typed<EndpointSlice>]) -> bool {
+    pub(super) fn is_cache_stale(&self, service: &Key, slices: &[Typed<EndpointSlice>]) -> bool {
         let Some(written) = self.0.get(service) else { return false };
         let is_old = |slice: &Typed<EndpointSlice>| {
             let written = written.get(&slice.uid());
@@ -39,23 +39,23 @@ impl Tracker {
 
     /// Returns the Services to sync because another client changed one of their slices. Models
     /// onEndpointSliceUpdate and the related handlers.
-    pub(super) fn disturbed(&mut self, delta: &Delta) -> Vec<Key> {
-        let is_ours = |slice: &Object| slice.meta().label(MANAGED_BY) == Some(MANAGER);
+    pub(super) fn externally_changed(&mut self, delta: &Delta) -> Vec<Key> {
+        let is_managed = |slice: &Object| slice.meta().label(MANAGED_BY) == Some(MANAGER);
         let (before, after) = (delta.before.as_ref(), delta.after.as_ref());
-        let disturbed = match (before, after) {
+        let needs_sync = match (before, after) {
             (Some(before), Some(after)) if service_of(before) != service_of(after) => {
                 return [after, before].into_iter().filter_map(service_of).collect();
             }
-            (Some(before), Some(after)) if is_ours(before) != is_ours(after) => true,
-            (_, Some(after)) => is_ours(after) && self.is_news(after),
-            (Some(before), None) => is_ours(before) && self.is_lost(before),
+            (Some(before), Some(after)) if is_managed(before) != is_managed(after) => true,
+            (_, Some(after)) => is_managed(after) && self.should_sync(after),
+            (Some(before), None) => is_managed(before) && self.handle_deletion(before),
             (None, None) => false,
         };
-        service_of(delta.object()).into_iter().filter(|_| disturbed).collect()
+        service_of(delta.object()).into_iter().filter(|_| needs_sync).collect()
     }
 
     /// Returns whether a slice is untracked or newer than the last write. Models ShouldSync.
-    fn is_news(&self, slice: &Object) -> bool {
+    fn should_sync(&self, slice: &Object) -> bool {
         let written = service_of(slice).and_then(|service| self.0.get(&service));
         let written = written.and_then(|written| written.get(&slice.uid()));
         written.is_none_or(|written| written.is_some_and(|written| slice.revision > written))
@@ -63,14 +63,14 @@ impl Tracker {
 
     /// Stops tracking a deleted slice and returns whether the deletion was unexpected. Models
     /// HandleDeletion.
-    fn is_lost(&mut self, slice: &Object) -> bool {
+    fn handle_deletion(&mut self, slice: &Object) -> bool {
         let Some(service) = service_of(slice) else { return false };
         let Some(written) = self.0.get_mut(&service) else { return false };
-        let is_lost = written.remove(&slice.uid()).is_some_and(|written| written.is_some());
+        let is_unexpected = written.remove(&slice.uid()).is_some_and(|written| written.is_some());
         if written.is_empty() {
             self.0.remove(&service);
         }
-        is_lost
+        is_unexpected
     }
 }
 

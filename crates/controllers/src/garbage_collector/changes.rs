@@ -19,31 +19,31 @@ pub(super) fn on_change(
         // Most updates change only the spec or status and do not affect the graph.
         (Some(before), Some(after)) if before.shares_meta_with(after) => None,
         (Some(before), Some(after)) if before.uid() == after.uid() => {
-            on_changed(before, after, caches, queue);
+            on_updated(before, after, caches, queue);
             None
         }
         (before, after) => {
-            let gone = before.as_ref().filter(|before| on_gone(before, caches, queue));
-            after.iter().for_each(|after| on_appeared(after, caches, queue));
+            let gone = before.as_ref().filter(|before| on_deleted(before, caches, queue));
+            after.iter().for_each(|after| on_added(after, caches, queue));
             gone.map(Node::of_object)
         }
     }
 }
 
 /// Handles an added object.
-pub(super) fn on_appeared(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
+pub(super) fn on_added(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     check_owners(object, caches, queue);
     if object.meta().is_deleting() {
         on_deleting(object, caches, queue);
     }
 }
 
-fn on_changed(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
+fn on_updated(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
     let (old, new) = (before.meta(), after.meta());
     if old.owner_references != new.owner_references {
         check_owners(after, caches, queue);
         // An owner in foreground deletion may have been blocked by this object.
-        release_owners(before, caches, queue);
+        enqueue_waiting_owners(before, caches, queue);
     }
     let finalizers_changed = old.finalizers != new.finalizers;
     if new.is_deleting() && (!old.is_deleting() || finalizers_changed) {
@@ -52,13 +52,13 @@ fn on_changed(before: &Object, after: &Object, caches: &Caches, queue: &mut Keys
 }
 
 /// Handles a deleted object: enqueues its dependents and returns whether it had any.
-fn on_gone(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) -> bool {
+fn on_deleted(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) -> bool {
     let mut had_dependents = false;
     for dependent in caches.owned_by(object.uid()) {
         had_dependents = true;
         queue.add(Item::Delete(Node::of_object(dependent)));
     }
-    release_owners(object, caches, queue);
+    enqueue_waiting_owners(object, caches, queue);
     had_dependents
 }
 
@@ -78,24 +78,24 @@ fn on_deleting(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
 
 /// Enqueues an object if one of its owners is missing or in foreground deletion.
 fn check_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
-    let is_amiss = |owner: &OwnerReference| {
+    let is_missing_or_waiting = |owner: &OwnerReference| {
         find(object, owner, caches).is_none_or(|owner| waits_for_dependents(owner.meta()))
     };
-    if object.meta().owner_references.iter().any(is_amiss) {
+    if object.meta().owner_references.iter().any(is_missing_or_waiting) {
         queue.add(Item::Delete(Node::of_object(object)));
     }
 }
 
 /// Enqueues the object's owners that are in foreground deletion. Skips an owner still blocked by
 /// another terminating dependent, whose deletion will enqueue it.
-fn release_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
-    let is_held = |owner: &Object| {
+fn enqueue_waiting_owners(object: &Object, caches: &Caches, queue: &mut Keys<'_, Item>) {
+    let is_blocked = |owner: &Object| {
         let next = caches.owned_by(owner.uid()).next();
         next.is_some_and(|next| next.meta().is_deleting() && blocks(next, owner.uid()))
     };
     for reference in object.meta().owner_references.iter() {
         let owner = find(object, reference, caches);
-        let owner = owner.filter(|owner| waits_for_dependents(owner.meta()) && !is_held(owner));
+        let owner = owner.filter(|owner| waits_for_dependents(owner.meta()) && !is_blocked(owner));
         if let Some(owner) = owner {
             queue.add(Item::Delete(Node::of_object(owner)));
         }

@@ -23,7 +23,7 @@ use orrery_api::types::{ObjectMeta, OwnerReference, Uid};
 use orrery_api::{Key, Object, Resource, Status};
 use orrery_client::Delta;
 use orrery_sim::Rng;
-use owners::{Absent, Owners};
+use owners::{AbsentOwnerCache, Owners};
 
 /// The finalizer that keeps an owner until its dependents are deleted.
 const FOREGROUND: &str = "foregroundDeletion";
@@ -33,7 +33,7 @@ const ORPHAN: &str = "orphan";
 /// The garbage collector.
 #[derive(Clone, Debug)]
 pub struct GarbageCollector {
-    absent: Absent,
+    absent: AbsentOwnerCache,
     /// Whether the caches have synced. Until then, an owner missing from them may not have been
     /// listed yet.
     is_synced: bool,
@@ -60,7 +60,7 @@ pub struct Node {
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// The uncached read of the object.
-    Looking,
+    Fetching,
     /// The uncached reads of the object's owners that are not known to be absent.
     Classifying(Object, Vec<Node>),
     /// The patch that removes references to owners that are absent or waiting for their dependents.
@@ -88,7 +88,7 @@ impl Controller for GarbageCollector {
     };
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { absent: Absent::default(), is_synced: false }
+        Self { absent: AbsentOwnerCache::default(), is_synced: false }
     }
 
     /// Returns every resource that supports delete, list and watch, except events.
@@ -104,7 +104,7 @@ impl Controller for GarbageCollector {
     fn on_synced(&mut self, caches: &Caches, queue: &mut Keys<'_, Item>) {
         self.is_synced = true;
         for object in caches.all().flat_map(|informer| informer.objects().iter()) {
-            changes::on_appeared(object, caches, queue);
+            changes::on_added(object, caches, queue);
         }
     }
 
@@ -133,7 +133,7 @@ impl Controller for GarbageCollector {
             Item::Orphan(_) => Next::Done,
             Item::Delete(_) if waits_for_dependents(meta) => wait_for_dependents(ctx, &object),
             Item::Delete(_) if meta.is_deleting() => Next::Done,
-            Item::Delete(node) => Next::Call(vec![node.get()], Progress::Looking),
+            Item::Delete(node) => Next::Call(vec![node.get()], Progress::Fetching),
         }
     }
 
@@ -152,23 +152,23 @@ impl GarbageCollector {
         replies: &Replies,
     ) -> Next<Progress> {
         match (progress, replies.object()) {
-            (Progress::Classifying(live, asked), _) => {
-                self.classify(ctx, node, live, &asked, replies)
+            (Progress::Classifying(live, requested), _) => {
+                self.classify(ctx, node, live, &requested, replies)
             }
             (Progress::Orphaning(owner), _) => {
-                let matters = |status: &Status| !status.is_not_found() && status.code != 422;
-                match replies.refusal(matters) {
+                let is_error = |status: &Status| !status.is_not_found() && status.code != 422;
+                match replies.first_error(is_error) {
                     Some(status) => Next::refused(status),
                     None => remove_finalizer(&owner, ORPHAN),
                 }
             }
-            (Progress::Looking, Ok(Some(live))) if live.uid() == node.uid => {
-                self.look_at_owners(ctx, node, live.clone())
+            (Progress::Fetching, Ok(Some(live))) if live.uid() == node.uid => {
+                self.fetch_owners(ctx, node, live.clone())
             }
             (Progress::Unblocking, Ok(Some(live))) => delete(ctx, live, Propagation::Foreground),
             // The object changed since it was read and may have other owners now.
             (Progress::Deleting, Err(status)) if status.code == 409 => {
-                Next::Call(vec![node.get()], Progress::Looking)
+                Next::Call(vec![node.get()], Progress::Fetching)
             }
             (_, Err(status)) if !status.is_not_found() => Next::refused(status),
             _ => Next::Done,
@@ -176,38 +176,38 @@ impl GarbageCollector {
     }
 
     /// Fetches the owners that are not known to be absent. Models attemptToDeleteItem.
-    fn look_at_owners(
+    fn fetch_owners(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
         node: &Node,
         live: Object,
     ) -> Next<Progress> {
-        let mut asked = Vec::new();
+        let mut requested = Vec::new();
         for reference in live.meta().owner_references.iter() {
             let Some(owner) = Node::of(reference, node.key.namespace(), ctx.caches) else {
                 let (version, kind) = (&reference.api_version, &reference.kind);
                 // The owner's kind may be served later, so the item is retried.
-                let why = format!("unable to get REST mapping for {version}/{kind}.");
-                return Next::Failed(why.into());
+                let error = format!("unable to get REST mapping for {version}/{kind}.");
+                return Next::Failed(error.into());
             };
-            if owner.is_out_of_reach(node) {
-                owners::tell_of_namespace(ctx, &live, &owner);
+            if owner.has_invalid_scope(node) {
+                owners::report_invalid_namespace(ctx, &live, &owner);
                 return Next::Done;
             }
             match self.absent.get(&owner) {
-                Some(true) => _ = owners::tell_of_namespace(ctx, &live, &owner),
+                Some(true) => _ = owners::report_invalid_namespace(ctx, &live, &owner),
                 Some(false) => {}
-                None => asked.push(owner),
+                None => requested.push(owner),
             }
         }
         if live.meta().owner_references.is_empty() {
             return Next::Done;
         }
-        if asked.is_empty() {
+        if requested.is_empty() {
             return self.classify(ctx, node, live, &[], &Replies::default());
         }
-        let calls = asked.iter().map(Node::get).collect();
-        Next::Call(calls, Progress::Classifying(live, asked))
+        let calls = requested.iter().map(Node::get).collect();
+        Next::Call(calls, Progress::Classifying(live, requested))
     }
 
     /// Classifies the fetched owners and acts on the object.
@@ -216,16 +216,16 @@ impl GarbageCollector {
         ctx: &mut Ctx<'_, Item>,
         node: &Node,
         live: Object,
-        asked: &[Node],
+        requested: &[Node],
         replies: &Replies,
     ) -> Next<Progress> {
-        if let Some(status) = replies.refusal(|status| !status.is_not_found()) {
+        if let Some(status) = replies.first_error(|status| !status.is_not_found()) {
             return Next::refused(status);
         }
-        let owners = Owners::of(&live, asked, replies);
-        for gone in asked.iter().filter(|owner| owners.dangling.contains(&owner.uid)) {
-            let is_elsewhere = owners::tell_of_namespace(ctx, &live, gone);
-            self.absent.add(gone.clone(), is_elsewhere);
+        let owners = Owners::of(&live, requested, replies);
+        for gone in requested.iter().filter(|owner| owners.dangling.contains(&owner.uid)) {
+            let in_other_namespace = owners::report_invalid_namespace(ctx, &live, gone);
+            self.absent.add(gone.clone(), in_other_namespace);
         }
         decide(ctx, node, live, &owners)
     }
@@ -245,7 +245,7 @@ impl Node {
 
     /// Returns whether this owner is namespaced while `dependent` is cluster-scoped. Such a
     /// reference is invalid and never causes a deletion.
-    fn is_out_of_reach(&self, dependent: &Self) -> bool {
+    fn has_invalid_scope(&self, dependent: &Self) -> bool {
         self.resource.info().namespaced && dependent.key.namespace().is_empty()
     }
 
@@ -288,11 +288,11 @@ fn decide(ctx: &mut Ctx<'_, Item>, node: &Node, live: Object, owners: &Owners) -
     // dependents is also waiting, there may be a cycle; unblocking this object's owners breaks it.
     if dependents.any(|dependent| waits_for_dependents(dependent.meta())) {
         let call = metadata_patch(&live, |meta| {
-            let free = |owner: &OwnerReference| {
+            let unblock = |owner: &OwnerReference| {
                 let blocks = owner.block_owner_deletion.map(|_| false);
                 OwnerReference { block_owner_deletion: blocks, ..owner.clone() }
             };
-            meta.owner_references = meta.owner_references.iter().map(free).collect();
+            meta.owner_references = meta.owner_references.iter().map(unblock).collect();
         });
         return Next::Call(vec![call], Progress::Unblocking);
     }
@@ -317,7 +317,8 @@ fn delete(ctx: &mut Ctx<'_, Item>, live: &Object, propagation: Propagation) -> N
 /// blocking dependents. Models processDeletingDependentsItem.
 fn wait_for_dependents(ctx: &mut Ctx<'_, Item>, owner: &Object) -> Next<Progress> {
     let dependents = ctx.caches.owned_by(owner.uid());
-    let blocking: Vec<&Object> = dependents.filter(|own| blocks(own, owner.uid())).collect();
+    let blocking: Vec<&Object> =
+        dependents.filter(|dependent| blocks(dependent, owner.uid())).collect();
     if blocking.is_empty() {
         return remove_finalizer(owner, FOREGROUND);
     }
@@ -329,13 +330,13 @@ fn wait_for_dependents(ctx: &mut Ctx<'_, Item>, owner: &Object) -> Next<Progress
 
 /// Removes the references to an owner from its dependents. Models orphanDependents.
 fn orphan(ctx: &Ctx<'_, Item>, owner: Object) -> Next<Progress> {
-    let free = |dependent: &Object| {
+    let detach = |dependent: &Object| {
         metadata_patch(dependent, |meta| {
             let others = meta.owner_references.iter().filter(|o| o.uid != owner.uid()).cloned();
             meta.owner_references = others.collect();
         })
     };
-    let calls: Vec<Call> = ctx.caches.owned_by(owner.uid()).map(free).collect();
+    let calls: Vec<Call> = ctx.caches.owned_by(owner.uid()).map(detach).collect();
     if calls.is_empty() {
         return remove_finalizer(&owner, ORPHAN);
     }

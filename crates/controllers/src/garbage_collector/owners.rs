@@ -24,11 +24,12 @@ pub(super) struct Owners {
 
 impl Owners {
     /// Classifies the owners of `live` from the responses for `requested`. All others are dangling.
-    pub(super) fn of(live: &Object, asked: &[Node], replies: &Replies) -> Self {
+    pub(super) fn of(live: &Object, requested: &[Node], replies: &Replies) -> Self {
         let references = live.meta().owner_references.iter().map(|owner| owner.uid);
-        let known = references.filter(|uid| !asked.iter().any(|asked| asked.uid == *uid));
-        let mut owners = Self { dangling: known.collect(), ..Self::default() };
-        for (owner, reply) in asked.iter().zip(replies.objects()) {
+        let absent =
+            references.filter(|uid| !requested.iter().any(|requested| requested.uid == *uid));
+        let mut owners = Self { dangling: absent.collect(), ..Self::default() };
+        for (owner, reply) in requested.iter().zip(replies.objects()) {
             match reply {
                 Ok(Some(found)) if found.uid() == owner.uid => {
                     if waits_for_dependents(found.meta()) {
@@ -48,20 +49,20 @@ impl Owners {
 /// Entries include kind and name, because a reference with a wrong kind or name implies nothing
 /// about other references to the same UID. Models uid_cache.go.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Absent(VecDeque<(Node, bool)>);
+pub(super) struct AbsentOwnerCache(VecDeque<(Node, bool)>);
 
-impl Absent {
+impl AbsentOwnerCache {
     /// Returns whether an absent owner exists in another namespace; `None` if it is not known to be
     /// absent.
     pub(super) fn get(&self, owner: &Node) -> Option<bool> {
-        let mut known = self.0.iter().rev();
-        known.find(|(gone, _)| gone.uid == owner.uid && gone == owner).map(|found| found.1)
+        let mut entries = self.0.iter().rev();
+        entries.find(|(gone, _)| gone.uid == owner.uid && gone == owner).map(|found| found.1)
     }
 
     /// Records an absent owner, evicting the oldest entry when full.
-    pub(super) fn add(&mut self, owner: Node, is_elsewhere: bool) {
+    pub(super) fn add(&mut self, owner: Node, in_other_namespace: bool) {
         if self.get(&owner).is_none() {
-            self.0.push_back((owner, is_elsewhere));
+            self.0.push_back((owner, in_other_namespace));
         }
         if self.0.len() > ABSENT_MAX {
             self.0.pop_front();
@@ -71,14 +72,18 @@ impl Absent {
 
 /// Emits a warning event and returns true if `owner` exists in a namespace from which it cannot own
 /// `dependent`. Models reportInvalidNamespaceOwnerRef.
-pub(super) fn tell_of_namespace(ctx: &mut Ctx<'_, Item>, dependent: &Object, owner: &Node) -> bool {
+pub(super) fn report_invalid_namespace(
+    ctx: &mut Ctx<'_, Item>,
+    dependent: &Object,
+    owner: &Node,
+) -> bool {
     let info = owner.resource.info();
     let informer = ctx.caches.find(owner.resource).filter(|_| info.namespaced);
-    let is_it = |namespace: &Object| {
+    let contains_owner = |namespace: &Object| {
         let key = orrery_api::Key::new(namespace.name(), owner.key.name());
         informer.and_then(|i| i.get(&key)).is_some_and(|found| found.uid() == owner.uid)
     };
-    if informer.is_none() || !ctx.caches.objects::<Namespace>().iter().any(is_it) {
+    if informer.is_none() || !ctx.caches.objects::<Namespace>().iter().any(contains_owner) {
         return false;
     }
     let (version, kind) = (owner.resource.api_version(), info.kind);

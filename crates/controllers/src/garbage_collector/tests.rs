@@ -51,7 +51,7 @@ fn delete(world: &mut World, propagation: Propagation) {
 }
 
 #[test]
-fn dependents_go_after_their_owner() {
+fn background_deletion_deletes_the_owner_first() {
     let mut world = world();
     delete(&mut world, Propagation::Background);
     assert!(world.get::<ReplicaSet>("web").is_none());
@@ -60,9 +60,9 @@ fn dependents_go_after_their_owner() {
 }
 
 #[test]
-fn or_before_it() {
+fn foreground_deletion_deletes_dependents_first() {
     let mut world = world();
-    world.silent.insert("node-1".into());
+    world.unresponsive_nodes.insert("node-1".into());
     delete(&mut world, Propagation::Foreground);
     world.run(5000);
     assert!(world.all::<Pod>().iter().all(|pod| pod.meta().is_deleting()));
@@ -75,7 +75,7 @@ fn or_before_it() {
 }
 
 #[test]
-fn or_stay() {
+fn orphan_deletion_keeps_dependents() {
     let mut world = world();
     delete(&mut world, Propagation::Orphan);
     world.run(5000);
@@ -86,7 +86,7 @@ fn or_stay() {
 }
 
 #[test]
-fn an_owner_that_never_was_is_looked_for() {
+fn a_dependent_of_a_nonexistent_owner_is_deleted() {
     let mut world = world();
     let owner = world.get::<ReplicaSet>("web").unwrap().uid();
     world.create(owned("kept", owner));
@@ -97,7 +97,7 @@ fn an_owner_that_never_was_is_looked_for() {
 }
 
 #[test]
-fn one_owner_is_enough() {
+fn one_existing_owner_keeps_a_dependent() {
     let mut world = world();
     let owner = world.get::<ReplicaSet>("web").unwrap().uid();
     let both = owned("both", owner).with_meta(|meta| {
@@ -170,7 +170,7 @@ fn custom_resources_own_and_are_owned() {
 }
 
 #[test]
-fn an_owner_of_an_unknown_kind_is_looked_for_once_it_is_known() {
+fn an_owner_of_an_unknown_kind_is_checked_once_served() {
     let mut world = World::new();
     world.run(5000);
     let owner = OwnerReference { uid: Uid(7), ..controller_ref(&tab("gone")) };
@@ -183,7 +183,7 @@ fn an_owner_of_an_unknown_kind_is_looked_for_once_it_is_known() {
 }
 
 #[test]
-fn owners_of_other_namespaces_own_nothing() {
+fn cross_namespace_owner_references_are_invalid() {
     let mut world = World::new();
     world.run(5000);
     for name in ["default", "other"] {
@@ -200,18 +200,18 @@ fn owners_of_other_namespaces_own_nothing() {
     assert!(world.get::<ConfigMap>("left").is_none());
     assert!(world.get::<Node>("machine").is_some());
     let uid = owner.uid();
-    let told = |namespace: &str| -> Str {
+    let message = |namespace: &str| -> Str {
         format!(
             "ownerRef [v1/ConfigMap, namespace: {namespace}, name: owner, uid: {uid}] does not \
              exist in namespace \"{namespace}\""
         )
         .into()
     };
-    assert_eq!(world.events("OwnerRefInvalidNamespace"), [told(""), told("default")]);
+    assert_eq!(world.events("OwnerRefInvalidNamespace"), [message(""), message("default")]);
 }
 
 #[test]
-fn a_wrong_reference_says_nothing_of_right_ones() {
+fn an_invalid_reference_does_not_affect_valid_ones() {
     let mut world = World::new();
     world.run(5000);
     let owner = create(&mut world, &config_map("owner"), &[]);
@@ -227,7 +227,7 @@ fn a_wrong_reference_says_nothing_of_right_ones() {
 }
 
 #[test]
-fn owners_that_own_one_another_go_in_the_end() {
+fn ownership_cycles_are_eventually_deleted() {
     let mut world = World::new();
     world.run(5000);
     let first = create(&mut world, &config_map("first"), &[]);

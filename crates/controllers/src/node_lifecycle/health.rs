@@ -20,15 +20,15 @@ pub(super) struct Health {
     pub(super) uid: Uid,
     /// The time the last heartbeat was observed. Always a monitor tick, because upstream checks
     /// leases and conditions only on its ticks.
-    pub(super) probe: Time,
+    pub(super) probe_time: Time,
     pub(super) renewed: Option<MicroTime>,
     pub(super) ready: Ready,
     heartbeat: Option<Timestamp>,
     /// Whether the expiry of the grace period has been handled.
-    pub(super) is_lost: bool,
+    pub(super) is_expired: bool,
     pub(super) eviction: Eviction,
     /// Whether marking some of the node's pods not ready failed. Models nodesToRetry.
-    pub(super) has_unmarked: bool,
+    pub(super) has_unmarked_pods: bool,
 }
 
 /// The status of a node's Ready condition.
@@ -47,17 +47,17 @@ impl Health {
     pub(super) fn new(node: &Typed<Node>, now: Time) -> Self {
         let ready = Ready::of(node);
         let created = node.meta().creation_timestamp.map_or(now, Timestamp::time);
-        let probe = if ready == Ready::Missing { created } else { now };
+        let probe_time = if ready == Ready::Missing { created } else { now };
         let heartbeat = heartbeat(node);
         Self {
             uid: node.uid(),
-            probe,
+            probe_time,
             renewed: None,
             ready,
             heartbeat,
-            is_lost: false,
+            is_expired: false,
             eviction: Eviction::Undecided,
-            has_unmarked: false,
+            has_unmarked_pods: false,
         }
     }
 
@@ -65,7 +65,7 @@ impl Health {
     pub(super) fn on_lease(&mut self, renewed: Option<MicroTime>, tick: Time) {
         if self.renewed < renewed {
             self.renewed = renewed;
-            self.heard(tick);
+            self.record_heartbeat(tick);
         }
     }
 
@@ -75,7 +75,7 @@ impl Health {
         if heartbeat != self.heartbeat
             || (ready == Ready::Missing) != (self.ready == Ready::Missing)
         {
-            self.heard(tick);
+            self.record_heartbeat(tick);
         }
         (self.ready, self.heartbeat) = (ready, heartbeat);
     }
@@ -86,9 +86,9 @@ impl Health {
     }
 
     /// Restarts the grace period at `tick`.
-    pub(super) fn heard(&mut self, tick: Time) {
-        self.probe = tick;
-        self.is_lost = false;
+    pub(super) fn record_heartbeat(&mut self, tick: Time) {
+        self.probe_time = tick;
+        self.is_expired = false;
     }
 
     /// Returns the time at which the grace period expires.
@@ -97,7 +97,7 @@ impl Health {
             Ready::Missing => config.node_startup_grace_period,
             _ => config.node_monitor_grace_period,
         };
-        self.probe + grace
+        self.probe_time + grace
     }
 }
 
@@ -114,7 +114,7 @@ impl Ready {
 
 /// Returns the node with the kubelet's conditions set to Unknown; `None` if Ready is already
 /// Unknown.
-pub(super) fn lost(node: &Typed<Node>, now: Timestamp) -> Option<Typed<Node>> {
+pub(super) fn with_unknown_conditions(node: &Typed<Node>, now: Timestamp) -> Option<Typed<Node>> {
     if Ready::of(node) == Ready::Unknown {
         return None;
     }

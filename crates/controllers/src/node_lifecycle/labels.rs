@@ -23,7 +23,7 @@ pub(super) fn missing_labels(node: &Typed<Node>) -> impl Iterator<Item = (&'stat
 }
 
 /// Patches a node's missing or outdated beta labels.
-pub(super) fn label(node: &Typed<Node>) -> Next<Progress> {
+pub(super) fn reconcile_labels(node: &Typed<Node>) -> Next<Progress> {
     let missing: Vec<_> = missing_labels(node).collect();
     if missing.is_empty() {
         return Next::Done;
@@ -33,5 +33,5 @@ pub(super) fn label(node: &Typed<Node>) -> Next<Progress> {
             meta.labels = meta.labels.with(key, value);
         }
     });
-    Next::Call(vec![call], Progress::Labelling)
+    Next::Call(vec![call], Progress::Labeling)
 }

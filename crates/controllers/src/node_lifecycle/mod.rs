@@ -9,17 +9,17 @@
 
 mod health;
 mod labels;
-mod marking;
+mod mark_pods;
 mod taints;
 #[cfg(test)]
 mod tests;
 mod zones;
 
-use self::health::{Health, Ready, lost};
-use self::labels::{label, missing_labels};
-use self::marking::{mark, on_marked};
-use self::taints::{Eviction, evicts_for_another_reason, is_evicting, wanted};
-use self::zones::{Count, Disruption, Zones, zone_of};
+use self::health::{Health, Ready, with_unknown_conditions};
+use self::labels::{missing_labels, reconcile_labels};
+use self::mark_pods::{mark_pods_not_ready, on_marked};
+use self::taints::{Eviction, desired, has_eviction_taint, has_opposite_eviction_taint};
+use self::zones::{Disruption, ReadyCounts, Zones, zone_of};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::manager::next_tick;
 use super::ownership::recheck;
@@ -32,11 +32,11 @@ use orrery_client::Delta;
 use orrery_sim::{Duration, Map, Rng, Set, Time, VecMap};
 
 /// The namespace of node leases.
-const LEASES: &str = "kube-node-lease";
+const LEASE_NAMESPACE: &str = "kube-node-lease";
 /// The label that excludes a node from zone disruption checks.
-const EXCLUDED: &str = "node.kubernetes.io/exclude-disruption";
+const EXCLUDE_DISRUPTION_LABEL: &str = "node.kubernetes.io/exclude-disruption";
 /// Maximum number of attempts for a conflicting write. Models NodeHealthUpdateRetry.
-const TRIES: u8 = 5;
+const MAX_ATTEMPTS: u8 = 5;
 
 /// The node lifecycle controller.
 #[derive(Clone, Debug)]
@@ -71,17 +71,17 @@ pub enum Item {
 #[derive(Clone, Debug)]
 pub enum Progress {
     /// The status update that sets the node's conditions to Unknown.
-    Losing(Object, u8),
+    MarkingUnknown(Object, u8),
     /// The uncached read of the node before retrying that status update.
-    LosingAgain(u8),
+    RefetchingForStatus(u8),
     /// The uncached read of the node before updating its taints.
-    Looking(u8),
+    FetchingForTaints(u8),
     /// The update of the node's taints.
     Tainting(u8),
     /// The patches that mark these pods not ready.
-    Marking(Vec<Object>),
+    MarkingPods(Vec<Object>),
     /// The patch of the node's labels.
-    Labelling,
+    Labeling,
 }
 
 impl Controller for NodeLifecycle {
@@ -140,15 +140,19 @@ impl Controller for NodeLifecycle {
                 None => Next::Done,
             },
             Item::Taints(name) => match cached(ctx, name) {
-                Some(node) if self.wanted_taints(&node, ctx.now).is_some() => {
-                    Next::Call(vec![recheck(node.object())], Progress::Looking(1))
+                Some(node) if self.desired_taints(&node, ctx.now).is_some() => {
+                    Next::Call(vec![recheck(node.object())], Progress::FetchingForTaints(1))
                 }
                 _ => Next::Done,
             },
-            Item::Labels(name) => cached(ctx, name).map_or(Next::Done, |node| label(&node)),
-            Item::Zone(zone) => self.give_up_one(ctx, zone),
+            Item::Labels(name) => {
+                cached(ctx, name).map_or(Next::Done, |node| reconcile_labels(&node))
+            }
+            Item::Zone(zone) => self.no_execute_tainting_pass(ctx, zone),
             Item::Pod(key) => match ctx.caches.of(Resource::PODS).get(key) {
-                Some(pod) if self.is_on_lost_node(pod) => mark(ctx, [pod.clone()].iter()),
+                Some(pod) if self.is_on_unready_node(pod) => {
+                    mark_pods_not_ready(ctx, [pod.clone()].iter())
+                }
                 _ => Next::Done,
             },
         }
@@ -165,7 +169,7 @@ impl Controller for NodeLifecycle {
 
 impl NodeLifecycle {
     fn on_lease(&mut self, delta: &Delta, now: Time) {
-        let lease = delta.after.as_ref().filter(|lease| lease.namespace() == LEASES);
+        let lease = delta.after.as_ref().filter(|lease| lease.namespace() == LEASE_NAMESPACE);
         let Some(lease) = lease else { return };
         let tick = next_tick(self.start, self.period, now);
         if let Some(health) = self.nodes.get_mut(&lease.meta().name) {
@@ -182,14 +186,14 @@ impl NodeLifecycle {
             if let Some(health) = same {
                 health.on_status(&node, tick);
             }
-            if self.wanted_taints(&node, queue.now).is_some() {
+            if self.desired_taints(&node, queue.now).is_some() {
                 queue.add(Item::Taints(name.clone()));
             }
             if missing_labels(&node).next().is_some() {
                 queue.add(Item::Labels(name.clone()));
             }
         }
-        if matters(delta) {
+        if needs_monitor_pass(delta) {
             self.changed.add(name);
             queue.add_at(Item::Monitor, tick);
         }
@@ -198,12 +202,12 @@ impl NodeLifecycle {
     fn on_pod(&mut self, delta: &Delta, queue: &mut Keys<'_, Item>) {
         let Some(pod) = &delta.after else { return };
         let node = |object: &Object| object.get::<Pod>().map(|pod| pod.spec.node_name.clone());
-        if delta.before.as_ref().and_then(node) != node(pod) && self.is_on_lost_node(pod) {
+        if delta.before.as_ref().and_then(node) != node(pod) && self.is_on_unready_node(pod) {
             queue.add(Item::Pod(pod.key()));
         }
     }
 
-    fn is_on_lost_node(&self, pod: &Object) -> bool {
+    fn is_on_unready_node(&self, pod: &Object) -> bool {
         let health = pod.get::<Pod>().and_then(|pod| self.nodes.get(&pod.spec.node_name));
         health.is_some_and(|health| matches!(health.ready, Ready::False | Ready::Unknown))
     }
@@ -214,15 +218,15 @@ impl NodeLifecycle {
             self.register(ctx, name);
             ctx.add(Item::Health(name.clone()));
         }
-        let silent = self.nodes.iter().filter(|(_, health)| {
-            !health.is_lost
+        let expired = self.nodes.iter().filter(|(_, health)| {
+            !health.is_expired
                 && health.ready != Ready::Unknown
                 && health.deadline(ctx.config) <= ctx.now
         });
-        let silent: Vec<Str> = silent.map(|(name, _)| name.clone()).collect();
-        silent.into_iter().for_each(|name| ctx.add(Item::Health(name)));
+        let expired: Vec<Str> = expired.map(|(name, _)| name.clone()).collect();
+        expired.into_iter().for_each(|name| ctx.add(Item::Health(name)));
         self.assess_zones(ctx);
-        let waiting = self.nodes.values().filter(|health| !health.is_lost);
+        let waiting = self.nodes.values().filter(|health| !health.is_expired);
         let deadlines =
             waiting.map(|health| health.deadline(ctx.config)).filter(|at| *at > ctx.now);
         let Some(next) = deadlines.min() else { return Next::Done };
@@ -232,29 +236,37 @@ impl NodeLifecycle {
     /// Registers an added node or unregisters a deleted one. Models classifyNodes.
     fn register(&mut self, ctx: &mut Ctx<'_, Item>, name: &Str) {
         let node = cached(ctx, name);
-        let known = self.nodes.get(name).map(|health| health.uid);
-        if let Some(uid) = known.filter(|uid| node.as_ref().is_none_or(|node| node.uid() != *uid)) {
+        let registered = self.nodes.get(name).map(|health| health.uid);
+        if let Some(uid) =
+            registered.filter(|uid| node.as_ref().is_none_or(|node| node.uid() != *uid))
+        {
             self.nodes.remove(name);
-            self.forget_waiting(name);
-            tell(ctx, name, uid, "RemovingNode", &format!("Removing Node {name} from Controller"));
+            self.remove_from_zone_queues(name);
+            record_node_event(
+                ctx,
+                name,
+                uid,
+                "RemovingNode",
+                &format!("Removing Node {name} from Controller"),
+            );
         }
         let Some(node) = node else { return };
         if !self.nodes.contains_key(name) {
             let mut health = Health::new(&node, ctx.now);
-            let lease = ctx.caches.get::<Lease>(&Key::new(LEASES, name));
+            let lease = ctx.caches.get::<Lease>(&Key::new(LEASE_NAMESPACE, name));
             health.on_lease(lease.and_then(|lease| lease.spec.renew_time), ctx.now);
             self.nodes.insert(name.clone(), health);
-            let what = format!("Registered Node {name} in Controller");
-            tell(ctx, name, node.uid(), "RegisteredNode", &what);
+            let message = format!("Registered Node {name} in Controller");
+            record_node_event(ctx, name, node.uid(), "RegisteredNode", &message);
         }
     }
 
     /// Updates the zone states from the nodes' health at this tick.
     fn assess_zones(&mut self, ctx: &mut Ctx<'_, Item>) {
-        let mut counts: VecMap<Str, Count> = VecMap::new();
+        let mut counts: VecMap<Str, ReadyCounts> = VecMap::new();
         for node in ctx.caches.objects::<Node>().iter() {
             let Some(health) = self.nodes.get(&node.meta().name) else { continue };
-            if node.meta().labels.contains_key(EXCLUDED) {
+            if node.meta().labels.contains_key(EXCLUDE_DISRUPTION_LABEL) {
                 continue;
             }
             let is_ready = health.ready == Ready::True && health.deadline(ctx.config) > ctx.now;
@@ -281,7 +293,7 @@ impl NodeLifecycle {
                 ctx.add(Item::Taints(name));
             } else {
                 // Grace periods restart, since heartbeats may have been lost during the disruption.
-                health.heard(ctx.now);
+                health.record_heartbeat(ctx.now);
                 ctx.add(Item::Health(name));
             }
         }
@@ -294,29 +306,29 @@ impl NodeLifecycle {
         &mut self,
         ctx: &mut Ctx<'_, Item>,
         node: Typed<Node>,
-        n: u8,
+        attempt: u8,
     ) -> Next<Progress> {
         let Some(health) = self.nodes.get_mut(node.name()) else { return Next::Done };
         if health.deadline(ctx.config) > ctx.now {
-            return self.settle(ctx, &node, Ready::of(&node));
+            return self.process_ready_condition(ctx, &node, Ready::of(&node));
         }
-        health.is_lost = true;
-        let Some(lost) = lost(&node, Timestamp::at(ctx.now)) else {
-            return self.settle(ctx, &node, Ready::of(&node));
+        health.is_expired = true;
+        let Some(updated) = with_unknown_conditions(&node, Timestamp::at(ctx.now)) else {
+            return self.process_ready_condition(ctx, &node, Ready::of(&node));
         };
-        health.on_own_write(&lost);
+        health.on_own_write(&updated);
         let call = Call::Update {
             resource: Resource::NODES,
             key: node.key(),
             part: Part::Status,
-            body: Payload::Object(lost.into()),
+            body: Payload::Object(updated.into()),
         };
-        Next::Call(vec![call], Progress::Losing(node.into(), n))
+        Next::Call(vec![call], Progress::MarkingUnknown(node.into(), attempt))
     }
 
     /// Updates taints and pod readiness for a node's Ready condition, which was `observed` before
     /// this controller changed it. Models processTaintBaseEviction and the code after it.
-    fn settle(
+    fn process_ready_condition(
         &mut self,
         ctx: &mut Ctx<'_, Item>,
         node: &Typed<Node>,
@@ -324,21 +336,21 @@ impl NodeLifecycle {
     ) -> Next<Progress> {
         let (name, zone, ready) = (Str::from(node.name()), zone_of(node.object()), Ready::of(node));
         let Some(health) = self.nodes.get_mut(&name) else { return Next::Done };
-        let is_retry = std::mem::take(&mut health.has_unmarked);
+        let is_retry = std::mem::take(&mut health.has_unmarked_pods);
         match ready {
             Ready::Missing => return Next::Done,
             Ready::True => {
                 health.eviction = Eviction::No;
-                self.forget_waiting(&name);
-                if self.wanted_taints(node, ctx.now).is_some() {
+                self.remove_from_zone_queues(&name);
+                if self.desired_taints(node, ctx.now).is_some() {
                     ctx.add(Item::Taints(name.clone()));
                 }
             }
-            Ready::False | Ready::Unknown if evicts_for_another_reason(node) => {
+            Ready::False | Ready::Unknown if has_opposite_eviction_taint(node) => {
                 health.eviction = Eviction::Yes;
                 ctx.add(Item::Taints(name.clone()));
             }
-            Ready::False | Ready::Unknown if is_evicting(node) => {}
+            Ready::False | Ready::Unknown if has_eviction_taint(node) => {}
             Ready::False | Ready::Unknown => {
                 ctx.log(node.object(), "Node is not ready. Adding it to the Taint queue", &[]);
                 self.zones.zone(&zone, ctx.config).push(&name);
@@ -350,14 +362,14 @@ impl NodeLifecycle {
         }
         if observed == Ready::True {
             let message = format!("Node {name} status is now: NodeNotReady");
-            ctx.tell(reference(&name, node.uid()), (false, "NodeNotReady"), message.into());
+            ctx.emit_event(reference(&name, node.uid()), (false, "NodeNotReady"), message.into());
         }
-        mark(ctx, ctx.caches.of(Resource::PODS).on_node(&name))
+        mark_pods_not_ready(ctx, ctx.caches.of(Resource::PODS).on_node(&name))
     }
 
     /// Enqueues a zone's nodes for the NoExecute taint as its rate limit allows. Models
     /// doNoExecuteTaintingPass.
-    fn give_up_one(&mut self, ctx: &mut Ctx<'_, Item>, name: &Str) -> Next<Progress> {
+    fn no_execute_tainting_pass(&mut self, ctx: &mut Ctx<'_, Item>, name: &Str) -> Next<Progress> {
         let Some(zone) = self.zones.get_mut(name) else { return Next::Done };
         while let Some(node) = zone.take(ctx.now) {
             if let Some(health) = self.nodes.get_mut(&node) {
@@ -379,37 +391,47 @@ impl NodeLifecycle {
         replies: &Replies,
     ) -> Next<Progress> {
         match (progress, replies.object()) {
-            (Progress::Marking(pods), _) => {
+            (Progress::MarkingPods(pods), _) => {
                 let next = on_marked(ctx, &pods, replies);
                 if let (Item::Health(name), Next::Failed(_)) = (item, &next)
                     && let Some(health) = self.nodes.get_mut(name)
                 {
-                    health.has_unmarked = true;
+                    health.has_unmarked_pods = true;
                 }
                 next
             }
-            (Progress::Losing(before, _), Ok(Some(after))) => {
+            (Progress::MarkingUnknown(before, _), Ok(Some(after))) => {
                 match (before.get::<Node>(), after.typed::<Node>()) {
-                    (Some(before), Some(after)) => self.settle(ctx, &after, Ready::of(before)),
+                    (Some(before), Some(after)) => {
+                        self.process_ready_condition(ctx, &after, Ready::of(before))
+                    }
                     _ => Next::Done,
                 }
             }
-            (Progress::Losing(before, n), Err(status)) if n < TRIES && !status.is_not_found() => {
-                Next::Call(vec![recheck(&before)], Progress::LosingAgain(n + 1))
+            (Progress::MarkingUnknown(before, attempt), Err(status))
+                if attempt < MAX_ATTEMPTS && !status.is_not_found() =>
+            {
+                Next::Call(vec![recheck(&before)], Progress::RefetchingForStatus(attempt + 1))
             }
-            (Progress::LosingAgain(n), Ok(Some(live))) => match live.typed::<Node>() {
-                Some(node) => self.check_health(ctx, node, n),
-                None => Next::Done,
-            },
-            (Progress::Looking(n), Ok(Some(live))) => self.taint(ctx, live, n),
-            (Progress::Tainting(n), Err(status)) if n < TRIES && status.is_conflict() => {
+            (Progress::RefetchingForStatus(attempt), Ok(Some(live))) => {
+                match live.typed::<Node>() {
+                    Some(node) => self.check_health(ctx, node, attempt),
+                    None => Next::Done,
+                }
+            }
+            (Progress::FetchingForTaints(attempt), Ok(Some(live))) => {
+                self.taint(ctx, live, attempt)
+            }
+            (Progress::Tainting(attempt), Err(status))
+                if attempt < MAX_ATTEMPTS && status.is_conflict() =>
+            {
                 let Item::Taints(name) = item else { return Next::Done };
                 let call = Call::Get {
                     resource: Resource::NODES,
                     key: Key::new("", name),
                     part: Part::Main,
                 };
-                Next::Call(vec![call], Progress::Looking(n + 1))
+                Next::Call(vec![call], Progress::FetchingForTaints(attempt + 1))
             }
             (_, Err(status)) if !status.is_not_found() => Next::refused(status),
             _ => Next::Done,
@@ -417,9 +439,9 @@ impl NodeLifecycle {
     }
 
     /// Updates the taints of a freshly read node.
-    fn taint(&mut self, ctx: &mut Ctx<'_, Item>, live: &Object, n: u8) -> Next<Progress> {
+    fn taint(&mut self, ctx: &mut Ctx<'_, Item>, live: &Object, attempt: u8) -> Next<Progress> {
         let Some(node) = live.typed::<Node>() else { return Next::Done };
-        let Some(taints) = self.wanted_taints(&node, ctx.now) else { return Next::Done };
+        let Some(taints) = self.desired_taints(&node, ctx.now) else { return Next::Done };
         let node = node.with(|node| {
             let mut spec = (*node.spec).clone();
             spec.taints = taints;
@@ -431,25 +453,25 @@ impl NodeLifecycle {
             part: Part::Main,
             body: Payload::Object(node.into()),
         };
-        Next::Call(vec![call], Progress::Tainting(n))
+        Next::Call(vec![call], Progress::Tainting(attempt))
     }
 
-    fn wanted_taints(&self, node: &Typed<Node>, now: Time) -> Option<List<Taint>> {
+    fn desired_taints(&self, node: &Typed<Node>, now: Time) -> Option<List<Taint>> {
         let eviction = self.nodes.get(node.name()).map_or(Eviction::Undecided, |h| h.eviction);
-        wanted(node, eviction, Timestamp::at(now))
+        desired(node, eviction, Timestamp::at(now))
     }
 
-    fn forget_waiting(&mut self, name: &Str) {
+    fn remove_from_zone_queues(&mut self, name: &Str) {
         for zone in self.zones.names() {
             if let Some(zone) = self.zones.get_mut(&zone) {
-                zone.forget(name);
+                zone.remove(name);
             }
         }
     }
 }
 
 /// Returns whether a node change requires a monitor pass; a healthy node's heartbeats do not.
-fn matters(delta: &Delta) -> bool {
+fn needs_monitor_pass(delta: &Delta) -> bool {
     let (Some(before), Some(after)) = (&delta.before, &delta.after) else { return true };
     let (Some(old), Some(new)) = (before.get::<Node>(), after.get::<Node>()) else { return true };
     before.uid() != after.uid()
@@ -479,7 +501,13 @@ fn reference(name: &Str, uid: Uid) -> ObjectReference {
 }
 
 /// Emits a normal event for a node. Models RecordNodeEvent.
-fn tell(ctx: &mut Ctx<'_, Item>, name: &Str, uid: Uid, reason: &'static str, what: &str) {
-    let message = format!("Node {name} event: {what}");
-    ctx.tell(reference(name, uid), (false, reason), message.into());
+fn record_node_event(
+    ctx: &mut Ctx<'_, Item>,
+    name: &Str,
+    uid: Uid,
+    reason: &'static str,
+    event: &str,
+) {
+    let message = format!("Node {name} event: {event}");
+    ctx.emit_event(reference(name, uid), (false, reason), message.into());
 }

@@ -34,9 +34,9 @@ pub(super) enum Eviction {
 
 /// Returns a node's desired taints, or `None` if they need no change. Unmanaged taints are
 /// preserved, and a retained taint keeps its `timeAdded`.
-pub(super) fn wanted(node: &Node, eviction: Eviction, now: Timestamp) -> Option<List<Taint>> {
+pub(super) fn desired(node: &Node, eviction: Eviction, now: Timestamp) -> Option<List<Taint>> {
     let keep = |taint: &&Taint| match (taint.effect.as_str(), eviction) {
-        ("NoSchedule", _) if is_ours(&taint.key) => keeps_away(node, &taint.key),
+        ("NoSchedule", _) if is_managed(&taint.key) => needs_no_schedule(node, &taint.key),
         ("NoExecute", Eviction::No) => ![NOT_READY, UNREACHABLE].contains(&&*taint.key),
         ("NoExecute", Eviction::Yes) if [NOT_READY, UNREACHABLE].contains(&&*taint.key) => {
             eviction_key(node) == Some(&taint.key)
@@ -56,7 +56,7 @@ pub(super) fn wanted(node: &Node, eviction: Eviction, now: Timestamp) -> Option<
         }
     };
     let keys = CONDITION_TAINTS.iter().map(|(_, _, key)| *key).chain([UNSCHEDULABLE]);
-    keys.filter(|key| keeps_away(node, key)).for_each(|key| add(key, "NoSchedule"));
+    keys.filter(|key| needs_no_schedule(node, key)).for_each(|key| add(key, "NoSchedule"));
     if eviction == Eviction::Yes
         && let Some(key) = eviction_key(node)
     {
@@ -67,14 +67,14 @@ pub(super) fn wanted(node: &Node, eviction: Eviction, now: Timestamp) -> Option<
 }
 
 /// Returns whether the node has the NoExecute taint that matches its Ready condition.
-pub(super) fn is_evicting(node: &Node) -> bool {
+pub(super) fn has_eviction_taint(node: &Node) -> bool {
     let key = eviction_key(node);
     node.spec.taints.iter().any(|taint| taint.effect == "NoExecute" && key == Some(&taint.key))
 }
 
 /// Returns whether the node has the opposite NoExecute taint to the one its Ready condition
 /// requires. Swapping the two is not rate limited.
-pub(super) fn evicts_for_another_reason(node: &Node) -> bool {
+pub(super) fn has_opposite_eviction_taint(node: &Node) -> bool {
     let other = match eviction_key(node) {
         Some(NOT_READY) => UNREACHABLE,
         Some(UNREACHABLE) => NOT_READY,
@@ -84,17 +84,17 @@ pub(super) fn evicts_for_another_reason(node: &Node) -> bool {
 }
 
 /// Returns whether this controller manages the NoSchedule taint `key`.
-fn is_ours(key: &str) -> bool {
-    key == UNSCHEDULABLE || CONDITION_TAINTS.iter().any(|(_, _, ours)| *ours == key)
+fn is_managed(key: &str) -> bool {
+    key == UNSCHEDULABLE || CONDITION_TAINTS.iter().any(|(_, _, managed)| *managed == key)
 }
 
 /// Returns whether the node's state requires the NoSchedule taint `key`.
-fn keeps_away(node: &Node, key: &str) -> bool {
+fn needs_no_schedule(node: &Node, key: &str) -> bool {
     if key == UNSCHEDULABLE {
         return node.spec.unschedulable;
     }
-    CONDITION_TAINTS.iter().any(|(kind, status, ours)| {
-        *ours == key && node.condition(kind).is_some_and(|condition| condition.status == *status)
+    CONDITION_TAINTS.iter().any(|(kind, status, managed)| {
+        *managed == key && node.condition(kind).is_some_and(|condition| condition.status == *status)
     })
 }
 
@@ -131,35 +131,45 @@ mod tests {
     }
 
     #[test]
-    fn follow_from_conditions() {
+    fn taints_follow_conditions() {
         type Pairs<'a> = &'a [(&'a str, &'a str)];
         let check = |(taints, conditions): (Pairs, Pairs),
                      unschedulable,
                      eviction,
                      expected: Option<Pairs>| {
             let node = node(taints, conditions, unschedulable);
-            let wanted = wanted(&node, eviction, Timestamp(5));
+            let actual = desired(&node, eviction, Timestamp(5));
             let pairs = |taints: &List<Taint>| {
                 taints.iter().map(|t| (t.key.clone(), t.effect.clone())).collect::<Vec<_>>()
             };
             let expected = expected.map(|pairs| {
                 pairs.iter().map(|(k, e)| (Str::from(*k), Str::from(*e))).collect::<Vec<_>>()
             });
-            assert_eq!(wanted.as_ref().map(pairs), expected);
+            assert_eq!(actual.as_ref().map(pairs), expected);
         };
-        let (ready, gone) = ([("Ready", "True")], [("Ready", "Unknown")]);
-        let (away, off) = ((UNREACHABLE, "NoSchedule"), (UNREACHABLE, "NoExecute"));
-        let own = ("maint", "NoExecute");
+        let (ready, unknown) = ([("Ready", "True")], [("Ready", "Unknown")]);
+        let (no_schedule, no_execute) = ((UNREACHABLE, "NoSchedule"), (UNREACHABLE, "NoExecute"));
+        let custom = ("maint", "NoExecute");
         check((&[], &ready), false, Eviction::Undecided, None);
         check((&[], &ready), true, Eviction::Undecided, Some(&[(UNSCHEDULABLE, "NoSchedule")]));
-        check((&[own], &gone), false, Eviction::Undecided, Some(&[own, away]));
-        check((&[own], &gone), false, Eviction::Yes, Some(&[own, away, off]));
-        check((&[away, off], &gone), false, Eviction::Yes, None);
-        check((&[away, off, own], &ready), false, Eviction::No, Some(&[own]));
+        check((&[custom], &unknown), false, Eviction::Undecided, Some(&[custom, no_schedule]));
+        check(
+            (&[custom], &unknown),
+            false,
+            Eviction::Yes,
+            Some(&[custom, no_schedule, no_execute]),
+        );
+        check((&[no_schedule, no_execute], &unknown), false, Eviction::Yes, None);
+        check((&[no_schedule, no_execute, custom], &ready), false, Eviction::No, Some(&[custom]));
         let other = (NOT_READY, "NoExecute");
-        check((&[other, away], &gone), false, Eviction::Yes, Some(&[away, off]));
+        check(
+            (&[other, no_schedule], &unknown),
+            false,
+            Eviction::Yes,
+            Some(&[no_schedule, no_execute]),
+        );
         check((&[other], &ready), false, Eviction::Undecided, None);
-        assert!(evicts_for_another_reason(&node(&[other], &gone, false)));
-        assert!(!evicts_for_another_reason(&node(&[off], &gone, false)));
+        assert!(has_opposite_eviction_taint(&node(&[other], &unknown, false)));
+        assert!(!has_opposite_eviction_taint(&node(&[no_execute], &unknown, false)));
     }
 }

@@ -38,7 +38,7 @@ pub(super) struct Zone {
 
 /// The numbers of ready and unready nodes in a zone.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-pub(super) struct Count {
+pub(super) struct ReadyCounts {
     pub(super) ready: usize,
     pub(super) unready: usize,
 }
@@ -51,7 +51,7 @@ pub(super) enum Disruption {
     /// No node in any zone is ready anymore.
     Entered,
     /// Some node is ready again.
-    Left,
+    Exited,
 }
 
 /// All zones by name.
@@ -80,7 +80,7 @@ impl Zones {
     /// Updates each zone's state and rate limit from its node counts. Models handleDisruption.
     pub(super) fn assess(
         &mut self,
-        counts: &VecMap<Str, Count>,
+        counts: &VecMap<Str, ReadyCounts>,
         config: &Config,
         now: Time,
     ) -> Disruption {
@@ -98,15 +98,15 @@ impl Zones {
             let state = states.get(name).copied().unwrap_or(ZoneState::Normal);
             let size = counts.get(name).map_or(0, |count| count.ready + count.unready);
             if all_are_full {
-                zone.limit(None, now);
+                zone.swap_limiter(None, now);
             } else if all_were_full || zone.state != state {
-                zone.limit(state.interval(size, config), now);
+                zone.swap_limiter(state.interval(size, config), now);
             }
             zone.state = state;
         }
         match (all_are_full, all_were_full) {
             (true, _) => Disruption::Entered,
-            (_, true) => Disruption::Left,
+            (_, true) => Disruption::Exited,
             _ => Disruption::None,
         }
     }
@@ -134,12 +134,12 @@ impl Zone {
     }
 
     /// Removes a node from the queue.
-    pub(super) fn forget(&mut self, node: &Str) {
+    pub(super) fn remove(&mut self, node: &Str) {
         self.waiting.retain(|waiting| waiting != node);
     }
 
     /// Changes the rate limit. If the limiter was blocking, the wait restarts. Models SwapLimiter.
-    fn limit(&mut self, interval: Option<Duration>, now: Time) {
+    fn swap_limiter(&mut self, interval: Option<Duration>, now: Time) {
         if interval == self.interval {
             return;
         }
@@ -149,7 +149,7 @@ impl Zone {
     }
 }
 
-impl Count {
+impl ReadyCounts {
     /// Computes the zone's state. Models ComputeZoneState.
     fn state(self, config: &Config) -> ZoneState {
         let Self { ready, unready } = self;
@@ -195,9 +195,9 @@ mod tests {
     const NOW: Time = Time::from_secs(1000);
 
     #[test]
-    fn zones_have_states() {
+    fn computes_zone_states() {
         let check = |ready, unready, state| {
-            assert_eq!(Count { ready, unready }.state(&Config::default()), state);
+            assert_eq!(ReadyCounts { ready, unready }.state(&Config::default()), state);
         };
         check(3, 0, ZoneState::Normal);
         check(1, 2, ZoneState::Normal);
@@ -208,10 +208,10 @@ mod tests {
     }
 
     #[test]
-    fn one_node_after_another_and_slower_the_worse_it_is() {
+    fn eviction_rate_depends_on_zone_health() {
         let (mut zones, config) = (Zones::default(), Config::default());
         let name = Str::from("a");
-        let count = |ready, unready| VecMap::from([(name.clone(), Count { ready, unready })]);
+        let count = |ready, unready| VecMap::from([(name.clone(), ReadyCounts { ready, unready })]);
         assert_eq!(zones.assess(&count(5, 1), &config, NOW), Disruption::None);
         let zone = zones.zone(&name, &config);
         ["x", "y"].iter().for_each(|node| zone.push(&Str::from(*node)));
@@ -222,7 +222,7 @@ mod tests {
         assert_eq!(zones.zone(&name, &config).ready_at(), None);
         assert_eq!(zones.assess(&count(0, 6), &config, NOW), Disruption::Entered);
         assert_eq!(zones.assess(&count(0, 6), &config, NOW), Disruption::None);
-        assert_eq!(zones.assess(&count(6, 0), &config, NOW), Disruption::Left);
+        assert_eq!(zones.assess(&count(6, 0), &config, NOW), Disruption::Exited);
         assert_eq!(zones.zone(&name, &config).take(NOW), None);
         let later = NOW + config.eviction_interval;
         assert_eq!(zones.zone(&name, &config).take(later), Some("y".into()));

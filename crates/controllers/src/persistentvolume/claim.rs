@@ -2,7 +2,8 @@
 //! syncUnboundClaim and syncBoundClaim.
 
 use super::{
-    CLAIMS, Ctx, Next, PERIOD, VOLUMES, Work, Writing, is_bound, users, write, write_phase,
+    CLAIMS, Ctx, Next, PendingBinderWrite, SYNC_PERIOD, VOLUMES, Work, is_bound, pods_using, write,
+    write_phase,
 };
 use orrery_api::rpc::Part;
 use orrery_api::types::Pod;
@@ -10,43 +11,46 @@ use orrery_api::volumes::{self, BIND_COMPLETED, BOUND_BY_CONTROLLER, SELECTED_NO
 use orrery_api::{Key, Object, Resource, Value};
 
 /// Reconciles a claim.
-pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
+pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
     let Some(claim) = ctx.caches.of(CLAIMS).get(key).cloned() else { return Next::Done };
     let value = claim.to_value();
     let name = value.at_path(&["spec", "volumeName"]).text();
     let volume = ctx.caches.of(VOLUMES).get(&Key::new("", name)).cloned();
     match (is_bound(&claim), name, volume) {
-        (true, "", _) => {
-            lost(ctx, &claim, "ClaimLost", "Bound claim has lost reference to PersistentVolume")
-        }
+        (true, "", _) => mark_lost(
+            ctx,
+            &claim,
+            "ClaimLost",
+            "Bound claim has lost reference to PersistentVolume",
+        ),
         (true, _, None) => {
-            lost(ctx, &claim, "ClaimLost", "Bound claim has lost its PersistentVolume")
+            mark_lost(ctx, &claim, "ClaimLost", "Bound claim has lost its PersistentVolume")
         }
-        (false, "", _) => search(ctx, &claim, &value),
-        (false, _, None) => pending(&claim),
-        (is_bound, _, Some(volume)) => meet(ctx, &claim, &value, &volume, is_bound),
+        (false, "", _) => find_volume(ctx, &claim, &value),
+        (false, _, None) => mark_pending(&claim),
+        (is_bound, _, Some(volume)) => sync_with_volume(ctx, &claim, &value, &volume, is_bound),
     }
 }
 
-fn lost(
+fn mark_lost(
     ctx: &mut Ctx<'_, Work>,
     claim: &Object,
     reason: &'static str,
-    what: &str,
-) -> Next<Writing> {
+    message: &str,
+) -> Next<PendingBinderWrite> {
     let Some(next) = write_unbound(claim, "Lost") else { return Next::Done };
-    ctx.warning(claim, reason, format!("{what}. Data on the volume is lost!"));
+    ctx.warning(claim, reason, format!("{message}. Data on the volume is lost!"));
     next
 }
 
 /// Sets the claim's phase to Pending, or requeues the claim if it already is.
-fn pending(claim: &Object) -> Next<Writing> {
-    write_unbound(claim, "Pending").unwrap_or(Next::Requeue(PERIOD))
+fn mark_pending(claim: &Object) -> Next<PendingBinderWrite> {
+    write_unbound(claim, "Pending").unwrap_or(Next::Requeue(SYNC_PERIOD))
 }
 
 /// Sets the phase of a claim without a volume and clears the status fields that come from a volume;
 /// `None` if nothing changes. Models updateClaimStatus.
-fn write_unbound(claim: &Object, phase: &str) -> Option<Next<Writing>> {
+fn write_unbound(claim: &Object, phase: &str) -> Option<Next<PendingBinderWrite>> {
     let mut value = claim.to_value();
     let status = value.entry("status");
     let before = status.clone();
@@ -54,26 +58,28 @@ fn write_unbound(claim: &Object, phase: &str) -> Option<Next<Writing>> {
     for field in ["accessModes", "capacity", "currentVolumeAttributesClassName"] {
         status.make_map().remove(field);
     }
-    let is_news = *status != before;
-    is_news.then(|| write(claim, Part::Status, &value))
+    let is_changed = *status != before;
+    is_changed.then(|| write(claim, Part::Status, &value))
 }
 
 /// Reconciles a claim whose `volumeName` refers to an existing volume.
-fn meet(
+fn sync_with_volume(
     ctx: &mut Ctx<'_, Work>,
     claim: &Object,
     value: &Value,
     volume: &Object,
     is_bound: bool,
-) -> Next<Writing> {
-    let there = volume.to_value();
-    let is_free = there.at_path(&["spec", "claimRef"]).is_null();
-    let is_its_own = match is_bound {
-        true => there.at_path(&["spec", "claimRef", "uid"]).text() == claim.uid().to_string(),
-        false => volumes::is_for(&there, claim),
+) -> Next<PendingBinderWrite> {
+    let volume_value = volume.to_value();
+    let is_free = volume_value.at_path(&["spec", "claimRef"]).is_null();
+    let refers_to_claim = match is_bound {
+        true => {
+            volume_value.at_path(&["spec", "claimRef", "uid"]).text() == claim.uid().to_string()
+        }
+        false => volumes::is_for(&volume_value, claim),
     };
-    if is_its_own || is_bound && is_free {
-        return bind(claim, value, volume, &there);
+    if refers_to_claim || is_bound && is_free {
+        return bind(claim, value, volume, &volume_value);
     }
     if is_bound {
         let Some(next) = write_unbound(claim, "Lost") else { return Next::Done };
@@ -84,29 +90,29 @@ fn meet(
     if !is_free {
         let message = format!("volume \"{}\" already bound to a different claim.", volume.name());
         ctx.warning(claim, "FailedBinding", message);
-        return pending(claim);
+        return mark_pending(claim);
     }
     let name = volume.name();
-    let why = match volume.meta().is_deleting() {
+    let reason = match volume.meta().is_deleting() {
         true => format!("the volume is marked for deletion \"{name}\""),
-        false => match volumes::mismatch(&there, value) {
-            Some(why) => why.to_owned(),
-            None => return bind(claim, value, volume, &there),
+        false => match volumes::mismatch(&volume_value, value) {
+            Some(reason) => reason.to_owned(),
+            None => return bind(claim, value, volume, &volume_value),
         },
     };
-    let message = format!("Cannot bind to requested volume \"{name}\": {why}");
+    let message = format!("Cannot bind to requested volume \"{name}\": {reason}");
     ctx.warning(claim, "VolumeMismatch", message);
-    pending(claim)
+    mark_pending(claim)
 }
 
 /// Looks for a matching volume for a claim without `volumeName`.
-fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writing> {
+fn find_volume(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<PendingBinderWrite> {
     let name = volumes::class_of(value);
     let class = ctx.caches.of(Resource::STORAGECLASSES).get(&Key::new("", name));
     let class = class.map(Object::to_value);
-    let is_late = volumes::waits_for_consumer(class.as_ref());
+    let delays_binding = volumes::waits_for_consumer(class.as_ref());
     let all = ctx.caches.of(VOLUMES).objects().iter().cloned();
-    if let Some(volume) = volumes::best_for(claim, all, None, is_late) {
+    if let Some(volume) = volumes::best_for(claim, all, None, delays_binding) {
         return bind(claim, value, &volume, &volume.to_value());
     }
     let classes = ctx.caches.of(Resource::STORAGECLASSES).objects().iter();
@@ -118,9 +124,11 @@ fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writin
         *value.entry_path(&["spec", "storageClassName"]) = class.into();
         return write(claim, Part::Main, &value);
     }
-    if is_late && claim.meta().annotation(SELECTED_NODE).is_none() {
-        let waiting: Vec<&str> =
-            users(ctx.caches, claim).filter(|pod| waits(pod)).map(Object::name).collect();
+    if delays_binding && claim.meta().annotation(SELECTED_NODE).is_none() {
+        let waiting: Vec<&str> = pods_using(ctx.caches, claim)
+            .filter(|pod| is_unscheduled(pod))
+            .map(Object::name)
+            .collect();
         let (reason, message) = match waiting[..] {
             [] => (
                 "WaitForFirstConsumer",
@@ -133,18 +141,18 @@ fn search(ctx: &mut Ctx<'_, Work>, claim: &Object, value: &Value) -> Next<Writin
             }
         };
         ctx.normal(claim, reason, message);
-        return pending(claim);
+        return mark_pending(claim);
     }
     if name.is_empty() {
         let message = "no persistent volumes available for this claim and no storage class is set";
         ctx.normal(claim, "FailedBinding", message);
-        return pending(claim);
+        return mark_pending(claim);
     }
     provision(ctx, claim, value, name, class.as_ref())
 }
 
 /// Returns whether a pod is waiting to be scheduled.
-fn waits(pod: &Object) -> bool {
+fn is_unscheduled(pod: &Object) -> bool {
     pod.get::<Pod>().is_some_and(|pod| !pod.is_assigned() && !pod.is_terminal())
 }
 
@@ -155,42 +163,42 @@ fn provision(
     value: &Value,
     name: &str,
     class: Option<&Value>,
-) -> Next<Writing> {
+) -> Next<PendingBinderWrite> {
     let Some(class) = class else {
         let message = format!("storageclass.storage.k8s.io \"{name}\" not found");
         ctx.warning(claim, "ProvisioningFailed", message);
-        return pending(claim);
+        return mark_pending(claim);
     };
     let provisioner = class.at("provisioner").text();
-    let external = external(provisioner);
-    if external.starts_with("kubernetes.io/") {
-        let message = format!("no volume plugin matched name: {external}");
+    let driver = csi_driver_name(provisioner);
+    if driver.starts_with("kubernetes.io/") {
+        let message = format!("no volume plugin matched name: {driver}");
         ctx.warning(claim, "ProvisioningFailed", message);
-        return pending(claim);
+        return mark_pending(claim);
     }
-    const SAID: [&str; 2] = [
+    const PROVISIONER_ANNOTATIONS: [&str; 2] = [
         "volume.beta.kubernetes.io/storage-provisioner",
         "volume.kubernetes.io/storage-provisioner",
     ];
     let message = format!(
-        "Waiting for a volume to be created either by the external provisioner '{external}' or \
+        "Waiting for a volume to be created either by the external provisioner '{driver}' or \
          manually by the system administrator. If volume creation is delayed, please verify that \
          the provisioner is running and correctly registered."
     );
     ctx.normal(claim, "ExternalProvisioning", message);
-    if SAID.iter().any(|key| claim.meta().annotation(key) != Some(external)) {
+    if PROVISIONER_ANNOTATIONS.iter().any(|key| claim.meta().annotation(key) != Some(driver)) {
         let mut value = value.clone();
-        for key in SAID {
-            *value.entry_path(&["metadata", "annotations", key]) = external.into();
+        for key in PROVISIONER_ANNOTATIONS {
+            *value.entry_path(&["metadata", "annotations", key]) = driver.into();
         }
         return write(claim, Part::Main, &value);
     }
-    pending(claim)
+    mark_pending(claim)
 }
 
 /// Translates an in-tree provisioner name to its CSI driver. Models
 /// staging/src/k8s.io/csi-translation-lib.
-fn external(provisioner: &str) -> &str {
+fn csi_driver_name(provisioner: &str) -> &str {
     match provisioner {
         "kubernetes.io/aws-ebs" => "ebs.csi.aws.com",
         "kubernetes.io/gce-pd" => "pd.csi.storage.gke.io",
@@ -204,12 +212,17 @@ fn external(provisioner: &str) -> &str {
 }
 
 /// Issues the next of the writes that bind a claim to a volume. Models bind.
-fn bind(claim: &Object, value: &Value, volume: &Object, there: &Value) -> Next<Writing> {
+fn bind(
+    claim: &Object,
+    value: &Value,
+    volume: &Object,
+    volume_value: &Value,
+) -> Next<PendingBinderWrite> {
     let uid = claim.uid().to_string();
-    if there.at_path(&["spec", "claimRef", "uid"]).text() != uid {
-        return write(volume, Part::Main, &volumes::set_aside(claim, there));
+    if volume_value.at_path(&["spec", "claimRef", "uid"]).text() != uid {
+        return write(volume, Part::Main, &volumes::bind_volume_to_claim(claim, volume_value));
     }
-    if there.at_path(&["status", "phase"]).text() != "Bound" {
+    if volume_value.at_path(&["status", "phase"]).text() != "Bound" {
         return write_phase(volume, "Bound", "").unwrap_or(Next::Done);
     }
     if !is_bound(claim) {
@@ -224,12 +237,12 @@ fn bind(claim: &Object, value: &Value, volume: &Object, there: &Value) -> Next<W
     let mut value = value.clone();
     let before = value.at("status").clone();
     let status = value.entry("status");
-    *status.entry("accessModes") = there.at_path(&["spec", "accessModes"]).clone();
+    *status.entry("accessModes") = volume_value.at_path(&["spec", "accessModes"]).clone();
     // Capacity and attributes class are set only on binding; afterward the resizer owns them.
     if before.at("phase").text() != "Bound" {
         *status.entry("phase") = "Bound".into();
-        *status.entry("capacity") = there.at_path(&["spec", "capacity"]).clone();
-        if let Value::Str(name) = there.at_path(&["spec", "volumeAttributesClassName"]) {
+        *status.entry("capacity") = volume_value.at_path(&["spec", "capacity"]).clone();
+        if let Value::Str(name) = volume_value.at_path(&["spec", "volumeAttributesClassName"]) {
             *status.entry("currentVolumeAttributesClassName") = name.clone().into();
         }
     }

@@ -24,7 +24,7 @@ use orrery_sim::{Duration, Rng};
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 const VOLUMES: Resource = Resource::PERSISTENTVOLUMES;
 /// The resync period for pending claims and volumes. Models --pvclaimbinder-sync-period.
-const PERIOD: Duration = Duration::from_secs(15);
+const SYNC_PERIOD: Duration = Duration::from_secs(15);
 
 /// The PersistentVolume controller, which is stateless.
 #[derive(Clone, Debug)]
@@ -39,11 +39,11 @@ pub enum Work {
 
 /// The state of a sync that is waiting for the response to its write.
 #[derive(Clone, Copy, Debug)]
-pub struct Writing;
+pub struct PendingBinderWrite;
 
 impl Controller for VolumeBinder {
     type Key = Work;
-    type Progress = Writing;
+    type Progress = PendingBinderWrite;
 
     const PROFILE: Profile = Profile {
         workers: 1,
@@ -85,9 +85,9 @@ impl Controller for VolumeBinder {
         &mut self,
         ctx: &mut Ctx<'_, Work>,
         key: &Work,
-        resume: Option<(Writing, Replies)>,
-    ) -> Next<Writing> {
-        if let Some((Writing, replies)) = resume {
+        resume: Option<(PendingBinderWrite, Replies)>,
+    ) -> Next<PendingBinderWrite> {
+        if let Some((PendingBinderWrite, replies)) = resume {
             return match replies.object() {
                 Err(status) if !status.is_not_found() => Next::refused(status),
                 _ => Next::Done,
@@ -119,14 +119,14 @@ fn claimed_by(volume: &Value) -> Option<Key> {
 }
 
 /// Updates `part` of an object to `value`.
-fn write(object: &Object, part: Part, value: &Value) -> Next<Writing> {
+fn write(object: &Object, part: Part, value: &Value) -> Next<PendingBinderWrite> {
     let resource = object.resource();
     let body = Payload::Object(Object::load(resource, value).at_revision(object.revision));
-    Next::Call(vec![Call::Update { resource, key: object.key(), part, body }], Writing)
+    Next::Call(vec![Call::Update { resource, key: object.key(), part, body }], PendingBinderWrite)
 }
 
 /// Updates an object's phase and message; `None` if both are unchanged.
-fn write_phase(object: &Object, phase: &str, message: &str) -> Option<Next<Writing>> {
+fn write_phase(object: &Object, phase: &str, message: &str) -> Option<Next<PendingBinderWrite>> {
     let mut value = object.to_value();
     let status = value.entry("status");
     if status.at("phase").text() == phase && status.at("message").text() == message {
@@ -141,7 +141,7 @@ fn write_phase(object: &Object, phase: &str, message: &str) -> Option<Next<Writi
 }
 
 /// Returns the pods that use a claim.
-fn users<'a>(caches: &'a Caches, claim: &'a Object) -> impl Iterator<Item = &'a Object> {
+fn pods_using<'a>(caches: &'a Caches, claim: &'a Object) -> impl Iterator<Item = &'a Object> {
     let pods = caches.of(Resource::PODS).objects().in_namespace(claim.namespace());
     pods.filter(|pod| uses(pod, claim.name()))
 }

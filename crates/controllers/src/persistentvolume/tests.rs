@@ -33,7 +33,7 @@ fn at(world: &World, resource: Resource, key: Key, path: &[&str]) -> String {
 }
 
 #[test]
-fn a_claim_gets_a_volume_and_gives_it_back() {
+fn a_claim_binds_and_releases_a_volume() {
     let mut world = World::new();
     world.run(5000);
     world.create(claim("data", ""));
@@ -63,7 +63,7 @@ fn a_claim_gets_a_volume_and_gives_it_back() {
 }
 
 #[test]
-fn it_is_said_what_a_claim_waits_for() {
+fn events_explain_why_a_claim_is_pending() {
     let mut world = World::new();
     world.run(5000);
     for (name, mode, provisioner) in [
@@ -95,7 +95,7 @@ fn edit(world: &mut World, resource: Resource, key: Key, change: impl FnOnce(&mu
 }
 
 #[test]
-fn a_volume_that_its_claim_does_not_need_is_given_free() {
+fn a_volume_whose_claim_is_bound_elsewhere_is_unbound() {
     let mut world = World::new();
     world.run(5000);
     world.create(volume("one", ""));
@@ -114,18 +114,18 @@ fn a_volume_that_its_claim_does_not_need_is_given_free() {
         });
     }
     world.run(2000);
-    let told = |name: &str, path: &[&str]| at(&world, VOLUMES, Key::new("", name), path);
-    assert_eq!(told("one", &["status", "phase"]), "Bound");
+    let get = |name: &str, path: &[&str]| at(&world, VOLUMES, Key::new("", name), path);
+    assert_eq!(get("one", &["status", "phase"]), "Bound");
     for name in ["two", "three"] {
-        assert_eq!(told(name, &["status", "phase"]), "Available");
-        assert_eq!(told(name, &["spec", "claimRef", "uid"]), "");
+        assert_eq!(get(name, &["status", "phase"]), "Available");
+        assert_eq!(get(name, &["spec", "claimRef", "uid"]), "");
     }
-    assert_eq!(told("two", &["spec", "claimRef", "name"]), "data");
-    assert_eq!(told("three", &["spec", "claimRef", "name"]), "");
+    assert_eq!(get("two", &["spec", "claimRef", "name"]), "data");
+    assert_eq!(get("three", &["spec", "claimRef", "name"]), "");
 }
 
 #[test]
-fn a_volume_fails_that_nobody_can_scrub() {
+fn a_volume_without_a_recycler_plugin_fails() {
     let mut world = World::new();
     world.run(5000);
     let text = r#"{"metadata":{"name":"one"},"spec":{"capacity":{"storage":"1Gi"},"accessModes":
@@ -136,14 +136,14 @@ fn a_volume_fails_that_nobody_can_scrub() {
     let key = Key::new("default", "data");
     world.remove(CLAIMS, &key, &DeleteOptions::default()).expect("the claim can be deleted");
     world.run(2000);
-    let told = |field| at(&world, VOLUMES, Key::new("", "one"), &["status", field]);
-    let why = "No recycler plugin found for the volume!";
-    assert_eq!([told("phase"), told("message")], ["Failed", why]);
-    assert_eq!(world.events("VolumeFailedRecycle"), [why]);
+    let get = |field| at(&world, VOLUMES, Key::new("", "one"), &["status", field]);
+    let message = "No recycler plugin found for the volume!";
+    assert_eq!([get("phase"), get("message")], ["Failed", message]);
+    assert_eq!(world.events("VolumeFailedRecycle"), [message]);
 }
 
 #[test]
-fn a_claim_is_lost_that_its_volume_does_not_know() {
+fn a_misbound_claim_is_lost() {
     let mut world = World::new();
     world.run(5000);
     world.create(volume("one", ""));
@@ -159,7 +159,7 @@ fn a_claim_is_lost_that_its_volume_does_not_know() {
 }
 
 #[test]
-fn it_is_said_for_which_pods_a_claim_waits() {
+fn an_event_lists_the_pods_a_claim_waits_for() {
     let mut world = World::new();
     world.run(5000);
     let class = r#"{"metadata":{"name":"late"},"volumeBindingMode":"WaitForFirstConsumer",

@@ -1,16 +1,16 @@
 //! PersistentVolume sync: updates a volume's phase, and unbinds or reclaims it. Models syncVolume
 //! and reclaimVolume.
 
-use super::{CLAIMS, Ctx, Next, VOLUMES, Work, Writing, claimed_by, write, write_phase};
+use super::{CLAIMS, Ctx, Next, PendingBinderWrite, VOLUMES, Work, claimed_by, write, write_phase};
 use orrery_api::rpc::{Call, DeleteOptions, Part};
 use orrery_api::volumes::{self, BOUND_BY_CONTROLLER};
 use orrery_api::{Key, Object, Value};
 
 /// The annotation that names the provisioner of a dynamically provisioned volume.
-const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
+const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 
 /// Reconciles a volume.
-pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
+pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<PendingBinderWrite> {
     let Some(volume) = ctx.caches.of(VOLUMES).get(key).cloned() else { return Next::Done };
     let value = volume.to_value();
     let uid = value.at_path(&["spec", "claimRef", "uid"]).text();
@@ -21,19 +21,19 @@ pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
     let Some(claim) = claim.filter(|claim| claim.uid().to_string() == uid).cloned() else {
         return reclaim(ctx, &volume, &value);
     };
-    let wanted = claim.to_value();
-    match wanted.at_path(&["spec", "volumeName"]).text() {
-        "" if volumes::mode(&value) != volumes::mode(&wanted) => {
-            const WHY: &str = "due to incompatible volumeMode.";
+    let claim_value = claim.to_value();
+    match claim_value.at_path(&["spec", "volumeName"]).text() {
+        "" if volumes::mode(&value) != volumes::mode(&claim_value) => {
+            const CAUSE: &str = "due to incompatible volumeMode.";
             let (volume_name, claim_name) = (volume.name(), claim.name());
             let message = format!(
                 "Cannot bind PersistentVolume to requested PersistentVolumeClaim \"{claim_name}\" \
-                 {WHY}"
+                 {CAUSE}"
             );
             ctx.warning(&volume, "VolumeMismatch", message);
             let message = format!(
                 "Cannot bind PersistentVolume \"{volume_name}\" to requested \
-                 PersistentVolumeClaim {WHY}"
+                 PersistentVolumeClaim {CAUSE}"
             );
             ctx.warning(&claim, "VolumeMismatch", message);
             Next::Done
@@ -41,7 +41,7 @@ pub fn sync(ctx: &mut Ctx<'_, Work>, key: &Key) -> Next<Writing> {
         // The claim's sync completes the binding.
         name if name.is_empty() || name == volume.name() => Next::Done,
         // The claim is bound to another volume.
-        _ if volume.meta().annotation(MADE_BY).is_some() && policy(&value) == "Delete" => {
+        _ if volume.meta().annotation(PROVISIONED_BY).is_some() && policy(&value) == "Delete" => {
             reclaim(ctx, &volume, &value)
         }
         _ => unbind(&volume, value),
@@ -53,7 +53,7 @@ fn policy(volume: &Value) -> &str {
 }
 
 /// Unbinds a volume; one that a user pre-bound keeps the claim's name. Models unbindVolume.
-fn unbind(volume: &Object, mut value: Value) -> Next<Writing> {
+fn unbind(volume: &Object, mut value: Value) -> Next<PendingBinderWrite> {
     if volume.meta().annotation(BOUND_BY_CONTROLLER).is_some() {
         value.entry("spec").make_map().remove("claimRef");
         value.entry_path(&["metadata", "annotations"]).make_map().remove(BOUND_BY_CONTROLLER);
@@ -64,37 +64,40 @@ fn unbind(volume: &Object, mut value: Value) -> Next<Writing> {
 }
 
 /// Marks a volume Released, then applies its reclaim policy.
-fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<Writing> {
+fn reclaim(ctx: &mut Ctx<'_, Work>, volume: &Object, value: &Value) -> Next<PendingBinderWrite> {
     let phase = value.at_path(&["status", "phase"]).text();
     if !matches!(phase, "Released" | "Failed") {
         return write_phase(volume, "Released", "").unwrap_or(Next::Done);
     }
     // An external provisioner deletes its own volumes.
-    let is_external = volume.meta().annotation(MADE_BY).is_some();
+    let is_external = volume.meta().annotation(PROVISIONED_BY).is_some();
     if phase == "Failed" || volume.meta().is_deleting() {
         return Next::Done;
     }
-    let (reason, why) = match policy(value) {
+    let (reason, error) = match policy(value) {
         // Upstream scrubs hostPath and NFS volumes with a recycler pod; here they stay Released.
         "Recycle" if ["hostPath", "nfs"].iter().all(|kind| value.at("spec").at(kind).is_null()) => {
             ("VolumeFailedRecycle", "No recycler plugin found for the volume!".to_owned())
         }
-        "Delete" if !is_external => match undeletable(volume, value) {
-            Some(why) => ("VolumeFailedDelete", why),
+        "Delete" if !is_external => match deletion_error(volume, value) {
+            Some(error) => ("VolumeFailedDelete", error),
             None => {
                 let (resource, key) = (VOLUMES, volume.key());
                 let options = DeleteOptions::default();
-                return Next::Call(vec![Call::Delete { resource, key, options }], Writing);
+                return Next::Call(
+                    vec![Call::Delete { resource, key, options }],
+                    PendingBinderWrite,
+                );
             }
         },
         _ => return Next::Done,
     };
-    ctx.warning(volume, reason, why.clone());
-    write_phase(volume, "Failed", &why).unwrap_or(Next::Done)
+    ctx.warning(volume, reason, error.clone());
+    write_phase(volume, "Failed", &error).unwrap_or(Next::Done)
 }
 
 /// Returns the error message if no deleter plugin can delete the volume.
-fn undeletable(volume: &Object, value: &Value) -> Option<String> {
+fn deletion_error(volume: &Object, value: &Value) -> Option<String> {
     match value.at_path(&["spec", "hostPath", "path"]) {
         Value::Null => Some(format!(
             "error getting deleter volume plugin for volume \"{}\": no deletable volume plugin \

@@ -2,7 +2,7 @@
 //!
 //! Models pkg/controller/statefulset/{stateful_set_utils,stateful_pod_control}.go.
 
-use super::{Sight, body};
+use super::{OwnerView, body};
 use crate::ownership::{controller_ref, metadata_update};
 use orrery_api::rpc::Call;
 use orrery_api::types::{OwnerReference, Pod};
@@ -10,8 +10,8 @@ use orrery_api::{Key, List, Object, Resource, Str, Value};
 
 const CLAIMS: Resource = Resource::PERSISTENTVOLUMECLAIMS;
 
-fn templates<'a>(sight: &Sight<'a>) -> &'a [Value] {
-    sight.value.at_path(&["spec", "volumeClaimTemplates"]).items()
+fn templates<'a>(view: &OwnerView<'a>) -> &'a [Value] {
+    view.value.at_path(&["spec", "volumeClaimTemplates"]).items()
 }
 
 /// Returns a template's name and the name of its claim for `pod`.
@@ -21,58 +21,58 @@ fn names(template: &Value, pod: &str) -> (Str, Str) {
 }
 
 /// Returns whether the retention policy `when` (`whenDeleted` or `whenScaled`) is `Delete`.
-fn are_deleted(sight: &Sight<'_>, when: &str) -> bool {
-    let policy = sight.value.at_path(&["spec", "persistentVolumeClaimRetentionPolicy"]);
+fn are_deleted(view: &OwnerView<'_>, when: &str) -> bool {
+    let policy = view.value.at_path(&["spec", "persistentVolumeClaimRetentionPolicy"]);
     policy.at(when).text() == "Delete"
 }
 
 /// Returns a pod's existing claims.
-fn there<'a>(sight: &Sight<'a>, pod: &str) -> impl Iterator<Item = &'a Object> {
-    let (namespace, claims) = (sight.owner.namespace(), sight.caches.of(CLAIMS));
+fn existing<'a>(view: &OwnerView<'a>, pod: &str) -> impl Iterator<Item = &'a Object> {
+    let (namespace, claims) = (view.owner.namespace(), view.caches.of(CLAIMS));
     let name = |template| names(template, pod).1;
-    let names: Vec<Str> = templates(sight).iter().map(name).collect();
+    let names: Vec<Str> = templates(view).iter().map(name).collect();
     names.into_iter().filter_map(move |name| claims.get(&Key::new(namespace, &name)))
 }
 
 /// Returns the name of a terminating claim of the pod, which blocks the pod's creation.
-pub fn leaving<'a>(sight: &Sight<'a>, pod: &str) -> Option<&'a str> {
-    there(sight, pod).find(|claim| claim.meta().is_deleting()).map(Object::name)
+pub fn terminating<'a>(view: &OwnerView<'a>, pod: &str) -> Option<&'a str> {
+    existing(view, pod).find(|claim| claim.meta().is_deleting()).map(Object::name)
 }
 
 /// Returns whether a deleted pod still has claims that are due to be deleted with it. Models
 /// PodClaimIsStale.
-pub fn are_stale(sight: &Sight<'_>, pod: &str) -> bool {
+pub fn are_stale(view: &OwnerView<'_>, pod: &str) -> bool {
     let is_pod = |owner: &OwnerReference| owner.kind == "Pod" && owner.name == pod;
-    are_deleted(sight, "whenScaled")
-        && there(sight, pod).any(|claim| claim.meta().owner_references.iter().any(is_pod))
+    are_deleted(view, "whenScaled")
+        && existing(view, pod).any(|claim| claim.meta().owner_references.iter().any(is_pod))
 }
 
 /// Builds the claims of a pod that do not exist yet.
-pub fn missing(sight: &Sight<'_>, pod: &str) -> Vec<Object> {
-    let namespace = sight.owner.namespace();
-    let there = |name: &Str| sight.caches.of(CLAIMS).get(&Key::new(namespace, name)).is_some();
-    let named = templates(sight).iter().map(|template| (template, names(template, pod).1));
+pub fn missing(view: &OwnerView<'_>, pod: &str) -> Vec<Object> {
+    let namespace = view.owner.namespace();
+    let exists = |name: &Str| view.caches.of(CLAIMS).get(&Key::new(namespace, name)).is_some();
+    let named = templates(view).iter().map(|template| (template, names(template, pod).1));
     let claim = |(template, name): (&Value, Str)| {
         let mut claim = template.clone();
         let meta = claim.entry("metadata");
         *meta.entry("name") = name.into();
         *meta.entry("namespace") = namespace.into();
-        let labels = sight.value.at_path(&["spec", "selector", "matchLabels"]);
+        let labels = view.value.at_path(&["spec", "selector", "matchLabels"]);
         for (key, value) in labels.as_map().into_iter().flat_map(|labels| labels.iter()) {
             *meta.entry("labels").entry(key) = value.clone();
         }
         let claim = Object::load(CLAIMS, &claim);
-        if !are_deleted(sight, "whenDeleted") {
+        if !are_deleted(view, "whenDeleted") {
             return claim;
         }
-        claim.with_meta(|meta| meta.owner_references = [controller_ref(sight.owner)].into())
+        claim.with_meta(|meta| meta.owner_references = [controller_ref(view.owner)].into())
     };
-    named.filter(|(_, name)| !there(name)).map(claim).collect()
+    named.filter(|(_, name)| !exists(name)).map(claim).collect()
 }
 
 /// Returns the pod with a volume for each of its claims.
-pub fn mounted(sight: &Sight<'_>, pod: Object) -> Object {
-    if templates(sight).is_empty() {
+pub fn with_claim_volumes(view: &OwnerView<'_>, pod: Object) -> Object {
+    if templates(view).is_empty() {
         return pod;
     }
     let volume = |template: &Value| {
@@ -80,45 +80,47 @@ pub fn mounted(sight: &Sight<'_>, pod: Object) -> Object {
         let claim = Value::map([("claimName", Value::from(claim))]);
         Value::map([("name", name.into()), ("persistentVolumeClaim", claim)])
     };
-    let claimed: Vec<Value> = templates(sight).iter().map(volume).collect();
+    let claimed: Vec<Value> = templates(view).iter().map(volume).collect();
     let mut spec = (*body(&pod).spec).clone();
-    let is_own = |own: &&Value| claimed.iter().all(|claim| claim.at("name") != own.at("name"));
-    let own: Vec<Value> = spec.volumes.iter().filter(is_own).cloned().collect();
-    spec.volumes = claimed.into_iter().chain(own).collect();
+    let is_retained =
+        |retained: &&Value| claimed.iter().all(|claim| claim.at("name") != retained.at("name"));
+    let retained: Vec<Value> = spec.volumes.iter().filter(is_retained).cloned().collect();
+    spec.volumes = claimed.into_iter().chain(retained).collect();
     pod.with_body(Pod { spec: spec.into(), ..Pod::default() })
 }
 
 /// Returns the updates that make a pod's claims owned by the pod, the set or neither, according to
 /// the retention policy. `is_condemned` means that a scale-down removes the pod. Models
 /// updateClaimOwnerRefForSetAndPod.
-pub fn entrusted(sight: &Sight<'_>, pod: &Object, is_surplus: bool) -> Vec<Call> {
-    let owner = if is_surplus && are_deleted(sight, "whenScaled") {
+pub fn owner_ref_updates(view: &OwnerView<'_>, pod: &Object, is_condemned: bool) -> Vec<Call> {
+    let owner = if is_condemned && are_deleted(view, "whenScaled") {
         Some(pod)
-    } else if are_deleted(sight, "whenDeleted") {
-        Some(sight.owner)
+    } else if are_deleted(view, "whenDeleted") {
+        Some(view.owner)
     } else {
         None
     };
     // A claim owned by an object with the same name but another UID is left to the garbage
     // collector.
-    let is_stranger = |other: &OwnerReference| {
-        [pod, sight.owner].iter().any(|own| {
-            let is_alike = other.kind == own.resource().info().kind && other.name == own.name();
-            is_alike && other.uid != own.uid()
+    let is_stale = |other: &OwnerReference| {
+        [pod, view.owner].iter().any(|candidate| {
+            let same_name =
+                other.kind == candidate.resource().info().kind && other.name == candidate.name();
+            same_name && other.uid != candidate.uid()
         })
     };
-    let claims = there(sight, pod.name())
-        .filter(|claim| !claim.meta().owner_references.iter().any(is_stranger));
-    let entrust = |claim: &Object| {
+    let claims = existing(view, pod.name())
+        .filter(|claim| !claim.meta().owner_references.iter().any(is_stale));
+    let update = |claim: &Object| {
         let before = &claim.meta().owner_references;
         let is_other =
-            |owner: &&OwnerReference| ![pod.uid(), sight.owner.uid()].contains(&owner.uid);
+            |owner: &&OwnerReference| ![pod.uid(), view.owner.uid()].contains(&owner.uid);
         let others = before.iter().filter(is_other).cloned();
         let owners: List<_> = others.chain(owner.map(controller_ref)).collect();
         // An object can have only one controller, so a claim that has another one is not changed.
-        let is_fine = owners.iter().filter(|owner| owner.controller == Some(true)).count() < 2;
+        let is_valid = owners.iter().filter(|owner| owner.controller == Some(true)).count() < 2;
         let call = || metadata_update(claim, |meta| meta.owner_references = owners.clone());
-        (owners != *before && is_fine).then(call)
+        (owners != *before && is_valid).then(call)
     };
-    claims.filter_map(entrust).collect()
+    claims.filter_map(update).collect()
 }

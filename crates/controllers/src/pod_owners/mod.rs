@@ -22,7 +22,7 @@ use std::ops::Range;
 
 pub use daemon_set::DaemonSetKind;
 pub use job::JobKind;
-pub use plan::{Action, Owner, Plan, Sight};
+pub use plan::{Action, Owner, OwnerView, Plan};
 pub use stateful_set::StatefulSetKind;
 
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
@@ -49,7 +49,7 @@ pub struct PodOwners<A: Owner> {
     expectations: Expectations,
     memory: Map<Key, A::Memory>,
     /// Pods that may have been orphaned and need cleanup, by the key of their former owner.
-    left: Map<Key, Vec<Key>>,
+    orphans: Map<Key, Vec<Key>>,
 }
 
 /// The API response that a worker is waiting for.
@@ -62,11 +62,11 @@ pub enum Progress {
     /// The plan's prerequisite request.
     Preparing,
     /// The cleanup requests for orphaned pods.
-    Releasing,
+    CleaningUpOrphans,
     /// The creations and deletions for this range of the plan's actions.
     Acting(Object, Box<Plan>, Range<usize>),
     /// The status update, with the requeue delay and the error to return afterward.
-    Writing(Option<Duration>, Option<Str>),
+    WritingStatus(Option<Duration>, Option<Str>),
 }
 
 impl<A: Owner> Controller for PodOwners<A> {
@@ -76,23 +76,23 @@ impl<A: Owner> Controller for PodOwners<A> {
     const PROFILE: Profile = A::PROFILE;
 
     fn new(_config: &Config, _rng: Rng) -> Self {
-        Self { expectations: Expectations::default(), memory: Map::new(), left: Map::new() }
+        Self { expectations: Expectations::default(), memory: Map::new(), orphans: Map::new() }
     }
 
     fn watches() -> Vec<Resource> {
-        [Resource::PODS, A::RESOURCE].into_iter().chain(A::LOOKS_AT.iter().copied()).collect()
+        [Resource::PODS, A::RESOURCE].into_iter().chain(A::EXTRA_WATCHES.iter().copied()).collect()
     }
 
     fn on_change(&mut self, delta: &Delta, caches: &Caches, queue: &mut Keys<'_, Key>) {
         match delta.object().resource() {
             Resource::PODS => self.on_pod(delta, caches, queue),
             Resource::NODES => {
-                let Some(node) = delta.after.as_ref().filter(|_| concerns_placement(delta)) else {
+                let Some(node) = delta.after.as_ref().filter(|_| affects_placement(delta)) else {
                     return;
                 };
                 let owners = caches.of(A::RESOURCE).objects().iter();
-                let concerned = owners.filter(|owner| A::minds(owner, node, caches));
-                concerned.for_each(|owner| queue.add(owner.key()));
+                let affected = owners.filter(|owner| A::is_affected_by_node(owner, node, caches));
+                affected.for_each(|owner| queue.add(owner.key()));
             }
             resource if resource == A::RESOURCE => {
                 let uid = |object: &Option<Object>| object.as_ref().map(Object::uid);
@@ -103,7 +103,7 @@ impl<A: Owner> Controller for PodOwners<A> {
                     self.expectations.forget(&key);
                     self.memory.remove(&key);
                     let pods = caches.controlled_by(Resource::PODS, before.uid());
-                    pods.for_each(|pod| self.on_left(pod, queue));
+                    pods.for_each(|pod| self.on_orphan(pod, queue));
                 }
                 queue.add(key);
             }
@@ -124,7 +124,7 @@ impl<A: Owner> Controller for PodOwners<A> {
     ) -> Next<Progress> {
         let Some((progress, replies)) = resume else { return self.begin(ctx, key) };
         match progress {
-            Progress::Rechecking(owner) => match ownership::may_adopt(&owner, &replies) {
+            Progress::Rechecking(owner) => match ownership::can_adopt(&owner, &replies) {
                 Ok(()) => self.claim(ctx, owner),
                 Err(error) => Next::Failed(error),
             },
@@ -137,14 +137,18 @@ impl<A: Owner> Controller for PodOwners<A> {
                 Err(status) => Next::refused(status),
                 Ok(_) => Next::Done,
             },
-            Progress::Releasing => Next::Requeue(Duration::ZERO),
-            Progress::Acting(owner, plan, done) => self.on_acted(ctx, owner, *plan, done, &replies),
-            Progress::Writing(again, error) => match (replies.object(), error, again) {
-                (Err(status), _, _) => Next::refused(status),
-                (Ok(_), Some(error), _) => Next::Failed(error),
-                (Ok(_), None, Some(after)) => Next::Requeue(after),
-                (Ok(_), None, None) => Next::Done,
-            },
+            Progress::CleaningUpOrphans => Next::Requeue(Duration::ZERO),
+            Progress::Acting(owner, plan, done) => {
+                self.on_batch_done(ctx, owner, *plan, done, &replies)
+            }
+            Progress::WritingStatus(requeue_after, error) => {
+                match (replies.object(), error, requeue_after) {
+                    (Err(status), _, _) => Next::refused(status),
+                    (Ok(_), Some(error), _) => Next::Failed(error),
+                    (Ok(_), None, Some(after)) => Next::Requeue(after),
+                    (Ok(_), None, None) => Next::Done,
+                }
+            }
         }
     }
 
@@ -163,10 +167,10 @@ impl<A: Owner> PodOwners<A> {
                     queue.add(owner.key());
                 }
             }
-            return self.on_left(pod, queue);
+            return self.on_orphan(pod, queue);
         };
         let Some(owner) = caches.owner(A::RESOURCE, pod.namespace(), owner) else {
-            return self.on_left(pod, queue);
+            return self.on_orphan(pod, queue);
         };
         let key = owner.key();
         if delta.before.is_none() {
@@ -175,36 +179,36 @@ impl<A: Owner> PodOwners<A> {
         if delta.after.as_ref().is_none_or(|pod| pod.meta().is_deleting()) {
             self.expectations.deletion_observed(&key, &pod.key());
         }
-        queue.add_after(key, A::PATIENCE);
+        queue.add_after(key, A::POD_BATCH_PERIOD);
     }
 
     /// Records a pod whose owner is gone and enqueues that owner's key for cleanup.
-    fn on_left(&mut self, pod: &Object, queue: &mut Keys<'_, Key>) {
-        let Some((owner, _)) = A::left_by(pod) else { return };
-        let mut pods = self.left.get(&owner).cloned().unwrap_or_default();
+    fn on_orphan(&mut self, pod: &Object, queue: &mut Keys<'_, Key>) {
+        let Some((owner, _)) = A::orphan_cleanup(pod) else { return };
+        let mut pods = self.orphans.get(&owner).cloned().unwrap_or_default();
         if !pods.contains(&pod.key()) {
             pods.push(pod.key());
         }
-        self.left.insert(owner.clone(), pods);
+        self.orphans.insert(owner.clone(), pods);
         queue.add(owner);
     }
 
     /// Returns the cleanup requests for the recorded pods that are still orphaned.
-    fn release(&mut self, ctx: &Ctx<'_, Key>, key: &Key) -> Vec<Call> {
-        let left = self.left.get(key).cloned().unwrap_or_default();
-        self.left.remove(key);
-        let pods = left.iter().filter_map(|pod| ctx.caches.of(Resource::PODS).get(pod));
-        let is_left = |pod: &&Object| {
+    fn clean_up_orphans(&mut self, ctx: &Ctx<'_, Key>, key: &Key) -> Vec<Call> {
+        let orphans = self.orphans.get(key).cloned().unwrap_or_default();
+        self.orphans.remove(key);
+        let pods = orphans.iter().filter_map(|pod| ctx.caches.of(Resource::PODS).get(pod));
+        let is_orphan = |pod: &&Object| {
             let owner = pod.meta().controller();
             owner.is_none_or(|o| ctx.caches.owner(A::RESOURCE, pod.namespace(), o).is_none())
         };
-        pods.filter(is_left).filter_map(A::left_by).map(|(_, call)| call).collect()
+        pods.filter(is_orphan).filter_map(A::orphan_cleanup).map(|(_, call)| call).collect()
     }
 
     fn begin(&mut self, ctx: &mut Ctx<'_, Key>, key: &Key) -> Next<Progress> {
-        let released = self.release(ctx, key);
+        let released = self.clean_up_orphans(ctx, key);
         if !released.is_empty() {
-            return Next::Call(released, Progress::Releasing);
+            return Next::Call(released, Progress::CleaningUpOrphans);
         }
         let Some(owner) = ctx.caches.of(A::RESOURCE).get(key).cloned() else {
             self.expectations.forget(key);
@@ -222,7 +226,7 @@ impl<A: Owner> PodOwners<A> {
         let mut calls = claims.calls(&owner);
         for call in calls.iter_mut().take(claims.adoptable.len()) {
             if let Call::Patch { patch: Patch::Metadata { to, .. }, .. } = call {
-                *to = A::adopts((**to).clone()).into();
+                *to = A::adopted_meta((**to).clone()).into();
             }
         }
         match calls.is_empty() {
@@ -240,44 +244,44 @@ impl<A: Owner> PodOwners<A> {
         let key = owner.key();
         let pods = ownership::with_adopted(claims::<A>(ctx, &owner).owned, adopted);
         let value = owner.to_value();
-        let sight = Sight {
+        let view = OwnerView {
             now: ctx.now,
             caches: ctx.caches,
             owner: &owner,
             value: &value,
             pods: &pods,
-            settled: self.expectations.satisfied(&key, ctx.now),
+            expectations_met: self.expectations.satisfied(&key, ctx.now),
         };
         let mut memory = self.memory.get(&key).cloned().unwrap_or_default();
-        let mut plan = A::plan(&sight, &mut memory);
+        let mut plan = A::plan(&view, &mut memory);
         self.memory.insert(key.clone(), memory);
-        if let Some(first) = plan.first.take() {
+        if let Some(first) = plan.prerequisite.take() {
             return Next::Call(vec![first], Progress::Preparing);
         }
-        if !sight.settled || owner.meta().is_deleting() {
+        if !view.expectations_met || owner.meta().is_deleting() {
             plan.actions.clear();
         }
-        if !A::TELLS_LAST || plan.actions.is_empty() {
-            tell(ctx, &owner, &mut plan);
+        if !A::EMITS_EVENTS_LAST || plan.actions.is_empty() {
+            emit_events(ctx, &owner, &mut plan);
         }
         self.expect(&key, &plan, ctx.now);
-        act(owner, plan, 0..0)
+        send_batch(owner, plan, 0..0)
     }
 
     /// Sets expectations for the plan's pod creations and deletions.
     fn expect(&mut self, key: &Key, plan: &Plan, now: Time) {
-        let made = plan.actions.iter().filter(|action| action.makes_pod()).count();
+        let creations = plan.actions.iter().filter(|action| action.creates_pod()).count();
         let deleted = plan.actions.iter().filter_map(|action| match action {
             Action::Delete(pod) => Some(pod.key()),
             Action::Create(_) => None,
         });
         if !plan.actions.is_empty() {
-            self.expectations.expect(key, (made as u32, deleted), now);
+            self.expectations.expect(key, (creations as u32, deleted), now);
         }
     }
 
     /// Emits events for a finished batch of actions, and sends the next batch unless one failed.
-    fn on_acted(
+    fn on_batch_done(
         &mut self,
         ctx: &mut Ctx<'_, Key>,
         owner: Object,
@@ -286,37 +290,37 @@ impl<A: Owner> PodOwners<A> {
         replies: &Replies,
     ) -> Next<Progress> {
         let key = owner.key();
-        let (mut error, mut not_made) = (None, 0);
+        let (mut error, mut not_created) = (None, 0);
         for (action, reply) in plan.actions[done.clone()].iter().zip(replies.objects()) {
-            let (pod, made) = match action {
+            let (pod, is_create) = match action {
                 Action::Create(pod) => (pod, true),
                 Action::Delete(pod) => (pod, false),
             };
             let status = match reply {
-                Ok(answer) => {
+                Ok(response) => {
                     // A generated pod name is known only from the response.
-                    let pod = answer.filter(|_| made).unwrap_or(pod);
-                    let reason = if made { "SuccessfulCreate" } else { "SuccessfulDelete" };
-                    ctx.normal(&owner, reason, A::told(&owner, pod, made));
+                    let pod = response.filter(|_| is_create).unwrap_or(pod);
+                    let reason = if is_create { "SuccessfulCreate" } else { "SuccessfulDelete" };
+                    ctx.normal(&owner, reason, A::success_message(&owner, pod, is_create));
                     continue;
                 }
                 Err(status) => status,
             };
-            if !made {
+            if !is_create {
                 self.expectations.deletion_observed(&key, &pod.key());
-            } else if action.makes_pod() {
+            } else if action.creates_pod() {
                 self.expectations.creation_observed(&key);
-                not_made += 1;
+                not_created += 1;
             }
-            if !made && status.is_not_found() {
+            if !is_create && status.is_not_found() {
                 continue;
             }
             // The object that holds the name may be deleted soon, so AlreadyExists is retried
             // without an event.
             if !status.is_already_exists() {
-                let reason = if made { "FailedCreate" } else { "FailedDelete" };
-                let why = A::refused(&owner, pod, made, &status.message);
-                ctx.warning(&owner, reason, why);
+                let reason = if is_create { "FailedCreate" } else { "FailedDelete" };
+                let message = A::failure_message(&owner, pod, is_create, &status.message);
+                ctx.warning(&owner, reason, message);
             }
             error.get_or_insert_with(|| status.message.clone());
         }
@@ -326,23 +330,23 @@ impl<A: Owner> PodOwners<A> {
             return Next::refused(status);
         }
         if error.is_none() && done.end < plan.actions.len() {
-            return act(owner, plan, done);
+            return send_batch(owner, plan, done);
         }
-        for _ in plan.actions[done.end..].iter().filter(|action| action.makes_pod()) {
+        for _ in plan.actions[done.end..].iter().filter(|action| action.creates_pod()) {
             self.expectations.creation_observed(&key);
-            not_made += 1;
+            not_created += 1;
         }
-        if not_made > 0 {
-            A::not_made(&mut plan.status, not_made);
+        if not_created > 0 {
+            A::discount_uncreated(&mut plan.status, not_created);
         }
-        tell(ctx, &owner, &mut plan);
+        emit_events(ctx, &owner, &mut plan);
         let error = error.or(plan.failure.clone());
-        write(owner, plan, error)
+        write_status(owner, plan, error)
     }
 }
 
 /// Emits and clears the plan's events.
-fn tell(ctx: &mut Ctx<'_, Key>, owner: &Object, plan: &mut Plan) {
+fn emit_events(ctx: &mut Ctx<'_, Key>, owner: &Object, plan: &mut Plan) {
     for (is_warning, reason, message) in std::mem::take(&mut plan.events) {
         match is_warning {
             true => ctx.warning(owner, reason, message),
@@ -353,20 +357,20 @@ fn tell(ctx: &mut Ctx<'_, Key>, owner: &Object, plan: &mut Plan) {
 
 /// Sends the next batch of actions. Deletions go all at once; creations start with one and double
 /// the size of `done` each time. Models slowStartBatch.
-fn act(owner: Object, plan: Plan, done: Range<usize>) -> Next<Progress> {
+fn send_batch(owner: Object, plan: Plan, done: Range<usize>) -> Next<Progress> {
     let from = done.end;
-    let makes = |at: usize| matches!(plan.actions.get(at), Some(Action::Create(_)));
-    let alike = plan.actions[from..]
+    let creates = |at: usize| matches!(plan.actions.get(at), Some(Action::Create(_)));
+    let same_type = plan.actions[from..]
         .iter()
         .enumerate()
-        .take_while(|(at, _)| makes(from + at) == makes(from));
-    let size = match (makes(from), !done.is_empty() && makes(done.start)) {
+        .take_while(|(at, _)| creates(from + at) == creates(from));
+    let size = match (creates(from), !done.is_empty() && creates(done.start)) {
         (false, _) => usize::MAX,
         (true, false) => 1,
         (true, true) => 2 * done.len(),
     };
-    let next = from..from + alike.count().min(size);
-    let one = |action: &Action| match action {
+    let next = from..from + same_type.count().min(size);
+    let to_call = |action: &Action| match action {
         Action::Create(pod) => Call::Create {
             resource: pod.resource(),
             namespace: owner.meta().namespace.clone(),
@@ -379,19 +383,19 @@ fn act(owner: Object, plan: Plan, done: Range<usize>) -> Next<Progress> {
         },
     };
     let others = plan.calls.iter().filter(|_| from == 0).cloned();
-    let calls: Vec<Call> = plan.actions[next.clone()].iter().map(one).chain(others).collect();
+    let calls: Vec<Call> = plan.actions[next.clone()].iter().map(to_call).chain(others).collect();
     if calls.is_empty() {
         let failure = plan.failure.clone();
-        return write(owner, plan, failure);
+        return write_status(owner, plan, failure);
     }
     Next::Call(calls, Progress::Acting(owner, Box::new(plan), next))
 }
 
 /// Writes the status if it has changed.
-fn write(owner: Object, plan: Plan, error: Option<Str>) -> Next<Progress> {
+fn write_status(owner: Object, plan: Plan, error: Option<Str>) -> Next<Progress> {
     let mut value = owner.to_value();
     if plan.status.is_null() || *value.at("status") == plan.status {
-        return match (error, plan.again) {
+        return match (error, plan.requeue_after) {
             (Some(error), _) => Next::Failed(error),
             (None, Some(after)) => Next::Requeue(after),
             (None, None) => Next::Done,
@@ -401,7 +405,7 @@ fn write(owner: Object, plan: Plan, error: Option<Str>) -> Next<Progress> {
     let (resource, key) = (owner.resource(), owner.key());
     let body = Payload::Object(Object::load(resource, &value).at_revision(owner.revision));
     let call = Call::Update { resource, key, part: Part::Status, body };
-    Next::Call(vec![call], Progress::Writing(plan.again, error))
+    Next::Call(vec![call], Progress::WritingStatus(plan.requeue_after, error))
 }
 
 /// Returns an owner's selector; `None` if it is missing or empty.
@@ -416,13 +420,13 @@ fn claims<A: Owner>(ctx: &Ctx<'_, Key>, owner: &Object) -> Claims {
     let managed = ctx.caches.controlled_by(Resource::PODS, owner.uid());
     let orphans = ctx.caches.of(Resource::PODS).orphans_in(owner.namespace());
     let is_active = |pod: &&Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
-    let is_wanted = |pod: &&Object| is_active(pod) && A::could_own(owner, pod);
-    Claims::of(owner, &selector, managed, orphans.filter(is_wanted))
+    let is_adoptable = |pod: &&Object| is_active(pod) && A::can_adopt(owner, pod);
+    Claims::of(owner, &selector, managed, orphans.filter(is_adoptable))
 }
 
 /// Returns whether a node change can affect pod placement. Node deletions are ignored: garbage
 /// collection of the node's pods triggers the sync.
-fn concerns_placement(delta: &Delta) -> bool {
+fn affects_placement(delta: &Delta) -> bool {
     let Some(after) = &delta.after else { return false };
     let Some(before) = &delta.before else { return true };
     let taints = |object: &Object| object.get::<Node>().map(|node| node.spec.taints.clone());
@@ -430,7 +434,12 @@ fn concerns_placement(delta: &Delta) -> bool {
 }
 
 /// Builds a pod from a template, with extra labels. An empty `name` selects `generateName`.
-fn pod_of(owner: &Object, template: &Value, name: &str, labels: &[(&'static str, Str)]) -> Object {
+fn pod_from_template(
+    owner: &Object,
+    template: &Value,
+    name: &str,
+    labels: &[(&'static str, Str)],
+) -> Object {
     let template = PodTemplateSpec::load(template);
     let mut all = template.metadata.labels;
     for (key, value) in labels {

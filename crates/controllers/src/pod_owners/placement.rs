@@ -19,26 +19,34 @@ const TOLERATED: [(&str, &str); 6] = [
     ("node.kubernetes.io/unschedulable", "NoSchedule"),
 ];
 /// The additional taint that `hostNetwork` pods tolerate.
-const WITHOUT_NETWORK: (&str, &str) = ("node.kubernetes.io/network-unavailable", "NoSchedule");
+const HOST_NETWORK_TOLERATED: (&str, &str) =
+    ("node.kubernetes.io/network-unavailable", "NoSchedule");
 
 /// The node field that an unbound pod's affinity matches.
 const NAME_FIELD: &str = "metadata.name";
 
 /// Returns the spec with the default DaemonSet tolerations. Models AddOrUpdateDaemonPodTolerations.
-pub fn tolerant(spec: &PodSpec) -> PodSpec {
+pub fn with_daemon_tolerations(spec: &PodSpec) -> PodSpec {
     let mut all: Vec<Toleration> = spec.tolerations.iter().cloned().collect();
-    for (key, effect) in TOLERATED.into_iter().chain(spec.host_network.then_some(WITHOUT_NETWORK)) {
+    for (key, effect) in
+        TOLERATED.into_iter().chain(spec.host_network.then_some(HOST_NETWORK_TOLERATED))
+    {
         let added = Toleration {
             key: Str::new_static(key),
             operator: "Exists".into(),
             effect: Str::new_static(effect),
             ..Toleration::default()
         };
-        let said = |own: &Toleration| {
-            (own.key.clone(), own.operator.clone(), own.effect.clone(), own.value.clone())
+        let identity = |existing: &Toleration| {
+            (
+                existing.key.clone(),
+                existing.operator.clone(),
+                existing.effect.clone(),
+                existing.value.clone(),
+            )
         };
-        match all.iter_mut().find(|own| said(own) == said(&added)) {
-            Some(own) => *own = added,
+        match all.iter_mut().find(|existing| identity(existing) == identity(&added)) {
+            Some(existing) => *existing = added,
             None => all.push(added),
         }
     }
@@ -49,7 +57,7 @@ pub fn tolerant(spec: &PodSpec) -> PodSpec {
 
 /// Returns whether a pod should run on a node, and whether an existing pod may keep running there.
 /// `spec` must include the default tolerations.
-pub fn places(spec: &PodSpec, object: &Object) -> (bool, bool) {
+pub fn should_run_on(spec: &PodSpec, object: &Object) -> (bool, bool) {
     let Some(node) = object.get::<Node>() else { return (false, false) };
     let is_named = spec.node_name.is_empty() || spec.node_name == *object.name();
     if !is_named || !spec.selects_node(object.name(), &object.meta().labels) {
@@ -84,7 +92,7 @@ pub fn pinned(affinity: Option<&Affinity>, node: &str) -> Affinity {
 }
 
 /// Returns the node that a pod is bound or pinned to. Models GetTargetNodeName.
-pub fn target(spec: &PodSpec) -> Option<Str> {
+pub fn target_node_name(spec: &PodSpec) -> Option<Str> {
     if !spec.node_name.is_empty() {
         return Some(spec.node_name.clone());
     }

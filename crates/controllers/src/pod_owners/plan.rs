@@ -19,55 +19,55 @@ pub trait Owner: Clone + Debug {
     const PROFILE: Profile;
     const RESOURCE: Resource;
     /// The resources to watch besides pods and the owner's own.
-    const LOOKS_AT: &'static [Resource];
+    const EXTRA_WATCHES: &'static [Resource];
 
     /// The delay for batching pod changes before a sync.
-    const PATIENCE: Duration = Duration::ZERO;
+    const POD_BATCH_PERIOD: Duration = Duration::ZERO;
 
     /// Whether a plan's events are emitted after the events for its actions.
-    const TELLS_LAST: bool = false;
+    const EMITS_EVENTS_LAST: bool = false;
 
     /// Computes the requests, events and status for one sync.
-    fn plan(sight: &Sight<'_>, memory: &mut Self::Memory) -> Plan;
+    fn plan(view: &OwnerView<'_>, memory: &mut Self::Memory) -> Plan;
 
     /// Formats the event message for a successful creation or deletion.
-    fn told(_owner: &Object, pod: &Object, made: bool) -> String {
-        format!("{} pod: {}", if made { "Created" } else { "Deleted" }, pod.name())
+    fn success_message(_owner: &Object, pod: &Object, is_create: bool) -> String {
+        format!("{} pod: {}", if is_create { "Created" } else { "Deleted" }, pod.name())
     }
 
     /// Formats the event message for a failed creation or deletion.
-    fn refused(_owner: &Object, _pod: &Object, made: bool, why: &str) -> String {
-        format!("Error {}: {why}", if made { "creating" } else { "deleting" })
+    fn failure_message(_owner: &Object, _pod: &Object, is_create: bool, error: &str) -> String {
+        format!("Error {}: {error}", if is_create { "creating" } else { "deleting" })
     }
 
     /// Returns whether a changed node requires a sync of `owner`.
-    fn minds(_owner: &Object, _node: &Object, _caches: &Caches) -> bool {
+    fn is_affected_by_node(_owner: &Object, _node: &Object, _caches: &Caches) -> bool {
         false
     }
 
     /// Returns whether `owner` may adopt an orphan that matches its selector.
-    fn could_own(_owner: &Object, _pod: &Object) -> bool {
+    fn can_adopt(_owner: &Object, _pod: &Object) -> bool {
         true
     }
 
     /// Adjusts the metadata of a pod that is being adopted.
-    fn adopts(meta: ObjectMeta) -> ObjectMeta {
+    fn adopted_meta(meta: ObjectMeta) -> ObjectMeta {
         meta
     }
 
     /// If an orphaned pod could never be deleted without cleanup, returns its former owner's key
     /// and the cleanup request.
-    fn left_by(_pod: &Object) -> Option<(Key, Call)> {
+    fn orphan_cleanup(_pod: &Object) -> Option<(Key, Call)> {
         None
     }
 
     /// Corrects a planned status for `count` pods that were not created.
-    fn not_made(_status: &mut Value, _count: i64) {}
+    fn discount_uncreated(_status: &mut Value, _count: i64) {}
 }
 
 /// The read-only input of one sync.
 #[derive(Debug)]
-pub struct Sight<'a> {
+pub struct OwnerView<'a> {
     pub now: Time,
     pub caches: &'a Caches,
     pub owner: &'a Object,
@@ -76,10 +76,10 @@ pub struct Sight<'a> {
     /// The owner's pods, including terminal and terminating ones.
     pub pods: &'a [Object],
     /// Whether the caches reflect all earlier pod creations and deletions.
-    pub settled: bool,
+    pub expectations_met: bool,
 }
 
-impl Sight<'_> {
+impl OwnerView<'_> {
     /// Returns the owner's `spec.minReadySeconds`.
     pub fn min_ready_seconds(&self) -> i32 {
         self.value.at_path(&["spec", "minReadySeconds"]).as_int().unwrap_or(0) as i32
@@ -95,7 +95,7 @@ impl Sight<'_> {
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
     /// A request that is sent instead of the rest of the plan; the owner is then synced again.
-    pub first: Option<Call>,
+    pub prerequisite: Option<Call>,
     /// The creations and deletions of pods, and the creations of their claims.
     pub actions: Vec<Action>,
     /// Other requests.
@@ -105,9 +105,9 @@ pub struct Plan {
     /// The desired status; null leaves the status unchanged.
     pub status: Value,
     /// The delay before the next sync.
-    pub again: Option<Duration>,
+    pub requeue_after: Option<Duration>,
     /// Whether the creation of missing pods is postponed.
-    pub waits: bool,
+    pub delays_creation: bool,
     /// An error that blocks part of the plan; the sync fails with it and is retried with backoff.
     pub failure: Option<Str>,
 }
@@ -121,7 +121,7 @@ pub enum Action {
 
 impl Action {
     /// Returns whether this creates a pod rather than another object.
-    pub fn makes_pod(&self) -> bool {
+    pub fn creates_pod(&self) -> bool {
         matches!(self, Self::Create(object) if object.resource() == Resource::PODS)
     }
 }

@@ -4,13 +4,13 @@
 //!
 //! Invariant: the newest revision holds the current template.
 
-use crate::ownership::{adoption, controller_ref};
+use crate::ownership::{adopt_patch, controller_ref};
 use orrery_api::names::{pod_template_hash, revision_hash};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{ObjectMeta, PodTemplateSpec};
 use orrery_api::{Codec, Object, Resource, Str, Value};
 
-use super::{Sight, selector};
+use super::{OwnerView, selector};
 use orrery_sim::SharedSort;
 
 /// The label that identifies a pod's revision.
@@ -25,22 +25,22 @@ pub struct Revisions {
 
 impl Revisions {
     /// Reads the owner's revisions from the cache.
-    pub fn of(sight: &Sight<'_>) -> Self {
-        let owned = sight.caches.controlled_by(Resource::CONTROLLERREVISIONS, sight.owner.uid());
-        let one = |object: &Object| {
+    pub fn of(view: &OwnerView<'_>) -> Self {
+        let owned = view.caches.controlled_by(Resource::CONTROLLERREVISIONS, view.owner.uid());
+        let entry = |object: &Object| {
             let value = object.to_value();
             (value.at("revision").as_int().unwrap_or(0), object.clone(), value)
         };
-        let mut all: Vec<_> = owned.map(one).collect();
+        let mut all: Vec<_> = owned.map(entry).collect();
         all.shared_sort_by_key(|(number, ..)| *number);
-        let selector = selector(sight.value);
-        let is_ours = |object: &&Object| {
+        let selector = selector(view.value);
+        let is_adoptable = |object: &&Object| {
             let labels = &object.meta().labels;
             object.meta().controller().is_none()
                 && selector.as_ref().is_some_and(|selector| selector.matches(labels))
         };
-        let there = sight.caches.of(Resource::CONTROLLERREVISIONS).objects();
-        let orphan = there.in_namespace(sight.owner.namespace()).find(is_ours).cloned();
+        let existing = view.caches.of(Resource::CONTROLLERREVISIONS).objects();
+        let orphan = existing.in_namespace(view.owner.namespace()).find(is_adoptable).cloned();
         Self { all, orphan }
     }
 
@@ -51,11 +51,11 @@ impl Revisions {
 
     /// Returns the newest revision if it holds the current template; otherwise the request that
     /// must be sent first.
-    pub fn newest<'a>(&'a self, sight: &Sight<'a>) -> Result<&'a Object, Box<Call>> {
+    pub fn newest<'a>(&'a self, view: &OwnerView<'a>) -> Result<&'a Object, Box<Call>> {
         if let Some(orphan) = &self.orphan {
-            return Err(Box::new(adoption(sight.owner, orphan)));
+            return Err(Box::new(adopt_patch(view.owner, orphan)));
         }
-        let mut template = sight.value.at_path(&["spec", "template"]).clone();
+        let mut template = view.value.at_path(&["spec", "template"]).clone();
         *template.entry("$patch") = "replace".into();
         let data = Value::map([("spec", Value::map([("template", template)]))]);
         let next = self.all.last().map_or(0, |(number, ..)| *number) + 1;
@@ -71,31 +71,31 @@ impl Revisions {
                 let (key, body) = (object.key(), Payload::Object(body));
                 Err(Box::new(Call::Update { resource, key, part: Part::Main, body }))
             }
-            None => made(sight, data, next),
+            None => find_or_create(view, data, next),
         }
     }
 
     /// Returns a revision's template, or the current template if the revision is unknown.
-    pub fn template<'a>(&'a self, name: &str, sight: &Sight<'a>) -> &'a Value {
+    pub fn template<'a>(&'a self, name: &str, view: &OwnerView<'a>) -> &'a Value {
         let found = self.all.iter().find(|(_, object, _)| object.name() == name);
         match found {
             Some((_, _, value)) => value.at_path(&["data", "spec", "template"]),
-            None => sight.value.at_path(&["spec", "template"]),
+            None => view.value.at_path(&["spec", "template"]),
         }
     }
 
     /// Returns deletions for the unused revisions beyond `revisionHistoryLimit`. For DaemonSets,
     /// old revisions still in use count toward the limit. Models truncateHistory and
     /// cleanupHistory.
-    pub fn surplus(&self, sight: &Sight<'_>, kept: &[&str]) -> Vec<Call> {
-        let limit = sight.value.at_path(&["spec", "revisionHistoryLimit"]).as_int().unwrap_or(10);
+    pub fn truncate_history(&self, view: &OwnerView<'_>, kept: &[&str]) -> Vec<Call> {
+        let limit = view.value.at_path(&["spec", "revisionHistoryLimit"]).as_int().unwrap_or(10);
         let is_used = |object: &Object| {
             kept.contains(&object.name())
-                || sight.pods.iter().any(|pod| revision_of(pod) == hash_of(object))
+                || view.pods.iter().any(|pod| revision_of(pod) == hash_of(object))
         };
         let unused: Vec<&Object> =
             self.all.iter().map(|(_, object, _)| object).filter(|o| !is_used(o)).collect();
-        let counted = match sight.owner.resource() {
+        let counted = match view.owner.resource() {
             Resource::DAEMONSETS => self.all.len() - 1,
             _ => unused.len(),
         };
@@ -112,22 +112,26 @@ impl Revisions {
 /// Returns an existing revision with the same name and data, even if it has another owner.
 /// Otherwise returns the request that creates the revision or, on a name collision, increments
 /// `collisionCount`. Models CreateControllerRevision and snapshot.
-fn made<'a>(sight: &Sight<'a>, data: Value, number: i64) -> Result<&'a Object, Box<Call>> {
-    let revision = revision(sight, data, number);
-    let there = sight.caches.of(Resource::CONTROLLERREVISIONS).get(&revision.key());
+fn find_or_create<'a>(
+    view: &OwnerView<'a>,
+    data: Value,
+    number: i64,
+) -> Result<&'a Object, Box<Call>> {
+    let revision = revision(view, data, number);
+    let existing = view.caches.of(Resource::CONTROLLERREVISIONS).get(&revision.key());
     let data = |object: &Object| object.to_value().at("data").clone();
     let (resource, namespace) = (revision.resource(), revision.meta().namespace.clone());
-    match there {
+    match existing {
         None => {
             Err(Box::new(Call::Create { resource, namespace, body: Payload::Object(revision) }))
         }
-        Some(there) if data(there) == data(&revision) => Ok(there),
+        Some(existing) if data(existing) == data(&revision) => Ok(existing),
         Some(_) => {
-            let mut value = sight.value.clone();
+            let mut value = view.value.clone();
             let count = value.entry_path(&["status", "collisionCount"]);
             *count = (count.as_int().unwrap_or(0) + 1).into();
-            let (resource, key) = (sight.owner.resource(), sight.owner.key());
-            let body = Object::load(resource, &value).at_revision(sight.owner.revision);
+            let (resource, key) = (view.owner.resource(), view.owner.key());
+            let body = Object::load(resource, &value).at_revision(view.owner.revision);
             let (part, body) = (Part::Status, Payload::Object(body));
             Err(Box::new(Call::Update { resource, key, part, body }))
         }
@@ -136,22 +140,22 @@ fn made<'a>(sight: &Sight<'a>, data: Value, number: i64) -> Result<&'a Object, B
 
 /// Builds a revision, copying the owner's annotations (such as the change cause). Models
 /// newRevision of StatefulSets and snapshot of DaemonSets.
-fn revision(sight: &Sight<'_>, data: Value, number: i64) -> Object {
-    let template = PodTemplateSpec::load(sight.value.at_path(&["spec", "template"]));
-    let collisions = sight.value.at_path(&["status", "collisionCount"]).as_int();
-    let (label, hash) = match sight.owner.resource() {
+fn revision(view: &OwnerView<'_>, data: Value, number: i64) -> Object {
+    let template = PodTemplateSpec::load(view.value.at_path(&["spec", "template"]));
+    let collisions = view.value.at_path(&["status", "collisionCount"]).as_int();
+    let (label, hash) = match view.owner.resource() {
         Resource::DAEMONSETS => {
             (HASH_LABEL, pod_template_hash(&template, collisions.map(|count| count as i32)))
         }
         _ => ("controller.kubernetes.io/hash", revision_hash(&data, collisions.unwrap_or(0))),
     };
-    let name: Str = format!("{}-{hash}", sight.owner.name()).into();
+    let name: Str = format!("{}-{hash}", view.owner.name()).into();
     let meta = ObjectMeta {
         name: name.clone(),
-        namespace: sight.owner.meta().namespace.clone(),
-        owner_references: [controller_ref(sight.owner)].into(),
+        namespace: view.owner.meta().namespace.clone(),
+        owner_references: [controller_ref(view.owner)].into(),
         labels: template.metadata.labels.with(label, hash),
-        annotations: sight.owner.meta().annotations.clone(),
+        annotations: view.owner.meta().annotations.clone(),
         ..ObjectMeta::default()
     };
     let resource = Resource::CONTROLLERREVISIONS;

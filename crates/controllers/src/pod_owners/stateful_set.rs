@@ -4,7 +4,7 @@
 //! Models pkg/controller/statefulset/stateful_set_control.go.
 
 use super::revisions::{HASH_LABEL, Revisions};
-use super::{Action, Owner, Plan, Sight, body, claims, pod_of};
+use super::{Action, Owner, OwnerView, Plan, body, claims, pod_from_template};
 use crate::controller::Profile;
 use crate::ownership::metadata_update;
 use orrery_api::types::Pod;
@@ -23,39 +23,39 @@ impl Owner for StatefulSetKind {
         ..Profile::named("statefulset-controller")
     };
     const RESOURCE: Resource = Resource::STATEFULSETS;
-    const LOOKS_AT: &'static [Resource] =
+    const EXTRA_WATCHES: &'static [Resource] =
         &[Resource::CONTROLLERREVISIONS, Resource::PERSISTENTVOLUMECLAIMS];
 
-    fn plan(sight: &Sight<'_>, (): &mut ()) -> Plan {
-        let revisions = Revisions::of(sight);
-        let update = match revisions.newest(sight) {
+    fn plan(view: &OwnerView<'_>, (): &mut ()) -> Plan {
+        let revisions = Revisions::of(view);
+        let update = match revisions.newest(view) {
             Ok(newest) => newest.name().to_owned(),
-            Err(first) => return Plan { first: Some(*first), ..Plan::default() },
+            Err(first) => return Plan { prerequisite: Some(*first), ..Plan::default() },
         };
-        let current = sight.value.at_path(&["status", "currentRevision"]).text();
+        let current = view.value.at_path(&["status", "currentRevision"]).text();
         let current = if revisions.has(current) { current.to_owned() } else { update.clone() };
-        let set = Set::of(sight, current, update);
+        let set = StatefulSetSync::of(view, current, update);
         let mut plan = Plan {
-            calls: revisions.surplus(sight, &[&set.current, &set.update]),
-            again: sight.next_available(),
+            calls: revisions.truncate_history(view, &[&set.current, &set.update]),
+            requeue_after: view.next_available(),
             ..Plan::default()
         };
-        let replaced = set.act(sight, &revisions, &mut plan);
-        plan.status = set.status(sight, replaced);
+        let replaced = set.plan_actions(view, &revisions, &mut plan);
+        plan.status = set.status(view, replaced);
         plan
     }
 
-    fn could_own(owner: &Object, pod: &Object) -> bool {
+    fn can_adopt(owner: &Object, pod: &Object) -> bool {
         ordinal(owner, pod).is_some()
     }
 
-    fn told(owner: &Object, object: &Object, made: bool) -> String {
+    fn success_message(owner: &Object, object: &Object, is_create: bool) -> String {
         let end = if object.resource() == Resource::PODS { "successful" } else { "success" };
-        format!("{} {end}", deed(owner, object, made, ""))
+        format!("{} {end}", describe_action(owner, object, is_create, ""))
     }
 
-    fn refused(owner: &Object, object: &Object, made: bool, why: &str) -> String {
-        format!("{} failed error: {why}", deed(owner, object, made, "for "))
+    fn failure_message(owner: &Object, object: &Object, is_create: bool, error: &str) -> String {
+        format!("{} failed error: {error}", describe_action(owner, object, is_create, "for "))
     }
 }
 
@@ -69,30 +69,31 @@ const BATCH_MAX: usize = 500;
 
 /// Describes an operation on a pod or claim for an event message. Models
 /// StatefulPodControl.recordPodEvent and recordClaimEvent.
-fn deed(owner: &Object, object: &Object, made: bool, link: &str) -> String {
-    let (what, set, name) = (if made { "Create" } else { "Delete" }, owner.name(), object.name());
+fn describe_action(owner: &Object, object: &Object, is_create: bool, preposition: &str) -> String {
+    let (verb, set, name) =
+        (if is_create { "Create" } else { "Delete" }, owner.name(), object.name());
     if object.resource() == Resource::PODS {
-        return format!("{what} Pod {name} in StatefulSet {set}");
+        return format!("{verb} Pod {name} in StatefulSet {set}");
     }
     let number = name.rsplit('-').next().unwrap_or_default();
-    format!("{what} Claim {name} {link}Pod {set}-{number} in StatefulSet {set}")
+    format!("{verb} Claim {name} {preposition}Pod {set}-{number} in StatefulSet {set}")
 }
 
 /// A StatefulSet's revisions and pods during one sync.
-struct Set<'a> {
+struct StatefulSetSync<'a> {
     current: String,
     update: String,
     /// The first ordinal.
     start: i64,
     /// The desired number of pods.
-    wanted: i64,
+    desired: i64,
     /// The existing pods in the desired range, by offset from `start`.
-    places: VecMap<i64, &'a Object>,
+    replicas: VecMap<i64, &'a Object>,
     /// The pods outside the desired range, highest ordinal first.
     condemned: Vec<&'a Object>,
     min_ready_seconds: i32,
     /// Whether each pod waits for its predecessor (`OrderedReady`).
-    one_by_one: bool,
+    monotonic: bool,
 }
 
 /// Parses the ordinal from a pod's name; `None` if the name does not belong to the set.
@@ -102,59 +103,66 @@ fn ordinal(owner: &Object, pod: &Object) -> Option<i64> {
     (name == owner.name() && is_number).then(|| number.parse::<i32>().ok())?.map(i64::from)
 }
 
-impl<'a> Set<'a> {
-    fn of(sight: &Sight<'a>, current: String, update: String) -> Self {
-        let spec = sight.value.at("spec");
+impl<'a> StatefulSetSync<'a> {
+    fn of(view: &OwnerView<'a>, current: String, update: String) -> Self {
+        let spec = view.value.at("spec");
         let start = spec.at_path(&["ordinals", "start"]).as_int().unwrap_or(0);
-        let wanted = spec.at("replicas").as_int().unwrap_or(1).max(0);
-        let (mut places, mut condemned) = (VecMap::new(), Vec::new());
-        for pod in sight.pods {
-            let Some(number) = ordinal(sight.owner, pod) else { continue };
-            if (start..start + wanted).contains(&number) {
-                places.insert(number - start, pod);
+        let desired = spec.at("replicas").as_int().unwrap_or(1).max(0);
+        let (mut replicas, mut condemned) = (VecMap::new(), Vec::new());
+        for pod in view.pods {
+            let Some(number) = ordinal(view.owner, pod) else { continue };
+            if (start..start + desired).contains(&number) {
+                replicas.insert(number - start, pod);
             } else {
                 condemned.push((number, pod));
             }
         }
         condemned.shared_sort_by_key(|(number, _)| -number);
         let condemned = condemned.into_iter().map(|(_, pod)| pod).collect();
-        let min_ready_seconds = sight.min_ready_seconds();
-        let one_by_one = spec.at("podManagementPolicy").text() != "Parallel";
-        Self { current, update, start, wanted, places, condemned, min_ready_seconds, one_by_one }
+        let min_ready_seconds = view.min_ready_seconds();
+        let monotonic = spec.at("podManagementPolicy").text() != "Parallel";
+        Self { current, update, start, desired, replicas, condemned, min_ready_seconds, monotonic }
     }
 
     /// Returns all pods: those in the desired range, then the condemned ones, each by ascending
     /// ordinal.
     fn pods(&self) -> impl Iterator<Item = &'a Object> {
-        self.places.values().copied().chain(self.condemned.iter().rev().copied())
+        self.replicas.values().copied().chain(self.condemned.iter().rev().copied())
     }
 
-    fn is_healthy(&self, sight: &Sight<'_>, pod: &Object) -> bool {
-        let available = body(pod).is_available(self.min_ready_seconds, Timestamp::at(sight.now));
+    fn is_healthy(&self, view: &OwnerView<'_>, pod: &Object) -> bool {
+        let available = body(pod).is_available(self.min_ready_seconds, Timestamp::at(view.now));
         available && body(pod).status.phase == "Running" && !pod.meta().is_deleting()
     }
 
     /// Creates missing pods, scales down, then rolls out. Returns the number of pods deleted for
     /// the update. Models updateStatefulSet.
-    fn act(&self, sight: &Sight<'_>, revisions: &Revisions, plan: &mut Plan) -> i64 {
-        if sight.owner.meta().is_deleting() || !self.fill(sight, revisions, plan) {
+    fn plan_actions(&self, view: &OwnerView<'_>, revisions: &Revisions, plan: &mut Plan) -> i64 {
+        if view.owner.meta().is_deleting() || !self.process_replicas(view, revisions, plan) {
             return 0;
         }
-        let entrusted = self.condemned.iter().flat_map(|pod| claims::entrusted(sight, pod, true));
-        plan.calls.extend(entrusted);
-        if !self.shrink(sight, plan) || !plan.actions.is_empty() || !self.rolls(sight) {
+        let updates =
+            self.condemned.iter().flat_map(|pod| claims::owner_ref_updates(view, pod, true));
+        plan.calls.extend(updates);
+        if !self.process_condemned(view, plan) || !plan.actions.is_empty() || !self.is_rolling(view)
+        {
             return 0;
         }
-        self.roll(sight, plan)
+        self.rolling_update(view, plan)
     }
 
     /// Creates missing pods and deletes terminal ones. Returns whether the sync may continue.
     /// Models processReplica.
-    fn fill(&self, sight: &Sight<'_>, revisions: &Revisions, plan: &mut Plan) -> bool {
-        for at in 0..self.wanted {
-            let is_well = match self.places.get(&at) {
+    fn process_replicas(
+        &self,
+        view: &OwnerView<'_>,
+        revisions: &Revisions,
+        plan: &mut Plan,
+    ) -> bool {
+        for at in 0..self.desired {
+            let is_healthy = match self.replicas.get(&at) {
                 None => {
-                    self.make(sight, revisions, at, plan);
+                    self.create_pod(view, revisions, at, plan);
                     false
                 }
                 Some(pod) if body(pod).is_terminal() => {
@@ -163,75 +171,75 @@ impl<'a> Set<'a> {
                     }
                     false
                 }
-                Some(pod) => self.keep(sight, pod, plan),
+                Some(pod) => self.repair_pod(view, pod, plan),
             };
-            if self.one_by_one && !is_well || plan.actions.len() >= BATCH_MAX {
+            if self.monotonic && !is_healthy || plan.actions.len() >= BATCH_MAX {
                 break;
             }
         }
         // Claims are created before pods.
-        plan.actions.shared_sort_by_key(Action::makes_pod);
-        let is_well = |at| self.places.get(&at).is_some_and(|pod| self.is_healthy(sight, pod));
-        !self.one_by_one || plan.actions.is_empty() && (0..self.wanted).all(is_well)
+        plan.actions.shared_sort_by_key(Action::creates_pod);
+        let is_healthy = |at| self.replicas.get(&at).is_some_and(|pod| self.is_healthy(view, pod));
+        !self.monotonic || plan.actions.is_empty() && (0..self.desired).all(is_healthy)
     }
 
     /// Creates the pod at offset `at` and its claims, unless a claim is stale or terminating.
     /// Models CreateStatefulPod.
-    fn make(&self, sight: &Sight<'_>, revisions: &Revisions, at: i64, plan: &mut Plan) {
-        let pod = self.pod(sight, revisions, at);
-        if claims::are_stale(sight, pod.name()) {
+    fn create_pod(&self, view: &OwnerView<'_>, revisions: &Revisions, at: i64, plan: &mut Plan) {
+        let pod = self.pod(view, revisions, at);
+        if claims::are_stale(view, pod.name()) {
             return;
         }
-        if let Some(claim) = claims::leaving(sight, pod.name()) {
-            let why = format!("pvc {claim} is being deleted");
-            let message = StatefulSetKind::refused(sight.owner, &pod, true, &why);
+        if let Some(claim) = claims::terminating(view, pod.name()) {
+            let error = format!("pvc {claim} is being deleted");
+            let message = StatefulSetKind::failure_message(view.owner, &pod, true, &error);
             plan.events.push((true, "FailedCreate", message.into()));
-            plan.failure = Some(why.into());
+            plan.failure = Some(error.into());
             return;
         }
-        plan.actions.extend(claims::missing(sight, pod.name()).into_iter().map(Action::Create));
+        plan.actions.extend(claims::missing(view, pod.name()).into_iter().map(Action::Create));
         plan.actions.push(Action::Create(pod));
     }
 
     /// Repairs an existing pod's claims and identity labels. Returns whether the pod is healthy.
-    fn keep(&self, sight: &Sight<'_>, pod: &Object, plan: &mut Plan) -> bool {
-        let (is_pending, is_well) =
-            (body(pod).status.phase == "Pending", self.is_healthy(sight, pod));
+    fn repair_pod(&self, view: &OwnerView<'_>, pod: &Object, plan: &mut Plan) -> bool {
+        let (is_pending, is_healthy) =
+            (body(pod).status.phase == "Pending", self.is_healthy(view, pod));
         if is_pending {
-            let missing = claims::missing(sight, pod.name());
+            let missing = claims::missing(view, pod.name());
             plan.actions.extend(missing.into_iter().map(Action::Create));
         }
-        if is_pending || is_well {
-            let mut calls = claims::entrusted(sight, pod, false);
+        if is_pending || is_healthy {
+            let mut calls = claims::owner_ref_updates(view, pod, false);
             if pod.meta().label(NAME_LABEL) != Some(pod.name()) {
-                let number = ordinal(sight.owner, pod).unwrap_or(0);
+                let number = ordinal(view.owner, pod).unwrap_or(0);
                 calls.push(metadata_update(pod, |meta| {
                     let labels = meta.labels.with(NAME_LABEL, pod.name());
                     meta.labels = labels.with(INDEX_LABEL, number.to_string());
                 }));
             }
-            if !calls.is_empty() && is_well {
-                let (set, pod) = (sight.owner.name(), pod.name());
+            if !calls.is_empty() && is_healthy {
+                let (set, pod) = (view.owner.name(), pod.name());
                 let message = format!("Update Pod {pod} in StatefulSet {set} successful");
                 plan.events.push((false, "SuccessfulUpdate", message.into()));
             }
             plan.calls.extend(calls);
         }
-        is_well
+        is_healthy
     }
 
     /// Deletes condemned pods and returns whether the sync may continue. Under `OrderedReady`, an
     /// unhealthy pod is deleted only if it is the first unhealthy one. Models processCondemned.
-    fn shrink(&self, sight: &Sight<'_>, plan: &mut Plan) -> bool {
-        let is_ill = |pod: &&Object| !self.is_healthy(sight, pod);
-        let first_ill = self.pods().find(is_ill).map(Object::uid);
+    fn process_condemned(&self, view: &OwnerView<'_>, plan: &mut Plan) -> bool {
+        let is_unhealthy = |pod: &&Object| !self.is_healthy(view, pod);
+        let first_unhealthy = self.pods().find(is_unhealthy).map(Object::uid);
         for pod in &self.condemned {
-            let is_held_up = is_ill(pod) && first_ill != Some(pod.uid());
-            let waits = self.one_by_one && is_held_up;
+            let is_blocked = is_unhealthy(pod) && first_unhealthy != Some(pod.uid());
+            let waits = self.monotonic && is_blocked;
             if !pod.meta().is_deleting() && !waits {
                 plan.actions.push(Action::Delete((*pod).clone()));
             }
-            if self.one_by_one {
+            if self.monotonic {
                 return false;
             }
         }
@@ -240,26 +248,26 @@ impl<'a> Set<'a> {
 
     /// Deletes the next outdated pod, from the highest ordinal down to the partition. Models the
     /// update strategy part of updateStatefulSet.
-    fn roll(&self, sight: &Sight<'_>, plan: &mut Plan) -> i64 {
-        for at in (self.partition(sight).unwrap_or(0)..self.wanted).rev() {
-            let Some(pod) = self.places.get(&at) else { return 0 };
+    fn rolling_update(&self, view: &OwnerView<'_>, plan: &mut Plan) -> i64 {
+        for at in (self.partition(view).unwrap_or(0)..self.desired).rev() {
+            let Some(pod) = self.replicas.get(&at) else { return 0 };
             if self.revision(pod) != self.update && !pod.meta().is_deleting() {
                 plan.actions.push(Action::Delete((*pod).clone()));
                 return 1;
             }
-            if !self.is_healthy(sight, pod) {
+            if !self.is_healthy(view, pod) {
                 return 0;
             }
         }
         0
     }
 
-    fn rolls(&self, sight: &Sight<'_>) -> bool {
-        sight.value.at_path(&["spec", "updateStrategy", "type"]).text() != "OnDelete"
+    fn is_rolling(&self, view: &OwnerView<'_>) -> bool {
+        view.value.at_path(&["spec", "updateStrategy", "type"]).text() != "OnDelete"
     }
 
-    fn partition(&self, sight: &Sight<'_>) -> Option<i64> {
-        let rolling = sight.value.at_path(&["spec", "updateStrategy", "rollingUpdate"]);
+    fn partition(&self, view: &OwnerView<'_>) -> Option<i64> {
+        let rolling = view.value.at_path(&["spec", "updateStrategy", "rollingUpdate"]);
         (!rolling.is_null()).then(|| rolling.at("partition").as_int().unwrap_or(0))
     }
 
@@ -268,33 +276,33 @@ impl<'a> Set<'a> {
     }
 
     /// Builds the pod at offset `at`. Models newVersionedStatefulSetPod.
-    fn pod(&self, sight: &Sight<'_>, revisions: &Revisions, at: i64) -> Object {
+    fn pod(&self, view: &OwnerView<'_>, revisions: &Revisions, at: i64) -> Object {
         let number = self.start + at;
-        let kept = match self.partition(sight) {
+        let uses_current = match self.partition(view) {
             Some(partition) => at < partition,
             // With `OnDelete`, a recreated pod always gets the new template.
-            None if !self.rolls(sight) => false,
-            None => at < sight.value.at_path(&["status", "currentReplicas"]).as_int().unwrap_or(0),
+            None if !self.is_rolling(view) => false,
+            None => at < view.value.at_path(&["status", "currentReplicas"]).as_int().unwrap_or(0),
         };
-        let revision = if kept { &self.current } else { &self.update };
-        let template = revisions.template(revision, sight);
-        let name = format!("{}-{number}", sight.owner.name());
+        let revision = if uses_current { &self.current } else { &self.update };
+        let template = revisions.template(revision, view);
+        let name = format!("{}-{number}", view.owner.name());
         let labels = [
             (NAME_LABEL, Str::from(name.as_str())),
             (INDEX_LABEL, number.to_string().into()),
             (HASH_LABEL, revision.as_str().into()),
         ];
-        let pod = pod_of(sight.owner, template, &name, &labels);
+        let pod = pod_from_template(view.owner, template, &name, &labels);
         let mut spec = (*body(&pod).spec).clone();
         spec.hostname = name.into();
-        spec.subdomain = sight.value.at_path(&["spec", "serviceName"]).text().into();
-        claims::mounted(sight, pod.with_body(Pod { spec: spec.into(), ..Pod::default() }))
+        spec.subdomain = view.value.at_path(&["spec", "serviceName"]).text().into();
+        claims::with_claim_volumes(view, pod.with_body(Pod { spec: spec.into(), ..Pod::default() }))
     }
 
     /// Computes the status, given the number of pods just deleted for the update. Models
     /// updateStatus and completeRollingUpdate.
-    fn status(&self, sight: &Sight<'_>, replaced: i64) -> Value {
-        let now = Timestamp::at(sight.now);
+    fn status(&self, view: &OwnerView<'_>, replaced: i64) -> Value {
+        let now = Timestamp::at(view.now);
         let [mut replicas, mut ready, mut available, mut current, mut updated] = [0i64; 5];
         for pod in self.pods() {
             let is_running = body(pod).status.phase == "Running";
@@ -307,16 +315,16 @@ impl<'a> Set<'a> {
                 updated += i64::from(self.revision(pod) == self.update);
             }
         }
-        let is_done = self.rolls(sight) && [updated, ready, replicas] == [self.wanted; 3];
+        let is_done = self.is_rolling(view) && [updated, ready, replicas] == [self.desired; 3];
         let (current, revision) =
             if is_done { (updated, &self.update) } else { (current - replaced, &self.current) };
-        let mut status = sight.value.at("status").clone();
+        let mut status = view.value.at("status").clone();
         let counts = [
             ("replicas", replicas, true),
             ("availableReplicas", available, true),
             ("collisionCount", status.at("collisionCount").as_int().unwrap_or(0), true),
             ("currentReplicas", current, false),
-            ("observedGeneration", sight.owner.meta().generation, false),
+            ("observedGeneration", view.owner.meta().generation, false),
             ("readyReplicas", ready, false),
             ("updatedReplicas", updated, false),
         ];

@@ -17,10 +17,10 @@ pub trait Replicated: Clone + Debug {
     const PROFILE: Profile;
     const RESOURCE: Resource;
     /// Whether the status has `terminatingReplicas`.
-    const TELLS_TERMINATING: bool;
+    const REPORTS_TERMINATING: bool;
 
     /// Returns the fields that the loop reads; `None` for an object of another kind.
-    fn view(object: &Object) -> Option<View<'_>>;
+    fn view(object: &Object) -> Option<ReplicaSetView<'_>>;
 
     /// Returns the object with its status replaced.
     fn with_status(object: &Object, status: ReplicaSetStatus) -> Object;
@@ -28,7 +28,7 @@ pub trait Replicated: Clone + Debug {
 
 /// The fields common to a ReplicaSet and a ReplicationController.
 #[derive(Debug)]
-pub struct View<'a> {
+pub struct ReplicaSetView<'a> {
     pub object: &'a Object,
     /// The desired number of pods.
     pub replicas: i32,
@@ -52,11 +52,11 @@ impl Replicated for ReplicaSetKind {
         ..Profile::named("replicaset-controller")
     };
     const RESOURCE: Resource = ReplicaSet::RESOURCE;
-    const TELLS_TERMINATING: bool = true;
+    const REPORTS_TERMINATING: bool = true;
 
-    fn view(object: &Object) -> Option<View<'_>> {
+    fn view(object: &Object) -> Option<ReplicaSetView<'_>> {
         let set = object.get::<ReplicaSet>()?;
-        Some(View {
+        Some(ReplicaSetView {
             object,
             replicas: set.spec.replicas.unwrap_or(1),
             selector: Selector::from(&set.spec.selector),
@@ -78,12 +78,12 @@ impl Replicated for ReplicationControllerKind {
     const PROFILE: Profile =
         Profile { source: "replication-controller", ..Profile::named("replication-controller") };
     const RESOURCE: Resource = ReplicationController::RESOURCE;
-    const TELLS_TERMINATING: bool = false;
+    const REPORTS_TERMINATING: bool = false;
 
-    fn view(object: &Object) -> Option<View<'_>> {
+    fn view(object: &Object) -> Option<ReplicaSetView<'_>> {
         let controller = object.get::<ReplicationController>()?;
         let spec = &controller.spec;
-        Some(View {
+        Some(ReplicaSetView {
             object,
             replicas: spec.replicas.unwrap_or(1),
             selector: Selector::from_map(&spec.selector),

@@ -49,7 +49,7 @@ impl<A: Replicated> Replicas<A> {
                     queue.add(key);
                 }
             }
-            None => offer::<A>(pod, caches, queue),
+            None => enqueue_adopters::<A>(pod, caches, queue),
         }
     }
 
@@ -81,11 +81,11 @@ impl<A: Replicated> Replicas<A> {
         }
         let Some(owner) = new_owner else {
             if labels_changed || owner_changed {
-                offer::<A>(new, caches, queue);
+                enqueue_adopters::<A>(new, caches, queue);
             }
             return;
         };
-        if !labels_changed && !owner_changed && counts_alike(old, new) {
+        if !labels_changed && !owner_changed && leaves_counts_unchanged(old, new) {
             return;
         }
         let Some(set) = caches.owner(A::RESOURCE, new.namespace(), owner) else { return };
@@ -111,7 +111,7 @@ impl<A: Replicated> Replicas<A> {
 
 /// Returns whether a pod update leaves its set's counts unchanged, as most do. Upstream syncs the
 /// set anyway and finds nothing to do.
-fn counts_alike(old: &Object, new: &Object) -> bool {
+fn leaves_counts_unchanged(old: &Object, new: &Object) -> bool {
     let (Some(before), Some(after)) = (old.get::<Pod>(), new.get::<Pod>()) else { return false };
     let since = |pod: &Pod| pod.condition("Ready").and_then(|ready| ready.last_transition_time);
     is_active(old) == is_active(new)
@@ -120,7 +120,7 @@ fn counts_alike(old: &Object, new: &Object) -> bool {
 }
 
 /// Enqueues every set that could adopt `pod`. Models getPodReplicaSets.
-fn offer<A: Replicated>(pod: &Object, caches: &Caches, queue: &mut Keys<'_, Key>) {
+fn enqueue_adopters<A: Replicated>(pod: &Object, caches: &Caches, queue: &mut Keys<'_, Key>) {
     let sets = caches.of(A::RESOURCE).objects().in_namespace(pod.namespace());
     for view in sets.filter_map(A::view) {
         if !view.selector.is_everything() && view.selector.matches(&pod.meta().labels) {

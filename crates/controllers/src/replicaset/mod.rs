@@ -21,7 +21,7 @@ use self::adapter::{ReplicaSetKind, Replicated, ReplicationControllerKind};
 use self::ranking::is_active;
 pub(super) use self::ranking::pods_to_delete;
 pub(super) use self::status::next_availability_check;
-use self::status::{Count, calculate, with_failure};
+use self::status::{StatusInput, calculate, with_failure};
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use super::ownership::{self, Claims, controller_ref};
 use super::record::Subject;
@@ -39,7 +39,7 @@ pub type ReplicaSets = Replicas<ReplicaSetKind>;
 pub type ReplicationControllers = Replicas<ReplicationControllerKind>;
 
 /// Maximum number of pods created or deleted per sync. Models BurstReplicas.
-const BURST: usize = 500;
+const BURST_REPLICAS: usize = 500;
 
 /// The controller for objects of kind `A`.
 #[derive(Clone, Debug)]
@@ -60,9 +60,9 @@ pub enum Progress {
     /// The deletions of these pods.
     Deleting(Attempt, Vec<Key>),
     /// The status update.
-    Writing(Report, Write),
+    WritingStatus(ReplicaSyncResult, StatusAttempt),
     /// The uncached read of the set after a failed status update.
-    Refetching(Report),
+    Refetching(ReplicaSyncResult),
 }
 
 /// A set's pods before any were created or deleted, and the first error from those requests.
@@ -77,7 +77,7 @@ pub struct Attempt {
 
 /// The result of a sync: the status to write and how to requeue.
 #[derive(Clone, Debug)]
-pub struct Report {
+pub struct ReplicaSyncResult {
     set: Object,
     status: ReplicaSetStatus,
     error: Option<Str>,
@@ -95,7 +95,7 @@ pub struct Batch {
 
 /// The attempt at writing a status.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Write {
+pub enum StatusAttempt {
     /// Uses the cached resource version.
     First,
     /// Uses the freshly read resource version.
@@ -132,8 +132,8 @@ impl<A: Replicated> Controller for Replicas<A> {
     ) -> Next<Progress> {
         let Some((progress, replies)) = resume else { return self.begin(ctx, key) };
         match progress {
-            Progress::Rechecking(set) => match ownership::may_adopt(&set, &replies) {
-                Ok(()) => match survey::<A>(ctx, &set) {
+            Progress::Rechecking(set) => match ownership::can_adopt(&set, &replies) {
+                Ok(()) => match cached_pods::<A>(ctx, &set) {
                     Some(pods) => self.claim(ctx, set, pods),
                     None => Next::Done,
                 },
@@ -145,11 +145,11 @@ impl<A: Replicated> Controller for Replicas<A> {
             },
             Progress::Creating(attempt, batch) => self.on_created(ctx, attempt, batch, &replies),
             Progress::Deleting(attempt, pods) => self.on_deleted(ctx, attempt, &pods, &replies),
-            Progress::Writing(report, write) => on_written(report, write, &replies),
-            Progress::Refetching(report) => match replies.object() {
+            Progress::WritingStatus(result, write) => on_written(result, write, &replies),
+            Progress::Refetching(result) => match replies.object() {
                 Ok(Some(live)) => {
-                    let report = Report { set: live.clone(), ..report };
-                    write_status::<A>(report, Write::Second)
+                    let result = ReplicaSyncResult { set: live.clone(), ..result };
+                    write_status::<A>(result, StatusAttempt::Second)
                 }
                 Ok(None) => Next::Done,
                 Err(status) => Next::refused(status),
@@ -169,7 +169,7 @@ impl<A: Replicated> Replicas<A> {
             self.expectations.forget(key);
             return Next::Done;
         };
-        let Some(pods) = survey::<A>(ctx, &set) else { return Next::Done };
+        let Some(pods) = cached_pods::<A>(ctx, &set) else { return Next::Done };
         if !pods.claims.adoptable.is_empty() {
             return Next::Call(vec![ownership::recheck(&set)], Progress::Rechecking(set));
         }
@@ -177,10 +177,10 @@ impl<A: Replicated> Replicas<A> {
     }
 
     /// Adopts and releases pods. Models claimPods.
-    fn claim(&mut self, ctx: &mut Ctx<'_, Key>, set: Object, pods: Survey) -> Next<Progress> {
+    fn claim(&mut self, ctx: &mut Ctx<'_, Key>, set: Object, pods: CachedPods) -> Next<Progress> {
         match pods.claims.calls(&set) {
             calls if calls.is_empty() => {
-                let Survey { claims, terminating } = pods;
+                let CachedPods { claims, terminating } = pods;
                 self.manage(ctx, set, (claims.owned, terminating))
             }
             calls => Next::Call(calls, Progress::Claiming(set)),
@@ -194,7 +194,7 @@ impl<A: Replicated> Replicas<A> {
         set: Object,
         adopted: Vec<Object>,
     ) -> Next<Progress> {
-        let Some(pods) = survey::<A>(ctx, &set) else { return Next::Done };
+        let Some(pods) = cached_pods::<A>(ctx, &set) else { return Next::Done };
         let active = ownership::with_adopted(pods.claims.owned, adopted);
         self.manage(ctx, set, (active, pods.terminating))
     }
@@ -208,21 +208,21 @@ impl<A: Replicated> Replicas<A> {
     ) -> Next<Progress> {
         let key = set.key();
         let Some(view) = A::view(&set) else { return Next::Done };
-        let (found, wanted) = (active.len(), view.replicas.max(0) as usize);
+        let (current, desired) = (active.len(), view.replicas.max(0) as usize);
         let attempt = Attempt { set: set.clone(), active, terminating, error: None };
         let needs_sync = self.expectations.satisfied(&key, ctx.now) && !set.meta().is_deleting();
-        if !needs_sync || found == wanted {
+        if !needs_sync || current == desired {
             return finish::<A>(ctx, attempt);
         }
         let need = ("need", i64::from(view.replicas));
-        if found < wanted {
-            let count = (wanted - found).min(BURST);
+        if current < desired {
+            let count = (desired - current).min(BURST_REPLICAS);
             self.expectations.expect_creations(&key, count as u32, ctx.now);
             ctx.log(&set, "Too few replicas", &[need, ("creating", count as i64)]);
-            let pod = pod_of(&set, view.template);
+            let pod = pod_from_template(&set, view.template);
             return create(attempt, Batch { pod, size: 1, left: count });
         }
-        let count = (found - wanted).min(BURST);
+        let count = (current - desired).min(BURST_REPLICAS);
         ctx.log(&set, "Too many replicas", &[need, ("deleting", count as i64)]);
         let related = related_pods::<A>(ctx.caches, &set);
         let pods = attempt.active.clone();
@@ -303,7 +303,7 @@ impl<A: Replicated> Replicas<A> {
 }
 
 /// A set's pods according to the cache.
-struct Survey {
+struct CachedPods {
     /// The active pods that the set owns, can adopt or must release.
     claims: Claims,
     /// The number of the set's terminating pods.
@@ -311,22 +311,22 @@ struct Survey {
 }
 
 /// Classifies a set's pods and the namespace's orphans in one pass.
-fn survey<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<Survey> {
+fn cached_pods<A: Replicated>(ctx: &Ctx<'_, Key>, set: &Object) -> Option<CachedPods> {
     let view = A::view(set)?;
     let mut terminating = 0;
     let managed = ctx.caches.controlled_by(Resource::PODS, set.uid()).filter(|pod| {
         let is_active = is_active(pod);
-        let is_leaving = !is_active
+        let is_terminating = !is_active
             && pod.meta().is_deleting()
             && view.selector.matches(&pod.meta().labels)
             && pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
-        terminating += usize::from(is_leaving);
+        terminating += usize::from(is_terminating);
         is_active
     });
     let orphans = ctx.caches.of(Resource::PODS).orphans_in(set.namespace());
     let orphans = orphans.filter(|pod| is_active(pod));
     let claims = Claims::of(set, &view.selector, managed, orphans);
-    Some(Survey { claims, terminating })
+    Some(CachedPods { claims, terminating })
 }
 
 /// Creates the next batch of pods. Models slowStartBatch.
@@ -347,43 +347,48 @@ fn create(attempt: Attempt, batch: Batch) -> Next<Progress> {
 fn finish<A: Replicated>(ctx: &Ctx<'_, Key>, attempt: Attempt) -> Next<Progress> {
     let Attempt { set, active, terminating, error } = attempt;
     let Some(view) = A::view(&set) else { return Next::Done };
-    let count = Count { active: &active, terminating, now: ctx.now };
+    let count = StatusInput { active: &active, terminating, now: ctx.now };
     let missing = (active.len() as i32) < view.replicas;
     let status = with_failure(calculate::<A>(&view, &count), error.as_ref(), missing, ctx.now);
-    let waits = view.min_ready_seconds > 0 && status.ready_replicas != status.available_replicas;
-    let next_check = waits.then(|| {
+    let awaits_availability =
+        view.min_ready_seconds > 0 && status.ready_replicas != status.available_replicas;
+    let next_check = awaits_availability.then(|| {
         let next = next_availability_check(&active, view.min_ready_seconds, ctx.now);
         next.unwrap_or(Duration::from_secs(view.min_ready_seconds as u64))
     });
     let is_unchanged = *view.status == status;
-    let report = Report { set: set.clone(), status, error, next_check };
-    if is_unchanged { end(report) } else { write_status::<A>(report, Write::First) }
+    let result = ReplicaSyncResult { set: set.clone(), status, error, next_check };
+    if is_unchanged { end(result) } else { write_status::<A>(result, StatusAttempt::First) }
 }
 
-fn write_status<A: Replicated>(report: Report, write: Write) -> Next<Progress> {
-    let set = A::with_status(&report.set, report.status.clone());
+fn write_status<A: Replicated>(result: ReplicaSyncResult, write: StatusAttempt) -> Next<Progress> {
+    let set = A::with_status(&result.set, result.status.clone());
     let call = Call::Update {
         resource: A::RESOURCE,
         key: set.key(),
         part: Part::Status,
         body: Payload::Object(set),
     };
-    Next::Call(vec![call], Progress::Writing(report, write))
+    Next::Call(vec![call], Progress::WritingStatus(result, write))
 }
 
-fn on_written(report: Report, write: Write, replies: &Replies) -> Next<Progress> {
+fn on_written(
+    result: ReplicaSyncResult,
+    write: StatusAttempt,
+    replies: &Replies,
+) -> Next<Progress> {
     match (replies.object(), write) {
-        (Ok(_), _) => end(report),
-        (Err(_), Write::First) => {
-            let call = ownership::recheck(&report.set);
-            Next::Call(vec![call], Progress::Refetching(report))
+        (Ok(_), _) => end(result),
+        (Err(_), StatusAttempt::First) => {
+            let call = ownership::recheck(&result.set);
+            Next::Call(vec![call], Progress::Refetching(result))
         }
-        (Err(status), Write::Second) => Next::refused(status),
+        (Err(status), StatusAttempt::Second) => Next::refused(status),
     }
 }
 
-fn end(report: Report) -> Next<Progress> {
-    match (report.error, report.next_check) {
+fn end(result: ReplicaSyncResult) -> Next<Progress> {
+    match (result.error, result.next_check) {
         (Some(error), _) => Next::Failed(error),
         (None, Some(after)) => Next::Requeue(after),
         (None, None) => Next::Done,
@@ -391,7 +396,7 @@ fn end(report: Report) -> Next<Progress> {
 }
 
 /// Builds a new pod for the set. Models pkg/controller/controller_utils.go GetPodFromTemplate.
-fn pod_of(set: &Object, template: Option<&PodTemplateSpec>) -> Object {
+fn pod_from_template(set: &Object, template: Option<&PodTemplateSpec>) -> Object {
     let template = template.cloned().unwrap_or_default();
     let meta = ObjectMeta {
         namespace: set.meta().namespace.clone(),

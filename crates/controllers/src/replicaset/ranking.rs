@@ -85,7 +85,7 @@ fn rank(object: &Object, on_node: &VecMap<&str, usize>, now: Time) -> Option<Ran
 
 /// Returns the highest restart count among regular containers, and among sidecars.
 fn restarts(pod: &Pod) -> (i32, i32) {
-    let most = |statuses: &mut dyn Iterator<Item = &ContainerStatus>| {
+    let max_restarts = |statuses: &mut dyn Iterator<Item = &ContainerStatus>| {
         statuses.map(|status| status.restart_count).max().unwrap_or_default()
     };
     let is_sidecar = |status: &&ContainerStatus| {
@@ -93,8 +93,8 @@ fn restarts(pod: &Pod) -> (i32, i32) {
         let container = inits.find(|container| container.name == status.name);
         container.is_some_and(|c| c.restart_policy.as_deref() == Some("Always"))
     };
-    let containers = most(&mut pod.status.container_statuses.iter());
-    let sidecars = most(&mut pod.status.init_container_statuses.iter().filter(is_sidecar));
+    let containers = max_restarts(&mut pod.status.container_statuses.iter());
+    let sidecars = max_restarts(&mut pod.status.init_container_statuses.iter().filter(is_sidecar));
     (containers, sidecars)
 }
 
@@ -155,7 +155,7 @@ mod tests {
 
     /// Each pod ranks before all later ones by one rule.
     #[test]
-    fn follows_the_rules_in_their_order() {
+    fn applies_the_rules_in_order() {
         let restarted = ContainerStatus { restart_count: 3, ..ContainerStatus::default() };
         let cost = StrMap::from([(DELETION_COST, "-5")]);
         let order = [
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn finished_and_leaving_pods_do_not_count() {
+    fn terminal_and_terminating_pods_are_not_active() {
         assert!(is_active(&pod("a", |_, _, _| {})));
         assert!(!is_active(&pod("a", |_, _, status| status.phase = "Succeeded".into())));
         assert!(!is_active(&pod("a", |meta, _, _| meta.deletion_timestamp = Some(Timestamp(1)))));

@@ -2,7 +2,7 @@
 //!
 //! Models pkg/controller/replicaset/replica_set_utils.go.
 
-use super::adapter::{Replicated, View};
+use super::adapter::{ReplicaSetView, Replicated};
 use crate::condition;
 use orrery_api::labels::{Matcher, Selector};
 use orrery_api::types::{Condition, Pod, ReplicaSetStatus};
@@ -13,7 +13,7 @@ use orrery_sim::{Duration, Time};
 const REPLICA_FAILURE: &str = "ReplicaFailure";
 
 /// The input of a status: the pods from before this sync's creations and deletions.
-pub(super) struct Count<'a> {
+pub(super) struct StatusInput<'a> {
     /// The pods that are neither terminal nor terminating.
     pub(super) active: &'a [Object],
     /// The number of terminating pods.
@@ -23,7 +23,10 @@ pub(super) struct Count<'a> {
 
 /// Computes a set's status. Conditions are copied unchanged; see [`with_failure`]. Models
 /// calculateStatus.
-pub(super) fn calculate<A: Replicated>(set: &View<'_>, count: &Count<'_>) -> ReplicaSetStatus {
+pub(super) fn calculate<A: Replicated>(
+    set: &ReplicaSetView<'_>,
+    count: &StatusInput<'_>,
+) -> ReplicaSetStatus {
     let now = Timestamp::at(count.now);
     let template_labels =
         set.template.map(|template| Selector::from_map(&template.metadata.labels));
@@ -32,14 +35,14 @@ pub(super) fn calculate<A: Replicated>(set: &View<'_>, count: &Count<'_>) -> Rep
         conditions: set.status.conditions.clone(),
         observed_generation: set.object.meta().generation,
         replicas: count.active.len() as i32,
-        terminating_replicas: A::TELLS_TERMINATING.then_some(count.terminating as i32),
+        terminating_replicas: A::REPORTS_TERMINATING.then_some(count.terminating as i32),
         rest: set.status.rest.clone(),
         ..ReplicaSetStatus::default()
     };
-    let mut labelled = Matcher::new(&template_labels);
+    let mut labeled = Matcher::new(&template_labels);
     for object in count.active {
         let Some(pod) = object.get::<Pod>() else { continue };
-        status.fully_labeled_replicas += i32::from(labelled.matches(&object.meta().labels));
+        status.fully_labeled_replicas += i32::from(labeled.matches(&object.meta().labels));
         status.ready_replicas += i32::from(pod.is_ready());
         status.available_replicas += i32::from(pod.is_available(set.min_ready_seconds, now));
     }

@@ -49,7 +49,7 @@ fn world() -> World {
 }
 
 #[test]
-fn keeps_the_number_up_and_down() {
+fn scales_up_and_down_and_replaces_pods() {
     let mut world = world();
     world.create(set("web", 3, 0));
     world.run(3000);
@@ -68,7 +68,7 @@ fn keeps_the_number_up_and_down() {
 }
 
 #[test]
-fn a_cache_that_lags_makes_no_duplicates() {
+fn a_stale_cache_creates_no_duplicates() {
     let mut world = world();
     world.watch_lag = Duration::from_secs(3);
     world.create(set("web", 40, 0));
@@ -76,26 +76,26 @@ fn a_cache_that_lags_makes_no_duplicates() {
         world.run(1000);
         assert!(world.all::<Pod>().len() <= 40);
     }
-    assert_eq!((world.asked("create pods"), status(&world)), (40, (40, 40, 40)));
+    assert_eq!((world.request_count("create pods"), status(&world)), (40, (40, 40, 40)));
 }
 
 #[test]
-fn starts_slowly_and_says_why_it_cannot() {
+fn slow_start_stops_and_reports_create_failures() {
     let mut world = world();
     let status = Status::forbidden(Resource::PODS, "web-", "exceeded quota");
-    world.refuse.push(("create", Resource::PODS, status));
+    world.injected_errors.push(("create", Resource::PODS, status));
     world.create(set("web", 100, 0));
     world.run(4);
     world.run(40);
-    assert!((1..5).contains(&world.asked("create pods")), "{:?}", world.requests);
+    assert!((1..5).contains(&world.request_count("create pods")), "{:?}", world.requests);
     world.run(1000);
     let set = world.get::<ReplicaSet>("web").unwrap();
     let failure = &set.status.conditions[0];
-    let told = (failure.kind.as_str(), failure.reason.as_str(), failure.message.as_str());
+    let actual = (failure.kind.as_str(), failure.reason.as_str(), failure.message.as_str());
     let message = "pods \"web-\" is forbidden: exceeded quota";
-    assert_eq!(told, ("ReplicaFailure", "FailedCreate", message));
+    assert_eq!(actual, ("ReplicaFailure", "FailedCreate", message));
     assert_eq!(world.events("FailedCreate")[0], format!("Error creating: {message}"));
-    world.refuse.clear();
+    world.injected_errors.clear();
     world.run(60_000);
     assert_eq!(world.all::<Pod>().len(), 100);
     assert!(world.get::<ReplicaSet>("web").unwrap().status.conditions.is_empty());
@@ -124,21 +124,21 @@ fn adopts_and_releases() {
 }
 
 #[test]
-fn a_conflict_of_the_status_is_overcome() {
+fn a_status_conflict_is_retried() {
     let mut world = world();
     let conflict = Status::modified(Resource::REPLICASETS, "web");
     assert_eq!(conflict.reason, Reason::Conflict);
-    world.refuse.push(("update", Resource::REPLICASETS, conflict));
+    world.injected_errors.push(("update", Resource::REPLICASETS, conflict));
     world.create(set("web", 1, 0));
     world.run(2000);
     assert_eq!(status(&world), (0, 0, 0));
-    world.refuse.clear();
+    world.injected_errors.clear();
     world.run(10_000);
-    assert_eq!((world.asked("create pods"), status(&world)), (1, (1, 1, 1)));
+    assert_eq!((world.request_count("create pods"), status(&world)), (1, (1, 1, 1)));
 }
 
 #[test]
-fn pods_become_available_after_a_while() {
+fn pods_become_available_after_min_ready_seconds() {
     let mut world = world();
     world.create(set("web", 2, 7));
     world.run(3000);
@@ -176,18 +176,18 @@ fn replication_controllers_do_the_same() {
 }
 
 #[test]
-fn looks_again_when_the_cache_shows_what_it_wrote() {
+fn waits_for_the_cache_to_reflect_its_writes() {
     let mut world = world();
     world.watch_lag = Duration::from_millis(300);
     world.create(set("web", 20, 0));
     world.run(30_000);
     assert_eq!((world.all::<Pod>().len(), status(&world)), (20, (20, 20, 20)));
     // A status based on a stale object would conflict and cause an uncached read.
-    assert_eq!(world.asked("get replicasets"), 0);
+    assert_eq!(world.request_count("get replicasets"), 0);
 }
 
 #[test]
-fn tells_which_pods_are_available_when_it_has_made_others() {
+fn availability_is_evaluated_after_creating_pods() {
     // Each reconcile step takes a second, including the one that writes the status.
     let costs = Costs { reconcile: Duration::from_secs(1), ..Costs::default() };
     let mut world = World::with_config(Config { costs, ..Config::default() });
@@ -207,16 +207,16 @@ fn tells_which_pods_are_available_when_it_has_made_others() {
 }
 
 #[test]
-fn says_that_it_cannot_delete() {
+fn reports_delete_failures() {
     let mut world = world();
     world.create(set("web", 2, 0));
     world.run(3000);
-    world.refuse.push(("delete", Resource::PODS, Status::unavailable("not now")));
+    world.injected_errors.push(("delete", Resource::PODS, Status::unavailable("not now")));
     scale(&mut world, 1);
     world.run(1000);
     let set = world.get::<ReplicaSet>("web").unwrap();
     let failure = &set.status.conditions[0];
-    let told = (failure.reason.as_str(), failure.message.as_str());
-    assert_eq!(told, ("FailedDelete", "unable to delete pods: not now"));
+    let actual = (failure.reason.as_str(), failure.message.as_str());
+    assert_eq!(actual, ("FailedDelete", "unable to delete pods: not now"));
     assert_eq!(world.events("FailedDelete")[0], "Error deleting: not now");
 }

@@ -3,31 +3,31 @@
 //!
 //! Models networking/nslookup.c, with and without FEATURE_NSLOOKUP_BIG.
 
-use super::{Ask, Call, Printed, plain};
-use crate::message::{Answer, Code, Data, Kind, Question, reverse};
-use crate::{Found, Resolver};
+use super::{Call, Printed, QueryFn, strip_dot};
+use crate::message::{Code, Data, DnsResponse, Kind, Question, reverse_name};
+use crate::{LookupResult, Resolver};
 
 /// Runs `nslookup` of BusyBox 1.29 and later. Unless the name has a dot, it queries all search
 /// domains at once and prints every response.
-pub fn nslookup(call: Call, ask: Ask) -> Printed {
+pub fn nslookup(call: Call, query: QueryFn) -> Printed {
     let kinds = call.args.iter().filter_map(|arg| {
         let arg = arg.trim_start_matches('-');
         let kind = arg.strip_prefix("type=").or_else(|| arg.strip_prefix("querytype="))?;
         Kind::parse(kind)
     });
     let kinds: Vec<Kind> = kinds.collect();
-    let mut names = call.plain();
+    let mut names = call.positional();
     let Some(name) = names.next() else { return (usage(), 1) };
-    let named = names.next();
-    let server = call.server(named);
+    let explicit = names.next();
+    let server = call.server(explicit);
     // An explicit server disables the search list.
-    let search = if named.is_some() { &[][..] } else { &call.resolver.search[..] };
+    let search = if explicit.is_some() { &[][..] } else { &call.resolver.search[..] };
     let mut questions = Vec::new();
     match name.parse() {
-        Ok(ip) if kinds.is_empty() => questions.push(Question::new(&reverse(ip), Kind::Ptr)),
+        Ok(ip) if kinds.is_empty() => questions.push(Question::new(&reverse_name(ip), Kind::Ptr)),
         _ => {
-            let own = [Kind::A, Kind::Aaaa];
-            for kind in if kinds.is_empty() { &own[..] } else { &kinds[..] } {
+            let default_kinds = [Kind::A, Kind::Aaaa];
+            for kind in if kinds.is_empty() { &default_kinds[..] } else { &kinds[..] } {
                 if name.contains('.') || search.is_empty() || *kind == Kind::Ptr {
                     questions.push(Question::new(name, *kind));
                 } else {
@@ -37,24 +37,26 @@ pub fn nslookup(call: Call, ask: Ask) -> Printed {
             }
         }
     }
-    let answers: Vec<_> = questions.iter().map(|question| (question, ask(question))).collect();
-    if answers.iter().all(|(_, answer)| answer.is_none()) {
+    let responses: Vec<_> = questions.iter().map(|question| (question, query(question))).collect();
+    if responses.iter().all(|(_, response)| response.is_none()) {
         return (";; connection timed out; no servers could be reached\n\n".to_owned(), 1);
     }
     let mut text = format!("Server:\t\t{server}\nAddress:\t{server}:53\n\n");
-    let mut exit = 0;
-    for (question, answer) in answers {
-        let answer = answer.unwrap_or(Answer::empty(Code::ServFail));
-        if answer.code == Code::NoError {
-            text.extend(answer.answer.iter().map(|record| told(&record.name, &record.data)));
+    let mut exit_code = 0;
+    for (question, response) in responses {
+        let response = response.unwrap_or(DnsResponse::empty(Code::ServFail));
+        if response.code == Code::NoError {
+            text.extend(
+                response.answer.iter().map(|record| format_record(&record.name, &record.data)),
+            );
         } else {
-            let name = plain(&question.name);
-            text.push_str(&format!("** server can't find {name}: {}\n", answer.code));
-            exit = 1;
+            let name = strip_dot(&question.name);
+            text.push_str(&format!("** server can't find {name}: {}\n", response.code));
+            exit_code = 1;
         }
         text.push('\n');
     }
-    (text, exit)
+    (text, exit_code)
 }
 
 fn usage() -> String {
@@ -63,51 +65,51 @@ fn usage() -> String {
         .to_owned()
 }
 
-fn told(name: &str, data: &Data) -> String {
-    let name = plain(name);
+fn format_record(name: &str, data: &Data) -> String {
+    let name = strip_dot(name);
     match data {
         Data::A(ip) => format!("Name:\t{name}\nAddress: {ip}\n"),
         Data::Aaaa(ip) => format!("Name:\t{name}\nAddress: {ip}\n"),
-        Data::Cname(to) => format!("{name}\tcanonical name = {}\n", plain(to)),
-        Data::Ptr(to) => format!("{name}\tname = {}\n", plain(to)),
-        Data::Ns(to) => format!("{name}\tnameserver = {}\n", plain(to)),
+        Data::Cname(to) => format!("{name}\tcanonical name = {}\n", strip_dot(to)),
+        Data::Ptr(to) => format!("{name}\tname = {}\n", strip_dot(to)),
+        Data::Ns(to) => format!("{name}\tnameserver = {}\n", strip_dot(to)),
         Data::Txt(text) => format!("{name}\ttext = \"{text}\"\n"),
         Data::Srv { priority, weight, port, target } => {
-            format!("{name}\tservice = {priority} {weight} {port} {}\n", plain(target))
+            format!("{name}\tservice = {priority} {weight} {port} {}\n", strip_dot(target))
         }
         Data::Soa { server, mail, serial, refresh, retry, expire, least } => format!(
             "{name}\n\torigin = {}\n\tmail addr = {}\n\tserial = {serial}\n\trefresh = {refresh}\n\
              \tretry = {retry}\n\texpire = {expire}\n\tminimum = {least}\n",
-            plain(server),
-            plain(mail)
+            strip_dot(server),
+            strip_dot(mail)
         ),
     }
 }
 
 /// Runs `nslookup` of BusyBox 1.28 and earlier, which honors the search list and prints each
 /// address with its PTR name.
-pub fn old_nslookup(call: Call, ask: Ask) -> Printed {
-    let mut names = call.plain();
+pub fn old_nslookup(call: Call, query: QueryFn) -> Printed {
+    let mut names = call.positional();
     let Some(name) = names.next() else { return (usage(), 1) };
     let server = call.server(names.next());
-    let named = |ip: &str, ask: Ask| {
+    let with_ptr_name = |ip: &str, query: QueryFn| {
         let Ok(address) = ip.parse() else { return ip.to_owned() };
-        let answer = ask(&Question::new(&reverse(address), Kind::Ptr)).unwrap_or_default();
-        let names = answer.answer.iter().filter_map(|record| match &record.data {
-            Data::Ptr(name) => Some(format!("{ip} {}", plain(name))),
+        let response = query(&Question::new(&reverse_name(address), Kind::Ptr)).unwrap_or_default();
+        let names = response.answer.iter().filter_map(|record| match &record.data {
+            Data::Ptr(name) => Some(format!("{ip} {}", strip_dot(name))),
             _ => None,
         });
         names.min().unwrap_or_else(|| ip.to_owned())
     };
-    let mut text = format!("Server:    {server}\nAddress 1: {}\n\n", named(&server, ask));
+    let mut text = format!("Server:    {server}\nAddress 1: {}\n\n", with_ptr_name(&server, query));
     let resolver: &Resolver = call.resolver;
-    let Found::Addresses(_, addresses) = resolver.find(name, ask) else {
+    let LookupResult::Addresses(_, addresses) = resolver.find(name, query) else {
         text.push_str(&format!("nslookup: can't resolve '{name}'\n"));
         return (text, 1);
     };
     text.push_str(&format!("Name:      {name}\n"));
     for (at, ip) in addresses.iter().enumerate() {
-        text.push_str(&format!("Address {}: {}\n", at + 1, named(&ip.to_string(), ask)));
+        text.push_str(&format!("Address {}: {}\n", at + 1, with_ptr_name(&ip.to_string(), query)));
     }
     (text, 0)
 }

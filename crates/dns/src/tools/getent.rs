@@ -1,28 +1,28 @@
 //! `getent hosts` and `getent ahosts`, which use the glibc resolver.
 
-use super::{Ask, Call, Printed};
-use crate::Found;
+use super::{Call, Printed, QueryFn};
+use crate::LookupResult;
 use orrery_sim::SharedSort;
 
 /// Runs `getent`.
-pub fn getent(call: Call, ask: Ask) -> Printed {
-    let mut args = call.plain();
+pub fn getent(call: Call, query: QueryFn) -> Printed {
+    let mut args = call.positional();
     let (Some(database), Some(name)) = (args.next(), args.next()) else {
         return ("getent: wrong number of arguments\n".to_owned(), 1);
     };
-    let Found::Addresses(full, mut addresses) = call.resolver.find(name, ask) else {
+    let LookupResult::Addresses(canonical, mut addresses) = call.resolver.find(name, query) else {
         return (String::new(), 2);
     };
     addresses.shared_sort();
     let mut text = String::new();
     for (at, ip) in addresses.iter().map(ToString::to_string).enumerate() {
-        let found = if at == 0 { full.as_str() } else { "" };
+        let found = if at == 0 { canonical.as_str() } else { "" };
         match database {
             "ahosts" | "ahostsv4" => {
                 text.push_str(&format!("{ip:<15} STREAM {found}\n"));
                 text.push_str(&format!("{ip:<15} DGRAM  \n{ip:<15} RAW    \n"));
             }
-            _ => text.push_str(&format!("{ip:<15} {full}\n")),
+            _ => text.push_str(&format!("{ip:<15} {canonical}\n")),
         }
     }
     (text, 0)

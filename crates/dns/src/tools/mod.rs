@@ -7,9 +7,9 @@ mod bind;
 mod busybox;
 mod getent;
 
-use super::resolver::{Ask, Resolver};
+use super::resolver::{QueryFn, Resolver};
 
-pub use bind::{dig, host, nslookup as nslookup_of_bind, shown};
+pub use bind::{dig, format_dig_response, host, nslookup as nslookup_of_bind};
 pub use busybox::{nslookup as nslookup_of_busybox, old_nslookup as nslookup_of_old_busybox};
 pub use getent::getent;
 
@@ -27,24 +27,24 @@ pub struct Call<'a> {
 
 impl Call<'_> {
     /// Returns the arguments that are not flags.
-    fn plain(&self) -> impl Iterator<Item = &str> {
+    fn positional(&self) -> impl Iterator<Item = &str> {
         self.args.iter().copied().filter(|arg| !arg.starts_with(['-', '+']))
     }
 
     /// Returns the server to query: `explicit` if given, or else the first `nameserver`.
-    fn server(&self, named: Option<&str>) -> String {
+    fn server(&self, explicit: Option<&str>) -> String {
         let first =
             || self.resolver.servers.first().map_or("127.0.0.1".into(), |ip| ip.to_string());
-        named.map_or_else(first, str::to_owned)
+        explicit.map_or_else(first, str::to_owned)
     }
 }
 
 /// Returns the error message for a timeout.
-fn unreachable(server: &str) -> String {
+fn timeout_message(server: &str) -> String {
     format!(";; connection timed out; no servers could be reached at {server}\n")
 }
 
 /// Strips the trailing dot from a name.
-fn plain(name: &str) -> &str {
+fn strip_dot(name: &str) -> &str {
     name.strip_suffix('.').unwrap_or(name)
 }

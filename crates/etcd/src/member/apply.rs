@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{Member, Out, REVISIONS, Timer};
 use crate::command::Proposal;
 use crate::mvcc::{Event, StoredValue};
-use crate::record::{KeyChange, Record, Told};
+use crate::record::{KeyChange, Record, RecordWatermark};
 use orrery_raft::{Entry, Payload, Snapshot};
 use orrery_sim::{Causes, RecordId};
 
@@ -16,48 +16,53 @@ use orrery_sim::{Causes, RecordId};
 const FOLLOWERS_LAG_MAX: u64 = 512;
 
 impl<V: StoredValue> Member<V> {
-    pub(super) fn apply_more(&mut self, out: &mut Out<V>) {
+    pub(super) fn schedule_apply(&mut self, out: &mut Out<V>) {
         if !self.applying && !self.committed.is_empty() {
             self.applying = true;
             out.timer(self.settings.costs.apply, Timer::Applied);
         }
     }
 
-    pub(super) fn on_applied(&mut self, told: &mut Told, out: &mut Out<V>) {
+    pub(super) fn on_applied(&mut self, watermark: &mut RecordWatermark, out: &mut Out<V>) {
         self.applying = false;
         for entry in std::mem::take(&mut self.committed) {
             // A snapshot may have superseded entries that were waiting to be applied.
             if entry.index > self.state.applied {
-                self.apply(&entry, told, out);
+                self.apply(&entry, watermark, out);
             }
         }
-        self.grow();
-        let notices = self.watches.notices(out.now(), &self.state.store);
-        self.notify(notices, out);
+        self.update_db_size();
+        let notifications = self.watches.notifications(out.now(), &self.state.store);
+        self.notify(notifications, out);
         self.take_snapshot();
     }
 
-    fn apply(&mut self, entry: &Entry<Proposal<V>>, told: &mut Told, out: &mut Out<V>) {
+    fn apply(
+        &mut self,
+        entry: &Entry<Proposal<V>>,
+        watermark: &mut RecordWatermark,
+        out: &mut Out<V>,
+    ) {
         match &entry.payload {
             Payload::Data(proposal) => {
                 let members = self.state.membership.len() as u32;
                 let applied = proposal.apply(&self.state, entry.index, members);
                 self.state = applied.state.clone();
-                self.account_lease(proposal.command(), &applied, out.now());
-                let before = self.record(entry, &applied.events, told, out);
-                let waiting = self.take_pending(proposal);
-                if self.publishing == Some(proposal.number()) && waiting.is_some() {
+                self.update_lease_expiry(proposal.command(), &applied, out.now());
+                let before = self.record(entry, &applied.events, watermark, out);
+                let pending = self.take_pending(proposal);
+                if self.publishing == Some(proposal.number()) && pending.is_some() {
                     self.publishing = None;
                 }
-                if let Some(client) = waiting.and_then(|waiting| waiting.client) {
+                if let Some(client) = pending.and_then(|pending| pending.client) {
                     self.respond(client, applied.result.clone(), out);
                 }
                 out.resume(before);
             }
             other => {
-                let before = self.record(entry, &[], told, out);
+                let before = self.record(entry, &[], watermark, out);
                 if !matches!(other, Payload::Empty) {
-                    self.apply_change(entry, out);
+                    self.apply_conf_change(entry, out);
                 }
                 out.resume(before);
             }
@@ -79,16 +84,16 @@ impl<V: StoredValue> Member<V> {
         &self,
         entry: &Entry<Proposal<V>>,
         events: &[Arc<Event<V>>],
-        told: &mut Told,
+        watermark: &mut RecordWatermark,
         out: &mut Out<V>,
     ) -> RecordId {
         let before = out.current();
         let cause = || self.cause((entry.term, entry.index)).unwrap_or_default();
-        if events.is_empty() && entry.index > told.index {
+        if events.is_empty() && entry.index > watermark.index {
             let (term, index) = (entry.term, entry.index);
             out.record_now(Causes::with(cause(), &[before]), Record::Committed { term, index });
         }
-        for event in events.iter().filter(|event| event.revision > told.revision) {
+        for event in events.iter().filter(|event| event.revision > watermark.revision) {
             let change = match (&event.before, &event.now) {
                 (_, None) => KeyChange::Deleted,
                 (None, Some(_)) => KeyChange::Created,
@@ -101,24 +106,24 @@ impl<V: StoredValue> Member<V> {
                 Record::Written { revision, key, change },
             );
         }
-        told.revision = told.revision.max(self.state.store.revision());
-        told.index = told.index.max(entry.index);
+        watermark.revision = watermark.revision.max(self.state.store.revision());
+        watermark.index = watermark.index.max(entry.index);
         before
     }
 
     fn take_snapshot(&mut self) {
         let applied = self.state.applied;
         let last = self.node.storage().snapshot().map_or(0, |snapshot| snapshot.last.index);
-        let one_is_coming = self.node.pending_snapshot().is_some();
-        if one_is_coming || applied < last + self.settings.snapshot_count {
+        let has_pending_snapshot = self.node.pending_snapshot().is_some();
+        if has_pending_snapshot || applied < last + self.settings.snapshot_count {
             return;
         }
         let (conf_state, state) = (self.node.conf_state(), self.state.clone());
         let storage = self.node.storage_mut();
-        let made = storage.create_snapshot(applied, conf_state, state);
-        let behind = applied.saturating_sub(self.settings.catch_up_entries);
-        if made.is_ok() && behind >= storage.first_index() {
-            storage.compact(behind).expect("entries before a snapshot can be compacted");
+        let created = storage.create_snapshot(applied, conf_state, state);
+        let compact_index = applied.saturating_sub(self.settings.catch_up_entries);
+        if created.is_ok() && compact_index >= storage.first_index() {
+            storage.compact(compact_index).expect("entries before a snapshot can be compacted");
         }
     }
 
@@ -126,8 +131,8 @@ impl<V: StoredValue> Member<V> {
         self.committed.clear();
         self.state = snapshot.data.clone();
         self.state.applied = snapshot.last.index;
-        self.grow();
-        let notices = self.watches.notices(out.now(), &self.state.store);
-        self.notify(notices, out);
+        self.update_db_size();
+        let notifications = self.watches.notifications(out.now(), &self.state.store);
+        self.notify(notifications, out);
     }
 }

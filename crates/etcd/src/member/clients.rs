@@ -5,11 +5,11 @@
 
 use std::sync::Arc;
 
-use super::{Member, Message, Out, Waiting};
+use super::{Member, Message, Out, PendingProposal};
 use crate::command::{Command, Proposal};
 use crate::mvcc::{KeyRange, Op, StoredValue, Txn};
 use crate::rpc::{Error, Reply, Request, Response, WatchOptions};
-use crate::watch::Notice;
+use crate::watch::WatchNotification;
 use orrery_raft::{ConfChange, Role};
 use orrery_sim::{Address, Duration, Time, VecMap};
 
@@ -35,9 +35,11 @@ impl<V: StoredValue> Member<V> {
         let command = match &*request {
             Request::Range { serializable: false, .. }
             | Request::Members { linearizable: true }
-            | Request::Alarms => return self.ask_to_read(client, request, out),
-            Request::Txn(txn) if !txn.is_write() => return self.ask_to_read(client, request, out),
-            Request::Range { .. } => return self.answer(client, &request, out),
+            | Request::Alarms => return self.queue_linearizable_read(client, request, out),
+            Request::Txn(txn) if !txn.is_write() => {
+                return self.queue_linearizable_read(client, request, out);
+            }
+            Request::Range { .. } => return self.serve_read(client, &request, out),
             Request::Txn(txn) => Command::Txn(txn.clone()),
             Request::Compact { revision } => Command::Compact(*revision),
             Request::LeaseGrant { ttl_secs } => {
@@ -51,8 +53,8 @@ impl<V: StoredValue> Member<V> {
             }
             Request::WatchProgress { watch } => {
                 let (now, revision) = (out.now(), self.state.store.revision());
-                let notice = self.watches.progress_of(now, client.0, *watch, revision);
-                return self.notify(notice, out);
+                let notification = self.watches.progress_of(now, client.0, *watch, revision);
+                return self.notify(notification, out);
             }
             Request::MoveLeader { to } => return self.move_leader(client, *to, out),
             Request::LeaseKeepAlive { .. }
@@ -60,14 +62,14 @@ impl<V: StoredValue> Member<V> {
             | Request::MemberAdd { .. }
             | Request::MemberPromote { .. }
             | Request::MemberRemove { .. }
-            | Request::MemberUpdate { .. } => return self.ask_to_lead(client, request, out),
+            | Request::MemberUpdate { .. } => return self.serve_or_forward(client, request, out),
             Request::Connect
             | Request::Status
             | Request::HashKv { .. }
             | Request::Leases
             | Request::Defragment
             | Request::Snapshot
-            | Request::Members { .. } => return self.maintain(client, &request, out),
+            | Request::Members { .. } => return self.serve_maintenance(client, &request, out),
         };
         self.propose(Some(client), command, out);
     }
@@ -82,7 +84,7 @@ impl<V: StoredValue> Member<V> {
             return Err(Error::LearnerUnsupported);
         }
         match request {
-            Request::Range { range, .. } if is_keyless(range) => Err(Error::EmptyKey),
+            Request::Range { range, .. } if is_empty_key(range) => Err(Error::EmptyKey),
             Request::Txn(txn) => self.check_txn(txn, out),
             Request::LeaseGrant { .. } => self.check_quota(0, out),
             _ => Ok(()),
@@ -90,11 +92,11 @@ impl<V: StoredValue> Member<V> {
     }
 
     fn check_txn(&mut self, txn: &Txn<V>, out: &mut Out<V>) -> Result<(), Error> {
-        let keyless = |op: &Op<V>| match op {
-            Op::Range { range, .. } | Op::Delete { range } => is_keyless(range),
-            _ => op.is_keyless(),
+        let has_empty_key = |op: &Op<V>| match op {
+            Op::Range { range, .. } | Op::Delete { range } => is_empty_key(range),
+            _ => op.puts_empty_key(),
         };
-        if txn.success.iter().chain(&txn.failure).any(keyless) {
+        if txn.success.iter().chain(&txn.failure).any(has_empty_key) {
             return Err(Error::EmptyKey);
         }
         txn.check().map_err(Error::Txn)?;
@@ -102,7 +104,7 @@ impl<V: StoredValue> Member<V> {
         if bytes > self.settings.request_bytes_max {
             return Err(Error::RequestTooLarge);
         }
-        if txn.adds() {
+        if txn.has_puts() {
             self.check_quota(bytes, out)?;
         }
         match self.node.commit_index() > self.state.applied + UNAPPLIED_MAX {
@@ -126,7 +128,7 @@ impl<V: StoredValue> Member<V> {
         let proposed = pending.find(|(_, waiting)| waiting.client == Some(client));
         if let Some(number) = proposed.map(|(number, _)| *number) {
             self.pending.remove(&number);
-            self.held.retain(|proposal| proposal.number() != number);
+            self.awaiting_leader.retain(|proposal| proposal.number() != number);
         }
     }
 
@@ -140,16 +142,16 @@ impl<V: StoredValue> Member<V> {
         let number = self.next_number;
         self.next_number += 1;
         let cause = out.current();
-        self.pending.insert(number, Waiting { client, since: out.now(), cause });
-        self.held.push_back(Proposal::new(self.node.id(), number, command));
-        self.propose_held();
+        self.pending.insert(number, PendingProposal { client, since: out.now(), cause });
+        self.awaiting_leader.push_back(Proposal::new(self.node.id(), number, command));
+        self.propose_queued();
         number
     }
 
     /// Submits queued proposals to Raft once there is a leader.
-    pub(super) fn propose_held(&mut self) {
+    pub(super) fn propose_queued(&mut self) {
         while self.node.leader() != 0 {
-            let Some(proposal) = self.held.pop_front() else { return };
+            let Some(proposal) = self.awaiting_leader.pop_front() else { return };
             let cause = self.pending.get(&proposal.number()).map(|waiting| waiting.cause);
             let before = self.node.last_index();
             let proposed = match proposal.command() {
@@ -168,51 +170,51 @@ impl<V: StoredValue> Member<V> {
     }
 
     /// Removes and returns the pending entry for `proposal`, if this member proposed it.
-    pub(super) fn take_pending(&mut self, proposal: &Proposal<V>) -> Option<Waiting> {
-        let is_own = proposal.member() == self.node.id();
-        is_own.then(|| self.pending.remove(&proposal.number())).flatten()
+    pub(super) fn take_pending(&mut self, proposal: &Proposal<V>) -> Option<PendingProposal> {
+        let is_local = proposal.member() == self.node.id();
+        is_local.then(|| self.pending.remove(&proposal.number())).flatten()
     }
 
     fn watch(
         &mut self,
         client: (Address, u32),
-        what: (KeyRange, WatchOptions),
+        spec: (KeyRange, WatchOptions),
         from: u64,
         out: &mut Out<V>,
     ) {
         self.respond(client, Ok(Reply::Watching), out);
-        let notice = self.watches.add(client, what, from, (out.now(), &self.state.store));
-        self.notify(notice, out);
+        let notification = self.watches.add(client, spec, from, (out.now(), &self.state.store));
+        self.notify(notification, out);
     }
 
     /// Cancels require-leader watches after a long time without a leader. Models monitorLeader of
     /// api/v3rpc/interceptor.go.
-    pub(super) fn end_leaderless_watches(&mut self, out: &mut Out<V>) {
+    pub(super) fn cancel_leaderless_watches(&mut self, out: &mut Out<V>) {
         let now = out.now();
         if self.node.leader() != 0 {
-            self.leading.leaderless = None;
+            self.leader_state.leaderless = None;
             return;
         }
-        let since = *self.leading.leaderless.get_or_insert(now);
+        let since = *self.leader_state.leaderless.get_or_insert(now);
         if now.since(since) >= self.settings.election_timeout() * LEADERLESS_MAX {
-            let notices = self.watches.leaderless(self.state.store.compacted());
-            self.notify(notices, out);
+            let notifications = self.watches.cancel_requiring_leader(self.state.store.compacted());
+            self.notify(notifications, out);
         }
     }
 
     /// Fails proposals, reads and forwarded requests that have timed out.
     pub(super) fn time_out(&mut self, out: &mut Out<V>) {
         let (now, limit) = (out.now(), self.settings.request_timeout());
-        let is_late = |waiting: &Waiting| now.since(waiting.since) > limit;
-        if self.pending.values().next().is_some_and(is_late) {
-            let (late, kept): (VecMap<_, _>, _) = std::mem::take(&mut self.pending)
+        let is_timed_out = |waiting: &PendingProposal| now.since(waiting.since) > limit;
+        if self.pending.values().next().is_some_and(is_timed_out) {
+            let (timed_out, kept): (VecMap<_, _>, _) = std::mem::take(&mut self.pending)
                 .into_iter()
-                .partition(|(_, waiting)| is_late(waiting));
+                .partition(|(_, waiting)| is_timed_out(waiting));
             self.pending = kept;
-            self.held.retain(|proposal| !late.contains_key(&proposal.number()));
-            for Waiting { client, since, .. } in late.into_values() {
+            self.awaiting_leader.retain(|proposal| !timed_out.contains_key(&proposal.number()));
+            for PendingProposal { client, since, .. } in timed_out.into_values() {
                 if let Some(client) = client {
-                    self.respond(client, Err(self.why_late(since, now)), out);
+                    self.respond(client, Err(self.timeout_error(since, now)), out);
                 }
             }
         }
@@ -221,8 +223,8 @@ impl<V: StoredValue> Member<V> {
     }
 
     /// Returns the error for a timed-out proposal made at `since`. Models parseProposeCtxErr.
-    fn why_late(&self, since: Time, now: Time) -> Error {
-        let elected = self.leading.elected;
+    fn timeout_error(&self, since: Time, now: Time) -> Error {
+        let elected = self.leader_state.elected;
         let lost = elected - self.settings.election_timeout() * 2;
         let waited = now.since(since);
         if lost < since && since < elected {
@@ -232,10 +234,11 @@ impl<V: StoredValue> Member<V> {
         let is_connected = match self.node.leader() {
             0 => true,
             _ if self.node.role() == Role::Leader => {
-                let well = voters.filter(|member| self.is_well(member.id, waited, now)).count();
-                well > self.state.membership.voters().count() / 2
+                let active =
+                    voters.filter(|member| self.is_active_for(member.id, waited, now)).count();
+                active > self.state.membership.voters().count() / 2
             }
-            leader => self.is_well(leader, waited, now),
+            leader => self.is_active_for(leader, waited, now),
         };
         if is_connected { Error::Timeout } else { Error::TimeoutConnectionLost }
     }
@@ -252,7 +255,7 @@ impl<V: StoredValue> Member<V> {
     /// Responds after an additional `delay`.
     pub(super) fn respond_after(
         &self,
-        takes: Duration,
+        delay: Duration,
         (client, number): (Address, u32),
         result: Result<Reply<V>, Error>,
         out: &mut Out<V>,
@@ -265,19 +268,23 @@ impl<V: StoredValue> Member<V> {
             result,
         };
         let message = Message::Response(number, Box::new(response));
-        out.send_after(self.settings.costs.request + takes, client, message);
+        out.send_after(self.settings.costs.request + delay, client, message);
     }
 
-    pub(super) fn notify(&self, notices: impl IntoIterator<Item = Notice<V>>, out: &mut Out<V>) {
-        for notice in notices {
-            let message = Message::Events(notice.id, notice.events);
-            out.send_after(self.settings.costs.request, notice.client, message);
+    pub(super) fn notify(
+        &self,
+        notifications: impl IntoIterator<Item = WatchNotification<V>>,
+        out: &mut Out<V>,
+    ) {
+        for notification in notifications {
+            let message = Message::Events(notification.id, notification.events);
+            out.send_after(self.settings.costs.request, notification.client, message);
         }
     }
 }
 
 /// Returns whether `range` is the single empty key. The all-keys range also starts at the empty key
 /// but is valid; etcd's clients send it as a range from the smallest key.
-fn is_keyless(range: &KeyRange) -> bool {
+fn is_empty_key(range: &KeyRange) -> bool {
     *range == KeyRange::one("")
 }

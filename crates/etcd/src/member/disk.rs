@@ -54,18 +54,18 @@ impl<V: StoredValue> Disk<V> {
     /// receive that snapshot.
     pub fn restored(
         id: u64,
-        founders: &[Arc<MemberInfo>],
+        initial_members: &[Arc<MemberInfo>],
         backup: &Backup<V>,
     ) -> Result<Self, BackupError> {
-        let last = EntryId { term: 1, index: founders.len() as u64 };
+        let last = EntryId { term: 1, index: initial_members.len() as u64 };
         let state = State {
-            membership: Arc::new(Membership::of(founders)),
+            membership: Arc::new(Membership::of(initial_members)),
             applied: last.index,
             ..backup.restore()?
         };
-        let mut cluster = Fingerprint::resume(cluster_of(founders));
+        let mut cluster = Fingerprint::resume(derive_cluster_id(initial_members));
         cluster.u64(u64::from(backup.status().hash));
-        let conf_state = ConfState::of_voters(founders.iter().map(|member| member.id));
+        let conf_state = ConfState::of_voters(initial_members.iter().map(|member| member.id));
         let snapshot = Arc::new(Snapshot { last, conf_state, data: state.clone() });
         let mut storage = Storage::from_snapshot(snapshot);
         storage.set_hard_state(HardState { term: 1, vote: 0, commit: last.index });
@@ -108,7 +108,7 @@ impl<V: StoredValue> Default for Disk<V> {
 
 impl<V: StoredValue> Member<V> {
     /// Converts the member into its current disk contents.
-    pub(super) fn disk(self) -> Disk<V> {
+    pub(super) fn into_disk(self) -> Disk<V> {
         Disk {
             id: self.node.id(),
             cluster: self.cluster,
@@ -123,9 +123,9 @@ impl<V: StoredValue> Member<V> {
 }
 
 /// Derives a cluster ID from the initial members.
-pub fn cluster_of(founders: &[Arc<MemberInfo>]) -> u64 {
+pub fn derive_cluster_id(initial_members: &[Arc<MemberInfo>]) -> u64 {
     let mut hash = Fingerprint::new();
     hash.str("etcd-cluster");
-    Membership::of(founders).fingerprint(&mut hash);
+    Membership::of(initial_members).fingerprint(&mut hash);
     hash.finish()
 }

@@ -37,8 +37,8 @@ pub enum Fault {
 
 /// The faults currently affecting a member's disk.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Hardware {
-    pub sync_more: Duration,
+pub struct DiskFaults {
+    pub extra_fsync_latency: Duration,
     pub is_full: bool,
 }
 
@@ -49,17 +49,17 @@ impl<V: StoredValue> Member<V> {
             Fault::Resume => {}
             // Raft itself logs why a leader or an ineligible member does not campaign.
             Fault::TimeOut => _ = self.node.campaign(),
-            Fault::SlowDisk(more) => self.hardware.sync_more = more,
-            Fault::FullDisk(is_full) => self.hardware.is_full = is_full,
+            Fault::SlowDisk(latency) => self.disk_faults.extra_fsync_latency = latency,
+            Fault::FullDisk(is_full) => self.disk_faults.is_full = is_full,
             Fault::CorruptData => {
                 if self.state.store.corrupt() {
                     // Healthy members must not reuse results memoized from the corrupted state.
-                    self.state.altered = self.rng.next_u64() | 1 << 63;
+                    self.state.corruption_nonce = self.rng.next_u64() | 1 << 63;
                 }
             }
             Fault::Tune(tuning) => {
                 self.settings = Arc::new((*self.settings).clone().tuned(&tuning));
-                self.node.tune(&self.settings.raft(self.node.id()));
+                self.node.tune(&self.settings.raft_config(self.node.id()));
                 self.tick_at(out.now() + self.settings.heartbeat, out);
             }
             Fault::Timers(at, ticks) => {
@@ -74,10 +74,10 @@ impl<V: StoredValue> Member<V> {
 /// dropped, and a second pause is ignored.
 pub fn defer<V: StoredValue>(backlog: &mut VecDeque<Input<V>>, input: Input<V>) {
     let is_tick = |input: &Input<V>| matches!(input, Input::Timer(Timer::Tick));
-    let is_own = matches!(input, Input::Timer(_) | Input::Fault(_));
-    let is_surplus = is_tick(&input) && backlog.iter().any(is_tick);
-    let is_surplus = is_surplus || matches!(input, Input::Fault(Fault::Pause));
-    if !is_surplus && (is_own || backlog.len() < BACKLOG_MAX) {
+    let is_local = matches!(input, Input::Timer(_) | Input::Fault(_));
+    let is_redundant = is_tick(&input) && backlog.iter().any(is_tick);
+    let is_redundant = is_redundant || matches!(input, Input::Fault(Fault::Pause));
+    if !is_redundant && (is_local || backlog.len() < BACKLOG_MAX) {
         backlog.push_back(input);
     }
 }

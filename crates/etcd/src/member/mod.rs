@@ -8,14 +8,14 @@
 //! applying entries and snapshots.
 
 mod apply;
-mod check;
 mod clients;
-mod cycle;
+mod corrupt_check;
 mod disk;
 mod faults;
-mod lead;
-mod maintain;
+mod leader;
+mod maintenance;
 mod reads;
+mod ready_loop;
 mod reconfigure;
 #[cfg(test)]
 mod tests;
@@ -26,17 +26,17 @@ use std::sync::Arc;
 use super::command::{Proposal, State};
 use super::membership::MemberInfo;
 use super::mvcc::{KeyHash, StoredValue};
-use super::record::{Record, Told};
+use super::record::{Record, RecordWatermark};
 use super::rpc::{Cancelled, Events, Request, Response, Text};
 use super::watch::WatchHub;
-use check::Purpose;
+use corrupt_check::HashCheckKind;
 pub use disk::Disk;
+use faults::DiskFaults;
 pub use faults::Fault;
-use faults::Hardware;
-use lead::Leading;
+use leader::LeaderState;
 use orrery_raft::{Config, Entry, Level, Message as RaftMessage, RawNode, Ready, Role};
 use orrery_sim::{Address, Duration, Outbox, RecordId, Rng, Time, VecMap};
-use reads::Read;
+use reads::PendingRead;
 
 /// Simulated latencies of etcd's operations.
 #[derive(Clone, PartialEq, Debug)]
@@ -130,7 +130,7 @@ impl Settings {
     }
 
     /// Returns the Raft configuration for member `id`.
-    pub(super) fn raft(&self, id: u64) -> Config {
+    pub(super) fn raft_config(&self, id: u64) -> Config {
         Config {
             election_tick: self.election_ticks,
             election_spread: Some(self.spread_ticks),
@@ -234,7 +234,7 @@ pub type Out<V> = Outbox<Message<V>, Timer, Record>;
 /// One member of the cluster.
 #[derive(Clone, Debug)]
 pub struct Member<V: StoredValue> {
-    own: Arc<Identity>,
+    identity: Arc<Identity>,
     settings: Arc<Settings>,
     cluster: u64,
     /// True if the member joined an existing cluster.
@@ -242,14 +242,14 @@ pub struct Member<V: StoredValue> {
     /// The number of process starts from this disk, including this one.
     starts: u32,
     /// The members at first start, used to address peers until the replicated state has them.
-    known: Arc<[Arc<MemberInfo>]>,
+    initial_members: Arc<[Arc<MemberInfo>]>,
     /// Addresses of peers known only from their messages.
     remotes: VecMap<u64, Address>,
     node: RawNode<Proposal<V>>,
     state: State<V>,
     /// The database size, which only defragmentation reduces.
     db_bytes: u64,
-    hardware: Hardware,
+    disk_faults: DiskFaults,
     /// Inputs queued while the process is paused; `None` while it runs.
     backlog: Option<VecDeque<Input<V>>>,
     exit: Option<Exit>,
@@ -257,7 +257,7 @@ pub struct Member<V: StoredValue> {
     role: (Role, u64, u64),
     next_tick: Time,
     /// The `Ready` being persisted.
-    writing: Option<Ready<Proposal<V>>>,
+    persisting: Option<Ready<Proposal<V>>>,
     committed: VecDeque<Entry<Proposal<V>>>,
     applying: bool,
     /// A ring buffer of (entry index, revision after it) for the latest applied entries.
@@ -266,25 +266,25 @@ pub struct Member<V: StoredValue> {
     causes: VecMap<(u64, u64), RecordId>,
     next_number: u64,
     /// This member's in-flight proposals, by number.
-    pending: VecMap<u64, Waiting>,
+    pending: VecMap<u64, PendingProposal>,
     /// Proposals waiting for a leader.
-    held: VecDeque<Proposal<V>>,
+    awaiting_leader: VecDeque<Proposal<V>>,
     /// The number of the member's publish proposal; `None` once it is applied.
     publishing: Option<u64>,
-    reads: VecMap<u64, Read<V>>,
+    reads: VecMap<u64, PendingRead<V>>,
     /// The in-flight ReadIndex request: the highest read number it covers, and its last send time.
-    asked: Option<(u64, Time)>,
+    read_index_request: Option<(u64, Time)>,
     watches: WatchHub,
-    leading: Leading<V>,
+    leader_state: LeaderState<V>,
     /// Outstanding hash checks, by request number.
-    checks: VecMap<u32, (Purpose, KeyHash)>,
+    hash_checks: VecMap<u32, (HashCheckKind, KeyHash)>,
     /// The time of the leader's last hash check.
-    checked: Time,
+    last_hash_check: Time,
 }
 
 /// An in-flight proposal and the client waiting for it, if any.
 #[derive(Clone, Debug)]
-struct Waiting {
+struct PendingProposal {
     client: Option<(Address, u32)>,
     since: Time,
     cause: RecordId,
@@ -300,40 +300,40 @@ impl<V: StoredValue> Member<V> {
     /// Creates member `id` from its disk. With an empty disk it bootstraps a new cluster of
     /// `initial_members`, unless the disk is marked as joining an existing one.
     pub fn new(
-        (id, own): (u64, Identity),
+        (id, identity): (u64, Identity),
         settings: Settings,
-        known: Arc<[Arc<MemberInfo>]>,
+        initial_members: Arc<[Arc<MemberInfo>]>,
         disk: Disk<V>,
         rng: Rng,
     ) -> Self {
-        let founds = disk.is_empty();
+        let bootstraps = disk.is_empty();
         let Disk { cluster, joins, starts, storage, mut state, db_bytes, is_corrupt, .. } = disk;
         let starts = starts.wrapping_add(1);
-        let config = Config { applied: state.applied, ..settings.raft(id) };
+        let config = Config { applied: state.applied, ..settings.raft_config(id) };
         let node = RawNode::new(config, storage, rng.split("raft"));
         let mut node = node.expect("the settings of a member are valid");
-        if founds {
-            reconfigure::found(&mut node, &mut state, &known);
+        if bootstraps {
+            reconfigure::bootstrap(&mut node, &mut state, &initial_members);
         }
         reconfigure::restore_configuration(&mut node, state.applied);
         Self {
-            own: Arc::new(own),
+            identity: Arc::new(identity),
             settings: Arc::new(settings),
-            cluster: if founds { disk::cluster_of(&known) } else { cluster },
+            cluster: if bootstraps { disk::derive_cluster_id(&initial_members) } else { cluster },
             joins,
             starts,
-            known,
+            initial_members,
             remotes: VecMap::new(),
             role: (node.role(), node.term(), node.leader()),
             node,
             state,
             db_bytes,
-            hardware: Hardware::default(),
+            disk_faults: DiskFaults::default(),
             backlog: None,
             exit: is_corrupt.then_some(Exit::Unreadable),
             rng,
             next_tick: Time::default(),
-            writing: None,
+            persisting: None,
             committed: VecDeque::new(),
             applying: false,
             revisions: [(0, 0); REVISIONS],
@@ -342,24 +342,24 @@ impl<V: StoredValue> Member<V> {
             // Models pkg/idutil, whose IDs begin with the start time.
             next_number: u64::from(starts) << 32 | 1,
             pending: VecMap::new(),
-            held: VecDeque::new(),
+            awaiting_leader: VecDeque::new(),
             publishing: Some(0),
             reads: VecMap::new(),
-            asked: None,
+            read_index_request: None,
             watches: WatchHub::default(),
-            leading: Leading::default(),
-            checks: VecMap::new(),
-            checked: Time::default(),
+            leader_state: LeaderState::default(),
+            hash_checks: VecMap::new(),
+            last_hash_check: Time::default(),
         }
     }
 
     /// Stops the process and returns its disk. Unsynced writes are lost only on power loss
     /// (`loses_unsynced`).
     pub fn stop(mut self, loses_unsynced: bool) -> Disk<V> {
-        if let Some(ready) = self.writing.take().filter(|_| !loses_unsynced) {
-            self.store(&ready);
+        if let Some(ready) = self.persisting.take().filter(|_| !loses_unsynced) {
+            self.persist(&ready);
         }
-        self.disk()
+        self.into_disk()
     }
 
     /// Returns the Raft node, for inspection.
@@ -404,51 +404,58 @@ impl<V: StoredValue> Member<V> {
 
     /// Returns whether the member is (persisting, applying).
     pub fn phases(&self) -> (bool, bool) {
-        (self.writing.is_some(), self.applying)
+        (self.persisting.is_some(), self.applying)
     }
 
     /// Handles one input. All members share `watermark`, so only the first to apply an entry
     /// records it.
-    pub fn handle(&mut self, input: Input<V>, told: &mut Told, out: &mut Out<V>) {
-        let Some(backlog) = &mut self.backlog else { return self.handle_awake(input, told, out) };
+    pub fn handle(&mut self, input: Input<V>, watermark: &mut RecordWatermark, out: &mut Out<V>) {
+        let Some(backlog) = &mut self.backlog else {
+            return self.handle_unpaused(input, watermark, out);
+        };
         if let Input::Fault(Fault::Resume) = input {
             let backlog = std::mem::take(backlog);
             self.backlog = None;
-            backlog.into_iter().for_each(|input| self.handle_awake(input, told, out));
+            backlog.into_iter().for_each(|input| self.handle_unpaused(input, watermark, out));
         } else {
             faults::defer(backlog, input);
         }
     }
 
     /// Exits the process.
-    fn leave(&mut self, why: Exit, out: &mut Out<V>) {
-        self.exit = Some(why);
-        out.record(Record::Exited { member: self.node.id(), why });
+    fn exit_with(&mut self, reason: Exit, out: &mut Out<V>) {
+        self.exit = Some(reason);
+        out.record(Record::Exited { member: self.node.id(), why: reason });
     }
 
-    fn handle_awake(&mut self, input: Input<V>, told: &mut Told, out: &mut Out<V>) {
+    fn handle_unpaused(
+        &mut self,
+        input: Input<V>,
+        watermark: &mut RecordWatermark,
+        out: &mut Out<V>,
+    ) {
         match input {
             Input::Start => {
                 // A random phase keeps the members' tickers from running in lockstep.
                 let phase = self.rng.up_to(self.settings.heartbeat);
                 self.tick_at(out.now() + phase, out);
-                if let Some(why) = self.exit {
-                    self.leave(why, out);
+                if let Some(reason) = self.exit {
+                    self.exit_with(reason, out);
                 } else if self.settings.initial_corrupt_check && self.state.applied > 0 {
-                    self.ask_hashes(Purpose::Start, out);
+                    self.request_hashes(HashCheckKind::Initial, out);
                 }
             }
             Input::Peer(peer) => self.on_peer(*peer, out),
             Input::Request(client, number, request) => {
                 self.on_request((client, number), request, out);
             }
-            Input::Response(number, response) => self.on_forwarded(number, *response, out),
+            Input::Response(number, response) => self.on_peer_response(number, *response, out),
             Input::Cancel(client, number) => self.on_cancel((client, number)),
             Input::Disconnected(other) => self.on_disconnected(other),
             Input::Timer(Timer::Tick) => self.on_tick(out),
             Input::Timer(Timer::Persisted) => self.on_persisted(out),
-            Input::Timer(Timer::Applied) => self.on_applied(told, out),
-            Input::Timer(Timer::Removed) => self.leave(Exit::Removed, out),
+            Input::Timer(Timer::Applied) => self.on_applied(watermark, out),
+            Input::Timer(Timer::Removed) => self.exit_with(Exit::Removed, out),
             Input::Fault(fault) => self.on_fault(fault, out),
         }
         self.poll(out);

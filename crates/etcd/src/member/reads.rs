@@ -16,7 +16,7 @@ const READ_INDEX_RETRY: Duration = Duration::from_millis(500);
 
 /// A pending linearizable read.
 #[derive(Clone, Debug)]
-pub struct Read<V: StoredValue> {
+pub struct PendingRead<V: StoredValue> {
     client: (Address, u32),
     pub since: Time,
     request: Arc<Request<V>>,
@@ -27,7 +27,7 @@ pub struct Read<V: StoredValue> {
 
 impl<V: StoredValue> Member<V> {
     /// Queues a linearizable read.
-    pub(super) fn ask_to_read(
+    pub(super) fn queue_linearizable_read(
         &mut self,
         client: (Address, u32),
         request: Arc<Request<V>>,
@@ -35,14 +35,15 @@ impl<V: StoredValue> Member<V> {
     ) {
         let number = self.next_number;
         self.next_number += 1;
-        let read = Read { client, since: out.now(), request, cause: out.current(), index: None };
+        let read =
+            PendingRead { client, since: out.now(), request, cause: out.current(), index: None };
         self.reads.insert(number, read);
     }
 
     /// Sends one ReadIndex request for all pending reads, and retries if no response arrives.
     /// Models linearizableReadLoop and its readIndexRetryTime.
-    pub(super) fn ask_leader(&mut self, now: Time) {
-        let number = match self.asked {
+    pub(super) fn request_read_index(&mut self, now: Time) {
+        let number = match self.read_index_request {
             Some((number, since)) if now.since(since) >= READ_INDEX_RETRY => number,
             Some(_) => return,
             None => match self.reads.iter().next_back() {
@@ -50,13 +51,13 @@ impl<V: StoredValue> Member<V> {
                 _ => return,
             },
         };
-        self.asked = Some((number, now));
+        self.read_index_request = Some((number, now));
         self.node.read_index(number);
     }
 
     pub(super) fn on_read_index(&mut self, number: u64, index: u64) {
-        if self.asked.is_some_and(|(asked, _)| asked == number) {
-            self.asked = None;
+        if self.read_index_request.is_some_and(|(requested, _)| requested == number) {
+            self.read_index_request = None;
             for (_, read) in self.reads.iter_mut().take_while(|(at, _)| **at <= number) {
                 read.index.get_or_insert(index);
             }
@@ -64,27 +65,27 @@ impl<V: StoredValue> Member<V> {
     }
 
     /// Serves the reads whose index has been applied.
-    pub(super) fn answer_reads(&mut self, out: &mut Out<V>) {
+    pub(super) fn serve_ready_reads(&mut self, out: &mut Out<V>) {
         let applied = self.state.applied;
-        let ready = |read: &Read<V>| read.index.is_some_and(|index| index <= applied);
+        let ready = |read: &PendingRead<V>| read.index.is_some_and(|index| index <= applied);
         if !self.reads.values().any(ready) {
             return;
         }
-        let (answered, waiting): (VecMap<_, _>, _) =
+        let (servable, waiting): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| ready(read));
         self.reads = waiting;
-        for read in answered.into_values() {
+        for read in servable.into_values() {
             let before = out.current();
             if before != read.cause {
                 out.resume(read.cause);
             }
-            self.answer(read.client, &read.request, out);
+            self.serve_read(read.client, &read.request, out);
             out.resume(before);
         }
     }
 
     /// Serves a read-only request from the local state.
-    pub(super) fn answer(
+    pub(super) fn serve_read(
         &mut self,
         client: (Address, u32),
         request: &Request<V>,
@@ -101,11 +102,11 @@ impl<V: StoredValue> Member<V> {
             Request::Txn(txn) => {
                 // The transaction is read-only, so running it on a clone of the store is
                 // equivalent.
-                let done = self.state.store.clone().apply(txn);
-                done.map(|(result, _)| Reply::Txn(result)).map_err(Error::Txn)
+                let outcome = self.state.store.clone().apply(txn);
+                outcome.map(|(result, _)| Reply::Txn(result)).map_err(Error::Txn)
             }
             Request::Alarms => Ok(Reply::Alarms(self.state.alarms.iter().copied().collect())),
-            _ => Ok(self.state.members(None)),
+            _ => Ok(self.state.members_reply(None)),
         };
         self.respond(client, result, out);
     }
@@ -113,15 +114,15 @@ impl<V: StoredValue> Member<V> {
     /// Fails reads that have timed out.
     pub(super) fn time_out_reads(&mut self, out: &mut Out<V>) {
         let (now, limit) = (out.now(), self.settings.request_timeout());
-        let is_late = |read: &Read<V>| now.since(read.since) > limit;
-        if !self.reads.values().next().is_some_and(is_late) {
+        let is_timed_out = |read: &PendingRead<V>| now.since(read.since) > limit;
+        if !self.reads.values().next().is_some_and(is_timed_out) {
             return;
         }
-        let (late, kept): (VecMap<_, _>, _) =
-            std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| is_late(read));
+        let (timed_out, kept): (VecMap<_, _>, _) =
+            std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| is_timed_out(read));
         self.reads = kept;
-        self.forget_question();
-        for read in late.into_values() {
+        self.clear_unused_read_index();
+        for read in timed_out.into_values() {
             self.respond(read.client, Err(Error::Timeout), out);
         }
     }
@@ -131,16 +132,16 @@ impl<V: StoredValue> Member<V> {
         let (failed, kept): (VecMap<_, _>, _) =
             std::mem::take(&mut self.reads).into_iter().partition(|(_, read)| read.index.is_none());
         self.reads = kept;
-        self.forget_question();
+        self.clear_unused_read_index();
         for read in failed.into_values() {
             self.respond(read.client, Err(Error::LeaderChanged), out);
         }
     }
 
     /// Clears the in-flight ReadIndex request if no read is waiting for it.
-    fn forget_question(&mut self) {
+    fn clear_unused_read_index(&mut self) {
         if !self.reads.values().any(|read| read.index.is_none()) {
-            self.asked = None;
+            self.read_index_request = None;
         }
     }
 }

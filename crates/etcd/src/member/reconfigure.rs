@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use super::{Member, Out, Timer, Waiting};
+use super::{Member, Out, PendingProposal, Timer};
 use crate::command::{Command, Proposal, State};
 use crate::membership::{MemberChange, MemberInfo, Membership};
 use crate::mvcc::StoredValue;
@@ -17,25 +17,25 @@ use orrery_sim::{Address, Duration, Time};
 /// The time members must have been healthy before one is added or removed. Models HealthInterval.
 const HEALTH_INTERVAL: Duration = Duration::from_secs(5);
 /// The time a removed member keeps running, so that its peers can catch up from it.
-const FAREWELL: Duration = Duration::from_secs(1);
+const REMOVAL_GRACE_PERIOD: Duration = Duration::from_secs(1);
 /// The request number of an unsolicited response.
-pub const NO_QUESTION: u32 = 0;
+pub const UNSOLICITED: u32 = 0;
 /// The percentage of the leader's log a learner needs for promotion. Models readyPercentThreshold.
 const READY_PERCENT: u64 = 90;
 
 /// Bootstraps a cluster: each initial member starts with a log that adds all of them.
-pub fn found<V: StoredValue>(
+pub fn bootstrap<V: StoredValue>(
     node: &mut RawNode<Proposal<V>>,
     state: &mut State<V>,
-    founders: &[Arc<MemberInfo>],
+    initial_members: &[Arc<MemberInfo>],
 ) {
-    let founder = |member: &Arc<MemberInfo>| {
+    let add_entry = |member: &Arc<MemberInfo>| {
         let change = Command::Member(MemberChange::Add(member.clone()));
         // Proposal number 0 marks bootstrap entries, which have no client.
         (member.id, Some(Proposal::new(member.id, 0, change)))
     };
-    node.bootstrap(founders.iter().map(founder).collect()).expect("node is empty");
-    state.membership = Arc::new(Membership::of(founders));
+    node.bootstrap(initial_members.iter().map(add_entry).collect()).expect("node is empty");
+    state.membership = Arc::new(Membership::of(initial_members));
 }
 
 /// Replays the conf changes between the snapshot and `applied`. The snapshot covers earlier ones,
@@ -53,8 +53,8 @@ pub fn restore_configuration<V: StoredValue>(node: &mut RawNode<Proposal<V>>, ap
 impl<V: StoredValue> Member<V> {
     /// Returns the peer address of member `id`.
     pub(super) fn address_of(&self, id: u64) -> Option<Address> {
-        let known = || self.known.iter().find(|member| member.id == id);
-        match self.state.membership.get(id).or_else(known) {
+        let initial = || self.initial_members.iter().find(|member| member.id == id);
+        match self.state.membership.get(id).or_else(initial) {
             Some(member) => member.address,
             None => self.remotes.get(&id).copied(),
         }
@@ -62,7 +62,7 @@ impl<V: StoredValue> Member<V> {
 
     /// Returns the ID of the member at `address`, if any.
     pub(super) fn member_at(&self, address: Address) -> Option<u64> {
-        let all = self.state.membership.iter().chain(self.known.iter());
+        let all = self.state.membership.iter().chain(self.initial_members.iter());
         all.into_iter().find(|member| member.address == Some(address)).map(|member| member.id)
     }
 
@@ -74,17 +74,19 @@ impl<V: StoredValue> Member<V> {
     /// leader.
     pub(super) fn publish(&mut self, out: &mut Out<V>) {
         let id = self.node.id();
-        let waits = self.publishing.is_none_or(|number| self.pending.contains_key(&number));
-        if waits || self.node.leader() == 0 || self.state.membership.get(id).is_none() {
+        let is_done_or_pending =
+            self.publishing.is_none_or(|number| self.pending.contains_key(&number));
+        if is_done_or_pending || self.node.leader() == 0 || self.state.membership.get(id).is_none()
+        {
             return;
         }
-        let (name, client_urls) = (self.own.name.clone(), self.own.client_urls.clone());
+        let (name, client_urls) = (self.identity.name.clone(), self.identity.client_urls.clone());
         let number = self.propose(None, Command::Publish { id, name, client_urls }, out);
         self.publishing = Some(number);
     }
 
     /// Returns the membership change that `request` makes, if any.
-    pub(super) fn change_of(&self, request: &Request<V>) -> Option<MemberChange> {
+    pub(super) fn member_change_for(&self, request: &Request<V>) -> Option<MemberChange> {
         Some(match request {
             Request::MemberAdd { peer_urls, address, is_learner } => {
                 MemberChange::Add(Arc::new(MemberInfo {
@@ -125,13 +127,14 @@ impl<V: StoredValue> Member<V> {
     fn check_quorum(&self, change: &MemberChange, now: Time) -> Result<(), Error> {
         let membership = &self.state.membership;
         let require = |holds: bool, error: Error| if holds { Ok(()) } else { Err(error) };
-        let well = || membership.voters().filter(|m| self.is_well(m.id, HEALTH_INTERVAL, now));
+        let healthy =
+            || membership.voters().filter(|m| self.is_active_for(m.id, HEALTH_INTERVAL, now));
         let voters = membership.voters().count();
         match change {
             MemberChange::Add(member) => {
                 let is_ready = member.is_learner || membership.is_ready_to_add_voter();
                 require(is_ready, Error::NotEnoughStarted)?;
-                require(well().count() == voters, Error::Unhealthy)
+                require(healthy().count() == voters, Error::Unhealthy)
             }
             MemberChange::Promote(_) => {
                 require(membership.is_ready_to_promote(), Error::NotEnoughStarted)
@@ -142,9 +145,9 @@ impl<V: StoredValue> Member<V> {
                 }
                 require(membership.is_ready_to_remove(*id), Error::NotEnoughStarted)?;
                 // Removing a member that is down cannot cost the quorum.
-                let is_down = !self.is_well(*id, Duration::ZERO, now);
-                let left = well().count().saturating_sub(1);
-                require(is_down || left > (voters - 1) / 2, Error::Unhealthy)
+                let is_down = !self.is_active_for(*id, Duration::ZERO, now);
+                let remaining = healthy().count().saturating_sub(1);
+                require(is_down || remaining > (voters - 1) / 2, Error::Unhealthy)
             }
             MemberChange::Update { .. } => Ok(()),
         }
@@ -161,30 +164,30 @@ impl<V: StoredValue> Member<V> {
 
     /// Notifies a member that it was removed while it was down. Models rafthttp's 410 Gone
     /// response.
-    pub(super) fn dismiss(&self, id: u64, out: &mut Out<V>) {
+    pub(super) fn notify_removed(&self, id: u64, out: &mut Out<V>) {
         if let Some(address) = self.state.membership.removed_from(id) {
-            self.respond((address, NO_QUESTION), Err(Error::MemberRemoved(id)), out);
+            self.respond((address, UNSOLICITED), Err(Error::MemberRemoved(id)), out);
         }
     }
 
     /// Applies a conf change entry.
-    pub(super) fn apply_change(&mut self, entry: &Entry<Proposal<V>>, out: &mut Out<V>) {
+    pub(super) fn apply_conf_change(&mut self, entry: &Entry<Proposal<V>>, out: &mut Out<V>) {
         let Some(mut change) = entry.payload.conf_change() else { return };
         let Some(proposal) = change.context.clone() else { return };
-        let Command::Member(wanted) = proposal.command() else { return };
-        let is_founding = proposal.number() == 0;
-        let checked = if is_founding { Ok(()) } else { self.state.membership.check(wanted) };
-        let result = checked.map(|()| self.state.change_members(wanted));
+        let Command::Member(requested) = proposal.command() else { return };
+        let is_bootstrap = proposal.number() == 0;
+        let checked = if is_bootstrap { Ok(()) } else { self.state.membership.check(requested) };
+        let result = checked.map(|()| self.state.change_members(requested));
         if result.is_err() {
-            let nobody = ConfChangeSingle { kind: ConfChangeType::UpdateNode, node_id: 0 };
-            change.changes = vec![nobody];
+            let no_op = ConfChangeSingle { kind: ConfChangeType::UpdateNode, node_id: 0 };
+            change.changes = vec![no_op];
         }
         // An invalid change was replaced with a no-op above.
         let _ = self.node.apply_conf_change(&change);
-        if result.is_ok() && *wanted == MemberChange::Remove(self.node.id()) {
-            out.timer(FAREWELL, Timer::Removed);
+        if result.is_ok() && *requested == MemberChange::Remove(self.node.id()) {
+            out.timer(REMOVAL_GRACE_PERIOD, Timer::Removed);
         }
-        if let Some(Waiting { client: Some(client), .. }) = self.take_pending(&proposal) {
+        if let Some(PendingProposal { client: Some(client), .. }) = self.take_pending(&proposal) {
             self.respond(client, result, out);
         }
     }

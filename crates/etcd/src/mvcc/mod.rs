@@ -151,7 +151,7 @@ impl KeyRange {
 }
 
 impl<V: StoredValue> KeyValue<V> {
-    fn mark(&self) -> u64 {
+    fn fingerprint(&self) -> u64 {
         let mut hash = Fingerprint::new();
         hash.str(&self.key);
         hash.u64(self.mod_revision);

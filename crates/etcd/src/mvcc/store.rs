@@ -109,10 +109,13 @@ impl<V: StoredValue> Store<V> {
             return Err(RangeError::Compacted);
         }
         if revision == 0 || revision == self.revision() {
-            return Ok(cut(self.keys.range::<_, str>(range.bounds()).map(|(_, kv)| kv), limit));
+            return Ok(collect_limited(
+                self.keys.range::<_, str>(range.bounds()).map(|(_, kv)| kv),
+                limit,
+            ));
         }
         let past = self.rolled_back(range, revision);
-        Ok(cut(past.values(), limit))
+        Ok(collect_limited(past.values(), limit))
     }
 
     /// Returns the events after `revision`, oldest first, one list per revision.
@@ -125,7 +128,7 @@ impl<V: StoredValue> Store<V> {
 
     /// Rebuilds the put events of the compacted revision, at which a watch may start. That
     /// revision's deletions are lost.
-    pub fn survivors(&self, range: &KeyRange) -> Vec<Arc<Event<V>>> {
+    pub fn compacted_revision_events(&self, range: &KeyRange) -> Vec<Arc<Event<V>>> {
         let revision = self.compacted();
         let kept = self.rolled_back(range, revision);
         let written_then = kept.values().filter(|kv| kv.mod_revision == revision);
@@ -136,14 +139,20 @@ impl<V: StoredValue> Store<V> {
         written_then.map(event).collect()
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `compacted_revision_events`")]
+    pub fn survivors(&self, range: &KeyRange) -> Vec<Arc<Event<V>>> {
+        self.compacted_revision_events(range)
+    }
+
     /// Corrupts one key's value without creating a revision, as a failing disk would. Returns
     /// `false` if the store is empty.
     pub fn corrupt(&mut self) -> bool {
         let Some(kv) = self.keys.values().next().cloned() else { return false };
         let value = V::from_text("corrupt");
-        let altered = Arc::new(KeyValue { value, ..(*kv).clone() });
-        self.hash = self.hash.wrapping_add(altered.mark()).wrapping_sub(kv.mark());
-        self.keys.insert(altered.key.clone(), altered);
+        let corrupted = Arc::new(KeyValue { value, ..(*kv).clone() });
+        self.hash = self.hash.wrapping_add(corrupted.fingerprint()).wrapping_sub(kv.fingerprint());
+        self.keys.insert(corrupted.key.clone(), corrupted);
         true
     }
 
@@ -156,8 +165,8 @@ impl<V: StoredValue> Store<V> {
             return Err(RangeError::Compacted);
         }
         for events in self.history.range(self.history.start()..revision + 1) {
-            let gone = events.iter().filter_map(|event| event.before.as_ref());
-            self.bytes -= gone.map(|kv| kv.bytes()).sum::<u64>();
+            let superseded = events.iter().filter_map(|event| event.before.as_ref());
+            self.bytes -= superseded.map(|kv| kv.bytes()).sum::<u64>();
         }
         self.history.cut_front(revision + 1);
         Ok(())
@@ -167,7 +176,7 @@ impl<V: StoredValue> Store<V> {
     pub fn delete_keys(&mut self, keys: &[Key]) -> EventList<V> {
         let revision = self.revision() + 1;
         let events = keys.iter().filter_map(|key| self.delete(revision, key)).collect();
-        self.close(events)
+        self.commit_revision(events)
     }
 
     /// Writes one key as part of the open revision `revision`.
@@ -195,7 +204,7 @@ impl<V: StoredValue> Store<V> {
     }
 
     /// Commits the open revision with its `events`. Without events, no revision is created.
-    pub(super) fn close(&mut self, events: Vec<Event<V>>) -> EventList<V> {
+    pub(super) fn commit_revision(&mut self, events: Vec<Event<V>>) -> EventList<V> {
         let events = EventList::from(events.into_iter().map(Arc::new).collect::<Vec<_>>());
         if !events.is_empty() {
             self.history.push(events.clone());
@@ -204,8 +213,8 @@ impl<V: StoredValue> Store<V> {
     }
 
     fn account(&mut self, before: Option<&Arc<KeyValue<V>>>, now: Option<&Arc<KeyValue<V>>>) {
-        let mark = |kv: Option<&Arc<KeyValue<V>>>| kv.map_or(0, |kv| kv.mark());
-        self.hash = self.hash.wrapping_add(mark(now)).wrapping_sub(mark(before));
+        let fingerprint = |kv: Option<&Arc<KeyValue<V>>>| kv.map_or(0, |kv| kv.fingerprint());
+        self.hash = self.hash.wrapping_add(fingerprint(now)).wrapping_sub(fingerprint(before));
         self.bytes += now.map_or(0, |kv| kv.bytes());
     }
 
@@ -231,7 +240,10 @@ impl<V: StoredValue> Default for Store<V> {
     }
 }
 
-fn cut<'a, V: 'a>(found: impl Iterator<Item = &'a Arc<KeyValue<V>>>, limit: usize) -> Ranged<V> {
+fn collect_limited<'a, V: 'a>(
+    found: impl Iterator<Item = &'a Arc<KeyValue<V>>>,
+    limit: usize,
+) -> Ranged<V> {
     let limit = if limit == 0 { usize::MAX } else { limit };
     let (mut kvs, mut count) = (Vec::new(), 0);
     for kv in found {

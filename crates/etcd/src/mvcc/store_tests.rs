@@ -28,7 +28,7 @@ fn at(store: &Store<String>, key: &str, revision: u64) -> Result<Vec<(u64, u64, 
 }
 
 #[test]
-fn a_key_that_comes_again_begins_a_new_generation() {
+fn a_recreated_key_starts_a_new_generation() {
     let store = store(vec![put("a", "1"), put("a", "2"), delete("a"), put("a", "3"), delete("b")]);
     assert_eq!(store.revision(), 5, "a no-op delete creates no revision");
     let expected = [(1, vec![]), (2, vec![(2, 2, 1)]), (3, vec![(2, 3, 2)]), (4, vec![])];
@@ -40,7 +40,7 @@ fn a_key_that_comes_again_begins_a_new_generation() {
 }
 
 #[test]
-fn compaction_forgets_what_lies_before() {
+fn compaction_discards_earlier_revisions() {
     let mut store = store(vec![put("a", "1"), put("b", "1"), put("a", "2"), delete("b")]);
     assert_eq!(store.compact(4), Ok(()));
     assert_eq!(at(&store, "a", 3), Err(RangeError::Compacted));
@@ -48,7 +48,7 @@ fn compaction_forgets_what_lies_before() {
     assert_eq!(at(&store, "b", 4), Ok(vec![(3, 3, 1)]), "it is deleted only later");
     assert_eq!(store.compact(4), Err(RangeError::Compacted));
     assert_eq!(store.compact(6), Err(RangeError::Future));
-    let survivors = store.survivors(&KeyRange::prefix(""));
+    let survivors = store.compacted_revision_events(&KeyRange::prefix(""));
     assert!(survivors.iter().map(|event| (event.key().as_str(), event.revision)).eq([("a", 4)]));
 }
 
@@ -67,7 +67,7 @@ fn compaction_bounds_a_long_history() {
 }
 
 #[test]
-fn a_transaction_is_done_whole_or_not_at_all() {
+fn a_rejected_transaction_writes_nothing() {
     let keep = |key: &str| Op::Rewrite { key: key.into(), value: None, lease: Some(7) };
     let mut store = store(vec![put("a", "1")]);
     let refused = |store: &mut Store<String>, ops| store.apply(&Txn::of(ops)).unwrap_err();
@@ -84,7 +84,7 @@ fn a_transaction_is_done_whole_or_not_at_all() {
 }
 
 #[test]
-fn members_that_hold_the_same_have_the_same_hash() {
+fn equal_stores_have_equal_hashes() {
     let ops = || vec![put("a", "1"), put("b", "1"), delete("a"), put("c", "1")];
     let (one, mut other) = (store(ops()), store(ops()));
     assert_eq!(one.hash_kv(0), other.hash_kv(0));

@@ -123,11 +123,17 @@ impl std::error::Error for TxnError {}
 
 impl<V> Op<V> {
     /// Returns the key that the operation puts, if any.
-    pub const fn written(&self) -> Option<&Key> {
+    pub const fn put_key(&self) -> Option<&Key> {
         match self {
             Self::Put { key, .. } | Self::Rewrite { key, .. } => Some(key),
             Self::Range { .. } | Self::Delete { .. } => None,
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `put_key`")]
+    pub const fn written(&self) -> Option<&Key> {
+        self.put_key()
     }
 
     /// Returns the lease that the operation attaches, or 0 for none.
@@ -140,8 +146,14 @@ impl<V> Op<V> {
     }
 
     /// Returns whether the operation puts the empty key, which is invalid.
+    pub fn puts_empty_key(&self) -> bool {
+        self.put_key().is_some_and(|key| key.is_empty())
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `puts_empty_key`")]
     pub fn is_keyless(&self) -> bool {
-        self.written().is_some_and(|key| key.is_empty())
+        self.puts_empty_key()
     }
 }
 
@@ -157,8 +169,14 @@ impl<V> Txn<V> {
     }
 
     /// Returns whether either branch may grow the store.
+    pub fn has_puts(&self) -> bool {
+        self.success.iter().chain(&self.failure).any(|op| op.put_key().is_some())
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `has_puts`")]
     pub fn adds(&self) -> bool {
-        self.success.iter().chain(&self.failure).any(|op| op.written().is_some())
+        self.has_puts()
     }
 
     /// Rejects too many operations and duplicate keys.
@@ -169,10 +187,10 @@ impl<V> Txn<V> {
         }
         for ops in [&self.success, &self.failure] {
             for (at, op) in ops.iter().enumerate() {
-                let Some(key) = op.written() else { continue };
+                let Some(key) = op.put_key() else { continue };
                 let clash = ops.iter().enumerate().any(|(other, op)| match op {
                     Op::Delete { range } => range.contains(key),
-                    _ => other < at && op.written() == Some(key),
+                    _ => other < at && op.put_key() == Some(key),
                 });
                 if clash {
                     return Err(TxnError::DuplicateKey);
@@ -223,7 +241,7 @@ impl<V: StoredValue> Store<V> {
         for op in ops {
             results.push(self.apply_op(op, revision, &mut events)?);
         }
-        Ok((TxnResult { succeeded, results }, self.close(events)))
+        Ok((TxnResult { succeeded, results }, self.commit_revision(events)))
     }
 
     fn apply_op(
@@ -260,24 +278,26 @@ impl<V: StoredValue> Store<V> {
         let kv = self.get(&compare.key);
         let number = |of: fn(&KeyValue<V>) -> u64| kv.map_or(0, |kv| of(kv));
         match &compare.target {
-            CompareTarget::ModRevision(to) => compare.op.of(number(|kv| kv.mod_revision), *to),
-            CompareTarget::CreateRevision(to) => {
-                compare.op.of(number(|kv| kv.create_revision), *to)
+            CompareTarget::ModRevision(to) => {
+                compare.op.evaluate(number(|kv| kv.mod_revision), *to)
             }
-            CompareTarget::Version(to) => compare.op.of(number(|kv| kv.version), *to),
-            CompareTarget::Lease(to) => compare.op.of(kv.map_or(0, |kv| kv.lease), *to),
+            CompareTarget::CreateRevision(to) => {
+                compare.op.evaluate(number(|kv| kv.create_revision), *to)
+            }
+            CompareTarget::Version(to) => compare.op.evaluate(number(|kv| kv.version), *to),
+            CompareTarget::Lease(to) => compare.op.evaluate(kv.map_or(0, |kv| kv.lease), *to),
             // Every value comparison fails for a missing key.
             CompareTarget::Value(to) => kv.is_some_and(|kv| match compare.op {
                 CompareOp::Equal => kv.value == *to,
                 CompareOp::NotEqual => kv.value != *to,
-                op => op.of(kv.value.text(), to.text()),
+                op => op.evaluate(kv.value.text(), to.text()),
             }),
         }
     }
 }
 
 impl CompareOp {
-    fn of<T: Ord>(self, left: T, right: T) -> bool {
+    fn evaluate<T: Ord>(self, left: T, right: T) -> bool {
         match self {
             Self::Equal => left == right,
             Self::NotEqual => left != right,
@@ -344,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn transactions_are_whole_or_nothing() {
+    fn transactions_are_atomic() {
         let mut store = Store::new();
         run(&mut store, vec![put("a", "1")]);
         let guarded = |revision| Txn {

@@ -67,7 +67,7 @@ pub enum Error {
 
 impl Error {
     /// Returns whether a retry may succeed. Models the errors with gRPC code Unavailable.
-    pub fn is_passing(self) -> bool {
+    pub fn is_transient(self) -> bool {
         matches!(
             self,
             Self::Timeout
@@ -79,6 +79,12 @@ impl Error {
                 | Self::Stopped
                 | Self::Unhealthy
         )
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `is_transient`")]
+    pub fn is_passing(self) -> bool {
+        self.is_transient()
     }
 }
 

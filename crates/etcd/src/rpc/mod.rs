@@ -117,7 +117,7 @@ pub enum Request<V> {
 impl<V> Request<V> {
     /// Returns whether the request is safe to retry when its outcome is unknown. Models the retry
     /// policies of client/v3/retry.go.
-    pub fn is_repeatable(&self) -> bool {
+    pub fn is_safe_to_retry(&self) -> bool {
         match self {
             Self::Txn(txn) => !txn.is_write(),
             Self::Compact { .. }
@@ -128,6 +128,12 @@ impl<V> Request<V> {
             | Self::MemberUpdate { .. } => false,
             _ => true,
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `is_safe_to_retry`")]
+    pub fn is_repeatable(&self) -> bool {
+        self.is_safe_to_retry()
     }
 }
 

@@ -1,11 +1,11 @@
 //! `etcdctl endpoint hashkv`: prints each member's KV hash. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
-use super::meant;
+use super::target_endpoints;
 use crate::command::{Command, Format};
 use crate::json::{self, Json};
 use crate::options::{CLUSTER, REV};
-use crate::script::{Ctx, Flow, Next, Stop, exit, unexpected};
+use crate::replay::{Flow, Next, StepContext, Stop, exit, unexpected};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request};
 
@@ -14,13 +14,13 @@ pub const COMMAND: Command =
 
 const HEADING: [&str; 3] = ["Endpoint", "Hash", "Hash Revision"];
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let revision = ctx.env.flags.int("rev").max(0) as u64;
     let (mut failed, mut text) = (None, String::new());
     let (mut rows, mut objects) = (Vec::new(), Vec::new());
-    for endpoint in meant(ctx)? {
+    for endpoint in target_endpoints(ctx)? {
         let name = endpoint.name.clone();
-        match ctx.ask_at(&endpoint, Request::HashKv { revision })? {
+        match ctx.request_at(&endpoint, Request::HashKv { revision })? {
             Ok((header, Reply::HashKv(hash))) => {
                 let row = [name.clone(), hash.hash.to_string(), hash.revision.to_string()];
                 rows.push(row.to_vec());
@@ -29,22 +29,22 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
                 text += &fields::field("Hash", hash.hash);
                 text += &(fields::field("HashRevision", hash.revision) + "\n");
                 let inner = json::with_header(&header)
-                    .some("hash", hash.hash)
-                    .some("compact_revision", hash.compacted)
-                    .some("hash_revision", hash.revision);
+                    .nonzero("hash", hash.hash)
+                    .nonzero("compact_revision", hash.compacted)
+                    .nonzero("hash_revision", hash.revision);
                 let object = Json::new().raw("Endpoint", json::string(&name));
                 objects.push(object.raw("HashKV", inner.object()).object());
             }
             Ok(_) => return unexpected(),
             Err(error) => {
                 let text = format!("Failed to get the hash of endpoint {name} ({error})");
-                ctx.complain(text);
+                ctx.eprintln(text);
                 failed = Some(error);
             }
         }
     }
     match ctx.env.format {
-        Format::Json => ctx.say(json::list(&objects)),
+        Format::Json => ctx.println(json::list(&objects)),
         Format::Fields => ctx.print(text),
         Format::Table => ctx.print(format::table(&HEADING, &rows)),
         Format::Simple => ctx.print(format::rows(&rows)),

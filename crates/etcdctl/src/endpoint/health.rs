@@ -1,14 +1,14 @@
 //! `etcdctl endpoint health`: checks that each member can reach a quorum. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
-use super::meant;
+use super::target_endpoints;
 use crate::command::{Command, Format};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc::{Reply, Request};
 
 use crate::json::{self, Json};
 use crate::options::CLUSTER;
-use crate::script::{Answer, Ctx, Endpoint, Flow, Next, Stop, exit};
+use crate::replay::{Endpoint, Flow, Next, RpcResult, StepContext, Stop, exit};
 use crate::{fields, format};
 
 pub const COMMAND: Command =
@@ -24,20 +24,22 @@ struct Health {
 
 /// Checks all endpoints concurrently and reports them in response order. An endpoint is healthy if
 /// a linearizable read of an arbitrary key succeeds and no alarm is active.
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let endpoints = meant(ctx)?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let endpoints = target_endpoints(ctx)?;
     let since = ctx.now();
     let range = KeyRange::one("health");
     let read = Request::Range { range, revision: 0, limit: 0, serializable: false };
-    let read = ctx.ask_each(&endpoints, read)?;
-    let answered = read.iter().filter(|(.., answer)| answer.is_ok());
-    let answered: Vec<usize> = answered.map(|(place, ..)| *place).collect();
-    let asked: Vec<Endpoint> = answered.iter().map(|place| endpoints[*place].clone()).collect();
-    let alarms = ctx.ask_each(&asked, Request::Alarms)?;
-    let found = read.into_iter().map(|(place, at, answer)| {
-        let told = alarms.iter().find(|(of, ..)| answered[*of] == place);
-        let error = answer.err().or_else(|| told.and_then(|(.., alarms)| alarm_in(alarms)));
-        let (endpoint, took) = (endpoints[place].name.clone(), format::duration(at.since(since)));
+    let read = ctx.request_each(&endpoints, read)?;
+    let readable = read.iter().filter(|(.., response)| response.is_ok());
+    let readable: Vec<usize> = readable.map(|(index, ..)| *index).collect();
+    let readable_endpoints: Vec<Endpoint> =
+        readable.iter().map(|index| endpoints[*index].clone()).collect();
+    let alarms = ctx.request_each(&readable_endpoints, Request::Alarms)?;
+    let found = read.into_iter().map(|(index, at, response)| {
+        let alarm_response = alarms.iter().find(|(of, ..)| readable[*of] == index);
+        let error =
+            response.err().or_else(|| alarm_response.and_then(|(.., alarms)| alarm_error(alarms)));
+        let (endpoint, took) = (endpoints[index].name.clone(), format::duration(at.since(since)));
         Health { endpoint, took, error: error.unwrap_or_default() }
     });
     let found: Vec<Health> = found.collect();
@@ -49,8 +51,8 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
 }
 
 /// Returns the health error for an alarm list response, or `None` if there are no alarms.
-fn alarm_in(answer: &Answer) -> Option<String> {
-    match answer {
+fn alarm_error(response: &RpcResult) -> Option<String> {
+    match response {
         Ok((_, Reply::Alarms(alarms))) if alarms.is_empty() => None,
         Ok((_, Reply::Alarms(alarms))) => {
             let names = alarms.iter().map(|alarm| format!("{} ", alarm.kind.name()));
@@ -60,7 +62,7 @@ fn alarm_in(answer: &Answer) -> Option<String> {
     }
 }
 
-fn show(ctx: &mut Ctx<'_>, found: &[Health]) {
+fn show(ctx: &mut StepContext<'_>, found: &[Health]) {
     let row = |health: &Health| {
         let Health { endpoint, took, error } = health;
         vec![endpoint.clone(), error.is_empty().to_string(), took.clone(), error.clone()]
@@ -71,7 +73,7 @@ fn show(ctx: &mut Ctx<'_>, found: &[Health]) {
         object.raw("took", json::string(&health.took)).text("error", &health.error).object()
     };
     match ctx.env.format {
-        Format::Json => ctx.say(json::list(&found.iter().map(object).collect::<Vec<_>>())),
+        Format::Json => ctx.println(json::list(&found.iter().map(object).collect::<Vec<_>>())),
         Format::Table => {
             let rows: Vec<Vec<String>> = found.iter().map(row).collect();
             ctx.print(format::table(&["Endpoint", "Health", "Took", "Error"], &rows));
@@ -80,16 +82,16 @@ fn show(ctx: &mut Ctx<'_>, found: &[Health]) {
             for Health { endpoint, took, error } in found {
                 ctx.print(fields::text("Endpoint", endpoint));
                 ctx.print(fields::field("Health", error.is_empty()) + &fields::field("Took", took));
-                ctx.say(fields::field("Error", error));
+                ctx.println(fields::field("Error", error));
             }
         }
         Format::Simple => {
             for Health { endpoint, took, error } in found {
                 match error.as_str() {
-                    "" => ctx.say(format!(
+                    "" => ctx.println(format!(
                         "{endpoint} is healthy: successfully committed proposal: took = {took}"
                     )),
-                    error => ctx.complain(format!(
+                    error => ctx.eprintln(format!(
                         "{endpoint} is unhealthy: failed to commit proposal: {error}"
                     )),
                 }

@@ -4,11 +4,11 @@ pub mod hashkv;
 pub mod health;
 pub mod status;
 
-use super::script::{Ctx, Endpoint, Flow, Stop, exit, unexpected};
+use super::replay::{Endpoint, Flow, StepContext, Stop, exit, unexpected};
 use orrery_etcd::rpc::{Reply, Request};
 
 /// Returns the configured endpoints, or those of all members with `--cluster`.
-pub fn meant(ctx: &mut Ctx<'_>) -> Flow<Vec<Endpoint>> {
+pub fn target_endpoints(ctx: &mut StepContext<'_>) -> Flow<Vec<Endpoint>> {
     if !ctx.env.flags.is_on("cluster") {
         return Ok(ctx.env.endpoints.clone());
     }
@@ -17,7 +17,7 @@ pub fn meant(ctx: &mut Ctx<'_>) -> Flow<Vec<Endpoint>> {
         Stop::Failed(format!("{text}{error}"), exit::ERROR)
     };
     let request = Request::Members { linearizable: true };
-    let (_, reply) = ctx.ask(request)?.map_err(failed)?;
+    let (_, reply) = ctx.request(request)?.map_err(failed)?;
     let Reply::Members { members, .. } = reply else { return unexpected() };
     let urls = members.iter().flat_map(|member| member.client_urls.iter());
     let endpoint = |url: &orrery_etcd::rpc::Text| Endpoint {

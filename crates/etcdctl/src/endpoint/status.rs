@@ -1,11 +1,11 @@
 //! `etcdctl endpoint status`: prints each member's status. Models
 //! etcdctl/ctlv3/command/ep_command.go.
 
-use super::meant;
+use super::target_endpoints;
 use crate::command::{Command, Format};
 use crate::json::{self, Json};
 use crate::options::CLUSTER;
-use crate::script::{Ctx, Flow, Header, Next, unexpected};
+use crate::replay::{Flow, Header, Next, StepContext, unexpected};
 use crate::version::{API_VERSION, VERSION};
 use crate::{fields, format};
 use orrery_etcd::rpc::{Reply, Request, Status};
@@ -32,27 +32,27 @@ const HEADING: [&str; 16] = [
     "Downgrade Enabled",
 ];
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let (mut code, mut text) = (0, String::new());
     let (mut rows, mut objects) = (Vec::new(), Vec::new());
-    for endpoint in meant(ctx)? {
+    for endpoint in target_endpoints(ctx)? {
         let name = endpoint.name.clone();
-        match ctx.ask_at(&endpoint, Request::Status)? {
+        match ctx.request_at(&endpoint, Request::Status)? {
             Ok((header, Reply::Status(status))) => {
                 rows.push(row(&name, &header, &status));
-                text += &in_fields(ctx, &name, &header, &status);
+                text += &format_fields(ctx, &name, &header, &status);
                 objects.push(object(&name, &header, &status));
             }
             Ok(_) => return unexpected(),
             Err(error) => {
                 code = 1;
                 let text = format!("Failed to get the status of endpoint {name} ({error})");
-                ctx.complain(text);
+                ctx.eprintln(text);
             }
         }
     }
     match ctx.env.format {
-        Format::Json => ctx.say(json::list(&objects)),
+        Format::Json => ctx.println(json::list(&objects)),
         Format::Fields => ctx.print(text),
         Format::Table => ctx.print(format::table(&HEADING, &rows)),
         Format::Simple => ctx.print(format::rows(&rows)),
@@ -87,7 +87,7 @@ fn unused_percent(status: &Status) -> u64 {
     100_u64.saturating_sub(status.db_bytes_in_use * 100 / status.db_bytes.max(1))
 }
 
-fn in_fields(ctx: &Ctx<'_>, name: &str, header: &Header, status: &Status) -> String {
+fn format_fields(ctx: &StepContext<'_>, name: &str, header: &Header, status: &Status) -> String {
     let numbers = [
         ("DBSize", status.db_bytes),
         ("DBSizeInUse", status.db_bytes_in_use),
@@ -119,16 +119,16 @@ fn object(name: &str, header: &Header, status: &Status) -> String {
     let errors: Vec<String> = status.errors.iter().map(|error| json::string(error)).collect();
     let inner = json::with_header(header)
         .text("version", VERSION)
-        .some("dbSize", status.db_bytes)
-        .some("leader", status.leader)
-        .some("raftIndex", status.index)
-        .some("raftTerm", status.term)
-        .some("raftAppliedIndex", status.applied)
+        .nonzero("dbSize", status.db_bytes)
+        .nonzero("leader", status.leader)
+        .nonzero("raftIndex", status.index)
+        .nonzero("raftTerm", status.term)
+        .nonzero("raftAppliedIndex", status.applied)
         .list("errors", &errors)
-        .some("dbSizeInUse", status.db_bytes_in_use)
-        .some("isLearner", status.is_learner)
+        .nonzero("dbSizeInUse", status.db_bytes_in_use)
+        .nonzero("isLearner", status.is_learner)
         .text("storageVersion", &format!("{API_VERSION}.0"))
-        .some("dbSizeQuota", status.quota_bytes)
+        .nonzero("dbSizeQuota", status.quota_bytes)
         .raw("downgradeInfo", "{}");
     let endpoint = Json::new().raw("Endpoint", json::string(name));
     endpoint.raw("Status", inner.object()).object()

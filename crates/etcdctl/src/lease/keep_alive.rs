@@ -1,9 +1,9 @@
 //! `etcdctl lease keep-alive`: renews a lease periodically. Models
 //! etcdctl/ctlv3/command/lease_command.go.
 
-use super::{id_of, lived};
-use crate::command::{Command, Format, exactly};
-use crate::script::{Ctx, Flow, Next, Stop, exit, unexpected};
+use super::{parse_lease_id, ttl_fields};
+use crate::command::{Command, Format, exact_args};
+use crate::replay::{Flow, Next, StepContext, Stop, exit, unexpected};
 use crate::{json, print};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::rpc::{Error, Reply, Request};
@@ -17,9 +17,9 @@ pub const COMMAND: Command = Command {
 };
 
 /// Renews the lease once, then sleeps for a third of its TTL, as clientv3 does.
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let args = exactly(ctx, 1, "lease keep-alive command needs lease ID as argument")?;
-    let id = id_of(&args[0])?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let args = exact_args(ctx, 1, "lease keep-alive command needs lease ID as argument")?;
+    let id = parse_lease_id(&args[0])?;
     let (header, reply) = ctx.call(Request::LeaseKeepAlive { id })?;
     let Reply::KeptAlive(ttl_secs) = reply else { return unexpected() };
     let once = ctx.env.flags.is_on("once");
@@ -29,17 +29,17 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
             return Err(Stop::Failed(text, exit::BAD_CONNECTION));
         }
         if ctx.env.format == Format::Simple {
-            ctx.say(format!("lease {id:016x} expired or revoked."));
+            ctx.println(format!("lease {id:016x} expired or revoked."));
         }
         return Ok(Next::Exit(0));
     };
-    print::no_table(ctx)?;
+    print::reject_table(ctx)?;
     match ctx.env.format {
         Format::Json => {
             ctx.print(json::header_fields(&header).raw("ID", id).raw("TTL", ttl).line());
         }
-        Format::Fields => ctx.print(lived(ctx, &header, id, ttl)),
-        _ => ctx.say(format!("lease {id:016x} keepalived with TTL({ttl})")),
+        Format::Fields => ctx.print(ttl_fields(ctx, &header, id, ttl)),
+        _ => ctx.println(format!("lease {id:016x} keepalived with TTL({ttl})")),
     }
     if once {
         return Ok(Next::Exit(0));

@@ -3,16 +3,16 @@
 use super::failed;
 use crate::command::{Command, Format};
 use crate::json::{self, Json};
-use crate::script::{Ctx, Flow, Next, unexpected};
+use crate::replay::{Flow, Next, StepContext, unexpected};
 use crate::{fields, print};
 use orrery_etcd::rpc::{Reply, Request};
 
 pub const COMMAND: Command = Command { program: "etcdctl", path: "lease list", flags: &[], step };
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let (header, reply) = ctx.ask(Request::Leases)?.map_err(failed)?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let (header, reply) = ctx.request(Request::Leases)?.map_err(failed)?;
     let Reply::Leases(ids) = reply else { return unexpected() };
-    print::no_table(ctx)?;
+    print::reject_table(ctx)?;
     match ctx.env.format {
         Format::Json => {
             let lease = |id: &i64| Json::new().raw("id", id).object();
@@ -24,8 +24,8 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
             ids.iter().for_each(|id| ctx.print(fields::lease(ctx, "ID", *id)));
         }
         _ => {
-            ctx.say(format!("found {} leases", ids.len()));
-            ids.iter().for_each(|id| ctx.say(format_args!("{id:016x}")));
+            ctx.println(format!("found {} leases", ids.len()));
+            ids.iter().for_each(|id| ctx.println(format_args!("{id:016x}")));
         }
     }
     Ok(Next::Exit(0))

@@ -8,19 +8,24 @@ pub mod revoke;
 pub mod timetolive;
 
 use super::fields;
-use super::script::{Ctx, Flow, Header, Stop, bad_args, exit};
+use super::replay::{Flow, Header, StepContext, Stop, bad_args, exit};
 use orrery_api::quote;
 
 /// Formats a header, lease ID and TTL in the `fields` format.
-pub fn lived(ctx: &Ctx<'_>, header: &Header, id: i64, ttl: impl std::fmt::Display) -> String {
+pub fn ttl_fields(
+    ctx: &StepContext<'_>,
+    header: &Header,
+    id: i64,
+    ttl: impl std::fmt::Display,
+) -> String {
     let id = fields::lease(ctx, "ID", id);
     fields::header(ctx, header) + &id + &fields::field("TTL", ttl)
 }
 
 /// Returns the error message for an invalid lease ID; `label` names the argument.
-pub fn bad_id(what: &str, text: &str) -> String {
-    let why = format!("strconv.ParseInt: parsing {}: invalid syntax", quote(text));
-    format!("bad {what} ({why}), expecting ID in Hex")
+pub fn bad_id(label: &str, text: &str) -> String {
+    let reason = format!("strconv.ParseInt: parsing {}: invalid syntax", quote(text));
+    format!("bad {label} ({reason}), expecting ID in Hex")
 }
 
 /// Returns the failure for an unsuccessful lease query.
@@ -29,7 +34,7 @@ pub fn failed(text: String) -> Stop {
 }
 
 /// Parses a hexadecimal lease ID.
-pub fn id_of(text: &str) -> Flow<i64> {
+pub fn parse_lease_id(text: &str) -> Flow<i64> {
     match i64::from_str_radix(text, 16) {
         Ok(id) => Ok(id),
         Err(_) => bad_args(bad_id("lease ID arg", text)),

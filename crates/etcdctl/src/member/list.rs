@@ -1,7 +1,7 @@
 //! `etcdctl member list`: lists the members. Models etcdctl/ctlv3/command/member_command.go.
 
 use crate::command::{Command, Format};
-use crate::script::{Ctx, Flow, Next, unexpected};
+use crate::replay::{Flow, Next, StepContext, unexpected};
 use crate::{fields, format, json};
 use orrery_cli_runtime::flags::Flag;
 use orrery_etcd::MemberInfo;
@@ -16,7 +16,7 @@ pub const COMMAND: Command = Command {
 
 const HEADING: [&str; 6] = ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"];
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
     let linearizable = ctx.env.flags.text("consistency") != "s";
     let (header, reply) = ctx.call(Request::Members { linearizable })?;
     let Reply::Members { members, .. } = reply else { return unexpected() };
@@ -28,7 +28,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
         }
         Format::Fields => {
             ctx.print(fields::header(ctx, &header));
-            members.iter().for_each(|member| ctx.say(in_fields(ctx, member)));
+            members.iter().for_each(|member| ctx.println(format_fields(ctx, member)));
         }
         Format::Table => ctx.print(format::table(&HEADING, &rows)),
         _ => ctx.print(format::rows(&rows)),
@@ -36,7 +36,7 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     Ok(Next::Exit(0))
 }
 
-fn in_fields(ctx: &Ctx<'_>, member: &MemberInfo) -> String {
+fn format_fields(ctx: &StepContext<'_>, member: &MemberInfo) -> String {
     let urls = |name: &str, urls: &[Text]| -> String {
         urls.iter().map(|url| fields::text(name, url)).collect()
     };

@@ -10,7 +10,7 @@ pub mod update;
 use std::sync::Arc;
 
 use super::command::Format;
-use super::script::{Ctx, Flow, Header, Next, bad_args, failed};
+use super::replay::{Flow, Header, Next, StepContext, bad_args, failed};
 use super::{json, print};
 use orrery_api::quote;
 use orrery_cli_runtime::flags::Flag;
@@ -21,32 +21,32 @@ use orrery_sim::Address;
 pub const PEER_URLS: Flag = Flag::text("peer-urls", "Comma separated peer URLs for the member.");
 
 /// Parses a hexadecimal member ID.
-pub fn id_of(text: &str) -> Flow<u64> {
+pub fn parse_member_id(text: &str) -> Flow<u64> {
     match u64::from_str_radix(text, 16) {
         Ok(id) => Ok(id),
         Err(_) => {
-            let why = format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
-            bad_args(format!("bad member ID arg ({why}), expecting ID in Hex"))
+            let reason = format!("strconv.ParseUint: parsing {}: invalid syntax", quote(text));
+            bad_args(format!("bad member ID arg ({reason}), expecting ID in Hex"))
         }
     }
 }
 
 /// Parses `--peer-urls` and resolves the first URL.
-pub fn peer_urls(ctx: &Ctx<'_>) -> Flow<(Vec<Text>, Option<Address>)> {
+pub fn peer_urls(ctx: &StepContext<'_>) -> Flow<(Vec<Text>, Option<Address>)> {
     let given = ctx.env.flags.text("peer-urls");
     if given.is_empty() {
         return bad_args("member peer urls not provided");
     }
     let urls: Vec<Text> = given.split(',').map(Text::from).collect();
-    if let Some(why) = urls.iter().find_map(|url| why_bad(url)) {
-        return Err(failed(why));
+    if let Some(reason) = urls.iter().find_map(|url| url_error(url)) {
+        return Err(failed(reason));
     }
     let address = ctx.env.hosts.resolve(&urls[0], None);
     Ok((urls, address))
 }
 
 /// Returns the client-side validation error for a URL, if any. Models client/pkg/types NewURLs.
-fn why_bad(url: &str) -> Option<String> {
+fn url_error(url: &str) -> Option<String> {
     let (scheme, rest) = url.split_once("://").unwrap_or_default();
     if matches!(scheme, "unix" | "unixs") {
         return None;
@@ -62,23 +62,23 @@ fn why_bad(url: &str) -> Option<String> {
 }
 
 /// Prints the result of a membership change.
-pub fn done(
-    ctx: &mut Ctx<'_>,
+pub fn print_member_change(
+    ctx: &mut StepContext<'_>,
     header: &Header,
     text: String,
     members: &[Arc<MemberInfo>],
     added: Option<u64>,
 ) -> Flow<Next> {
-    print::no_fields(ctx)?;
+    print::reject_fields_and_table(ctx)?;
     if ctx.env.format == Format::Json {
-        let mut answer = json::with_header(header);
+        let mut output = json::with_header(header);
         if let Some(added) = members.iter().find(|member| Some(member.id) == added) {
-            answer = answer.raw("member", json::member(added));
+            output = output.raw("member", json::member(added));
         }
         let members: Vec<String> = members.iter().map(|member| json::member(member)).collect();
-        ctx.print(answer.raw("members", json::list(&members)).line());
+        ctx.print(output.raw("members", json::list(&members)).line());
     } else {
-        ctx.say(text);
+        ctx.println(text);
     }
     Ok(Next::Exit(0))
 }

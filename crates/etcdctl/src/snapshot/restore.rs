@@ -1,10 +1,10 @@
 //! `etcdutl snapshot restore`: creates a data directory from a snapshot. Models
 //! etcdutl/snapshot/v3_snapshot.go.
 
-use super::copies::{Content, DATABASE};
 use super::open;
-use crate::command::{Command, exactly};
-use crate::script::{Ctx, Flow, Next, failed};
+use super::registry::{DATABASE, SnapshotFile};
+use crate::command::{Command, exact_args};
+use crate::replay::{Flow, Next, StepContext, failed};
 use orrery_cli_runtime::flags::Flag;
 
 const FLAGS: &[&[Flag]] = &[&[
@@ -19,8 +19,8 @@ const FLAGS: &[&[Flag]] = &[&[
 pub const COMMAND: Command =
     Command { program: "etcdutl", path: "snapshot restore", flags: FLAGS, step };
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let args = exactly(ctx, 1, "snapshot restore requires exactly one argument")?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let args = exact_args(ctx, 1, "snapshot restore requires exactly one argument")?;
     let content = open(ctx, &args[0], "open")?;
     let directory = match ctx.env.flags.text("data-dir") {
         "" => format!("{}.etcd", ctx.env.flags.text("name")),
@@ -32,29 +32,31 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
             orrery_api::quote(&directory)
         )));
     }
-    let skips = ctx.env.flags.is_on("skip-hash-check");
+    let skip_hash_check = ctx.env.flags.is_on("skip-hash-check");
     // etcdutl expects the hash at the end of the file and detects a missing one by the file size.
     let backup = match content {
-        Content::Whole(backup) => backup,
-        Content::Altered(backup) => {
-            if let (false, Err(error)) = (skips, backup.altered().restore()) {
+        SnapshotFile::Intact(backup) => backup,
+        SnapshotFile::Corrupted(backup) => {
+            if let (false, Err(error)) = (skip_hash_check, backup.corrupted().restore()) {
                 return Err(failed(error.to_string()));
             }
             backup
         }
-        Content::Other if skips => return Err(failed("invalid database".to_owned())),
-        Content::Other => {
+        SnapshotFile::Invalid if skip_hash_check => {
+            return Err(failed("invalid database".to_owned()));
+        }
+        SnapshotFile::Invalid => {
             let text = "snapshot missing hash but --skip-hash-check=false";
             return Err(failed(text.to_owned()));
         }
     };
     let status = backup.status();
-    ctx.complain(format!(
+    ctx.eprintln(format!(
         "info\tsnapshot/v3_snapshot.go\trestoring snapshot\t{{\"path\": \"{}\", \"data-dir\": \
          \"{directory}\", \"revision\": {}}}",
         args[0], status.revision
     ));
-    ctx.complain(format!(
+    ctx.eprintln(format!(
         "info\tsnapshot/v3_snapshot.go\trestored snapshot\t{{\"path\": \"{}\", \"data-dir\": \
          \"{directory}\"}}",
         args[0]

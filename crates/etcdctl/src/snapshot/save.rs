@@ -1,16 +1,16 @@
 //! `etcdctl snapshot save`: copies a member's database into a file. Models
 //! etcdctl/ctlv3/command/snapshot_command.go.
 
-use crate::command::{Command, exactly};
-use crate::script::{Ctx, Flow, Next, bad_args, unexpected};
+use crate::command::{Command, exact_args};
+use crate::replay::{Flow, Next, StepContext, bad_args, unexpected};
 use crate::version;
 use orrery_etcd::rpc::{Reply, Request};
 
 pub const COMMAND: Command =
     Command { program: "etcdctl", path: "snapshot save", flags: &[], step };
 
-fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
-    let args = exactly(ctx, 1, "snapshot save expects one argument")?;
+fn step(ctx: &mut StepContext<'_>) -> Flow<Next> {
+    let args = exact_args(ctx, 1, "snapshot save expects one argument")?;
     if ctx.env.endpoints.len() > 1 {
         let names: Vec<&str> = ctx.env.endpoints.iter().map(|e| e.name.as_str()).collect();
         let text = "snapshot must be requested to one selected node, not multiple ";
@@ -19,8 +19,8 @@ fn step(ctx: &mut Ctx<'_>) -> Flow<Next> {
     let name = args[0].strip_prefix("./").unwrap_or(&args[0]);
     let (_, reply) = ctx.call(Request::Snapshot)?;
     let Reply::Snapshot(backup) = reply else { return unexpected() };
-    ctx.say(format!("Snapshot saved at {name}"));
-    ctx.say(format!("Server version {}.0", version::API_VERSION));
+    ctx.println(format!("Snapshot saved at {name}"));
+    ctx.println(format!("Server version {}.0", version::API_VERSION));
     ctx.save((name.into(), (*backup).into()));
     Ok(Next::Exit(0))
 }

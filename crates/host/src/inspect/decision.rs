@@ -5,7 +5,7 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 use orrery_scheduler::explain::{self, Decided, OnNode};
 use orrery_view::inspector::{Decision, NodeScore, NodeVerdict};
 use orrery_view::node::{bytes, cores};
-use orrery_view::story::{Answer, Deciding};
+use orrery_view::story::{Deciding, Explanation};
 
 /// Returns a decision as a table, with the plugins selected by `is_relevant`.
 pub fn table(decision: &explain::Decision) -> Decision {
@@ -13,8 +13,8 @@ pub fn table(decision: &explain::Decision) -> Decision {
         Decided::Chosen(node) => Some(node),
         Decided::Unschedulable(..) => None,
     };
-    let telling: Vec<usize> =
-        (0..decision.plugins.len()).filter(|at| tells(decision, *at)).collect();
+    let relevant: Vec<usize> =
+        (0..decision.plugins.len()).filter(|at| is_relevant(decision, *at)).collect();
     let score = |scores: &[explain::PluginScore], at: usize| {
         i64::from(scores[at].normalized) * decision.plugins[at].1
     };
@@ -22,13 +22,14 @@ pub fn table(decision: &explain::Decision) -> Decision {
         node: verdict.node.clone(),
         chosen: Some(&verdict.node) == chosen,
         verdict: match &verdict.verdict {
-            OnNode::Only => NodeVerdict::Scored(vec![0; telling.len()]),
+            OnNode::Only => NodeVerdict::Scored(vec![0; relevant.len()]),
             OnNode::Scored { scores, .. } => {
-                NodeVerdict::Scored(telling.iter().map(|at| score(scores, *at)).collect())
+                NodeVerdict::Scored(relevant.iter().map(|at| score(scores, *at)).collect())
             }
-            OnNode::Refused(refused) => {
-                NodeVerdict::Refused(SmolStr::new_static(refused.status.plugin), said(refused))
-            }
+            OnNode::Refused(rejection) => NodeVerdict::Refused(
+                SmolStr::new_static(rejection.status.plugin),
+                rejection_message(rejection),
+            ),
         },
     });
     let message = match &decision.result {
@@ -36,49 +37,49 @@ pub fn table(decision: &explain::Decision) -> Decision {
         Decided::Chosen(_) => SmolStr::default(),
     };
     Decision {
-        plugins: telling.iter().map(|at| SmolStr::new_static(decision.plugins[*at].0)).collect(),
+        plugins: relevant.iter().map(|at| SmolStr::new_static(decision.plugins[*at].0)).collect(),
         nodes: nodes.collect(),
         message,
     }
 }
 
 /// Returns the one-sentence explanation of a decision.
-pub fn answer(decision: &explain::Decision) -> Answer {
+pub fn explanation(decision: &explain::Decision) -> Explanation {
     match &decision.result {
         Decided::Chosen(node) => {
-            Answer::Placed(node.clone(), decision.feasible, deciding(decision, node))
+            Explanation::Placed(node.clone(), decision.feasible, deciding_factor(decision, node))
         }
         Decided::Unschedulable(..) => {
-            lacking(decision).unwrap_or(Answer::Unplaced(decision.evaluated))
+            insufficient_resource(decision).unwrap_or(Explanation::Unplaced(decision.evaluated))
         }
     }
 }
 
 /// Explains an unschedulable pod by the node that comes closest, among those short of exactly one
 /// resource.
-fn lacking(decision: &explain::Decision) -> Option<Answer> {
+fn insufficient_resource(decision: &explain::Decision) -> Option<Explanation> {
     let short = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
-        OnNode::Refused(refused) => match &*refused.short_of {
+        OnNode::Refused(rejection) => match &*rejection.short_of {
             [short] => Some((&verdict.node, short)),
             _ => None,
         },
         _ => None,
     });
     let closeness =
-        |(_, (_, wanted, free)): &(_, &(_, i64, i64))| free.saturating_mul(1000) / wanted;
-    let (node, (resource, wanted, free)) = short.max_by_key(closeness)?;
-    let (needs, free) = (amount(resource, *wanted), amount(resource, *free));
-    Some(Answer::Lacking(resource.clone(), needs, node.clone(), free))
+        |(_, (_, requested, free)): &(_, &(_, i64, i64))| free.saturating_mul(1000) / requested;
+    let (node, (resource, requested, free)) = short.max_by_key(closeness)?;
+    let (needs, free) = (amount(resource, *requested), amount(resource, *free));
+    Some(Explanation::Lacking(resource.clone(), needs, node.clone(), free))
 }
 
 /// Returns the filter plugin's message for a rejected node, with the free amounts, in English and
 /// Korean.
-fn said(refused: &explain::Refused) -> [SmolStr; 2] {
-    let message = refused.status.message();
-    if refused.short_of.is_empty() {
+fn rejection_message(rejection: &explain::Refused) -> [SmolStr; 2] {
+    let message = rejection.status.message();
+    if rejection.short_of.is_empty() {
         return [message.clone(), message];
     }
-    let free = refused.short_of.iter().map(|(resource, _, free)| {
+    let free = rejection.short_of.iter().map(|(resource, _, free)| {
         let free = amount(resource, *free);
         format!("{free} {resource}")
     });
@@ -97,7 +98,7 @@ fn amount(resource: &str, amount: i64) -> SmolStr {
 }
 
 /// Returns the factor that put `chosen` ahead of the runner-up.
-fn deciding(decision: &explain::Decision, chosen: &str) -> Deciding {
+fn deciding_factor(decision: &explain::Decision, chosen: &str) -> Deciding {
     if decision.feasible <= 1 {
         return Deciding::OnlyOne;
     }
@@ -110,8 +111,9 @@ fn deciding(decision: &explain::Decision, chosen: &str) -> Deciding {
     let Some((next_total, next)) = next.max_by_key(|(total, _)| *total) else {
         return Deciding::OnlyOne;
     };
-    let own = decision.verdicts.iter().find(|verdict| verdict.node == chosen).and_then(total);
-    if own == Some(next_total) {
+    let chosen_total =
+        decision.verdicts.iter().find(|verdict| verdict.node == chosen).and_then(total);
+    if chosen_total == Some(next_total) {
         return Deciding::Drawn;
     }
     let lead = |plugin: &str| {
@@ -129,7 +131,7 @@ fn deciding(decision: &explain::Decision, chosen: &str) -> Deciding {
 
 /// Returns whether a score plugin is shown: its scores differ by node, or it is one of the three
 /// main plugins.
-fn tells(decision: &explain::Decision, plugin: usize) -> bool {
+fn is_relevant(decision: &explain::Decision, plugin: usize) -> bool {
     let mut scores = decision.verdicts.iter().filter_map(|verdict| match &verdict.verdict {
         OnNode::Scored { scores, .. } => Some(scores[plugin].normalized),
         _ => None,

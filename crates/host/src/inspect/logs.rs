@@ -1,6 +1,6 @@
 //! A pod's container logs, as `kubectl logs` prints them.
 
-use crate::picture::Pictures;
+use crate::picture::PictureTracker;
 use orrery_api::{Body, Key};
 use orrery_cluster::Cluster;
 use orrery_view::subject::{ObjectId, Subject};
@@ -9,14 +9,14 @@ use orrery_view::subject::{ObjectId, Subject};
 const TAIL: i64 = 200;
 
 /// Returns the tail of a pod's logs, with a header per container if there are several.
-pub fn of(pictures: &Pictures, cluster: &Cluster, subject: &Subject) -> String {
+pub fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject) -> String {
     let Subject::Object(id) = subject else { return String::new() };
     let stored = |id: &ObjectId| pictures.stored(id).map(|(_, object)| object);
     let object = stored(id);
     let Some(Body::Pod(pod)) = object.as_ref().map(|object| object.body()) else {
         return String::new();
     };
-    let host = cluster.places().host(&pod.spec.node_name);
+    let host = cluster.topology().host(&pod.spec.node_name);
     let Some(kubelet) = host.and_then(|host| cluster.kubelet(host)) else { return String::new() };
     let log = |name: &orrery_api::Str| {
         let container = (Key::new(&id.namespace, &id.name), name.clone());

@@ -2,64 +2,65 @@
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
-use crate::names::{instant, place_at};
-use crate::{deeds, flights};
-use orrery_cluster::{Cluster, Payload, Record, Said, Summary};
+use crate::names::{address_location, instant};
+use crate::{events, flights};
+use orrery_cluster::{Cluster, Payload, PayloadSummary, Record, Summary};
 use orrery_etcd::raft::{Context, Entry, MessageType};
 use orrery_network::Packet;
 use orrery_sim::{RecordId, Time};
+use orrery_view::i18n::raft_terms;
 use orrery_view::inspector::{Field, InspectorView, Value};
 use orrery_view::raft::{MessageField, MessageView};
-use orrery_view::subject::{MessageId, Place, Subject};
-use orrery_view::words::raft_terms;
+use orrery_view::subject::{Location, MessageId, Subject};
 
-use super::{Source, bare, field, summary, text, why};
+use super::{InspectContext, causes, empty_view, field, summary, text};
 
-pub fn view(source: Source<'_>, id: MessageId) -> InspectorView {
-    let known = match id {
-        MessageId::UnderWay(number) => under_way(source, number),
-        MessageId::Arrived(record) => arrived(source, RecordId(record)),
+pub fn view(ctx: InspectContext<'_>, id: MessageId) -> InspectorView {
+    let found = match id {
+        MessageId::UnderWay(number) => in_flight(ctx, number),
+        MessageId::Arrived(record) => delivered(ctx, RecordId(record)),
     };
     let subject = Subject::Message(id);
-    match known {
+    match found {
         Some(view) => InspectorView { subject, ..view },
-        None => InspectorView { gone: true, ..bare(subject, "message", "Message", "") },
+        None => InspectorView { gone: true, ..empty_view(subject, "message", "Message", "") },
     }
 }
 
-fn under_way(source: Source<'_>, number: u64) -> Option<InspectorView> {
-    let cluster = source.session.cluster();
+fn in_flight(ctx: InspectContext<'_>, number: u64) -> Option<InspectorView> {
+    let cluster = ctx.session.cluster();
     let packet = flights::find(cluster, number)?;
-    let summary = Summary { from: packet.from, to: packet.to, said: Said::of(&packet.payload) };
-    let mut fields = ends(cluster, &summary);
+    let summary =
+        Summary { from: packet.from, to: packet.to, said: PayloadSummary::of(&packet.payload) };
+    let mut fields = common_fields(cluster, &summary);
     fields.push(field("Transport", text(format!("{:?}", packet.via))));
     Some(InspectorView {
         message: raft_message(cluster, packet, flights::arrival(cluster, number)),
-        ..told(source, &summary, fields, packet.cause)
+        ..build_view(ctx, &summary, fields, packet.cause)
     })
 }
 
 /// Returns the view of a delivered or lost message. Its record has less detail than the packet, but
 /// has the arrival time.
-fn arrived(source: Source<'_>, id: RecordId) -> Option<InspectorView> {
-    let cluster = source.session.cluster();
-    let record = source.session.timeline().get(id)?;
+fn delivered(ctx: InspectContext<'_>, id: RecordId) -> Option<InspectorView> {
+    let cluster = ctx.session.cluster();
+    let record = ctx.session.timeline().get(id)?;
     let (summary, end) = match &record.payload {
         Record::Message(summary) => (summary, "Arrived"),
         Record::Lost(summary) => (summary, "Lost"),
         _ => return None,
     };
-    let mut fields = ends(cluster, summary);
+    let mut fields = common_fields(cluster, summary);
     let when = orrery_view::format::instant(instant(cluster, record.time));
     fields.push(field(end, text(when)));
-    Some(told(source, summary, fields, id))
+    Some(build_view(ctx, summary, fields, id))
 }
 
 /// Returns the sender, receiver and content fields.
-fn ends(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
+fn common_fields(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
     let end = |address| {
-        let place: Place = place_at(address, cluster.places());
-        Value::Link(place.label().into(), place.into())
+        let location: Location = address_location(address, cluster.topology());
+        Value::Link(location.label().into(), location.into())
     };
     vec![
         field("From", end(summary.from)),
@@ -68,18 +69,18 @@ fn ends(cluster: &Cluster, summary: &Summary) -> Vec<Field> {
     ]
 }
 
-fn told(
-    source: Source<'_>,
+fn build_view(
+    ctx: InspectContext<'_>,
     summary: &Summary,
     fields: Vec<Field>,
     cause: RecordId,
 ) -> InspectorView {
     InspectorView {
-        causes: why::chain(source, cause),
+        causes: causes::chain(ctx, cause),
         summary: vec![summary::section("", fields)],
-        ..bare(
+        ..empty_view(
             Subject::Message(MessageId::Arrived(cause.0)),
-            &deeds::label(&summary.said),
+            &events::label(&summary.said),
             "Message",
             "",
         )
@@ -95,21 +96,21 @@ fn raft_message(
     use MessageField as F;
     let Payload::Peer(peer) = &packet.payload else { return None };
     let message = &peer.message;
-    let name = |host| cluster.places().name(host).clone();
+    let name = |host| cluster.topology().name(host).clone();
     let mut fields = vec![
         (F::Type, message.kind.to_smolstr()),
         (F::From, format_smolstr!("{:x} ({})", message.from, name(packet.from.host))),
         (F::To, format_smolstr!("{:x} ({})", message.to, name(packet.to.host))),
         (F::Term, message.term.to_smolstr()),
     ];
-    let is_of_log = matches!(
+    let has_log_position = matches!(
         message.kind,
         MessageType::MsgApp
             | MessageType::MsgVote
             | MessageType::MsgPreVote
             | MessageType::MsgAppResp
     );
-    if is_of_log {
+    if has_log_position {
         fields.push((F::LogTerm, message.log_term.to_smolstr()));
         fields.push((F::Index, message.index.to_smolstr()));
     }

@@ -1,15 +1,15 @@
 //! The inspector (Details panel): builds the view of the selection, again only when its inputs
 //! change.
 
+mod causes;
+mod component;
 mod decision;
-mod doing;
-pub mod follow;
 pub mod logs;
 mod message;
 mod object;
-mod place;
+mod queues;
 mod summary;
-mod why;
+pub mod trace;
 mod write;
 
 use std::sync::Arc;
@@ -18,44 +18,44 @@ use smol_str::{SmolStr, ToSmolStr};
 
 use orrery_cluster::{BranchId, Command, Session};
 use orrery_sim::RecordId;
-use orrery_view::inspector::{Doing, Field, InspectorView, StoryView, Value};
+use orrery_view::inspector::{ComponentActivity, Field, InspectorView, Value, WalkthroughView};
 use orrery_view::node::MasterView;
-use orrery_view::subject::{MessageId, ObjectId, Place, Subject};
-use orrery_view::telling::Step;
+use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
+use orrery_view::walkthrough::Step;
 
 use super::flights;
 use super::history::History;
+use super::lesson::Lesson;
 use super::network::calls::Calls;
-use super::picture::Pictures;
-use super::tale::Tale;
-use follow::Following;
+use super::picture::PictureTracker;
+use trace::CommandTrace;
 
 /// The selection and the cached state behind its view.
 #[derive(Default)]
 pub struct Inspector {
     subject: Option<Subject>,
-    seen: Option<Seen>,
+    key: Option<ViewKey>,
     /// The trace of the selected command.
-    following: Option<Following>,
+    trace: Option<CommandTrace>,
     /// The network calls, read lazily.
     calls: Calls,
     /// The session's lesson, if it has one.
-    pub tale: Option<Tale>,
+    pub lesson: Option<Lesson>,
     /// The cached walkthrough and the key that it was built for.
-    story: Option<(Seen, Arc<StoryView>)>,
+    walkthrough: Option<(ViewKey, Arc<WalkthroughView>)>,
     /// The last cause chain computed, with its subject and branch.
     causes: Option<(Subject, BranchId, Vec<Step>)>,
 }
 
 /// The inputs of a view; the view is rebuilt when they change.
 #[derive(Clone, PartialEq)]
-enum Seen {
+enum ViewKey {
     /// Nothing is selected.
     Nothing,
     /// An object, its mod revision and its number of Events.
     Object(ObjectId, u64, usize),
     /// A component, its host's state, its mirror pod's revision and Event count, and its queues.
-    Place(Place, Option<MasterView>, u64, usize, Option<Doing>),
+    Component(Location, Option<MasterView>, u64, usize, Option<ComponentActivity>),
     /// A message, and whether it can still be found.
     Message(MessageId, bool),
     /// A command number, the branch and the version of its trace.
@@ -68,9 +68,9 @@ enum Seen {
 
 /// The data that inspector views are built from.
 #[derive(Clone, Copy)]
-pub struct Source<'a> {
+pub struct InspectContext<'a> {
     pub session: &'a Session,
-    pub pictures: &'a Pictures,
+    pub pictures: &'a PictureTracker,
     pub history: &'a History,
 }
 
@@ -78,40 +78,40 @@ impl Inspector {
     /// Changes the selection and invalidates the cached views.
     pub fn select(&mut self, subject: Option<Subject>) {
         self.subject = subject;
-        self.seen = None;
-        self.story = None;
+        self.key = None;
+        self.walkthrough = None;
     }
 
     /// Returns whether a lesson is open.
-    pub fn tells(&self) -> bool {
-        self.tale.is_some() && self.subject.is_some()
+    pub fn is_in_lesson(&self) -> bool {
+        self.lesson.is_some() && self.subject.is_some()
     }
 
     /// Returns whether something other than the open lesson is selected.
-    pub fn looks_aside(&self) -> bool {
-        self.tells() && self.subject != Some(Subject::Script)
+    pub fn is_away_from_lesson(&self) -> bool {
+        self.is_in_lesson() && self.subject != Some(Subject::Script)
     }
 
     /// Returns the view if it has changed since the last call; `Some(None)` if nothing is selected.
-    pub fn look(
+    pub fn update(
         &mut self,
         session: &Session,
-        pictures: &Pictures,
+        pictures: &PictureTracker,
         history: &History,
     ) -> Option<Option<Arc<InspectorView>>> {
-        let source = Source { session, pictures, history };
-        self.follow(session);
-        let seen = self.seen_now(source);
-        if self.seen.as_ref() == Some(&seen) {
+        let ctx = InspectContext { session, pictures, history };
+        self.update_trace(session);
+        let key = self.view_key(ctx);
+        if self.key.as_ref() == Some(&key) {
             return None;
         }
-        self.seen = Some(seen);
+        self.key = Some(key);
         let mut view = self.subject.clone().map(|subject| match &subject {
-            Subject::Object(id) => object::view(source, id),
-            Subject::Place(place) => place::view(source, place),
-            Subject::Message(id) => message::view(source, *id),
+            Subject::Object(id) => object::view(ctx, id),
+            Subject::Place(location) => component::view(ctx, location),
+            Subject::Message(id) => message::view(ctx, *id),
             Subject::Command(_) | Subject::Request(_) | Subject::Script => {
-                self.told(subject, session)
+                self.walkthrough_view(subject, session)
             }
         });
         if let Some(view) = &mut view {
@@ -125,8 +125,8 @@ impl Inspector {
     fn keep_causes(&mut self, view: &mut InspectorView, session: &Session) {
         let (branch, here) = (session.active(), session.cluster().moment().position);
         match &self.causes {
-            Some((subject, known, causes))
-                if (subject, *known) == (&view.subject, branch)
+            Some((subject, cached_branch, causes))
+                if (subject, *cached_branch) == (&view.subject, branch)
                     && causes.last().is_some_and(|last| last.position > here) =>
             {
                 view.causes.clone_from(causes);
@@ -137,7 +137,7 @@ impl Inspector {
 
     /// Returns the network calls, reading any new records first.
     pub fn calls(&mut self, session: &Session) -> &Calls {
-        self.calls.follow(session);
+        self.calls.update(session);
         &self.calls
     }
 
@@ -150,118 +150,126 @@ impl Inspector {
     }
 
     /// Resets the inspector for a new session.
-    pub fn forget(&mut self) {
+    pub fn reset(&mut self) {
         *self = Self::default();
     }
 
     /// Reads new records into the trace of the selected command or request.
-    fn follow(&mut self, session: &Session) {
+    fn update_trace(&mut self, session: &Session) {
         if self.request().is_some() {
-            self.calls.follow(session);
+            self.calls.update(session);
         }
         let Some(Subject::Command(number)) = self.subject else {
-            self.following = None;
+            self.trace = None;
             return;
         };
         let number = number as usize;
-        if !self.following.as_ref().is_some_and(|story| story.is_of(session, number)) {
-            self.following = Following::new(session, number);
+        if !self.trace.as_ref().is_some_and(|trace| trace.is_valid_for(session, number)) {
+            self.trace = CommandTrace::new(session, number);
         }
-        self.following.iter_mut().for_each(|story| story.follow(session));
+        self.trace.iter_mut().for_each(|trace| trace.update(session));
     }
 
     /// Returns the walkthrough of the selected command, request or lesson, rebuilding it only when
     /// it has grown.
-    pub fn story(&mut self, session: &Session) -> Option<Arc<StoryView>> {
-        self.follow(session);
-        let seen = self.story_now(session)?;
-        if self.story.as_ref().is_none_or(|(known, _)| *known != seen) {
-            let story = match &seen {
-                Seen::Command(number, ..) => {
-                    let title = line_of(session, *number);
-                    let story = self.following.as_ref()?.view();
-                    StoryView { title: [title.clone(), title], ..story }
+    pub fn walkthrough(&mut self, session: &Session) -> Option<Arc<WalkthroughView>> {
+        self.update_trace(session);
+        let key = self.walkthrough_key(session)?;
+        if self.walkthrough.as_ref().is_none_or(|(cached_key, _)| *cached_key != key) {
+            let walkthrough = match &key {
+                ViewKey::Command(number, ..) => {
+                    let title = command_text(session, *number);
+                    let walkthrough = self.trace.as_ref()?.view();
+                    WalkthroughView { title: [title.clone(), title], ..walkthrough }
                 }
-                Seen::Request(number, ..) => {
-                    self.calls.get(RecordId(*number))?.story(session.cluster())
+                ViewKey::Request(number, ..) => {
+                    self.calls.get(RecordId(*number))?.walkthrough(session.cluster())
                 }
-                _ => self.tale.as_ref()?.view(session),
+                _ => self.lesson.as_ref()?.view(session),
             };
-            self.story = Some((seen, Arc::new(story)));
+            self.walkthrough = Some((key, Arc::new(walkthrough)));
         }
-        self.story.as_ref().map(|(_, story)| story.clone())
+        self.walkthrough.as_ref().map(|(_, walkthrough)| walkthrough.clone())
     }
 
-    fn told(&mut self, subject: Subject, session: &Session) -> InspectorView {
-        let story = self.story(session).map(|story| StoryView::clone(&story));
-        let title = match (&subject, &story) {
-            (Subject::Command(number), _) => line_of(session, *number),
-            (_, story) => story.as_ref().map(|story| story.title[0].clone()).unwrap_or_default(),
+    fn walkthrough_view(&mut self, subject: Subject, session: &Session) -> InspectorView {
+        let walkthrough =
+            self.walkthrough(session).map(|walkthrough| WalkthroughView::clone(&walkthrough));
+        let title = match (&subject, &walkthrough) {
+            (Subject::Command(number), _) => command_text(session, *number),
+            (_, walkthrough) => walkthrough
+                .as_ref()
+                .map(|walkthrough| walkthrough.title[0].clone())
+                .unwrap_or_default(),
         };
-        InspectorView { gone: story.is_none(), story, ..bare(subject, &title, "", "") }
+        InspectorView {
+            gone: walkthrough.is_none(),
+            walkthrough,
+            ..empty_view(subject, &title, "", "")
+        }
     }
 
     /// Returns the cache key of the selected walkthrough.
-    fn story_now(&self, session: &Session) -> Option<Seen> {
+    fn walkthrough_key(&self, session: &Session) -> Option<ViewKey> {
         match self.subject.as_ref()? {
-            Subject::Script => Some(Seen::Script(session.active())),
+            Subject::Script => Some(ViewKey::Script(session.active())),
             Subject::Command(number) => {
-                let version = self.following.as_ref().map_or(0, Following::version);
-                Some(Seen::Command(*number, session.active(), version))
+                let version = self.trace.as_ref().map_or(0, CommandTrace::version);
+                Some(ViewKey::Command(*number, session.active(), version))
             }
             Subject::Request(number) => {
                 let hops = self.calls.get(RecordId(*number)).map_or(0, |call| call.hops.len());
-                Some(Seen::Request(*number, session.active(), hops))
+                Some(ViewKey::Request(*number, session.active(), hops))
             }
             _ => None,
         }
     }
 
-    fn seen_now(&self, source: Source<'_>) -> Seen {
+    fn view_key(&self, ctx: InspectContext<'_>) -> ViewKey {
         match &self.subject {
-            None => Seen::Nothing,
+            None => ViewKey::Nothing,
             Some(Subject::Object(id)) => {
-                let revision = source.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
-                Seen::Object(id.clone(), revision, source.pictures.events_of(id).count())
+                let revision = ctx.pictures.stored(id).map_or(0, |(kv, _)| kv.mod_revision);
+                ViewKey::Object(id.clone(), revision, ctx.pictures.events_of(id).count())
             }
-            Some(Subject::Place(place)) => {
-                let Place::Part(host, part) = place else {
-                    return Seen::Place(place.clone(), None, 0, 0, None);
+            Some(Subject::Place(location)) => {
+                let Location::Part(host, part) = location else {
+                    return ViewKey::Component(location.clone(), None, 0, 0, None);
                 };
-                let (pictures, pod) = (source.pictures, place::mirror(host, *part));
-                let master = pictures.shown().masters.get(host).cloned();
+                let (pictures, pod) = (ctx.pictures, component::mirror_pod(host, *part));
+                let master = pictures.current().masters.get(host).cloned();
                 let revision = pictures.stored(&pod).map_or(0, |(kv, _)| kv.mod_revision);
                 let events = pictures.events_of(&pod).count();
-                let doing = doing::of(source, host, *part);
-                Seen::Place(place.clone(), master, revision, events, doing)
+                let activity = queues::of(ctx, host, *part);
+                ViewKey::Component(location.clone(), master, revision, events, activity)
             }
             Some(Subject::Message(id)) => {
-                let there = match id {
+                let exists = match id {
                     MessageId::UnderWay(number) => {
-                        flights::find(source.session.cluster(), *number).is_some()
+                        flights::find(ctx.session.cluster(), *number).is_some()
                     }
                     MessageId::Arrived(_) => true,
                 };
-                Seen::Message(*id, there)
+                ViewKey::Message(*id, exists)
             }
             Some(Subject::Command(_) | Subject::Request(_) | Subject::Script) => {
-                self.story_now(source.session).unwrap_or(Seen::Nothing)
+                self.walkthrough_key(ctx.session).unwrap_or(ViewKey::Nothing)
             }
         }
     }
 }
 
 /// Returns the typed line of command `number`, or the text form of any other command.
-fn line_of(session: &Session, number: u32) -> SmolStr {
-    let given = session.commands().get(number as usize);
-    given.map_or_else(SmolStr::default, |given| match &*given.command {
+fn command_text(session: &Session, number: u32) -> SmolStr {
+    let issued = session.commands().get(number as usize);
+    issued.map_or_else(SmolStr::default, |issued| match &*issued.command {
         Command::Type { line } => line.into(),
         command => command.to_smolstr(),
     })
 }
 
 /// Returns a view that has only a header.
-fn bare(subject: Subject, title: &str, kind: &str, namespace: &str) -> InspectorView {
+fn empty_view(subject: Subject, title: &str, kind: &str, namespace: &str) -> InspectorView {
     InspectorView {
         subject,
         title: title.into(),
@@ -272,9 +280,9 @@ fn bare(subject: Subject, title: &str, kind: &str, namespace: &str) -> Inspector
         answer: None,
         decision: None,
         message: None,
-        doing: None,
+        activity: None,
         causes: Vec::new(),
-        story: None,
+        walkthrough: None,
         write: None,
         summary: Vec::new(),
         yaml: String::new(),

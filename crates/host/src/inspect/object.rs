@@ -14,30 +14,30 @@ use orrery_scheduler::{self as scheduler, explain};
 use orrery_sim::{Duration, RecordId, SharedSort, Time};
 use orrery_view::inspector::{EventView, InspectorView};
 use orrery_view::node::Power;
-use orrery_view::story::{Actor, Answer, Deed};
+use orrery_view::story::{ActivityEvent, Actor, Explanation};
 use orrery_view::subject::ObjectId;
-use orrery_view::telling::Step;
+use orrery_view::walkthrough::Step;
 
-use super::{Source, bare, decision, summary, why, write};
+use super::{InspectContext, causes, decision, empty_view, summary, write};
 
-pub fn view(source: Source<'_>, id: &ObjectId) -> InspectorView {
-    let cluster = source.session.cluster();
-    let Some((kv, object)) = source.pictures.stored(id) else { return gone(source, id) };
+pub fn view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
+    let cluster = ctx.session.cluster();
+    let Some((kv, object)) = ctx.pictures.stored(id) else { return absent_view(ctx, id) };
     let explained = match object.body() {
-        Body::Pod(_) => decided(source, &object),
+        Body::Pod(_) => scheduling_decision(ctx, &object),
         _ => None,
     };
-    let causes = why::chain(source, start(source, id, kv, &object));
-    let view = bare(id.clone().into(), &id.name, &id.kind, &id.namespace);
+    let causes = causes::chain(ctx, chain_end(ctx, id, kv, &object));
+    let view = empty_view(id.clone().into(), &id.name, &id.kind, &id.namespace);
     InspectorView {
-        state: state(source, id, &object),
-        answer: answer(source, id, &object, explained, &causes),
+        state: state(ctx, id, &object),
+        answer: explanation(ctx, id, &object, explained, &causes),
         decision: explained.map(decision::table),
         causes,
-        write: write::of(source, kv, &object),
+        write: write::of(ctx, kv, &object),
         summary: summary::sections(&object, cluster.now()),
         yaml: yaml(&object),
-        events: events(source, id),
+        events: events(ctx, id),
         ..view
     }
 }
@@ -50,19 +50,19 @@ pub fn yaml(object: &Object) -> String {
 }
 
 /// Returns the view of an absent object: the causes of its deletion, and its Events.
-fn gone(source: Source<'_>, id: &ObjectId) -> InspectorView {
-    let view = bare(id.clone().into(), &id.name, &id.kind, &id.namespace);
-    let now = source.session.cluster().next_record();
+fn absent_view(ctx: InspectContext<'_>, id: &ObjectId) -> InspectorView {
+    let view = empty_view(id.clone().into(), &id.name, &id.kind, &id.namespace);
+    let now = ctx.session.cluster().next_record();
     let key = Key::new(&id.namespace, &id.name);
-    let end = resource_of(&id.kind).and_then(|kind| why::written(now, kind, &key, source));
-    let causes = end.map(|end| why::chain(source, end)).unwrap_or_default();
-    InspectorView { gone: true, causes, events: events(source, id), ..view }
+    let end = resource_of(&id.kind).and_then(|kind| causes::last_write(now, kind, &key, ctx));
+    let causes = end.map(|end| causes::chain(ctx, end)).unwrap_or_default();
+    InspectorView { gone: true, causes, events: events(ctx, id), ..view }
 }
 
 /// Returns the write that the cause chain ends with: the latest for pods and NotReady nodes, whose
 /// current state matters, and the creation for other objects.
-fn start(
-    source: Source<'_>,
+fn chain_end(
+    ctx: InspectContext<'_>,
     id: &ObjectId,
     kv: &Arc<KeyValue<Stored>>,
     object: &Object,
@@ -70,13 +70,16 @@ fn start(
     let lost = matches!(object.body(), Body::Node(node) if !node.is_ready());
     let latest = matches!(object.body(), Body::Pod(_)) || lost;
     let revision = if latest { kv.mod_revision } else { kv.create_revision };
-    why::written_at(revision, id, source).unwrap_or(RecordId::NONE)
+    causes::write_at(revision, id, ctx).unwrap_or(RecordId::NONE)
 }
 
 /// Returns the last scheduling decision for a pod as of the displayed time.
-fn decided<'a>(source: Source<'a>, object: &Object) -> Option<&'a explain::Decision> {
-    let session = source.session;
-    let record = source.history.decision(session, object.uid())?;
+fn scheduling_decision<'a>(
+    ctx: InspectContext<'a>,
+    object: &Object,
+) -> Option<&'a explain::Decision> {
+    let session = ctx.session;
+    let record = ctx.history.decision(session, object.uid())?;
     match &session.timeline().get(record)?.payload {
         Record::Scheduler(_, scheduler::Record::Decided(decision)) => Some(decision),
         _ => None,
@@ -84,68 +87,68 @@ fn decided<'a>(source: Source<'a>, object: &Object) -> Option<&'a explain::Decis
 }
 
 fn state(
-    source: Source<'_>,
+    ctx: InspectContext<'_>,
     id: &ObjectId,
     object: &Object,
-) -> Option<(orrery_view::pod::PodLook, smol_str::SmolStr)> {
-    let shown = source.pictures.shown();
+) -> Option<(orrery_view::pod::PodDisplayState, smol_str::SmolStr)> {
+    let picture = ctx.pictures.current();
     match object.body() {
         Body::Pod(_) => {
-            let pod = shown.pods.get(&pod_id(object))?;
+            let pod = picture.pods.get(&pod_id(object))?;
             Some((pod.look, pod.status.clone()))
         }
         Body::Node(node) => {
             let condition = nodes::condition(node);
-            let status = shown.workers.get(&id.name).map_or(condition.word(), |it| it.status());
-            Some((condition.look(), status.into()))
+            let status = picture.workers.get(&id.name).map_or(condition.label(), |it| it.status());
+            Some((condition.display_state(), status.into()))
         }
         _ => None,
     }
 }
 
-fn answer(
-    source: Source<'_>,
+fn explanation(
+    ctx: InspectContext<'_>,
     id: &ObjectId,
     object: &Object,
     explained: Option<&explain::Decision>,
     causes: &[Step],
-) -> Option<Answer> {
-    let shown = source.pictures.shown();
+) -> Option<Explanation> {
+    let picture = ctx.pictures.current();
     match (object.body(), explained) {
-        (Body::Pod(_), Some(explained)) => Some(decision::answer(explained)),
+        (Body::Pod(_), Some(explained)) => Some(decision::explanation(explained)),
         (Body::Pod(pod), None) if pod.is_assigned() => {
-            Some(Answer::Named(pod.spec.node_name.clone()))
+            Some(Explanation::Named(pod.spec.node_name.clone()))
         }
         (Body::Node(_), _) => {
-            let worker = shown.workers.get(&id.name).map(|worker| worker.power);
-            let master = shown.masters.get(&id.name).map(|master| master.power);
+            let worker = picture.workers.get(&id.name).map(|worker| worker.power);
+            let master = picture.masters.get(&id.name).map(|master| master.power);
             match worker.or(master) {
-                Some(Power::Off) => Some(Answer::StoppedByYou),
-                _ => Some(Answer::Serving(source.pictures.pods_on(&id.name) as u32)),
+                Some(Power::Off) => Some(Explanation::StoppedByYou),
+                _ => Some(Explanation::Serving(ctx.pictures.pods_on(&id.name) as u32)),
             }
         }
-        _ => match shown.objects.get(id).and_then(|object| object.ready) {
-            Some((ready, wanted)) => Some(Answer::Progress(ready, wanted)),
-            None => because(causes),
+        _ => match picture.objects.get(id).and_then(|object| object.ready) {
+            Some((ready, desired)) => Some(Explanation::Progress(ready, desired)),
+            None => explain_by_cause(causes),
         },
     }
 }
 
 /// Explains an object by the user action behind it, or else by the component that created it.
-fn because(causes: &[Step]) -> Option<Answer> {
-    let made = || {
-        let made = causes.last().and_then(Step::deed);
-        made.filter(|deed| !matches!(deed, Deed::Created(Actor::Client(_), ..)))
+fn explain_by_cause(causes: &[Step]) -> Option<Explanation> {
+    let creation = || {
+        let creation = causes.last().and_then(Step::event);
+        creation.filter(|event| !matches!(event, ActivityEvent::Created(Actor::Client(_), ..)))
     };
-    let deed = why::first_deed(causes).or_else(made)?;
-    Some(Answer::Because(Box::new(deed.clone())))
+    let event = causes::user_action(causes).or_else(creation)?;
+    Some(Explanation::Because(Box::new(event.clone())))
 }
 
 /// Returns the Events that involve an object, newest first.
-pub fn events(source: Source<'_>, id: &ObjectId) -> Vec<EventView> {
-    let start = source.session.cluster().config().start;
+pub fn events(ctx: InspectContext<'_>, id: &ObjectId) -> Vec<EventView> {
+    let start = ctx.session.cluster().config().start;
     let since = |time: Time| time.since(start);
-    let mut events: Vec<(u64, EventView)> = source
+    let mut events: Vec<(u64, EventView)> = ctx
         .pictures
         .events_of(id)
         .filter_map(|object| {

@@ -4,7 +4,7 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::nodes::taint;
-use crate::pods::owned_by;
+use crate::pods::owner_id;
 use orrery_api::types::{Container, ContainerStatus, Node, Pod, ResourceList};
 use orrery_api::{Body, Object, StrMap};
 use orrery_apiserver::printers;
@@ -58,7 +58,7 @@ fn general(object: &Object, now: Time) -> Vec<Field> {
         })
         .collect();
     if let Some(owner) = object.meta().controller() {
-        fields.push(field("Controlled By", link(owned_by(object, owner))));
+        fields.push(field("Controlled By", link(owner_id(object, owner))));
     }
     if let Body::Node(node) = object.body() {
         fields.extend(taints(node));
@@ -133,6 +133,6 @@ fn conditions_of<'a>(
 }
 
 /// Returns a field that links to a host.
-pub fn host_line(name: &str) -> Field {
+pub fn host_field(name: &str) -> Field {
     field("Host", Value::Link(name.into(), Subject::node(name)))
 }

@@ -9,7 +9,9 @@ use std::sync::Arc;
 use crate::names::instant;
 use orrery_api::types::Uid;
 use orrery_api::{Key, rpc};
-use orrery_cluster::{BranchId, Component, Hop, Record, Said, Session, Summary, Timer, Trouble};
+use orrery_cluster::{
+    BranchId, CallError, Component, Hop, PayloadSummary, Record, Session, Summary, Timer,
+};
 use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
 use orrery_sim::{Address, Duration, HostId, RecordId, VecMap};
 use orrery_timeline as timeline;
@@ -30,9 +32,9 @@ pub struct Calls {
     /// The calls, by the record of their first hop.
     all: VecMap<RecordId, Call>,
     /// The first hop of each call, by the record of its last hop.
-    ends: VecMap<RecordId, RecordId>,
+    by_last_hop: VecMap<RecordId, RecordId>,
     /// The pod of the latest exec or attach on each node, which receives typed input.
-    entered: VecMap<HostId, Key>,
+    exec_pods: VecMap<HostId, Key>,
     /// Pod keys by UID, since kubelet timers carry only the UID.
     names: VecMap<Uid, Key>,
 }
@@ -45,15 +47,15 @@ pub struct Call {
     /// The calling pod; `None` for the user's machine.
     pub caller: Option<Key>,
     /// An id shared by all calls from one run of a program.
-    pub errand: RecordId,
-    pub hops: Vec<Told>,
+    pub run_id: RecordId,
+    pub hops: Vec<TimedHop>,
     /// The record of the last hop.
     last: RecordId,
 }
 
 /// A hop with its place on the timeline.
 #[derive(Clone, Debug)]
-pub struct Told {
+pub struct TimedHop {
     /// Time since the simulation started.
     pub at: Duration,
     /// The first timeline position at which the hop is visible.
@@ -62,36 +64,36 @@ pub struct Told {
 }
 
 /// The cause of a hop.
-enum Cause {
+enum HopCause {
     /// The previous hop of the call with this id.
     Hop(RecordId),
     /// A program starting a new call; `before` is its previous call, if any.
-    Program { pod: Option<Key>, before: Option<RecordId>, errand: RecordId },
+    Program { pod: Option<Key>, before: Option<RecordId>, run_id: RecordId },
 }
 
 impl Call {
     /// Returns whether the call has received a response or failed.
-    pub fn is_over(&self) -> bool {
-        let last = self.hops.last().map(|told| &*told.hop);
+    pub fn is_finished(&self) -> bool {
+        let last = self.hops.last().map(|timed| &*timed.hop);
         matches!(last, Some(Hop::Answered(..) | Hop::Failed(_)))
     }
 }
 
 impl Calls {
     /// Reads the new records.
-    pub fn follow(&mut self, session: &Session) {
+    pub fn update(&mut self, session: &Session) {
         let records = session.timeline();
         if self.branch != session.active() || self.next > records.next_id() {
             *self = Self { branch: session.active(), ..Self::default() };
         }
-        for (id, record) in records.lasting(self.next) {
+        for (id, record) in records.retained_from(self.next) {
             match &record.payload {
                 Record::Message(message) => {
-                    if let Said::Request(what) = &message.said
-                        && matches!(what.part, rpc::Part::Exec | rpc::Part::Attach)
+                    if let PayloadSummary::Request(request) = &message.said
+                        && matches!(request.part, rpc::Part::Exec | rpc::Part::Attach)
                         && is_kubelet(session, message.to)
                     {
-                        self.entered.insert(message.to.host, what.key.clone());
+                        self.exec_pods.insert(message.to.host, request.key.clone());
                     }
                 }
                 Record::Kubelet(
@@ -124,85 +126,88 @@ impl Calls {
         session: &Session,
     ) {
         let at = instant(session.cluster(), record.time);
-        let told = Told { at, position: record.position + 1, hop: hop.clone() };
-        let begun = match self.cause(record.causes.trigger, host, hop, session) {
-            Cause::Hop(begun) => begun,
-            Cause::Program { pod, before, errand } => {
+        let timed = TimedHop { at, position: record.position + 1, hop: hop.clone() };
+        let call_id = match self.cause(record.causes.trigger, host, hop, session) {
+            HopCause::Hop(call_id) => call_id,
+            HopCause::Program { pod, before, run_id } => {
                 let before = before.and_then(|before| self.all.get(&before));
                 let caller = before.map_or(pod, |before| before.caller.clone());
-                let errand = before.map_or(errand, |before| before.errand);
-                self.all.insert(id, Call { host, caller, errand, hops: Vec::new(), last: id });
+                let run_id = before.map_or(run_id, |before| before.run_id);
+                self.all.insert(id, Call { host, caller, run_id, hops: Vec::new(), last: id });
                 id
             }
         };
-        if let Some(call) = self.all.get_mut(&begun) {
-            call.hops.push(told);
-            self.ends.remove(&std::mem::replace(&mut call.last, id));
-            self.ends.insert(id, begun);
+        if let Some(call) = self.all.get_mut(&call_id) {
+            call.hops.push(timed);
+            self.by_last_hop.remove(&std::mem::replace(&mut call.last, id));
+            self.by_last_hop.insert(id, call_id);
         }
         if self.all.len() > CALLS_MAX
             && let Some((_, oldest)) = self.all.pop_first()
         {
-            self.ends.remove(&oldest.last);
+            self.by_last_hop.remove(&oldest.last);
         }
     }
 
     /// Follows triggers back from a hop to the previous hop or to the calling program.
-    fn cause(&self, from: RecordId, host: HostId, hop: &Hop, session: &Session) -> Cause {
+    fn cause(&self, from: RecordId, host: HostId, hop: &Hop, session: &Session) -> HopCause {
         let is_end = matches!(hop, Hop::Answered(..) | Hop::Failed(_));
-        let (mut at, mut pod, mut is_awake) = (from, None, false);
-        let mut errand = from;
+        let (mut at, mut pod, mut has_resumed) = (from, None, false);
+        let mut run_id = from;
         for _ in 0..CAUSES_MAX {
-            if let Some(begun) = self.ends.get(&at)
-                && let Some(call) = self.all.get(begun).filter(|call| call.host == host)
+            if let Some(call_id) = self.by_last_hop.get(&at)
+                && let Some(call) = self.all.get(call_id).filter(|call| call.host == host)
             {
-                if at == from || (is_end && !is_awake && !call.is_over()) {
-                    return Cause::Hop(*begun);
+                if at == from || (is_end && !has_resumed && !call.is_finished()) {
+                    return HopCause::Hop(*call_id);
                 }
                 // A pod that serves one call may make calls of its own.
                 let is_same = pod.is_none() || pod == call.caller;
-                let before = is_same.then_some(*begun);
-                return Cause::Program { pod, before, errand };
+                let before = is_same.then_some(*call_id);
+                return HopCause::Program { pod, before, run_id };
             }
             let Some(record) = session.timeline().get(at) else { break };
             match &record.payload {
                 // The program resumed with the result of an earlier call.
                 Record::Timer(_, Timer::Kubelet(kubelet::Timer::Heard(_)) | Timer::Terminal(_)) => {
-                    is_awake = true;
+                    has_resumed = true;
                 }
                 Record::Timer(_, Timer::Kubelet(kubelet::Timer::Pod(uid))) => {
                     pod = pod.or_else(|| self.names.get(uid).cloned());
                 }
                 Record::Message(message) if message.to.host == host => {
-                    if let Some(spoken_to) = self.spoken_to(message, session) {
-                        (pod, errand) = (pod.or(Some(spoken_to)), at);
+                    if let Some(receiver) = self.receiving_pod(message, session) {
+                        (pod, run_id) = (pod.or(Some(receiver)), at);
                     }
                 }
                 // The connection broke, so the failure ends the host's pending call.
-                Record::Broken { .. } if matches!(hop, Hop::Failed(Trouble::Silent(_))) => {
-                    let waits = |it: &(&RecordId, &Call)| it.1.host == host && !it.1.is_over();
-                    if let Some((begun, _)) = self.all.iter().find(waits) {
-                        return Cause::Hop(*begun);
+                Record::Broken { .. } if matches!(hop, Hop::Failed(CallError::Silent(_))) => {
+                    let is_pending =
+                        |it: &(&RecordId, &Call)| it.1.host == host && !it.1.is_finished();
+                    if let Some((call_id, _)) = self.all.iter().find(is_pending) {
+                        return HopCause::Hop(*call_id);
                     }
                 }
                 _ => {}
             }
             at = record.causes.trigger;
         }
-        Cause::Program { pod, before: None, errand }
+        HopCause::Program { pod, before: None, run_id }
     }
 
     /// Returns the pod whose process receives `message`.
-    fn spoken_to(&self, message: &Summary, session: &Session) -> Option<Key> {
+    fn receiving_pod(&self, message: &Summary, session: &Session) -> Option<Key> {
         match &message.said {
-            Said::Request(what) if is_kubelet(session, message.to) => Some(what.key.clone()),
-            Said::More => self.entered.get(&message.to.host).cloned(),
+            PayloadSummary::Request(request) if is_kubelet(session, message.to) => {
+                Some(request.key.clone())
+            }
+            PayloadSummary::More => self.exec_pods.get(&message.to.host).cloned(),
             _ => None,
         }
     }
 }
 
 fn is_kubelet(session: &Session, address: Address) -> bool {
-    let component = session.cluster().places().component(address);
+    let component = session.cluster().topology().component(address);
     component == Some(Component::Kubelet(address.host))
 }

@@ -6,11 +6,11 @@
 //!
 //! Invariant: it costs nothing while the view is closed.
 
+mod call_view;
 pub mod calls;
-mod drawn;
+mod grid;
 mod rules;
 mod services;
-mod told;
 
 use smol_str::SmolStr;
 
@@ -19,72 +19,72 @@ use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
 use orrery_sim::{Duration, RecordId};
 use orrery_view::host::Change;
-use orrery_view::network::{Column, Freshness, NetworkView};
+use orrery_view::network::{Column, NetworkView, RulesSync};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 
-use super::host::{EngineHost, Turn};
-use super::names::stored_at;
+use super::host::{EngineHost, UpdateSlot};
+use super::names::id_from_store_key;
 use calls::Calls;
-use drawn::Drawing;
-use services::{Pod, Seen, Served};
+use grid::GridBuilder;
+use services::{InputVersions, PodWithIp, ServiceBackends};
 
 /// Maximum number of writes scanned for the oldest one that a node's kube-proxy has missed.
 const WRITES_MAX: usize = 2000;
 
 /// Network view state kept between updates.
 #[derive(Default)]
-pub struct Net {
+pub struct NetworkState {
     /// True while the Network view is open.
     pub open: bool,
     /// The node whose rules are displayed.
     pub rules_of: Option<SmolStr>,
-    seen: Seen,
-    served: Vec<Served>,
-    idle: Vec<Pod>,
+    versions: InputVersions,
+    backends: Vec<ServiceBackends>,
+    idle_clients: Vec<PodWithIp>,
 }
 
-impl Net {
+impl NetworkState {
     /// Returns fresh state for a view that has just been opened or closed.
     pub fn new(open: bool) -> Self {
         Self { open, ..Self::default() }
     }
 
     /// Returns the current view, with the path of the call whose first record is `selected`.
-    pub fn look(
+    pub fn update(
         &mut self,
         session: &Session,
         picture: &Picture,
         calls: &Calls,
-        chosen: Option<RecordId>,
+        selected: Option<RecordId>,
     ) -> NetworkView {
         let cluster = session.cluster();
-        let seen = services::seen(cluster);
+        let versions = services::input_versions(cluster);
         // While no apiserver is running, the last known Services stay.
-        if seen != self.seen && seen != Seen::default() {
-            self.seen = seen;
-            self.served = services::all(cluster, picture);
-            self.idle = services::idle(cluster, picture, &self.served);
+        if versions != self.versions && versions != InputVersions::default() {
+            self.versions = versions;
+            self.backends = services::all(cluster, picture);
+            self.idle_clients = services::idle_clients(cluster, picture, &self.backends);
         }
-        let drawing = Drawing {
+        let builder = GridBuilder {
             session,
             picture,
             calls,
-            chosen: chosen.and_then(|id| Some((id, calls.get(id)?))),
-            served: &self.served,
-            idle: &self.idle,
+            selected: selected.and_then(|id| Some((id, calls.get(id)?))),
+            backends: &self.backends,
+            idle_clients: &self.idle_clients,
         };
-        drawing.view(self.rules_of.as_ref())
+        builder.view(self.rules_of.as_ref())
     }
 }
 
 impl EngineHost {
     /// Emits the Network view if it is open and due.
-    pub(super) fn look_at_network(&mut self) {
-        if self.network.open && self.is_turn(Turn::Network) {
-            let (session, chosen) = (&self.session, self.inspector.request());
+    pub(super) fn emit_network(&mut self) {
+        if self.network.open && self.is_due(UpdateSlot::Network) {
+            let (session, selected) = (&self.session, self.inspector.request());
             let calls = self.inspector.calls(session);
-            let view = self.network.look(session, self.pictures.shown(), calls, chosen);
+            let view = self.network.update(session, self.pictures.current(), calls, selected);
             self.out.push(Change::Network(view.into()));
         }
     }
@@ -100,23 +100,25 @@ fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
 }
 
 /// Returns how stale a node's kube-proxy rules are.
-fn freshness(session: &Session, node: &str) -> Freshness {
+fn freshness(session: &Session, node: &str) -> RulesSync {
     let cluster = session.cluster();
-    let agent = cluster.places().host(node).and_then(|host| cluster.proxy(host));
-    let Some(agent) = agent.filter(|agent| agent.is_ready()) else { return Freshness::Missing };
+    let agent = cluster.topology().host(node).and_then(|host| cluster.proxy(host));
+    let Some(agent) = agent.filter(|agent| agent.is_ready()) else { return RulesSync::Missing };
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
-    let known = agent.is_behind_since(of(Resource::SERVICES), of(Resource::ENDPOINTSLICES));
-    let Some(known) = known else { return Freshness::Same };
+    let synced_revision =
+        agent.stale_revision(of(Resource::SERVICES), of(Resource::ENDPOINTSLICES));
+    let Some(synced_revision) = synced_revision else { return RulesSync::UpToDate };
     let records = session.timeline();
     let writes = records.writes_before(cluster.next_record()).take(WRITES_MAX);
-    let unknown = writes.take_while(|write| write.revision > known);
-    let told = unknown.filter_map(|write| records.get(write.record)).filter(|record| {
+    let missed = writes.take_while(|write| write.revision > synced_revision);
+    let relevant = missed.filter_map(|write| records.get(write.record)).filter(|record| {
         let Record::Etcd(_, etcd::Record::Written { key, .. }) = &record.payload else {
             return false;
         };
-        stored_at(key).is_some_and(|id| matches!(id.kind.as_str(), "Service" | "EndpointSlice"))
+        id_from_store_key(key)
+            .is_some_and(|id| matches!(id.kind.as_str(), "Service" | "EndpointSlice"))
     });
-    let behind = told.last().map(|record| cluster.now().since(record.time));
-    behind.map_or(Freshness::Same, |by: Duration| Freshness::Behind(by))
+    let lag = relevant.last().map(|record| cluster.now().since(record.time));
+    lag.map_or(RulesSync::UpToDate, |by: Duration| RulesSync::Stale(by))
 }

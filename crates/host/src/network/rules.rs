@@ -9,7 +9,7 @@ use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 use orrery_api::Key;
 use orrery_proxy::iptables::{Match, Rule as Written, Table, Target};
 use orrery_proxy::{Agent, Rules, nftables};
-use orrery_view::network::{Chain, NodeRules, Rule, When};
+use orrery_view::network::{Chain, NodeRules, Rule, RuleMatch};
 use orrery_view::subject::ObjectId;
 
 /// The entry chain for all Service traffic.
@@ -17,36 +17,36 @@ const SERVICES: &str = "KUBE-SERVICES";
 
 /// The rules that the selected request matched on a node.
 #[derive(Clone, Copy, Default)]
-pub struct Met<'a> {
+pub struct MatchedRules<'a> {
     /// The rules, in printed form.
     pub rules: &'a [SmolStr],
     /// The IP of the endpoint that they selected.
-    pub picks: &'a str,
+    pub endpoint_ip: &'a str,
 }
 
 /// Summarizes a node's rules for `services`.
-pub fn read(agent: &Agent, services: &[&ObjectId], met: Met<'_>) -> NodeRules {
+pub fn summarize(agent: &Agent, services: &[&ObjectId], matched: MatchedRules<'_>) -> NodeRules {
     let keys = services.iter().map(|id| Key::new(&id.namespace, &id.name));
     let mut chains = match agent.rules_of(&keys.collect::<Vec<_>>()) {
-        Rules::Iptables(tables) => of_tables(&tables.nat, met),
-        Rules::Nftables(table) => of_table(&table, met),
+        Rules::Iptables(tables) => from_iptables(&tables.nat, matched),
+        Rules::Nftables(table) => from_nftables(&table, matched),
     };
     chains.retain(|chain| !chain.rules.is_empty());
     NodeRules { node: agent.node().name.clone(), chains }
 }
 
 /// Summarizes iptables mode: `KUBE-SERVICES` and the `KUBE-SVC-*` chains that select an endpoint.
-fn of_tables(nat: &Table, met: Met<'_>) -> Vec<Chain> {
+fn from_iptables(nat: &Table, matched: MatchedRules<'_>) -> Vec<Chain> {
     let rule = |chain: &str, rule: &Written, when, to: SmolStr| {
         let printed = format_smolstr!("-A {chain}{rule}");
-        Rule { when, to, is_hit: met.rules.contains(&printed), printed }
+        Rule { condition: when, to, is_matched: matched.rules.contains(&printed), text: printed }
     };
     let portals = nat.rules(SERVICES).iter().filter_map(|portal| {
         let port = portal.matches.iter().find_map(|one| match one {
             Match::Header(_, port) => *port,
             _ => None,
         });
-        let when = When::To(portal.to?.address().to_smolstr(), port?);
+        let when = RuleMatch::To(portal.to?.address().to_smolstr(), port?);
         Some(rule(SERVICES, portal, when, service(portal)?))
     });
     let portals = Chain { name: SERVICES.into(), rules: portals.collect() };
@@ -55,7 +55,7 @@ fn of_tables(nat: &Table, met: Met<'_>) -> Vec<Chain> {
         let choices = rules.iter().filter_map(|choice| Some((choice, endpoint(nat, choice)?)));
         let rules = choices
             .enumerate()
-            .map(|(at, (choice, to))| rule(name, choice, chance(choice, at == 0), to));
+            .map(|(at, (choice, to))| rule(name, choice, probability(choice, at == 0), to));
         Chain { name: name.into(), rules: rules.collect() }
     });
     [portals].into_iter().chain(choices).collect()
@@ -81,21 +81,21 @@ fn endpoint(nat: &Table, choice: &Written) -> Option<SmolStr> {
 }
 
 /// Returns the share of the packets reaching a rule that it matches.
-fn chance(choice: &Written, is_first: bool) -> When {
+fn probability(choice: &Written, is_first: bool) -> RuleMatch {
     let chances = choice.matches.iter().find_map(|one| match one {
         Match::Chance(chances) => Some(f64::from(1_u32 << 31) / f64::from((*chances).max(1))),
         _ => None,
     });
     match (chances, is_first) {
-        (Some(of), true) => When::OneIn(of.round() as u32),
-        (Some(of), false) => When::OneInOfRest(of.round() as u32),
-        (None, true) => When::Always,
-        (None, false) => When::Rest,
+        (Some(of), true) => RuleMatch::OneIn(of.round() as u32),
+        (Some(of), false) => RuleMatch::OneInOfRest(of.round() as u32),
+        (None, true) => RuleMatch::Always,
+        (None, false) => RuleMatch::Rest,
     }
 }
 
 /// Summarizes nftables mode, where one rule selects among all endpoints of a Service.
-fn of_table(table: &nftables::Table, met: Met<'_>) -> Vec<Chain> {
+fn from_nftables(table: &nftables::Table, matched: MatchedRules<'_>) -> Vec<Chain> {
     let (text, mut name) = (table.to_string(), SmolStr::default());
     let mut chains = Vec::new();
     for line in text.lines().map(str::trim) {
@@ -110,12 +110,12 @@ fn of_table(table: &nftables::Table, met: Met<'_>) -> Vec<Chain> {
         // An element has the form `0 : 10.244.3.8 . 80`.
         let ips = endpoints.map(|endpoint| endpoint.split(' ').nth(2).unwrap_or_default());
         let ips: Vec<&str> = ips.collect();
-        let is_met = met.rules.iter().any(|hit| hit == line);
+        let is_matched = matched.rules.iter().any(|hit| hit == line);
         let rules = ips.iter().map(|ip| Rule {
-            when: When::OneIn(ips.len() as u32),
+            condition: RuleMatch::OneIn(ips.len() as u32),
             to: (*ip).into(),
-            is_hit: is_met && *ip == met.picks,
-            printed: line.into(),
+            is_matched: is_matched && *ip == matched.endpoint_ip,
+            text: line.into(),
         });
         chains.push(Chain { name: name.clone(), rules: rules.collect() });
     }

@@ -9,34 +9,34 @@ use orrery_cluster::Cluster;
 use orrery_cni::{View, Way};
 use orrery_kubelet::workload;
 use orrery_sim::{SharedSort, VecMap};
-use orrery_view::network::{Deserted, Guard};
+use orrery_view::network::{IngressPolicy, NoEndpoints};
 use orrery_view::picture::Picture;
-use orrery_view::pod::{PodId, PodLook, PodView};
+use orrery_view::pod::{PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
 
 /// A Service with its backends.
 #[derive(Clone, Debug)]
-pub struct Served {
+pub struct ServiceBackends {
     pub id: ObjectId,
     /// The cluster IP (the string "None" for a headless Service), or the external name.
     pub ip: SmolStr,
     /// The first port.
     pub port: u16,
     /// The backend pods, sorted by name.
-    pub pods: Vec<Pod>,
+    pub pods: Vec<PodWithIp>,
     /// The reason that there are no backends.
-    pub deserted: Option<Deserted>,
+    pub no_endpoints: Option<NoEndpoints>,
     /// The NetworkPolicies that restrict ingress to the first backend.
-    pub guards: Vec<Guard>,
+    pub ingress_policies: Vec<IngressPolicy>,
 }
 
 /// A pod and its IP.
-pub type Pod = (PodView, SmolStr);
+pub type PodWithIp = (PodView, SmolStr);
 
 /// The versions of the `INPUT_RESOURCES` collections.
-pub type Seen = [u64; 5];
+pub type InputVersions = [u64; 5];
 
-const READ: [Resource; 5] = [
+const INPUT_RESOURCES: [Resource; 5] = [
     Resource::SERVICES,
     Resource::ENDPOINTSLICES,
     Resource::PODS,
@@ -45,12 +45,12 @@ const READ: [Resource; 5] = [
 ];
 
 /// Returns a value that changes whenever the result of `all` may change.
-pub fn seen(cluster: &Cluster) -> Seen {
-    READ.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
+pub fn input_versions(cluster: &Cluster) -> InputVersions {
+    INPUT_RESOURCES.map(|resource| cluster.collection(resource).map_or(0, Collection::version))
 }
 
 /// Returns all Services except `default/kubernetes` and those in `kube-system`.
-pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
+pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<ServiceBackends> {
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
     let mut slices: VecMap<Key, Vec<&Object>> = VecMap::new();
@@ -61,23 +61,25 @@ pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
     }
     let view =
         View { policies: of(Resource::NETWORKPOLICIES), namespaces: of(Resource::NAMESPACES) };
-    let is_own = |service: &&Object| {
+    let is_user_service = |service: &&Object| {
         let key = (service.namespace(), service.name());
         service.namespace() != "kube-system" && key != ("default", "kubernetes")
     };
-    let services = of(Resource::SERVICES).iter().filter(is_own);
-    let served = services.filter_map(|object| {
+    let services = of(Resource::SERVICES).iter().filter(is_user_service);
+    let backends = services.filter_map(|object| {
         let service = object.get::<Service>()?;
         let id = ObjectId::new("Service", object.namespace(), object.name());
         let slices = slices.get(&object.key()).map_or(&[][..], Vec::as_slice);
-        let mut pods: Vec<Pod> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
+        let mut pods: Vec<PodWithIp> = slices.iter().flat_map(|it| pods_of(it, picture)).collect();
         pods.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
         pods.dedup_by(|one, other| one.0.id == other.0.id);
         let first = pods.first().map(|(pod, _)| Key::new(&pod.namespace, &pod.name));
         let first = first.and_then(|key| of(Resource::PODS).get(&key));
-        Some(Served {
-            deserted: pods.is_empty().then(|| why_deserted(object, service, of(Resource::PODS))),
-            guards: first.map(|pod| guards(&view, pod)).unwrap_or_default(),
+        Some(ServiceBackends {
+            no_endpoints: pods
+                .is_empty()
+                .then(|| no_endpoints_reason(object, service, of(Resource::PODS))),
+            ingress_policies: first.map(|pod| ingress_policies(&view, pod)).unwrap_or_default(),
             ip: match service.spec.kind.as_str() {
                 "ExternalName" => service.spec.external_name.clone(),
                 _ => service.spec.cluster_ip.clone(),
@@ -92,33 +94,37 @@ pub fn all(cluster: &Cluster, picture: &Picture) -> Vec<Served> {
             pods,
         })
     });
-    served.collect()
+    backends.collect()
 }
 
 /// Returns the ready user pods that back no Service and have busybox's programs, including `wget`.
-pub fn idle(cluster: &Cluster, picture: &Picture, served: &[Served]) -> Vec<Pod> {
-    let is_served = |pod: &PodView| {
-        served.iter().flat_map(|service| &service.pods).any(|(other, _)| other.id == pod.id)
+pub fn idle_clients(
+    cluster: &Cluster,
+    picture: &Picture,
+    backends: &[ServiceBackends],
+) -> Vec<PodWithIp> {
+    let is_backend = |pod: &PodView| {
+        backends.iter().flat_map(|service| &service.pods).any(|(other, _)| other.id == pod.id)
     };
-    let mut idle: Vec<Pod> = { picture.pods.values() }
-        .filter(|pod| pod.look == PodLook::Ready && !pod.is_of_system() && !is_served(pod))
+    let mut clients: Vec<PodWithIp> = { picture.pods.values() }
+        .filter(|pod| pod.look == PodDisplayState::Ready && !pod.is_system() && !is_backend(pod))
         .filter_map(|pod| with_wget(cluster, pod))
         .collect();
-    idle.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
-    idle
+    clients.shared_sort_by(|one, other| one.0.name.cmp(&other.0.name));
+    clients
 }
 
 /// Returns a pod with its IP if its first container has `wget`.
-fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<Pod> {
+fn with_wget(cluster: &Cluster, pod: &PodView) -> Option<PodWithIp> {
     let object = cluster.collection(Resource::PODS)?.get(&Key::new(&pod.namespace, &pod.name))?;
-    let known = object.get::<types::Pod>()?;
-    let image = &known.spec.containers.first()?.image;
+    let typed = object.get::<types::Pod>()?;
+    let image = &typed.spec.containers.first()?.image;
     let has_wget = workload::flavour(image) == workload::flavour("busybox");
-    has_wget.then(|| (pod.clone(), known.status.pod_ip.clone()))
+    has_wget.then(|| (pod.clone(), typed.status.pod_ip.clone()))
 }
 
 /// Returns the pods of an EndpointSlice with their IPs.
-fn pods_of(slice: &Object, picture: &Picture) -> Vec<Pod> {
+fn pods_of(slice: &Object, picture: &Picture) -> Vec<PodWithIp> {
     let Some(slice) = slice.get::<EndpointSlice>() else { return Vec::new() };
     let pods = slice.body.endpoints.iter().filter_map(|endpoint| {
         let uid = PodId(endpoint.target_ref.as_ref()?.uid.to_smolstr());
@@ -127,33 +133,33 @@ fn pods_of(slice: &Object, picture: &Picture) -> Vec<Pod> {
     pods.collect()
 }
 
-fn why_deserted(object: &Object, service: &Service, pods: &Collection) -> Deserted {
+fn no_endpoints_reason(object: &Object, service: &Service, pods: &Collection) -> NoEndpoints {
     let selector = &service.spec.selector;
     if selector.is_empty() {
-        return Deserted::SelectsNothing;
+        return NoEndpoints::NoSelector;
     }
     let labels = selector.iter().map(|(key, value)| format!("{key}={value}"));
     let labels = labels.collect::<Vec<_>>().join(",");
     let selector = Selector::from_map(selector);
-    let mut own = pods.in_namespace(object.namespace());
-    match own.any(|pod| selector.matches(&pod.meta().labels)) {
-        true => Deserted::Waits,
-        false => Deserted::NoPods(labels.into()),
+    let mut candidates = pods.in_namespace(object.namespace());
+    match candidates.any(|pod| selector.matches(&pod.meta().labels)) {
+        true => NoEndpoints::PodsNotRunning,
+        false => NoEndpoints::NoMatchingPods(labels.into()),
     }
 }
 
 /// Returns the NetworkPolicies that isolate a pod for ingress, with the peers that each allows.
-fn guards(view: &View<'_>, pod: &Object) -> Vec<Guard> {
-    let guard = |policy: &Object| {
+fn ingress_policies(view: &View<'_>, pod: &Object) -> Vec<IngressPolicy> {
+    let to_view = |policy: &Object| {
         let rules = policy.part("spec").at("ingress").items();
         let peers = rules.iter().flat_map(|rule| rule.at("from").items());
-        Guard {
+        IngressPolicy {
             policy: ObjectId::new("NetworkPolicy", policy.namespace(), policy.name()),
-            lets_in: peers.map(peer).collect(),
-            is_open: rules.iter().any(|rule| rule.at("from").items().is_empty()),
+            allowed_peers: peers.map(peer).collect(),
+            allows_all: rules.iter().any(|rule| rule.at("from").items().is_empty()),
         }
     };
-    view.closing(Way::Into, pod).map(guard).collect()
+    view.isolating_policies(Way::Into, pod).map(to_view).collect()
 }
 
 /// Formats a NetworkPolicy peer: `app=web`, `team=a/app=web` or `10.0.0.0/8`.
@@ -162,12 +168,14 @@ fn peer(peer: &Value) -> SmolStr {
         Value::Null => None,
         selector => Some(Selector::from(&LabelSelector::load(selector)).to_smolstr()),
     };
-    let wide = |labels: SmolStr| if labels.is_empty() { "*".into() } else { labels };
+    let or_wildcard = |labels: SmolStr| if labels.is_empty() { "*".into() } else { labels };
     match (peer.at("ipBlock").at("cidr").text(), labels("namespaceSelector"), labels("podSelector"))
     {
-        ("", Some(space), Some(pod)) => format_smolstr!("{}/{}", wide(space), wide(pod)),
-        ("", Some(space), None) => format_smolstr!("{}/*", wide(space)),
-        ("", None, pod) => wide(pod.unwrap_or_default()),
+        ("", Some(namespace), Some(pod)) => {
+            format_smolstr!("{}/{}", or_wildcard(namespace), or_wildcard(pod))
+        }
+        ("", Some(namespace), None) => format_smolstr!("{}/*", or_wildcard(namespace)),
+        ("", None, pod) => or_wildcard(pod.unwrap_or_default()),
         (range, ..) => range.into(),
     }
 }

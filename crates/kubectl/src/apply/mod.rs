@@ -13,13 +13,13 @@ pub mod view_last_applied;
 use crate::command::{Command, Invocation};
 use crate::delete;
 use crate::error::Error;
-use crate::flags::{Flag, Flags, Kind};
+use crate::flags::{Flag, FlagKind, Flags};
 use crate::last_applied::{self, LAST_APPLIED};
-use crate::manifests::{Manifest, unborn};
+use crate::manifests::{Manifest, create_body};
 use crate::options::{self, DryRun};
 use crate::output::{self, Format};
-use crate::resources::{self, Finding, Target, Targets};
-use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::resources::{self, FindOptions, Target, Targets};
+use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use orrery_api::rpc::{Call, DeleteOptions, FieldValidation, Part, Patch};
 use orrery_api::{List, Resource, Str, Value, patch};
@@ -46,16 +46,16 @@ pub const COMMAND: Command = Command {
             Flag::switch("prune", "Delete applied objects that are no longer in the files."),
             Flag::switch("all", "With --prune, consider all applied objects."),
             Flag::text("prune-allowlist", "With --prune, a kind as group/version/kind.")
-                .kind(Kind::Repeated),
+                .kind(FlagKind::Repeated),
             Flag::switch("openapi-patch", "Use the server's schema.").default("true"),
             Flag::switch("wait", "Wait for deletions to finish."),
             Flag::text("cascade", "How dependents are deleted.")
-                .kind(Kind::Optional("background"))
+                .kind(FlagKind::Optional("background"))
                 .default("background"),
             Flag::int("grace-period", "-1", "Seconds allowed for graceful termination."),
             Flag::text("subresource", "With --server-side, the subresource to apply."),
             Flag::text("timeout", "How long to wait for a deletion.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
         ],
     ],
@@ -65,8 +65,8 @@ pub const COMMAND: Command = Command {
 
 /// Maximum number of patch attempts on conflict. Retries after the first wait for `BACKOFF_PERIOD`.
 /// Models maxPatchRetry and backOffPeriod.
-const PATCH_MAX: u32 = 5;
-const BACK_OFF: Duration = Duration::from_secs(1);
+const MAX_PATCH_ATTEMPTS: u32 = 5;
+const BACKOFF_PERIOD: Duration = Duration::from_secs(1);
 
 /// The state of a running `kubectl apply`.
 #[derive(Clone, Debug)]
@@ -84,30 +84,30 @@ pub struct Apply {
     force: bool,
     /// `Some(force_conflicts)` for server-side apply; `None` for client-side apply.
     server_side: Option<bool>,
-    part: Part,
+    subresource: Part,
     /// `None` without `--prune`.
-    prune: Option<prune::Prune>,
+    prune: Option<prune::Pruner>,
     /// Warnings to print before the first object.
-    complaints: Vec<String>,
+    warnings: Vec<String>,
     /// The options for deletions by `--force` and `--prune`.
-    deletion: DeleteOptions,
+    delete_options: DeleteOptions,
     /// The UIDs of the applied objects, which are not pruned.
     uids: Vec<Str>,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !invocation.args.is_empty() {
         return Err(invocation.unexpected());
     }
-    if !options::are_described(flags) {
+    if !options::has_file_input(flags) {
         return Err(Error::plain("must specify one of -f and -k"));
     }
     let dry_run = DryRun::of(flags)?;
-    let mut complaints = Vec::new();
+    let mut warnings = Vec::new();
     let (cascade, grace) = (flags.text("cascade"), flags.int("grace-period"));
-    let propagation = delete::cascade(cascade, &mut complaints)?;
-    let forbidden = [
+    let propagation = delete::parse_cascade(cascade, &mut warnings)?;
+    let checks = [
         (
             flags.is_on("force") && dry_run == DryRun::Server,
             "--dry-run=server cannot be used with --force",
@@ -121,26 +121,26 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             "cannot set --all and --selector at the same time",
         ),
     ];
-    if let Some((_, why)) = forbidden.iter().find(|(is_so, _)| *is_so) {
-        return Err(Error::plain(*why));
+    if let Some((_, message)) = checks.iter().find(|(failed, _)| *failed) {
+        return Err(Error::plain(*message));
     }
     let server_side = server_side(flags, dry_run)?;
-    let prune = if flags.is_on("prune") { Some(prune::Prune::of(flags)?) } else { None };
+    let prune = if flags.is_on("prune") { Some(prune::Pruner::of(flags)?) } else { None };
     let validation = options::validation(flags)?;
-    let finding = Finding { validation: Some(validation), ..Finding::default() };
-    let Targets { list, .. } = resources::find(invocation, env, finding)?;
-    let cause = invocation.cause();
-    let recorded = |target: &Result<Target, Error>| {
+    let find_options = FindOptions { validation: Some(validation), ..FindOptions::default() };
+    let Targets { list, .. } = resources::find(invocation, env, find_options)?;
+    let cause = invocation.change_cause();
+    let with_cause = |target: &Result<Target, Error>| {
         let mut target = target.clone();
         if let Ok(Target::File(manifest)) = &mut target {
-            last_applied::note_cause(&mut manifest.value, cause.as_ref());
+            last_applied::record_change_cause(&mut manifest.value, cause.as_ref());
         }
         target
     };
     let unknown = |_| Error::plain("the server could not find the requested resource");
-    let part = options::part(flags).map_err(unknown)?;
+    let subresource = options::subresource(flags).map_err(unknown)?;
     let apply = Apply {
-        targets: list.iter().map(recorded).collect(),
+        targets: list.iter().map(with_cause).collect(),
         next: 0,
         applied: Vec::new(),
         count: 0,
@@ -151,14 +151,14 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         overwrite: flags.is_on("overwrite"),
         force: flags.is_on("force"),
         server_side,
-        part,
+        subresource,
         prune,
-        deletion: DeleteOptions {
+        delete_options: DeleteOptions {
             propagation: Some(propagation),
             grace_period_seconds: (grace >= 0).then_some(grace),
             ..DeleteOptions::default()
         },
-        complaints,
+        warnings,
         uids: Vec::new(),
     };
     Ok(Task::from(apply))
@@ -166,31 +166,31 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 
 /// Parses `--server-side`. Returns `Some(force_conflicts)` if it is set.
 fn server_side(flags: &Flags, dry_run: DryRun) -> Result<Option<bool>, Error> {
-    let (on, forced) = (flags.is_on("server-side"), flags.is_on("force-conflicts"));
-    let why = match (on, forced) {
+    let (enabled, force_conflicts) = (flags.is_on("server-side"), flags.is_on("force-conflicts"));
+    let message = match (enabled, force_conflicts) {
         (false, true) => "--force-conflicts only works with --server-side",
         (true, _) if flags.is_on("force") => "--force cannot be used with --server-side",
         (true, _) if dry_run == DryRun::Client => {
             "--dry-run=client doesn't work with --server-side (did you mean --dry-run=server \
              instead?)"
         }
-        _ => return Ok(on.then_some(forced)),
+        _ => return Ok(enabled.then_some(force_conflicts)),
     };
-    Err(Error::plain(why))
+    Err(Error::plain(message))
 }
 
 impl Apply {
     /// Applies the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        for complaint in std::mem::take(&mut self.complaints) {
-            ctx.complain(complaint);
+        for warning in std::mem::take(&mut self.warnings) {
+            ctx.eprintln(warning);
         }
         let targets = self.targets.clone();
         let Some(target) = targets.get(self.next) else { return self.finish(ctx) };
         self.next += 1;
         let outcome = match target {
-            Ok(Target::File(manifest)) if let Some(forced) = self.server_side => {
-                self.apply_on_server(ctx, manifest, forced)?
+            Ok(Target::File(manifest)) if let Some(force_conflicts) = self.server_side => {
+                self.apply_on_server(ctx, manifest, force_conflicts)?
             }
             Ok(Target::File(manifest)) => self.apply(ctx, manifest)?,
             Ok(_) => Ok(()),
@@ -210,111 +210,119 @@ impl Apply {
             many => ctx.print(self.format.print(&[output::list(many.iter().cloned())])?),
         }
         if let Some(prune) = self.prune.take().filter(|_| self.errors.is_empty()) {
-            prune.run(ctx, &self.uids, self.dry_run, &self.deletion)?;
+            prune.run(ctx, &self.uids, self.dry_run, &self.delete_options)?;
         }
         // Read errors come first, because all files are read before any object is applied.
-        let (unread, errors) = Error::apart(std::mem::take(&mut self.errors));
-        match Error::all(unread.into_iter().chain(errors).collect()) {
+        let (read_errors, errors) =
+            Error::partition_manifest_errors(std::mem::take(&mut self.errors));
+        match Error::aggregate(read_errors.into_iter().chain(errors).collect()) {
             Some(error) => Err(error.into()),
             None => Ok(Next::Exit(0)),
         }
     }
 
     fn apply(&mut self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
-        let wanted = last_applied::annotated(&manifest.value);
+        let modified = last_applied::annotated(&manifest.value);
         let current = if manifest.key.name().is_empty() {
             let base = manifest.value.at_path(&["metadata", "generateName"]).text();
             if !base.is_empty() {
                 let text = format!("from {base}: cannot use generate name with apply");
                 return Ok(Err(Error::plain(text)));
             }
-            let what = manifest.describe();
-            let what = format!("retrieving current configuration of:\n{what}\nfrom server for:");
+            let operation = manifest.describe();
+            let operation =
+                format!("retrieving current configuration of:\n{operation}\nfrom server for:");
             let text = "resource name may not be empty";
-            return Ok(Err(Error::plain(text).when(&what, &manifest.source)));
+            return Ok(Err(Error::plain(text).with_source(&operation, &manifest.source)));
         } else {
             ctx.get(manifest.resource, &manifest.key)?
         };
         match current {
-            Ok(current) => self.change(ctx, manifest, &wanted, current.to_value()),
-            Err(error) if error.is_not_found() => self.create(ctx, manifest, wanted, "created"),
+            Ok(current) => self.patch_existing(ctx, manifest, &modified, current.to_value()),
+            Err(error) if error.is_not_found() => self.create(ctx, manifest, modified, "created"),
             Err(error) => {
-                let what = manifest.describe();
-                let what =
-                    format!("retrieving current configuration of:\n{what}\nfrom server for:");
-                Ok(Err(error.when(&what, &manifest.source)))
+                let operation = manifest.describe();
+                let operation =
+                    format!("retrieving current configuration of:\n{operation}\nfrom server for:");
+                Ok(Err(error.with_source(&operation, &manifest.source)))
             }
         }
     }
 
-    fn how(&self) -> How {
-        How { validation: self.validation, ..self.dry_run.how() }
+    fn request_options(&self) -> RequestOptions {
+        RequestOptions { validation: self.validation, ..self.dry_run.request_options() }
     }
 
     fn create(
         &mut self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
-        wanted: Value,
-        what: &str,
+        modified: Value,
+        operation: &str,
     ) -> Flow<Result<(), Error>> {
         if self.dry_run == DryRun::Client {
-            self.report(ctx, manifest, what, wanted)?;
+            self.report(ctx, manifest, operation, modified)?;
             return Ok(Ok(()));
         }
         let call = Call::Create {
             resource: manifest.resource,
             namespace: manifest.key.namespace().into(),
-            body: unborn(wanted),
+            body: create_body(modified),
         };
-        match ctx.ask(call, self.how())?.and_then(|answer| script::value(&answer)) {
-            Ok(created) => self.report(ctx, manifest, what, created).map(Ok),
-            Err(error) => Ok(Err(error.when("creating", &manifest.source))),
+        match ctx
+            .request(call, self.request_options())?
+            .and_then(|response| step::response_value(&response))
+        {
+            Ok(created) => self.report(ctx, manifest, operation, created).map(Ok),
+            Err(error) => Ok(Err(error.with_source("creating", &manifest.source))),
         }
     }
 
     /// Patches an existing object, retrying on conflict.
-    fn change(
+    fn patch_existing(
         &mut self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
-        wanted: &Value,
+        modified: &Value,
         mut current: Value,
     ) -> Flow<Result<(), Error>> {
         if current.at_path(&["metadata", "annotations", LAST_APPLIED]).is_null() {
-            self.warn(ctx, manifest);
+            self.warn_missing_annotation(ctx, manifest);
         }
         for attempt in 1.. {
-            let change = match three_way(manifest, wanted, &current, self.overwrite) {
-                Ok(change) => change,
+            let diff = match three_way_patch(manifest, modified, &current, self.overwrite) {
+                Ok(diff) => diff,
                 Err(error) => {
-                    let what = manifest.describe();
-                    let what = format!("creating patch with:\n{what}\nfor:");
-                    return Ok(Err(Error::plain(error).when(&what, &manifest.source)));
+                    let operation = manifest.describe();
+                    let operation = format!("creating patch with:\n{operation}\nfor:");
+                    return Ok(Err(Error::plain(error).with_source(&operation, &manifest.source)));
                 }
             };
-            if change.as_map().is_none_or(|fields| fields.is_empty()) {
+            if diff.as_map().is_none_or(|fields| fields.is_empty()) {
                 return self.report(ctx, manifest, "unchanged", current).map(Ok);
             }
             if self.dry_run == DryRun::Client {
-                let changed = match manifest.resource.is_custom() {
-                    true => patch::apply_merge(&current, &change),
-                    false => patch::apply_strategic(manifest.resource, &current, &change)
+                let patched = match manifest.resource.is_custom() {
+                    true => patch::apply_merge(&current, &diff),
+                    false => patch::apply_strategic(manifest.resource, &current, &diff)
                         .unwrap_or(current),
                 };
-                return self.report(ctx, manifest, "configured", changed).map(Ok);
+                return self.report(ctx, manifest, "configured", patched).map(Ok);
             }
             let call = Call::Patch {
                 resource: manifest.resource,
                 key: manifest.key.clone(),
                 part: Part::Main,
-                patch: patch_of(manifest.resource, change.clone()),
+                patch: patch_of(manifest.resource, diff.clone()),
             };
-            match ctx.ask(call, self.how())?.and_then(|answer| script::value(&answer)) {
-                Ok(changed) => return self.report(ctx, manifest, "configured", changed).map(Ok),
-                Err(error) if error.is_conflict() && attempt < PATCH_MAX => {
+            match ctx
+                .request(call, self.request_options())?
+                .and_then(|response| step::response_value(&response))
+            {
+                Ok(patched) => return self.report(ctx, manifest, "configured", patched).map(Ok),
+                Err(error) if error.is_conflict() && attempt < MAX_PATCH_ATTEMPTS => {
                     if attempt > 1 {
-                        ctx.pause(BACK_OFF)?;
+                        ctx.pause(BACKOFF_PERIOD)?;
                     }
                     current = match ctx.get(manifest.resource, &manifest.key)? {
                         Ok(object) => object.to_value(),
@@ -322,13 +330,13 @@ impl Apply {
                     };
                 }
                 Err(error) if self.force && (error.is_conflict() || error.is_invalid()) => {
-                    return self.replace(ctx, manifest, wanted);
+                    return self.delete_and_create(ctx, manifest, modified);
                 }
                 Err(error) => {
-                    let (json, what) = (change.to_json(), manifest.describe());
-                    let what = format!("applying patch:\n{json}\nto:\n{what}\nfor:");
-                    let error = error.when("patching", &manifest.source);
-                    return Ok(Err(error.when(&what, &manifest.source)));
+                    let (json, operation) = (diff.to_json(), manifest.describe());
+                    let operation = format!("applying patch:\n{json}\nto:\n{operation}\nfor:");
+                    let error = error.with_source("patching", &manifest.source);
+                    return Ok(Err(error.with_source(&operation, &manifest.source)));
                 }
             }
         }
@@ -336,28 +344,28 @@ impl Apply {
     }
 
     /// Deletes the object, waits until it is gone, and creates it again (`--force`).
-    fn replace(
+    fn delete_and_create(
         &mut self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
-        wanted: &Value,
+        modified: &Value,
     ) -> Flow<Result<(), Error>> {
         let (resource, key) = (manifest.resource, manifest.key.clone());
-        let options = self.deletion.clone();
+        let options = self.delete_options.clone();
         let call = Call::Delete { resource, key: key.clone(), options };
-        if let Err(error) = ctx.ask(call, self.how())? {
+        if let Err(error) = ctx.request(call, self.request_options())? {
             return Ok(Err(error));
         }
         while self.dry_run == DryRun::None && ctx.get(resource, &key)?.is_ok() {
-            ctx.pause(BACK_OFF)?;
+            ctx.pause(BACKOFF_PERIOD)?;
         }
-        self.create(ctx, manifest, wanted.clone(), "configured")
+        self.create(ctx, manifest, modified.clone(), "configured")
     }
 
-    fn warn(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) {
+    fn warn_missing_annotation(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) {
         let (info, name) = (manifest.resource.info(), manifest.key.name());
         let plural = info.plural;
-        ctx.complain(format!(
+        ctx.eprintln(format!(
             "Warning: resource {plural}/{name} is missing the {LAST_APPLIED} annotation which is \
              required by kubectl apply. kubectl apply should only be used on resources created \
              declaratively by either kubectl create --save-config or kubectl apply. The missing \
@@ -370,16 +378,16 @@ impl Apply {
         &mut self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
-        what: &str,
+        operation: &str,
         object: Value,
     ) -> Flow<()> {
         self.count += 1;
         self.uids.push(object.at_path(&["metadata", "uid"]).text().into());
         if self.format.is_human() {
-            let named = output::named(manifest.resource, &manifest.key);
-            ctx.say(named.with(format!(" {what}{}", self.dry_run.suffix())));
+            let named = output::name_link(manifest.resource, &manifest.key);
+            ctx.println(named.with(format!(" {operation}{}", self.dry_run.suffix())));
         } else if self.format == Format::Name {
-            ctx.say(output::named(manifest.resource, &manifest.key));
+            ctx.println(output::name_link(manifest.resource, &manifest.key));
         } else {
             self.applied.push(object);
         }
@@ -389,15 +397,15 @@ impl Apply {
 
 /// Wraps a diff as a strategic merge patch, or as a JSON merge patch for custom resources, which
 /// have no merge keys.
-pub fn patch_of(resource: Resource, change: Value) -> Patch {
-    if resource.is_custom() { Patch::Merge(change) } else { Patch::Strategic(change) }
+pub fn patch_of(resource: Resource, diff: Value) -> Patch {
+    if resource.is_custom() { Patch::Merge(diff) } else { Patch::Strategic(diff) }
 }
 
 /// Computes the three-way patch that brings `current` to the manifest. Models Patcher
 /// buildStrategicMerge and buildMergePatch.
-pub fn three_way(
+pub fn three_way_patch(
     manifest: &Manifest,
-    wanted: &Value,
+    modified: &Value,
     current: &Value,
     overwrite: bool,
 ) -> Result<Value, String> {
@@ -407,8 +415,8 @@ pub fn three_way(
         None => Value::map::<&str, 0>([]),
     };
     if manifest.resource.is_custom() {
-        return Ok(patch::three_way_merge(&original, wanted, current));
+        return Ok(patch::three_way_merge(&original, modified, current));
     }
-    patch::three_way(manifest.resource, &original, wanted, current, overwrite)
+    patch::three_way(manifest.resource, &original, modified, current, overwrite)
         .map_err(|error| error.to_string())
 }

@@ -8,13 +8,13 @@ use crate::flags::Flags;
 use crate::last_applied::LAST_APPLIED;
 use crate::options::DryRun;
 use crate::output;
-use crate::script::{Ctx, Flow};
+use crate::step::{Ctx, Flow};
 use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Selection};
 use orrery_api::{Object, Resource, Str};
 
 /// The kinds to prune without `--prune-allowlist`.
-const KINDS: [(&str, &str); 16] = [
+const DEFAULT_ALLOWLIST: [(&str, &str); 16] = [
     ("v1", "ConfigMap"),
     ("v1", "Endpoints"),
     ("v1", "PersistentVolumeClaim"),
@@ -35,12 +35,12 @@ const KINDS: [(&str, &str); 16] = [
 
 /// The resources and label selector that limit pruning.
 #[derive(Clone, Debug)]
-pub struct Prune {
+pub struct Pruner {
     resources: Vec<Resource>,
     labels: Selector,
 }
 
-impl Prune {
+impl Pruner {
     /// Parses the prune flags.
     pub fn of(flags: &Flags) -> Result<Self, Error> {
         let labels = flags.text("selector");
@@ -51,9 +51,9 @@ impl Prune {
                  specify a label selector",
             ));
         }
-        let named = flags.list("prune-allowlist");
+        let allowlist = flags.list("prune-allowlist");
         let mut resources = Vec::new();
-        for name in named {
+        for name in allowlist {
             let parts: Vec<_> = name.split('/').collect();
             let [group, version, kind] = parts[..] else {
                 return Err(Error::plain(format!(
@@ -71,8 +71,10 @@ impl Prune {
             })?;
             resources.push(resource);
         }
-        if named.is_empty() {
-            resources.extend(KINDS.iter().filter_map(|(v, kind)| Resource::of_kind(v, kind)));
+        if allowlist.is_empty() {
+            resources.extend(
+                DEFAULT_ALLOWLIST.iter().filter_map(|(v, kind)| Resource::of_kind(v, kind)),
+            );
         }
         let labels = Selector::parse(labels).map_err(|error| Error::plain(error.to_string()))?;
         Ok(Self { resources, labels })
@@ -82,9 +84,9 @@ impl Prune {
     pub fn run(
         &self,
         ctx: &mut Ctx<'_>,
-        applied: &[Str],
+        applied_uids: &[Str],
         dry_run: DryRun,
-        deletion: &DeleteOptions,
+        delete_options: &DeleteOptions,
     ) -> Flow<()> {
         for &resource in &self.resources {
             let namespaced = resource.info().namespaced;
@@ -93,21 +95,22 @@ impl Prune {
             let labels = self.labels.clone();
             let selection = Selection { namespace, labels, ..Selection::all(resource) };
             let (objects, _) = ctx.list(selection)??;
-            for object in objects.iter().filter(|object| is_stale(object, applied)) {
+            for object in objects.iter().filter(|object| is_stale(object, applied_uids)) {
                 if dry_run != DryRun::Client {
-                    let options = deletion.clone();
+                    let options = delete_options.clone();
                     let call = Call::Delete { resource, key: object.key(), options };
-                    ctx.ask(call, dry_run.how())??;
+                    ctx.request(call, dry_run.request_options())??;
                 }
-                let named = output::named(resource, &object.key());
-                ctx.say(named.with(format!(" pruned{}", dry_run.suffix())));
+                let named = output::name_link(resource, &object.key());
+                ctx.println(named.with(format!(" pruned{}", dry_run.suffix())));
             }
         }
         Ok(())
     }
 }
 
-fn is_stale(object: &Object, applied: &[Str]) -> bool {
+fn is_stale(object: &Object, applied_uids: &[Str]) -> bool {
     let uid = object.uid().to_string();
-    object.meta().annotation(LAST_APPLIED).is_some() && !applied.iter().any(|other| *other == uid)
+    object.meta().annotation(LAST_APPLIED).is_some()
+        && !applied_uids.iter().any(|other| *other == uid)
 }

@@ -9,18 +9,19 @@ use crate::error::Error;
 use crate::last_applied::LAST_APPLIED;
 use crate::manifests::Manifest;
 use crate::options::DryRun;
-use crate::script::{self, Ctx, Flow, How};
+use crate::step::{self, Ctx, Flow, RequestOptions};
 use orrery_api::rpc::{Call, Patch};
 use orrery_api::{Value, managed};
 
 /// The default field manager of server-side apply.
-const MANAGER: &str = "kubectl";
+const SERVER_SIDE_MANAGER: &str = "kubectl";
 /// The field manager that owns the last-applied annotation after migration.
 const ANNOTATION_MANAGER: &str = "kubectl-last-applied";
 /// The field manager of client-side apply.
-const CLIENT_MANAGER: &str = "kubectl-client-side-apply";
+const CLIENT_SIDE_MANAGER: &str = "kubectl-client-side-apply";
 
-const WAYS_OUT: &str = "Please review the fields above--they currently have other managers. Here
+const CONFLICT_HELP: &str =
+    "Please review the fields above--they currently have other managers. Here
 are the ways you can resolve this warning:
 * If you intend to manage all of these fields, please re-run the apply
   command with the `--force-conflicts` flag.
@@ -37,23 +38,23 @@ impl Apply {
         &mut self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
-        forced: bool,
+        force_conflicts: bool,
     ) -> Flow<Result<(), Error>> {
-        let patch = Patch::Apply(manifest.value.clone(), forced);
-        let applied = match self.send(ctx, manifest, patch.clone(), None)? {
+        let patch = Patch::Apply(manifest.value.clone(), force_conflicts);
+        let applied = match self.send_patch(ctx, manifest, patch.clone(), None)? {
             Ok(applied) => applied,
             Err(error) if error.is_conflict() => {
-                return Ok(Err(Error::plain(format!("{}\n{WAYS_OUT}", error.message()))));
+                return Ok(Err(Error::plain(format!("{}\n{CONFLICT_HELP}", error.message()))));
             }
             Err(error) => return Ok(Err(error)),
         };
-        if ctx.env().manager == MANAGER && self.dry_run == DryRun::None {
-            self.take_over(ctx, manifest, &applied, patch)?;
+        if ctx.env().field_manager == SERVER_SIDE_MANAGER && self.dry_run == DryRun::None {
+            self.migrate_from_client_side(ctx, manifest, &applied, patch)?;
         }
         self.report(ctx, manifest, "serverside-applied", applied).map(Ok)
     }
 
-    fn send(
+    fn send_patch(
         &self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
@@ -61,15 +62,16 @@ impl Apply {
         manager: Option<&'static str>,
     ) -> Flow<Result<Value, Error>> {
         let (resource, key) = (manifest.resource, manifest.key.clone());
-        let call = Call::Patch { resource, key, part: self.part, patch };
-        let answer = ctx.ask(call, How { manager, ..self.how() })?;
-        Ok(answer.and_then(|answer| script::value(&answer)))
+        let call = Call::Patch { resource, key, part: self.subresource, patch };
+        let response =
+            ctx.request(call, RequestOptions { field_manager: manager, ..self.request_options() })?;
+        Ok(response.and_then(|response| step::response_value(&response)))
     }
 
     /// Migrates an object from client-side apply. The last-applied annotation gets its own manager
     /// so that it is kept, and all other fields move to `kubectl`. A failure here does not fail the
     /// apply.
-    fn take_over(
+    fn migrate_from_client_side(
         &self,
         ctx: &mut Ctx<'_>,
         manifest: &Manifest,
@@ -91,12 +93,13 @@ impl Apply {
             }
             *config.entry_path(&["metadata", "annotations", LAST_APPLIED]) = annotation.clone();
             let patch = Patch::Apply(config, true);
-            if let Ok(saved) = self.send(ctx, manifest, patch, Some(ANNOTATION_MANAGER))? {
+            if let Ok(saved) = self.send_patch(ctx, manifest, patch, Some(ANNOTATION_MANAGER))? {
                 current = saved;
             }
         }
         let list = current.at_path(&["metadata", "managedFields"]);
-        let Some(upgraded) = managed::upgraded(list, CLIENT_MANAGER, MANAGER) else {
+        let Some(upgraded) = managed::upgraded(list, CLIENT_SIDE_MANAGER, SERVER_SIDE_MANAGER)
+        else {
             return Ok(());
         };
         let revision = current.at_path(&["metadata", "resourceVersion"]).clone();
@@ -107,9 +110,12 @@ impl Apply {
             replace("/metadata/managedFields", upgraded),
             replace("/metadata/resourceVersion", revision),
         ];
-        if self.send(ctx, manifest, Patch::Json(change.into()), Some(MANAGER))?.is_ok() {
+        if self
+            .send_patch(ctx, manifest, Patch::Json(change.into()), Some(SERVER_SIDE_MANAGER))?
+            .is_ok()
+        {
             // Applying again now removes the fields that are no longer in the manifest.
-            let _reapplied = self.send(ctx, manifest, patch, None)?;
+            let _reapplied = self.send_patch(ctx, manifest, patch, None)?;
         }
         Ok(())
     }

@@ -11,8 +11,8 @@ use crate::last_applied::{self, LAST_APPLIED};
 use crate::manifests::Manifest;
 use crate::options::{self, DryRun};
 use crate::output::{self, Format};
-use crate::resources::{self, Finding, Target};
-use crate::script::{self, Ctx, Env, Flow, Next};
+use crate::resources::{self, FindOptions, Target};
+use crate::step::{self, CommandEnv, Ctx, Flow, Next};
 use crate::task::Task;
 use crate::walk::Walk;
 use orrery_api::Value;
@@ -35,16 +35,16 @@ pub const COMMAND: Command = Command {
 #[derive(Clone, Debug)]
 pub struct SetLastApplied {
     walk: Walk,
-    creates: bool,
+    create_annotation: bool,
     dry_run: DryRun,
     format: Format,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     Ok(Task::from(SetLastApplied {
-        walk: Walk::of(resources::find(invocation, env, Finding::default())?),
-        creates: flags.is_on("create-annotation"),
+        walk: Walk::of(resources::find(invocation, env, FindOptions::default())?),
+        create_annotation: flags.is_on("create-annotation"),
         dry_run: DryRun::of(flags)?,
         format: Format::of(flags, output::OPERATION_FORMATS)?,
     }))
@@ -54,12 +54,12 @@ impl SetLastApplied {
     /// Validates all objects, then patches those whose annotation differs.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let mut changes: Vec<(Manifest, Value)> = Vec::new();
-        while let Some(target) = self.walk.target() {
+        while let Some(target) = self.walk.next_target() {
             let Target::File(manifest) = target? else { continue };
             let current = ctx.get(manifest.resource, &manifest.key)??;
             let name = manifest.key.name();
             let last = current.meta().annotation(LAST_APPLIED);
-            if last.is_none() && !self.creates {
+            if last.is_none() && !self.create_annotation {
                 let text = format!(
                     "no last-applied-configuration annotation found on resource: {name}, to \
                      create the annotation, run the command with --create-annotation"
@@ -67,34 +67,39 @@ impl SetLastApplied {
                 return Err(Error::plain(text).into());
             }
             let annotated = last_applied::annotated(&manifest.value);
-            let wanted = annotated.at_path(&["metadata", "annotations", LAST_APPLIED]).clone();
-            if last.is_some_and(|last| last.trim_end() == wanted.text().trim_end()) {
-                ctx.say(format!("set-last-applied {name}: no changes required."));
+            let desired = annotated.at_path(&["metadata", "annotations", LAST_APPLIED]).clone();
+            if last.is_some_and(|last| last.trim_end() == desired.text().trim_end()) {
+                ctx.println(format!("set-last-applied {name}: no changes required."));
             } else {
-                changes.push((manifest, wanted));
+                changes.push((manifest, desired));
             }
         }
-        for (manifest, wanted) in &changes {
-            self.change(ctx, manifest, wanted)?;
+        for (manifest, desired) in &changes {
+            self.patch_annotation(ctx, manifest, desired)?;
         }
         Ok(Next::Exit(0))
     }
 
-    fn change(&self, ctx: &mut Ctx<'_>, manifest: &Manifest, wanted: &Value) -> Flow<()> {
-        let mut change = Value::default();
-        *change.entry_path(&["metadata", "annotations", LAST_APPLIED]) = wanted.clone();
+    fn patch_annotation(
+        &self,
+        ctx: &mut Ctx<'_>,
+        manifest: &Manifest,
+        desired: &Value,
+    ) -> Flow<()> {
+        let mut diff = Value::default();
+        *diff.entry_path(&["metadata", "annotations", LAST_APPLIED]) = desired.clone();
         let (resource, key) = (manifest.resource, manifest.key.clone());
         let object = if self.dry_run == DryRun::Client {
             manifest.value.clone()
         } else {
-            let patch = Patch::Merge(change);
+            let patch = Patch::Merge(diff);
             let call = Call::Patch { resource, key: key.clone(), part: Part::Main, patch };
-            let answer = ctx.ask(call, self.dry_run.how())?;
-            answer.and_then(|answer| script::value(&answer))?
+            let response = ctx.request(call, self.dry_run.request_options())?;
+            response.and_then(|response| step::response_value(&response))?
         };
         if self.format.is_human() {
-            let named = output::named(resource, &key);
-            ctx.say(named.with(format!(" configured{}", self.dry_run.suffix())));
+            let named = output::name_link(resource, &key);
+            ctx.println(named.with(format!(" configured{}", self.dry_run.suffix())));
         } else {
             ctx.print(self.format.print(&[object])?);
         }

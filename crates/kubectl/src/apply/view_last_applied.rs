@@ -7,8 +7,8 @@ use crate::error::Error;
 use crate::flags::Flag;
 use crate::last_applied::LAST_APPLIED;
 use crate::options;
-use crate::resources::{self, Finding};
-use crate::script::{Ctx, Env, Flow, Next};
+use crate::resources::{self, FindOptions};
+use crate::step::{CommandEnv, Ctx, Flow, Next};
 use crate::task::Task;
 use crate::walk::Walk;
 use orrery_manifest as manifest;
@@ -35,7 +35,7 @@ pub struct ViewLastApplied {
     as_json: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let as_json = match flags.text("output") {
         "json" => true,
@@ -47,15 +47,15 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             return Err(invocation.usage(text));
         }
     };
-    let finding = Finding { all: flags.is_on("all"), ..Finding::default() };
-    let targets = resources::find(invocation, env, finding)?;
+    let find_options = FindOptions { all: flags.is_on("all"), ..FindOptions::default() };
+    let targets = resources::find(invocation, env, find_options)?;
     Ok(Task::from(ViewLastApplied { walk: Walk::of(targets), as_json }))
 }
 
 impl ViewLastApplied {
     /// Prints the annotation of the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else { return Ok(Next::Exit(0)) };
+        let Some(object) = self.walk.next_object(ctx)? else { return Ok(Next::Exit(0)) };
         let (resource, key) = object?;
         let object = ctx.get(resource, &key)??;
         if let Some(text) = object.meta().annotation(LAST_APPLIED) {

@@ -6,7 +6,7 @@ use crate::error::Error;
 use crate::flags::Flag;
 use crate::options;
 use crate::rules;
-use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use orrery_api::rpc::{Access, Call, Review};
 use orrery_api::{Str, discovery};
@@ -31,7 +31,7 @@ pub const COMMAND: Command = Command {
 };
 
 /// The known verbs for resources.
-const VERBS: [&str; 16] = [
+const RESOURCE_VERBS: [&str; 16] = [
     "*",
     "get",
     "list",
@@ -49,7 +49,8 @@ const VERBS: [&str; 16] = [
     "sign",
     "attest",
 ];
-const PATH_VERBS: [&str; 8] = ["*", "get", "put", "post", "head", "options", "delete", "patch"];
+const NON_RESOURCE_VERBS: [&str; 8] =
+    ["*", "get", "put", "post", "head", "options", "delete", "patch"];
 
 #[derive(Clone, Debug)]
 pub struct CanI {
@@ -58,22 +59,22 @@ pub struct CanI {
     namespace: Str,
     warnings: Vec<String>,
     quiet: bool,
-    headed: bool,
+    show_headers: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let everywhere = flags.is_on("all-namespaces");
-    let namespace = if everywhere { Str::default() } else { env.globals.namespace.clone() };
-    let (quiet, headed) = (flags.is_on("quiet"), !flags.is_on("no-headers"));
+    let all_namespaces = flags.is_on("all-namespaces");
+    let namespace = if all_namespaces { Str::default() } else { env.globals.namespace.clone() };
+    let (quiet, show_headers) = (flags.is_on("quiet"), !flags.is_on("no-headers"));
     if flags.is_on("list") {
         if !invocation.args.is_empty() {
             return Err(Error::plain("list option must be specified with no arguments"));
         }
         let warnings = Vec::new();
-        return Ok(Task::from(CanI { access: None, namespace, warnings, quiet, headed }));
+        return Ok(Task::from(CanI { access: None, namespace, warnings, quiet, show_headers }));
     }
-    let [verb, what] = &invocation.args[..] else {
+    let [verb, target] = &invocation.args[..] else {
         return Err(Error::plain(
             "you must specify two arguments: verb resource or verb resource/resourceName.\nSee \
              'kubectl auth can-i -h' for help and examples.",
@@ -81,37 +82,38 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     };
     let mut access = Access { verb: verb.as_str().into(), ..Access::default() };
     let mut warnings = Vec::new();
-    if what.starts_with('/') {
+    if target.starts_with('/') {
         if !flags.text("subresource").is_empty() {
             return Err(Error::plain("--subresource can not be used with NonResourceURL"));
         }
-        access.path = what.as_str().into();
+        access.path = target.as_str().into();
     } else {
-        let part = flags.text("subresource");
-        resource(env, &mut access, (what, part), &namespace, &mut warnings);
+        let subresource = flags.text("subresource");
+        parse_resource(env, &mut access, (target, subresource), &namespace, &mut warnings);
     }
-    let known = if access.path.is_empty() { &VERBS[..] } else { &PATH_VERBS[..] };
-    if !known.contains(&verb.as_str()) {
+    let known_verbs =
+        if access.path.is_empty() { &RESOURCE_VERBS[..] } else { &NON_RESOURCE_VERBS[..] };
+    if !known_verbs.contains(&verb.as_str()) {
         warnings.push(format!("verb '{verb}' is not a known verb"));
     }
-    Ok(Task::from(CanI { access: Some(access), namespace, warnings, quiet, headed }))
+    Ok(Task::from(CanI { access: Some(access), namespace, warnings, quiet, show_headers }))
 }
 
 /// Parses an argument such as `deployments.apps/web` into `access`.
-fn resource(
-    env: &Env,
+fn parse_resource(
+    env: &CommandEnv,
     access: &mut Access,
-    (what, part): (&str, &str),
+    (target, subresource): (&str, &str),
     namespace: &Str,
     warnings: &mut Vec<String>,
 ) {
-    let (kind, name) = what.split_once('/').unwrap_or((what, ""));
-    let mut is_global = false;
+    let (kind, name) = target.split_once('/').unwrap_or((target, ""));
+    let mut is_cluster_scoped = false;
     (access.group, access.resource) = match env.resource(kind) {
         _ if kind == "*" => ("*".into(), "*".into()),
         Ok(resource) => {
             let info = resource.info();
-            is_global = !info.namespaced;
+            is_cluster_scoped = !info.namespaced;
             (info.group.into(), info.plural.into())
         }
         Err(_) => match discovery::all().into_iter().find(|entry| entry.plural == kind) {
@@ -130,8 +132,8 @@ fn resource(
             }
         },
     };
-    (access.name, access.subresource) = (name.into(), part.into());
-    if is_global && !namespace.is_empty() {
+    (access.name, access.subresource) = (name.into(), subresource.into());
+    if is_cluster_scoped && !namespace.is_empty() {
         let group = if access.group.is_empty() {
             String::new()
         } else {
@@ -145,26 +147,26 @@ fn resource(
 impl CanI {
     /// Sends the review and prints the result.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let who = subject(ctx.env());
+        let user = subject(ctx.env());
         let Some(access) = &self.access else {
-            let call = Call::Review(Review::Rules(who, self.namespace.clone()));
-            let answer = ctx.ask(call, How::default())?;
-            let rules = answer.and_then(|answer| script::value(&answer))?;
+            let call = Call::Review(Review::Rules(user, self.namespace.clone()));
+            let response = ctx.request(call, RequestOptions::default())?;
+            let rules = response.and_then(|response| step::response_value(&response))?;
             ctx.print(self.table(rules.at("rules").items()));
             return Ok(Next::Exit(0));
         };
         for warning in &self.warnings {
-            ctx.complain(format!("Warning: {warning}\n"));
+            ctx.eprintln(format!("Warning: {warning}\n"));
         }
-        let call = Call::Review(Review::Access(who, access.clone()));
-        let answer = ctx.ask(call, How::default())?;
-        let status = answer.and_then(|answer| script::value(&answer))?;
+        let call = Call::Review(Review::Access(user, access.clone()));
+        let response = ctx.request(call, RequestOptions::default())?;
+        let status = response.and_then(|response| step::response_value(&response))?;
         let allowed = status.at("allowed").as_bool() == Some(true);
         if !self.quiet {
-            ctx.say(match status.at("reason").text() {
+            ctx.println(match status.at("reason").text() {
                 _ if allowed => "yes".to_owned(),
                 "" => "no".to_owned(),
-                why => format!("no - {why}"),
+                reason => format!("no - {reason}"),
             });
         }
         Ok(Next::Exit(i32::from(!allowed)))
@@ -172,9 +174,9 @@ impl CanI {
 
     fn table(&self, rules: &[orrery_api::Value]) -> Text {
         let mut writer = TabWriter::table();
-        if self.headed {
-            let headings = ["Resources", "Non-Resource URLs", "Resource Names", "Verbs"];
-            writer.line(headings.map(Text::from).to_vec());
+        if self.show_headers {
+            let headers = ["Resources", "Non-Resource URLs", "Resource Names", "Verbs"];
+            writer.line(headers.map(Text::from).to_vec());
         }
         for rule in rules::compacted(rules) {
             writer.line(rule.cells().map(Text::from).to_vec());

@@ -6,13 +6,13 @@ pub mod can_i;
 pub mod reconcile;
 pub mod whoami;
 
-use super::script::Env;
+use super::step::CommandEnv;
 use orrery_api::List;
 use orrery_api::rpc::Subject;
 
 /// Returns the effective user: the impersonated one with `--as`, otherwise the authenticated one.
-fn subject(env: &Env) -> Subject {
-    if let Some(subject) = &env.globals.acts_as {
+fn subject(env: &CommandEnv) -> Subject {
+    if let Some(subject) = &env.globals.impersonate {
         return subject.clone();
     }
     let groups: List<_> = env.globals.groups.clone().into();

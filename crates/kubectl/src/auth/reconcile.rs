@@ -10,12 +10,12 @@ use crate::flags::Flag;
 use crate::manifests::Manifest;
 use crate::options::{self, DryRun};
 use crate::output::{self, Format};
-use crate::resources::{self, Finding, Target};
+use crate::resources::{self, FindOptions, Target};
 use crate::rules;
-use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use crate::walk::Walk;
-use orrery_api::rights::{self, Operation, Plan};
+use orrery_api::rbac::{self, Operation, Plan};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::{Key, Resource, Value};
 
@@ -41,12 +41,12 @@ pub const COMMAND: Command = Command {
 pub struct Reconcile {
     walk: Walk,
     format: Format,
-    is_dry: bool,
+    dry_run: bool,
     /// `--remove-extra-permissions` and `--remove-extra-subjects`.
-    removes: (bool, bool),
+    remove_extra: (bool, bool),
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !flags.is_given("filename") && !flags.is_given("kustomize") {
         return Err(Error::plain("must specify one of -f and -k"));
@@ -60,20 +60,23 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(Error::plain(text));
     }
     // The manifests are used as they are: a missing namespace is not defaulted.
-    let finding = Finding { is_local: true, ..Finding::default() };
+    let find_options = FindOptions { is_local: true, ..FindOptions::default() };
     Ok(Task::from(Reconcile {
-        walk: Walk::of(resources::find(invocation, env, finding)?),
+        walk: Walk::of(resources::find(invocation, env, find_options)?),
         format: Format::of(flags, output::OPERATION_FORMATS)?,
-        is_dry: dry_run == DryRun::Client,
-        removes: (flags.is_on("remove-extra-permissions"), flags.is_on("remove-extra-subjects")),
+        dry_run: dry_run == DryRun::Client,
+        remove_extra: (
+            flags.is_on("remove-extra-permissions"),
+            flags.is_on("remove-extra-subjects"),
+        ),
     }))
 }
 
 impl Reconcile {
     /// Reconciles the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(target) = self.walk.target() else {
-            self.walk.end()?;
+        let Some(target) = self.walk.next_target() else {
+            self.walk.finish()?;
             return Ok(Next::Exit(0));
         };
         let outcome = match target {
@@ -81,28 +84,33 @@ impl Reconcile {
             Ok(_) => Ok(()),
             Err(error) => Err(error),
         };
-        self.walk.note(outcome);
+        self.walk.collect_error(outcome);
         Ok(Next::Again)
     }
 
     fn reconcile(&self, ctx: &mut Ctx<'_>, manifest: &Manifest) -> Flow<Result<(), Error>> {
         let resource = manifest.resource;
-        let (part, removes) = match resource {
-            Resource::ROLES | Resource::CLUSTERROLES => ("rules", self.removes.0),
-            Resource::ROLEBINDINGS | Resource::CLUSTERROLEBINDINGS => ("subjects", self.removes.1),
+        let (field, remove_extra) = match resource {
+            Resource::ROLES | Resource::CLUSTERROLES => ("rules", self.remove_extra.0),
+            Resource::ROLEBINDINGS | Resource::CLUSTERROLEBINDINGS => {
+                ("subjects", self.remove_extra.1)
+            }
             // Other kinds are ignored.
             _ => return Ok(Ok(())),
         };
         let call = Call::Get { resource, key: manifest.key.clone(), part: Part::Main };
-        let existing = match ctx.ask(call, How::default())?.and_then(|it| script::value(&it)) {
+        let existing = match ctx
+            .request(call, RequestOptions::default())?
+            .and_then(|it| step::response_value(&it))
+        {
             Ok(existing) => Some(existing),
             Err(error) if error.is_not_found() => None,
             Err(error) => return Ok(Err(error)),
         };
-        let mut plan = rights::plan(&manifest.value, existing.as_ref(), part, removes);
-        let is_protected = existing.is_some_and(|it| rights::is_protected(&it));
-        if !self.is_dry && !is_protected {
-            match carry_out(ctx, manifest, &plan)? {
+        let mut plan = rbac::plan(&manifest.value, existing.as_ref(), field, remove_extra);
+        let is_protected = existing.is_some_and(|it| rbac::is_protected(&it));
+        if !self.dry_run && !is_protected {
+            match execute_plan(ctx, manifest, &plan)? {
                 Ok(Some(object)) => plan.object = object,
                 Ok(None) => {}
                 Err(error) => return Ok(Err(error)),
@@ -122,9 +130,9 @@ impl Reconcile {
     ) -> Flow<()> {
         match self.format.is_human() {
             true => {
-                let suffix = if self.is_dry { " (dry run)" } else { "" };
-                let named = output::named(manifest.resource, &manifest.key);
-                ctx.say(named.with(format!(" reconciled{suffix}")));
+                let suffix = if self.dry_run { " (dry run)" } else { "" };
+                let named = output::name_link(manifest.resource, &manifest.key);
+                ctx.println(named.with(format!(" reconciled{suffix}")));
             }
             false => ctx.print(self.format.print_typed(&plan.object)?),
         }
@@ -138,18 +146,18 @@ impl Reconcile {
             true => ", but object opted out (rbac.authorization.kubernetes.io/autoupdate: false)",
             false => "",
         };
-        ctx.complain(format!("\treconciliation required {operation}{caveat}"));
+        ctx.eprintln(format!("\treconciliation required {operation}{caveat}"));
         let is_role = matches!(manifest.resource, Resource::ROLES | Resource::CLUSTERROLES);
-        let what = if is_role { "rules" } else { "subjects" };
-        let removes = if is_role { self.removes.0 } else { self.removes.1 };
+        let field = if is_role { "rules" } else { "subjects" };
+        let remove_extra = if is_role { self.remove_extra.0 } else { self.remove_extra.1 };
         let lists = [("missing", "added", &plan.missing), ("extra", "removed", &plan.extra)];
         for (which, done, list) in lists {
-            if list.is_empty() || which == "extra" && !removes {
+            if list.is_empty() || which == "extra" && !remove_extra {
                 continue;
             }
-            ctx.complain(format!("\t{which} {what} {done}:"));
-            let shown = if is_role { rules::go_rule } else { rules::go_subject };
-            list.iter().for_each(|item| ctx.complain(format!("\t\t{}", shown(item))));
+            ctx.eprintln(format!("\t{which} {field} {done}:"));
+            let format_item = if is_role { rules::go_rule } else { rules::go_subject };
+            list.iter().for_each(|item| ctx.eprintln(format!("\t\t{}", format_item(item))));
         }
         Ok(())
     }
@@ -157,12 +165,13 @@ impl Reconcile {
 
 /// Executes a plan. Models the reconciliation clients, which create a missing namespace before the
 /// object.
-fn carry_out(
+fn execute_plan(
     ctx: &mut Ctx<'_>,
     manifest: &Manifest,
     plan: &Plan,
 ) -> Flow<Result<Option<Value>, Error>> {
-    let (resource, key, how) = (manifest.resource, manifest.key.clone(), How::default());
+    let (resource, key, request_options) =
+        (manifest.resource, manifest.key.clone(), RequestOptions::default());
     let body = Payload::Text(plan.object.clone());
     let call = match plan.operation {
         Operation::Nothing => return Ok(Ok(None)),
@@ -170,7 +179,7 @@ fn carry_out(
         Operation::Create | Operation::Recreate => {
             if plan.operation == Operation::Recreate {
                 let call = Call::Delete { resource, key, options: DeleteOptions::default() };
-                if let Err(error) = ctx.ask(call, how)? {
+                if let Err(error) = ctx.request(call, request_options)? {
                     return Ok(Err(error));
                 }
             }
@@ -183,7 +192,10 @@ fn carry_out(
             Call::Create { resource, namespace: namespace.into(), body }
         }
     };
-    Ok(ctx.ask(call, how)?.and_then(|answer| script::value(&answer)).map(Some))
+    Ok(ctx
+        .request(call, request_options)?
+        .and_then(|response| step::response_value(&response))
+        .map(Some))
 }
 
 /// Creates the namespace if it is missing. Models tryEnsureNamespace, and the client's rejection of
@@ -194,7 +206,7 @@ fn ensure_namespace(ctx: &mut Ctx<'_>, name: &str) -> Flow<Result<(), Error>> {
     }
     let (resource, key) = (Resource::NAMESPACES, Key::new("", name));
     let call = Call::Get { resource, key, part: Part::Main };
-    match ctx.ask(call, How::default())? {
+    match ctx.request(call, RequestOptions::default())? {
         Err(error) if error.is_not_found() => {}
         other => return Ok(other.map(drop)),
     }
@@ -205,5 +217,5 @@ fn ensure_namespace(ctx: &mut Ctx<'_>, name: &str) -> Flow<Result<(), Error>> {
     ]);
     let call =
         Call::Create { resource, namespace: Default::default(), body: Payload::Text(namespace) };
-    Ok(ctx.ask(call, How::default())?.map(drop))
+    Ok(ctx.request(call, RequestOptions::default())?.map(drop))
 }

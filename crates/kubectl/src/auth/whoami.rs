@@ -4,7 +4,7 @@ use super::subject;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::output::{self, Format};
-use crate::script::{self, Ctx, Env, Flow, How, Next};
+use crate::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use crate::task::Task;
 use orrery_api::rpc::{Call, Review};
 use orrery_api::{Reason, Str, Timestamp, Value};
@@ -21,7 +21,7 @@ pub const COMMAND: Command = Command {
 };
 
 /// The message for a Forbidden response. Models notEnabledErr.
-const NOT_ALLOWED: &str = "the selfsubjectreviews API is not enabled in the cluster or you do not \
+const NOT_ENABLED_MESSAGE: &str = "the selfsubjectreviews API is not enabled in the cluster or you do not \
                            have permission to call it";
 
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub struct WhoAmI {
 }
 
 /// Starts the command. Extra arguments are ignored.
-fn start(invocation: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     let format = Format::of(&invocation.flags, output::OPERATION_FORMATS)?;
     Ok(Task::from(WhoAmI { format }))
 }
@@ -39,14 +39,14 @@ impl WhoAmI {
     /// Sends a SelfSubjectReview and prints the user info.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         let call = Call::Review(Review::Who(subject(ctx.env())));
-        let answer = ctx.ask(call, How::default())?;
-        let answer = answer.map_err(|error| match error {
-            Error::Refused(status) if status.reason == Reason::Forbidden => {
-                Error::plain(NOT_ALLOWED)
+        let response = ctx.request(call, RequestOptions::default())?;
+        let response = response.map_err(|error| match error {
+            Error::Api(status) if status.reason == Reason::Forbidden => {
+                Error::plain(NOT_ENABLED_MESSAGE)
             }
             other => other,
         });
-        let info = answer.and_then(|answer| script::value(&answer))?;
+        let info = response.and_then(|response| step::response_value(&response))?;
         if !self.format.is_human() {
             let now = Timestamp::at(ctx.now()).to_string();
             let review = Value::map([

@@ -7,10 +7,10 @@ use std::collections::VecDeque;
 
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
+use crate::flags::{Flag, FlagKind};
 use crate::options;
 use crate::output::{self, Format};
-use crate::script::{Ctx, Env, Flow, Next};
+use crate::step::{CommandEnv, Ctx, Flow, Next};
 use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Connect, Key, LogOptions, Object, Resource, Str, Value};
@@ -23,10 +23,10 @@ pub const COMMAND: Command = Command {
         options::ALL_NAMESPACES,
         output::FLAGS,
         &[
-            Flag::text("namespaces", "The namespaces to dump.").kind(Kind::List),
+            Flag::text("namespaces", "The namespaces to dump.").kind(FlagKind::List),
             Flag::text("output-directory", "Where to write the files; not simulated."),
             Flag::text("pod-running-timeout", "How long to wait until a pod runs.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("20s"),
         ],
     ],
@@ -38,14 +38,14 @@ pub const COMMAND: Command = Command {
 #[derive(Clone, Debug)]
 pub struct Dump {
     format: Format,
-    left: VecDeque<Part>,
+    pending: VecDeque<DumpSection>,
 }
 
 /// A pending section of the dump.
 #[derive(Clone, Debug)]
-enum Part {
+enum DumpSection {
     /// A placeholder that expands to the sections of every namespace.
-    Everywhere,
+    AllNamespaces,
     /// All objects of a resource in a namespace.
     List(Resource, Str),
     /// The log of a pod's container.
@@ -53,7 +53,7 @@ enum Part {
 }
 
 /// The resources dumped for each namespace.
-const LISTED: [Resource; 7] = [
+const NAMESPACED_RESOURCES: [Resource; 7] = [
     Resource::EVENTS,
     Resource::REPLICATIONCONTROLLERS,
     Resource::SERVICES,
@@ -63,42 +63,48 @@ const LISTED: [Resource; 7] = [
     Resource::PODS,
 ];
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let mut flags_of_format = flags.clone();
+    let mut output_flags = flags.clone();
     if flags.text("output").is_empty() {
-        flags_of_format.put("output", "json".to_owned());
+        output_flags.put("output", "json".to_owned());
     }
-    let format = Format::of(&flags_of_format, output::OPERATION_FORMATS)?;
+    let format = Format::of(&output_flags, output::OPERATION_FORMATS)?;
     if !matches!(flags.text("output-directory"), "" | "-") {
         let text = "--output-directory is not part of this simulation: leave it out and use >";
         return Err(Error::plain(text));
     }
-    let mut left = VecDeque::from([Part::List(Resource::NODES, Str::default())]);
-    let own = env.globals.namespace.clone();
+    let mut pending = VecDeque::from([DumpSection::List(Resource::NODES, Str::default())]);
+    let current_namespace = env.globals.namespace.clone();
     match flags.list("namespaces") {
-        _ if flags.is_on("all-namespaces") => left.push_back(Part::Everywhere),
-        [] => left.extend(["kube-system".into(), own].into_iter().flat_map(within)),
-        named => left.extend(named.iter().flat_map(|name| within(name.as_str().into()))),
+        _ if flags.is_on("all-namespaces") => pending.push_back(DumpSection::AllNamespaces),
+        [] => pending.extend(
+            ["kube-system".into(), current_namespace].into_iter().flat_map(namespace_sections),
+        ),
+        namespaces => pending
+            .extend(namespaces.iter().flat_map(|name| namespace_sections(name.as_str().into()))),
     }
-    Ok(Task::from(Dump { format, left }))
+    Ok(Task::from(Dump { format, pending }))
 }
 
-fn within(namespace: Str) -> impl Iterator<Item = Part> {
-    LISTED.into_iter().map(move |resource| Part::List(resource, namespace.clone()))
+fn namespace_sections(namespace: Str) -> impl Iterator<Item = DumpSection> {
+    NAMESPACED_RESOURCES
+        .into_iter()
+        .map(move |resource| DumpSection::List(resource, namespace.clone()))
 }
 
 impl Dump {
     /// Fetches and prints the next section.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        match self.left.pop_front() {
+        match self.pending.pop_front() {
             None => return Ok(Next::Exit(0)),
-            Some(Part::Everywhere) => {
+            Some(DumpSection::AllNamespaces) => {
                 let (namespaces, _) = ctx.list(Selection::all(Resource::NAMESPACES))??;
-                self.left.extend(namespaces.iter().flat_map(|it| within(it.name().into())));
+                self.pending
+                    .extend(namespaces.iter().flat_map(|it| namespace_sections(it.name().into())));
             }
-            Some(Part::List(resource, namespace)) => self.list(ctx, resource, namespace)?,
-            Some(Part::Log(pod, container)) => log(ctx, &pod, container)?,
+            Some(DumpSection::List(resource, namespace)) => self.list(ctx, resource, namespace)?,
+            Some(DumpSection::Log(pod, container)) => log(ctx, &pod, container)?,
         }
         Ok(Next::Again)
     }
@@ -106,11 +112,13 @@ impl Dump {
     fn list(&mut self, ctx: &mut Ctx<'_>, resource: Resource, namespace: Str) -> Flow<()> {
         let (objects, revision) =
             ctx.list(Selection { namespace, ..Selection::all(resource) })??;
-        let is_named = self.format == Format::Name;
+        let is_name_format = self.format == Format::Name;
         // Items of a typed Go list have no `apiVersion` or `kind`.
         let item = |object: &Object| {
             let mut value = object.to_value();
-            value.make_map().retain(|field, _| is_named || !matches!(field, "apiVersion" | "kind"));
+            value
+                .make_map()
+                .retain(|field, _| is_name_format || !matches!(field, "apiVersion" | "kind"));
             value
         };
         let list = Value::map([
@@ -121,28 +129,28 @@ impl Dump {
         ]);
         ctx.print(self.format.print_typed(&list)?);
         if resource == Resource::PODS {
-            let pods: Vec<Part> = objects.iter().flat_map(logs).collect();
-            pods.into_iter().rev().for_each(|log| self.left.push_front(log));
+            let pods: Vec<DumpSection> = objects.iter().flat_map(log_sections).collect();
+            pods.into_iter().rev().for_each(|log| self.pending.push_front(log));
         }
         Ok(())
     }
 }
 
 /// Returns the log sections of a pod, init containers first.
-fn logs(pod: &Object) -> Vec<Part> {
+fn log_sections(pod: &Object) -> Vec<DumpSection> {
     let value = pod.to_value();
     let lists = ["initContainers", "containers"];
     let all = lists.iter().flat_map(|list| value.at_path(&["spec", list]).items());
-    all.map(|container| Part::Log(pod.key(), container.at("name").text().into())).collect()
+    all.map(|container| DumpSection::Log(pod.key(), container.at("name").text().into())).collect()
 }
 
 fn log(ctx: &mut Ctx<'_>, pod: &Key, container: Str) -> Flow<()> {
-    let whose = format!("logs for container {container} of pod {}/{}", pod.namespace(), pod.name());
+    let title = format!("logs for container {container} of pod {}/{}", pod.namespace(), pod.name());
     let options = LogOptions { container, ..LogOptions::default() };
     let text = match ctx.connect(pod, Connect::Log(options))? {
-        Ok(answer) => answer.body.to_string(),
+        Ok(response) => response.body.to_string(),
         Err(error) => format!("Request log error: {}\n", error.message()),
     };
-    ctx.print(format!("==== START {whose} ====\n{text}==== END {whose} ====\n"));
+    ctx.print(format!("==== START {title} ====\n{text}==== END {title} ====\n"));
     Ok(())
 }

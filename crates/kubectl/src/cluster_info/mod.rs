@@ -4,7 +4,7 @@ pub mod dump;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::script::{Ctx, Env, Flow, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use orrery_api::Resource;
 use orrery_api::labels::Selector;
@@ -22,10 +22,10 @@ pub const COMMAND: Command = Command {
 #[derive(Clone, Debug)]
 pub struct ClusterInfo;
 
-const MARKED: &str = "kubernetes.io/cluster-service=true";
+const CLUSTER_SERVICE_SELECTOR: &str = "kubernetes.io/cluster-service=true";
 
 /// Starts the command. Extra arguments are ignored.
-fn start(_: &Invocation, _: &Env) -> Result<Task, Error> {
+fn start(_: &Invocation, _: &CommandEnv) -> Result<Task, Error> {
     Ok(Task::from(ClusterInfo))
 }
 
@@ -35,11 +35,11 @@ impl ClusterInfo {
         let server = ctx.env().globals.server.clone();
         let selection = Selection {
             namespace: "kube-system".into(),
-            labels: Selector::parse(MARKED).unwrap_or_default(),
+            labels: Selector::parse(CLUSTER_SERVICE_SELECTOR).unwrap_or_default(),
             ..Selection::all(Resource::SERVICES)
         };
         let (services, _) = ctx.list(selection)??;
-        ctx.say(format!("Kubernetes control plane is running at {server}"));
+        ctx.println(format!("Kubernetes control plane is running at {server}"));
         for service in services.iter() {
             let meta = service.meta();
             let name = meta.label("kubernetes.io/name").unwrap_or(service.name());
@@ -52,7 +52,7 @@ impl ClusterInfo {
                 .map_or("", |port| port.at("name").text());
             let colon = if port.is_empty() { "" } else { ":" };
             let url = format!("{server}/api/v1/namespaces/{namespace}/services");
-            ctx.say(format!("{name} is running at {url}/{target}{colon}{port}/proxy"));
+            ctx.println(format!("{name} is running at {url}/{target}{colon}{port}/proxy"));
         }
         ctx.print(
             "\nTo further debug and diagnose cluster problems, use 'kubectl cluster-info dump'.\n",

@@ -2,7 +2,7 @@
 
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::{Env, Next};
+use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
 pub const COMMAND: Command = Command {
@@ -14,9 +14,9 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(_: &Invocation, env: &Env) -> Result<Task, Error> {
-    if env.config.current.is_empty() {
+fn start(_: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    if env.config.current_context.is_empty() {
         return Err(Error::plain("current-context is not set"));
     }
-    Ok(Local::say(env.config.current.clone(), Next::Exit(0)))
+    Ok(Local::println(env.config.current_context.clone(), Next::Exit(0)))
 }

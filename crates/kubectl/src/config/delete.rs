@@ -3,11 +3,11 @@
 //! Models kubectl/pkg/cmd/config/delete_{context,cluster,user}.go.
 
 use super::set::Section;
-use super::{FILE, KubeConfig};
+use super::{DEFAULT_PATH, KubeConfig};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::help;
-use crate::script::{Env, Next};
+use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
 pub const CLUSTER: Command = Command {
@@ -33,7 +33,7 @@ pub const USER: Command = Command {
     ..CLUSTER
 };
 
-fn start(invocation: &Invocation, env: &Env, section: Section) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv, section: Section) -> Result<Task, Error> {
     let [name] = &invocation.args[..] else {
         return match section {
             Section::Users => Err(invocation.usage("user to delete is required")),
@@ -41,22 +41,22 @@ fn start(invocation: &Invocation, env: &Env, section: Section) -> Result<Task, E
         };
     };
     let mut config: KubeConfig = (*env.config).clone();
-    let word = match section {
+    let noun = match section {
         Section::Clusters => "cluster",
         Section::Contexts => "context",
         Section::Users => "user",
     };
-    let all = section.of(&mut config);
+    let all = section.entries_mut(&mut config);
     let before = all.len();
     all.retain(|entry| entry.name != *name);
     if all.len() == before {
-        return Err(Error::plain(format!("cannot delete {word} {name}, not in {FILE}")));
+        return Err(Error::plain(format!("cannot delete {noun} {name}, not in {DEFAULT_PATH}")));
     }
-    let line = format!("deleted {word} {name} from {FILE}");
-    if section == Section::Contexts && config.current == *name {
+    let line = format!("deleted {noun} {name} from {DEFAULT_PATH}");
+    if section == Section::Contexts && config.current_context == *name {
         let warning = "warning: this removed your active context, use \"kubectl config \
                        use-context\" to select a different one";
-        return Ok(Local::configure_warning(warning, line, config));
+        return Ok(Local::save_config_with_warning(warning, line, config));
     }
-    Ok(Local::configure(line, config))
+    Ok(Local::save_config(line, config))
 }

@@ -2,7 +2,7 @@
 
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::{Env, Next};
+use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
 pub const COMMAND: Command = Command {
@@ -14,7 +14,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(_: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(_: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let names = env.config.clusters.iter().map(|cluster| format!("{}\n", cluster.name));
     Ok(Local::print("NAME\n".to_owned() + &names.collect::<String>(), Next::Exit(0)))
 }

@@ -1,10 +1,10 @@
 //! `kubectl config get-contexts`. Models kubectl/pkg/cmd/config/get_contexts.go.
 
-use super::Entry;
+use super::NamedEntry;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::{Env, Next};
+use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 use orrery_cli_runtime::printers::tabwriter::TabWriter;
 use orrery_cli_runtime::text::Text;
@@ -21,7 +21,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let format = invocation.flags.text("output");
     if !matches!(format, "" | "name") {
         return Err(Error::plain(format!(
@@ -29,21 +29,21 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
              default output format"
         )));
     }
-    let named = |context: &&Entry| {
+    let is_requested = |context: &&NamedEntry| {
         invocation.args.is_empty() || invocation.args.iter().any(|name| context.name == *name)
     };
-    let contexts: Vec<&Entry> = env.config.contexts.iter().filter(named).collect();
+    let contexts: Vec<&NamedEntry> = env.config.contexts.iter().filter(is_requested).collect();
     if format == "name" {
         let lines: String = contexts.iter().map(|context| format!("{}\n", context.name)).collect();
         return Ok(Local::print(lines, Next::Exit(0)));
     }
     let mut writer = TabWriter::table();
     if !invocation.flags.is_on("no-headers") {
-        let headings = ["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"];
-        writer.line(headings.map(Text::from).to_vec());
+        let headers = ["CURRENT", "NAME", "CLUSTER", "AUTHINFO", "NAMESPACE"];
+        writer.line(headers.map(Text::from).to_vec());
     }
     for context in contexts {
-        let mark = if context.name == env.config.current { "*" } else { "" };
+        let mark = if context.name == env.config.current_context { "*" } else { "" };
         let [cluster, user, namespace] =
             ["cluster", "user", "namespace"].map(|field| Text::from(context.text(field)));
         writer.line(vec![mark.into(), (&context.name).into(), cluster, user, namespace]);
@@ -51,8 +51,8 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let missing = |name: &&String| env.config.context(name).is_none();
     match invocation.args.iter().find(missing) {
         Some(name) => {
-            let complaint = format!("error: context {name} not found\n");
-            Ok(Local::print_and_refuse(writer.take(), complaint))
+            let message = format!("error: context {name} not found\n");
+            Ok(Local::print_and_fail(writer.take(), message))
         }
         None => Ok(Local::print(writer.take(), Next::Exit(0))),
     }

@@ -9,7 +9,7 @@ pub mod delete;
 pub mod get_clusters;
 pub mod get_contexts;
 pub mod get_users;
-pub mod read;
+pub mod loader;
 pub mod rename_context;
 pub mod set;
 pub mod set_cluster;
@@ -26,24 +26,24 @@ use super::task::{Local, Task};
 use orrery_api::{Fields, Str, Value};
 
 /// The path of the default kubeconfig, as shown in messages.
-pub const FILE: &str = "/home/user/.kube/config";
+pub const DEFAULT_PATH: &str = "/home/user/.kube/config";
 
 /// A parsed kubeconfig.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct KubeConfig {
     /// Clusters, with fields such as `server`.
-    pub clusters: Vec<Entry>,
+    pub clusters: Vec<NamedEntry>,
     /// Contexts, with the fields `cluster`, `user` and `namespace`.
-    pub contexts: Vec<Entry>,
+    pub contexts: Vec<NamedEntry>,
     /// Users, with fields such as `token`.
-    pub users: Vec<Entry>,
+    pub users: Vec<NamedEntry>,
     /// The name of the current context.
-    pub current: Str,
+    pub current_context: Str,
 }
 
 /// A named cluster, context or user.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Entry {
+pub struct NamedEntry {
     pub name: Str,
     pub fields: Fields,
 }
@@ -57,7 +57,7 @@ const SECRETS: [(&str, &str); 5] = [
     ("client-key-data", "DATA+OMITTED"),
 ];
 
-impl Entry {
+impl NamedEntry {
     /// Returns a string field, or `""` if it is missing.
     pub fn text(&self, field: &str) -> &str {
         self.fields.get(field).map_or("", Value::text)
@@ -68,26 +68,27 @@ impl KubeConfig {
     /// Returns the admin kubeconfig for the cluster at `server`, matching the recordings of real
     /// kubectl.
     pub fn administrator(server: &str) -> Self {
-        let entry = |name: &str, fields: &[(&str, Value)]| Entry {
+        let entry = |name: &str, fields: &[(&str, Value)]| NamedEntry {
             name: name.into(),
             fields: fields.iter().map(|(key, value)| (Str::from(*key), value.clone())).collect(),
         };
         let (cluster, user) = ("kubernetes", "kubernetes-admin");
         let name = "kubernetes-admin@kubernetes";
-        let reached = [("insecure-skip-tls-verify", Value::Bool(true)), ("server", server.into())];
+        let cluster_fields =
+            [("insecure-skip-tls-verify", Value::Bool(true)), ("server", server.into())];
         Self {
-            clusters: vec![entry(cluster, &reached)],
+            clusters: vec![entry(cluster, &cluster_fields)],
             contexts: vec![entry(name, &[("cluster", cluster.into()), ("user", user.into())])],
             users: vec![entry(user, &[("token", "admin".into())])],
-            current: name.into(),
+            current_context: name.into(),
         }
     }
 
-    pub fn context(&self, name: &str) -> Option<&Entry> {
+    pub fn context(&self, name: &str) -> Option<&NamedEntry> {
         self.contexts.iter().find(|context| context.name == name)
     }
 
-    pub fn cluster(&self, name: &str) -> Option<&Entry> {
+    pub fn cluster(&self, name: &str) -> Option<&NamedEntry> {
         self.clusters.iter().find(|cluster| cluster.name == name)
     }
 
@@ -95,27 +96,27 @@ impl KubeConfig {
     #[must_use]
     pub fn minified(&self, name: &str) -> Self {
         let context = self.context(name);
-        let part = |all: &[Entry], field: &str| -> Vec<Entry> {
-            let wanted = context.map_or("", |context| context.text(field));
-            all.iter().filter(|entry| entry.name == wanted).cloned().collect()
+        let referenced = |all: &[NamedEntry], field: &str| -> Vec<NamedEntry> {
+            let entry_name = context.map_or("", |context| context.text(field));
+            all.iter().filter(|entry| entry.name == entry_name).cloned().collect()
         };
         Self {
-            clusters: part(&self.clusters, "cluster"),
+            clusters: referenced(&self.clusters, "cluster"),
             contexts: context.cloned().into_iter().collect(),
-            users: part(&self.users, "user"),
-            current: name.into(),
+            users: referenced(&self.users, "user"),
+            current_context: name.into(),
         }
     }
 
     /// Converts to the file format. Secrets are redacted unless `raw` is set.
     pub fn to_value(&self, raw: bool) -> Value {
-        let entries = |all: &[Entry], key: &'static str| -> Value {
+        let entries = |all: &[NamedEntry], key: &'static str| -> Value {
             let mut list = Vec::new();
-            for Entry { name, fields } in all {
+            for NamedEntry { name, fields } in all {
                 let mut fields = fields.clone();
-                for (secret, shown) in SECRETS {
+                for (secret, placeholder) in SECRETS {
                     if !raw && let Some(value) = fields.get_mut(secret) {
-                        *value = shown.into();
+                        *value = placeholder.into();
                     }
                 }
                 list.push(Value::map([("name", name.clone().into()), (key, fields.into())]));
@@ -128,17 +129,17 @@ impl KubeConfig {
             ("clusters", entries(&self.clusters, "cluster")),
             ("contexts", entries(&self.contexts, "context")),
             ("users", entries(&self.users, "user")),
-            ("current-context", self.current.clone().into()),
+            ("current-context", self.current_context.clone().into()),
         ])
     }
 }
 
 /// Finds or inserts the entry `name`. Also returns whether it already existed.
-fn entry<'a>(all: &'a mut Vec<Entry>, name: &str) -> (&'a mut Entry, bool) {
+fn get_or_insert<'a>(all: &'a mut Vec<NamedEntry>, name: &str) -> (&'a mut NamedEntry, bool) {
     let (at, existed) = match all.binary_search_by(|entry| entry.name.as_str().cmp(name)) {
         Ok(at) => (at, true),
         Err(at) => {
-            all.insert(at, Entry { name: name.into(), fields: Fields::new() });
+            all.insert(at, NamedEntry { name: name.into(), fields: Fields::new() });
             (at, false)
         }
     };
@@ -146,13 +147,13 @@ fn entry<'a>(all: &'a mut Vec<Entry>, name: &str) -> (&'a mut Entry, bool) {
 }
 
 /// Returns a task that prints the command's help and an `Unexpected args` error.
-fn misused(invocation: &Invocation) -> Task {
+fn unexpected_args(invocation: &Invocation) -> Task {
     let args = invocation.args.join(" ");
-    let complaint = format!("error: Unexpected args: [{args}]\n");
-    Local::print_and_refuse(help::of(invocation.command), complaint)
+    let message = format!("error: Unexpected args: [{args}]\n");
+    Local::print_and_fail(help::of(invocation.command), message)
 }
 
 /// Parses a boolean as Go does.
-fn read_bool(text: &str) -> Result<bool, Error> {
+fn parse_bool(text: &str) -> Result<bool, Error> {
     orrery_api::parse_bool(text).map_err(Error::plain)
 }

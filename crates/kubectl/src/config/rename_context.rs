@@ -1,9 +1,9 @@
 //! `kubectl config rename-context OLD NEW`. Models kubectl/pkg/cmd/config/rename_context.go.
 
-use super::{FILE, KubeConfig, entry, misused};
+use super::{DEFAULT_PATH, KubeConfig, get_or_insert, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::quote;
 
@@ -16,24 +16,26 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [old, new] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [old, new] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     let mut config: KubeConfig = (*env.config).clone();
     let Some(context) = env.config.context(old) else {
         let old = quote(old);
-        return Err(Error::plain(format!("cannot rename the context {old}, it's not in {FILE}")));
+        return Err(Error::plain(format!(
+            "cannot rename the context {old}, it's not in {DEFAULT_PATH}"
+        )));
     };
     if env.config.context(new).is_some() {
         return Err(Error::plain(format!(
-            "cannot rename the context {}, the context {} already exists in {FILE}",
+            "cannot rename the context {}, the context {} already exists in {DEFAULT_PATH}",
             quote(old),
             quote(new)
         )));
     }
     config.contexts.retain(|other| other.name != *old);
-    entry(&mut config.contexts, new).0.fields = context.fields.clone();
-    if config.current == *old {
-        config.current = new.as_str().into();
+    get_or_insert(&mut config.contexts, new).0.fields = context.fields.clone();
+    if config.current_context == *old {
+        config.current_context = new.as_str().into();
     }
-    Ok(Local::configure(format!("Context {} renamed to {}.", quote(old), quote(new)), config))
+    Ok(Local::save_config(format!("Context {} renamed to {}.", quote(old), quote(new)), config))
 }

@@ -2,11 +2,11 @@
 //!
 //! Models kubectl/pkg/cmd/config/{set,navigation_step_parser}.go.
 
-use super::{KubeConfig, entry, misused, read_bool};
+use super::{KubeConfig, get_or_insert, parse_bool, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, Value, base64, quote};
 
@@ -90,8 +90,9 @@ impl<'a> Property<'a> {
             }
         };
         let Some(rest) = rest else { return Ok(Self::All(section)) };
-        let known = FIELDS.iter().find(|(of, _)| *of == section).map_or(&[][..], |(_, all)| all);
-        for field in known {
+        let known_fields =
+            FIELDS.iter().find(|(of, _)| *of == section).map_or(&[][..], |(_, all)| all);
+        for field in known_fields {
             if let Some(entry) = rest.strip_suffix(field).and_then(|r| r.strip_suffix('.')) {
                 return Ok(Self::Field(section, entry.into(), field));
             }
@@ -102,7 +103,7 @@ impl<'a> Property<'a> {
 
 impl Section {
     /// Returns this section's entries in `config`.
-    pub fn of(self, config: &mut KubeConfig) -> &mut Vec<super::Entry> {
+    pub fn entries_mut(self, config: &mut KubeConfig) -> &mut Vec<super::NamedEntry> {
         match self {
             Self::Clusters => &mut config.clusters,
             Self::Contexts => &mut config.contexts,
@@ -111,26 +112,29 @@ impl Section {
     }
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [name, text] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [name, text] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     let mut config: KubeConfig = (*env.config).clone();
     match Property::of(name)? {
-        Property::Current => config.current = text.as_str().into(),
+        Property::Current => config.current_context = text.as_str().into(),
         Property::All(_) | Property::Entry(..) => {
             return Err(Error::plain("can't set a map to a value"));
         }
-        Property::Field(section, of, field) => {
-            let value = value(field, text, invocation.flags.is_on("set-raw-bytes"))?;
-            entry(section.of(&mut config), &of).0.fields.insert(field, value);
+        Property::Field(section, entry_name, field) => {
+            let value = parse_value(field, text, invocation.flags.is_on("set-raw-bytes"))?;
+            get_or_insert(section.entries_mut(&mut config), &entry_name)
+                .0
+                .fields
+                .insert(field, value);
         }
     }
-    Ok(Local::configure(format!("Property {} set.", quote(name)), config))
+    Ok(Local::save_config(format!("Property {} set.", quote(name)), config))
 }
 
 /// Parses the value for a field.
-fn value(field: &str, text: &str, is_raw: bool) -> Result<Value, Error> {
+fn parse_value(field: &str, text: &str, is_raw: bool) -> Result<Value, Error> {
     Ok(match field {
-        "insecure-skip-tls-verify" | "disable-compression" => Value::Bool(read_bool(text)?),
+        "insecure-skip-tls-verify" | "disable-compression" => Value::Bool(parse_bool(text)?),
         _ if field.ends_with("-data") && is_raw => base64::encode(text.as_bytes()).into(),
         _ if field.ends_with("-data") => {
             base64::decode(text).map_err(|error| {

@@ -1,11 +1,11 @@
 //! `kubectl config set-cluster NAME`: creates or updates a cluster entry. Models
 //! kubectl/pkg/cmd/config/set_cluster.go.
 
-use super::{KubeConfig, entry, misused};
+use super::{KubeConfig, get_or_insert, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Value, base64, quote};
 
@@ -26,8 +26,8 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [name] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [name] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     let flags = &invocation.flags;
     let authority = flags.text("certificate-authority");
     if !authority.is_empty() && flags.is_on("insecure-skip-tls-verify") {
@@ -38,7 +38,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(Error::plain("you must specify a --certificate-authority to embed"));
     }
     let mut config: KubeConfig = (*env.config).clone();
-    let fields = &mut entry(&mut config.clusters, name).0.fields;
+    let fields = &mut get_or_insert(&mut config.clusters, name).0.fields;
     for flag in ["server", "tls-server-name", "proxy-url"] {
         if flags.is_given(flag) {
             fields.insert(flag, flags.text(flag).into());
@@ -55,21 +55,21 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     if !authority.is_empty() {
         fields.remove("insecure-skip-tls-verify");
         let (field, value) =
-            certificate(env, flags.is_on("embed-certs"), "certificate-authority", authority)?;
+            certificate_field(env, flags.is_on("embed-certs"), "certificate-authority", authority)?;
         fields.insert(field, value);
     }
-    Ok(Local::configure(format!("Cluster {} set.", quote(name)), config))
+    Ok(Local::save_config(format!("Cluster {} set.", quote(name)), config))
 }
 
 /// Returns the kubeconfig field and value for a certificate or key file: its path, or with `embed`
 /// its base64 contents.
-pub fn certificate(
-    env: &Env,
-    embeds: bool,
+pub fn certificate_field(
+    env: &CommandEnv,
+    embed: bool,
     flag: &str,
     path: &str,
 ) -> Result<(String, Value), Error> {
-    if !embeds {
+    if !embed {
         return Ok((flag.to_owned(), env.files.path(path).into()));
     }
     let text = env.files.get(path).ok_or_else(|| {

@@ -2,11 +2,11 @@
 //!
 //! Models kubectl/pkg/cmd/config/set_context.go.
 
-use super::{KubeConfig, entry, misused};
+use super::{KubeConfig, get_or_insert, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
@@ -25,11 +25,11 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let current = flags.is_on("current");
     let name = match &invocation.args[..] {
-        [] if current => env.config.current.clone(),
+        [] if current => env.config.current_context.clone(),
         [] => {
             let text = "you must specify a non-empty context name or --current";
             return Err(Error::plain(text));
@@ -39,13 +39,13 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             let text = "you cannot specify both a context name and --current";
             return Err(Error::plain(text));
         }
-        _ => return Ok(misused(invocation)),
+        _ => return Ok(unexpected_args(invocation)),
     };
     if current && name.is_empty() {
         return Err(Error::plain("no current context is set"));
     }
     let mut config: KubeConfig = (*env.config).clone();
-    let (context, existed) = entry(&mut config.contexts, &name);
+    let (context, existed) = get_or_insert(&mut config.contexts, &name);
     for field in ["cluster", "user", "namespace"] {
         if flags.is_given(field) {
             context.fields.insert(field, flags.text(field).into());
@@ -56,6 +56,6 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             context.fields.insert(field, "".into());
         }
     }
-    let what = if existed { "modified" } else { "created" };
-    Ok(Local::configure(format!("Context {} {what}.", quote(&name)), config))
+    let operation = if existed { "modified" } else { "created" };
+    Ok(Local::save_config(format!("Context {} {operation}.", quote(&name)), config))
 }

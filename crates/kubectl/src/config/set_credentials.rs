@@ -1,12 +1,12 @@
 //! `kubectl config set-credentials NAME`: creates or updates a user entry. Models
 //! kubectl/pkg/cmd/config/set_credentials.go.
 
-use super::set_cluster::certificate;
-use super::{KubeConfig, entry, misused};
+use super::set_cluster::certificate_field;
+use super::{KubeConfig, get_or_insert, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Flags, Kind};
-use crate::script::Env;
+use crate::flags::{Flag, FlagKind, Flags};
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Fields, Value, quote};
 
@@ -20,14 +20,14 @@ pub const COMMAND: Command = Command {
     about: "Set a user entry in kubeconfig",
     flags: &[&[
         Flag::text("auth-provider", "A provider of credentials."),
-        Flag::text("auth-provider-arg", "Provider arguments, as key=value.").kind(Kind::List),
+        Flag::text("auth-provider-arg", "Provider arguments, as key=value.").kind(FlagKind::List),
         Flag::text("client-certificate", "The client certificate file."),
         Flag::text("client-key", "The key of the certificate."),
         Flag::switch("embed-certs", "Embed the certificate data in the kubeconfig."),
         Flag::text("exec-api-version", "The version of the plugin's interface."),
-        Flag::text("exec-arg", "Arguments of the plugin.").kind(Kind::List),
+        Flag::text("exec-arg", "Arguments of the plugin.").kind(FlagKind::List),
         Flag::text("exec-command", "A plugin that fetches credentials."),
-        Flag::text("exec-env", "Variables of the plugin, as key=value.").kind(Kind::Repeated),
+        Flag::text("exec-env", "Variables of the plugin, as key=value.").kind(FlagKind::Repeated),
         Flag::text("exec-interactive-mode", "Whether the plugin may prompt for input."),
         Flag::switch("exec-provide-cluster-info", "Pass cluster information to the plugin."),
         Flag::text("password", "The password of the user."),
@@ -38,8 +38,8 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [name] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [name] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     let flags = &invocation.flags;
     let basic = !flags.text("username").is_empty() || !flags.text("password").is_empty();
     if !flags.text("token").is_empty() && basic {
@@ -49,11 +49,11 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         ));
     }
     let mut config: KubeConfig = (*env.config).clone();
-    let fields = &mut entry(&mut config.users, name).0.fields;
+    let fields = &mut get_or_insert(&mut config.users, name).0.fields;
     for flag in ["client-certificate", "client-key"] {
         if !flags.text(flag).is_empty() {
-            let embeds = flags.is_on("embed-certs");
-            let (field, value) = certificate(env, embeds, flag, flags.text(flag))?;
+            let embed = flags.is_on("embed-certs");
+            let (field, value) = certificate_field(env, embed, flag, flags.text(flag))?;
             fields.insert(field, value);
         }
     }
@@ -70,24 +70,25 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         fields.remove("token");
     }
     if !flags.text("auth-provider").is_empty() {
-        let named = pairs(flags.list("auth-provider-arg"));
-        let config = if named.is_empty() { Value::Null } else { Value::from(named) };
+        let provider_args = pairs(flags.list("auth-provider-arg"));
+        let config =
+            if provider_args.is_empty() { Value::Null } else { Value::from(provider_args) };
         let name = Value::from(flags.text("auth-provider"));
         fields.insert("auth-provider", Value::map([("config", config), ("name", name)]));
     }
     if !flags.text("exec-command").is_empty() {
-        fields.insert("exec", plugin(flags));
+        fields.insert("exec", exec_config(flags));
     }
-    Ok(Local::configure(format!("User {} set.", quote(name)), config))
+    Ok(Local::save_config(format!("User {} set.", quote(name)), config))
 }
 
-fn pairs(words: &[String]) -> Fields {
-    let pairs = words.iter().filter_map(|word| word.split_once('='));
+fn pairs(args: &[String]) -> Fields {
+    let pairs = args.iter().filter_map(|arg| arg.split_once('='));
     pairs.map(|(key, value)| (key.into(), value.into())).collect()
 }
 
 /// Builds the `exec` credential plugin configuration from the flags.
-fn plugin(flags: &Flags) -> Value {
+fn exec_config(flags: &Flags) -> Value {
     let args: Value = flags.list("exec-arg").iter().map(|arg| Value::from(arg.as_str())).collect();
     let variables = pairs(flags.list("exec-env"));
     let variable = |(name, value): (&orrery_api::Str, &Value)| {

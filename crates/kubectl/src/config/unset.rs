@@ -1,10 +1,10 @@
 //! `kubectl config unset PROPERTY`. Models kubectl/pkg/cmd/config/unset.go.
 
 use super::set::Property;
-use super::{KubeConfig, misused};
+use super::{KubeConfig, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::{Str, quote};
 
@@ -17,19 +17,20 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [name] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [name] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     let mut config: KubeConfig = (*env.config).clone();
     match Property::of(name)? {
-        Property::Current => config.current = Str::default(),
-        Property::All(section) => section.of(&mut config).clear(),
-        Property::Entry(section, of) => {
-            section.of(&mut config).retain(|entry| entry.name != of);
+        Property::Current => config.current_context = Str::default(),
+        Property::All(section) => section.entries_mut(&mut config).clear(),
+        Property::Entry(section, entry_name) => {
+            section.entries_mut(&mut config).retain(|entry| entry.name != entry_name);
         }
-        Property::Field(section, of, field) => {
-            let all = section.of(&mut config).iter_mut();
-            all.filter(|entry| entry.name == of).for_each(|entry| _ = entry.fields.remove(field));
+        Property::Field(section, entry_name, field) => {
+            let all = section.entries_mut(&mut config).iter_mut();
+            all.filter(|entry| entry.name == entry_name)
+                .for_each(|entry| _ = entry.fields.remove(field));
         }
     }
-    Ok(Local::configure(format!("Property {} unset.", quote(name)), config))
+    Ok(Local::save_config(format!("Property {} unset.", quote(name)), config))
 }

@@ -1,9 +1,9 @@
 //! `kubectl config use-context NAME`. Models kubectl/pkg/cmd/config/use_context.go.
 
-use super::{KubeConfig, misused};
+use super::{KubeConfig, unexpected_args};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::{Local, Task};
 use orrery_api::quote;
 
@@ -16,11 +16,11 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let [name] = &invocation.args[..] else { return Ok(misused(invocation)) };
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let [name] = &invocation.args[..] else { return Ok(unexpected_args(invocation)) };
     if env.config.context(name).is_none() {
         return Err(Error::plain(format!("no context exists with the name: {}", quote(name))));
     }
-    let config = KubeConfig { current: name.as_str().into(), ..(*env.config).clone() };
-    Ok(Local::configure(format!("Switched to context {}.", quote(name)), config))
+    let config = KubeConfig { current_context: name.as_str().into(), ..(*env.config).clone() };
+    Ok(Local::save_config(format!("Switched to context {}.", quote(name)), config))
 }

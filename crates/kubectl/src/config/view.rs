@@ -4,7 +4,7 @@ use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
 use crate::output::{self, Format};
-use crate::script::{Env, Next};
+use crate::step::{CommandEnv, Next};
 use crate::task::{Local, Task};
 
 pub const COMMAND: Command = Command {
@@ -25,7 +25,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     if !invocation.args.is_empty() {
         return Err(invocation.unexpected_args());
     }
@@ -34,17 +34,17 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Err(Error::plain("if merge==false a precise file must be specified"));
     }
     let config = if flags.is_on("minify") {
-        let wanted = match flags.text("context") {
-            "" => env.config.current.as_str(),
+        let context_name = match flags.text("context") {
+            "" => env.config.current_context.as_str(),
             name => name,
         };
-        if env.config.context(wanted).is_none() {
-            return Err(Error::plain(match wanted {
+        if env.config.context(context_name).is_none() {
+            return Err(Error::plain(match context_name {
                 "" => "current-context must exist in order to minify".to_owned(),
                 name => format!("cannot locate context {name}"),
             }));
         }
-        env.config.minified(wanted)
+        env.config.minified(context_name)
     } else {
         (*env.config).clone()
     };

@@ -5,7 +5,7 @@
 use super::{data, generator, hash};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
@@ -26,15 +26,15 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
-    let data = data::read(flags, env, data::Holder::ConfigMap(name))?;
+    let data = data::read(flags, env, data::DataKind::ConfigMap(name))?;
     let mut value = Value::map([("metadata", Value::map([("name", name.into())]))]);
     if !data.is_empty() {
         *value.entry("data") = data.into();
     }
-    let value = hash::named(flags, Resource::CONFIGMAPS, value);
-    let failure = Some("failed to create configmap: ");
-    generator::create(invocation, env, Resource::CONFIGMAPS, value, failure)
+    let value = hash::append_if_requested(flags, Resource::CONFIGMAPS, value);
+    let error_prefix = Some("failed to create configmap: ");
+    generator::create(invocation, env, Resource::CONFIGMAPS, value, error_prefix)
 }

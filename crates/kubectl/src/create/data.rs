@@ -5,32 +5,33 @@
 
 use super::hash;
 use crate::error::Error;
-use crate::flags::{Flag, Flags, Kind};
-use crate::script::Env;
-use crate::set::env::variable_name;
+use crate::flags::{Flag, FlagKind, Flags};
+use crate::set::env::validate_env_name;
+use crate::step::CommandEnv;
 use orrery_api::{Fields, Str, quote};
 
 /// The flags shared by `create configmap` and `create secret generic`.
 pub const FLAGS: &[Flag] = &[
     hash::FLAG,
-    Flag::text("from-env-file", "Files with lines key=value.").kind(Kind::List),
-    Flag::text("from-file", "Files to add, one key per file.").kind(Kind::List),
-    Flag::text("from-literal", "A key and its value.").kind(Kind::Repeated),
+    Flag::text("from-env-file", "Files with lines key=value.").kind(FlagKind::List),
+    Flag::text("from-file", "Files to add, one key per file.").kind(FlagKind::List),
+    Flag::text("from-literal", "A key and its value.").kind(FlagKind::Repeated),
     Flag::switch("save-config", "Save the configuration for kubectl apply."),
 ];
 
 /// The kind of object being built, which determines the error messages.
 #[derive(Clone, Copy, Debug)]
-pub enum Holder<'a> {
+pub enum DataKind<'a> {
     /// A ConfigMap with this name.
     ConfigMap(&'a str),
     Secret,
 }
 
 /// Collects the data from the `--from-*` flags.
-pub fn read(flags: &Flags, env: &Env, holder: Holder<'_>) -> Result<Fields, Error> {
-    let mixes = ["from-file", "from-literal"].iter().any(|flag| !flags.list(flag).is_empty());
-    if mixes && !flags.list("from-env-file").is_empty() {
+pub fn read(flags: &Flags, env: &CommandEnv, kind: DataKind<'_>) -> Result<Fields, Error> {
+    let has_file_or_literal =
+        ["from-file", "from-literal"].iter().any(|flag| !flags.list(flag).is_empty());
+    if has_file_or_literal && !flags.list("from-env-file").is_empty() {
         let text = "from-env-file cannot be combined with from-file or from-literal";
         return Err(Error::plain(text));
     }
@@ -40,39 +41,40 @@ pub fn read(flags: &Flags, env: &Env, holder: Holder<'_>) -> Result<Fields, Erro
             literal.split_once('=').filter(|(key, _)| !key.is_empty()).ok_or_else(|| {
                 Error::plain(format!("invalid literal source {literal}, expected key=value"))
             })?;
-        add(holder, &mut data, key, value.into())?;
+        add(kind, &mut data, key, value.into())?;
     }
     for source in flags.list("from-file") {
-        if let Some(files) = folder(env, source)? {
+        if let Some(files) = read_dir(env, source)? {
             for (name, text) in files {
-                add(holder, &mut data, &name, text)?;
+                add(kind, &mut data, &name, text)?;
             }
             continue;
         }
-        let (key, path) = file_source(source)?;
-        let text = file(env, path)?;
-        add(holder, &mut data, key, text)?;
+        let (key, path) = parse_file_source(source)?;
+        let text = read_file(env, path)?;
+        add(kind, &mut data, key, text)?;
     }
     for path in flags.list("from-env-file") {
-        if env.files.is_folder(path) {
+        if env.files.is_dir(path) {
             return Err(Error::plain("env config file cannot be a directory"));
         }
-        let text = file(env, path)?;
+        let text = read_file(env, path)?;
         let lines = text.lines().map(str::trim_start);
         for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
             let (key, value) = line.split_once('=').unwrap_or((line, ""));
-            variable_name(key)?;
-            add(holder, &mut data, key, value.into())?;
+            validate_env_name(key)?;
+            add(kind, &mut data, key, value.into())?;
         }
     }
     Ok(data)
 }
 
 /// Returns the files directly inside `source`, or `None` if it is not a directory.
-fn folder(env: &Env, source: &str) -> Result<Option<Vec<(String, Str)>>, Error> {
+fn read_dir(env: &CommandEnv, source: &str) -> Result<Option<Vec<(String, Str)>>, Error> {
     let (key, path) = source.split_once('=').map_or((None, source), |(key, it)| (Some(key), it));
-    let files = || env.files.below(path).into_iter().filter(|(name, _)| !name.contains('/'));
-    match (env.files.is_folder(path), key) {
+    let files =
+        || env.files.read_recursive(path).into_iter().filter(|(name, _)| !name.contains('/'));
+    match (env.files.is_dir(path), key) {
         (false, _) => Ok(None),
         (true, None) => Ok(Some(files().collect())),
         (true, Some(_)) => Err(Error::plain("cannot give a key name for a directory path")),
@@ -80,7 +82,7 @@ fn folder(env: &Env, source: &str) -> Result<Option<Vec<(String, Str)>>, Error> 
 }
 
 /// Parses `key=path`, or a plain path whose base name is the key. Models ParseFileSource.
-fn file_source(source: &str) -> Result<(&str, &str), Error> {
+fn parse_file_source(source: &str) -> Result<(&str, &str), Error> {
     match source.split_once('=') {
         None => Ok((source.rsplit('/').next().unwrap_or(source), source)),
         Some(("", path)) => Err(Error::plain(format!("key name for file path {path} missing"))),
@@ -92,30 +94,30 @@ fn file_source(source: &str) -> Result<(&str, &str), Error> {
     }
 }
 
-pub fn file(env: &Env, path: &str) -> Result<Str, Error> {
+pub fn read_file(env: &CommandEnv, path: &str) -> Result<Str, Error> {
     let text = env.files.get(path).cloned();
     let missing = || Error::plain(format!("error reading {path}: no such file or directory"));
     text.ok_or_else(missing)
 }
 
-fn add(holder: Holder<'_>, data: &mut Fields, key: &str, value: Str) -> Result<(), Error> {
+fn add(kind: DataKind<'_>, data: &mut Fields, key: &str, value: Str) -> Result<(), Error> {
     let quoted = quote(key);
-    if let Some(why) = wrong_key(key) {
-        return Err(Error::plain(match holder {
-            Holder::ConfigMap(_) => {
-                format!("{quoted} is not a valid key name for a ConfigMap: {why}")
+    if let Some(reason) = key_error(key) {
+        return Err(Error::plain(match kind {
+            DataKind::ConfigMap(_) => {
+                format!("{quoted} is not a valid key name for a ConfigMap: {reason}")
             }
-            Holder::Secret => format!("{quoted} is not valid key name for a Secret {why}"),
+            DataKind::Secret => format!("{quoted} is not valid key name for a Secret {reason}"),
         }));
     }
     if data.contains_key(key) {
-        return Err(Error::plain(match holder {
-            Holder::ConfigMap(name) => format!(
+        return Err(Error::plain(match kind {
+            DataKind::ConfigMap(name) => format!(
                 "cannot add key {quoted}, another key by that name already exists in Data for \
                  ConfigMap {}",
                 quote(name)
             ),
-            Holder::Secret => {
+            DataKind::Secret => {
                 format!("cannot add key {key}, another key by that name already exists")
             }
         }));
@@ -125,7 +127,7 @@ fn add(holder: Holder<'_>, data: &mut Fields, key: &str, value: Str) -> Result<(
 }
 
 /// Returns the validation error for a key, if any. Models IsConfigMapKey.
-fn wrong_key(key: &str) -> Option<&'static str> {
+fn key_error(key: &str) -> Option<&'static str> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     match key {
         "." => Some("must not be '.'"),

@@ -5,10 +5,10 @@
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
+use crate::flags::{Flag, FlagKind};
 use crate::options;
 use crate::output;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 use orrery_sim::Fingerprint;
@@ -23,7 +23,7 @@ pub const COMMAND: Command = Command {
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
         &[
-            Flag::text("image", "The images of its containers.").kind(Kind::List),
+            Flag::text("image", "The images of its containers.").kind(FlagKind::List),
             Flag::int("port", "-1", "The port its container listens on."),
             Flag::int("replicas", "1", "The number of replicas.").short('r'),
             Flag::switch("save-config", "Save the configuration for kubectl apply."),
@@ -33,7 +33,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let (args, command) = match invocation.args_before_dash {
         Some(at) => invocation.args.split_at(at),
@@ -54,7 +54,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         fields.insert("name", container_name(image).into());
         fields.insert("resources", Fields::new().into());
         if !command.is_empty() {
-            fields.insert("command", command.iter().map(|word| word.as_str().into()).collect());
+            fields.insert("command", command.iter().map(|arg| arg.as_str().into()).collect());
         }
         Value::from(fields)
     };
@@ -80,8 +80,8 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let metadata = Value::map([("name", name.as_str().into()), ("labels", labels())]);
     let value =
         Value::map([("metadata", metadata), ("spec", spec), ("status", Fields::new().into())]);
-    let failure = Some("failed to create deployment: ");
-    generator::create(invocation, env, Resource::DEPLOYMENTS, value, failure)
+    let error_prefix = Some("failed to create deployment: ");
+    generator::create(invocation, env, Resource::DEPLOYMENTS, value, error_prefix)
 }
 
 /// Derives a container name from an image: the last path segment without tag or digest. A name that
@@ -96,11 +96,11 @@ pub fn container_name(image: &str) -> String {
     const LETTERS: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
     let mut hash = Fingerprint::default();
     hash.str(image);
-    let mut left = hash.finish();
+    let mut remaining = hash.finish();
     let mut name = name.to_lowercase().replace(['_', '.'], "-") + "-";
     for _ in 0..5 {
-        name.push(char::from(LETTERS[(left % LETTERS.len() as u64) as usize]));
-        left /= LETTERS.len() as u64;
+        name.push(char::from(LETTERS[(remaining % LETTERS.len() as u64) as usize]));
+        remaining /= LETTERS.len() as u64;
     }
     name
 }

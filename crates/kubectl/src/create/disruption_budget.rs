@@ -6,7 +6,7 @@ use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::labels::Selector;
@@ -32,7 +32,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let labels = flags.text("selector");
@@ -64,7 +64,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     };
     let counts = ["currentHealthy", "desiredHealthy", "disruptionsAllowed", "expectedPods"];
     let value = Value::map([
-        ("metadata", generator::named(name)),
+        ("metadata", generator::metadata_with_name(name)),
         (
             "spec",
             Value::map([
@@ -74,6 +74,6 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         ),
         ("status", Value::map(counts.map(|count| (count, Value::Int(0))))),
     ]);
-    let failure = Some("failed to create poddisruptionbudgets: ");
-    generator::create(invocation, env, Resource::PODDISRUPTIONBUDGETS, value, failure)
+    let error_prefix = Some("failed to create poddisruptionbudgets: ");
+    generator::create(invocation, env, Resource::PODDISRUPTIONBUDGETS, value, error_prefix)
 }

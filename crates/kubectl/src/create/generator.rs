@@ -6,38 +6,38 @@
 use super::Create;
 use crate::command::Invocation;
 use crate::error::Error;
-use crate::flags::{Flag, Tables};
+use crate::flags::{Flag, FlagTables};
 use crate::manifests::Manifest;
 use crate::options::{self, DryRun};
 use crate::output::{self, Format};
 use crate::resources::Target;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use orrery_api::rpc::FieldValidation;
 use orrery_api::{Key, Resource, Value};
 
 /// The flags common to all generators.
-pub const FLAGS: Tables = &[options::DRY_RUN, options::VALIDATE, output::FLAGS, SAVES];
-const SAVES: &[Flag] = &[
+pub const FLAGS: FlagTables = &[options::DRY_RUN, options::VALIDATE, output::FLAGS, CREATE_FLAGS];
+const CREATE_FLAGS: &[Flag] = &[
     Flag::switch("save-config", "Save the configuration for kubectl apply."),
     options::field_manager("kubectl-create"),
 ];
 
 /// Returns `metadata` with only a name.
-pub fn named(name: &str) -> Value {
+pub fn metadata_with_name(name: &str) -> Value {
     Value::map([("name", name.into())])
 }
 
 /// Sets the `apiVersion` and `kind` of an object.
-pub fn typed(resource: Resource, mut value: Value) -> Value {
+pub fn with_type_meta(resource: Resource, mut value: Value) -> Value {
     *value.entry("apiVersion") = resource.api_version().into();
     *value.entry("kind") = resource.info().kind.into();
     value
 }
 
 /// Converts strings to a list value.
-pub fn texts<T: AsRef<str>>(texts: &[T]) -> Value {
-    texts.iter().map(|text| Value::from(text.as_ref())).collect()
+pub fn string_list<T: AsRef<str>>(strings: &[T]) -> Value {
+    strings.iter().map(|text| Value::from(text.as_ref())).collect()
 }
 
 /// Returns the single NAME argument. Models NameFromCommandArgs.
@@ -54,23 +54,23 @@ pub fn name(invocation: &Invocation) -> Result<&str, Error> {
 /// Returns a task that creates `value`. Errors start with `error_prefix`, if given.
 pub fn create(
     invocation: &Invocation,
-    env: &Env,
+    env: &CommandEnv,
     resource: Resource,
     value: Value,
-    failure: Option<&'static str>,
+    error_prefix: Option<&'static str>,
 ) -> Result<Task, Error> {
-    create_all(invocation, env, vec![(resource, value)], failure)
+    create_all(invocation, env, vec![(resource, value)], error_prefix)
 }
 
 /// Returns a task that prints `warnings` and then creates `object`.
-pub fn create_warning(
+pub fn create_with_warnings(
     invocation: &Invocation,
-    env: &Env,
+    env: &CommandEnv,
     object: (Resource, Value),
-    failure: Option<&'static str>,
+    error_prefix: Option<&'static str>,
     warnings: Vec<String>,
 ) -> Result<Task, Error> {
-    let create = prepared(invocation, env, vec![object], failure)?;
+    let create = build_task(invocation, env, vec![object], error_prefix)?;
     Ok(Task::from(Create { warnings, ..create }))
 }
 
@@ -78,27 +78,27 @@ pub fn create_warning(
 /// in reverse order, as `kubectl run` prints the Service before its pod.
 pub fn create_all(
     invocation: &Invocation,
-    env: &Env,
+    env: &CommandEnv,
     objects: Vec<(Resource, Value)>,
-    failure: Option<&'static str>,
+    error_prefix: Option<&'static str>,
 ) -> Result<Task, Error> {
-    let create = prepared(invocation, env, objects, failure)?;
-    Ok(Task::from(Create { held: Some(Vec::new()), ..create }))
+    let create = build_task(invocation, env, objects, error_prefix)?;
+    Ok(Task::from(Create { deferred: Some(Vec::new()), ..create }))
 }
 
 /// Builds the [`Create`] task for generated objects.
-pub fn prepared(
+pub fn build_task(
     invocation: &Invocation,
-    env: &Env,
+    env: &CommandEnv,
     objects: Vec<(Resource, Value)>,
-    failure: Option<&'static str>,
+    error_prefix: Option<&'static str>,
 ) -> Result<Create, Error> {
     let flags = &invocation.flags;
     let dry_run = DryRun::of(flags)?;
     let globals = &env.globals;
     let manifest = |(resource, value): (Resource, Value)| {
         let info = resource.info();
-        let mut value = typed(resource, value);
+        let mut value = with_type_meta(resource, value);
         let namespace = if info.namespaced { globals.namespace.as_str() } else { "" };
         if info.namespaced && (dry_run != DryRun::Client || globals.namespace_given) {
             *value.entry_path(&["metadata", "namespace"]) = namespace.into();
@@ -114,10 +114,10 @@ pub fn prepared(
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run,
         validation: FieldValidation::Strict,
-        saves: flags.is_on("save-config"),
-        failure,
+        save_config: flags.is_on("save-config"),
+        error_prefix,
         warnings: Vec::new(),
         printed: false,
-        held: None,
+        deferred: None,
     })
 }

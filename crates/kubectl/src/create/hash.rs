@@ -14,7 +14,7 @@ pub const FLAG: Flag = Flag::switch("append-hash", "Add a hash of its content to
 const LENGTH: usize = 10;
 
 /// Appends the hash to the object's name if `--append-hash` is set.
-pub fn named(flags: &Flags, resource: Resource, mut value: Value) -> Value {
+pub fn append_if_requested(flags: &Flags, resource: Resource, mut value: Value) -> Value {
     if flags.is_on("append-hash") {
         let name = value.at_path(&["metadata", "name"]).text();
         let name = format!("{name}-{}", hash(resource, &value));
@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn names_are_those_of_upstream() {
+    fn hashes_match_upstream() {
         check(Resource::CONFIGMAPS, &[], "42745tchd9");
         check(Resource::CONFIGMAPS, &["one"], "9g67k2htb6");
         check(Resource::SECRETS, &[], "t75bgf6ctb");

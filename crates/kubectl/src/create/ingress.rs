@@ -6,8 +6,8 @@
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
-use crate::script::Env;
+use crate::flags::{Flag, FlagKind};
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value};
@@ -22,10 +22,10 @@ pub const COMMAND: Command = Command {
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
         &[
-            Flag::text("annotation", "An annotation, as key=value.").kind(Kind::Repeated),
+            Flag::text("annotation", "An annotation, as key=value.").kind(FlagKind::Repeated),
             Flag::text("class", "The ingress class."),
             Flag::text("default-backend", "The backend for unmatched requests, as service:port."),
-            Flag::text("rule", "host/path=service:port[,tls[=secret]]").kind(Kind::Repeated),
+            Flag::text("rule", "host/path=service:port[,tls[=secret]]").kind(FlagKind::Repeated),
             Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
@@ -33,7 +33,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let (rules, default) = (flags.list("rule"), flags.text("default-backend"));
@@ -44,7 +44,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
              paths)",
         ));
     }
-    let mut metadata = generator::named(name);
+    let mut metadata = generator::metadata_with_name(name);
     for annotation in flags.list("annotation") {
         let (key, value) = annotation.split_once('=').ok_or_else(|| {
             Error::plain(format!(
@@ -64,7 +64,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         *spec.entry("defaultBackend") = backend(service, port);
     }
     for text in rules {
-        let rule = Rule::parse(text).ok_or_else(|| {
+        let rule = RuleFlag::parse(text).ok_or_else(|| {
             Error::plain(format!(
                 "rule {text} is invalid and should be in format \
                  host/path=svcname:svcport[,tls[=secret]]"
@@ -74,12 +74,12 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     }
     let status = Value::map([("loadBalancer", Fields::new().into())]);
     let value = Value::map([("metadata", metadata), ("spec", spec), ("status", status)]);
-    let failure = Some("failed to create ingress: ");
-    generator::create(invocation, env, Resource::INGRESSES, value, failure)
+    let error_prefix = Some("failed to create ingress: ");
+    generator::create(invocation, env, Resource::INGRESSES, value, error_prefix)
 }
 
 /// A parsed `--rule` flag.
-struct Rule<'a> {
+struct RuleFlag<'a> {
     host: &'a str,
     path: &'a str,
     service: &'a str,
@@ -88,7 +88,7 @@ struct Rule<'a> {
     tls: Option<&'a str>,
 }
 
-impl<'a> Rule<'a> {
+impl<'a> RuleFlag<'a> {
     fn parse(text: &'a str) -> Option<Self> {
         let parts: Vec<&str> = text.split(',').collect();
         // The second part need not be spelled `tls`, and a third part disables TLS.
@@ -131,8 +131,8 @@ impl<'a> Rule<'a> {
             all.len() - 1
         });
         let hosts = &mut all[at];
-        let known = hosts.at("hosts").items().iter().any(|host| host.text() == self.host);
-        if !known && !self.host.is_empty() {
+        let has_host = hosts.at("hosts").items().iter().any(|host| host.text() == self.host);
+        if !has_host && !self.host.is_empty() {
             hosts.entry("hosts").make_list().push(self.host.into());
         }
     }

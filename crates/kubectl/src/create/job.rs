@@ -6,7 +6,7 @@ use super::{Create, generator};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::{Ctx, Env, Flow, Next};
+use crate::step::{CommandEnv, Ctx, Flow, Next};
 use crate::task::Task;
 use crate::{options, output, resources};
 use orrery_api::{Fields, Key, Resource, Value};
@@ -60,7 +60,7 @@ pub struct JobOf {
 }
 
 /// Returns the name and the command after `--`.
-fn words(invocation: &Invocation) -> Result<(&str, &[String]), Error> {
+fn name_and_command(invocation: &Invocation) -> Result<(&str, &[String]), Error> {
     let at = invocation.args_before_dash.unwrap_or(invocation.args.len());
     match invocation.args.split_at(at) {
         ([name], command) => Ok((name, command)),
@@ -71,20 +71,20 @@ fn words(invocation: &Invocation) -> Result<(&str, &[String]), Error> {
     }
 }
 
-fn job(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn job(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (name, command) = words(invocation)?;
+    let (name, command) = name_and_command(invocation)?;
     let (image, from) = (flags.text("image"), flags.text("from"));
     if image.is_empty() == from.is_empty() {
         return Err(Error::plain("either --image or --from must be specified"));
     }
     if from.is_empty() {
         let value = Value::map([
-            ("metadata", generator::named(name)),
+            ("metadata", generator::metadata_with_name(name)),
             ("spec", Value::map([("template", template(name, image, command, "Never"))])),
             ("status", Fields::new().into()),
         ]);
-        return generator::create(invocation, env, Resource::JOBS, value, JOB_FAILURE);
+        return generator::create(invocation, env, Resource::JOBS, value, JOB_ERROR_PREFIX);
     }
     if !command.is_empty() {
         return Err(Error::plain("cannot specify --from and command"));
@@ -92,12 +92,12 @@ fn job(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(JobOf {
         invocation: Box::new(invocation.clone()),
         name: name.to_owned(),
-        from: Some(resources::one(env, from)?),
+        from: Some(resources::resolve_one(env, from)?),
         create: None,
     }))
 }
 
-const JOB_FAILURE: Option<&str> = Some("failed to create job: ");
+const JOB_ERROR_PREFIX: Option<&str> = Some("failed to create job: ");
 
 impl JobOf {
     /// Fetches the CronJob, then creates the Job.
@@ -113,7 +113,7 @@ impl JobOf {
             return Err(Error::plain(text).into());
         }
         let template = cron_job.at_path(&["spec", "jobTemplate"]);
-        let mut metadata = generator::named(&self.name);
+        let mut metadata = generator::metadata_with_name(&self.name);
         *metadata.entry("annotations") = template.at_path(&["metadata", "annotations"]).clone();
         *metadata.entry_path(&["annotations", "cronjob.kubernetes.io/instantiate"]) =
             "manual".into();
@@ -135,15 +135,15 @@ impl JobOf {
             ("status", Fields::new().into()),
         ]);
         let objects = vec![(Resource::JOBS, value)];
-        let create = generator::prepared(&self.invocation, ctx.env(), objects, JOB_FAILURE)?;
+        let create = generator::build_task(&self.invocation, ctx.env(), objects, JOB_ERROR_PREFIX)?;
         self.create = Some(Box::new(create));
         Ok(Next::Again)
     }
 }
 
-fn cron_job(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn cron_job(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (name, command) = words(invocation)?;
+    let (name, command) = name_and_command(invocation)?;
     let template = {
         let restart = match flags.text("restart") {
             "" => "OnFailure",
@@ -152,16 +152,16 @@ fn cron_job(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         template(name, flags.text("image"), command, restart)
     };
     let job = Value::map([
-        ("metadata", generator::named(name)),
+        ("metadata", generator::metadata_with_name(name)),
         ("spec", Value::map([("template", template)])),
     ]);
     let value = Value::map([
-        ("metadata", generator::named(name)),
+        ("metadata", generator::metadata_with_name(name)),
         ("spec", Value::map([("jobTemplate", job), ("schedule", flags.text("schedule").into())])),
         ("status", Fields::new().into()),
     ]);
-    let failure = Some("failed to create cronjob: ");
-    generator::create(invocation, env, Resource::CRONJOBS, value, failure)
+    let error_prefix = Some("failed to create cronjob: ");
+    generator::create(invocation, env, Resource::CRONJOBS, value, error_prefix)
 }
 
 fn template(name: &str, image: &str, command: &[String], restart: &str) -> Value {
@@ -171,7 +171,7 @@ fn template(name: &str, image: &str, command: &[String], restart: &str) -> Value
         ("resources", Fields::new().into()),
     ]);
     if !command.is_empty() {
-        *container.entry("command") = generator::texts(command);
+        *container.entry("command") = generator::string_list(command);
     }
     Value::map([
         ("metadata", Fields::new().into()),

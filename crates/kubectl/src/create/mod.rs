@@ -25,13 +25,13 @@ use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
 use super::last_applied;
-use super::manifests::{Manifest, unborn};
+use super::manifests::{Manifest, create_body};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::raw::Raw;
 use super::resources::Targets;
-use super::resources::{self, Finding, Target};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::resources::{self, FindOptions, Target};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use orrery_api::rpc::{Call, FieldValidation};
 use orrery_api::{List, Value};
@@ -69,19 +69,19 @@ pub struct Create {
     format: Format,
     dry_run: DryRun,
     validation: FieldValidation,
-    saves: bool,
+    save_config: bool,
     /// The error prefix for generated objects, which have no source file to name.
-    failure: Option<&'static str>,
+    error_prefix: Option<&'static str>,
     /// Warnings to print before the first object.
     warnings: Vec<String>,
     /// True once an object has been printed, so that the next one needs a separator.
     printed: bool,
     /// Created objects to report at the end, in reverse order; `None` to report each one
     /// immediately.
-    held: Option<Vec<(Manifest, Value)>>,
+    deferred: Option<Vec<(Manifest, Value)>>,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if !flags.is_given("filename") && !flags.is_given("kustomize") {
         if !invocation.args.is_empty() {
@@ -96,8 +96,8 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         return Raw::file("POST", invocation, env);
     }
     let validation = options::validation(flags)?;
-    let finding = Finding { validation: Some(validation), ..Finding::default() };
-    let Targets { list, .. } = resources::find(invocation, env, finding)?;
+    let find_options = FindOptions { validation: Some(validation), ..FindOptions::default() };
+    let Targets { list, .. } = resources::find(invocation, env, find_options)?;
     let create = Create {
         targets: list,
         next: 0,
@@ -106,11 +106,11 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         format: Format::of(flags, output::OPERATION_FORMATS)?,
         dry_run: DryRun::of(flags)?,
         validation,
-        saves: flags.is_on("save-config"),
-        failure: None,
+        save_config: flags.is_on("save-config"),
+        error_prefix: None,
         warnings: Vec::new(),
         printed: false,
-        held: None,
+        deferred: None,
     };
     Ok(Task::from(create))
 }
@@ -119,17 +119,17 @@ impl Create {
     /// Creates the next object.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
         for warning in std::mem::take(&mut self.warnings) {
-            ctx.complain(format!("Warning: {warning}"));
+            ctx.eprintln(format!("Warning: {warning}"));
         }
         let targets = self.targets.clone();
-        let is_over = self.held.is_some() && !self.errors.is_empty();
-        let Some(target) = targets.get(self.next).filter(|_| !is_over) else {
-            let mut held = self.held.take().unwrap_or_default();
-            while let Some((manifest, object)) = held.pop() {
+        let should_stop = self.deferred.is_some() && !self.errors.is_empty();
+        let Some(target) = targets.get(self.next).filter(|_| !should_stop) else {
+            let mut deferred = self.deferred.take().unwrap_or_default();
+            while let Some((manifest, object)) = deferred.pop() {
                 self.report(ctx, &manifest, object)?;
                 // This separator is in addition to the one that `report` prints before the next
                 // object.
-                if matches!(self.format, Format::Yaml(_)) && !held.is_empty() {
+                if matches!(self.format, Format::Yaml(_)) && !deferred.is_empty() {
                     ctx.print("---\n");
                 }
             }
@@ -149,7 +149,7 @@ impl Create {
         if self.count == 0 && self.errors.is_empty() {
             return Err(Error::plain("no objects passed to create").into());
         }
-        match Error::of_files(std::mem::take(&mut self.errors)) {
+        match Error::aggregate_manifests(std::mem::take(&mut self.errors)) {
             Some(error) => Err(error.into()),
             None => Ok(Next::Exit(0)),
         }
@@ -159,8 +159,10 @@ impl Create {
         self.count += 1;
         // The last-applied annotation is set with `--save-config`, and refreshed if the manifest
         // has one.
-        const NOTE: [&str; 3] = ["metadata", "annotations", last_applied::LAST_APPLIED];
-        let value = match self.saves || !manifest.value.at_path(&NOTE).is_null() {
+        const LAST_APPLIED_PATH: [&str; 3] =
+            ["metadata", "annotations", last_applied::LAST_APPLIED];
+        let value = match self.save_config || !manifest.value.at_path(&LAST_APPLIED_PATH).is_null()
+        {
             true => last_applied::annotated(&manifest.value),
             false => manifest.value.clone(),
         };
@@ -170,27 +172,31 @@ impl Create {
         let call = Call::Create {
             resource: manifest.resource,
             namespace: manifest.key.namespace().into(),
-            body: unborn(value),
+            body: create_body(value),
         };
-        let how = How { validation: self.validation, ..self.dry_run.how() };
-        match ctx.ask(call, how)?.and_then(|answer| script::value(&answer)) {
+        let request_options =
+            RequestOptions { validation: self.validation, ..self.dry_run.request_options() };
+        match ctx
+            .request(call, request_options)?
+            .and_then(|response| step::response_value(&response))
+        {
             Ok(created) => self.report(ctx, manifest, created).map(Ok),
-            Err(error) => Ok(Err(match self.failure {
-                Some(failure) => error.because(failure),
-                None => error.when("creating", &manifest.source),
+            Err(error) => Ok(Err(match self.error_prefix {
+                Some(error_prefix) => error.with_prefix(error_prefix),
+                None => error.with_source("creating", &manifest.source),
             })),
         }
     }
 
     fn report(&mut self, ctx: &mut Ctx<'_>, manifest: &Manifest, object: Value) -> Flow<()> {
-        if let Some(held) = &mut self.held {
-            held.push((manifest.clone(), object));
+        if let Some(deferred) = &mut self.deferred {
+            deferred.push((manifest.clone(), object));
             return Ok(());
         }
         if self.format.is_human() {
             let key = manifest.key_of(&object);
-            let named = output::named(manifest.resource, &key);
-            ctx.say(named.with(format!(" created{}", self.dry_run.suffix())));
+            let named = output::name_link(manifest.resource, &key);
+            ctx.println(named.with(format!(" created{}", self.dry_run.suffix())));
             return Ok(());
         }
         if std::mem::replace(&mut self.printed, true) && matches!(self.format, Format::Yaml(_)) {

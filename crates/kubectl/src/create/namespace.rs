@@ -3,7 +3,7 @@
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value};
 
@@ -16,7 +16,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let name = generator::name(invocation)?;
     let value = Value::map([
         ("metadata", Value::map([("name", name.into())])),

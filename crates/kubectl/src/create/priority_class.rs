@@ -6,7 +6,7 @@ use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Resource, Value};
@@ -33,11 +33,11 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let mut value = Value::map([
-        ("metadata", generator::named(name)),
+        ("metadata", generator::metadata_with_name(name)),
         ("preemptionPolicy", flags.text("preemption-policy").into()),
         ("value", flags.int("value").into()),
     ]);
@@ -47,6 +47,6 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     if flags.is_on("global-default") {
         *value.entry("globalDefault") = true.into();
     }
-    let failure = Some("failed to create priorityclass: ");
-    generator::create(invocation, env, Resource::PRIORITYCLASSES, value, failure)
+    let error_prefix = Some("failed to create priorityclass: ");
+    generator::create(invocation, env, Resource::PRIORITYCLASSES, value, error_prefix)
 }

@@ -4,7 +4,7 @@ use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Quantity, Resource, Value};
@@ -29,7 +29,7 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let mut hard = Fields::new();
@@ -60,6 +60,6 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         ("spec", spec),
         ("status", Fields::new().into()),
     ]);
-    let failure = Some("failed to create quota: ");
-    generator::create(invocation, env, Resource::RESOURCEQUOTAS, value, failure)
+    let error_prefix = Some("failed to create quota: ");
+    generator::create(invocation, env, Resource::RESOURCEQUOTAS, value, error_prefix)
 }

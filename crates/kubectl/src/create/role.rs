@@ -6,8 +6,8 @@
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Flags, Kind};
-use crate::script::Env;
+use crate::flags::{Flag, FlagKind, Flags};
+use crate::step::CommandEnv;
 use crate::task::Task;
 use crate::{options, output};
 use orrery_api::{Fields, Resource, Str, Value, quote};
@@ -23,7 +23,7 @@ pub const ROLE: Command = Command {
         options::VALIDATE,
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
-        RULE,
+        RULE_FLAGS,
     ],
     required: &[],
     start: role,
@@ -39,26 +39,26 @@ pub const CLUSTER_ROLE: Command = Command {
         options::VALIDATE,
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
-        RULE,
+        RULE_FLAGS,
         &[
             Flag::text("aggregation-rule", "Labels of the cluster roles to aggregate.")
-                .kind(Kind::List),
-            Flag::text("non-resource-url", "Non-resource URLs to allow.").kind(Kind::List),
+                .kind(FlagKind::List),
+            Flag::text("non-resource-url", "Non-resource URLs to allow.").kind(FlagKind::List),
         ],
     ],
     required: &[],
     start: cluster_role,
 };
 
-const RULE: &[Flag] = &[
-    Flag::text("resource", "Resources the rule applies to.").kind(Kind::List),
-    Flag::text("resource-name", "Object names the rule applies to.").kind(Kind::Repeated),
+const RULE_FLAGS: &[Flag] = &[
+    Flag::text("resource", "Resources the rule applies to.").kind(FlagKind::List),
+    Flag::text("resource-name", "Object names the rule applies to.").kind(FlagKind::Repeated),
     Flag::switch("save-config", "Save the configuration for kubectl apply."),
-    Flag::text("verb", "The verbs to allow.").kind(Kind::List),
+    Flag::text("verb", "The verbs to allow.").kind(FlagKind::List),
 ];
 
 /// The standard verbs for resources.
-const VERBS: [&str; 15] = [
+const RESOURCE_VERBS: [&str; 15] = [
     "*",
     "get",
     "delete",
@@ -76,27 +76,29 @@ const VERBS: [&str; 15] = [
     "impersonate",
 ];
 /// The valid verbs for non-resource URLs.
-const PATH_VERBS: [&str; 8] = ["*", "get", "post", "put", "delete", "patch", "head", "options"];
+const NON_RESOURCE_VERBS: [&str; 8] =
+    ["*", "get", "post", "put", "delete", "patch", "head", "options"];
 
-fn role(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn role(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let verbs = verbs(flags)?;
     if flags.list("resource").is_empty() {
         return Err(Error::plain("at least one resource must be specified"));
     }
-    let warnings = odd(&verbs);
+    let warnings = verb_warnings(&verbs);
     let rules = rules(flags, env, &verbs)?;
-    let value = Value::map([("metadata", generator::named(name)), ("rules", rules.into())]);
-    generator::create_warning(invocation, env, (Resource::ROLES, value), None, warnings)
+    let value =
+        Value::map([("metadata", generator::metadata_with_name(name)), ("rules", rules.into())]);
+    generator::create_with_warnings(invocation, env, (Resource::ROLES, value), None, warnings)
 }
 
-fn cluster_role(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn cluster_role(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let (resources, paths) = (flags.list("resource"), flags.list("non-resource-url"));
     let resource = Resource::CLUSTERROLES;
-    let metadata = generator::named(name);
+    let metadata = generator::metadata_with_name(name);
     let labels = flags.list("aggregation-rule");
     if !labels.is_empty() {
         let others = ["verb", "resource", "resource-name", "non-resource-url"];
@@ -121,17 +123,17 @@ fn cluster_role(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     if resources.is_empty() && paths.is_empty() {
         return Err(Error::plain("one of resource or nonResourceURL must be specified"));
     }
-    let warnings = if resources.is_empty() { Vec::new() } else { odd(&verbs) };
+    let warnings = if resources.is_empty() { Vec::new() } else { verb_warnings(&verbs) };
     let mut rules = rules(flags, env, &verbs)?;
     if !paths.is_empty() {
-        check_paths(paths, &verbs)?;
+        validate_non_resource_urls(paths, &verbs)?;
         rules.push(Value::map([
-            ("nonResourceURLs", generator::texts(paths)),
-            ("verbs", generator::texts(&verbs)),
+            ("nonResourceURLs", generator::string_list(paths)),
+            ("verbs", generator::string_list(&verbs)),
         ]));
     }
     let value = Value::map([("metadata", metadata), ("rules", rules.into())]);
-    generator::create_warning(invocation, env, (resource, value), None, warnings)
+    generator::create_with_warnings(invocation, env, (resource, value), None, warnings)
 }
 
 /// Returns the `--verb` values without duplicates, or only `*` if it is among them.
@@ -151,14 +153,14 @@ fn verbs(flags: &Flags) -> Result<Vec<String>, Error> {
     }
 }
 
-fn odd(verbs: &[String]) -> Vec<String> {
-    let odd = verbs.iter().filter(|verb| !VERBS.contains(&verb.as_str()));
-    odd.map(|verb| format!("'{verb}' is not a standard resource verb")).collect()
+fn verb_warnings(verbs: &[String]) -> Vec<String> {
+    let nonstandard = verbs.iter().filter(|verb| !RESOURCE_VERBS.contains(&verb.as_str()));
+    nonstandard.map(|verb| format!("'{verb}' is not a standard resource verb")).collect()
 }
 
 /// Verbs that apply only to the listed (group, resource) pairs. Some of these, such as `users`, are
 /// not API resources. Models specialVerbs.
-const SPECIAL: [(&str, &[(&str, &str)]); 4] = {
+const SPECIAL_VERBS: [(&str, &[(&str, &str)]); 4] = {
     const RBAC: &str = "rbac.authorization.k8s.io";
     const ROLES: &[(&str, &str)] = &[(RBAC, "roles"), (RBAC, "clusterroles")];
     const USERS: &[(&str, &str)] = &[
@@ -172,69 +174,76 @@ const SPECIAL: [(&str, &[(&str, &str)]); 4] = {
 
 /// Resolves `name`, which may be a wildcard such as `*.apps`, to a group and plural. Models
 /// validateResource.
-fn resource<'a>(env: &Env, name: &'a str, verbs: &[String]) -> Result<(&'a str, &'a str), Error> {
-    let (word, group) = name.split_once('.').unwrap_or((name, ""));
-    if word.is_empty() {
+fn resolve_resource<'a>(
+    env: &CommandEnv,
+    name: &'a str,
+    verbs: &[String],
+) -> Result<(&'a str, &'a str), Error> {
+    let (resource_name, group) = name.split_once('.').unwrap_or((name, ""));
+    if resource_name.is_empty() {
         let text = "resource must be specified if apiGroup/subresource specified";
         return Err(Error::plain(text));
     }
-    if word == "*" {
-        return Ok((group, word));
+    if resource_name == "*" {
+        return Ok((group, resource_name));
     }
     // The name has no version, but its group may be abbreviated to a prefix.
-    let known = env.resource(word).map(Resource::info);
-    let known = known.ok().filter(|info| info.group.starts_with(group));
-    let (group, plural) = known.map_or((group, word), |info| (info.group, info.plural));
+    let resolved = env.resource(resource_name).map(Resource::info);
+    let resolved = resolved.ok().filter(|info| info.group.starts_with(group));
+    let (group, plural) = resolved.map_or((group, resource_name), |info| (info.group, info.plural));
     let mut is_special = false;
-    for (verb, about) in SPECIAL.iter().filter(|(verb, _)| verbs.iter().any(|own| own == verb)) {
-        is_special = about.contains(&(group, plural));
+    for (verb, allowed) in
+        SPECIAL_VERBS.iter().filter(|(verb, _)| verbs.iter().any(|given| given == verb))
+    {
+        is_special = allowed.contains(&(group, plural));
         if !is_special {
             let text = format!("can not perform '{verb}' on '{plural}' in group '{group}'");
             return Err(Error::plain(text));
         }
     }
-    if known.is_none() && !is_special {
+    if resolved.is_none() && !is_special {
         let group =
             if group.is_empty() { String::new() } else { format!(" in group {}", quote(group)) };
-        let text = format!("the server doesn't have a resource type {}{group}", quote(word));
-        return Err(env.unknown(Error::Bare(text)));
+        let text =
+            format!("the server doesn't have a resource type {}{group}", quote(resource_name));
+        return Err(env.needs_discovery(Error::Bare(text)));
     }
     Ok((group, plural))
 }
 
 /// Builds one rule per API group. Models generateResourcePolicyRules.
-fn rules(flags: &Flags, env: &Env, verbs: &[String]) -> Result<Vec<Value>, Error> {
+fn rules(flags: &Flags, env: &CommandEnv, verbs: &[String]) -> Result<Vec<Value>, Error> {
     let names = flags.list("resource-name");
-    let words = flags.list("resource");
+    let args = flags.list("resource");
     // A bare `*` supersedes all other resources.
-    let all = words.iter().position(|word| word == "*").map_or(words, |at| &words[at..=at]);
+    let all = args.iter().position(|arg| arg == "*").map_or(args, |at| &args[at..=at]);
     let mut groups: VecMap<&str, Vec<String>> = VecMap::new();
-    for word in all {
-        let (name, part) = word.split_once('/').unwrap_or((word, ""));
-        let (group, plural) = resource(env, name, verbs)?;
-        let slash = if part.is_empty() { "" } else { "/" };
-        let plural = format!("{plural}{slash}{part}");
-        let known = groups.entry(group).or_default();
-        if !known.contains(&plural) {
-            known.push(plural);
+    for arg in all {
+        let (name, subresource) = arg.split_once('/').unwrap_or((arg, ""));
+        let (group, plural) = resolve_resource(env, name, verbs)?;
+        let slash = if subresource.is_empty() { "" } else { "/" };
+        let plural = format!("{plural}{slash}{subresource}");
+        let group_resources = groups.entry(group).or_default();
+        if !group_resources.contains(&plural) {
+            group_resources.push(plural);
         }
     }
     let rule = |(group, resources): (&str, Vec<String>)| {
         let mut rule = Value::map([
-            ("apiGroups", generator::texts(&[group])),
-            ("resources", generator::texts(&resources)),
-            ("verbs", generator::texts(verbs)),
+            ("apiGroups", generator::string_list(&[group])),
+            ("resources", generator::string_list(&resources)),
+            ("verbs", generator::string_list(verbs)),
         ]);
         if !names.is_empty() {
-            *rule.entry("resourceNames") = generator::texts(names);
+            *rule.entry("resourceNames") = generator::string_list(names);
         }
         rule
     };
     Ok(groups.into_iter().map(rule).collect())
 }
 
-fn check_paths(paths: &[String], verbs: &[String]) -> Result<(), Error> {
-    if let Some(verb) = verbs.iter().find(|verb| !PATH_VERBS.contains(&verb.as_str())) {
+fn validate_non_resource_urls(paths: &[String], verbs: &[String]) -> Result<(), Error> {
+    if let Some(verb) = verbs.iter().find(|verb| !NON_RESOURCE_VERBS.contains(&verb.as_str())) {
         return Err(Error::plain(format!("invalid verb: '{verb}' for nonResourceURL")));
     }
     for path in paths.iter().filter(|path| *path != "*") {

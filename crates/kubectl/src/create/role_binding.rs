@@ -5,8 +5,8 @@
 use super::generator;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Flags, Kind};
-use crate::script::Env;
+use crate::flags::{Flag, FlagKind, Flags};
+use crate::step::CommandEnv;
 use crate::subjects::{self, GROUP};
 use crate::task::Task;
 use crate::{options, output};
@@ -22,7 +22,7 @@ pub const ROLE_BINDING: Command = Command {
         options::VALIDATE,
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
-        SUBJECTS,
+        BINDING_FLAGS,
         &[Flag::text("role", "The role.")],
     ],
     required: &[],
@@ -39,21 +39,21 @@ pub const CLUSTER_ROLE_BINDING: Command = Command {
         options::VALIDATE,
         &[options::field_manager("kubectl-create")],
         output::FLAGS,
-        SUBJECTS,
+        BINDING_FLAGS,
     ],
     required: &["clusterrole"],
     start: cluster_role_binding,
 };
 
-const SUBJECTS: &[Flag] = &[
+const BINDING_FLAGS: &[Flag] = &[
     Flag::text("clusterrole", "The cluster role."),
-    Flag::text("group", "Groups that get the role.").kind(Kind::Repeated),
+    Flag::text("group", "Groups that get the role.").kind(FlagKind::Repeated),
     Flag::switch("save-config", "Save the configuration for kubectl apply."),
-    Flag::text("serviceaccount", "Service accounts, as namespace:name.").kind(Kind::Repeated),
-    Flag::text("user", "Users that get the role.").kind(Kind::Repeated),
+    Flag::text("serviceaccount", "Service accounts, as namespace:name.").kind(FlagKind::Repeated),
+    Flag::text("user", "Users that get the role.").kind(FlagKind::Repeated),
 ];
 
-fn role_binding(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn role_binding(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let (cluster_role, role) = (flags.text("clusterrole"), flags.text("role"));
@@ -63,24 +63,26 @@ fn role_binding(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         _ => return Err(Error::plain("exactly one of clusterrole or role must be specified")),
     };
     let value = binding(name, (kind, role), flags)?;
-    let failure = Some("failed to create rolebinding: ");
-    generator::create(invocation, env, Resource::ROLEBINDINGS, value, failure)
+    let error_prefix = Some("failed to create rolebinding: ");
+    generator::create(invocation, env, Resource::ROLEBINDINGS, value, error_prefix)
 }
 
-fn cluster_role_binding(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn cluster_role_binding(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let value = binding(name, ("ClusterRole", flags.text("clusterrole")), flags)?;
-    let failure = Some("failed to create clusterrolebinding: ");
-    generator::create(invocation, env, Resource::CLUSTERROLEBINDINGS, value, failure)
+    let error_prefix = Some("failed to create clusterrolebinding: ");
+    generator::create(invocation, env, Resource::CLUSTERROLEBINDINGS, value, error_prefix)
 }
 
 fn binding(name: &str, (kind, role): (&str, &str), flags: &Flags) -> Result<Value, Error> {
     // There is no default namespace here, so service accounts must include one.
-    let subjects = subjects::named(flags, "")?;
+    let subjects = subjects::from_flags(flags, "")?;
     let role = [("apiGroup", GROUP.into()), ("kind", kind.into()), ("name", role.into())];
-    let mut value =
-        Value::map([("metadata", generator::named(name)), ("roleRef", Value::map(role))]);
+    let mut value = Value::map([
+        ("metadata", generator::metadata_with_name(name)),
+        ("roleRef", Value::map(role)),
+    ]);
     if !subjects.is_empty() {
         *value.entry("subjects") = subjects.into();
     }

@@ -6,10 +6,10 @@
 use super::{data, generator, hash};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
+use crate::flags::{Flag, FlagKind};
 use crate::options;
 use crate::output;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::task::Task;
 use orrery_api::{Fields, Resource, Value, base64};
 
@@ -46,7 +46,7 @@ pub const DOCKER_REGISTRY: Command = Command {
             Flag::text("docker-password", "The password of the user."),
             Flag::text("docker-server", "The registry.").default("https://index.docker.io/v1/"),
             Flag::text("docker-username", "The user."),
-            Flag::text("from-file", "An existing Docker config file.").kind(Kind::List),
+            Flag::text("from-file", "An existing Docker config file.").kind(FlagKind::List),
             Flag::switch("save-config", "Save the configuration for kubectl apply."),
         ],
     ],
@@ -74,13 +74,13 @@ pub const TLS: Command = Command {
     start: tls,
 };
 
-fn generic(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn generic(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let name = generator::name(invocation)?;
-    let data = data::read(&invocation.flags, env, data::Holder::Secret)?;
+    let data = data::read(&invocation.flags, env, data::DataKind::Secret)?;
     create(invocation, env, name, data, invocation.flags.text("type"))
 }
 
-fn docker_registry(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn docker_registry(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let [user, password, server, email] =
@@ -88,7 +88,7 @@ fn docker_registry(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let text = match flags.list("from-file").first() {
         Some(source) => {
             let path = source.split_once('=').map_or(source.as_str(), |(_, path)| path);
-            data::file(env, path)?.to_string()
+            data::read_file(env, path)?.to_string()
         }
         None if user.is_empty() || password.is_empty() || server.is_empty() => {
             return Err(Error::plain(
@@ -99,12 +99,12 @@ fn docker_registry(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         None => {
             let quoted = |text: &str| Value::from(text).to_json();
             let auth = base64::encode(format!("{user}:{password}").as_bytes());
-            let mail = match email {
+            let email_field = match email {
                 "" => String::new(),
                 email => format!(",\"email\":{}", quoted(email)),
             };
             format!(
-                "{{\"auths\":{{{}:{{\"username\":{},\"password\":{}{mail},\"auth\":{}}}}}}}",
+                "{{\"auths\":{{{}:{{\"username\":{},\"password\":{}{email_field},\"auth\":{}}}}}}}",
                 quoted(server),
                 quoted(user),
                 quoted(password),
@@ -117,7 +117,7 @@ fn docker_registry(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     create(invocation, env, name, data, "kubernetes.io/dockerconfigjson")
 }
 
-fn tls(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn tls(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let name = generator::name(invocation)?;
     let (cert, key) = (flags.text("cert"), flags.text("key"));
@@ -131,8 +131,8 @@ fn tls(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             Error::plain(text)
         })?;
         if !text.contains("-----BEGIN ") {
-            let what = if field == "tls.crt" { "certificate" } else { "key" };
-            let text = format!("tls: failed to find any PEM data in {what} input");
+            let input_kind = if field == "tls.crt" { "certificate" } else { "key" };
+            let text = format!("tls: failed to find any PEM data in {input_kind} input");
             return Err(Error::plain(text));
         }
         data.insert(field, text.clone().into());
@@ -142,7 +142,7 @@ fn tls(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 
 fn create(
     invocation: &Invocation,
-    env: &Env,
+    env: &CommandEnv,
     name: &str,
     data: Fields,
     kind: &str,
@@ -158,6 +158,6 @@ fn create(
     if !kind.is_empty() {
         *value.entry("type") = kind.into();
     }
-    let value = hash::named(&invocation.flags, Resource::SECRETS, value);
+    let value = hash::append_if_requested(&invocation.flags, Resource::SECRETS, value);
     generator::create(invocation, env, Resource::SECRETS, value, Some("failed to create secret "))
 }

@@ -8,16 +8,16 @@ mod profile;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
-use super::resources::{self, Finding};
-use super::script::{self, Ctx, Env, Flow, How, Next};
+use super::flags::{Flag, FlagKind};
+use super::resources::{self, FindOptions};
+use super::step::{self, CommandEnv, Ctx, Flow, Next, RequestOptions};
 use super::task::Task;
 use super::walk::Walk;
 use super::{attach, until};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload};
 use orrery_api::{Key, Object, Resource, Str, Value, names, patch, quote};
 use orrery_sim::{Duration, Fingerprint, Rng};
-use profile::{Profile, Style};
+use profile::{DebugStyle, Profile};
 
 pub const COMMAND: Command = Command {
     path: "debug",
@@ -29,8 +29,8 @@ pub const COMMAND: Command = Command {
         Flag::text("container", "The name of the new container.").short('c'),
         Flag::text("copy-to", "The name of a copy of the pod, which is changed instead."),
         Flag::text("custom", "A file with more fields of the container."),
-        Flag::text("env", "Variables of the container.").kind(Kind::Repeated),
-        Flag::text("filename", "The file that names the object.").short('f').kind(Kind::List),
+        Flag::text("env", "Variables of the container.").kind(FlagKind::Repeated),
+        Flag::text("filename", "The file that names the object.").short('f').kind(FlagKind::List),
         Flag::text("image", "The image of the container."),
         Flag::text("image-pull-policy", "When to pull the image."),
         Flag::switch("keep-annotations", "Keep the annotations in the copy."),
@@ -44,7 +44,7 @@ pub const COMMAND: Command = Command {
         Flag::switch("quiet", "Suppress informational messages.").short('q'),
         Flag::switch("replace", "Delete the pod when it has been copied."),
         Flag::switch("same-node", "Put the copy onto the same node."),
-        Flag::text("set-image", "Images of the copy, as container=image.").kind(Kind::List),
+        Flag::text("set-image", "Images of the copy, as container=image.").kind(FlagKind::List),
         Flag::switch("share-processes", "Share the process namespace in the copy.").default("true"),
         Flag::switch("stdin", "Pass stdin to the container.").short('i'),
         Flag::text("target", "The container whose process namespace to join."),
@@ -61,35 +61,35 @@ pub struct Debug {
     invocation: Box<Invocation>,
     profile: Profile,
     /// The arguments after `--`.
-    words: Vec<String>,
-    attaches: bool,
+    command: Vec<String>,
+    should_attach: bool,
     /// The pod and container to attach to next.
-    waits_for: Option<(Key, Str)>,
+    pending_attach: Option<(Key, Str)>,
     /// The current attach session.
-    to: Option<attach::Attached>,
+    session: Option<attach::AttachSession>,
 }
 
 /// Maximum time to wait for the container to start. Upstream waits indefinitely.
-const PATIENCE: Duration = Duration::from_secs(24 * 60 * 60);
+const START_TIMEOUT: Duration = Duration::from_secs(24 * 60 * 60);
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let profile = Profile::named(flags.text("profile"))?;
+    let profile = Profile::from_name(flags.text("profile"))?;
     if flags.is_given("custom") {
         let text = "--custom is not part of this simulation; --profile is";
         return Err(Error::plain(text));
     }
     let before = invocation.args_before_dash.unwrap_or(invocation.args.len());
-    let (names, words) = invocation.args.split_at(before);
-    check(invocation, names, words)?;
-    let mut finding = invocation.clone();
-    let typed = |name: &String| match name.contains('/') {
+    let (names, command) = invocation.args.split_at(before);
+    validate(invocation, names, command)?;
+    let mut target_invocation = invocation.clone();
+    let qualify = |name: &String| match name.contains('/') {
         true => name.clone(),
         false => format!("pods/{name}"),
     };
-    finding.args = names.iter().map(typed).collect();
-    let walk = Walk::of(resources::find(&finding, env, Finding::default())?);
-    let attaches = match flags.is_given("attach") {
+    target_invocation.args = names.iter().map(qualify).collect();
+    let walk = Walk::of(resources::find(&target_invocation, env, FindOptions::default())?);
+    let should_attach = match flags.is_given("attach") {
         true => flags.is_on("attach"),
         false => flags.is_on("stdin"),
     };
@@ -97,72 +97,72 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         walk,
         invocation: Box::new(invocation.clone()),
         profile,
-        words: words.to_vec(),
-        attaches,
-        waits_for: None,
-        to: None,
+        command: command.to_vec(),
+        should_attach,
+        pending_attach: None,
+        session: None,
     }))
 }
 
 /// Validates the flags. Models Validate.
-fn check(invocation: &Invocation, names: &[String], words: &[String]) -> Result<(), Error> {
+fn validate(invocation: &Invocation, names: &[String], command: &[String]) -> Result<(), Error> {
     let flags = &invocation.flags;
     let has = |name: &str| !flags.text(name).is_empty();
-    let refuse = |text: &str| Err(Error::plain(text));
+    let fail = |text: &str| Err(Error::plain(text));
     if flags.is_given("attach") && flags.is_on("attach") && !has("image") && !has("container") {
-        return refuse(
+        return fail(
             "you must specify --container or create a new container using --image in order to \
              attach.",
         );
     }
-    let sets = !flags.list("set-image").is_empty();
+    let has_set_image = !flags.list("set-image").is_empty();
     match has("copy-to") {
-        true if !has("image") && !sets && words.is_empty() => {
-            return refuse("you must specify --image, --set-image or command arguments.");
+        true if !has("image") && !has_set_image && command.is_empty() => {
+            return fail("you must specify --image, --set-image or command arguments.");
         }
-        true if !words.is_empty() && !has("container") && !has("image") => {
-            return refuse(
+        true if !command.is_empty() && !has("container") && !has("image") => {
+            return fail(
                 "you must specify an existing container or a new image when specifying args.",
             );
         }
         true => {}
         false if flags.is_on("replace") => {
-            return refuse("--replace may only be used with --copy-to.");
+            return fail("--replace may only be used with --copy-to.");
         }
         false if flags.is_on("same-node") => {
-            return refuse("--same-node may only be used with --copy-to.");
+            return fail("--same-node may only be used with --copy-to.");
         }
-        false if sets => return refuse("--set-image may only be used with --copy-to."),
+        false if has_set_image => return fail("--set-image may only be used with --copy-to."),
         false if !has("image") => {
-            return refuse("you must specify --image when not using --copy-to.");
+            return fail("you must specify --image when not using --copy-to.");
         }
         false => {}
     }
     let image = flags.text("image");
-    if has("image") && !super::run::is_image(image) {
+    if has("image") && !super::run::is_valid_image(image) {
         let text = format!("invalid image name {}: invalid reference format", quote(image));
-        return refuse(&text);
+        return fail(&text);
     }
     if names.is_empty() && !flags.is_given("filename") {
-        return refuse("NAME or filename is required for debug");
+        return fail("NAME or filename is required for debug");
     }
     let policy = flags.text("image-pull-policy");
     if !matches!(policy, "" | "Always" | "IfNotPresent" | "Never") {
-        return refuse(&format!("invalid image pull policy: {policy}"));
+        return fail(&format!("invalid image pull policy: {policy}"));
     }
     if has("target") && has("copy-to") {
-        return refuse("--target is incompatible with --copy-to. Use --share-processes instead.");
+        return fail("--target is incompatible with --copy-to. Use --share-processes instead.");
     }
     if flags.is_on("tty") && !flags.is_on("stdin") {
-        return refuse("-i/--stdin is required for containers with -t/--tty=true");
+        return fail("-i/--stdin is required for containers with -t/--tty=true");
     }
     Ok(())
 }
 
 /// Generates a name from `base`, with a suffix derived from `seed` and the current time.
-fn random(ctx: &Ctx<'_>, base: &str, about: &str) -> Str {
+fn generate_name(ctx: &Ctx<'_>, base: &str, seed: &str) -> Str {
     let mut hash = Fingerprint::new();
-    hash.str(about);
+    hash.str(seed);
     hash.u64(ctx.now().as_micros());
     names::generate(base, &mut Rng::new(hash.finish()))
 }
@@ -170,52 +170,52 @@ fn random(ctx: &Ctx<'_>, base: &str, about: &str) -> Str {
 impl Debug {
     /// Debugs the next object, then attaches to its container if requested.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some(to) = &self.to {
-            return to.hear(ctx);
+        if let Some(session) = &self.session {
+            return session.print_next_output(ctx);
         }
-        if let Some((pod, container)) = self.waits_for.take() {
+        if let Some((pod, container)) = self.pending_attach.take() {
             return self.attach(ctx, &pod, &container);
         }
-        let Some(object) = self.walk.object(ctx)? else {
-            self.walk.end()?;
+        let Some(object) = self.walk.next_object(ctx)? else {
+            self.walk.finish()?;
             return Ok(Next::Exit(0));
         };
         let (resource, key) = object?;
         let target = self.invocation.flags.text("target");
         if self.walk.count == 1 && !target.is_empty() {
             let target = quote(target);
-            self.tell(ctx, format!(
+            self.print_unless_quiet(ctx, format!(
                 "Targeting container {target}. If you don't see processes from this container it \
                  may be because the container runtime doesn't support this feature."
             ));
         }
         let object = ctx.get(resource, &key)??;
         let (pod, container) = match resource {
-            Resource::NODES => self.on_node(ctx, &object)?,
+            Resource::NODES => self.debug_node(ctx, &object)?,
             Resource::PODS if self.invocation.flags.text("copy-to").is_empty() => {
-                self.in_pod(ctx, &object)?
+                self.debug_by_ephemeral_container(ctx, &object)?
             }
-            Resource::PODS => self.in_copy(ctx, &object)?,
+            Resource::PODS => self.debug_by_copy(ctx, &object)?,
             other => {
                 let info = other.info();
-                let what = format!("{}, Kind={}", other.api_version(), info.kind);
-                return Err(Error::plain(format!("{} not supported by debug", quote(&what))).into());
+                let gvk = format!("{}, Kind={}", other.api_version(), info.kind);
+                return Err(Error::plain(format!("{} not supported by debug", quote(&gvk))).into());
             }
         };
-        if self.attaches && !container.is_empty() {
-            self.waits_for = Some((pod, container));
+        if self.should_attach && !container.is_empty() {
+            self.pending_attach = Some((pod, container));
         }
         Ok(Next::Again)
     }
 
-    fn tell(&self, ctx: &mut Ctx<'_>, line: String) {
+    fn print_unless_quiet(&self, ctx: &mut Ctx<'_>, line: String) {
         if !self.invocation.flags.is_on("quiet") {
-            ctx.say(line);
+            ctx.println(line);
         }
     }
 
     /// Adds an ephemeral container to a running pod. Models debugByEphemeralContainer.
-    fn in_pod(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
+    fn debug_by_ephemeral_container(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
         let old = pod.to_value();
         let name = self.container_name(ctx, &old);
         let mut container = self.container(&name);
@@ -225,7 +225,7 @@ impl Debug {
         }
         let mut new = old.clone();
         new.entry_path(&["spec", "ephemeralContainers"]).make_list().push(container);
-        self.profile.apply(&mut new, &name, Style::Added);
+        self.profile.apply(&mut new, &name, DebugStyle::Ephemeral);
         let patch = patch::two_way(Resource::PODS, &old, &new);
         let patch = patch.map_err(|error| Error::plain(error.to_string()))?;
         let call = Call::Patch {
@@ -234,19 +234,20 @@ impl Debug {
             part: Part::EphemeralContainers,
             patch: Patch::Strategic(patch),
         };
-        ctx.ask(call, How::default())??;
+        ctx.request(call, RequestOptions::default())??;
         Ok((pod.key(), name))
     }
 
     /// Creates a modified copy of a pod. Models debugByCopy.
-    fn in_copy(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
+    fn debug_by_copy(&self, ctx: &mut Ctx<'_>, pod: &Object) -> Flow<(Key, Str)> {
         let flags = &self.invocation.flags;
-        let mut copy = profile::copy_of(pod, flags);
-        let wanted = flags.text("container");
+        let mut copy = profile::pod_copy(pod, flags);
+        let requested_name = flags.text("container");
         let containers = copy.at_path(&["spec", "containers"]).items();
-        let known = containers.iter().position(|it| it.at("name").text() == wanted);
-        let name: Str = match known {
-            Some(_) => wanted.into(),
+        let existing_index =
+            containers.iter().position(|it| it.at("name").text() == requested_name);
+        let name: Str = match existing_index {
+            Some(_) => requested_name.into(),
             None if flags.text("image").is_empty() && !flags.list("set-image").is_empty() => {
                 return Ok((self.create(ctx, copy, Some(pod))?, Str::default()));
             }
@@ -256,32 +257,36 @@ impl Debug {
             }
             None => self.container_name(ctx, &copy),
         };
-        let own = self.container(&name);
+        let debug_container = self.container(&name);
         let containers = copy.entry_path(&["spec", "containers"]).make_list();
-        match known {
-            Some(at) => profile::overlay(&mut containers[at], &own),
-            None => containers.push(own),
+        match existing_index {
+            Some(at) => profile::overlay(&mut containers[at], &debug_container),
+            None => containers.push(debug_container),
         }
-        self.profile.apply(&mut copy, &name, Style::Copy(profile::Kept::of(flags)));
+        self.profile.apply(
+            &mut copy,
+            &name,
+            DebugStyle::PodCopy(profile::KeepFlags::from_flags(flags)),
+        );
         Ok((self.create(ctx, copy, Some(pod))?, name))
     }
 
     /// Creates a pod on a node, with access to the node's files and processes. Models visitNode.
-    fn on_node(&self, ctx: &mut Ctx<'_>, node: &Object) -> Flow<(Key, Str)> {
+    fn debug_node(&self, ctx: &mut Ctx<'_>, node: &Object) -> Flow<(Key, Str)> {
         let container = match self.invocation.flags.text("container") {
             "" => "debugger",
             name => name,
         };
-        let name = random(ctx, &format!("node-debugger-{}-", node.name()), "");
-        self.tell(
+        let name = generate_name(ctx, &format!("node-debugger-{}-", node.name()), "");
+        self.print_unless_quiet(
             ctx,
             format!(
                 "Creating debugging pod {name} with container {container} on node {}.",
                 node.name()
             ),
         );
-        let mut pod = profile::pod_on(node.name(), &name, self.container(container));
-        self.profile.apply(&mut pod, container, Style::Node);
+        let mut pod = profile::node_debug_pod(node.name(), &name, self.container(container));
+        self.profile.apply(&mut pod, container, DebugStyle::Node);
         Ok((self.create(ctx, pod, None)?, container.into()))
     }
 
@@ -293,12 +298,12 @@ impl Debug {
         };
         let resource = Resource::PODS;
         let call = Call::Create { resource, namespace, body: Payload::Text(pod) };
-        let created = script::object(ctx.ask(call, How::default())??)?;
+        let created = step::response_object(ctx.request(call, RequestOptions::default())??)?;
         if let Some(original) = original.filter(|_| self.invocation.flags.is_on("replace")) {
             let options =
                 DeleteOptions { grace_period_seconds: Some(0), ..DeleteOptions::default() };
             let call = Call::Delete { resource, key: original.key(), options };
-            ctx.ask(call, How::default())??;
+            ctx.request(call, RequestOptions::default())??;
         }
         Ok(created.key())
     }
@@ -328,9 +333,9 @@ impl Debug {
         if !env.is_empty() {
             *container.entry("env") = env.into();
         }
-        if !self.words.is_empty() {
+        if !self.command.is_empty() {
             let field = if flags.is_on("arguments-only") { "args" } else { "command" };
-            *container.entry(field) = self.words.iter().map(|word| word.as_str().into()).collect();
+            *container.entry(field) = self.command.iter().map(|arg| arg.as_str().into()).collect();
         }
         container
     }
@@ -340,8 +345,8 @@ impl Debug {
         match self.invocation.flags.text("container") {
             "" => {
                 let uid = pod.at_path(&["metadata", "uid"]).text();
-                let name = random(ctx, "debugger-", uid);
-                self.tell(ctx, format!("Defaulting debug container name to {name}."));
+                let name = generate_name(ctx, "debugger-", uid);
+                self.print_unless_quiet(ctx, format!("Defaulting debug container name to {name}."));
                 name
             }
             name => name.into(),
@@ -364,15 +369,15 @@ impl Debug {
             Some(object) => Ok(has(object, "running") || has(object, "terminated")),
             None => Err(Error::plain("pods \"\" not found")),
         };
-        let end = ctx.now() + PATIENCE;
-        let found = until::wait(ctx, Resource::PODS, pod, end, &is_met)??.flatten();
+        let deadline = ctx.now() + START_TIMEOUT;
+        let found = until::wait(ctx, Resource::PODS, pod, deadline, &is_met)??.flatten();
         let Some(found) = found else { return Ok(Next::Exit(1)) };
         if has(&found, "terminated") {
-            attach::recall(ctx, pod, container.clone())?;
+            attach::print_logs(ctx, pod, container.clone())?;
             return Ok(Next::Again);
         }
-        let how = attach::How::of(&self.invocation.flags);
-        self.to = Some(how.attach(ctx, &found, container.clone())??);
+        let attach_options = attach::AttachOptions::of(&self.invocation.flags);
+        self.session = Some(attach_options.attach(ctx, &found, container.clone())??);
         Ok(Next::Again)
     }
 }

@@ -26,25 +26,25 @@ pub enum Profile {
 
 /// The way the debug container is deployed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Style {
+pub enum DebugStyle {
     /// As an ephemeral container in a running pod.
-    Added,
+    Ephemeral,
     /// In a copy of a pod (`--copy-to`).
-    Copy(Kept),
+    PodCopy(KeepFlags),
     /// In a new pod on a node.
     Node,
 }
 
 /// The `--keep-*` flags: the parts of the original pod that a copy retains.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Kept {
+pub struct KeepFlags {
     metadata: [(&'static str, bool); 2],
     probes: [(&'static str, bool); 3],
     init_containers: bool,
 }
 
-impl Kept {
-    pub fn of(flags: &Flags) -> Self {
+impl KeepFlags {
+    pub fn from_flags(flags: &Flags) -> Self {
         Self {
             metadata: [
                 ("annotations", flags.is_on("keep-annotations")),
@@ -76,7 +76,7 @@ impl Kept {
 
 impl Profile {
     /// Parses a profile name. Models NewProfileApplier.
-    pub fn named(name: &str) -> Result<Self, Error> {
+    pub fn from_name(name: &str) -> Result<Self, Error> {
         Ok(match name {
             "legacy" => Self::Legacy,
             "general" | "auto" => Self::General,
@@ -90,45 +90,46 @@ impl Profile {
 
     /// Sets the security context of the container `name`, and the pod fields that the profile
     /// needs.
-    pub fn apply(self, pod: &mut Value, name: &str, style: Style) {
-        if let Style::Copy(kept) = style
+    pub fn apply(self, pod: &mut Value, name: &str, style: DebugStyle) {
+        if let DebugStyle::PodCopy(kept) = style
             && self != Self::Legacy
         {
             kept.apply(pod);
             *pod.entry_path(&["spec", "shareProcessNamespace"]) = true.into();
         }
-        let list = if style == Style::Added { "ephemeralContainers" } else { "containers" };
+        let list =
+            if style == DebugStyle::Ephemeral { "ephemeralContainers" } else { "containers" };
         let containers = pod.entry_path(&["spec", list]).make_list();
         if let Some(container) = containers.iter_mut().find(|it| it.at("name").text() == name) {
-            self.allow(container, style);
+            self.set_security_context(container, style);
         }
-        let sees_host =
+        let uses_host_namespaces =
             matches!(self, Self::Legacy | Self::General | Self::NetAdmin | Self::SysAdmin);
-        if style == Style::Node && sees_host {
+        if style == DebugStyle::Node && uses_host_namespaces {
             for field in ["hostIPC", "hostNetwork", "hostPID"] {
                 *pod.entry_path(&["spec", field]) = true.into();
             }
             if self != Self::NetAdmin {
-                mount_root(pod, name);
+                mount_host_root(pod, name);
             }
         }
     }
 
-    fn allow(self, container: &mut Value, style: Style) {
-        let adds = |names: &[&str]| {
-            let known = container.at_path(&["securityContext", "capabilities", "add"]).items();
+    fn set_security_context(self, container: &mut Value, style: DebugStyle) {
+        let with_added = |names: &[&str]| {
+            let existing = container.at_path(&["securityContext", "capabilities", "add"]).items();
             let added = names.iter().map(|name| Value::from(*name));
-            Value::map([("add", known.iter().cloned().chain(added).collect())])
+            Value::map([("add", existing.iter().cloned().chain(added).collect())])
         };
         let context = match self {
             Self::Legacy => return,
-            Self::General if style == Style::Node => return,
-            Self::General => Value::map([("capabilities", adds(&["SYS_PTRACE"]))]),
+            Self::General if style == DebugStyle::Node => return,
+            Self::General => Value::map([("capabilities", with_added(&["SYS_PTRACE"]))]),
             Self::Baseline => {
                 container.make_map().remove("securityContext");
                 return;
             }
-            Self::NetAdmin => Value::map([("capabilities", adds(&["NET_ADMIN", "NET_RAW"]))]),
+            Self::NetAdmin => Value::map([("capabilities", with_added(&["NET_ADMIN", "NET_RAW"]))]),
             Self::SysAdmin => Value::map([("privileged", Value::Bool(true))]),
             Self::Restricted => Value::map([
                 ("allowPrivilegeEscalation", Value::Bool(false)),
@@ -151,7 +152,7 @@ pub fn overlay(value: &mut Value, new: &Value) {
 }
 
 /// Generates a pod bound to `node` that tolerates every taint. Models generateNodeDebugPod.
-pub fn pod_on(node: &str, name: &str, container: Value) -> Value {
+pub fn node_debug_pod(node: &str, name: &str, container: Value) -> Value {
     let labels = Value::map([("app.kubernetes.io/managed-by", "kubectl-debug".into())]);
     Value::map([
         ("apiVersion", "v1".into()),
@@ -170,7 +171,7 @@ pub fn pod_on(node: &str, name: &str, container: Value) -> Value {
 }
 
 /// Generates a copy of `pod`, ready to be created. Models generatePodCopyWithDebugContainer.
-pub fn copy_of(pod: &Object, flags: &Flags) -> Value {
+pub fn pod_copy(pod: &Object, flags: &Flags) -> Value {
     let value = pod.to_value();
     let mut spec = value.at("spec").clone();
     spec.make_map().remove("ephemeralContainers");
@@ -184,28 +185,28 @@ pub fn copy_of(pod: &Object, flags: &Flags) -> Value {
         flags.list("set-image").iter().filter_map(|pair| pair.split_once('=')).collect();
     for container in spec.entry("containers").make_list() {
         let name = container.at("name").text();
-        let of = |wanted: &str| images.iter().find(|(name, _)| *name == wanted);
-        if let Some((_, image)) = of(name).or_else(|| of("*")) {
+        let image_for = |wanted: &str| images.iter().find(|(name, _)| *name == wanted);
+        if let Some((_, image)) = image_for(name).or_else(|| image_for("*")) {
             *container.entry("image") = (*image).into();
         }
     }
     let metadata = value.at("metadata");
-    let mut kept = Value::map([("name", flags.text("copy-to").into())]);
+    let mut new_metadata = Value::map([("name", flags.text("copy-to").into())]);
     for field in ["annotations", "labels"] {
         if !metadata.at(field).is_null() {
-            *kept.entry(field) = metadata.at(field).clone();
+            *new_metadata.entry(field) = metadata.at(field).clone();
         }
     }
     Value::map([
         ("apiVersion", "v1".into()),
         ("kind", "Pod".into()),
-        ("metadata", kept),
+        ("metadata", new_metadata),
         ("spec", spec),
     ])
 }
 
 /// Mounts the node's root filesystem at `/host` in the container `name`.
-fn mount_root(pod: &mut Value, name: &str) {
+fn mount_host_root(pod: &mut Value, name: &str) {
     let volume = Value::map([
         ("hostPath", Value::map([("path", "/".into())])),
         ("name", "host-root".into()),
@@ -224,35 +225,40 @@ mod tests {
     use orrery_testkit::document;
 
     #[test]
-    fn profiles_give_rights() {
-        let check = |name: &str, style: Style, expected: &str| {
-            let list = if style == Style::Added { "ephemeralContainers" } else { "containers" };
+    fn profiles_set_privileges() {
+        let check = |name: &str, style: DebugStyle, expected: &str| {
+            let list =
+                if style == DebugStyle::Ephemeral { "ephemeralContainers" } else { "containers" };
             let mut pod = document(&format!("{{spec: {{{list}: [{{name: c}}]}}}}"));
-            Profile::named(name).unwrap().apply(&mut pod, "c", style);
+            Profile::from_name(name).unwrap().apply(&mut pod, "c", style);
             assert_eq!(pod.at("spec"), &document(expected), "{name}");
         };
-        let added = |context: &str| {
+        let ephemeral = |context: &str| {
             format!("{{ephemeralContainers: [{{name: c, securityContext: {context}}}]}}")
         };
-        check("general", Style::Added, &added("{capabilities: {add: [SYS_PTRACE]}}"));
-        check("netadmin", Style::Added, &added("{capabilities: {add: [NET_ADMIN, NET_RAW]}}"));
-        check("sysadmin", Style::Added, &added("{privileged: true}"));
-        check("baseline", Style::Added, "{ephemeralContainers: [{name: c}]}");
+        check("general", DebugStyle::Ephemeral, &ephemeral("{capabilities: {add: [SYS_PTRACE]}}"));
+        check(
+            "netadmin",
+            DebugStyle::Ephemeral,
+            &ephemeral("{capabilities: {add: [NET_ADMIN, NET_RAW]}}"),
+        );
+        check("sysadmin", DebugStyle::Ephemeral, &ephemeral("{privileged: true}"));
+        check("baseline", DebugStyle::Ephemeral, "{ephemeralContainers: [{name: c}]}");
         check(
             "restricted",
-            Style::Added,
-            &added(
+            DebugStyle::Ephemeral,
+            &ephemeral(
                 "{allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, runAsNonRoot: true, \
              seccompProfile: {type: RuntimeDefault}}",
             ),
         );
         check(
             "general",
-            Style::Node,
+            DebugStyle::Node,
             "{hostIPC: true, hostNetwork: true, hostPID: true, volumes: \
             [{name: host-root, hostPath: {path: /}}], containers: [{name: c, volumeMounts: \
             [{name: host-root, mountPath: /host}]}]}",
         );
-        assert!(Profile::named("nope").is_err());
+        assert!(Profile::from_name("nope").is_err());
     }
 }

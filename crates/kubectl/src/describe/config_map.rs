@@ -1,24 +1,24 @@
 //! `kubectl describe` for ConfigMaps. Models kubectl/pkg/describe ConfigMapDescriber.
 
-use super::sheet::Sheet;
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::PrefixWriter;
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value, base64};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.heading(&value);
-    sheet.labels_and_annotations(&value);
+    writer.heading(&value);
+    writer.labels_and_annotations(&value);
     let entries = |map: &Value| map.as_map().map(|map| map.iter().map(entry).collect::<Vec<_>>());
-    sheet.line(0, "\nData\n====");
+    writer.line(0, "\nData\n====");
     for (key, text) in entries(value.at("data")).unwrap_or_default() {
-        sheet.line(0, format!("{key}:\n----\n{text}\n"));
+        writer.line(0, format!("{key}:\n----\n{text}\n"));
     }
-    sheet.line(0, "\nBinaryData\n====");
+    writer.line(0, "\nBinaryData\n====");
     for (key, text) in entries(value.at("binaryData")).unwrap_or_default() {
         let bytes = base64::decode(&text).map_or(0, |bytes| bytes.len());
-        sheet.line(0, format!("{key}: {bytes} bytes"));
+        writer.line(0, format!("{key}: {bytes} bytes"));
     }
-    sheet.line(0, "");
+    writer.line(0, "");
     Ok(())
 }
 

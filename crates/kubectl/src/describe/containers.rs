@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/describe describeContainers.
 
-use super::sheet::{Sheet, joined, moment, or_none, scalar, truth};
+use super::prefix_writer::{PrefixWriter, format_time, is_true, joined, or_none, scalar};
 use orrery_api::{Quantity, Value};
 use orrery_sim::SharedSort;
 
@@ -13,117 +13,117 @@ pub fn describe(
     containers: &[Value],
     running: Option<(&[Value], &Value)>,
     space: &str,
-    sheet: &mut Sheet,
+    writer: &mut PrefixWriter,
 ) {
     let none = if containers.is_empty() { " <none>" } else { "" };
-    sheet.line(0, format!("{space}{label}:{none}"));
+    writer.line(0, format!("{space}{label}:{none}"));
     let indent = if space.is_empty() { "" } else { " " };
     for container in containers {
         let name = container.at("name").text();
-        let is_it = |status: &&Value| status.at("name").text() == name;
-        let status = running.and_then(|(statuses, _)| statuses.iter().find(is_it));
-        sheet.line(1, format!("{indent}{name}:"));
-        basics(container, status, sheet);
-        words("Command", container.at("command"), sheet);
-        words("Args", container.at("args"), sheet);
+        let has_name = |status: &&Value| status.at("name").text() == name;
+        let status = running.and_then(|(statuses, _)| statuses.iter().find(has_name));
+        writer.line(1, format!("{indent}{name}:"));
+        describe_basic_info(container, status, writer);
+        describe_command("Command", container.at("command"), writer);
+        describe_command("Args", container.at("args"), writer);
         if let Some(status) = status {
-            states(status, sheet);
+            describe_status(status, writer);
         }
-        resources(container.at("resources"), 2, sheet);
+        resources(container.at("resources"), 2, writer);
         for (title, field) in [
             ("Liveness", "livenessProbe"),
             ("Readiness", "readinessProbe"),
             ("Startup", "startupProbe"),
         ] {
             if !container.at(field).is_null() {
-                sheet.field(2, title, probe(container.at(field)));
+                writer.field(2, title, probe(container.at(field)));
             }
         }
-        environment(container, running.map(|(_, pod)| pod), sheet);
-        mounts(container, sheet);
+        describe_env(container, running.map(|(_, pod)| pod), writer);
+        mounts(container, writer);
     }
 }
 
-fn basics(container: &Value, status: Option<&Value>, sheet: &mut Sheet) {
+fn describe_basic_info(container: &Value, status: Option<&Value>, writer: &mut PrefixWriter) {
     if let Some(status) = status {
-        sheet.field(2, "Container ID", status.at("containerID").text());
+        writer.field(2, "Container ID", status.at("containerID").text());
     }
-    sheet.field(2, "Image", container.at("image").text());
+    writer.field(2, "Image", container.at("image").text());
     if let Some(status) = status {
-        sheet.field(2, "Image ID", status.at("imageID").text());
+        writer.field(2, "Image ID", status.at("imageID").text());
     }
     for (title, field) in [("Port", "containerPort"), ("Host Port", "hostPort")] {
         let port = |port: &Value| {
             let number = port.at(field).as_int().unwrap_or(0);
-            let named = port.at("name").text();
-            let name = if named.is_empty() { String::new() } else { format!(" ({named})") };
+            let port_name = port.at("name").text();
+            let name = if port_name.is_empty() { String::new() } else { format!(" ({port_name})") };
             format!("{number}/{}{name}", port.at("protocol").text())
         };
         let ports: Vec<String> = container.at("ports").items().iter().map(port).collect();
-        let several = if ports.len() > 1 { "s" } else { "" };
-        sheet.field(2, &format!("{title}{several}"), or_none(&ports.join(", ")));
+        let plural = if ports.len() > 1 { "s" } else { "" };
+        writer.field(2, &format!("{title}{plural}"), or_none(&ports.join(", ")));
     }
-    seccomp(container, 2, sheet);
+    seccomp(container, 2, writer);
 }
 
 /// Writes the seccomp profile from the security context of a pod spec or container.
-pub fn seccomp(holder: &Value, level: usize, sheet: &mut Sheet) {
-    let profile = holder.at_path(&["securityContext", "seccompProfile"]);
+pub fn seccomp(spec: &Value, level: usize, writer: &mut PrefixWriter) {
+    let profile = spec.at_path(&["securityContext", "seccompProfile"]);
     if !profile.is_null() {
-        sheet.field(level, "SeccompProfile", profile.at("type").text());
-        sheet.field_if(level, "LocalhostProfile", profile.at("localhostProfile").text());
+        writer.field(level, "SeccompProfile", profile.at("type").text());
+        writer.field_if_set(level, "LocalhostProfile", profile.at("localhostProfile").text());
     }
 }
 
-fn words(title: &str, list: &Value, sheet: &mut Sheet) {
+fn describe_command(title: &str, list: &Value, writer: &mut PrefixWriter) {
     if list.items().is_empty() {
         return;
     }
-    sheet.line(2, format!("{title}:"));
-    for line in list.items().iter().flat_map(|word| word.text().split('\n')) {
-        sheet.line(3, line);
+    writer.line(2, format!("{title}:"));
+    for line in list.items().iter().flat_map(|arg| arg.text().split('\n')) {
+        writer.line(3, line);
     }
 }
 
-fn states(status: &Value, sheet: &mut Sheet) {
-    state("State", status.at("state"), sheet);
+fn describe_status(status: &Value, writer: &mut PrefixWriter) {
+    state("State", status.at("state"), writer);
     if !status.at_path(&["lastState", "terminated"]).is_null() {
-        state("Last State", status.at("lastState"), sheet);
+        state("Last State", status.at("lastState"), writer);
     }
-    let ready = if truth(status.at("ready")) { "True" } else { "False" };
-    sheet.field(2, "Ready", ready);
-    sheet.field(2, "Restart Count", status.at("restartCount").as_int().unwrap_or(0));
+    let ready = if is_true(status.at("ready")) { "True" } else { "False" };
+    writer.field(2, "Ready", ready);
+    writer.field(2, "Restart Count", status.at("restartCount").as_int().unwrap_or(0));
 }
 
 /// Writes a container state. Models describeStatus.
-fn state(title: &str, state: &Value, sheet: &mut Sheet) {
-    let (running, ended) = (state.at("running"), state.at("terminated"));
+fn state(title: &str, state: &Value, writer: &mut PrefixWriter) {
+    let (running, terminated) = (state.at("running"), state.at("terminated"));
     if !running.is_null() {
-        sheet.field(2, title, "Running");
-        sheet.time(3, "Started", running.at("startedAt"));
-    } else if !ended.is_null() {
-        sheet.field(2, title, "Terminated");
-        sheet.field_if(3, "Reason", ended.at("reason").text());
-        sheet.field_if(3, "Message", ended.at("message").text());
-        sheet.field(3, "Exit Code", ended.at("exitCode").as_int().unwrap_or(0));
-        if let Some(signal) = ended.at("signal").as_int().filter(|&signal| signal > 0) {
-            sheet.field(3, "Signal", signal);
+        writer.field(2, title, "Running");
+        writer.time(3, "Started", running.at("startedAt"));
+    } else if !terminated.is_null() {
+        writer.field(2, title, "Terminated");
+        writer.field_if_set(3, "Reason", terminated.at("reason").text());
+        writer.field_if_set(3, "Message", terminated.at("message").text());
+        writer.field(3, "Exit Code", terminated.at("exitCode").as_int().unwrap_or(0));
+        if let Some(signal) = terminated.at("signal").as_int().filter(|&signal| signal > 0) {
+            writer.field(3, "Signal", signal);
         }
-        sheet.field(3, "Started", moment(ended.at("startedAt")));
-        sheet.field(3, "Finished", moment(ended.at("finishedAt")));
+        writer.field(3, "Started", format_time(terminated.at("startedAt")));
+        writer.field(3, "Finished", format_time(terminated.at("finishedAt")));
     } else {
-        sheet.field(2, title, "Waiting");
-        sheet.field_if(3, "Reason", state.at_path(&["waiting", "reason"]).text());
+        writer.field(2, title, "Waiting");
+        writer.field_if_set(3, "Reason", state.at_path(&["waiting", "reason"]).text());
     }
 }
 
 /// Writes resource limits and requests.
-pub fn resources(resources: &Value, level: usize, sheet: &mut Sheet) {
+pub fn resources(resources: &Value, level: usize, writer: &mut PrefixWriter) {
     for (title, field) in [("Limits", "limits"), ("Requests", "requests")] {
         if let Some(map) = resources.at(field).as_map().filter(|map| !map.is_empty()) {
-            sheet.line(level, format!("{title}:"));
+            writer.line(level, format!("{title}:"));
             for (name, quantity) in map.iter() {
-                sheet.field(level + 1, name, scalar(quantity));
+                writer.field(level + 1, name, scalar(quantity));
             }
         }
     }
@@ -162,39 +162,39 @@ fn probe(probe: &Value) -> String {
     format!("unknown {attributes}")
 }
 
-fn environment(container: &Value, pod: Option<&Value>, sheet: &mut Sheet) {
+fn describe_env(container: &Value, pod: Option<&Value>, writer: &mut PrefixWriter) {
     let sources = container.at("envFrom").items();
     if !sources.is_empty() {
-        sheet.line(2, "Environment Variables from:");
+        writer.line(2, "Environment Variables from:");
         for source in sources {
-            let (kind, of) = match source.at("configMapRef") {
+            let (kind, reference) = match source.at("configMapRef") {
                 Value::Null => ("Secret", source.at("secretRef")),
-                of => ("ConfigMap", of),
+                reference => ("ConfigMap", reference),
             };
-            let (name, optional) = (of.at("name").text(), truth(of.at("optional")));
+            let (name, optional) = (reference.at("name").text(), is_true(reference.at("optional")));
             let prefix = match source.at("prefix").text() {
                 "" => String::new(),
                 prefix => format!(" with prefix '{prefix}'"),
             };
-            sheet.line(3, format!("{name}\t{kind}{prefix}\tOptional: {optional}"));
+            writer.line(3, format!("{name}\t{kind}{prefix}\tOptional: {optional}"));
         }
     }
     let variables = container.at("env").items();
     let none = if variables.is_empty() { "\t<none>" } else { "" };
-    sheet.line(2, format!("Environment:{none}"));
+    writer.line(2, format!("Environment:{none}"));
     for variable in variables {
         let name = variable.at("name").text();
-        let mut lines = value_of(variable, container, pod);
+        let mut lines = env_value_lines(variable, container, pod);
         let first = if lines.is_empty() { String::new() } else { lines.remove(0) };
-        sheet.field(3, name, first);
+        writer.field(3, name, first);
         for line in lines {
-            sheet.line(3, format!("\t{line}"));
+            writer.line(3, format!("\t{line}"));
         }
     }
 }
 
 /// Returns the lines that show an environment variable's value or its `valueFrom` source.
-fn value_of(variable: &Value, container: &Value, pod: Option<&Value>) -> Vec<String> {
+fn env_value_lines(variable: &Value, container: &Value, pod: Option<&Value>) -> Vec<String> {
     let from = variable.at("valueFrom");
     if from.is_null() {
         return variable.at("value").text().split('\n').map(str::to_owned).collect();
@@ -209,18 +209,21 @@ fn value_of(variable: &Value, container: &Value, pod: Option<&Value>) -> Vec<Str
     if !resource.is_null() {
         let name = resource.at("resource").text();
         let amount = amount(resource, container);
-        let shown = match amount.as_str() {
+        let text = match amount.as_str() {
             "0" if matches!(name, "limits.cpu" | "limits.memory") => "node allocatable",
             amount => amount,
         };
-        return vec![format!("{shown} ({name})")];
+        return vec![format!("{text} ({name})")];
     }
-    let (kind, of) = match from.at("configMapKeyRef") {
+    let (kind, reference) = match from.at("configMapKeyRef") {
         Value::Null => ("in secret", from.at("secretKeyRef")),
-        of => ("of config map", of),
+        reference => ("of config map", reference),
     };
-    let (key, name, optional) =
-        (of.at("key").text(), of.at("name").text(), truth(of.at("optional")));
+    let (key, name, optional) = (
+        reference.at("key").text(),
+        reference.at("name").text(),
+        is_true(reference.at("optional")),
+    );
     vec![format!("<set to the key '{key}' {kind} '{name}'>\tOptional: {optional}")]
 }
 
@@ -231,26 +234,26 @@ pub fn amount(reference: &Value, container: &Value) -> String {
     let [part, name] = path[..] else { return String::new() };
     let read = |value: &Value| Quantity::parse(&scalar(value));
     let amount = read(container.at_path(&["resources", part, name])).unwrap_or_default();
-    let unit = read(reference.at("divisor")).filter(|unit| !unit.is_zero());
-    let (amount, unit) = match name {
-        "cpu" => (amount.milli_value(), unit.map_or(1000, Quantity::milli_value)),
-        _ => (amount.value(), unit.map_or(1, Quantity::value)),
+    let divisor = read(reference.at("divisor")).filter(|divisor| !divisor.is_zero());
+    let (amount, divisor) = match name {
+        "cpu" => (amount.milli_value(), divisor.map_or(1000, Quantity::milli_value)),
+        _ => (amount.value(), divisor.map_or(1, Quantity::value)),
     };
-    (amount.saturating_add(unit - 1) / unit.max(1)).to_string()
+    (amount.saturating_add(divisor - 1) / divisor.max(1)).to_string()
 }
 
-fn mounts(container: &Value, sheet: &mut Sheet) {
+fn mounts(container: &Value, writer: &mut PrefixWriter) {
     let mut mounts: Vec<&Value> = container.at("volumeMounts").items().iter().collect();
     let none = if mounts.is_empty() { "\t<none>" } else { "" };
-    sheet.line(2, format!("Mounts:{none}"));
+    writer.line(2, format!("Mounts:{none}"));
     mounts.shared_sort_by_key(|mount| mount.at("mountPath").text().to_owned());
     for mount in mounts {
-        let mut flags = vec![if truth(mount.at("readOnly")) { "ro" } else { "rw" }.to_owned()];
-        let part = mount.at("subPath").text();
-        if !part.is_empty() {
-            flags.push(format!("path=\"{part}\""));
+        let mut flags = vec![if is_true(mount.at("readOnly")) { "ro" } else { "rw" }.to_owned()];
+        let sub_path = mount.at("subPath").text();
+        if !sub_path.is_empty() {
+            flags.push(format!("path=\"{sub_path}\""));
         }
         let (path, volume) = (mount.at("mountPath").text(), mount.at("name").text());
-        sheet.line(3, format!("{path} from {volume} ({})", flags.join(",")));
+        writer.line(3, format!("{path} from {volume} ({})", flags.join(",")));
     }
 }

@@ -2,26 +2,26 @@
 //!
 //! Models kubectl/pkg/describe describePodDisruptionBudget.
 
-use super::sheet::{Sheet, scalar};
+use super::prefix_writer::{PrefixWriter, scalar};
 use super::template;
-use crate::script::{Ctx, Flow};
+use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
-    sheet.heading(&value);
+    writer.heading(&value);
     match scalar(spec.at("minAvailable")) {
-        least if least.is_empty() => {
-            sheet.field_if(0, "Max unavailable", &scalar(spec.at("maxUnavailable")));
+        min_available if min_available.is_empty() => {
+            writer.field_if_set(0, "Max unavailable", &scalar(spec.at("maxUnavailable")));
         }
-        least => sheet.field(0, "Min available", least),
+        min_available => writer.field(0, "Min available", min_available),
     }
     match spec.at("selector").is_null() {
-        true => sheet.field(0, "Selector", "<unset>"),
-        false => sheet.field(0, "Selector", template::selector(spec.at("selector"))),
+        true => writer.field(0, "Selector", "<unset>"),
+        false => writer.field(0, "Selector", template::selector(spec.at("selector"))),
     }
-    sheet.line(0, "Status:");
+    writer.line(0, "Status:");
     let counts = [
         ("Allowed disruptions", "disruptionsAllowed"),
         ("Current", "currentHealthy"),
@@ -29,7 +29,7 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
         ("Total", "expectedPods"),
     ];
     for (title, field) in counts {
-        sheet.field(2, title, status.at(field).as_int().unwrap_or(0));
+        writer.field(2, title, status.at(field).as_int().unwrap_or(0));
     }
     Ok(())
 }

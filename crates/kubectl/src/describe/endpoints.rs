@@ -1,25 +1,25 @@
 //! `kubectl describe` for Endpoints. Models kubectl/pkg/describe describeEndpoints.
 
-use super::sheet::{Sheet, or_none, scalar};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, or_none, scalar};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.heading(&value);
-    sheet.labels_and_annotations(&value);
-    sheet.line(0, "Subsets:");
+    writer.heading(&value);
+    writer.labels_and_annotations(&value);
+    writer.line(0, "Subsets:");
     for subset in value.at("subsets").items() {
         let addresses = |field: &str| {
             let all = subset.at(field).items().iter().map(|address| address.at("ip").text());
             or_none(&all.collect::<Vec<_>>().join(",")).to_owned()
         };
-        sheet.field(1, "Addresses", addresses("addresses"));
-        sheet.field(1, "NotReadyAddresses", addresses("notReadyAddresses"));
+        writer.field(1, "Addresses", addresses("addresses"));
+        writer.field(1, "NotReadyAddresses", addresses("notReadyAddresses"));
         let ports = subset.at("ports").items();
         if !ports.is_empty() {
-            sheet.line(1, "Ports:\n    Name\tPort\tProtocol");
-            sheet.line(2, "----\t----\t--------");
+            writer.line(1, "Ports:\n    Name\tPort\tProtocol");
+            writer.line(2, "----\t----\t--------");
         }
         for port in ports {
             let name = match port.at("name") {
@@ -27,9 +27,9 @@ pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()>
                 name => name.text(),
             };
             let (number, protocol) = (scalar(port.at("port")), port.at("protocol").text());
-            sheet.line(2, format!("{name}\t{number}\t{protocol}"));
+            writer.line(2, format!("{name}\t{number}\t{protocol}"));
         }
-        sheet.line(0, "");
+        writer.line(0, "");
     }
     Ok(())
 }

@@ -3,19 +3,19 @@
 //! Models kubectl/pkg/describe searchEvents and DescribeEvents. Invariant: events are sorted oldest
 //! first.
 
-use super::sheet::Sheet;
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::PrefixWriter;
+use crate::step::{Ctx, Flow};
 use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::Selection;
 use orrery_api::{Codec, MicroTime, Object, Resource, Timestamp, Value, age};
 use orrery_sim::{SharedSort, Time};
 
 /// Lists the events that involve `object` and writes them as a table.
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let (name, kind) = (object.name(), object.resource().info().kind);
     // Selecting by UID excludes the events that a kubelet records for its node, whose UID it does
     // not know.
-    let uid = identity(object);
+    let uid = involved_uid(object);
     let fields =
         format!("involvedObject.name={name},involvedObject.kind={kind},involvedObject.uid={uid}");
     let selection = Selection {
@@ -27,12 +27,12 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
     let events = ctx.list(selection)?.map(|(events, _)| events).unwrap_or_default();
     let events: Vec<Value> = sorted(events.iter().map(Object::to_value).collect());
     if events.is_empty() {
-        sheet.field(0, "Events", "<none>");
+        writer.field(0, "Events", "<none>");
         return Ok(());
     }
-    sheet.flush();
-    sheet.line(0, "Events:\n  Type\tReason\tAge\tFrom\tMessage");
-    sheet.line(1, "----\t------\t----\t----\t-------");
+    writer.flush();
+    writer.line(0, "Events:\n  Type\tReason\tAge\tFrom\tMessage");
+    writer.line(1, "----\t------\t----\t----\t-------");
     for event in &events {
         let source = match event.at_path(&["source", "component"]).text() {
             "" => event.at("reportingComponent").text(),
@@ -40,14 +40,14 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
         };
         let (kind, reason) = (event.at("type").text(), event.at("reason").text());
         let (interval, message) = (interval(event, ctx.now()), message(event));
-        sheet.line(1, format!("{kind}\t{reason}\t{interval}\t{source}\t{message}"));
+        writer.line(1, format!("{kind}\t{reason}\t{interval}\t{source}\t{message}"));
     }
     Ok(())
 }
 
 /// Returns the UID by which events refer to `object`. For a mirror pod this is the UID of the
 /// static pod.
-fn identity(object: &Object) -> String {
+fn involved_uid(object: &Object) -> String {
     let value = object.to_value();
     let uid = value.at_path(&["metadata", "uid"]).text();
     object.meta().annotation("kubernetes.io/config.mirror").unwrap_or(uid).to_owned()

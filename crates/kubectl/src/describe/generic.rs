@@ -3,47 +3,47 @@
 //! Models kubectl/pkg/describe genericDescriber. Invariant: recursion is bounded by the depth of
 //! the object.
 
-use super::sheet::{Sheet, scalar};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, scalar};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let mut value = object.to_value();
-    sheet.field(0, "Name", object.name());
-    sheet.field(0, "Namespace", object.namespace());
-    sheet.labels_and_annotations(&value);
+    writer.field(0, "Name", object.name());
+    writer.field(0, "Namespace", object.namespace());
+    writer.labels_and_annotations(&value);
     let meta = value.entry("metadata").make_map();
     for field in ["name", "namespace", "labels", "annotations", "managedFields"] {
         meta.remove(field);
     }
-    all(&value, 0, sheet);
+    describe_fields(&value, 0, writer);
     Ok(())
 }
 
 /// Writes every field of a map. Models printUnstructuredContent.
-fn all(value: &Value, level: usize, sheet: &mut Sheet) {
+fn describe_fields(value: &Value, level: usize, writer: &mut PrefixWriter) {
     for (key, part) in value.as_map().into_iter().flat_map(|map| map.iter()) {
-        one(&title(key), part, level, sheet);
+        describe_field(&title(key), part, level, writer);
     }
 }
 
-fn one(title: &str, value: &Value, level: usize, sheet: &mut Sheet) {
+fn describe_field(title: &str, value: &Value, level: usize, writer: &mut PrefixWriter) {
     match value {
         Value::Map(_) => {
-            sheet.line(level, format!("{title}:"));
-            all(value, level + 1, sheet);
+            writer.line(level, format!("{title}:"));
+            describe_fields(value, level + 1, writer);
         }
         Value::List(items) => {
-            sheet.line(level, format!("{title}:"));
+            writer.line(level, format!("{title}:"));
             for item in items.iter() {
                 match item {
-                    Value::Map(_) => all(item, level + 1, sheet),
-                    other => sheet.line(level + 1, scalar(other)),
+                    Value::Map(_) => describe_fields(item, level + 1, writer),
+                    other => writer.line(level + 1, scalar(other)),
                 }
             }
         }
-        Value::Null => sheet.field(level, title, "<nil>"),
-        other => sheet.field(level, title, scalar(other)),
+        Value::Null => writer.field(level, title, "<nil>"),
+        other => writer.field(level, title, scalar(other)),
     }
 }
 
@@ -66,8 +66,8 @@ fn title(field: &str) -> String {
     title.split(' ').map(acronym).collect::<Vec<_>>().join(" ")
 }
 
-fn acronym(word: &str) -> &str {
-    match word {
+fn acronym(part: &str) -> &str {
+    match part {
         "Api" => "API",
         "Url" => "URL",
         "Uid" => "UID",

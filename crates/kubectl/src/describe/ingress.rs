@@ -2,54 +2,58 @@
 //!
 //! Models kubectl/pkg/describe describeIngressV1.
 
+use super::prefix_writer::{PrefixWriter, joined, or_none, scalar};
 use super::service::endpoints_of_port;
-use super::sheet::{Sheet, joined, or_none, scalar};
-use crate::script::{Ctx, Flow};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Key, Object, Resource, Value};
 
-pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_ingress_class(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
-    sheet.field(0, "Name", object.name());
-    sheet.labels_and_annotations(&value);
-    sheet.field(0, "Controller", value.at_path(&["spec", "controller"]).text());
+    writer.field(0, "Name", object.name());
+    writer.labels_and_annotations(&value);
+    writer.field(0, "Controller", value.at_path(&["spec", "controller"]).text());
     let parameters = value.at_path(&["spec", "parameters"]);
     if !parameters.is_null() {
-        sheet.line(0, "Parameters:");
+        writer.line(0, "Parameters:");
         if let Some(group) = parameters.at("apiGroup").as_str() {
-            sheet.field(1, "APIGroup", group);
+            writer.field(1, "APIGroup", group);
         }
-        sheet.field(1, "Kind", parameters.at("kind").text());
-        sheet.field(1, "Name", parameters.at("name").text());
+        writer.field(1, "Kind", parameters.at("kind").text());
+        writer.field(1, "Name", parameters.at("name").text());
     }
     Ok(())
 }
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
     let namespace = object.namespace();
-    sheet.field(0, "Name", object.name());
-    sheet.pairs("Labels", value.at_path(&["metadata", "labels"]));
-    sheet.field(0, "Namespace", namespace);
+    writer.field(0, "Name", object.name());
+    writer.pairs("Labels", value.at_path(&["metadata", "labels"]));
+    writer.field(0, "Namespace", namespace);
     let address = |ingress: &Value| match ingress.at("ip").text() {
         "" => ingress.at("hostname").text().to_owned(),
         ip => ip.to_owned(),
     };
     let addresses = value.at_path(&["status", "loadBalancer", "ingress"]).items().iter();
-    sheet.field(0, "Address", addresses.map(address).collect::<Vec<_>>().join(","));
-    sheet.field(0, "Ingress Class", or_none(spec.at("ingressClassName").text()));
+    writer.field(0, "Address", addresses.map(address).collect::<Vec<_>>().join(","));
+    writer.field(0, "Ingress Class", or_none(spec.at("ingressClassName").text()));
     let default = match spec.at("defaultBackend") {
         Value::Null => None,
-        given => Some(backend(ctx, namespace, given)?),
+        default_backend => Some(backend(ctx, namespace, default_backend)?),
     };
-    sheet.field(0, "Default backend", default.as_deref().unwrap_or("<default>"));
+    writer.field(0, "Default backend", default.as_deref().unwrap_or("<default>"));
     let tls = spec.at("tls").items();
     if !tls.is_empty() {
-        sheet.line(0, "TLS:");
+        writer.line(0, "TLS:");
     }
     for tls in tls {
         let hosts = joined(tls.at("hosts"), ",");
-        sheet.line(
+        writer.line(
             1,
             match tls.at("secretName").text() {
                 "" => format!("SNI routes {hosts}"),
@@ -57,22 +61,22 @@ pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<(
             },
         );
     }
-    sheet.line(0, "Rules:\n  Host\tPath\tBackends");
-    sheet.line(1, "----\t----\t--------");
+    writer.line(0, "Rules:\n  Host\tPath\tBackends");
+    writer.line(1, "----\t----\t--------");
     let rules = spec.at("rules").items();
     for rule in rules {
         let host = rule.at("host").text();
-        sheet.line(1, format!("{}\t", if host.is_empty() { "*" } else { host }));
+        writer.line(1, format!("{}\t", if host.is_empty() { "*" } else { host }));
         for path in rule.at_path(&["http", "paths"]).items() {
             let backend = backend(ctx, namespace, path.at("backend"))?;
-            sheet.line(2, format!("\t{} \t{backend}", path.at("path").text()));
+            writer.line(2, format!("\t{} \t{backend}", path.at("path").text()));
         }
     }
     if rules.is_empty() {
         let default = default.as_deref().unwrap_or("<default>");
-        sheet.line(1, format!("*\t*\t{default}"));
+        writer.line(1, format!("*\t*\t{default}"));
     }
-    sheet.annotations("Annotations", value.at_path(&["metadata", "annotations"]));
+    writer.annotations("Annotations", value.at_path(&["metadata", "annotations"]));
     Ok(())
 }
 
@@ -84,9 +88,9 @@ fn backend(ctx: &mut Ctx<'_>, namespace: &str, backend: &Value) -> Flow<String> 
         let [group, kind, name] = ["apiGroup", "kind", "name"].map(|f| resource.at(f).text());
         return Ok(format!("APIGroup: {group}, Kind: {kind}, Name: {name}"));
     }
-    let (name, wanted) = (service.at("name").text(), service.at("port"));
-    let port = match wanted.at("name").text() {
-        "" => scalar(wanted.at("number")),
+    let (name, backend_port) = (service.at("name").text(), service.at("port"));
+    let port = match backend_port.at("name").text() {
+        "" => scalar(backend_port.at("number")),
         name => name.to_owned(),
     };
     let object = match ctx.get(Resource::SERVICES, &Key::new(namespace, name))? {
@@ -94,11 +98,11 @@ fn backend(ctx: &mut Ctx<'_>, namespace: &str, backend: &Value) -> Flow<String> 
         Err(error) => return Ok(format!("{name}:{port} (<error: {}>)", error.message())),
     };
     let ports = object.to_value();
-    let is_meant = |port: &&Value| {
-        port.at("port") == wanted.at("number")
-            || !wanted.at("name").is_null() && port.at("name") == wanted.at("name")
+    let is_backend_port = |port: &&Value| {
+        port.at("port") == backend_port.at("number")
+            || !backend_port.at("name").is_null() && port.at("name") == backend_port.at("name")
     };
-    let found = ports.at_path(&["spec", "ports"]).items().iter().find(is_meant);
+    let found = ports.at_path(&["spec", "ports"]).items().iter().find(is_backend_port);
     let port_name = found.map_or("", |port| port.at("name").text());
     let endpoints = endpoints_of_port(ctx, &object, port_name)?;
     Ok(format!("{name}:{port} ({endpoints})"))

@@ -2,40 +2,41 @@
 //!
 //! Models kubectl/pkg/describe LimitRangeDescriber and describeLimitRangeSpec.
 
-use super::sheet::{Sheet, scalar};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, scalar};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Str, Value};
 use orrery_sim::VecSet;
 
 /// The fields of a LimitRangeItem, in column order.
-const PARTS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
-const TITLES: &str =
+const COLUMN_FIELDS: [&str; 5] =
+    ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
+const HEADER: &str =
     "Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio";
-const LINES: &str = "----\t--------\t---\t---\t---------------\t-------------\t\
+const UNDERLINE: &str = "----\t--------\t---\t---\t---------------\t-------------\t\
                      -----------------------";
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.heading(&value);
-    table(&[value], "", sheet);
+    writer.heading(&value);
+    table(&[value], "", writer);
     Ok(())
 }
 
 /// Writes the limits of all `ranges` as one table, indented by `space`.
-pub fn table(ranges: &[Value], space: &str, sheet: &mut Sheet) {
-    sheet.line(0, format!("{space}{TITLES}"));
-    sheet.line(0, format!("{space}{LINES}"));
+pub fn table(ranges: &[Value], space: &str, writer: &mut PrefixWriter) {
+    writer.line(0, format!("{space}{HEADER}"));
+    writer.line(0, format!("{space}{UNDERLINE}"));
     let limits = ranges.iter().flat_map(|range| range.at_path(&["spec", "limits"]).items());
     for limit in limits {
-        let maps = PARTS.iter().filter_map(|part| limit.at(part).as_map());
+        let maps = COLUMN_FIELDS.iter().filter_map(|field| limit.at(field).as_map());
         let names: VecSet<&Str> = maps.flat_map(|map| map.iter().map(|(name, _)| name)).collect();
         for name in names {
-            let cell = |part: &str| match limit.at_path(&[part, name]) {
+            let cell = |field: &str| match limit.at_path(&[field, name]) {
                 Value::Null => "-".to_owned(),
                 amount => scalar(amount),
             };
-            let cells = PARTS.map(cell).join("\t");
-            sheet.line(0, format!("{space}{}\t{name}\t{cells}", limit.at("type").text()));
+            let cells = COLUMN_FIELDS.map(cell).join("\t");
+            writer.line(0, format!("{space}{}\t{name}\t{cells}", limit.at("type").text()));
         }
     }
 }

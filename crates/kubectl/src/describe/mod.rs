@@ -6,7 +6,6 @@
 //! Invariant: describers are stateless; they read only their object and what they request from the
 //! server.
 
-mod address;
 mod autoscaler;
 mod config_map;
 mod containers;
@@ -17,6 +16,7 @@ mod endpoints;
 pub mod events;
 mod generic;
 mod ingress;
+mod ip_address;
 mod job;
 mod limit_range;
 mod namespace;
@@ -24,14 +24,14 @@ mod network_policy;
 mod node;
 mod pod;
 mod pod_sets;
+pub(crate) mod prefix_writer;
 mod priority_class;
 mod quota;
-mod replicas;
+mod replica_set;
 mod role;
 mod secret;
 mod service;
 mod service_account;
-pub(crate) mod sheet;
 mod signing_request;
 mod storage;
 pub mod template;
@@ -41,13 +41,13 @@ use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
 use super::options;
-use super::resources::{self, Finding, Keys, Target};
-use super::script::{Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions, Keys, Target};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use super::walk::Walk;
 use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource};
-use sheet::Sheet;
+use prefix_writer::PrefixWriter;
 
 pub const COMMAND: Command = Command {
     path: "describe",
@@ -65,24 +65,24 @@ pub const COMMAND: Command = Command {
 };
 
 /// A function that writes the description of one object.
-type Describe = fn(&mut Ctx<'_>, &Object, &mut Sheet) -> Flow<()>;
+type Describer = fn(&mut Ctx<'_>, &Object, &mut PrefixWriter) -> Flow<()>;
 
 /// The describer of each resource, and whether events are appended.
-const DESCRIBERS: &[(Resource, Describe, bool)] = &[
+const DESCRIBERS: &[(Resource, Describer, bool)] = &[
     (Resource::CERTIFICATESIGNINGREQUESTS, signing_request::describe, true),
     (Resource::CLUSTERROLEBINDINGS, role::describe_binding, false),
     (Resource::CLUSTERROLES, role::describe, false),
     (Resource::CONFIGMAPS, config_map::describe, true),
-    (Resource::CRONJOBS, job::describe_cron, true),
-    (Resource::CSINODES, storage::describe_drivers, true),
+    (Resource::CRONJOBS, job::describe_cron_job, true),
+    (Resource::CSINODES, storage::describe_csi_node, true),
     (Resource::DAEMONSETS, pod_sets::describe_daemon_set, true),
     (Resource::DEPLOYMENTS, deployment::describe, true),
     (Resource::ENDPOINTS, endpoints::describe, true),
     (Resource::ENDPOINTSLICES, endpoint_slice::describe, true),
     (Resource::HORIZONTALPODAUTOSCALERS, autoscaler::describe, true),
-    (Resource::INGRESSCLASSES, ingress::describe_class, true),
+    (Resource::INGRESSCLASSES, ingress::describe_ingress_class, true),
     (Resource::INGRESSES, ingress::describe, true),
-    (Resource::IPADDRESSES, address::describe, true),
+    (Resource::IPADDRESSES, ip_address::describe, true),
     (Resource::JOBS, job::describe, true),
     (Resource::LIMITRANGES, limit_range::describe, false),
     (Resource::NAMESPACES, namespace::describe, false),
@@ -93,86 +93,86 @@ const DESCRIBERS: &[(Resource, Describe, bool)] = &[
     (Resource::PODDISRUPTIONBUDGETS, disruption_budget::describe, true),
     (Resource::PODS, pod::describe, true),
     (Resource::PRIORITYCLASSES, priority_class::describe, true),
-    (Resource::REPLICASETS, replicas::describe, true),
-    (Resource::REPLICATIONCONTROLLERS, replicas::describe, true),
+    (Resource::REPLICASETS, replica_set::describe, true),
+    (Resource::REPLICATIONCONTROLLERS, replica_set::describe, true),
     (Resource::RESOURCEQUOTAS, quota::describe, false),
     (Resource::ROLEBINDINGS, role::describe_binding, false),
     (Resource::ROLES, role::describe, false),
     (Resource::SECRETS, secret::describe, false),
     (Resource::SERVICEACCOUNTS, service_account::describe, true),
-    (Resource::SERVICECIDRS, address::describe_range, true),
+    (Resource::SERVICECIDRS, ip_address::describe_service_cidr, true),
     (Resource::SERVICES, service::describe, true),
     (Resource::STATEFULSETS, pod_sets::describe_stateful_set, true),
-    (Resource::STORAGECLASSES, storage::describe_class, true),
-    (Resource::VOLUMEATTRIBUTESCLASSES, storage::describe_attributes, true),
+    (Resource::STORAGECLASSES, storage::describe_storage_class, true),
+    (Resource::VOLUMEATTRIBUTESCLASSES, storage::describe_volume_attributes_class, true),
 ];
 
 /// The state of a running `kubectl describe`.
 #[derive(Clone, Debug)]
 pub struct DescribeTask {
     walk: Walk,
-    found: Keys,
+    pending: Keys,
     count: usize,
     /// The value of `--show-events`. `None` if not given: events are then shown only for a single
     /// object.
-    with_events: Option<bool>,
+    show_events: Option<bool>,
     /// True if the objects were matched by name prefix.
     by_prefix: bool,
-    everywhere: bool,
+    all_namespaces: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    if invocation.args.is_empty() && !options::are_described(flags) {
+    if invocation.args.is_empty() && !options::has_file_input(flags) {
         let text = "You must specify the type of resource to describe. Use \"kubectl \
                     api-resources\" for a complete list of supported resources.\n";
         return Err(Error::plain(text));
     }
-    let finding = Finding { type_means_all: true, ..Finding::default() };
+    let find_options = FindOptions { type_means_all: true, ..FindOptions::default() };
     Ok(Task::from(DescribeTask {
-        walk: Walk::of(resources::find(invocation, env, finding)?),
-        found: Keys::new(),
+        walk: Walk::of(resources::find(invocation, env, find_options)?),
+        pending: Keys::new(),
         count: 0,
-        with_events: flags.is_given("show-events").then(|| flags.is_on("show-events")),
+        show_events: flags.is_given("show-events").then(|| flags.is_on("show-events")),
         by_prefix: false,
-        everywhere: flags.is_on("all-namespaces"),
+        all_namespaces: flags.is_on("all-namespaces"),
     }))
 }
 
 impl DescribeTask {
     /// Describes the next pending object, or resolves the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        if let Some((resource, key)) = self.found.pop() {
+        if let Some((resource, key)) = self.pending.pop() {
             let outcome = self.describe(ctx, resource, &key)?;
-            self.walk.note(outcome);
+            self.walk.collect_error(outcome);
             return Ok(Next::Again);
         }
-        if let Some(target) = self.walk.target() {
+        if let Some(target) = self.walk.next_target() {
             let is_only = self.walk.targets.list.len() == 1;
-            let found = match target {
+            let pending = match target {
                 Ok(target) => self.find(ctx, &target)?,
-                Err(Error::Unread(error)) => Err(Error::Bare(error.message())),
+                Err(Error::Manifest(error)) => Err(Error::Bare(error.message())),
                 Err(error) => Err(error),
             };
-            let outcome = found.map(|(keys, is_exact)| {
+            let outcome = pending.map(|(keys, is_exact)| {
                 // Events of multiple objects are shown only with an explicit `--show-events`.
-                let is_alone = is_only && is_exact && keys.len() == 1;
-                self.with_events.get_or_insert(is_alone);
+                let is_single = is_only && is_exact && keys.len() == 1;
+                self.show_events.get_or_insert(is_single);
                 self.by_prefix = !is_exact;
-                self.found = keys;
+                self.pending = keys;
             });
-            self.walk.note(outcome);
+            self.walk.collect_error(outcome);
             return Ok(Next::Again);
         }
-        self.walk.end()?;
+        self.walk.finish()?;
         if self.count == 0 {
-            ctx.complain(self.nothing(ctx.env()));
+            ctx.eprintln(self.no_resources_message(ctx.env()));
         }
         Ok(Next::Exit(0))
     }
 
-    fn nothing(&self, env: &Env) -> String {
-        match self.everywhere {
+    fn no_resources_message(&self, env: &CommandEnv) -> String {
+        match self.all_namespaces {
             true => "No resources found".to_owned(),
             false => format!("No resources found in {} namespace.", env.globals.namespace),
         }
@@ -196,8 +196,8 @@ impl DescribeTask {
             Ok(listed) => listed,
             Err(_) => return Ok(Err(error)),
         };
-        let alike = objects.iter().rev().filter(|object| object.name().starts_with(key.name()));
-        let keys: Vec<_> = alike.map(|object| (*resource, object.key())).collect();
+        let prefixed = objects.iter().rev().filter(|object| object.name().starts_with(key.name()));
+        let keys: Vec<_> = prefixed.map(|object| (*resource, object.key())).collect();
         Ok(if keys.is_empty() { Err(error) } else { Ok((keys, false)) })
     }
 
@@ -211,21 +211,21 @@ impl DescribeTask {
             Ok(object) => object,
             Err(error) => return Ok(Err(error)),
         };
-        let known = DESCRIBERS.iter().find(|(known, ..)| *known == resource);
-        let (describe, has_events) = match known {
+        let registered = DESCRIBERS.iter().find(|(registered, ..)| *registered == resource);
+        let (describe, has_events) = match registered {
             Some((_, describe, has_events)) => (*describe, *has_events),
-            None => (generic::describe as Describe, true),
+            None => (generic::describe as Describer, true),
         };
-        let mut sheet = Sheet::new();
-        describe(ctx, &object, &mut sheet)?;
-        if has_events && self.with_events == Some(true) {
-            events::describe(ctx, &object, &mut sheet)?;
+        let mut writer = PrefixWriter::new();
+        describe(ctx, &object, &mut writer)?;
+        if has_events && self.show_events == Some(true) {
+            events::describe(ctx, &object, &mut writer)?;
         }
         if self.count > 0 && !self.by_prefix {
             ctx.print("\n\n");
         }
         self.count += 1;
-        ctx.print(sheet.take());
+        ctx.print(writer.take());
         if self.by_prefix {
             ctx.print("\n");
         }

@@ -1,56 +1,56 @@
 //! `kubectl describe` for NetworkPolicies. Models kubectl/pkg/describe describeNetworkPolicy.
 
-use super::sheet::{Sheet, joined, scalar};
+use super::prefix_writer::{PrefixWriter, joined, scalar};
 use super::template;
-use crate::script::{Ctx, Flow};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Codec, Object, Timestamp, Value};
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
-    sheet.heading(&value);
+    writer.heading(&value);
     let created = Timestamp::load(value.at_path(&["metadata", "creationTimestamp"])).to_string();
     let created = created.replace('T', " ").replace('Z', " +0000 UTC");
-    sheet.field(0, "Created on", created);
-    sheet.labels_and_annotations(&value);
-    sheet.line(0, "Spec:");
+    writer.field(0, "Created on", created);
+    writer.labels_and_annotations(&value);
+    writer.line(0, "Spec:");
     match template::selector(spec.at("podSelector")).as_str() {
-        "<none>" => sheet.line(
+        "<none>" => writer.line(
             1,
             "PodSelector:     <none> (Allowing the specific traffic to all pods in this namespace)",
         ),
-        selector => sheet.line(1, format!("PodSelector:     {selector}")),
+        selector => writer.line(1, format!("PodSelector:     {selector}")),
     }
     let has = |kind: &str| spec.at("policyTypes").items().iter().any(|t| t.text() == kind);
     if has("Ingress") {
-        sheet.line(1, "Allowing ingress traffic:");
-        rules(spec.at("ingress").items(), "ingress", "from", sheet);
+        writer.line(1, "Allowing ingress traffic:");
+        rules(spec.at("ingress").items(), "ingress", "from", writer);
     } else {
-        sheet.line(1, "Not affecting ingress traffic");
+        writer.line(1, "Not affecting ingress traffic");
     }
     if has("Egress") {
-        sheet.line(1, "Allowing egress traffic:");
-        rules(spec.at("egress").items(), "egress", "to", sheet);
+        writer.line(1, "Allowing egress traffic:");
+        rules(spec.at("egress").items(), "egress", "to", writer);
     } else {
-        sheet.line(1, "Not affecting egress traffic");
+        writer.line(1, "Not affecting egress traffic");
     }
-    sheet.line(1, format!("Policy Types: {}", joined(spec.at("policyTypes"), ", ")));
+    writer.line(1, format!("Policy Types: {}", joined(spec.at("policyTypes"), ", ")));
     Ok(())
 }
 
 /// Writes ingress or egress rules. Models printNetworkPolicySpecIngressFrom and
 /// printNetworkPolicySpecEgressTo.
-fn rules(rules: &[Value], way: &str, field: &str, sheet: &mut Sheet) {
+fn rules(rules: &[Value], direction: &str, field: &str, writer: &mut PrefixWriter) {
     if rules.is_empty() {
-        let text = format!("<none> (Selected pods are isolated for {way} connectivity)");
-        return sheet.line(2, text);
+        let text = format!("<none> (Selected pods are isolated for {direction} connectivity)");
+        return writer.line(2, text);
     }
     let title = if field == "from" { "From" } else { "To" };
     for (at, rule) in rules.iter().enumerate() {
-        ports(rule.at("ports").items(), sheet);
+        ports(rule.at("ports").items(), writer);
         let peers = rule.at(field).items();
         if peers.is_empty() {
-            sheet.line(
+            writer.line(
                 2,
                 format!(
                     "{title}: <any> (traffic not restricted by {})",
@@ -62,18 +62,18 @@ fn rules(rules: &[Value], way: &str, field: &str, sheet: &mut Sheet) {
             );
         }
         for peer in peers {
-            sheet.line(2, format!("{title}:"));
-            describe_peer(peer, sheet);
+            writer.line(2, format!("{title}:"));
+            describe_peer(peer, writer);
         }
         if at + 1 < rules.len() {
-            sheet.line(2, "----------");
+            writer.line(2, "----------");
         }
     }
 }
 
-fn ports(ports: &[Value], sheet: &mut Sheet) {
+fn ports(ports: &[Value], writer: &mut PrefixWriter) {
     if ports.is_empty() {
-        sheet.line(2, "To Port: <any> (traffic allowed to all ports)");
+        writer.line(2, "To Port: <any> (traffic allowed to all ports)");
     }
     for port in ports {
         let protocol = match port.at("protocol").text() {
@@ -84,7 +84,7 @@ fn ports(ports: &[Value], sheet: &mut Sheet) {
             Value::Null => "<any>".to_owned(),
             number => scalar(number),
         };
-        sheet.line(
+        writer.line(
             2,
             match port.at("endPort").as_int() {
                 Some(end) => format!("To Port Range: {number}-{end}/{protocol}"),
@@ -94,15 +94,15 @@ fn ports(ports: &[Value], sheet: &mut Sheet) {
     }
 }
 
-fn describe_peer(peer: &Value, sheet: &mut Sheet) {
+fn describe_peer(peer: &Value, writer: &mut PrefixWriter) {
     let block = peer.at("ipBlock");
     if !block.is_null() {
-        sheet.line(3, "IPBlock:");
-        sheet.line(4, format!("CIDR: {}", block.at("cidr").text()));
-        return sheet.line(4, format!("Except: {}", joined(block.at("except"), ", ")));
+        writer.line(3, "IPBlock:");
+        writer.line(4, format!("CIDR: {}", block.at("cidr").text()));
+        return writer.line(4, format!("Except: {}", joined(block.at("except"), ", ")));
     }
     let parts = [("NamespaceSelector", "namespaceSelector"), ("PodSelector", "podSelector")];
     for (title, field) in parts.into_iter().filter(|(_, field)| !peer.at(field).is_null()) {
-        sheet.line(3, format!("{title}: {}", template::selector(peer.at(field))));
+        writer.line(3, format!("{title}: {}", template::selector(peer.at(field))));
     }
 }

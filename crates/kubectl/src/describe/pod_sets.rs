@@ -2,9 +2,9 @@
 //!
 //! Models kubectl/pkg/describe describeDaemonSet and describeStatefulSet.
 
-use super::sheet::{Sheet, joined, or_none, selector_of};
-use super::{replicas, template};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, format_labels, joined, or_none};
+use super::{replica_set, template};
+use crate::step::{Ctx, Flow};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Object, Value};
@@ -13,14 +13,18 @@ fn count(status: &Value, field: &str) -> i64 {
     status.at(field).as_int().unwrap_or(0)
 }
 
-pub fn describe_daemon_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_daemon_set(
+    ctx: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
-    sheet.heading(&value);
-    sheet.field(0, "Selector", template::selector(spec.at("selector")));
-    let nodes = spec.at_path(&["template", "spec", "nodeSelector"]);
-    sheet.field(0, "Node-Selector", selector_of(nodes));
-    sheet.labels_and_annotations(&value);
+    writer.heading(&value);
+    writer.field(0, "Selector", template::selector(spec.at("selector")));
+    let node_selector = spec.at_path(&["template", "spec", "nodeSelector"]);
+    writer.field(0, "Node-Selector", format_labels(node_selector));
+    writer.labels_and_annotations(&value);
     let counts = [
         ("Desired Number of Nodes Scheduled", "desiredNumberScheduled"),
         ("Current Number of Nodes Scheduled", "currentNumberScheduled"),
@@ -29,47 +33,52 @@ pub fn describe_daemon_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet
         ("Number of Nodes Misscheduled", "numberMisscheduled"),
     ];
     for (title, field) in counts {
-        sheet.line(0, format!("{title}: {}", count(status, field)));
+        writer.line(0, format!("{title}: {}", count(status, field)));
     }
     let labels = Selector::from(&LabelSelector::load(spec.at("selector")));
-    sheet.field(0, "Pods Status", replicas::pods(ctx, object, labels)?);
-    template::describe(spec.at("template"), sheet);
+    writer.field(0, "Pods Status", replica_set::pods(ctx, object, labels)?);
+    template::describe(spec.at("template"), writer);
     Ok(())
 }
 
-pub fn describe_stateful_set(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_stateful_set(
+    ctx: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
-    sheet.heading(&value);
-    sheet.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
-    sheet.field(0, "Selector", template::selector(spec.at("selector")));
-    sheet.labels_and_annotations(&value);
+    writer.heading(&value);
+    writer.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
+    writer.field(0, "Selector", template::selector(spec.at("selector")));
+    writer.labels_and_annotations(&value);
     let (desired, total) = (count(spec, "replicas"), count(status, "replicas"));
-    sheet.field(0, "Replicas", format!("{desired} desired | {total} total"));
+    writer.field(0, "Replicas", format!("{desired} desired | {total} total"));
     let strategy = spec.at("updateStrategy");
-    sheet.field(0, "Update Strategy", strategy.at("type").text());
+    writer.field(0, "Update Strategy", strategy.at("type").text());
     if let Some(partition) = strategy.at_path(&["rollingUpdate", "partition"]).as_int() {
-        sheet.field(1, "Partition", partition);
+        writer.field(1, "Partition", partition);
     }
     let labels = Selector::from(&LabelSelector::load(spec.at("selector")));
-    sheet.field(0, "Pods Status", replicas::pods(ctx, object, labels)?);
-    template::describe(spec.at("template"), sheet);
+    writer.field(0, "Pods Status", replica_set::pods(ctx, object, labels)?);
+    template::describe(spec.at("template"), writer);
     let claims = spec.at("volumeClaimTemplates").items();
     if claims.is_empty() {
-        sheet.field(0, "Volume Claims", "<none>");
+        writer.field(0, "Volume Claims", "<none>");
         return Ok(());
     }
-    sheet.line(0, "Volume Claims:");
+    writer.line(0, "Volume Claims:");
     for claim in claims {
         let (meta, spec) = (claim.at("metadata"), claim.at("spec"));
-        sheet.field(1, "Name", meta.at("name").text());
-        sheet.field(1, "StorageClass", spec.at("storageClassName").text());
-        sheet.pairs("  Labels", meta.at("labels"));
-        sheet.annotations("  Annotations", meta.at("annotations"));
-        let storage = super::sheet::scalar(spec.at_path(&["resources", "requests", "storage"]));
-        sheet.field(1, "Capacity", if storage.is_empty() { "<default>" } else { &storage });
+        writer.field(1, "Name", meta.at("name").text());
+        writer.field(1, "StorageClass", spec.at("storageClassName").text());
+        writer.pairs("  Labels", meta.at("labels"));
+        writer.annotations("  Annotations", meta.at("annotations"));
+        let storage =
+            super::prefix_writer::scalar(spec.at_path(&["resources", "requests", "storage"]));
+        writer.field(1, "Capacity", if storage.is_empty() { "<default>" } else { &storage });
         let modes = joined(spec.at("accessModes"), " ");
-        sheet.field(1, "Access Modes", format!("[{}]", or_none(&modes)));
+        writer.field(1, "Access Modes", format!("[{}]", or_none(&modes)));
     }
     Ok(())
 }

@@ -1,24 +1,24 @@
 //! `kubectl describe` for ResourceQuotas. Models kubectl/pkg/describe describeQuota.
 
-use super::sheet::{Sheet, scalar};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, scalar};
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, Value};
 use orrery_sim::SharedSort;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.heading(&value);
-    scopes(&value, 0, sheet);
-    sheet.line(0, "Resource\tUsed\tHard");
-    sheet.line(0, "--------\t----\t----");
-    for (name, used, hard) in amounts(&value) {
-        sheet.line(0, format!("{name}\t{used}\t{hard}"));
+    writer.heading(&value);
+    scopes(&value, 0, writer);
+    writer.line(0, "Resource\tUsed\tHard");
+    writer.line(0, "--------\t----\t----");
+    for (name, used, hard) in usage(&value) {
+        writer.line(0, format!("{name}\t{used}\t{hard}"));
     }
     Ok(())
 }
 
 /// Returns the name, used amount and hard limit of each resource.
-pub fn amounts(quota: &Value) -> Vec<(String, String, String)> {
+pub fn usage(quota: &Value) -> Vec<(String, String, String)> {
     let (hard, used) = (quota.at_path(&["status", "hard"]), quota.at_path(&["status", "used"]));
     let all = hard.as_map().into_iter().flat_map(|map| map.iter());
     all.map(|(name, amount)| {
@@ -30,14 +30,14 @@ pub fn amounts(quota: &Value) -> Vec<(String, String, String)> {
 }
 
 /// Writes the quota's scopes, with their help texts.
-pub fn scopes(quota: &Value, level: usize, sheet: &mut Sheet) {
+pub fn scopes(quota: &Value, level: usize, writer: &mut PrefixWriter) {
     let mut scopes: Vec<&str> =
         quota.at_path(&["spec", "scopes"]).items().iter().map(Value::text).collect();
     if scopes.is_empty() {
         return;
     }
     scopes.shared_sort();
-    sheet.field(level, "Scopes", scopes.join(", "));
+    writer.field(level, "Scopes", scopes.join(", "));
     for scope in scopes {
         let help = match scope {
             "Terminating" => {
@@ -56,7 +56,7 @@ pub fn scopes(quota: &Value, level: usize, sheet: &mut Sheet) {
             _ => "",
         };
         if !help.is_empty() {
-            sheet.line(level, format!(" * {help}"));
+            writer.line(level, format!(" * {help}"));
         }
     }
 }

@@ -2,26 +2,28 @@
 //!
 //! Models kubectl/pkg/describe SecretDescriber.
 
-use super::sheet::Sheet;
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::PrefixWriter;
+use crate::step::{Ctx, Flow};
 use orrery_api::{Object, base64};
 
 /// The Secret type whose `token` is printed in full; a user who can describe it can already read
 /// it.
-const TOKEN: &str = "kubernetes.io/service-account-token";
+const SERVICE_ACCOUNT_TOKEN: &str = "kubernetes.io/service-account-token";
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let kind = value.at("type").text();
-    sheet.heading(&value);
-    sheet.labels_and_annotations(&value);
-    sheet.line(0, format!("\nType:\t{kind}"));
-    sheet.line(0, "\nData\n====");
+    writer.heading(&value);
+    writer.labels_and_annotations(&value);
+    writer.line(0, format!("\nType:\t{kind}"));
+    writer.line(0, "\nData\n====");
     for (key, data) in value.at("data").as_map().into_iter().flat_map(|map| map.iter()) {
         let bytes = base64::decode(data.text()).unwrap_or_default();
         match (key.as_str(), kind) {
-            ("token", TOKEN) => sheet.field(0, key, String::from_utf8_lossy(&bytes)),
-            _ => sheet.field(0, key, format!("{} bytes", bytes.len())),
+            ("token", SERVICE_ACCOUNT_TOKEN) => {
+                writer.field(0, key, String::from_utf8_lossy(&bytes))
+            }
+            _ => writer.field(0, key, format!("{} bytes", bytes.len())),
         }
     }
     Ok(())

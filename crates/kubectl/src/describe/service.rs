@@ -1,70 +1,71 @@
 //! `kubectl describe` for Services. Models kubectl/pkg/describe describeService.
 
-use super::sheet::{Sheet, joined, or_none, scalar, selector_of, truth};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, format_labels, is_true, joined, or_none, scalar};
+use crate::step::{Ctx, Flow};
 use orrery_api::labels::Selector;
 use orrery_api::rpc::Selection;
 use orrery_api::{Object, Resource, Str, StrMap, Value};
 
 /// Maximum number of endpoints listed per port.
-const SHOWN_MAX: usize = 3;
+const MAX_ENDPOINTS_SHOWN: usize = 3;
 
-pub fn describe(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let spec = value.at("spec");
-    sheet.heading(&value);
-    sheet.labels_and_annotations(&value);
-    sheet.field(0, "Selector", selector_of(spec.at("selector")));
-    sheet.field(0, "Type", spec.at("type").text());
-    sheet.field_if(0, "IP Family Policy", spec.at("ipFamilyPolicy").text());
-    sheet.field(0, "IP Families", or_none(&joined(spec.at("ipFamilies"), ",")));
-    sheet.field(0, "IP", spec.at("clusterIP").text());
-    sheet.field(0, "IPs", or_none(&joined(spec.at("clusterIPs"), ",")));
-    sheet.field_if(0, "External IPs", &joined(spec.at("externalIPs"), ","));
-    sheet.field_if(0, "Desired LoadBalancer IP", spec.at("loadBalancerIP").text());
-    sheet.field_if(0, "External Name", spec.at("externalName").text());
+    writer.heading(&value);
+    writer.labels_and_annotations(&value);
+    writer.field(0, "Selector", format_labels(spec.at("selector")));
+    writer.field(0, "Type", spec.at("type").text());
+    writer.field_if_set(0, "IP Family Policy", spec.at("ipFamilyPolicy").text());
+    writer.field(0, "IP Families", or_none(&joined(spec.at("ipFamilies"), ",")));
+    writer.field(0, "IP", spec.at("clusterIP").text());
+    writer.field(0, "IPs", or_none(&joined(spec.at("clusterIPs"), ",")));
+    writer.field_if_set(0, "External IPs", &joined(spec.at("externalIPs"), ","));
+    writer.field_if_set(0, "Desired LoadBalancer IP", spec.at("loadBalancerIP").text());
+    writer.field_if_set(0, "External Name", spec.at("externalName").text());
     let ingress = value.at_path(&["status", "loadBalancer", "ingress"]).items();
-    sheet.field_if(0, "LoadBalancer Ingress", &balancers(ingress));
+    writer.field_if_set(0, "LoadBalancer Ingress", &format_load_balancer_ingress(ingress));
     let slices = slices(ctx, object)?;
     for port in spec.at("ports").items() {
-        describe_port(port, slices.as_deref(), sheet);
+        describe_port(port, slices.as_deref(), writer);
     }
-    sheet.field(0, "Session Affinity", spec.at("sessionAffinity").text());
-    sheet.field_if(0, "External Traffic Policy", spec.at("externalTrafficPolicy").text());
-    sheet.field_if(0, "Internal Traffic Policy", spec.at("internalTrafficPolicy").text());
+    writer.field(0, "Session Affinity", spec.at("sessionAffinity").text());
+    writer.field_if_set(0, "External Traffic Policy", spec.at("externalTrafficPolicy").text());
+    writer.field_if_set(0, "Internal Traffic Policy", spec.at("internalTrafficPolicy").text());
     if let Some(port) = spec.at("healthCheckNodePort").as_int().filter(|&port| port != 0) {
-        sheet.field(0, "HealthCheck NodePort", port);
+        writer.field(0, "HealthCheck NodePort", port);
     }
     let ranges = joined(spec.at("loadBalancerSourceRanges"), ",");
-    sheet.field_if(0, "LoadBalancer Source Ranges", &ranges);
-    sheet.field_if(0, "Traffic Distribution", spec.at("trafficDistribution").text());
+    writer.field_if_set(0, "LoadBalancer Source Ranges", &ranges);
+    writer.field_if_set(0, "Traffic Distribution", spec.at("trafficDistribution").text());
     Ok(())
 }
 
-fn balancers(ingress: &[Value]) -> String {
-    let one = |ingress: &Value| match ingress.at("ip").text() {
+fn format_load_balancer_ingress(ingress: &[Value]) -> String {
+    let format_entry = |ingress: &Value| match ingress.at("ip").text() {
         "" => ingress.at("hostname").text().to_owned(),
         ip => match ingress.at("ipMode").text() {
             "" => ip.to_owned(),
             mode => format!("{ip} ({mode})"),
         },
     };
-    ingress.iter().map(one).collect::<Vec<_>>().join(", ")
+    ingress.iter().map(format_entry).collect::<Vec<_>>().join(", ")
 }
 
-fn describe_port(port: &Value, slices: Option<&[Value]>, sheet: &mut Sheet) {
+fn describe_port(port: &Value, slices: Option<&[Value]>, writer: &mut PrefixWriter) {
     let name = port.at("name").text();
-    let (shown, protocol) = (if name.is_empty() { "<unset>" } else { name }, port.at("protocol"));
+    let (port_name, protocol) =
+        (if name.is_empty() { "<unset>" } else { name }, port.at("protocol"));
     let (number, protocol) = (scalar(port.at("port")), protocol.text());
-    sheet.line(0, format!("Port:\t{shown}\t{number}/{protocol}"));
+    writer.line(0, format!("Port:\t{port_name}\t{number}/{protocol}"));
     let target = scalar(port.at("targetPort"));
-    sheet.field(0, "TargetPort", format!("{target}/{protocol}"));
-    sheet.field_if(0, "AppProtocol", port.at("appProtocol").text());
+    writer.field(0, "TargetPort", format!("{target}/{protocol}"));
+    writer.field_if_set(0, "AppProtocol", port.at("appProtocol").text());
     if let Some(node_port) = port.at("nodePort").as_int().filter(|&port| port != 0) {
-        sheet.line(0, format!("NodePort:\t{shown}\t{node_port}/{protocol}"));
+        writer.line(0, format!("NodePort:\t{port_name}\t{node_port}/{protocol}"));
     }
     if let Some(slices) = slices {
-        sheet.field(0, "Endpoints", endpoints(slices, name));
+        writer.field(0, "Endpoints", format_endpoints(slices, name));
     }
 }
 
@@ -83,11 +84,11 @@ fn slices(ctx: &mut Ctx<'_>, service: &Object) -> Flow<Option<Vec<Value>>> {
 
 /// Fetches a Service's EndpointSlices and formats the endpoints of the named port.
 pub fn endpoints_of_port(ctx: &mut Ctx<'_>, service: &Object, port: &str) -> Flow<String> {
-    Ok(endpoints(&slices(ctx, service)?.unwrap_or_default(), port))
+    Ok(format_endpoints(&slices(ctx, service)?.unwrap_or_default(), port))
 }
 
 /// Formats the ready endpoints of the named port. Models formatEndpointSlices.
-fn endpoints(slices: &[Value], name: &str) -> String {
+fn format_endpoints(slices: &[Value], name: &str) -> String {
     if slices.is_empty() {
         return "<none>".to_owned();
     }
@@ -95,7 +96,7 @@ fn endpoints(slices: &[Value], name: &str) -> String {
     for slice in slices {
         let is_ready = |endpoint: &&Value| match endpoint.at_path(&["conditions", "ready"]) {
             Value::Null => true,
-            ready => truth(ready),
+            ready => is_true(ready),
         };
         let ready = slice.at("endpoints").items().iter().filter(is_ready);
         let first = |endpoint: &Value| {
@@ -111,8 +112,8 @@ fn endpoints(slices: &[Value], name: &str) -> String {
             all.extend(addresses.iter().map(|address| format!("{address}:{number}")));
         }
     }
-    let shown = all[..all.len().min(SHOWN_MAX)].join(",");
-    match all.len().checked_sub(SHOWN_MAX) {
+    let shown = all[..all.len().min(MAX_ENDPOINTS_SHOWN)].join(",");
+    match all.len().checked_sub(MAX_ENDPOINTS_SHOWN) {
         Some(more) if more > 0 => format!("{shown} + {more} more..."),
         _ => shown,
     }

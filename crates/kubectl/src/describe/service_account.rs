@@ -1,22 +1,22 @@
 //! `kubectl describe` for ServiceAccounts. Models kubectl/pkg/describe describeServiceAccount.
 
-use super::sheet::{Sheet, or_none};
-use crate::script::{Ctx, Flow};
+use super::prefix_writer::{PrefixWriter, or_none};
+use crate::step::{Ctx, Flow};
 use orrery_api::Object;
 
-pub fn describe(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.heading(&value);
-    sheet.labels_and_annotations(&value);
+    writer.heading(&value);
+    writer.labels_and_annotations(&value);
     let secrets = value.at("imagePullSecrets").items().iter();
     let names: Vec<String> = secrets.map(|secret| secret.at("name").text().to_owned()).collect();
     let (first, rest) = match names.split_first() {
         Some((first, rest)) => (first.as_str(), rest),
         None => ("", &[][..]),
     };
-    sheet.field(0, "Image pull secrets", or_none(first));
+    writer.field(0, "Image pull secrets", or_none(first));
     for name in rest {
-        sheet.line(0, format!("\t{name}"));
+        writer.line(0, format!("\t{name}"));
     }
     Ok(())
 }

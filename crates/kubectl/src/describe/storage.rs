@@ -4,9 +4,9 @@
 //! Models kubectl/pkg/describe describePersistentVolume, describePersistentVolumeClaim and
 //! describeStorageClass.
 
-use super::sheet::{Sheet, joined, scalar, selector_of, terminating};
+use super::prefix_writer::{PrefixWriter, format_labels, joined, scalar, terminating};
 use super::volumes;
-use crate::script::{Ctx, Flow};
+use crate::step::{Ctx, Flow};
 use orrery_api::rpc::Selection;
 use orrery_api::volumes::short_modes;
 use orrery_api::{Fields, Object, Resource, Value};
@@ -21,66 +21,67 @@ fn finalizers(object: &Value) -> String {
 }
 
 /// Describes a PersistentVolumeClaim, including the pods that use it.
-pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_claim(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
-    sheet.heading(&value);
-    sheet.field(0, "StorageClass", spec.at("storageClassName").text());
-    sheet.field(0, "Status", self::status(&value, ctx));
+    writer.heading(&value);
+    writer.field(0, "StorageClass", spec.at("storageClassName").text());
+    writer.field(0, "Status", self::status(&value, ctx));
     let bound = !spec.at("volumeName").text().is_empty();
-    sheet.field(0, "Volume", spec.at("volumeName").text());
-    sheet.labels_and_annotations(&value);
-    sheet.field(0, "Finalizers", finalizers(&value));
+    writer.field(0, "Volume", spec.at("volumeName").text());
+    writer.labels_and_annotations(&value);
+    writer.field(0, "Finalizers", finalizers(&value));
     let capacity = status.at_path(&["capacity", "storage"]);
     let capacity = if capacity.is_null() { "0".to_owned() } else { scalar(capacity) };
-    sheet.field(0, "Capacity", if bound { capacity } else { String::new() });
-    let got = short_modes(status.at("accessModes"));
-    sheet.field(0, "Access Modes", if bound { got } else { String::new() });
-    sheet.field_if(0, "VolumeMode", spec.at("volumeMode").text());
+    writer.field(0, "Capacity", if bound { capacity } else { String::new() });
+    let access_modes = short_modes(status.at("accessModes"));
+    writer.field(0, "Access Modes", if bound { access_modes } else { String::new() });
+    writer.field_if_set(0, "VolumeMode", spec.at("volumeMode").text());
     let selection =
         Selection { namespace: object.namespace().into(), ..Selection::all(Resource::PODS) };
     let pods = ctx.list(selection)?.map(|(pods, _)| pods).unwrap_or_default();
-    let uses = |pod: &&Object| {
+    let uses_claim = |pod: &&Object| {
         let value = pod.to_value();
         let volumes = value.at_path(&["spec", "volumes"]).items().iter();
         let claim = |volume: &Value| {
-            let own = format!("{}-{}", pod.name(), volume.at("name").text());
+            let ephemeral_claim_name = format!("{}-{}", pod.name(), volume.at("name").text());
             volume.at_path(&["persistentVolumeClaim", "claimName"]).text() == object.name()
-                || !volume.at("ephemeral").is_null() && own == object.name()
+                || !volume.at("ephemeral").is_null() && ephemeral_claim_name == object.name()
         };
         volumes.into_iter().any(claim)
     };
-    let users: Vec<String> = pods.iter().filter(uses).map(|pod| pod.name().to_owned()).collect();
-    sheet.lines("Used By", &users);
+    let users: Vec<String> =
+        pods.iter().filter(uses_claim).map(|pod| pod.name().to_owned()).collect();
+    writer.lines("Used By", &users);
     Ok(())
 }
 
 /// Describes a PersistentVolume.
-pub fn describe_volume(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_volume(ctx: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
     let (spec, status) = (value.at("spec"), value.at("status"));
-    sheet.field(0, "Name", object.name());
-    sheet.labels_and_annotations(&value);
-    sheet.field(0, "Finalizers", finalizers(&value));
-    sheet.field(0, "StorageClass", spec.at("storageClassName").text());
-    sheet.field(0, "Status", self::status(&value, ctx));
+    writer.field(0, "Name", object.name());
+    writer.labels_and_annotations(&value);
+    writer.field(0, "Finalizers", finalizers(&value));
+    writer.field(0, "StorageClass", spec.at("storageClassName").text());
+    writer.field(0, "Status", self::status(&value, ctx));
     let claim = spec.at("claimRef");
     let claim = match claim.at("name").text() {
         "" => String::new(),
         name => format!("{}/{name}", claim.at("namespace").text()),
     };
-    sheet.field(0, "Claim", claim);
-    sheet.field(0, "Reclaim Policy", spec.at("persistentVolumeReclaimPolicy").text());
-    sheet.field(0, "Access Modes", short_modes(spec.at("accessModes")));
-    sheet.field_if(0, "VolumeMode", spec.at("volumeMode").text());
-    sheet.field(0, "Capacity", scalar(spec.at_path(&["capacity", "storage"])));
+    writer.field(0, "Claim", claim);
+    writer.field(0, "Reclaim Policy", spec.at("persistentVolumeReclaimPolicy").text());
+    writer.field(0, "Access Modes", short_modes(spec.at("accessModes")));
+    writer.field_if_set(0, "VolumeMode", spec.at("volumeMode").text());
+    writer.field(0, "Capacity", scalar(spec.at_path(&["capacity", "storage"])));
     match spec.at("nodeAffinity") {
-        Value::Null => sheet.field(0, "Node Affinity", "<none>"),
-        affinity => node_affinity(affinity, sheet),
+        Value::Null => writer.field(0, "Node Affinity", "<none>"),
+        affinity => node_affinity(affinity, writer),
     }
-    sheet.field(0, "Message", status.at("message").text());
-    sheet.line(0, "Source:");
-    let not_source = [
+    writer.field(0, "Message", status.at("message").text());
+    writer.line(0, "Source:");
+    let non_source_fields = [
         "accessModes",
         "capacity",
         "claimRef",
@@ -92,20 +93,20 @@ pub fn describe_volume(ctx: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) ->
     ];
     let parts = spec.as_map().into_iter().flat_map(Fields::iter);
     let source: Fields = parts
-        .filter(|(key, _)| !not_source.contains(&key.as_str()))
+        .filter(|(key, _)| !non_source_fields.contains(&key.as_str()))
         .map(|(key, value)| (key.clone(), value.clone()))
         .collect();
-    volumes::source(&source.into(), sheet);
+    volumes::source(&source.into(), writer);
     Ok(())
 }
 
-fn node_affinity(affinity: &Value, sheet: &mut Sheet) {
-    sheet.line(0, "Node Affinity:");
+fn node_affinity(affinity: &Value, writer: &mut PrefixWriter) {
+    writer.line(0, "Node Affinity:");
     let terms = affinity.at_path(&["required", "nodeSelectorTerms"]).items();
     if terms.is_empty() {
-        return sheet.line(1, "Required Terms:\t<none>");
+        return writer.line(1, "Required Terms:\t<none>");
     }
-    sheet.line(1, "Required Terms:");
+    writer.line(1, "Required Terms:");
     for (at, term) in terms.iter().enumerate() {
         let expression = |expression: &Value| {
             let (key, operator) = (expression.at("key").text(), expression.at("operator").text());
@@ -113,79 +114,83 @@ fn node_affinity(affinity: &Value, sheet: &mut Sheet) {
             format!("{key} {} [{values}]", operator.to_lowercase())
         };
         let all: Vec<String> = term.at("matchExpressions").items().iter().map(expression).collect();
-        sheet.field(2, &format!("Term {at}"), all.join("\n                   "));
+        writer.field(2, &format!("Term {at}"), all.join("\n                   "));
     }
 }
 
-pub fn describe_class(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_storage_class(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
     let annotations = value.at_path(&["metadata", "annotations"]);
     let is_default = annotations.at("storageclass.kubernetes.io/is-default-class").text() == "true";
-    sheet.field(0, "Name", object.name());
-    sheet.field(0, "IsDefaultClass", if is_default { "Yes" } else { "No" });
-    sheet.field(0, "Annotations", selector_of(annotations));
-    sheet.field(0, "Provisioner", value.at("provisioner").text());
-    sheet.field(0, "Parameters", selector_of(value.at("parameters")));
+    writer.field(0, "Name", object.name());
+    writer.field(0, "IsDefaultClass", if is_default { "Yes" } else { "No" });
+    writer.field(0, "Annotations", format_labels(annotations));
+    writer.field(0, "Provisioner", value.at("provisioner").text());
+    writer.field(0, "Parameters", format_labels(value.at("parameters")));
     let or_unset = |value: &Value| match value {
         Value::Null => "<unset>".to_owned(),
         Value::Bool(true) => "True".to_owned(),
         Value::Bool(false) => "False".to_owned(),
         other => scalar(other),
     };
-    sheet.field(0, "AllowVolumeExpansion", or_unset(value.at("allowVolumeExpansion")));
+    writer.field(0, "AllowVolumeExpansion", or_unset(value.at("allowVolumeExpansion")));
     match value.at("mountOptions").items() {
-        [] => sheet.field(0, "MountOptions", "<none>"),
+        [] => writer.field(0, "MountOptions", "<none>"),
         options => {
-            sheet.line(0, "MountOptions:");
-            options.iter().for_each(|option| sheet.line(1, option.text()));
+            writer.line(0, "MountOptions:");
+            options.iter().for_each(|option| writer.line(1, option.text()));
         }
     }
-    sheet.field(0, "ReclaimPolicy", or_unset(value.at("reclaimPolicy")));
-    sheet.field(0, "VolumeBindingMode", or_unset(value.at("volumeBindingMode")));
-    topologies(value.at("allowedTopologies"), sheet);
+    writer.field(0, "ReclaimPolicy", or_unset(value.at("reclaimPolicy")));
+    writer.field(0, "VolumeBindingMode", or_unset(value.at("volumeBindingMode")));
+    topologies(value.at("allowedTopologies"), writer);
     Ok(())
 }
 
 /// Writes a StorageClass's `allowedTopologies`. Models printAllowedTopologies.
-fn topologies(terms: &Value, sheet: &mut Sheet) {
+fn topologies(terms: &Value, writer: &mut PrefixWriter) {
     if terms.is_null() {
         return;
     }
     let terms = terms.items();
-    sheet.field(0, "AllowedTopologies", if terms.is_empty() { "<none>" } else { "" });
+    writer.field(0, "AllowedTopologies", if terms.is_empty() { "<none>" } else { "" });
     for (at, term) in terms.iter().enumerate() {
         let mut title = format!("Term {at}:");
         let labels = term.at("matchLabelExpressions").items();
         if labels.is_empty() {
-            sheet.line(1, format!("{title}\t<none>"));
+            writer.line(1, format!("{title}\t<none>"));
         }
         for label in labels {
             let (key, values) = (label.at("key").text(), joined(label.at("values"), ", "));
-            sheet.line(1, format!("{}\t{key} in [{values}]", std::mem::take(&mut title)));
+            writer.line(1, format!("{}\t{key} in [{values}]", std::mem::take(&mut title)));
         }
     }
 }
 
 /// Describes a CSINode and its drivers. Models describeCSINode.
-pub fn describe_drivers(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_csi_node(_: &mut Ctx<'_>, object: &Object, writer: &mut PrefixWriter) -> Flow<()> {
     let value = object.to_value();
-    sheet.field(0, "Name", object.name());
-    sheet.labels_and_annotations(&value);
-    sheet.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
-    sheet.line(0, "Spec:");
+    writer.field(0, "Name", object.name());
+    writer.labels_and_annotations(&value);
+    writer.time(0, "CreationTimestamp", value.at_path(&["metadata", "creationTimestamp"]));
+    writer.line(0, "Spec:");
     let drivers = value.at_path(&["spec", "drivers"]).items();
     if !drivers.is_empty() {
-        sheet.line(1, "Drivers:");
+        writer.line(1, "Drivers:");
     }
     for driver in drivers {
-        sheet.line(2, format!("{}:", driver.at("name").text()));
-        sheet.field(3, "Node ID", driver.at("nodeID").text());
+        writer.line(2, format!("{}:", driver.at("name").text()));
+        writer.field(3, "Node ID", driver.at("nodeID").text());
         if let Some(count) = driver.at_path(&["allocatable", "count"]).as_int() {
-            sheet.line(3, "Allocatables:");
-            sheet.field(4, "Count", count);
+            writer.line(3, "Allocatables:");
+            writer.field(4, "Count", count);
         }
         if !driver.at("topologyKeys").is_null() {
-            sheet.field(
+            writer.field(
                 3,
                 "Topology Keys",
                 format!("[{}]", joined(driver.at("topologyKeys"), " ")),
@@ -196,11 +201,15 @@ pub fn describe_drivers(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> 
 }
 
 /// Describes a VolumeAttributesClass. Models describeVolumeAttributesClass.
-pub fn describe_attributes(_: &mut Ctx<'_>, object: &Object, sheet: &mut Sheet) -> Flow<()> {
+pub fn describe_volume_attributes_class(
+    _: &mut Ctx<'_>,
+    object: &Object,
+    writer: &mut PrefixWriter,
+) -> Flow<()> {
     let value = object.to_value();
-    sheet.field(0, "Name", object.name());
-    sheet.field(0, "Annotations", selector_of(value.at_path(&["metadata", "annotations"])));
-    sheet.field(0, "DriverName", value.at("driverName").text());
-    sheet.field(0, "Parameters", selector_of(value.at("parameters")));
+    writer.field(0, "Name", object.name());
+    writer.field(0, "Annotations", format_labels(value.at_path(&["metadata", "annotations"])));
+    writer.field(0, "DriverName", value.at("driverName").text());
+    writer.field(0, "Parameters", format_labels(value.at("parameters")));
     Ok(())
 }

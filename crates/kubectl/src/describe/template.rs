@@ -2,31 +2,31 @@
 //!
 //! Models kubectl/pkg/describe DescribePodTemplate.
 
-use super::sheet::Sheet;
+use super::prefix_writer::PrefixWriter;
 use super::{containers, volumes};
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Value};
 use orrery_sim::SharedSort;
 
-pub fn describe(template: &Value, sheet: &mut Sheet) {
-    sheet.line(0, "Pod Template:");
+pub fn describe(template: &Value, writer: &mut PrefixWriter) {
+    writer.line(0, "Pod Template:");
     let (meta, spec) = (template.at("metadata"), template.at("spec"));
-    sheet.pairs("  Labels", meta.at("labels"));
+    writer.pairs("  Labels", meta.at("labels"));
     if !meta.at("annotations").is_empty() {
-        sheet.annotations("  Annotations", meta.at("annotations"));
+        writer.annotations("  Annotations", meta.at("annotations"));
     }
-    sheet.field_if(0, "  Service Account", spec.at("serviceAccountName").text());
-    let inits = spec.at("initContainers").items();
-    if !inits.is_empty() {
-        containers::describe("Init Containers", inits, None, "  ", sheet);
+    writer.field_if_set(0, "  Service Account", spec.at("serviceAccountName").text());
+    let init_containers = spec.at("initContainers").items();
+    if !init_containers.is_empty() {
+        containers::describe("Init Containers", init_containers, None, "  ", writer);
     }
-    containers::describe("Containers", spec.at("containers").items(), None, "  ", sheet);
-    volumes::describe(spec.at("volumes").items(), "  ", sheet);
-    spread_constraints(spec, "  ", sheet);
-    sheet.field_if(0, "  Priority Class Name", spec.at("priorityClassName").text());
-    sheet.pairs("  Node-Selectors", spec.at("nodeSelector"));
-    sheet.lines("  Tolerations", &tolerations(spec.at("tolerations").items()));
+    containers::describe("Containers", spec.at("containers").items(), None, "  ", writer);
+    volumes::describe(spec.at("volumes").items(), "  ", writer);
+    spread_constraints(spec, "  ", writer);
+    writer.field_if_set(0, "  Priority Class Name", spec.at("priorityClassName").text());
+    writer.pairs("  Node-Selectors", spec.at("nodeSelector"));
+    writer.lines("  Tolerations", &tolerations(spec.at("tolerations").items()));
 }
 
 /// Formats tolerations, one per line, sorted by key. Models printTolerationsMultilineWithIndent.
@@ -55,7 +55,7 @@ pub fn tolerations(tolerations: &[Value]) -> Vec<String> {
 }
 
 /// Writes the topology spread constraints, if any. Models describeTopologySpreadConstraints.
-pub fn spread_constraints(spec: &Value, space: &str, sheet: &mut Sheet) {
+pub fn spread_constraints(spec: &Value, space: &str, writer: &mut PrefixWriter) {
     let mut constraints: Vec<&Value> =
         spec.at("topologySpreadConstraints").items().iter().collect();
     constraints.shared_sort_by_key(|constraint| constraint.at("topologyKey").text().to_owned());
@@ -71,7 +71,7 @@ pub fn spread_constraints(spec: &Value, space: &str, sheet: &mut Sheet) {
     };
     let lines: Vec<String> = constraints.iter().map(line).collect();
     if !lines.is_empty() {
-        sheet.lines(&format!("{space}Topology Spread Constraints"), &lines);
+        writer.lines(&format!("{space}Topology Spread Constraints"), &lines);
     }
 }
 

@@ -11,7 +11,7 @@ mod schema;
 use super::command::{Command, Invocation};
 use super::error::Error;
 use super::flags::Flag;
-use super::script::{Ctx, Env, Flow, Next};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::task::Task;
 use orrery_api::schema::Type;
 use orrery_api::{Key, Resource, quote};
@@ -32,21 +32,21 @@ pub const COMMAND: Command = Command {
 };
 
 /// The column at which descriptions are wrapped, before indentation.
-const WIDTH: usize = 76;
+const WRAP_WIDTH: usize = 76;
 
 /// Maximum number of enum values listed beside a field.
-const VALUES_MAX: usize = 4;
+const MAX_ENUM_VALUES: usize = 4;
 
 /// The arguments of `kubectl explain`.
 #[derive(Clone, Debug)]
 pub struct Explain {
     resource: Resource,
     /// The path to the field to explain; empty for the resource itself.
-    steps: Vec<String>,
+    field_path: Vec<String>,
     recursive: bool,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let path = match &invocation.args[..] {
         [path] => path,
@@ -70,7 +70,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let (name, rest) = path.split_once('.').unwrap_or((path, ""));
     let resource = env.resource(name).map_err(|_| {
         let name = quote(name);
-        env.unknown(Error::Bare(format!("the server doesn't have a resource type {name}")))
+        env.needs_discovery(Error::Bare(format!("the server doesn't have a resource type {name}")))
     })?;
     // The plural may be followed by its API group, which is not part of the field path.
     let info = resource.info();
@@ -79,10 +79,10 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         Some(rest) if rest.is_empty() || rest.starts_with('.') => rest,
         _ => rest,
     };
-    let resource = of_version(resource, flags.text("api-version"))?;
-    let steps: Vec<&str> = rest.split('.').filter(|step| !step.is_empty()).collect();
-    let steps = steps.into_iter().map(str::to_owned).collect();
-    Ok(Task::from(Explain { resource, steps, recursive: flags.is_on("recursive") }))
+    let resource = with_api_version(resource, flags.text("api-version"))?;
+    let field_path: Vec<&str> = rest.split('.').filter(|segment| !segment.is_empty()).collect();
+    let field_path = field_path.into_iter().map(str::to_owned).collect();
+    Ok(Task::from(Explain { resource, field_path, recursive: flags.is_on("recursive") }))
 }
 
 /// Returns the `GROUP`, `KIND` and `VERSION` header.
@@ -95,7 +95,7 @@ fn heading(resource: Resource) -> String {
     format!("{group}KIND:       {}\nVERSION:    {}\n\n", info.kind, info.version)
 }
 
-fn of_version(resource: Resource, version: &str) -> Result<Resource, Error> {
+fn with_api_version(resource: Resource, version: &str) -> Result<Resource, Error> {
     if version.is_empty() {
         return Ok(resource);
     }
@@ -109,30 +109,30 @@ fn of_version(resource: Resource, version: &str) -> Result<Resource, Error> {
 impl Explain {
     /// Resolves the field path in the schema and prints the documentation.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let mut schema = self.root(ctx)?;
+        let mut schema = self.root_schema(ctx)?;
         let mut text = heading(self.resource);
-        for step in &self.steps {
+        for step in &self.field_path {
             let Some(field) = schema.fields().into_iter().find(|field| field.name == *step) else {
                 ctx.print(text);
                 // The error names the last field of the path, whichever one is missing.
-                let last = quote(self.steps.last().expect("the path is not empty"));
+                let last = quote(self.field_path.last().expect("the path is not empty"));
                 return Err(Error::plain(format!("field {last} does not exist")).into());
             };
             schema = field.schema;
         }
-        if let Some(name) = self.steps.last() {
+        if let Some(name) = self.field_path.last() {
             text += &format!("FIELD: {name} <{}>\n", schema.type_name());
-            text += if schema.values().is_empty() { "" } else { "ENUM:" };
-            schema.values().iter().for_each(|value| text += &format!("\n    {value}"));
+            text += if schema.enum_values().is_empty() { "" } else { "ENUM:" };
+            schema.enum_values().iter().for_each(|value| text += &format!("\n    {value}"));
             text += "\n\n";
         }
-        let said = match schema.descriptions() {
-            said if said.is_empty() => "<empty>".to_owned(),
-            said => said,
+        let description = match schema.descriptions() {
+            description if description.is_empty() => "<empty>".to_owned(),
+            description => description,
         };
-        text += &format!("DESCRIPTION:\n{}\n", indent(&wrap(&said, WIDTH), 4));
+        text += &format!("DESCRIPTION:\n{}\n", indent(&wrap(&description, WRAP_WIDTH), 4));
         let mut fields = String::new();
-        list(&schema, 1, self.recursive, &mut Vec::new(), &mut fields);
+        write_fields(&schema, 1, self.recursive, &mut Vec::new(), &mut fields);
         if !fields.is_empty() {
             text += &format!("FIELDS:\n{fields}");
         }
@@ -141,7 +141,7 @@ impl Explain {
     }
 
     /// Returns the resource's schema, fetching the CRD for a custom resource.
-    fn root(&self, ctx: &mut Ctx<'_>) -> Flow<Schema> {
+    fn root_schema(&self, ctx: &mut Ctx<'_>) -> Flow<Schema> {
         if !self.resource.is_custom() {
             return Ok(Schema::Type(self.resource.ty()));
         }
@@ -157,40 +157,40 @@ impl Explain {
 
 /// Appends the fields of `schema` to `text`. `ancestors` holds the enclosing types, to detect
 /// cycles.
-fn list(
+fn write_fields(
     schema: &Schema,
     level: usize,
     recursive: bool,
-    within: &mut Vec<&'static Type>,
+    ancestors: &mut Vec<&'static Type>,
     text: &mut String,
 ) {
     let ty = schema.ty();
-    if ty.is_some_and(|ty| within.iter().any(|outer| std::ptr::eq(*outer, ty))) {
+    if ty.is_some_and(|ty| ancestors.iter().any(|outer| std::ptr::eq(*outer, ty))) {
         return;
     }
-    within.extend(ty);
+    ancestors.extend(ty);
     let space = "  ".repeat(level);
     for field in schema.fields() {
         let required = if field.required { " -required-" } else { "" };
         *text += &format!("{space}{}\t<{}>{required}\n", field.name, field.schema.type_name());
-        let values = field.schema.values();
+        let values = field.schema.enum_values();
         if !values.is_empty() {
-            let shown = values[..values.len().min(VALUES_MAX)].join(", ");
-            let more = if values.len() > VALUES_MAX { ", ...." } else { "" };
+            let shown = values[..values.len().min(MAX_ENUM_VALUES)].join(", ");
+            let more = if values.len() > MAX_ENUM_VALUES { ", ...." } else { "" };
             *text += &format!("{space}enum: {shown}{more}\n");
         }
         if recursive {
-            list(&field.schema, level + 1, true, within, text);
+            write_fields(&field.schema, level + 1, true, ancestors, text);
         } else {
-            let said = match field.schema.description() {
-                said if said.is_empty() => "<no description>".to_owned(),
-                said => said,
+            let description = match field.schema.description() {
+                description if description.is_empty() => "<no description>".to_owned(),
+                description => description,
             };
-            *text += &format!("{}\n\n", indent(&wrap(&said, WIDTH), 4));
+            *text += &format!("{}\n\n", indent(&wrap(&description, WRAP_WIDTH), 4));
         }
     }
     if ty.is_some() {
-        within.pop();
+        ancestors.pop();
     }
 }
 
@@ -212,7 +212,7 @@ fn wrap(text: &str, limit: usize) -> String {
             let word = rest.trim_start();
             let (gap, word) = rest.split_at(rest.len() - word.len());
             let end = word.find(char::is_whitespace).unwrap_or(word.len());
-            let (word, behind) = word.split_at(end);
+            let (word, tail) = word.split_at(end);
             let (space, length) = (gap.chars().count(), word.chars().count());
             // A word longer than the limit starts a new line.
             if width + space + length.min(limit - 1) > limit {
@@ -223,7 +223,7 @@ fn wrap(text: &str, limit: usize) -> String {
                 width += space + length;
             }
             out.push_str(word);
-            rest = behind;
+            rest = tail;
         }
     }
     out

@@ -4,7 +4,7 @@
 //! Models the helpers of kubectl/pkg/explain/v2/templates/plaintext.tmpl: typeGuess, description,
 //! and the descent through lists and maps to their elements' fields.
 
-use crate::describe::sheet::scalar;
+use crate::describe::prefix_writer::scalar;
 use orrery_api::schema::{Field, Ty, Type, TypeId, descriptions};
 use orrery_api::{Fields, Resource, Str, Value};
 use orrery_sim::SharedSort;
@@ -23,7 +23,7 @@ pub enum Schema {
 }
 
 /// A named field of a schema.
-pub struct Named {
+pub struct SchemaField {
     pub name: String,
     pub required: bool,
     pub schema: Schema,
@@ -34,22 +34,22 @@ impl Schema {
     pub fn type_name(&self) -> String {
         match self {
             Self::Type(ty) => ty.name.to_owned(),
-            Self::Field(_, field) => of_table(&field.ty, field.go_type),
-            Self::Custom(schema) | Self::Root(schema) => of_schema(schema),
+            Self::Field(_, field) => builtin_type_name(&field.ty, field.go_type),
+            Self::Custom(schema) | Self::Root(schema) => openapi_type_name(schema),
         }
     }
 
     /// Returns the allowed values; empty if the schema is not an enum.
-    pub fn values(&self) -> Vec<String> {
-        let values: Vec<String> = match self {
+    pub fn enum_values(&self) -> Vec<String> {
+        let enum_values: Vec<String> = match self {
             Self::Type(_) => Vec::new(),
             Self::Field(_, field) => field.values.iter().map(|&value| value.to_owned()).collect(),
             Self::Custom(schema) | Self::Root(schema) => {
                 schema.at("enum").items().iter().map(scalar).collect()
             }
         };
-        let visible = |value: String| if value.is_empty() { "\"\"".to_owned() } else { value };
-        values.into_iter().map(visible).collect()
+        let quote_empty = |value: String| if value.is_empty() { "\"\"".to_owned() } else { value };
+        enum_values.into_iter().map(quote_empty).collect()
     }
 
     /// Returns the description of this type or field alone.
@@ -70,11 +70,12 @@ impl Schema {
                 ty => descriptions::of_plain(ty, field.go_type),
             },
             Self::Custom(schema) | Self::Root(schema) => {
-                let inner = held(schema).map(|inner| Self::Custom(inner.clone()).descriptions());
-                return line(self.description()) + &inner.unwrap_or_default();
+                let inner =
+                    element_schema(schema).map(|inner| Self::Custom(inner.clone()).descriptions());
+                return with_newline(self.description()) + &inner.unwrap_or_default();
             }
         };
-        line(self.description()) + &line(inner)
+        with_newline(self.description()) + &with_newline(inner)
     }
 
     /// Returns the built-in object type, unwrapping lists and maps. `None` for scalars and CRD
@@ -91,22 +92,24 @@ impl Schema {
     }
 
     /// Returns the fields (of the elements, for a list or map), sorted by name.
-    pub fn fields(&self) -> Vec<Named> {
-        let known = |ty: &'static Type| {
-            let named = |field: &'static Field| Named {
+    pub fn fields(&self) -> Vec<SchemaField> {
+        let builtin_fields = |ty: &'static Type| {
+            let to_field = |field: &'static Field| SchemaField {
                 name: field.name.to_owned(),
                 required: field.required,
                 schema: Self::Field(ty, field),
             };
-            ty.fields.iter().map(named).collect::<Vec<_>>()
+            ty.fields.iter().map(to_field).collect::<Vec<_>>()
         };
         let mut fields = match self {
-            Self::Type(_) | Self::Field(..) => return self.ty().map(known).unwrap_or_default(),
-            Self::Custom(schema) => custom(schema),
+            Self::Type(_) | Self::Field(..) => {
+                return self.ty().map(builtin_fields).unwrap_or_default();
+            }
+            Self::Custom(schema) => custom_fields(schema),
             Self::Root(schema) => {
-                let mut fields = custom(schema);
+                let mut fields = custom_fields(schema);
                 // The fields common to all objects get their built-in documentation, not the CRD's.
-                let mut common = known(Resource::NAMESPACES.ty());
+                let mut common = builtin_fields(Resource::NAMESPACES.ty());
                 common.retain(|field| TypeId::CUSTOM.get().field(&field.name).is_some());
                 fields.retain(|field| !common.iter().any(|common| common.name == field.name));
                 fields.extend(common);
@@ -118,7 +121,7 @@ impl Schema {
     }
 }
 
-fn line(text: String) -> String {
+fn with_newline(text: String) -> String {
     if text.is_empty() { text } else { text + "\n" }
 }
 
@@ -131,28 +134,28 @@ fn innermost(ty: Ty) -> Ty {
 }
 
 /// Returns the schema of a list's items or a map's values.
-fn held(schema: &Value) -> Option<&Value> {
+fn element_schema(schema: &Value) -> Option<&Value> {
     ["items", "additionalProperties"].map(|name| schema.at(name)).into_iter().find(|inner| {
         // `additionalProperties` may be `true` instead of a schema.
         inner.as_map().is_some()
     })
 }
 
-fn custom(schema: &Value) -> Vec<Named> {
+fn custom_fields(schema: &Value) -> Vec<SchemaField> {
     let mut schema = schema;
-    while let Some(inner) = held(schema) {
+    while let Some(inner) = element_schema(schema) {
         schema = inner;
     }
     let required = schema.at("required").items();
-    let named = |(name, field): (&Str, &Value)| Named {
+    let to_field = |(name, field): (&Str, &Value)| SchemaField {
         name: name.to_string(),
         required: required.iter().any(|item| item.text() == name.as_str()),
         schema: Schema::Custom(field.clone()),
     };
-    schema.at("properties").as_map().into_iter().flat_map(Fields::iter).map(named).collect()
+    schema.at("properties").as_map().into_iter().flat_map(Fields::iter).map(to_field).collect()
 }
 
-fn of_table(ty: &Ty, go_type: Option<&str>) -> String {
+fn builtin_type_name(ty: &Ty, go_type: Option<&str>) -> String {
     match ty {
         Ty::Bool => "boolean".into(),
         Ty::Int32 | Ty::Int64 => "integer".into(),
@@ -162,15 +165,15 @@ fn of_table(ty: &Ty, go_type: Option<&str>) -> String {
         Ty::IntOrString => "IntOrString".into(),
         Ty::Any => go_type.and_then(|name| name.rsplit('.').next()).unwrap_or("Object").into(),
         Ty::Object(id) => id.get().name.into(),
-        Ty::List(item) => format!("[]{}", of_table(item, go_type)),
-        Ty::Map(item) => format!("map[string]{}", of_table(item, go_type)),
+        Ty::List(item) => format!("[]{}", builtin_type_name(item, go_type)),
+        Ty::Map(item) => format!("map[string]{}", builtin_type_name(item, go_type)),
     }
 }
 
-fn of_schema(schema: &Value) -> String {
-    if let Some(inner) = held(schema) {
-        let many = if schema.at("items").as_map().is_some() { "[]" } else { "map[string]" };
-        return format!("{many}{}", of_schema(inner));
+fn openapi_type_name(schema: &Value) -> String {
+    if let Some(inner) = element_schema(schema) {
+        let prefix = if schema.at("items").as_map().is_some() { "[]" } else { "map[string]" };
+        return format!("{prefix}{}", openapi_type_name(inner));
     }
     match schema.at("type").text() {
         "" | "object" => "Object".into(),

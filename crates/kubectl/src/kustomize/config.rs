@@ -4,9 +4,9 @@
 //! Models kustomize/api/internal/konfig/builtinpluginconsts and the `configurations` files that
 //! extend it.
 
+use super::field_spec::FieldSpec;
 use super::fields;
 use super::id::Gvk;
-use super::place::Place;
 use super::resource;
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
@@ -15,20 +15,20 @@ use orrery_manifest as manifest;
 ///
 /// A kind is written `KIND.VERSION.GROUP`; trailing parts may be omitted. A leading `+` creates the
 /// field if it is missing, and `^` makes the path relative to the pod spec.
-type Lines = &'static str;
+type FieldSpecTable = &'static str;
 
 /// The first of the three sets of pod-bearing kinds that different parts of upstream's table use.
 const PODS: &str = "Pod.v1 PodTemplate Deployment ReplicaSet DaemonSet StatefulSet Job CronJob";
 const WORKLOADS: &str = "Pod StatefulSet Deployment ReplicationController CronJob Job DaemonSet";
 const RUNNING: &str = "Pod Deployment ReplicaSet DaemonSet StatefulSet Job CronJob";
 
-const TEMPLATE_LABELS: Lines = "+metadata/labels
+const TEMPLATE_LABELS: FieldSpecTable = "+metadata/labels
     +spec/template/metadata/labels:ReplicationController.v1 Deployment ReplicaSet DaemonSet StatefulSet..apps Job..batch
     +spec/volumeClaimTemplates[]/metadata/labels:StatefulSet..apps
     +spec/jobTemplate/metadata/labels:CronJob..batch
     +spec/jobTemplate/spec/template/metadata/labels:CronJob..batch";
 
-const SELECTORS: Lines = "+spec/selector:Service.v1 ReplicationController.v1
+const SELECTORS: FieldSpecTable = "+spec/selector:Service.v1 ReplicationController.v1
     +spec/selector/matchLabels:Deployment ReplicaSet DaemonSet StatefulSet..apps
     spec/selector/matchLabels:Job..batch PodDisruptionBudget..policy
     spec/jobTemplate/spec/selector/matchLabels:CronJob..batch
@@ -41,25 +41,26 @@ const SELECTORS: Lines = "+spec/selector:Service.v1 ReplicationController.v1
     spec/ingress/from/podSelector/matchLabels:NetworkPolicy..networking.k8s.io
     spec/egress/to/podSelector/matchLabels:NetworkPolicy..networking.k8s.io";
 
-const ANNOTATIONS: Lines = "+metadata/annotations
+const ANNOTATIONS: FieldSpecTable = "+metadata/annotations
     +spec/template/metadata/annotations:ReplicationController.v1 Deployment ReplicaSet DaemonSet StatefulSet Job..batch
     +spec/jobTemplate/metadata/annotations:CronJob..batch
     +spec/jobTemplate/spec/template/metadata/annotations:CronJob..batch";
 
-const NAMESPACES: Lines = "+metadata/name:Namespace
+const NAMESPACES: FieldSpecTable = "+metadata/name:Namespace
     +spec/service/namespace:APIService..apiregistration.k8s.io
     spec/conversion/webhook/clientConfig/service/namespace:CustomResourceDefinition..apiextensions.k8s.io";
 
-const IMAGES: Lines = "spec/containers[]/image
+const IMAGES: FieldSpecTable = "spec/containers[]/image
     spec/initContainers[]/image
     spec/volumes[]/image/reference
     spec/template/spec/containers[]/image
     spec/template/spec/initContainers[]/image
     spec/template/spec/volumes[]/image/reference";
 
-const REPLICAS: Lines = "+spec/replicas:Deployment StatefulSet ReplicaSet ReplicationController";
+const REPLICAS: FieldSpecTable =
+    "+spec/replicas:Deployment StatefulSet ReplicaSet ReplicationController";
 
-const VARIABLES: Lines = "^containers/args:RUNNING
+const VARIABLES: FieldSpecTable = "^containers/args:RUNNING
     ^containers/command:RUNNING
     ^containers/env/value:RUNNING
     ^containers/volumeMounts/mountPath:RUNNING
@@ -80,7 +81,7 @@ const VARIABLES: Lines = "^containers/args:RUNNING
     metadata/annotations";
 
 /// The default field specs of each section of a `configurations` file.
-const SECTIONS: [(&str, &[Lines]); 10] = [
+const SECTIONS: [(&str, &[FieldSpecTable]); 10] = [
     ("namePrefix", &["metadata/name"]),
     ("nameSuffix", &["metadata/name"]),
     ("namespace", &[NAMESPACES]),
@@ -94,7 +95,7 @@ const SECTIONS: [(&str, &[Lines]); 10] = [
 ];
 
 /// Name references: each kind, with the fields that refer to it by name.
-const REFERENCES: [(&str, Lines); 15] = [
+const NAME_REFERENCES: [(&str, FieldSpecTable); 15] = [
     (
         "StorageClass.v1.storage.k8s.io",
         "spec/storageClassName:PersistentVolume PersistentVolumeClaim
@@ -161,45 +162,47 @@ const REFERENCES: [(&str, Lines); 15] = [
         rules/resourceNames:ClusterRole",
     ),
     ("PersistentVolumeClaim.v1", "^volumes/persistentVolumeClaim/claimName:WORKLOADS"),
-    ("Deployment", SCALED),
-    ("StatefulSet", SCALED),
-    ("ReplicaSet", SCALED),
-    ("ReplicationController", SCALED),
+    ("Deployment", SCALE_TARGET_REFS),
+    ("StatefulSet", SCALE_TARGET_REFS),
+    ("ReplicaSet", SCALE_TARGET_REFS),
+    ("ReplicationController", SCALE_TARGET_REFS),
     (
         "ValidatingAdmissionPolicy..admissionregistration.k8s.io",
         "spec/policyName:ValidatingAdmissionPolicyBinding..admissionregistration.k8s.io",
     ),
 ];
 
-const SCALED: Lines = "spec/scaleTargetRef/name:HorizontalPodAutoscaler";
+const SCALE_TARGET_REFS: FieldSpecTable = "spec/scaleTargetRef/name:HorizontalPodAutoscaler";
 
 /// The field specs of all transformers.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Config {
-    sections: [Vec<Place>; SECTIONS.len()],
+pub struct TransformerConfig {
+    sections: [Vec<FieldSpec>; SECTIONS.len()],
     /// Each kind, with the fields that refer to it by name.
-    pub references: Vec<(Gvk, Vec<Place>)>,
+    pub references: Vec<(Gvk, Vec<FieldSpec>)>,
 }
 
-impl Default for Config {
+impl Default for TransformerConfig {
     fn default() -> Self {
-        let places = |lines: &[Lines]| lines.iter().flat_map(|&lines| places(lines)).collect();
-        let reference = |(kind, lines): &(&str, Lines)| (kind_of(kind), places(&[*lines]));
+        let field_specs =
+            |lines: &[FieldSpecTable]| lines.iter().flat_map(|&lines| field_specs(lines)).collect();
+        let reference =
+            |(kind, lines): &(&str, FieldSpecTable)| (parse_gvk(kind), field_specs(&[*lines]));
         Self {
-            sections: SECTIONS.map(|(_, lines)| places(lines)),
-            references: REFERENCES.iter().map(reference).collect(),
+            sections: SECTIONS.map(|(_, lines)| field_specs(lines)),
+            references: NAME_REFERENCES.iter().map(reference).collect(),
         }
     }
 }
 
-fn kind_of(text: &str) -> Gvk {
+fn parse_gvk(text: &str) -> Gvk {
     let mut parts = text.splitn(3, '.').map(Str::from);
     let mut next = || parts.next().unwrap_or_default();
     Gvk { kind: next(), version: next(), group: next() }
 }
 
-fn places(lines: Lines) -> Vec<Place> {
-    let mut places = Vec::new();
+fn field_specs(lines: FieldSpecTable) -> Vec<FieldSpec> {
+    let mut field_specs = Vec::new();
     for line in lines.lines().map(str::trim) {
         let (path, kinds) = line.split_once(':').unwrap_or((line, ""));
         let kinds = match kinds {
@@ -208,20 +211,20 @@ fn places(lines: Lines) -> Vec<Place> {
             "RUNNING" => RUNNING,
             kinds => kinds,
         };
-        let (is_made, path) = path.strip_prefix('+').map_or((false, path), |path| (true, path));
-        for gvk in kinds.split(' ').map(kind_of) {
+        let (create, path) = path.strip_prefix('+').map_or((false, path), |path| (true, path));
+        for gvk in kinds.split(' ').map(parse_gvk) {
             let path = match path.strip_prefix('^') {
-                Some(inner) => format!("{}/{inner}", spec_of_pods(&gvk.kind)).into(),
+                Some(inner) => format!("{}/{inner}", pod_spec_path(&gvk.kind)).into(),
                 None => Str::new_static(path),
             };
-            places.push(Place { gvk, path, is_made });
+            field_specs.push(FieldSpec { gvk, path, create });
         }
     }
-    places
+    field_specs
 }
 
 /// Returns the path of the pod spec in an object of `kind`.
-fn spec_of_pods(kind: &str) -> &'static str {
+fn pod_spec_path(kind: &str) -> &'static str {
     match kind {
         "Pod" => "spec",
         "PodTemplate" => "template/spec",
@@ -230,9 +233,9 @@ fn spec_of_pods(kind: &str) -> &'static str {
     }
 }
 
-impl Config {
+impl TransformerConfig {
     /// Returns the field specs of a section. Panics if it is not in `SECTIONS`.
-    pub fn of(&self, section: &str) -> &[Place] {
+    pub fn section(&self, section: &str) -> &[FieldSpec] {
         let at = SECTIONS.iter().position(|(name, _)| *name == section);
         &self.sections[at.expect("the section is listed in SECTIONS")]
     }
@@ -240,35 +243,37 @@ impl Config {
     /// Merges another configuration into this one.
     pub fn merge(&mut self, other: &Self) -> Result<(), String> {
         let pairs = self.sections.iter_mut().zip(&other.sections);
-        for ((own, other), (name, _)) in pairs.zip(SECTIONS) {
-            merge(own, other).map_err(|why| {
+        for ((existing, other), (name, _)) in pairs.zip(SECTIONS) {
+            merge(existing, other).map_err(|error| {
                 let name = if name == "namespace" { "nameSpace" } else { name };
                 let (first, rest) = name.split_at(1);
-                format!("failed to merge {}{rest} fieldSpec: {why}", first.to_uppercase())
+                format!("failed to merge {}{rest} fieldSpec: {error}", first.to_uppercase())
             })?;
         }
-        for (kind, places) in &other.references {
-            match self.references.iter_mut().find(|(own, _)| own == kind) {
-                Some((_, own)) => merge(own, places)?,
-                None => self.references.push((kind.clone(), places.clone())),
+        for (kind, field_specs) in &other.references {
+            match self.references.iter_mut().find(|(existing, _)| existing == kind) {
+                Some((_, existing)) => merge(existing, field_specs)?,
+                None => self.references.push((kind.clone(), field_specs.clone())),
             }
         }
         Ok(())
     }
 
     /// Parses a `configurations` file and merges it in.
-    pub fn add(&mut self, text: &str) -> Result<(), String> {
+    pub fn merge_file(&mut self, text: &str) -> Result<(), String> {
         let (documents, error) = manifest::read(text);
         if let Some(error) = error {
-            return Err(resource::problem(&error).to_owned());
+            return Err(resource::yaml_error_message(&error).to_owned());
         }
         let value = documents.into_iter().next().map(|document| document.value).unwrap_or_default();
         let value = fields::read("TransformerConfig", &value)
-            .map_err(|why| format!("error unmarshaling JSON: while decoding JSON: {why}"))?;
-        let places = |value: &Value| value.items().iter().map(Place::read).collect::<Vec<_>>();
-        let reference = |value: &Value| (Gvk::named(value), places(value.at("fieldSpecs")));
+            .map_err(|error| format!("error unmarshaling JSON: while decoding JSON: {error}"))?;
+        let field_specs =
+            |value: &Value| value.items().iter().map(FieldSpec::read).collect::<Vec<_>>();
+        let reference =
+            |value: &Value| (Gvk::from_fields(value), field_specs(value.at("fieldSpecs")));
         self.merge(&Self {
-            sections: SECTIONS.map(|(name, _)| places(value.at(name))),
+            sections: SECTIONS.map(|(name, _)| field_specs(value.at(name))),
             references: value.at("nameReference").items().iter().map(reference).collect(),
         })
     }
@@ -276,15 +281,17 @@ impl Config {
 
 /// Appends the specs of `other` that `existing` lacks; fails if they disagree on `create`. Models
 /// FsSlice.MergeAll.
-pub fn merge(own: &mut Vec<Place>, other: &[Place]) -> Result<(), String> {
-    for place in other {
-        let is_it = |own: &&Place| own.path == place.path && own.gvk.is_meant_by(&place.gvk);
-        match own.iter().find(is_it) {
-            Some(own) if own.is_made != place.is_made => {
+pub fn merge(existing: &mut Vec<FieldSpec>, other: &[FieldSpec]) -> Result<(), String> {
+    for spec in other {
+        let is_same_field = |existing: &&FieldSpec| {
+            existing.path == spec.path && existing.gvk.is_selected_by(&spec.gvk)
+        };
+        match existing.iter().find(is_same_field) {
+            Some(existing) if existing.create != spec.create => {
                 return Err("conflicting fieldspecs".to_owned());
             }
             Some(_) => {}
-            None => own.push(place.clone()),
+            None => existing.push(spec.clone()),
         }
     }
     Ok(())

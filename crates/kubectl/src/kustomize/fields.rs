@@ -51,8 +51,8 @@ const STRUCTS: &[(&str, &str)] = &[
     ("FieldSelector", "fieldPath:s"),
     ("SortOptions", "order:s legacySortOptions:LegacySortOptions"),
     ("LegacySortOptions", "orderFirst:[s] orderLast:[s]"),
-    ("ConfigMapArgs", GENERATOR),
-    ("SecretArgs", GENERATOR),
+    ("ConfigMapArgs", GENERATOR_ARGS),
+    ("SecretArgs", GENERATOR_ARGS),
     ("GeneratorOptions", "labels:{s} annotations:{s} disableNameSuffixHash:b immutable:b"),
     (
         "TransformerConfig",
@@ -65,7 +65,7 @@ const STRUCTS: &[(&str, &str)] = &[
 ];
 
 /// The fields of `ConfigMapArgs` and `SecretArgs`. `type` is valid only in the latter.
-const GENERATOR: &str = "GeneratorArgs.namespace:s GeneratorArgs.name:s GeneratorArgs.behavior:s \
+const GENERATOR_ARGS: &str = "GeneratorArgs.namespace:s GeneratorArgs.name:s GeneratorArgs.behavior:s \
                          GeneratorArgs.KvPairSources.literals:[s] \
                          GeneratorArgs.KvPairSources.files:[s] \
                          GeneratorArgs.KvPairSources.envs:[s] \
@@ -78,57 +78,62 @@ pub fn read(name: &str, value: &Value) -> Result<Value, String> {
         let kind = value.go_kind();
         return Err(format!("json: cannot unmarshal {kind} into Go value of type types.{name}"));
     }
-    object(name, value, "")
+    read_struct(name, value, "")
 }
 
-fn object(name: &str, value: &Value, path: &str) -> Result<Value, String> {
-    let known = STRUCTS.iter().find(|(known, _)| *known == name).map_or("", |(_, fields)| fields);
-    let mut read = Fields::new();
+fn read_struct(name: &str, value: &Value, path: &str) -> Result<Value, String> {
+    let declared =
+        STRUCTS.iter().find(|(declared, _)| *declared == name).map_or("", |(_, fields)| fields);
+    let mut result = Fields::new();
     for (key, value) in value.as_map().into_iter().flat_map(Fields::iter) {
-        let field = known.split_whitespace().filter_map(|field| field.split_once(':'));
-        let own =
-            |place: &str| place.rsplit('.').next().is_some_and(|n| n.eq_ignore_ascii_case(key));
-        let found = field.filter(|(place, _)| own(place)).find(|(place, _)| {
+        let field = declared.split_whitespace().filter_map(|field| field.split_once(':'));
+        let matches_key = |qualified: &str| {
+            qualified.rsplit('.').next().is_some_and(|n| n.eq_ignore_ascii_case(key))
+        };
+        let found = field.filter(|(qualified, _)| matches_key(qualified)).find(|(qualified, _)| {
             // Only `SecretArgs` has a `type` field.
-            (name, *place) != ("ConfigMapArgs", "type")
+            (name, *qualified) != ("ConfigMapArgs", "type")
         });
-        let Some((place, ty)) = found else {
+        let Some((qualified, ty)) = found else {
             return Err(format!("json: unknown field {}", quote(key)));
         };
         if !value.is_null() {
-            let field = place.rsplit('.').next().unwrap_or(place);
-            let path = if path.is_empty() { place.to_owned() } else { format!("{path}.{place}") };
-            read.insert(Str::from(field), typed(ty, value, (name, &path))?);
+            let field = qualified.rsplit('.').next().unwrap_or(qualified);
+            let path =
+                if path.is_empty() { qualified.to_owned() } else { format!("{path}.{qualified}") };
+            result.insert(Str::from(field), read_typed(ty, value, (name, &path))?);
         }
     }
-    Ok(read.into())
+    Ok(result.into())
 }
 
 /// Unmarshals `value` as type `ty`. `location` is the struct name and field path, for errors.
-fn typed(ty: &str, value: &Value, place: (&str, &str)) -> Result<Value, String> {
+fn read_typed(ty: &str, value: &Value, location: (&str, &str)) -> Result<Value, String> {
     let inner = &ty[1..ty.len().max(2) - 1];
     match (ty, value) {
         ("a", _) | ("s", Value::Str(_)) | ("b", Value::Bool(_)) | ("i", Value::Int(_)) => {
             Ok(value.clone())
         }
         (_, Value::List(items)) if ty.starts_with('[') => {
-            items.iter().map(|item| typed(inner, item, place)).collect()
+            items.iter().map(|item| read_typed(inner, item, location)).collect()
         }
         (_, Value::Map(fields)) if ty.starts_with('{') => {
             let entries = fields.iter().map(|(key, value)| {
                 let value = if value.is_null() { "".into() } else { value.clone() };
-                Ok((key.clone(), typed(inner, &value, place)?))
+                Ok((key.clone(), read_typed(inner, &value, location)?))
             });
             entries.collect::<Result<Fields, String>>().map(Value::from)
         }
-        (_, Value::Map(_)) if ty.len() > 1 && !ty.starts_with('[') => object(ty, value, place.1),
+        (_, Value::Map(_)) if ty.len() > 1 && !ty.starts_with('[') => {
+            read_struct(ty, value, location.1)
+        }
         (_, Value::Null) => Ok(Value::Null),
         _ => {
             let kind = match value {
                 Value::Float(number) if ty == "i" => format!("number {number}"),
                 value => value.go_kind().to_owned(),
             };
-            let (name, path) = place;
+            let (name, path) = location;
             let ty = go_type(ty);
             Err(format!(
                 "json: cannot unmarshal {kind} into Go struct field {name}.{path} of type {ty}"
@@ -164,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_those_that_are_known() {
+    fn accepts_only_known_fields() {
         check(
             "{Resources: [a], images: [{name: a, newtag: b}], vars: }",
             r#"{"images":[{"name":"a","newTag":"b"}],"resources":["a"]}"#,
@@ -175,9 +180,9 @@ mod tests {
     }
 
     #[test]
-    fn values_have_their_type() {
-        let check = |text: &str, kind: &str, place: &str| {
-            let expected = format!("json: cannot unmarshal {kind} into Go struct field {place}");
+    fn rejects_values_of_the_wrong_type() {
+        let check = |text: &str, kind: &str, location: &str| {
+            let expected = format!("json: cannot unmarshal {kind} into Go struct field {location}");
             check(text, &expected);
         };
         check("resources: x", "string", "Kustomization.resources of type []string");

@@ -7,40 +7,40 @@ use super::resource::Resource;
 use orrery_api::{Fields, Str, Value, base64, quote};
 
 /// The line length of base64-encoded Secret data, in characters.
-const LINE: usize = 70;
+const BASE64_LINE_LEN: usize = 70;
 
 /// Runs a kustomization's generators, ConfigMaps first.
-pub fn run(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
+pub fn run(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Resource>, String> {
     let lists = [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")];
     let all = lists.iter().flat_map(|(list, kind)| {
-        settings.at(list).items().iter().map(move |arguments| (*kind, arguments))
+        kustomization.at(list).items().iter().map(move |args| (*kind, args))
     });
-    all.map(|(kind, arguments)| make(kind, arguments, settings.at("generatorOptions"), loader))
+    all.map(|(kind, args)| generate(kind, args, kustomization.at("generatorOptions"), loader))
         .collect()
 }
 
-fn make(
+fn generate(
     kind: &str,
-    arguments: &Value,
-    common: &Value,
+    args: &Value,
+    global_options: &Value,
     loader: &Loader<'_>,
 ) -> Result<Resource, String> {
-    let (name, options) = (arguments.at("name"), arguments.at("options"));
+    let (name, options) = (args.at("name"), args.at("options"));
     if name.text().is_empty() {
         return Err("a configmap must have a name".to_owned());
     }
     let is_on = |option: &str| {
-        [options, common].iter().any(|options| options.at(option).as_bool() == Some(true))
+        [options, global_options].iter().any(|options| options.at(option).as_bool() == Some(true))
     };
     let mut meta = Fields::new();
-    for (field, value) in [("name", name.clone()), ("namespace", arguments.at("namespace").clone())]
-    {
+    for (field, value) in [("name", name.clone()), ("namespace", args.at("namespace").clone())] {
         if !value.is_empty() {
             meta.insert(field, value);
         }
     }
     for field in ["labels", "annotations"] {
-        let both = [common, options].into_iter().filter_map(|options| options.at(field).as_map());
+        let both =
+            [global_options, options].into_iter().filter_map(|options| options.at(field).as_map());
         let all: Fields =
             both.flat_map(Fields::iter).map(|(k, v)| (k.clone(), v.clone())).collect();
         if !all.is_empty() {
@@ -49,12 +49,13 @@ fn make(
     }
     let mut object =
         Value::map([("apiVersion", "v1".into()), ("kind", kind.into()), ("metadata", meta.into())]);
-    let data = data(arguments, loader)?;
+    let data = data(args, loader)?;
     if kind == "Secret" {
-        let given = arguments.at("type").text();
-        *object.entry("type") = if given.is_empty() { "Opaque" } else { given }.into();
-        let hidden = data.iter().map(|(key, value)| (key.clone(), encoded(value.text()).into()));
-        *object.entry("data") = hidden.collect::<Fields>().into();
+        let secret_type = args.at("type").text();
+        *object.entry("type") = if secret_type.is_empty() { "Opaque" } else { secret_type }.into();
+        let encoded =
+            data.iter().map(|(key, value)| (key.clone(), encode_base64(value.text()).into()));
+        *object.entry("data") = encoded.collect::<Fields>().into();
     } else if !data.is_empty() {
         *object.entry("data") = data.into();
     }
@@ -62,34 +63,34 @@ fn make(
         *object.entry("immutable") = true.into();
     }
     let mut resource = Resource::from(object);
-    resource.behavior = Some(arguments.at("behavior").text().into());
-    resource.is_hashed = !is_on("disableNameSuffixHash");
+    resource.behavior = Some(args.at("behavior").text().into());
+    resource.needs_hash_suffix = !is_on("disableNameSuffixHash");
     Ok(resource)
 }
 
 /// Encodes `text` as base64, splitting long output into lines.
-fn encoded(text: &str) -> String {
+fn encode_base64(text: &str) -> String {
     let text = base64::encode(text.as_bytes());
-    if text.len() < LINE {
+    if text.len() < BASE64_LINE_LEN {
         return text;
     }
-    let letters = text.as_bytes().chunks(LINE).map(String::from_utf8_lossy);
-    letters.map(|line| format!("{line}\n")).collect()
+    let lines = text.as_bytes().chunks(BASE64_LINE_LEN).map(String::from_utf8_lossy);
+    lines.map(|line| format!("{line}\n")).collect()
 }
 
 /// Loads a generator's key-value pairs from env files, literals and whole files, in that order.
-fn data(arguments: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
-    let list =
-        |field: &str| arguments.at(field).items().iter().map(Value::text).collect::<Vec<_>>();
+fn data(args: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
+    let list = |field: &str| args.at(field).items().iter().map(Value::text).collect::<Vec<_>>();
     let mut envs = list("envs");
-    envs.extend(Some(arguments.at("env").text()).filter(|env| !env.is_empty()));
+    envs.extend(Some(args.at("env").text()).filter(|env| !env.is_empty()));
     let (literals, files) = (list("literals"), list("files"));
-    let failed = |what: &str, all: &[&str], why| {
-        format!("loading KV pairs: {what} [{}]: {why}", all.join(" "))
+    let wrap_error = |source_kind: &str, all: &[&str], error| {
+        format!("loading KV pairs: {source_kind} [{}]: {error}", all.join(" "))
     };
     let mut pairs: Vec<(Str, Str)> = Vec::new();
     for env in &envs {
-        let text = loader.read(env).map_err(|why| failed("env source files:", &envs, why))?;
+        let text =
+            loader.read(env).map_err(|error| wrap_error("env source files:", &envs, error))?;
         let lines = text.lines().map(|line| line.trim_start_matches('\u{feff}').trim_start());
         for line in lines.filter(|line| !line.is_empty() && !line.starts_with('#')) {
             let (key, value) = line.split_once('=').unwrap_or((line, ""));
@@ -98,19 +99,20 @@ fn data(arguments: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
     }
     for literal in &literals {
         let pair = literal.split_once('=').filter(|(key, _)| !key.is_empty()).ok_or_else(|| {
-            let why = format!("invalid literal source {literal}, expected key=value");
-            failed("literal sources", &literals, why)
+            let error = format!("invalid literal source {literal}, expected key=value");
+            wrap_error("literal sources", &literals, error)
         })?;
         pairs.push((pair.0.into(), unquoted(pair.1).into()));
     }
     for file in &files {
-        let read = source(file).and_then(|(key, path)| Ok((key.into(), loader.read(path)?)));
-        pairs.push(read.map_err(|why| failed("file sources:", &files, why))?);
+        let read =
+            parse_file_source(file).and_then(|(key, path)| Ok((key.into(), loader.read(path)?)));
+        pairs.push(read.map_err(|error| wrap_error("file sources:", &files, error))?);
     }
     let mut data = Fields::new();
     for (key, value) in pairs {
         if data.contains_key(&key) {
-            let name = arguments.at("name").text();
+            let name = args.at("name").text();
             return Err(format!("configmap {name} illegally repeats the key `{key}`"));
         }
         data.insert(key, value.into());
@@ -119,12 +121,12 @@ fn data(arguments: &Value, loader: &Loader<'_>) -> Result<Fields, String> {
 }
 
 fn unquoted(text: &str) -> &str {
-    let inner = |mark: char| text.strip_prefix(mark)?.strip_suffix(mark);
+    let inner = |quote_char: char| text.strip_prefix(quote_char)?.strip_suffix(quote_char);
     inner('"').or_else(|| inner('\'')).unwrap_or(text)
 }
 
 /// Parses `key=path`, or a path whose base name is the key. Models ParseFileSource.
-fn source(text: &str) -> Result<(&str, &str), String> {
+fn parse_file_source(text: &str) -> Result<(&str, &str), String> {
     match text.split_once('=') {
         None => Ok((text.trim_end_matches('/').rsplit('/').next().unwrap_or(text), text)),
         Some((_, path)) if path.contains('=') => {

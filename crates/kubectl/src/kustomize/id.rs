@@ -17,17 +17,17 @@ pub struct Gvk {
 
 /// The identity of an object.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Id {
+pub struct ResId {
     pub gvk: Gvk,
     pub name: Str,
     /// The namespace as written; may be empty.
     pub namespace: Str,
     /// True if the kind is known to be cluster-scoped.
-    pub is_global: bool,
+    pub is_cluster_scoped: bool,
 }
 
 /// The effective namespace of cluster-scoped objects.
-const NOWHERE: &str = "_non_namespaceable_";
+const NON_NAMESPACEABLE: &str = "_non_namespaceable_";
 
 impl Gvk {
     /// Reads an object's `apiVersion` and `kind`.
@@ -41,7 +41,7 @@ impl Gvk {
     }
 
     /// Reads the `group`, `version` and `kind` fields of a selector or field spec.
-    pub fn named(value: &Value) -> Self {
+    pub fn from_fields(value: &Value) -> Self {
         let [group, version, kind] =
             ["group", "version", "kind"].map(|name| value.at(name).text().into());
         Self { group, version, kind }
@@ -53,11 +53,11 @@ impl Gvk {
     }
 
     /// Returns whether `selector` matches this GVK.
-    pub fn is_meant_by(&self, selector: &Self) -> bool {
-        let fits = |wanted: &Str, own: &Str| wanted.is_empty() || wanted == own;
-        fits(&selector.group, &self.group)
-            && fits(&selector.version, &self.version)
-            && fits(&selector.kind, &self.kind)
+    pub fn is_selected_by(&self, selector: &Self) -> bool {
+        let part_matches = |wanted: &Str, actual: &Str| wanted.is_empty() || wanted == actual;
+        part_matches(&selector.group, &self.group)
+            && part_matches(&selector.version, &self.version)
+            && part_matches(&selector.kind, &self.kind)
     }
 }
 
@@ -71,23 +71,23 @@ impl fmt::Display for Gvk {
     }
 }
 
-impl Id {
+impl ResId {
     /// Returns the ID of an object.
     pub fn of(value: &Value) -> Self {
         let (gvk, meta) = (Gvk::of(value), value.at("metadata"));
-        let known = Resource::of_kind(&gvk.api_version(), &gvk.kind);
+        let builtin = Resource::of_kind(&gvk.api_version(), &gvk.kind);
         Self {
             name: meta.at("name").text().into(),
             namespace: meta.at("namespace").text().into(),
-            is_global: known.is_some_and(|resource| !resource.info().namespaced),
+            is_cluster_scoped: builtin.is_some_and(|resource| !resource.info().namespaced),
             gvk,
         }
     }
 
     /// Returns the namespace, with `default` for an empty one and a placeholder if cluster-scoped.
-    pub fn place(&self) -> &str {
+    pub fn effective_namespace(&self) -> &str {
         match self.namespace.as_str() {
-            _ if self.is_global => NOWHERE,
+            _ if self.is_cluster_scoped => NON_NAMESPACEABLE,
             "" => "default",
             namespace => namespace,
         }
@@ -95,22 +95,24 @@ impl Id {
 
     /// Returns whether both IDs identify the same object.
     pub fn is_same(&self, other: &Self) -> bool {
-        self.name == other.name && self.place() == other.place() && self.gvk == other.gvk
+        self.name == other.name
+            && self.effective_namespace() == other.effective_namespace()
+            && self.gvk == other.gvk
     }
 
     /// Formats the ID in Go struct syntax, as some upstream errors do.
-    pub fn printed(&self) -> String {
+    pub fn to_go_syntax(&self) -> String {
         let Gvk { group, version, kind } = &self.gvk;
         format!(
             "resid.ResId{{Gvk:resid.Gvk{{Group:{group:?}, Version:{version:?}, Kind:{kind:?}, \
              isClusterScoped:{}}}, Name:{:?}, Namespace:{:?}}}",
-            self.is_global, self.name, self.namespace
+            self.is_cluster_scoped, self.name, self.namespace
         )
     }
 }
 
 /// Formats as `Deployment.v1.apps/web.default`.
-impl fmt::Display for Id {
+impl fmt::Display for ResId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let name = if self.name.is_empty() { "[noName]" } else { &self.name };
         let namespace = if self.namespace.is_empty() { "[noNs]" } else { &self.namespace };

@@ -3,15 +3,19 @@
 //! Models kustomize/api/filters/imagetag, api/internal/image and
 //! api/internal/builtins/ReplicaCountTransformer.
 
-use super::config::Config;
-use super::place::{self, Made};
+use super::config::TransformerConfig;
+use super::field_spec::{self, CreateKind};
+use super::resmap::ResMap;
 use super::resource::scalar;
-use super::resources::Resources;
 use orrery_api::Value;
 
 /// Applies the kustomization's `images` overrides.
-pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
-    for image in settings.at("images").items() {
+pub fn replace(
+    resources: &mut ResMap,
+    config: &TransformerConfig,
+    kustomization: &Value,
+) -> Result<(), String> {
+    for image in kustomization.at("images").items() {
         let name = image.at("name").text();
         let tag = "[a-zA-Z0-9_.{}-]*";
         let pattern = format!("^{name}(:{tag})?(@sha256:{tag})?$");
@@ -21,9 +25,9 @@ pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> 
             let old = scalar(value);
             match value {
                 Value::Null => Ok(()),
-                Value::Map(_) | Value::List(_) => Err(place::wrong_kind("ScalarNode", value)),
+                Value::Map(_) | Value::List(_) => Err(field_spec::wrong_kind("ScalarNode", value)),
                 _ if !pattern.is_match(&old) => Ok(()),
-                _ => place::write(value, renewed(&old, image).into()),
+                _ => field_spec::set_scalar(value, override_image(&old, image).into()),
             }
         };
         for resource in &mut resources.0 {
@@ -32,9 +36,9 @@ pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> 
             }
             // The legacy filter and the field specs both run, so `tagSuffix` is appended twice, as
             // upstream does.
-            in_containers(&mut resource.value, &mut change)?;
-            for place in config.of("images") {
-                place.visit(&mut resource.value, Made::Nothing, &mut change)?;
+            visit_container_images(&mut resource.value, &mut change)?;
+            for spec in config.section("images") {
+                spec.visit(&mut resource.value, CreateKind::Nothing, &mut change)?;
             }
         }
     }
@@ -42,19 +46,24 @@ pub fn replace(resources: &mut Resources, config: &Config, settings: &Value) -> 
 }
 
 /// Calls `change` on the image of every container, at any depth. Models imagetag/legacy.go.
-fn in_containers(value: &mut Value, change: place::Change<'_>) -> Result<(), String> {
+fn visit_container_images(
+    value: &mut Value,
+    change: field_spec::FieldVisitor<'_>,
+) -> Result<(), String> {
     match value {
         Value::List(items) if !items.is_empty() => {
-            value.make_list().iter_mut().try_for_each(|item| in_containers(item, change))
+            value.make_list().iter_mut().try_for_each(|item| visit_container_images(item, change))
         }
         Value::Map(fields) if !fields.is_empty() => {
             for (name, value) in value.make_map().iter_mut() {
-                in_containers(value, change)?;
+                visit_container_images(value, change)?;
                 if matches!(name.as_str(), "containers" | "initContainers")
                     && !value.items().is_empty()
                 {
                     let containers = value.make_list().iter_mut();
-                    for container in containers.filter(|container| place::has(container, "image")) {
+                    for container in
+                        containers.filter(|container| field_spec::has_field(container, "image"))
+                    {
                         change(container.entry("image"))?;
                     }
                 }
@@ -66,7 +75,7 @@ fn in_containers(value: &mut Value, change: place::Change<'_>) -> Result<(), Str
 }
 
 /// Returns `image` with the new name, tag or digest from the `images` entry `change`.
-fn renewed(image: &str, change: &Value) -> String {
+fn override_image(image: &str, change: &Value) -> String {
     let (mut name, mut tag, mut digest) = split(image);
     let new = |field: &str| change.at(field).text();
     if !new("newName").is_empty() {
@@ -81,10 +90,10 @@ fn renewed(image: &str, change: &Value) -> String {
         }
         new => (tag, digest) = new,
     }
-    let mark = |mark: &str, text: &str| {
-        if text.is_empty() { String::new() } else { format!("{mark}{text}") }
+    let prefixed = |prefixed: &str, text: &str| {
+        if text.is_empty() { String::new() } else { format!("{prefixed}{text}") }
     };
-    format!("{name}{}{}", mark(":", tag), mark("@", digest))
+    format!("{name}{}{}", prefixed(":", tag), prefixed("@", digest))
 }
 
 /// Splits an image into name, tag and digest. A colon before the first slash introduces a port.
@@ -101,21 +110,27 @@ fn split(image: &str) -> (&str, &str, &str) {
 }
 
 /// Applies the kustomization's `replicas` overrides.
-pub fn scale(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
-    for replicas in settings.at("replicas").items() {
+pub fn scale(
+    resources: &mut ResMap,
+    config: &TransformerConfig,
+    kustomization: &Value,
+) -> Result<(), String> {
+    for replicas in kustomization.at("replicas").items() {
         let (name, count) = (replicas.at("name").text(), replicas.at("count").as_int());
         let mut is_found = false;
-        for place in config.of("replicas") {
-            let is_meant = |id: &super::id::Id| id.name == name && id.gvk.is_meant_by(&place.gvk);
-            for at in resources.matching(is_meant) {
+        for spec in config.section("replicas") {
+            let is_selected =
+                |id: &super::id::ResId| id.name == name && id.gvk.is_selected_by(&spec.gvk);
+            for at in resources.matching(is_selected) {
                 is_found = true;
-                let change =
-                    &mut |field: &mut Value| place::write(field, count.unwrap_or(0).into());
-                place.visit(&mut resources.0[at].value, Made::Scalar, change)?;
+                let change = &mut |field: &mut Value| {
+                    field_spec::set_scalar(field, count.unwrap_or(0).into())
+                };
+                spec.visit(&mut resources.0[at].value, CreateKind::Scalar, change)?;
             }
         }
         if !is_found {
-            let kinds = config.of("replicas").iter().map(|place| place.gvk.to_string());
+            let kinds = config.section("replicas").iter().map(|spec| spec.gvk.to_string());
             let kinds = kinds.collect::<Vec<_>>().join(" ");
             return Err(format!(
                 "resource with name {name} does not match a config with the following GVK [{kinds}]"
@@ -130,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn images_are_taken_apart() {
+    fn splits_name_tag_and_digest() {
         assert_eq!(split("nginx"), ("nginx", "", ""));
         assert_eq!(split("nginx:1@sha256:ab"), ("nginx", "1", "sha256:ab"));
         assert_eq!(split("host:5000/a/b"), ("host:5000/a/b", "", ""));

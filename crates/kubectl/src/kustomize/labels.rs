@@ -2,41 +2,50 @@
 //!
 //! Models kustomize/api/internal/builtins {Label,Annotations}Transformer.
 
-use super::config::{self, Config};
+use super::config::{self, TransformerConfig};
+use super::field_spec::{self, CreateKind, FieldSpec};
 use super::id::Gvk;
-use super::place::{self, Made, Place};
-use super::resources::Resources;
+use super::resmap::ResMap;
 use orrery_api::{Fields, Str, Value};
 
 /// Adds the kustomization's labels and annotations to all resources.
-pub fn add(resources: &mut Resources, config: &Config, settings: &Value) -> Result<(), String> {
-    for labels in settings.at("labels").items() {
-        let failed = |why| format!("failed to merge labels: {why}");
-        let mut places: Vec<Place> = labels.at("fields").items().iter().map(Place::read).collect();
-        config::merge(&mut places, config.of("labels")).map_err(failed)?;
+pub fn add(
+    resources: &mut ResMap,
+    config: &TransformerConfig,
+    kustomization: &Value,
+) -> Result<(), String> {
+    for labels in kustomization.at("labels").items() {
+        let wrap_error = |error| format!("failed to merge labels: {error}");
+        let mut specs: Vec<FieldSpec> =
+            labels.at("fields").items().iter().map(FieldSpec::read).collect();
+        config::merge(&mut specs, config.section("labels")).map_err(wrap_error)?;
         let is_on = |name: &str| labels.at(name).as_bool() == Some(true);
         if is_on("includeSelectors") {
-            config::merge(&mut places, config.of("commonLabels")).map_err(failed)?;
+            config::merge(&mut specs, config.section("commonLabels")).map_err(wrap_error)?;
         } else {
             if is_on("includeTemplates") {
-                config::merge(&mut places, config.of("templateLabels")).map_err(failed)?;
+                config::merge(&mut specs, config.section("templateLabels")).map_err(wrap_error)?;
             }
             let path = Str::new_static("metadata/labels");
-            let own = Place { gvk: Gvk::default(), path, is_made: true };
-            config::merge(&mut places, &[own]).map_err(failed)?;
+            let metadata_labels = FieldSpec { gvk: Gvk::default(), path, create: true };
+            config::merge(&mut specs, &[metadata_labels]).map_err(wrap_error)?;
         }
-        put_all(resources, &places, labels.at("pairs"))?;
+        set_entries(resources, &specs, labels.at("pairs"))?;
     }
-    put_all(resources, config.of("commonLabels"), settings.at("commonLabels"))?;
-    put_all(resources, config.of("commonAnnotations"), settings.at("commonAnnotations"))
+    set_entries(resources, config.section("commonLabels"), kustomization.at("commonLabels"))?;
+    set_entries(
+        resources,
+        config.section("commonAnnotations"),
+        kustomization.at("commonAnnotations"),
+    )
 }
 
-fn put_all(resources: &mut Resources, places: &[Place], pairs: &Value) -> Result<(), String> {
+fn set_entries(resources: &mut ResMap, specs: &[FieldSpec], pairs: &Value) -> Result<(), String> {
     for resource in &mut resources.0 {
         for (key, value) in pairs.as_map().into_iter().flat_map(Fields::iter) {
-            for place in places {
-                let change = &mut |map: &mut Value| place::put(map, key, value);
-                place.visit(&mut resource.value, Made::Map, change)?;
+            for spec in specs {
+                let change = &mut |map: &mut Value| field_spec::set_entry(map, key, value);
+                spec.visit(&mut resource.value, CreateKind::Map, change)?;
             }
         }
     }

@@ -13,36 +13,36 @@ pub struct Loader<'a> {
     /// The absolute path of the directory.
     pub root: String,
     /// The roots of the kustomizations that led here, outermost first.
-    above: Vec<String>,
+    ancestors: Vec<String>,
     /// True if files outside the root may be read (`LoadRestrictionsNone`).
-    pub is_free: bool,
+    pub is_unrestricted: bool,
 }
 
 impl<'a> Loader<'a> {
     /// Creates the loader for the directory given on the command line.
-    pub fn open(files: &'a Files, name: &str, is_free: bool) -> Result<Self, String> {
+    pub fn open(files: &'a Files, name: &str, is_unrestricted: bool) -> Result<Self, String> {
         if is_remote(name) {
-            return Err(unreachable(name));
+            return Err(no_internet_error(name));
         }
-        let root = folder(files, name)?;
-        Ok(Self { files, root, above: Vec::new(), is_free })
+        let root = resolve_dir(files, name)?;
+        Ok(Self { files, root, ancestors: Vec::new(), is_unrestricted })
     }
 
     /// Reads a file, enforcing the load restrictions.
     pub fn read(&self, name: &str) -> Result<Str, String> {
         if is_remote(name) {
-            return Err(unreachable(name));
+            return Err(no_internet_error(name));
         }
         let path = self.path(name);
-        if let Some(why) = missing(self.files, &path, &path) {
-            return Err(why);
+        if let Some(error) = lstat_error(self.files, &path, &path) {
+            return Err(error);
         }
         match self.files.get(&path) {
-            _ if self.is_free && self.files.is_folder(&path) => {
+            _ if self.is_unrestricted && self.files.is_dir(&path) => {
                 Err(format!("read {path}: is a directory"))
             }
             None => Err(format!("'{path}' must resolve to a file")),
-            Some(_) if !self.is_free && !is_within(&path, &self.root) => {
+            Some(_) if !self.is_unrestricted && !is_within(&path, &self.root) => {
                 Err(format!("security; file '{path}' is not in or below '{}'", self.root))
             }
             Some(text) => Ok(text.clone()),
@@ -55,25 +55,25 @@ impl<'a> Loader<'a> {
             return Err("new root cannot be empty".to_owned());
         }
         if is_remote(name) {
-            return Err(unreachable(name));
+            return Err(no_internet_error(name));
         }
         if name.starts_with('/') {
             return Err(format!("new root '{name}' cannot be absolute"));
         }
-        let root = folder(self.files, &self.path(name))?;
-        let visited = [&self.root].into_iter().chain(self.above.iter().rev());
+        let root = resolve_dir(self.files, &self.path(name))?;
+        let visited = [&self.root].into_iter().chain(self.ancestors.iter().rev());
         if let Some(visited) = visited.into_iter().find(|visited| is_within(visited, &root)) {
             return Err(format!(
                 "cycle detected: candidate root '{root}' contains visited root '{visited}'"
             ));
         }
-        let above = [&self.above[..], std::slice::from_ref(&self.root)].concat();
-        Ok(Self { root, above, ..self.clone() })
+        let ancestors = [&self.ancestors[..], std::slice::from_ref(&self.root)].concat();
+        Ok(Self { root, ancestors, ..self.clone() })
     }
 
     /// Returns the nesting depth; 0 at the top level.
     pub fn depth(&self) -> usize {
-        self.above.len()
+        self.ancestors.len()
     }
 
     fn path(&self, name: &str) -> String {
@@ -85,34 +85,34 @@ impl<'a> Loader<'a> {
 }
 
 /// Resolves `name` to an absolute path; fails unless it is a directory.
-fn folder(files: &Files, name: &str) -> Result<String, String> {
-    const BUILD: &str = "must build at directory: ";
+fn resolve_dir(files: &Files, name: &str) -> Result<String, String> {
+    const ERROR_PREFIX: &str = "must build at directory: ";
     if name.is_empty() {
-        return Err(format!("{BUILD}directory path cannot be empty"));
+        return Err(format!("{ERROR_PREFIX}directory path cannot be empty"));
     }
-    if let Some(why) = missing(files, name, &files.path(name)) {
-        return Err(format!("{BUILD}not a valid directory: {why}"));
+    if let Some(error) = lstat_error(files, name, &files.path(name)) {
+        return Err(format!("{ERROR_PREFIX}not a valid directory: {error}"));
     }
-    match files.is_folder(name) {
+    match files.is_dir(name) {
         true => Ok(files.path(name)),
-        false => Err(format!("{BUILD}'{name}': file is not directory")),
+        false => Err(format!("{ERROR_PREFIX}'{name}': file is not directory")),
     }
 }
 
 /// Returns the `lstat` error if `path` does not exist. `name` is the path as it was given.
-fn missing(files: &Files, name: &str, path: &str) -> Option<String> {
+fn lstat_error(files: &Files, name: &str, path: &str) -> Option<String> {
     let ends = path.match_indices('/').skip(1).map(|(at, _)| at).chain([path.len()]);
     let first = ends.map(|end| &path[..end]).find(|part| !files.has(part))?;
-    let above = first.rsplit_once('/').map_or("", |(above, _)| above);
-    let why = match files.get(above) {
+    let parent = first.rsplit_once('/').map_or("", |(parent, _)| parent);
+    let error = match files.get(parent) {
         Some(_) => "not a directory",
         None => "no such file or directory",
     };
-    Some(format!("evalsymlink failure on '{name}' : lstat {first}: {why}"))
+    Some(format!("evalsymlink failure on '{name}' : lstat {first}: {error}"))
 }
 
-fn is_within(path: &str, folder: &str) -> bool {
-    let rest = path.strip_prefix(folder.trim_end_matches('/'));
+fn is_within(path: &str, dir: &str) -> bool {
+    let rest = path.strip_prefix(dir.trim_end_matches('/'));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
@@ -122,6 +122,6 @@ pub fn is_remote(name: &str) -> bool {
         || ["git@", "github.com/", "github.com:"].iter().any(|s| name.starts_with(s))
 }
 
-fn unreachable(name: &str) -> String {
+fn no_internet_error(name: &str) -> String {
     format!("unable to read URL {}, the simulation has no internet", quote(name))
 }

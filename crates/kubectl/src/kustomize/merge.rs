@@ -5,7 +5,7 @@
 //!
 //! Invariant: a list is merged by key only if the field table gives it a merge key.
 
-use super::place::wrong_kind;
+use super::field_spec::wrong_kind;
 use super::resource::scalar;
 use orrery_api::schema::{ListType, Merge, Ty, Type};
 use orrery_api::{Fields, Resource, Str, Value};
@@ -13,13 +13,13 @@ use orrery_sim::SharedSort;
 
 const DIRECTIVE: &str = "$patch";
 /// Maximum length of a merged list, because merging takes quadratic time.
-const ITEMS_MAX: usize = 1000;
+const MAX_LIST_ITEMS: usize = 1000;
 
 /// Applies `patch` to `object`. Returns `None` if the patch deletes the object.
 pub fn apply(object: &Value, patch: &Value) -> Result<Option<Value>, String> {
     let text = |field: &str| object.at(field).text();
-    let known = Resource::of_kind(text("apiVersion"), text("kind"));
-    let shape = known.map_or(Shape::Unknown, |resource| Shape::Struct(resource.ty()));
+    let builtin = Resource::of_kind(text("apiVersion"), text("kind"));
+    let shape = builtin.map_or(Shape::Unknown, |resource| Shape::Struct(resource.ty()));
     walk(Some(object), Some(patch), shape, None)
 }
 
@@ -83,11 +83,11 @@ impl Directive {
                 Self::read(&directive)
             }
             Value::List(items) => {
-                let says = |item: &Value| {
+                let is_directive = |item: &Value| {
                     item.as_map()
                         .is_some_and(|fields| fields.len() == 1 && fields.contains_key(DIRECTIVE))
                 };
-                let Some(at) = items.iter().position(says) else { return Ok(Self::Merge) };
+                let Some(at) = items.iter().position(is_directive) else { return Ok(Self::Merge) };
                 let item = patch.make_list().remove(at);
                 Self::read(item.at(DIRECTIVE))
             }
@@ -104,28 +104,29 @@ fn walk(
     shape: Shape,
     merge: Option<&'static Merge>,
 ) -> Result<Option<Value>, String> {
-    let given = |value: &&Value| !value.is_null();
-    let (is_old, is_patch) = (old.filter(given), patch.filter(given));
-    let all = || [is_old, is_patch].into_iter().flatten();
-    let alike = |wanted: &str, is_so: fn(&Value) -> bool| match all().find(|value| !is_so(value)) {
-        Some(other) => Err(wrong_kind(wanted, other)),
-        None => Ok(()),
-    };
+    let is_non_null = |value: &&Value| !value.is_null();
+    let (old_value, patch_value) = (old.filter(is_non_null), patch.filter(is_non_null));
+    let all = || [old_value, patch_value].into_iter().flatten();
+    let expect_kind =
+        |wanted: &str, has_kind: fn(&Value) -> bool| match all().find(|value| !has_kind(value)) {
+            Some(other) => Err(wrong_kind(wanted, other)),
+            None => Ok(()),
+        };
     match all().next() {
         Some(Value::Map(_)) => {
-            alike("MappingNode", |value| matches!(value, Value::Map(_)))?;
-            maps(old, patch, shape)
+            expect_kind("MappingNode", |value| matches!(value, Value::Map(_)))?;
+            merge_maps(old, patch, shape)
         }
         Some(Value::List(_)) => {
-            alike("SequenceNode", |value| matches!(value, Value::List(_)))?;
+            expect_kind("SequenceNode", |value| matches!(value, Value::List(_)))?;
             match merge.and_then(|merge| Some((merge, merge.patch_key?))) {
-                Some((merge, key)) => lists(old, patch, shape.item(), &keys(merge, key)),
-                None => Ok(patch.or(old).filter(given).cloned()),
+                Some((merge, key)) => merge_lists(old, patch, shape.item(), &keys(merge, key)),
+                None => Ok(patch.or(old).filter(is_non_null).cloned()),
             }
         }
         Some(_) => {
-            alike("ScalarNode", |value| !matches!(value, Value::Map(_) | Value::List(_)))?;
-            Ok(patch.or(old).filter(given).cloned())
+            expect_kind("ScalarNode", |value| !matches!(value, Value::Map(_) | Value::List(_)))?;
+            Ok(patch.or(old).filter(is_non_null).cloned())
         }
         // An existing `null` is kept; a `null` in the patch deletes the field.
         None => Ok(old.filter(|_| patch.is_none()).cloned()),
@@ -134,7 +135,10 @@ fn walk(
 
 /// Applies the patch's directive. Returns the base value to merge into and the patch without the
 /// directive, or `None` to delete the value.
-fn begin(old: Option<&Value>, patch: Option<&Value>) -> Result<Option<(Value, Value)>, String> {
+fn apply_directive(
+    old: Option<&Value>,
+    patch: Option<&Value>,
+) -> Result<Option<(Value, Value)>, String> {
     let mut patch = patch.cloned();
     let directive = patch.as_mut().map_or(Ok(Directive::Merge), Directive::take)?;
     let old = old.filter(|old| !old.is_null());
@@ -152,8 +156,12 @@ fn begin(old: Option<&Value>, patch: Option<&Value>) -> Result<Option<(Value, Va
     })
 }
 
-fn maps(old: Option<&Value>, patch: Option<&Value>, shape: Shape) -> Result<Option<Value>, String> {
-    let Some((mut merged, patch)) = begin(old, patch)? else { return Ok(None) };
+fn merge_maps(
+    old: Option<&Value>,
+    patch: Option<&Value>,
+    shape: Shape,
+) -> Result<Option<Value>, String> {
+    let Some((mut merged, patch)) = apply_directive(old, patch)? else { return Ok(None) };
     let mut names: Vec<Str> = [&merged, &patch]
         .into_iter()
         .filter_map(Value::as_map)
@@ -165,8 +173,8 @@ fn maps(old: Option<&Value>, patch: Option<&Value>, shape: Shape) -> Result<Opti
         |value: &Value, name: &str| value.as_map().and_then(|fields| fields.get(name).cloned());
     for name in names {
         let (inner, merge) = shape.field(&name);
-        let (own, new) = (field(&merged, &name), field(&patch, &name));
-        match walk(own.as_ref(), new.as_ref(), inner, merge)? {
+        let (existing, new) = (field(&merged, &name), field(&patch, &name));
+        match walk(existing.as_ref(), new.as_ref(), inner, merge)? {
             Some(value) => *merged.entry(&name) = value,
             None => _ = merged.make_map().remove(&name),
         }
@@ -183,46 +191,48 @@ fn keys(merge: &Merge, key: &'static str) -> Vec<&'static str> {
     }
 }
 
-fn lists(
+fn merge_lists(
     old: Option<&Value>,
     patch: Option<&Value>,
     shape: Shape,
     keys: &[&'static str],
 ) -> Result<Option<Value>, String> {
-    let Some((base, patch)) = begin(old, patch)? else { return Ok(None) };
+    let Some((base, patch)) = apply_directive(old, patch)? else { return Ok(None) };
     let mut base = base.items().to_vec();
-    if base.len().max(patch.items().len()) > ITEMS_MAX {
-        return Err(format!("a list of more than {ITEMS_MAX} items is too long to be merged"));
+    if base.len().max(patch.items().len()) > MAX_LIST_ITEMS {
+        return Err(format!("a list of more than {MAX_LIST_ITEMS} items is too long to be merged"));
     }
     let all = patch.items().iter().chain(&base);
-    let mut found: Vec<Vec<Str>> = Vec::new();
+    let mut key_values: Vec<Vec<Str>> = Vec::new();
     for item in all {
         let values = match keys {
             [] => vec![scalar(item)],
             keys => keys.iter().map(|key| scalar(item.at(key))).collect(),
         };
-        if !found.contains(&values) {
-            found.push(values);
+        if !key_values.contains(&values) {
+            key_values.push(values);
         }
     }
     let keys = if keys.is_empty() { &[""] } else { keys };
     if keys.len() > 1 {
-        complete(&mut found);
+        fill_missing_keys(&mut key_values);
     }
     // Keys that no item has are ignored.
-    let is_used = |at: &usize| found.iter().any(|values| !values[*at].is_empty());
+    let is_used = |at: &usize| key_values.iter().any(|values| !values[*at].is_empty());
     let mut used: Vec<usize> = (0..keys.len()).filter(is_used).collect();
     if used.is_empty() {
         used = (0..keys.len()).collect();
     }
     let keys: Vec<&str> = used.iter().map(|at| keys[*at]).collect();
     let mut merged = Vec::new();
-    for values in &found {
+    for values in &key_values {
         let values: Vec<Str> = used.iter().map(|at| values[*at].clone()).collect();
-        let (own, new) = (find(&base, &keys, &values), find(patch.items(), &keys, &values));
-        let item = walk(own.map(|at| &base[at]), new.map(|at| &patch.items()[at]), shape, None)?;
-        let Some(mut item) = item.filter(|item| !is_nothing(item)) else {
-            set(&mut base, &keys, &values, None);
+        let (existing, new) =
+            (find_item(&base, &keys, &values), find_item(patch.items(), &keys, &values));
+        let item =
+            walk(existing.map(|at| &base[at]), new.map(|at| &patch.items()[at]), shape, None)?;
+        let Some(mut item) = item.filter(|item| !is_empty_item(item)) else {
+            set_item(&mut base, &keys, &values, None);
             continue;
         };
         for (key, value) in
@@ -233,18 +243,18 @@ fn lists(
             }
         }
         let replaces = new.is_some_and(|at| patch.items()[at].at(DIRECTIVE).text() == "replace");
-        if let Some(own) = own.filter(|_| !replaces) {
-            base[own] = item.clone();
+        if let Some(existing) = existing.filter(|_| !replaces) {
+            base[existing] = item.clone();
         }
-        set(&mut merged, &keys, &values, Some(&item));
+        set_item(&mut merged, &keys, &values, Some(&item));
     }
-    base.iter().for_each(|item| append(&mut merged, item, &keys));
+    base.iter().for_each(|item| append_item(&mut merged, item, &keys));
     Ok(Some(merged.into()))
 }
 
 /// Fills in an item's missing key values from another item that agrees on the rest. Models
 /// mergeValues.
-fn complete(found: &mut [Vec<Str>]) {
+fn fill_missing_keys(key_values: &mut [Vec<Str>]) {
     let joined = |a: &[Str], b: &[Str]| {
         let pairs = || a.iter().zip(b);
         let differ = pairs().any(|(a, b)| a != b && !a.is_empty() && !b.is_empty());
@@ -252,56 +262,57 @@ fn complete(found: &mut [Vec<Str>]) {
         let either = |(a, b): (&Str, &Str)| if a.is_empty() { b.clone() } else { a.clone() };
         (share && !differ).then(|| pairs().map(either).collect::<Vec<_>>())
     };
-    for a in 0..found.len() {
-        for b in 0..found.len() {
-            if let Some(values) = joined(&found[a], &found[b]) {
-                found[a].clone_from(&values);
-                found[b] = values;
+    for a in 0..key_values.len() {
+        for b in 0..key_values.len() {
+            if let Some(values) = joined(&key_values[a], &key_values[b]) {
+                key_values[a].clone_from(&values);
+                key_values[b] = values;
             }
         }
     }
 }
 
-fn is_nothing(item: &Value) -> bool {
+fn is_empty_item(item: &Value) -> bool {
     item.is_null() || item.as_map().is_some_and(Fields::is_empty)
 }
 
 /// Returns the index of the item whose `keys` have `values`. Empty values match anything, unless
 /// all are empty.
-fn find(items: &[Value], keys: &[&str], values: &[Str]) -> Option<usize> {
-    let asks = values.iter().any(|value| !value.is_empty());
+fn find_item(items: &[Value], keys: &[&str], values: &[Str]) -> Option<usize> {
+    let has_values = values.iter().any(|value| !value.is_empty());
     items.iter().position(|item| {
-        let mut pairs = keys.iter().zip(values).filter(|(_, value)| !asks || !value.is_empty());
+        let mut pairs =
+            keys.iter().zip(values).filter(|(_, value)| !has_values || !value.is_empty());
         pairs.all(|(key, value)| match *key {
             "" => scalar(item) == *value,
-            key => item
-                .as_map()
-                .is_some_and(|fields| fields.get(key).is_some_and(|own| scalar(own) == *value)),
+            key => item.as_map().is_some_and(|fields| {
+                fields.get(key).is_some_and(|existing| scalar(existing) == *value)
+            }),
         })
     })
 }
 
 /// Replaces the items whose `keys` have `values` with `new`, or appends it if none match. `None`
 /// deletes them. Models ElementSetter.
-fn set(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&Value>) {
+fn set_item(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&Value>) {
     let is_by_key = !keys[0].is_empty() && values.first().is_some_and(|value| !value.is_empty());
-    let has = |item: &Value| {
+    let is_match = |item: &Value| {
         let mut pairs = keys.iter().zip(values);
         !values.is_empty()
             && pairs.all(|(key, value)| match (*key, item.as_map()) {
                 ("", _) => scalar(item) == *value,
-                (key, Some(fields)) => {
-                    fields.get(key).is_some_and(|own| value.is_empty() || scalar(own) == *value)
-                }
+                (key, Some(fields)) => fields
+                    .get(key)
+                    .is_some_and(|existing| value.is_empty() || scalar(existing) == *value),
                 (_, None) => false,
             })
     };
     let (mut is_found, before) = (false, std::mem::take(items));
     for item in before {
-        if is_nothing(&item) {
+        if is_empty_item(&item) {
             continue;
         }
-        if item.as_map().is_none() && is_by_key || !has(&item) {
+        if item.as_map().is_none() && is_by_key || !is_match(&item) {
             items.extend((!values.is_empty()).then_some(item));
             continue;
         }
@@ -314,9 +325,9 @@ fn set(items: &mut Vec<Value>, keys: &[&str], values: &[Str], new: Option<&Value
 }
 
 /// Appends an item, or replaces the one with the same keys. Models appendListNode.
-fn append(items: &mut Vec<Value>, item: &Value, keys: &[&str]) {
+fn append_item(items: &mut Vec<Value>, item: &Value, keys: &[&str]) {
     if keys[0].is_empty() {
-        return set(items, keys, &[scalar(item)], Some(item));
+        return set_item(items, keys, &[scalar(item)], Some(item));
     }
     let mut values = Vec::new();
     for key in keys {
@@ -326,7 +337,7 @@ fn append(items: &mut Vec<Value>, item: &Value, keys: &[&str]) {
         }
     }
     if keys.len() > 1 {
-        set(items, keys, &values, None);
+        set_item(items, keys, &values, None);
     }
-    set(items, keys, &values, Some(item));
+    set_item(items, keys, &values, Some(item));
 }

@@ -7,6 +7,7 @@
 //! Invariant: the output depends only on the input files.
 
 mod config;
+mod field_spec;
 mod fields;
 mod generators;
 mod id;
@@ -17,11 +18,10 @@ mod merge;
 mod names;
 mod order;
 mod patches;
-mod place;
 mod references;
 mod replacements;
+mod resmap;
 mod resource;
-mod resources;
 mod target;
 mod variables;
 
@@ -29,14 +29,14 @@ use loader::Loader;
 
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Kind};
-use super::script::{Env, Next};
+use super::flags::{Flag, FlagKind};
+use super::step::{CommandEnv, Next};
 use super::task::{Local, Task};
 use orrery_api::quote;
 use orrery_manifest as manifest;
 
-const ONLY_INSIDE: &str = "LoadRestrictionsRootOnly";
-const FREE: &str = "LoadRestrictionsNone";
+const ROOT_ONLY: &str = "LoadRestrictionsRootOnly";
+const UNRESTRICTED: &str = "LoadRestrictionsNone";
 
 pub const COMMAND: Command = Command {
     path: "kustomize",
@@ -46,13 +46,13 @@ pub const COMMAND: Command = Command {
         Flag::switch("as-current-user", "Run functions as the current user."),
         Flag::switch("enable-alpha-plugins", "Enable plugins."),
         Flag::switch("enable-helm", "Enable helm."),
-        Flag::text("env", "Variables for functions.").short('e').kind(Kind::List),
-        Flag::text("helm-api-versions", "API versions passed to helm.").kind(Kind::List),
+        Flag::text("env", "Variables for functions.").short('e').kind(FlagKind::List),
+        Flag::text("helm-api-versions", "API versions passed to helm.").kind(FlagKind::List),
         Flag::text("helm-command", "The helm executable.").default("helm"),
         Flag::switch("helm-debug", "Enable debug output from helm."),
         Flag::text("helm-kube-version", "The Kubernetes version passed to helm."),
-        Flag::text("load-restrictor", "Whether to allow files outside DIR.").default(ONLY_INSIDE),
-        Flag::text("mount", "Storage mounts for functions.").kind(Kind::List),
+        Flag::text("load-restrictor", "Whether to allow files outside DIR.").default(ROOT_ONLY),
+        Flag::text("mount", "Storage mounts for functions.").kind(FlagKind::List),
         Flag::switch("network", "Let functions use the network."),
         Flag::text("network-name", "The network for functions.").default("bridge"),
         Flag::text("output", "The output file or directory.").short('o'),
@@ -61,33 +61,33 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let folder = match &invocation.args[..] {
+    let dir = match &invocation.args[..] {
         [] => ".",
-        [folder] => folder,
+        [dir] => dir,
         _ => return Err(Error::plain("specify one path to kustomization.yaml")),
     };
     let restrictor = flags.text("load-restrictor");
-    if !["", ONLY_INSIDE, FREE].contains(&restrictor) {
+    if !["", ROOT_ONLY, UNRESTRICTED].contains(&restrictor) {
         return Err(Error::plain(format!(
-            "illegal flag value --load-restrictor {restrictor}; legal values: [{ONLY_INSIDE} {FREE}]"
+            "illegal flag value --load-restrictor {restrictor}; legal values: [{ROOT_ONLY} {UNRESTRICTED}]"
         )));
     }
     if flags.is_given("output") {
-        let folder = quote(folder);
+        let dir = quote(dir);
         return Err(Error::plain(format!(
-            "--output is not part of this simulation: write kubectl kustomize {folder} > FILE"
+            "--output is not part of this simulation: write kubectl kustomize {dir} > FILE"
         )));
     }
-    let text = build(env, folder, restrictor == FREE)?;
+    let text = build(env, dir, restrictor == UNRESTRICTED)?;
     Ok(Local::print(text, Next::Exit(0)))
 }
 
 /// Builds the kustomization in `dir` and returns it as YAML. Deprecation notices become a warning
 /// on `env`.
-pub fn build(env: &Env, folder: &str, is_free: bool) -> Result<String, Error> {
-    let loader = Loader::open(&env.files, folder, is_free).map_err(Error::plain)?;
+pub fn build(env: &CommandEnv, dir: &str, is_unrestricted: bool) -> Result<String, Error> {
+    let loader = Loader::open(&env.files, dir, is_unrestricted).map_err(Error::plain)?;
     let mut warnings = Vec::new();
     let objects = target::build(&loader, &mut warnings);
     if !warnings.is_empty() {

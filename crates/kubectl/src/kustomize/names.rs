@@ -4,52 +4,55 @@
 //! Models kustomize/api/internal/builtins {Prefix,Suffix,Namespace,Hash}Transformer. Each records
 //! an object's previous ID, so that name references to it can be updated.
 
-use super::config::Config;
+use super::config::TransformerConfig;
+use super::field_spec::{self, CreateKind};
 use super::id::Gvk;
-use super::place::{self, Made};
+use super::resmap::ResMap;
 use super::resource::{Resource, scalar};
-use super::resources::Resources;
 use crate::create::hash;
 use orrery_api::Value;
 
 /// The groups and kinds that never get a prefix or suffix.
-const UNNAMED: [(&str, &str); 3] =
+const SKIPPED_KINDS: [(&str, &str); 3] =
     [("", "CustomResourceDefinition"), ("apiregistration.k8s.io", "APIService"), ("", "Namespace")];
 
 /// The end of a name that is extended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum End {
+pub enum AffixKind {
     Prefix,
     Suffix,
 }
 
 /// Adds a prefix or suffix to the names of all resources.
 pub fn affix(
-    resources: &mut Resources,
-    config: &Config,
-    end: End,
+    resources: &mut ResMap,
+    config: &TransformerConfig,
+    affix_kind: AffixKind,
     affix: &str,
 ) -> Result<(), String> {
-    let section = if end == End::Prefix { "namePrefix" } else { "nameSuffix" };
+    let section = if affix_kind == AffixKind::Prefix { "namePrefix" } else { "nameSuffix" };
     for resource in &mut resources.0 {
         let gvk = resource.original().gvk;
-        let stays = |(group, kind): &(&str, &str)| {
+        let is_skipped = |(group, kind): &(&str, &str)| {
             let selector = Gvk { group: (*group).into(), kind: (*kind).into(), ..Gvk::default() };
-            gvk.is_meant_by(&selector)
+            gvk.is_selected_by(&selector)
         };
-        if UNNAMED.iter().any(stays) {
+        if SKIPPED_KINDS.iter().any(is_skipped) {
             continue;
         }
-        for place in config.of(section).iter().filter(|place| gvk.is_meant_by(&place.gvk)) {
-            if place.path == "metadata/name" {
-                resource.affixes[end as usize].push(affix.into());
-                resource.remember();
+        for spec in config.section(section).iter().filter(|spec| gvk.is_selected_by(&spec.gvk)) {
+            if spec.path == "metadata/name" {
+                resource.affixes[affix_kind as usize].push(affix.into());
+                resource.store_previous_id();
             }
-            place.visit(&mut resource.value, Made::Scalar, &mut |name| {
+            spec.visit(&mut resource.value, CreateKind::Scalar, &mut |name| {
                 let old = scalar(name);
-                let new =
-                    if end == End::Prefix { [affix, old.as_str()] } else { [old.as_str(), affix] };
-                place::write(name, new.concat().into())
+                let new = if affix_kind == AffixKind::Prefix {
+                    [affix, old.as_str()]
+                } else {
+                    [old.as_str(), affix]
+                };
+                field_spec::set_scalar(name, new.concat().into())
             })?;
         }
     }
@@ -57,41 +60,45 @@ pub fn affix(
 }
 
 /// Moves all resources to the namespace `name`.
-pub fn namespace(resources: &mut Resources, config: &Config, name: &str) -> Result<(), String> {
+pub fn namespace(
+    resources: &mut ResMap,
+    config: &TransformerConfig,
+    name: &str,
+) -> Result<(), String> {
     for at in 0..resources.0.len() {
         let resource = &mut resources.0[at];
-        resource.remember();
+        resource.store_previous_id();
         let id = resource.id();
-        if !id.is_global {
+        if !id.is_cluster_scoped {
             *resource.value.entry_path(&["metadata", "namespace"]) = name.into();
         }
         if matches!(id.gvk.kind.as_str(), "RoleBinding" | "ClusterRoleBinding") {
-            place_subjects(&mut resource.value, name)?;
+            set_subject_namespaces(&mut resource.value, name)?;
         }
         let is_core = resource.value.at("apiVersion").text() == "v1";
-        for place in config.of("namespace") {
-            let is_done = match place.path.as_str() {
+        for spec in config.section("namespace") {
+            let skip = match spec.path.as_str() {
                 "metadata/namespace" => true,
                 "metadata/name" => !is_core,
-                "subjects/namespace" => place.gvk.kind.ends_with("RoleBinding"),
+                "subjects/namespace" => spec.gvk.kind.ends_with("RoleBinding"),
                 _ => false,
             };
-            if !is_done {
+            if !skip {
                 let change = &mut |field: &mut Value| match field {
                     Value::Map(_) | Value::List(_) => Err(format!(
                         "namespace field specs must target scalar nodes: {}",
-                        place::wrong_kind("ScalarNode", field)
+                        field_spec::wrong_kind("ScalarNode", field)
                     )),
-                    _ => place::write(field, name.into()),
+                    _ => field_spec::set_scalar(field, name.into()),
                 };
-                place.visit(&mut resource.value, Made::Scalar, change)?;
+                spec.visit(&mut resource.value, CreateKind::Scalar, change)?;
             }
         }
         let id = resource.id();
         let is_same = |at: &usize| resources.0[*at].id().is_same(&id);
         let found: Vec<usize> = (0..resources.0.len()).filter(is_same).collect();
         if found.len() > 1 {
-            let found = resources.printed(&found);
+            let found = resources.format_json(&found);
             return Err(format!("namespace transformation produces ID conflict: {found}"));
         }
     }
@@ -100,23 +107,23 @@ pub fn namespace(resources: &mut Resources, config: &Config, name: &str) -> Resu
 
 /// Sets the namespace of a binding's subjects that are named `default` (the default
 /// ServiceAccount).
-fn place_subjects(binding: &mut Value, namespace: &str) -> Result<(), String> {
+fn set_subject_namespaces(binding: &mut Value, namespace: &str) -> Result<(), String> {
     if binding.at("subjects").items().is_empty() {
         return Ok(());
     }
     for subject in binding.entry("subjects").make_list() {
         if subject.at("name").text() == "default" {
-            place::put(subject, "namespace", &namespace.into())?;
+            field_spec::set_entry(subject, "namespace", &namespace.into())?;
         }
     }
     Ok(())
 }
 
 /// Appends a content hash to the name of each resource that needs one.
-pub fn add_hashes(resources: &mut Resources) {
-    for resource in resources.0.iter_mut().filter(|resource| resource.is_hashed) {
+pub fn add_hashes(resources: &mut ResMap) {
+    for resource in resources.0.iter_mut().filter(|resource| resource.needs_hash_suffix) {
         let name = format!("{}-{}", resource.id().name, digest(resource));
-        resource.remember();
+        resource.store_previous_id();
         resource.rename(name);
     }
 }
@@ -135,9 +142,9 @@ fn digest(resource: &Resource) -> String {
     if is_secret {
         *content.entry("type") = field("type");
     }
-    let more = if is_secret { "stringData" } else { "binaryData" };
-    if let more_data @ Value::Map(_) = resource.value.at(more) {
-        *content.entry(more) = more_data.clone();
+    let extra_field = if is_secret { "stringData" } else { "binaryData" };
+    if let extra_data @ Value::Map(_) = resource.value.at(extra_field) {
+        *content.entry(extra_field) = extra_data.clone();
     }
     hash::digest(&content)
 }

@@ -2,12 +2,12 @@
 //!
 //! Models kustomize/api/internal/builtins/SortOrderTransformer.
 
-use super::id::{Gvk, Id};
-use super::resources::Resources;
+use super::id::{Gvk, ResId};
+use super::resmap::ResMap;
 use orrery_api::{Str, Value};
 use orrery_sim::SharedSort;
 
-const FIRST: [&str; 22] = [
+const ORDER_FIRST: [&str; 22] = [
     "Namespace",
     "ResourceQuota",
     "StorageClass",
@@ -31,10 +31,10 @@ const FIRST: [&str; 22] = [
     "CronJob",
     "PodDisruptionBudget",
 ];
-const LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
+const ORDER_LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
 
 /// Sorts the resources according to `sortOptions`.
-pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
+pub fn sort(resources: &mut ResMap, options: &Value) -> Result<(), String> {
     let lists = options.at("legacySortOptions");
     match options.at("order").text() {
         _ if options.is_null() => {}
@@ -47,11 +47,11 @@ pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
         }
         _ => return Err("the field 'sortOptions.order' must be one of [fifo, legacy]".to_owned()),
     }
-    let given = |field: &str, default: &[&str]| match lists {
+    let kinds = |field: &str, default: &[&str]| match lists {
         Value::Null => default.iter().map(|kind| Str::from(*kind)).collect::<Vec<_>>(),
         lists => lists.at(field).items().iter().map(|kind| kind.text().into()).collect(),
     };
-    let (first, last) = (given("orderFirst", &FIRST), given("orderLast", &LAST));
+    let (first, last) = (kinds("orderFirst", &ORDER_FIRST), kinds("orderLast", &ORDER_LAST));
     let rank = |kind: &Str| match first.iter().rposition(|first| first == kind) {
         _ if last.contains(kind) => {
             last.iter().rposition(|last| last == kind).map_or(0, |at| 1 + at as i64)
@@ -60,17 +60,21 @@ pub fn sort(resources: &mut Resources, options: &Value) -> Result<(), String> {
         None => 0,
     };
     resources.0.shared_sort_by_cached_key(|resource| {
-        let Id { gvk, name, namespace, .. } = resource.id();
-        let named =
+        let ResId { gvk, name, namespace, .. } = resource.id();
+        let or_placeholder =
             |text: &Str, other: &str| if text.is_empty() { other.into() } else { text.clone() };
-        let kind = kind_key(&gvk);
-        (rank(&gvk.kind), kind, format!("{}|{}", named(&namespace, "~X"), named(&name, "~N")))
+        let kind = gvk_sort_key(&gvk);
+        (
+            rank(&gvk.kind),
+            kind,
+            format!("{}|{}", or_placeholder(&namespace, "~X"), or_placeholder(&name, "~N")),
+        )
     });
     Ok(())
 }
 
 /// Returns the sort key of a GVK. The empty (core) group sorts last.
-fn kind_key(gvk: &Gvk) -> String {
+fn gvk_sort_key(gvk: &Gvk) -> String {
     let group = if gvk.group.is_empty() { "~G" } else { &gvk.group };
     format!("{group}_{}_{}", gvk.version, gvk.kind)
 }

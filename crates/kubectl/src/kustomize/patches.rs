@@ -5,35 +5,38 @@
 
 use super::loader::Loader;
 use super::merge;
+use super::resmap::ResMap;
 use super::resource::{self, Resource};
-use super::resources::Resources;
-use super::target::misconfigured;
+use super::target::plugin_config_error;
 use orrery_api::{Fields, Str, Value, patch};
 use orrery_manifest as manifest;
 
 /// A parsed patch entry.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Patch {
-    change: Change,
+    body: PatchBody,
     /// The target selector. If `None`, each patch applies to the object that it names.
     target: Option<Value>,
     /// The patch's path or inline text, for error messages.
     source: String,
     /// The `allowNameChange` and `allowKindChange` options.
-    renames: (bool, bool),
+    allowed_changes: (bool, bool),
     /// True if it comes from the deprecated `patchesStrategicMerge` or `patchesJson6902`.
-    is_old: bool,
+    is_deprecated: bool,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-enum Change {
-    Merge(Vec<Resource>),
+enum PatchBody {
+    StrategicMerge(Vec<Resource>),
     Json(Value),
 }
 
 /// Loads `patchesStrategicMerge`.
-pub fn read_merges(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
-    let paths = settings.at("patchesStrategicMerge");
+pub fn read_strategic_merge(
+    kustomization: &Value,
+    loader: &Loader<'_>,
+) -> Result<Vec<Patch>, String> {
+    let paths = kustomization.at("patchesStrategicMerge");
     if paths.items().is_empty() {
         return Ok(Vec::new());
     }
@@ -41,7 +44,7 @@ pub fn read_merges(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, 
         Ok(patches) => Ok(patches),
         Err(_) => {
             let text = loader.read(item.text())?;
-            resource::read(&text).map_err(|why| within(&why, item.text()))
+            resource::read(&text).map_err(|error| with_file_name(&error, item.text()))
         }
     };
     let all = paths.items().iter().map(read).collect::<Result<Vec<_>, String>>();
@@ -53,32 +56,34 @@ pub fn read_merges(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, 
         }
         false => Ok(all),
     });
-    let all =
-        all.map_err(|why| misconfigured("PatchStrategicMergeTransformer", &config(), &why))?;
+    let all = all.map_err(|error| {
+        plugin_config_error("PatchStrategicMergeTransformer", &config(), &error)
+    })?;
     let patch = Patch {
-        change: Change::Merge(all),
+        body: PatchBody::StrategicMerge(all),
         target: None,
         source: String::new(),
-        renames: (false, false),
-        is_old: true,
+        allowed_changes: (false, false),
+        is_deprecated: true,
     };
     Ok(vec![patch])
 }
 
 /// Adds the file name to a malformed YAML error. Models kusterr.Handler.
-pub fn within(why: &str, file: &str) -> String {
-    match why.contains("MalformedYAMLError") {
-        true => format!("{why} in File: {file}"),
-        false => why.to_owned(),
+pub fn with_file_name(error: &str, file: &str) -> String {
+    match error.contains("MalformedYAMLError") {
+        true => format!("{error} in File: {file}"),
+        false => error.to_owned(),
     }
 }
 
 /// Loads `patches`.
-pub fn read(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub fn read(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
-        read_one(item, loader).map_err(|why| misconfigured("PatchTransformer", item, &why))
+        read_one(item, loader)
+            .map_err(|error| plugin_config_error("PatchTransformer", item, &error))
     };
-    settings.at("patches").items().iter().map(read).collect()
+    kustomization.at("patches").items().iter().map(read).collect()
 }
 
 fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
@@ -88,31 +93,31 @@ fn read_one(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
         ("", "") => return Err(format!("must specify one of patch and path in\n{}", config())),
         (text, "") => (Str::from(text), format!("[patch: {text:?}]")),
         ("", path) => {
-            let text = loader
-                .read(path)
-                .map_err(|why| format!("failed to get the patch file from path({path}): {why}"))?;
+            let text = loader.read(path).map_err(|error| {
+                format!("failed to get the patch file from path({path}): {error}")
+            })?;
             (text, format!("[path: {path:?}]"))
         }
         _ => {
             return Err(format!("patch and path can't be set at the same time\n{}", config()));
         }
     };
-    let change = match (resource::read(&text), operations(&text)) {
+    let body = match (resource::read(&text), operations(&text)) {
         (Ok(merge), Ok(json)) if !merge.is_empty() && !json.items().is_empty() => {
             return Err(format!("illegally qualifies as both an SM and JSON patch: {source}"));
         }
-        (Ok(patches), _) => Change::Merge(patches),
-        (Err(_), Ok(operations)) => Change::Json(operations),
+        (Ok(patches), _) => PatchBody::StrategicMerge(patches),
+        (Err(_), Ok(operations)) => PatchBody::Json(operations),
         (Err(_), Err(_)) => return Err(format!("unable to parse SM or JSON patch from {source}")),
     };
     let is_on = |name: &str| item.at("options").at(name).as_bool() == Some(true);
     let target = item.at("target");
     Ok(Patch {
-        change,
+        body,
         target: (!target.is_null()).then(|| target.clone()),
         source,
-        renames: (is_on("allowNameChange"), is_on("allowKindChange")),
-        is_old: false,
+        allowed_changes: (is_on("allowNameChange"), is_on("allowKindChange")),
+        is_deprecated: false,
     })
 }
 
@@ -123,7 +128,7 @@ fn operations(text: &str) -> Result<Value, String> {
     } else {
         let (documents, error) = manifest::read(text);
         match (documents.into_iter().next(), error) {
-            (_, Some(error)) => return Err(resource::problem(&error).to_owned()),
+            (_, Some(error)) => return Err(resource::yaml_error_message(&error).to_owned()),
             (document, None) => document.map(|document| document.value).unwrap_or_default(),
         }
     };
@@ -136,16 +141,17 @@ fn operations(text: &str) -> Result<Value, String> {
 }
 
 /// Loads `patchesJson6902`.
-pub fn read_json(settings: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
+pub fn read_json(kustomization: &Value, loader: &Loader<'_>) -> Result<Vec<Patch>, String> {
     let read = |item: &Value| {
         let config = [("jsonOp", "patch"), ("path", "path"), ("target", "target")];
-        let given = config.into_iter().filter(|(_, field)| !item.at(field).is_empty());
+        let present = config.into_iter().filter(|(_, field)| !item.at(field).is_empty());
         let config: Fields =
-            given.map(|(name, field)| (name.into(), item.at(field).clone())).collect();
-        read_one_json(item, loader)
-            .map_err(|why| misconfigured("PatchJson6902Transformer", &config.into(), &why))
+            present.map(|(name, field)| (name.into(), item.at(field).clone())).collect();
+        read_one_json(item, loader).map_err(|error| {
+            plugin_config_error("PatchJson6902Transformer", &config.into(), &error)
+        })
     };
-    settings.at("patchesJson6902").items().iter().map(read).collect()
+    kustomization.at("patchesJson6902").items().iter().map(read).collect()
 }
 
 fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
@@ -162,58 +168,58 @@ fn read_one_json(item: &Value, loader: &Loader<'_>) -> Result<Patch, String> {
     if text.is_empty() {
         return Err(format!("patch file '{path}' empty seems to be empty"));
     }
-    let operations = operations(&text).map_err(|why| format!("decoding {text}: {why}"))?;
+    let operations = operations(&text).map_err(|error| format!("decoding {text}: {error}"))?;
     if operations.items().is_empty() {
         return Err(format!("patch appears to be empty; file={path}, JsonOp={text}"));
     }
     Ok(Patch {
-        change: Change::Json(operations),
+        body: PatchBody::Json(operations),
         target: Some(target.clone()),
         source: String::new(),
-        renames: (false, false),
-        is_old: true,
+        allowed_changes: (false, false),
+        is_deprecated: true,
     })
 }
 
 impl Patch {
     /// Applies the patch to its targets.
-    pub fn apply(&self, resources: &mut Resources) -> Result<(), String> {
-        match (&self.change, &self.target) {
-            (Change::Json(_), None) => {
+    pub fn apply(&self, resources: &mut ResMap) -> Result<(), String> {
+        match (&self.body, &self.target) {
+            (PatchBody::Json(_), None) => {
                 Err(format!("must specify a target for JSON patch {}", self.source))
             }
-            (Change::Json(operations), Some(target)) => {
+            (PatchBody::Json(operations), Some(target)) => {
                 for at in resources.select(target)? {
-                    self.operate(&mut resources.0[at], operations)?;
+                    self.apply_json(&mut resources.0[at], operations)?;
                 }
                 Ok(())
             }
-            (Change::Merge(patches), Some(_)) if patches.len() > 1 => Err(format!(
+            (PatchBody::StrategicMerge(patches), Some(_)) if patches.len() > 1 => Err(format!(
                 "Multiple Strategic-Merge Patches in one `patches` entry is not allowed to set \
                  `patches.target` field: {}",
                 self.source
             )),
-            (Change::Merge(patches), Some(target)) => {
-                let meant = resources.select(target)?;
-                patches.iter().try_for_each(|patch| self.merge(resources, &meant, patch))
+            (PatchBody::StrategicMerge(patches), Some(target)) => {
+                let selected = resources.select(target)?;
+                patches.iter().try_for_each(|patch| self.merge(resources, &selected, patch))
             }
-            (Change::Merge(patches), None) => patches.iter().try_for_each(|patch| {
+            (PatchBody::StrategicMerge(patches), None) => patches.iter().try_for_each(|patch| {
                 let id = patch.original();
-                let at = resources.find(&id).map_err(|why| match self.is_old {
-                    true => why,
-                    false => format!("no resource matches strategic merge patch \"{id}\": {why}"),
+                let at = resources.find(&id).map_err(|error| match self.is_deprecated {
+                    true => error,
+                    false => format!("no resource matches strategic merge patch \"{id}\": {error}"),
                 })?;
                 self.merge(resources, &[at], patch)
             }),
         }
     }
 
-    fn operate(&self, resource: &mut Resource, operations: &Value) -> Result<(), String> {
-        if !self.is_old {
-            resource.remember();
+    fn apply_json(&self, resource: &mut Resource, operations: &Value) -> Result<(), String> {
+        if !self.is_deprecated {
+            resource.store_previous_id();
         }
         let path = ["metadata", "annotations"];
-        if resource.is_noted() && resource.value.at_path(&path).is_null() {
+        if resource.has_build_metadata() && resource.value.at_path(&path).is_null() {
             // Upstream's internal annotations make this map exist, so patches can rely on it.
             resource.value.entry_path(&path).make_map();
         }
@@ -226,26 +232,26 @@ impl Patch {
     /// deletes.
     fn merge(
         &self,
-        resources: &mut Resources,
-        meant: &[usize],
+        resources: &mut ResMap,
+        selected: &[usize],
         patch: &Resource,
     ) -> Result<(), String> {
         let before = std::mem::take(&mut resources.0);
         for (at, mut resource) in before.into_iter().enumerate() {
-            if meant.contains(&at) {
+            if selected.contains(&at) {
                 let id = resource.id();
-                let (renames, changes_kind) = self.renames;
-                if renames || changes_kind {
-                    resource.remember();
+                let (allow_name_change, allow_kind_change) = self.allowed_changes;
+                if allow_name_change || allow_kind_change {
+                    resource.store_previous_id();
                 }
                 let mut patch = patch.value.clone();
                 *patch.entry("apiVersion") = resource.value.at("apiVersion").clone();
                 let Some(mut merged) = merge::apply(&resource.value, &patch)? else { continue };
-                if !changes_kind {
+                if !allow_kind_change {
                     *merged.entry("kind") = id.gvk.kind.clone().into();
                 }
                 resource.value = merged;
-                if !renames {
+                if !allow_name_change {
                     resource.rename(id.name);
                 }
                 let meta = resource.value.entry("metadata").make_map();

@@ -3,7 +3,7 @@
 //! Models kustomize/api/resource. Upstream stores this metadata in internal annotations and strips
 //! them at the end; here it is held in separate fields.
 
-use super::id::Id;
+use super::id::ResId;
 use orrery_api::{Fields, Str, Value};
 use orrery_manifest as manifest;
 
@@ -13,20 +13,20 @@ pub struct Resource {
     /// The manifest.
     pub value: Value,
     /// Its previous IDs, oldest first.
-    previous: Vec<Id>,
+    previous: Vec<ResId>,
     /// The name prefixes and the name suffixes applied so far.
     pub affixes: [Vec<Str>; 2],
     /// The generator's `behavior` toward an existing object; `None` for an object loaded from a
     /// file.
     pub behavior: Option<Str>,
     /// True if the name is to get a content hash suffix.
-    pub is_hashed: bool,
+    pub needs_hash_suffix: bool,
     /// The names of the `vars` that take their value from this object.
     pub variables: Vec<Str>,
 }
 
 /// Maximum number of objects parsed from one text, including the items of nested Lists.
-const OBJECTS_MAX: usize = 1000;
+const MAX_OBJECTS: usize = 1000;
 
 impl From<Value> for Resource {
     fn from(value: Value) -> Self {
@@ -36,38 +36,38 @@ impl From<Value> for Resource {
 
 impl Resource {
     /// Returns the current ID.
-    pub fn id(&self) -> Id {
-        Id::of(&self.value)
+    pub fn id(&self) -> ResId {
+        ResId::of(&self.value)
     }
 
     /// Returns the previous IDs, oldest first, with the current group and version.
-    pub fn previous(&self) -> impl Iterator<Item = Id> {
-        let now = self.id().gvk;
+    pub fn previous(&self) -> impl Iterator<Item = ResId> {
+        let current = self.id().gvk;
         self.previous.iter().cloned().map(move |mut id| {
-            (id.gvk.group, id.gvk.version) = (now.group.clone(), now.version.clone());
+            (id.gvk.group, id.gvk.version) = (current.group.clone(), current.version.clone());
             id
         })
     }
 
     /// Returns the ID from before any transformation.
-    pub fn original(&self) -> Id {
+    pub fn original(&self) -> ResId {
         self.previous().next().unwrap_or_else(|| self.id())
     }
 
     /// Returns the previous IDs and the current one.
-    pub fn ids(&self) -> impl Iterator<Item = Id> {
+    pub fn ids(&self) -> impl Iterator<Item = ResId> {
         self.previous().chain([self.id()])
     }
 
     /// Records the current ID; call this before changing it.
-    pub fn remember(&mut self) {
+    pub fn store_previous_id(&mut self) {
         let id = self.id();
-        let namespace = id.place().into();
-        self.previous.push(Id { namespace, is_global: false, ..id });
+        let namespace = id.effective_namespace().into();
+        self.previous.push(ResId { namespace, is_cluster_scoped: false, ..id });
     }
 
     /// Returns whether there is build metadata, in which case upstream's object has annotations.
-    pub fn is_noted(&self) -> bool {
+    pub fn has_build_metadata(&self) -> bool {
         !self.previous.is_empty() || self.behavior.is_some()
     }
 
@@ -77,7 +77,7 @@ impl Resource {
 
     /// Prepares to replace `old`: takes its name, namespace and build metadata, and the labels and
     /// annotations not set here. Models CopyMergeMetaDataFieldsFrom.
-    pub fn succeed(&mut self, old: &Self) {
+    pub fn merge_metadata_from(&mut self, old: &Self) {
         for field in ["labels", "annotations"] {
             let path = ["metadata", field];
             let merged = merged(old.value.at_path(&path), self.value.at_path(&path));
@@ -89,7 +89,7 @@ impl Resource {
         self.affixes.clone_from(&old.affixes);
         self.variables.clone_from(&old.variables);
         self.behavior.clone_from(&old.behavior);
-        self.is_hashed &= old.is_hashed;
+        self.needs_hash_suffix &= old.needs_hash_suffix;
     }
 
     /// Adds the `data` and `binaryData` entries of `old` that are not set here.
@@ -102,15 +102,15 @@ impl Resource {
 
     /// Sets the field at `path`, or removes it if `value` is empty.
     fn set(&mut self, path: &[&str], value: Value) {
-        let [above @ .., last] = path else { return };
+        let [parents @ .., last] = path else { return };
         match value.is_empty() {
-            true => _ = self.value.entry_path(above).make_map().remove(last),
+            true => _ = self.value.entry_path(parents).make_map().remove(last),
             false => *self.value.entry_path(path) = value,
         }
     }
 
     /// Returns the object for output, with annotation values converted to strings.
-    pub fn finished(mut self) -> Value {
+    pub fn into_value(mut self) -> Value {
         let annotations = self.value.at_path(&["metadata", "annotations"]);
         let text = |(key, value): (&Str, &Value)| (key.clone(), Value::from(scalar(value)));
         let annotations: Fields =
@@ -138,25 +138,25 @@ fn merged(old: &Value, new: &Value) -> Value {
 /// Parses the objects in `text`. Items of Lists come after all other objects. Models
 /// SliceFromBytes.
 pub fn read(text: &str) -> Result<Vec<Resource>, String> {
-    let (documents, error) = manifest::read_with_words(text);
+    let (documents, error) = manifest::read_with_strict_booleans(text);
     if let Some(error) = error {
-        return Err(format!("MalformedYAMLError: {}", problem(&error)));
+        return Err(format!("MalformedYAMLError: {}", yaml_error_message(&error)));
     }
-    let mut left: Vec<Value> = documents.into_iter().map(|document| document.value).collect();
+    let mut queue: Vec<Value> = documents.into_iter().map(|document| document.value).collect();
     let (mut resources, mut next) = (Vec::new(), 0);
-    while let Some(value) = left.get(next).cloned() {
+    while let Some(value) = queue.get(next).cloned() {
         next += 1;
         if matches!(&value, Value::Null) || value.as_map().is_some_and(Fields::is_empty) {
             continue;
         }
-        check(&value)?;
-        if left.len() > OBJECTS_MAX {
-            return Err(format!("too many objects: the limit is {OBJECTS_MAX}"));
+        validate_metadata(&value)?;
+        if queue.len() > MAX_OBJECTS {
+            return Err(format!("too many objects: the limit is {MAX_OBJECTS}"));
         }
         let is_list = value.at("kind").text().ends_with("List");
         match value.as_map().and_then(|fields| fields.get("items")).filter(|_| is_list) {
             None => resources.push(value.into()),
-            Some(Value::List(items)) => left.extend(items.iter().cloned()),
+            Some(Value::List(items)) => queue.extend(items.iter().cloned()),
             Some(Value::Null) => {}
             Some(_) => {
                 let kind = value.at("kind").text();
@@ -168,15 +168,15 @@ pub fn read(text: &str) -> Result<Vec<Resource>, String> {
 }
 
 /// Returns a syntax error's message without kubectl's prefix.
-pub fn problem(error: &manifest::SyntaxError) -> &str {
+pub fn yaml_error_message(error: &manifest::SyntaxError) -> &str {
     error.message.strip_prefix("error converting YAML to JSON: ").unwrap_or(&error.message)
 }
 
 /// Checks that `value` has a kind and, unless it is a List, a name. Models GetValidatedMetadata.
-fn check(value: &Value) -> Result<(), String> {
+fn validate_metadata(value: &Value) -> Result<(), String> {
     let meta = value.at("metadata");
-    let is_there = |value: &Value| !value.is_empty();
-    if !is_there(value.at("apiVersion")) && !is_there(value.at("kind")) && !is_there(meta) {
+    let is_set = |value: &Value| !value.is_empty();
+    if !is_set(value.at("apiVersion")) && !is_set(value.at("kind")) && !is_set(meta) {
         return Err("missing Resource metadata".to_owned());
     }
     let [version, kind] = ["apiVersion", "kind"].map(|field| scalar(value.at(field)));

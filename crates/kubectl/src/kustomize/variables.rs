@@ -3,11 +3,11 @@
 //! Models kustomize/api/types/var.go and api/filters/refvar. Upstream deprecates vars in favor of
 //! replacements.
 
-use super::config::Config;
-use super::id::{Gvk, Id};
-use super::place::Made;
+use super::config::TransformerConfig;
+use super::field_spec::CreateKind;
+use super::id::{Gvk, ResId};
 use super::replacements;
-use super::resources::Resources;
+use super::resmap::ResMap;
 use orrery_api::{Str, Value};
 use orrery_sim::SharedSort;
 
@@ -16,7 +16,7 @@ use orrery_sim::SharedSort;
 pub struct Variable {
     name: Str,
     /// The source object (`objref`).
-    object: Id,
+    object: ResId,
     /// The path of the value in the source object.
     path: Str,
 }
@@ -25,7 +25,7 @@ impl Variable {
     fn read(value: &Value) -> Self {
         let object = value.at("objref");
         let text = |field: &str| Str::from(object.at(field).text());
-        let mut gvk = Gvk::named(object);
+        let mut gvk = Gvk::from_fields(object);
         let version = text("apiVersion");
         match version.split_once('/') {
             Some((group, version)) => (gvk.group, gvk.version) = (group.into(), version.into()),
@@ -36,12 +36,17 @@ impl Variable {
             "" => "metadata.name",
             path => path,
         };
-        let object = Id { gvk, name: text("name"), namespace: text("namespace"), is_global: false };
+        let object = ResId {
+            gvk,
+            name: text("name"),
+            namespace: text("namespace"),
+            is_cluster_scoped: false,
+        };
         Self { name: value.at("name").text().into(), object, path: path.into() }
     }
 
     /// Formats the variable as Go prints the struct in upstream's errors.
-    fn printed(&self) -> String {
+    fn to_go_string(&self) -> String {
         format!("{{{} {} {{{}}}}}", self.name, self.object.gvk, self.path)
     }
 }
@@ -49,25 +54,26 @@ impl Variable {
 /// Adds a kustomization's vars and marks the resource that each one refers to.
 pub fn add(
     variables: &mut Vec<Variable>,
-    resources: &mut Resources,
-    settings: &Value,
+    resources: &mut ResMap,
+    kustomization: &Value,
 ) -> Result<(), String> {
-    let new: Vec<Variable> = settings.at("vars").items().iter().map(Variable::read).collect();
+    let new: Vec<Variable> = kustomization.at("vars").items().iter().map(Variable::read).collect();
     for variable in &new {
         let object = &variable.object;
-        let is_it = |id: &Id| {
+        let is_source = |id: &ResId| {
             id.name == object.name
                 && id.gvk == object.gvk
-                && (object.namespace.is_empty() || id.place() == object.place())
+                && (object.namespace.is_empty()
+                    || id.effective_namespace() == object.effective_namespace())
         };
-        match resources.matching(is_it)[..] {
+        match resources.matching(is_source)[..] {
             [] => {}
             [at] => resources.0[at].variables.push(variable.name.clone()),
             ref several => {
                 return Err(format!(
                     "found {} resId matches for var {} (unable to disambiguate)",
                     several.len(),
-                    variable.printed()
+                    variable.to_go_string()
                 ));
             }
         }
@@ -88,25 +94,25 @@ pub fn merge(variables: &mut Vec<Variable>, new: Vec<Variable>) -> Result<(), St
 
 /// Substitutes all variables. Returns a warning if some were never used.
 pub fn resolve(
-    resources: &mut Resources,
-    config: &Config,
+    resources: &mut ResMap,
+    config: &TransformerConfig,
     variables: &[Variable],
 ) -> Result<Option<String>, String> {
     let mut sorted = variables.to_vec();
     sorted.shared_sort_by(|a, b| a.name.cmp(&b.name));
     let mut values = Vec::new();
     for variable in &sorted {
-        let has =
+        let is_source =
             |resource: &&super::resource::Resource| resource.variables.contains(&variable.name);
-        let Some(resource) = resources.0.iter().find(has) else {
-            let variable = variable.printed();
+        let Some(resource) = resources.0.iter().find(is_source) else {
+            let variable = variable.to_go_string();
             return Err(format!(
                 "var '{variable}' cannot be mapped to a field in the set of known resources"
             ));
         };
         let value = replacements::lookup(&resource.value, &variable.path);
         let value = value.filter(|value| !value.is_null()).ok_or_else(|| {
-            let variable = variable.printed();
+            let variable = variable.to_go_string();
             format!("field specified in var '{variable}' not found in corresponding resource")
         })?;
         values.push((variable.name.clone(), value.clone(), false));
@@ -115,9 +121,9 @@ pub fn resolve(
         return Ok(None);
     }
     for resource in &mut resources.0 {
-        for place in config.of("varReference") {
-            let change = &mut |value: &mut Value| put(value, &mut values);
-            place.visit(&mut resource.value, Made::Nothing, change)?;
+        for spec in config.section("varReference") {
+            let change = &mut |value: &mut Value| substitute(value, &mut values);
+            spec.visit(&mut resource.value, CreateKind::Nothing, change)?;
         }
     }
     let unused = values.iter().filter(|(.., is_used)| !is_used).map(|(name, ..)| name.as_str());
@@ -127,23 +133,23 @@ pub fn resolve(
 }
 
 /// A variable's name, its value, and whether it has been used.
-type Known = (Str, Value, bool);
+type VarBinding = (Str, Value, bool);
 
-fn put(value: &mut Value, known: &mut [Known]) -> Result<(), String> {
+fn substitute(value: &mut Value, bindings: &mut [VarBinding]) -> Result<(), String> {
     match value {
-        Value::Str(text) => *value = replaced(text, known),
+        Value::Str(text) => *value = expand(text, bindings),
         Value::List(items) if !items.is_empty() => {
             for item in value.make_list() {
                 let Value::Str(text) = item else {
                     return Err("invalid value type expect a string".to_owned());
                 };
-                *item = replaced(text, known);
+                *item = expand(text, bindings);
             }
         }
         Value::Map(fields) if !fields.is_empty() => {
             for (_, item) in value.make_map().iter_mut() {
                 if let Value::Str(text) = item {
-                    *item = replaced(text, known);
+                    *item = expand(text, bindings);
                 }
             }
         }
@@ -153,22 +159,22 @@ fn put(value: &mut Value, known: &mut [Known]) -> Result<(), String> {
 }
 
 /// Expands `$(NAME)` in `text`; `$$` is a literal `$`. Models DoReplacements.
-fn replaced(text: &str, known: &mut [Known]) -> Value {
+fn expand(text: &str, bindings: &mut [VarBinding]) -> Value {
     let (mut out, mut rest) = (String::new(), text);
     while let Some(at) = rest.find('$').filter(|at| at + 1 < rest.len()) {
         out.push_str(&rest[..at]);
         rest = &rest[at + 1..];
-        if let Some(behind) = rest.strip_prefix('$') {
+        if let Some(tail) = rest.strip_prefix('$') {
             out.push('$');
-            rest = behind;
+            rest = tail;
             continue;
         }
-        let Some((name, behind)) = rest.strip_prefix('(').and_then(|it| it.split_once(')')) else {
+        let Some((name, tail)) = rest.strip_prefix('(').and_then(|it| it.split_once(')')) else {
             out.push('$');
             continue;
         };
-        rest = behind;
-        match known.iter_mut().find(|(known, ..)| known == name) {
+        rest = tail;
+        match bindings.iter_mut().find(|(bindings, ..)| bindings == name) {
             Some((_, value, is_used)) if !matches!(value, Value::Map(_) | Value::List(_)) => {
                 *is_used = true;
                 if text.len() == name.len() + 3 {
@@ -187,14 +193,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_in_brackets_become_values() {
-        let mut known = [("PORT".into(), Value::Int(5), false), ("A".into(), "b".into(), false)];
+    fn expands_variable_references() {
+        let mut bindings = [("PORT".into(), Value::Int(5), false), ("A".into(), "b".into(), false)];
         let mut check = |text: &str, expected: Value| {
-            assert_eq!(replaced(text, &mut known), expected, "{text}");
+            assert_eq!(expand(text, &mut bindings), expected, "{text}");
         };
         check("$(PORT)", Value::Int(5));
         check("a$(PORT)b$(A)", "a5bb".into());
         check("$(NOPE) $$(PORT) $5 $(PORT $", "$(NOPE) $(PORT) $5 $(PORT $".into());
-        assert!(known.iter().all(|(.., is_used)| *is_used));
+        assert!(bindings.iter().all(|(.., is_used)| *is_used));
     }
 }

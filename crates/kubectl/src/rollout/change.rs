@@ -3,15 +3,15 @@
 //! Models kubectl/pkg/cmd/rollout/rollout_{restart,pause,resume}.go and
 //! polymorphichelpers/object{restarter,pauser,resumer}.go.
 
-use super::{nothing_left, walk};
+use super::{finish, walk};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::Tables;
+use crate::flags::FlagTables;
 use crate::output::{self, Format};
-use crate::script::{Ctx, Env, Flow, How, Next, Stop};
+use crate::step::{CommandEnv, Ctx, Flow, Next, RequestOptions, Stop};
 use crate::task::Task;
 use crate::walk::Walk;
-use crate::{options, revisions, script};
+use crate::{options, revisions, step};
 use orrery_api::rpc::{Call, Part, Patch};
 use orrery_api::{Key, Resource, Timestamp, Value, quote};
 
@@ -21,34 +21,34 @@ pub const RESTART: Command = Command {
     about: "Restart the pods of a workload",
     flags: FLAGS,
     required: &[],
-    start: |invocation, env| start(invocation, env, What::Restart),
+    start: |invocation, env| start(invocation, env, RolloutAction::Restart),
 };
 
 pub const PAUSE: Command = Command {
     path: "rollout pause",
     about: "Mark a deployment as paused",
-    start: |invocation, env| start(invocation, env, What::Pause),
+    start: |invocation, env| start(invocation, env, RolloutAction::Pause),
     ..RESTART
 };
 
 pub const RESUME: Command = Command {
     path: "rollout resume",
     about: "Resume a paused deployment",
-    start: |invocation, env| start(invocation, env, What::Resume),
+    start: |invocation, env| start(invocation, env, RolloutAction::Resume),
     ..RESTART
 };
 
-const FLAGS: Tables = &[
+const FLAGS: FlagTables = &[
     options::FILES,
     options::SELECTOR,
     &[options::field_manager("kubectl-rollout")],
     output::FLAGS,
 ];
 /// The pod template annotation whose change triggers the new rollout.
-const RESTARTED: &str = "kubectl.kubernetes.io/restartedAt";
+const RESTARTED_AT: &str = "kubectl.kubernetes.io/restartedAt";
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum What {
+enum RolloutAction {
     Restart,
     Pause,
     Resume,
@@ -58,42 +58,42 @@ enum What {
 #[derive(Clone, Debug)]
 pub struct RolloutChange {
     walk: Walk,
-    what: What,
+    action: RolloutAction,
     format: Format,
 }
 
-fn start(invocation: &Invocation, env: &Env, what: What) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv, action: RolloutAction) -> Result<Task, Error> {
     let format = Format::of(&invocation.flags, output::OPERATION_FORMATS)?;
-    Ok(Task::from(RolloutChange { walk: walk(invocation, env)?, what, format }))
+    Ok(Task::from(RolloutChange { walk: walk(invocation, env)?, action, format }))
 }
 
 impl RolloutChange {
     /// Patches the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else {
-            return nothing_left(&mut self.walk, ctx);
+        let Some(object) = self.walk.next_object(ctx)? else {
+            return finish(&mut self.walk, ctx);
         };
-        let done = object
+        let result = object
             .map_err(Stop::Failed)
             .and_then(|(resource, key)| self.change(ctx, resource, &key));
-        self.walk.outlive(done)?;
+        self.walk.continue_on_error(result)?;
         Ok(Next::Again)
     }
 
     fn change(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
         let object = ctx.get(resource, key)??.to_value();
         let paused = object.at_path(&["spec", "paused"]).as_bool() == Some(true);
-        let named = output::named(resource, key);
-        let (verb, change) = match self.what {
-            _ if !self.is_possible(resource) => {
-                return Err(self.refusal(resource, key).into());
+        let object_name = output::name_link(resource, key);
+        let (verb, change) = match self.action {
+            _ if !self.is_supported(resource) => {
+                return Err(self.unsupported_error(resource, key).into());
             }
-            What::Restart if paused => {
+            RolloutAction::Restart if paused => {
                 let text = "can't restart paused deployment (run rollout resume first)";
                 let name = format!("{} {}", resource.qualified(), quote(key.name()));
                 return Err(Error::plain(format!("error: {name} {text}")).into());
             }
-            What::Pause if paused => {
+            RolloutAction::Pause if paused => {
                 let text = format!(
                     "error: {} {} is already paused",
                     resource.qualified(),
@@ -101,14 +101,14 @@ impl RolloutChange {
                 );
                 return Err(Error::plain(text).into());
             }
-            What::Resume if !paused => {
+            RolloutAction::Resume if !paused => {
                 let text =
                     format!("error: {} {} is not paused", resource.qualified(), quote(key.name()));
                 return Err(Error::plain(text).into());
             }
-            What::Restart => {
+            RolloutAction::Restart => {
                 let now = Timestamp::at(ctx.now()).to_string();
-                let annotation = ["spec", "template", "metadata", "annotations", RESTARTED];
+                let annotation = ["spec", "template", "metadata", "annotations", RESTARTED_AT];
                 if object.at_path(&annotation).text() == now {
                     let name = key.name();
                     return Err(Error::plain(format!(
@@ -117,10 +117,10 @@ impl RolloutChange {
                     ))
                     .into());
                 }
-                ("restarted", restarted(now))
+                ("restarted", restart_patch(now))
             }
-            What::Pause => ("paused", spec("paused", Value::Bool(true))),
-            What::Resume => ("resumed", spec("paused", Value::Null)),
+            RolloutAction::Pause => ("paused", spec_patch("paused", Value::Bool(true))),
+            RolloutAction::Resume => ("resumed", spec_patch("paused", Value::Null)),
         };
         let call = Call::Patch {
             resource,
@@ -128,41 +128,41 @@ impl RolloutChange {
             part: Part::Main,
             patch: Patch::Strategic(change),
         };
-        let answer = ctx.ask(call, How::default())?;
-        let after = answer
-            .and_then(|answer| script::value(&answer))
-            .map_err(|error| error.because("failed to patch: "))?;
+        let response = ctx.request(call, RequestOptions::default())?;
+        let after = response
+            .and_then(|response| step::response_value(&response))
+            .map_err(|error| error.with_prefix("failed to patch: "))?;
         match self.format.is_human() {
-            true => ctx.say(named.with(" ").with(verb)),
+            true => ctx.println(object_name.with(" ").with(verb)),
             false => ctx.print(self.format.print(&[after])?),
         }
         Ok(())
     }
 
-    fn is_possible(&self, resource: Resource) -> bool {
-        match self.what {
-            What::Restart => revisions::are_kept(resource),
-            What::Pause | What::Resume => resource == Resource::DEPLOYMENTS,
+    fn is_supported(&self, resource: Resource) -> bool {
+        match self.action {
+            RolloutAction::Restart => revisions::has_history(resource),
+            RolloutAction::Pause | RolloutAction::Resume => resource == Resource::DEPLOYMENTS,
         }
     }
 
-    fn refusal(&self, resource: Resource, key: &Key) -> Error {
-        let what = match self.what {
-            What::Restart => "restarting",
-            What::Pause => "pausing",
-            What::Resume => "resuming",
+    fn unsupported_error(&self, resource: Resource, key: &Key) -> Error {
+        let action = match self.action {
+            RolloutAction::Restart => "restarting",
+            RolloutAction::Pause => "pausing",
+            RolloutAction::Resume => "resuming",
         };
-        let (name, kind) = (resource.qualified(), quote(key.name()));
-        Error::plain(format!("error: {name} {kind} {what} is not supported"))
+        let (qualified, quoted_name) = (resource.qualified(), quote(key.name()));
+        Error::plain(format!("error: {qualified} {quoted_name} {action} is not supported"))
     }
 }
 
-fn spec(field: &'static str, value: Value) -> Value {
+fn spec_patch(field: &'static str, value: Value) -> Value {
     Value::map([("spec", Value::map([(field, value)]))])
 }
 
-fn restarted(at: String) -> Value {
-    let annotations = Value::map([(RESTARTED, at.into())]);
+fn restart_patch(at: String) -> Value {
+    let annotations = Value::map([(RESTARTED_AT, at.into())]);
     let metadata = Value::map([("annotations", annotations)]);
-    spec("template", Value::map([("metadata", metadata)]))
+    spec_patch("template", Value::map([("metadata", metadata)]))
 }

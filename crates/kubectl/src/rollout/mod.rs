@@ -13,33 +13,33 @@ pub mod undo;
 use super::command::Invocation;
 use super::error::Error;
 use super::options;
-use super::resources::{self, Finding};
-use super::script::{Ctx, Env, Flow, Next};
+use super::resources::{self, FindOptions};
+use super::step::{CommandEnv, Ctx, Flow, Next};
 use super::walk::Walk;
 use orrery_api::{Resource, quote};
 
 /// Resolves a subcommand's arguments to its targets.
-fn walk(invocation: &Invocation, env: &Env) -> Result<Walk, Error> {
-    if invocation.args.is_empty() && !options::are_described(&invocation.flags) {
+fn walk(invocation: &Invocation, env: &CommandEnv) -> Result<Walk, Error> {
+    if invocation.args.is_empty() && !options::has_file_input(&invocation.flags) {
         return Err(Error::plain("required resource not specified"));
     }
-    let finding = Finding { type_means_all: true, ..Finding::default() };
-    resources::find(invocation, env, finding).map(Walk::of)
+    let find_options = FindOptions { type_means_all: true, ..FindOptions::default() };
+    resources::find(invocation, env, find_options).map(Walk::of)
 }
 
 /// Finishes a subcommand, printing "No resources found" if no object matched.
-fn nothing_left(walk: &mut Walk, ctx: &mut Ctx<'_>) -> Flow<Next> {
-    walk.end()?;
+fn finish(walk: &mut Walk, ctx: &mut Ctx<'_>) -> Flow<Next> {
+    walk.finish()?;
     if walk.count == 0 {
         let namespace = &ctx.env().globals.namespace;
-        ctx.complain(format!("No resources found in {namespace} namespace."));
+        ctx.eprintln(format!("No resources found in {namespace} namespace."));
     }
     Ok(Next::Exit(0))
 }
 
 /// Returns whether upstream's kind visitor handles this kind although it has no revisions. Models
 /// polymorphichelpers' kindvisitor.go.
-fn is_visited(resource: Resource) -> bool {
+fn has_kind_visitor(resource: Resource) -> bool {
     matches!(
         resource.info().kind,
         "Pod" | "ReplicationController" | "ReplicaSet" | "Job" | "CronJob"
@@ -47,6 +47,6 @@ fn is_visited(resource: Resource) -> bool {
 }
 
 /// Returns the quoted group-kind used in errors, such as `"Job.batch"`.
-fn of_group(resource: Resource) -> String {
+fn quoted_group_kind(resource: Resource) -> String {
     quote(&resource.info().with_group(resource.info().kind))
 }

@@ -2,11 +2,11 @@
 //!
 //! Models kubectl/pkg/cmd/rollout/rollout_status.go and polymorphichelpers/rollout_status.go.
 
-use super::{nothing_left, walk};
+use super::{finish, walk};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
-use crate::script::{Ctx, Env, Flow, Heard, How, Next, Stop};
+use crate::flags::{Flag, FlagKind};
+use crate::step::{CommandEnv, Ctx, Flow, InboundEvent, Next, RequestOptions, Stop};
 use crate::task::Task;
 use crate::walk::Walk;
 use crate::{options, revisions};
@@ -25,7 +25,7 @@ pub const COMMAND: Command = Command {
         &[
             Flag::int("revision", "0", "The revision to wait for."),
             Flag::text("timeout", "How long to wait; 0 waits forever.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
             Flag::switch("watch", "Wait until it is done.").short('w').default("true"),
         ],
@@ -39,14 +39,14 @@ pub const COMMAND: Command = Command {
 pub struct RolloutStatus {
     walk: Walk,
     watched: Option<(Resource, Key)>,
-    is_open: bool,
-    until: Option<Time>,
+    is_watch_open: bool,
+    deadline: Option<Time>,
     timeout: Duration,
-    watches: bool,
+    should_watch: bool,
     revision: i64,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
     if flags.int("revision") < 0 {
         let revision = flags.int("revision");
@@ -56,10 +56,10 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     Ok(Task::from(RolloutStatus {
         walk: walk(invocation, env)?,
         watched: None,
-        is_open: false,
-        until: None,
+        is_watch_open: false,
+        deadline: None,
         timeout: flags.duration("timeout"),
-        watches: flags.is_on("watch"),
+        should_watch: flags.is_on("watch"),
         revision: flags.int("revision"),
     }))
 }
@@ -67,37 +67,37 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 impl RolloutStatus {
     /// Starts on the next target, or continues watching the current one.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let done = match (&self.watched, self.is_open) {
-            (Some(_), true) => self.listen(ctx),
-            (Some(_), false) => self.open(ctx),
-            (None, _) => match self.walk.object(ctx)? {
-                Some(Ok((resource, key))) => self.begin(ctx, resource, key),
+        let result = match (&self.watched, self.is_watch_open) {
+            (Some(_), true) => self.handle_watch_events(ctx),
+            (Some(_), false) => self.list_and_watch(ctx),
+            (None, _) => match self.walk.next_object(ctx)? {
+                Some(Ok((resource, key))) => self.start_target(ctx, resource, key),
                 Some(Err(error)) => Err(error.into()),
-                None => return nothing_left(&mut self.walk, ctx),
+                None => return finish(&mut self.walk, ctx),
             },
         };
-        if matches!(done, Err(Stop::Failed(_))) {
-            (self.watched, self.is_open) = (None, false);
+        if matches!(result, Err(Stop::Failed(_))) {
+            (self.watched, self.is_watch_open) = (None, false);
         }
-        self.walk.outlive(done)?;
+        self.walk.continue_on_error(result)?;
         Ok(Next::Again)
     }
 
-    fn begin(&mut self, ctx: &mut Ctx<'_>, resource: Resource, key: Key) -> Flow<()> {
+    fn start_target(&mut self, ctx: &mut Ctx<'_>, resource: Resource, key: Key) -> Flow<()> {
         ctx.get(resource, &key)??;
-        if !revisions::are_kept(resource) {
+        if !revisions::has_history(resource) {
             let kind = resource.info().with_group(resource.info().kind);
             let text = format!("no status viewer has been implemented for {kind}");
             return Err(Error::plain(text).into());
         }
         if !self.timeout.is_zero() {
-            self.until = Some(ctx.now() + self.timeout);
+            self.deadline = Some(ctx.now() + self.timeout);
         }
         self.watched = Some((resource, key));
         Ok(())
     }
 
-    fn open(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
+    fn list_and_watch(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
         let Some((resource, key)) = self.watched.clone() else { return Ok(()) };
         let selection = Selection {
             namespace: key.namespace().into(),
@@ -105,31 +105,31 @@ impl RolloutStatus {
             ..Selection::all(resource)
         };
         let (objects, revision) = ctx.list(selection.clone())??;
-        let Some(object) = objects.iter().next() else { return Err(gone().into()) };
-        if self.tell(ctx, &object.to_value())? {
+        let Some(object) = objects.iter().next() else { return Err(deleted_error().into()) };
+        if self.print_status(ctx, &object.to_value())? {
             return Ok(());
         }
-        ctx.watch(selection, revision, How::default())??;
-        self.is_open = true;
+        ctx.watch(selection, revision, RequestOptions::default())??;
+        self.is_watch_open = true;
         Ok(())
     }
 
-    fn listen(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
-        match ctx.events(self.until)? {
-            Heard::Events(events) => {
+    fn handle_watch_events(&mut self, ctx: &mut Ctx<'_>) -> Flow<()> {
+        match ctx.events(self.deadline)? {
+            InboundEvent::Events(events) => {
                 for event in events.iter() {
                     let Some(change) = event.change() else { continue };
                     if matches!(event, WatchEvent::Deleted(_)) {
-                        return Err(gone().into());
+                        return Err(deleted_error().into());
                     }
-                    if self.tell(ctx, &change.object().to_value())? {
+                    if self.print_status(ctx, &change.object().to_value())? {
                         break;
                     }
                 }
             }
-            Heard::Closed => self.is_open = false,
-            Heard::Text(..) | Heard::Ended => {}
-            Heard::Nothing => {
+            InboundEvent::Closed => self.is_watch_open = false,
+            InboundEvent::Text(..) | InboundEvent::StreamEnded => {}
+            InboundEvent::TimedOut => {
                 return Err(Error::plain("timed out waiting for the condition").into());
             }
         }
@@ -137,22 +137,22 @@ impl RolloutStatus {
     }
 
     /// Prints the rollout's status. Returns whether to stop watching this object.
-    fn tell(&mut self, ctx: &mut Ctx<'_>, object: &Value) -> Flow<bool> {
+    fn print_status(&mut self, ctx: &mut Ctx<'_>, object: &Value) -> Flow<bool> {
         let (line, done) = match object.at("kind").text() {
-            "DaemonSet" => of_daemon_set(object)?,
-            "StatefulSet" => of_stateful_set(object)?,
+            "DaemonSet" => daemon_set_status(object)?,
+            "StatefulSet" => stateful_set_status(object)?,
             _ => status(object, self.revision)?,
         };
-        ctx.say(line);
-        if done || !self.watches {
-            (self.watched, self.is_open) = (None, false);
+        ctx.println(line);
+        if done || !self.should_watch {
+            (self.watched, self.is_watch_open) = (None, false);
             return Ok(true);
         }
         Ok(false)
     }
 }
 
-fn gone() -> Error {
+fn deleted_error() -> Error {
     Error::plain("object has been deleted")
 }
 
@@ -163,31 +163,32 @@ fn status(object: &Value, revision: i64) -> Result<(String, bool), Error> {
     let number = |value: &Value| value.as_int().unwrap_or(0);
     let name = quote(meta.at("name").text());
     if revision > 0 {
-        let now = meta.at_path(&["annotations", super::super::revisions::REVISION]).text();
-        if now.parse() != Ok(revision) {
+        let current_revision =
+            meta.at_path(&["annotations", super::super::revisions::REVISION]).text();
+        if current_revision.parse() != Ok(revision) {
             return Err(Error::plain(format!(
-                "desired revision ({revision}) is different from the running revision ({now})"
+                "desired revision ({revision}) is different from the running revision ({current_revision})"
             )));
         }
     }
     if number(meta.at("generation")) > number(status.at("observedGeneration")) {
         return Ok(("Waiting for deployment spec update to be observed...".to_owned(), false));
     }
-    let late = |condition: &Value| {
+    let is_deadline_exceeded = |condition: &Value| {
         condition.at("type").text() == "Progressing"
             && condition.at("reason").text() == "ProgressDeadlineExceeded"
     };
-    if status.at("conditions").items().iter().any(late) {
+    if status.at("conditions").items().iter().any(is_deadline_exceeded) {
         return Err(Error::plain(format!("deployment {name} exceeded its progress deadline")));
     }
-    let wanted = number(spec.at("replicas"));
+    let desired = number(spec.at("replicas"));
     let [updated, total, available] =
         ["updatedReplicas", "replicas", "availableReplicas"].map(|field| number(status.at(field)));
-    let waiting = |what: String| {
-        (format!("Waiting for deployment {name} rollout to finish: {what}..."), false)
+    let waiting = |detail: String| {
+        (format!("Waiting for deployment {name} rollout to finish: {detail}..."), false)
     };
-    Ok(if updated < wanted {
-        waiting(format!("{updated} out of {wanted} new replicas have been updated"))
+    Ok(if updated < desired {
+        waiting(format!("{updated} out of {desired} new replicas have been updated"))
     } else if total > updated {
         waiting(format!("{} old replicas are pending termination", total - updated))
     } else if available < updated {
@@ -202,7 +203,7 @@ fn number(value: &Value, field: &str) -> i64 {
 }
 
 /// Fails unless the workload's update strategy is `RollingUpdate`.
-fn must_roll(object: &Value) -> Result<(), Error> {
+fn require_rolling_update(object: &Value) -> Result<(), Error> {
     match object.at_path(&["spec", "updateStrategy", "type"]).text() {
         "RollingUpdate" => Ok(()),
         _ => Err(Error::plain("rollout status is only available for RollingUpdate strategy type")),
@@ -211,23 +212,23 @@ fn must_roll(object: &Value) -> Result<(), Error> {
 
 /// Returns a DaemonSet's status message and whether its rollout is complete. Models
 /// DaemonSetStatusViewer.
-fn of_daemon_set(object: &Value) -> Result<(String, bool), Error> {
-    must_roll(object)?;
+fn daemon_set_status(object: &Value) -> Result<(String, bool), Error> {
+    require_rolling_update(object)?;
     let (meta, status) = (object.at("metadata"), object.at("status"));
     if number(meta, "generation") > number(status, "observedGeneration") {
         return Ok(("Waiting for daemon set spec update to be observed...".to_owned(), false));
     }
     let name = quote(meta.at("name").text());
-    let [wanted, updated, available] =
+    let [desired, updated, available] =
         ["desiredNumberScheduled", "updatedNumberScheduled", "numberAvailable"]
             .map(|field| number(status, field));
-    let waiting = |what: String| {
-        (format!("Waiting for daemon set {name} rollout to finish: {what}..."), false)
+    let waiting = |detail: String| {
+        (format!("Waiting for daemon set {name} rollout to finish: {detail}..."), false)
     };
-    Ok(if updated < wanted {
-        waiting(format!("{updated} out of {wanted} new pods have been updated"))
-    } else if available < wanted {
-        waiting(format!("{available} of {wanted} updated pods are available"))
+    Ok(if updated < desired {
+        waiting(format!("{updated} out of {desired} new pods have been updated"))
+    } else if available < desired {
+        waiting(format!("{available} of {desired} updated pods are available"))
     } else {
         (format!("daemon set {name} successfully rolled out"), true)
     })
@@ -235,22 +236,22 @@ fn of_daemon_set(object: &Value) -> Result<(String, bool), Error> {
 
 /// Returns a StatefulSet's status message and whether its rollout is complete. Models
 /// StatefulSetStatusViewer.
-fn of_stateful_set(object: &Value) -> Result<(String, bool), Error> {
-    must_roll(object)?;
+fn stateful_set_status(object: &Value) -> Result<(String, bool), Error> {
+    require_rolling_update(object)?;
     let (meta, spec, status) = (object.at("metadata"), object.at("spec"), object.at("status"));
     let observed = number(status, "observedGeneration");
     if observed == 0 || number(meta, "generation") > observed {
         return Ok(("Waiting for statefulset spec update to be observed...".to_owned(), false));
     }
-    let wanted = number(spec, "replicas");
+    let desired = number(spec, "replicas");
     let [ready, updated, current] =
         ["readyReplicas", "updatedReplicas", "currentReplicas"].map(|field| number(status, field));
-    if ready < wanted {
-        return Ok((format!("Waiting for {} pods to be ready...", wanted - ready), false));
+    if ready < desired {
+        return Ok((format!("Waiting for {} pods to be ready...", desired - ready), false));
     }
     let rolling = spec.at_path(&["updateStrategy", "rollingUpdate"]);
     if !rolling.is_null() {
-        let needed = wanted - number(rolling, "partition");
+        let needed = desired - number(rolling, "partition");
         return Ok(if updated < needed {
             let text = format!(
                 "Waiting for partitioned roll out to finish: {updated} out of {needed} new pods \
@@ -263,13 +264,19 @@ fn of_stateful_set(object: &Value) -> Result<(String, bool), Error> {
             (text, true)
         });
     }
-    let [target, now] = ["updateRevision", "currentRevision"].map(|field| status.at(field).text());
-    Ok(if target == now {
-        (format!("statefulset rolling update complete {current} pods at revision {now}..."), true)
+    let [update_revision, current_revision] =
+        ["updateRevision", "currentRevision"].map(|field| status.at(field).text());
+    Ok(if update_revision == current_revision {
+        (
+            format!(
+                "statefulset rolling update complete {current} pods at revision {current_revision}..."
+            ),
+            true,
+        )
     } else {
         let text = format!(
             "waiting for statefulset rolling update to complete {updated} pods at revision \
-             {target}..."
+             {update_revision}..."
         );
         (text, false)
     })

@@ -2,7 +2,7 @@
 //!
 //! Models kubectl/pkg/cmd/rollout/rollout_undo.go and polymorphichelpers/rollback.go.
 
-use super::{history, is_visited, of_group, walk};
+use super::{has_kind_visitor, history, quoted_group_kind, walk};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
 use crate::flags::Flag;
@@ -10,7 +10,7 @@ use crate::last_applied;
 use crate::options::{self, DryRun};
 use crate::output::{self, Format};
 use crate::revisions;
-use crate::script::{Ctx, Env, Flow, Next, Stop};
+use crate::step::{CommandEnv, Ctx, Flow, Next, Stop};
 use crate::task::Task;
 use crate::walk::Walk;
 use orrery_api::rpc::{Call, Part, Patch};
@@ -34,39 +34,42 @@ pub const COMMAND: Command = Command {
 
 /// The state of a running `rollout undo`.
 #[derive(Clone, Debug)]
-pub struct Undo {
+pub struct RolloutUndo {
     walk: Walk,
     revision: i64,
     format: Format,
     dry_run: DryRun,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let revision = invocation.flags.int("to-revision");
     let dry_run = DryRun::of(&invocation.flags)?;
     let format = Format::of(&invocation.flags, output::OPERATION_FORMATS)?;
-    Ok(Task::from(Undo { walk: walk(invocation, env)?, revision, format, dry_run }))
+    Ok(Task::from(RolloutUndo { walk: walk(invocation, env)?, revision, format, dry_run }))
 }
 
-impl Undo {
+impl RolloutUndo {
     /// Rolls back the next target.
     pub fn step(&mut self, ctx: &mut Ctx<'_>) -> Flow<Next> {
-        let Some(object) = self.walk.object(ctx)? else {
-            self.walk.end()?;
+        let Some(object) = self.walk.next_object(ctx)? else {
+            self.walk.finish()?;
             return Ok(Next::Exit(0));
         };
-        let done =
+        let result =
             object.map_err(Stop::Failed).and_then(|(resource, key)| self.undo(ctx, resource, &key));
-        self.walk.outlive(done)?;
+        self.walk.continue_on_error(result)?;
         Ok(Next::Again)
     }
 
     fn undo(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
         let object = ctx.get(resource, key)??;
-        if !revisions::are_kept(resource) {
+        if !revisions::has_history(resource) {
             let kind = resource.info().kind;
-            return Err(Error::plain(match is_visited(resource) {
-                true => format!("no rollbacker has been implemented for {}", of_group(resource)),
+            return Err(Error::plain(match has_kind_visitor(resource) {
+                true => format!(
+                    "no rollbacker has been implemented for {}",
+                    quoted_group_kind(resource)
+                ),
                 false => format!(
                     "error retrieving rollbacker for {}, no visitor method exists for \
                      {{{} {kind}}}",
@@ -88,11 +91,11 @@ impl Undo {
             ));
         }
         let sets = revisions::of(ctx, &object)??;
-        let set = self.wanted(&object, &sets)?;
-        let named = output::named(resource, key);
+        let set = self.target_revision(&object, &sets)?;
+        let object_name = output::name_link(resource, key);
         if self.dry_run == DryRun::Client {
-            ctx.print(named.with(" ").with(history::template_of(set, false)));
-            ctx.say(self.dry_run.suffix());
+            ctx.print(object_name.with(" ").with(history::describe_template(set, false)));
+            ctx.println(self.dry_run.suffix());
             return Ok(());
         }
         if object.to_value().at_path(&["spec", "paused"]).as_bool() == Some(true) {
@@ -106,7 +109,7 @@ impl Undo {
         }
         if revisions::template(set) == revisions::template(&object) {
             let number = revisions::number(set);
-            ctx.say(named.with(format!(
+            ctx.println(object_name.with(format!(
                 " skipped rollback (current template already matches revision {number})"
             )));
             return Ok(());
@@ -116,22 +119,26 @@ impl Undo {
             key: key.clone(),
             part: Part::Main,
             patch: match resource {
-                Resource::DEPLOYMENTS => Patch::Json(patch(&object, set)),
+                Resource::DEPLOYMENTS => Patch::Json(deployment_patch(&object, set)),
                 // A ControllerRevision's `data` is the patch that restores it.
                 _ => Patch::Strategic(set.to_value().at("data").clone()),
             },
         };
-        ctx.ask(call, self.dry_run.how())??;
+        ctx.request(call, self.dry_run.request_options())??;
         if !self.format.is_human() {
             ctx.print(self.format.print(&[object.to_value()])?);
             return Ok(());
         }
-        ctx.say(named.with(format!(" rolled back{}", self.dry_run.suffix())));
+        ctx.println(object_name.with(format!(" rolled back{}", self.dry_run.suffix())));
         Ok(())
     }
 
     /// Returns the revision to roll back to. Models deploymentRevision.
-    fn wanted<'a>(&self, object: &Object, sets: &'a [Object]) -> Result<&'a Object, Error> {
+    fn target_revision<'a>(
+        &self,
+        object: &Object,
+        sets: &'a [Object],
+    ) -> Result<&'a Object, Error> {
         let mut by_number: Vec<&Object> = sets.iter().collect();
         by_number.shared_sort_by_key(|set| std::cmp::Reverse(revisions::number(set)));
         if self.revision != 0 {
@@ -153,9 +160,9 @@ impl Undo {
 
 /// Builds the JSON patch that restores a ReplicaSet's template and annotations on its Deployment.
 /// Models getDeploymentPatch.
-fn patch(object: &Object, set: &Object) -> Value {
+fn deployment_patch(object: &Object, set: &Object) -> Value {
     // Annotations that keep the Deployment's value instead of taking the ReplicaSet's.
-    const KEPT: [&str; 6] = [
+    const PRESERVED_ANNOTATIONS: [&str; 6] = [
         "kubectl.kubernetes.io/last-applied-configuration",
         "deployment.kubernetes.io/revision",
         "deployment.kubernetes.io/revision-history",
@@ -164,13 +171,13 @@ fn patch(object: &Object, set: &Object) -> Value {
         "deprecated.deployment.rollback.to",
     ];
     let mut annotations = orrery_api::Fields::new();
-    for key in KEPT {
+    for key in PRESERVED_ANNOTATIONS {
         if let Some(value) = object.meta().annotation(key) {
             annotations.insert(key, value.into());
         }
     }
     for (key, value) in set.meta().annotations.iter() {
-        if !KEPT.contains(&key.as_str()) {
+        if !PRESERVED_ANNOTATIONS.contains(&key.as_str()) {
             annotations.insert(key.clone(), value.clone().into());
         }
     }

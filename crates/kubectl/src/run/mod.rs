@@ -7,12 +7,12 @@ mod attached;
 use super::command::{Command, Invocation};
 use super::create::generator;
 use super::error::Error;
-use super::flags::{Flag, Flags, Kind};
+use super::flags::{Flag, FlagKind, Flags};
 use super::options::{self, DryRun};
 use super::output;
-use super::script::Env;
+use super::step::CommandEnv;
 use super::task::Task;
-pub use attached::Attached;
+pub use attached::AttachedRun;
 use orrery_api::{Fields, Resource, Value, patch, quote};
 use orrery_manifest as manifest;
 
@@ -28,24 +28,24 @@ pub const COMMAND: Command = Command {
         options::RECORD,
         output::FLAGS,
         &[
-            Flag::text("annotations", "Annotations of the pod.").kind(Kind::Repeated),
+            Flag::text("annotations", "Annotations of the pod.").kind(FlagKind::Repeated),
             Flag::switch("attach", "Wait for the pod and follow what it prints."),
             Flag::text("cascade", "How the pod's dependents are deleted.")
-                .kind(Kind::Optional("background"))
+                .kind(FlagKind::Optional("background"))
                 .default("background"),
             Flag::text("detach-keys", "The key sequence for detaching.").default("ctrl-p,ctrl-q"),
             Flag::switch("force", "Delete at once."),
             Flag::int("grace-period", "-1", "Seconds the pod is given to terminate."),
             Flag::switch("leave-stdin-open", "Keep stdin open after detaching."),
             Flag::text("pod-running-timeout", "How long to wait until the pod runs.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("1m0s"),
             Flag::text("timeout", "How long to wait for the deletion.")
-                .kind(Kind::Duration)
+                .kind(FlagKind::Duration)
                 .default("0s"),
             Flag::switch("wait", "Wait for the deletion."),
             Flag::switch("command", "What follows `--` is a command, not its arguments."),
-            Flag::text("env", "Environment variables of the container.").kind(Kind::Repeated),
+            Flag::text("env", "Environment variables of the container.").kind(FlagKind::Repeated),
             Flag::switch("expose", "Create a service for the pod."),
             Flag::text("image", "The image of its container."),
             Flag::text("image-pull-policy", "When to pull the image."),
@@ -66,9 +66,9 @@ pub const COMMAND: Command = Command {
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let Some((name, words)) = invocation.args.split_first() else {
+    let Some((name, args)) = invocation.args.split_first() else {
         return Err(invocation.usage("NAME is required for run"));
     };
     if flags.text("image").is_empty() {
@@ -91,7 +91,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
              --stdin, or --tty)",
         ));
     }
-    if !is_image(flags.text("image")) {
+    if !is_valid_image(flags.text("image")) {
         let image = quote(flags.text("image"));
         return Err(Error::plain(format!("Invalid image name {image}: invalid reference format")));
     }
@@ -113,13 +113,13 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     if flags.is_on("expose") && port.is_none() {
         return Err(invocation.usage("--port must be set when exposing a service"));
     }
-    let pod = pod(invocation, name, words, port)?;
+    let pod = pod(invocation, name, args, port)?;
     let service = port.filter(|_| flags.is_on("expose")).map(|port| {
         (Resource::SERVICES, service(&pod, name, port, !flags.text("labels").is_empty()))
     });
     let objects = [(Resource::PODS, pod)].into_iter().chain(service).collect();
     if attaches {
-        return Ok(Task::from(Attached::new(flags, env, objects)));
+        return Ok(Task::from(AttachedRun::new(flags, env, objects)));
     }
     generator::create_all(invocation, env, objects, None)
 }
@@ -127,7 +127,7 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
 fn pod(
     invocation: &Invocation,
     name: &str,
-    words: &[String],
+    args: &[String],
     port: Option<i64>,
 ) -> Result<Value, Error> {
     let flags = &invocation.flags;
@@ -138,11 +138,11 @@ fn pod(
     if !flags.text("image-pull-policy").is_empty() {
         container.insert("imagePullPolicy", flags.text("image-pull-policy").into());
     }
-    if !words.is_empty() {
+    if !args.is_empty() {
         let field = if flags.is_on("command") { "command" } else { "args" };
-        container.insert(field, words.iter().map(|word| word.as_str().into()).collect());
+        container.insert(field, args.iter().map(|arg| arg.as_str().into()).collect());
     }
-    let variables = flags.list("env").iter().map(|pair| variable(pair));
+    let variables = flags.list("env").iter().map(|pair| parse_env_var(pair));
     let variables = variables.collect::<Result<Vec<_>, _>>()?;
     if !variables.is_empty() {
         container.insert("env", variables.into());
@@ -161,12 +161,13 @@ fn pod(
     }
     let labels = match flags.text("labels") {
         "" => Value::map([("run", name.into())]),
-        text => pairs(text.split(','), "label")?,
+        text => parse_pairs(text.split(','), "label")?,
     };
     let mut meta = Value::map([("name", name.into()), ("labels", labels)]);
     let annotations = flags.list("annotations");
     if !annotations.is_empty() {
-        *meta.entry("annotations") = pairs(annotations.iter().map(String::as_str), "annotation")?;
+        *meta.entry("annotations") =
+            parse_pairs(annotations.iter().map(String::as_str), "annotation")?;
     }
     let restart = match flags.text("restart") {
         "" => "Always",
@@ -184,11 +185,11 @@ fn pod(
         ("spec", spec),
         ("status", Fields::new().into()),
     ]);
-    overridden(&invocation.flags, Resource::PODS, pod)
+    apply_overrides(&invocation.flags, Resource::PODS, pod)
 }
 
 /// Applies `--overrides` to `object`. Models NewOverrider of kubectl/pkg/cmd/util.
-pub fn overridden(flags: &Flags, resource: Resource, object: Value) -> Result<Value, Error> {
+pub fn apply_overrides(flags: &Flags, resource: Resource, object: Value) -> Result<Value, Error> {
     if !flags.is_given("overrides") {
         return Ok(object);
     }
@@ -207,7 +208,7 @@ pub fn overridden(flags: &Flags, resource: Resource, object: Value) -> Result<Va
 
 /// Returns whether `name` is a valid image reference: an optional host, a lowercase path, and an
 /// optional tag and digest. Models github.com/distribution/reference Parse.
-pub fn is_image(name: &str) -> bool {
+pub fn is_valid_image(name: &str) -> bool {
     let (name, digest) = match name.split_once('@') {
         Some((name, digest)) => (name, Some(digest)),
         None => (name, None),
@@ -227,38 +228,41 @@ pub fn is_image(name: &str) -> bool {
             && !tag.starts_with(['.', '-'])
             && tag.bytes().all(allowed)
     };
-    let is_part = |part: &str| {
-        let ends = |b: Option<u8>| b.is_some_and(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
+    let is_component = |part: &str| {
+        let is_valid_edge =
+            |b: Option<u8>| b.is_some_and(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
         let allowed =
             |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'_' | b'.' | b'-');
-        ends(part.bytes().next()) && ends(part.bytes().last()) && part.bytes().all(allowed)
+        is_valid_edge(part.bytes().next())
+            && is_valid_edge(part.bytes().last())
+            && part.bytes().all(allowed)
     };
     let path = match path.split_once('/') {
         // The first component is a registry host if it has a dot or a port, or is `localhost`.
         Some((host, rest)) if host.contains(['.', ':']) || host == "localhost" => rest,
         _ => path,
     };
-    digest.is_none_or(is_digest) && tag.is_none_or(is_tag) && path.split('/').all(is_part)
+    digest.is_none_or(is_digest) && tag.is_none_or(is_tag) && path.split('/').all(is_component)
 }
 
-fn variable(pair: &str) -> Result<Value, Error> {
+fn parse_env_var(pair: &str) -> Result<Value, Error> {
     let invalid = || Error::plain(format!("invalid env: {pair}"));
     let (name, value) =
         pair.split_once('=').filter(|(name, _)| !name.is_empty()).ok_or_else(invalid)?;
     Ok(Value::map([("name", name.into()), ("value", value.into())]))
 }
 
-fn pairs<'a>(words: impl Iterator<Item = &'a str>, what: &str) -> Result<Value, Error> {
+fn parse_pairs<'a>(specs: impl Iterator<Item = &'a str>, kind: &str) -> Result<Value, Error> {
     let mut fields = Fields::new();
-    for word in words.map(str::trim) {
-        let invalid = || Error::plain(format!("unexpected {what} spec: {word}"));
-        let (key, value) = word.split_once('=').ok_or_else(invalid)?;
+    for spec in specs.map(str::trim) {
+        let invalid = || Error::plain(format!("unexpected {kind} spec: {spec}"));
+        let (key, value) = spec.split_once('=').ok_or_else(invalid)?;
         fields.insert(key, value.into());
     }
     Ok(fields.into())
 }
 
-fn service(pod: &Value, name: &str, port: i64, is_labelled: bool) -> Value {
+fn service(pod: &Value, name: &str, port: i64, has_custom_labels: bool) -> Value {
     let ports = Value::map([
         ("port", Value::Int(port)),
         ("protocol", "TCP".into()),
@@ -267,8 +271,8 @@ fn service(pod: &Value, name: &str, port: i64, is_labelled: bool) -> Value {
     // The Service selects the pod's labels (by default `run=NAME`). Labels from `--labels` are also
     // set on the Service itself.
     let selector = pod.at_path(&["metadata", "labels"]).clone();
-    let mut meta = generator::named(name);
-    if is_labelled {
+    let mut meta = generator::metadata_with_name(name);
+    if has_custom_labels {
         *meta.entry("labels") = selector.clone();
     }
     Value::map([

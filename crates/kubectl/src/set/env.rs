@@ -2,14 +2,14 @@
 //!
 //! Models kubectl/pkg/cmd/set/env.
 
-use super::{ALL, COMMON, Set, begin, matching};
+use super::{ALL, COMMON_FLAGS, SetEdit, matching_containers, start_edit};
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
+use crate::flags::{Flag, FlagKind};
 use crate::options;
 use crate::pairs::{self, Pairs};
 use crate::resources;
-use crate::script::{Ctx, Env, Flow};
+use crate::step::{CommandEnv, Ctx, Flow};
 use crate::task::Task;
 use orrery_api::rpc::Selection;
 use orrery_api::{Key, Object, Resource, Str, Value, base64, quote};
@@ -19,18 +19,18 @@ pub const COMMAND: Command = Command {
     usage: "RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N",
     about: "Change the environment variables of a template",
     flags: &[
-        COMMON[0],
-        COMMON[1],
-        COMMON[2],
-        COMMON[3],
-        COMMON[4],
+        COMMON_FLAGS[0],
+        COMMON_FLAGS[1],
+        COMMON_FLAGS[2],
+        COMMON_FLAGS[3],
+        COMMON_FLAGS[4],
         &[
             ALL,
             options::LOCAL,
             super::CONTAINERS,
-            Flag::text("env", "A variable and its value.").short('e').kind(Kind::Repeated),
+            Flag::text("env", "A variable and its value.").short('e').kind(FlagKind::Repeated),
             Flag::text("from", "A config map or secret, each key of which is a variable."),
-            Flag::text("keys", "With --from, only these keys.").kind(Kind::List),
+            Flag::text("keys", "With --from, only these keys.").kind(FlagKind::List),
             Flag::switch("list", "Show the variables."),
             Flag::text("prefix", "With --from, what comes before the keys."),
             Flag::switch("resolve", "With --list, look up what variables refer to."),
@@ -43,7 +43,7 @@ pub const COMMAND: Command = Command {
 
 /// The options of `set env`: the variables to set, remove or list.
 #[derive(Clone, Debug)]
-pub struct Variables {
+pub struct EnvEdit {
     containers: Str,
     pairs: Pairs,
     overwrite: bool,
@@ -55,25 +55,25 @@ pub struct Variables {
     prefix: Str,
     resolve: bool,
     /// The ConfigMaps and Secrets fetched by `prepare`.
-    known: Vec<Object>,
+    sources: Vec<Object>,
 }
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    let (words, mut pairs) = pairs::split(&invocation.args, "environment").map_err(|_| {
+    let (args, mut pairs) = pairs::split(&invocation.args, "environment").map_err(|_| {
         let all = invocation.args.join(" ");
         Error::plain(format!("all resources must be specified before environment changes: {all}"))
     })?;
-    for given in flags.list("env") {
-        if given != "-" {
-            pairs.push(given.clone());
+    for arg in flags.list("env") {
+        if arg != "-" {
+            pairs.push(arg.clone());
             continue;
         }
         let lines = env.stdin.as_deref().unwrap_or_default().lines().map(str::trim);
         let lines = lines.filter(|line| !line.is_empty() && !line.starts_with('#'));
         pairs.extend(lines.map(str::to_owned));
     }
-    if words.is_empty() && !options::are_described(flags) {
+    if args.is_empty() && !options::has_file_input(flags) {
         let text = "one or more resources must be specified as <resource> <name> or \
                     <resource>/<name>";
         return Err(Error::plain(text));
@@ -81,11 +81,11 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
     let list = flags.is_on("list");
     let from = match flags.text("from") {
         "" => None,
-        from => Some(resources::one(env, from)?),
+        from => Some(resources::resolve_one(env, from)?),
     };
     let parsed = pairs::parse(&pairs, "environment variable")?;
-    parsed.set.iter().try_for_each(|(name, _)| variable_name(name))?;
-    let edit = Variables {
+    parsed.set.iter().try_for_each(|(name, _)| validate_env_name(name))?;
+    let edit = EnvEdit {
         containers: flags.text("containers").into(),
         pairs: parsed,
         overwrite: flags.is_on("overwrite"),
@@ -94,16 +94,16 @@ fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         keys: flags.list("keys").iter().map(Str::from).collect(),
         prefix: flags.text("prefix").into(),
         resolve: flags.is_on("resolve"),
-        known: Vec::new(),
+        sources: Vec::new(),
     };
-    begin(invocation, env, words, Set::Env(edit))
+    start_edit(invocation, env, args, SetEdit::Env(edit))
 }
 
 /// Validates an environment variable name. Models IsEnvVarName.
-pub fn variable_name(name: &str) -> Result<(), Error> {
+pub fn validate_env_name(name: &str) -> Result<(), Error> {
     let allowed = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-    let starts_well = !name.is_empty() && !name.starts_with(|c: char| c.is_ascii_digit());
-    if starts_well && name.chars().all(allowed) {
+    let has_valid_start = !name.is_empty() && !name.starts_with(|c: char| c.is_ascii_digit());
+    if has_valid_start && name.chars().all(allowed) {
         return Ok(());
     }
     Err(Error::plain(format!(
@@ -115,11 +115,11 @@ pub fn variable_name(name: &str) -> Result<(), Error> {
     )))
 }
 
-impl Variables {
+impl EnvEdit {
     /// Fetches the ConfigMaps and Secrets that `--from` or `--list --resolve` needs.
     pub fn prepare(&mut self, ctx: &mut Ctx<'_>, namespace: &str) -> Flow<()> {
         if let Some((resource, key)) = &self.from {
-            self.known = vec![ctx.get(*resource, key)??];
+            self.sources = vec![ctx.get(*resource, key)??];
             if !matches!(*resource, Resource::CONFIGMAPS | Resource::SECRETS) {
                 return Err(Error::plain("unsupported resource specified in --from").into());
             }
@@ -127,7 +127,7 @@ impl Variables {
             for resource in [Resource::CONFIGMAPS, Resource::SECRETS] {
                 let selection =
                     Selection { namespace: namespace.into(), ..Selection::all(resource) };
-                self.known.extend(ctx.list(selection)??.0.iter().cloned());
+                self.sources.extend(ctx.list(selection)??.0.iter().cloned());
             }
         }
         Ok(())
@@ -143,14 +143,14 @@ impl Variables {
         let mut lines = Vec::new();
         let (kind, name) = (resource.info().kind, object.at_path(&["metadata", "name"]).text());
         let mut found = false;
-        lines.extend(self.transfers());
-        for container in matching(spec, &self.containers) {
+        lines.extend(self.renamed_key_warnings());
+        for container in matching_containers(spec, &self.containers) {
             found = true;
             let mut variables = container.at("env").items().to_vec();
-            let plain = self.pairs.set.iter().map(|(key, value)| {
+            let literals = self.pairs.set.iter().map(|(key, value)| {
                 Value::map([("name", key.clone().into()), ("value", value.clone().into())])
             });
-            for new in self.referring().into_iter().chain(plain) {
+            for new in self.imported_variables().into_iter().chain(literals) {
                 let key = Str::from(new.at("name").text());
                 match variables
                     .iter_mut()
@@ -167,14 +167,14 @@ impl Variables {
                     None => variables.push(new),
                 }
             }
-            let goes = |variable: &Value| {
+            let is_removed = |variable: &Value| {
                 self.pairs.removed.iter().any(|key| variable.at("name").text() == key)
             };
-            variables.retain(|variable| !goes(variable));
+            variables.retain(|variable| !is_removed(variable));
             if self.list {
                 let container_name = container.at("name").text();
                 lines.push(format!("# {kind} {name}, container {container_name}"));
-                lines.extend(variables.iter().map(|variable| self.resolved(variable)));
+                lines.extend(variables.iter().map(|variable| self.format_resolved(variable)));
                 continue;
             }
             if variables.is_empty() {
@@ -193,29 +193,29 @@ impl Variables {
     }
 
     /// Returns a warning for each imported key whose variable name differs from the key.
-    fn transfers(&self) -> Vec<String> {
-        let to = |variable: Value| {
+    fn renamed_key_warnings(&self) -> Vec<String> {
+        let warning = |variable: Value| {
             let from = variable.at("valueFrom");
             let (map, secret) = (from.at("configMapKeyRef"), from.at("secretKeyRef"));
             let key = if map.is_null() { secret.at("key") } else { map.at("key") };
             let name = variable.at("name").text();
-            let plain = name.strip_prefix(self.prefix.as_str()).unwrap_or(name);
-            let is_other = key.text() != plain;
-            is_other.then(|| format!("Warning: key {} transferred to {plain}", key.text()))
+            let unprefixed = name.strip_prefix(self.prefix.as_str()).unwrap_or(name);
+            let is_renamed = key.text() != unprefixed;
+            is_renamed.then(|| format!("Warning: key {} transferred to {unprefixed}", key.text()))
         };
-        self.referring().into_iter().filter_map(to).collect()
+        self.imported_variables().into_iter().filter_map(warning).collect()
     }
 
     /// Returns a `valueFrom` variable for each imported key of the `--from` object.
-    fn referring(&self) -> Vec<Value> {
-        let Some(((resource, _), object)) = self.from.as_ref().zip(self.known.first()) else {
+    fn imported_variables(&self) -> Vec<Value> {
+        let Some(((resource, _), object)) = self.from.as_ref().zip(self.sources.first()) else {
             return Vec::new();
         };
         let field = if *resource == Resource::SECRETS { "secretKeyRef" } else { "configMapKeyRef" };
         let data = object.to_value().at("data").clone();
         let keys = data.as_map().into_iter().flat_map(|map| map.iter()).map(|(key, _)| key);
-        let is_meant = |key: &&Str| self.keys.is_empty() || self.keys.contains(key);
-        let one = |key: &Str| {
+        let is_selected = |key: &&Str| self.keys.is_empty() || self.keys.contains(key);
+        let to_variable = |key: &Str| {
             let name =
                 |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_uppercase() } else { '_' };
             let name = self.prefix.chars().chain(key.chars().map(name)).collect::<String>();
@@ -223,19 +223,19 @@ impl Variables {
                 Value::map([("key", key.clone().into()), ("name", object.name().into())]);
             Value::map([("name", name.into()), ("valueFrom", Value::map([(field, reference)]))])
         };
-        keys.filter(is_meant).map(one).collect()
+        keys.filter(is_selected).map(to_variable).collect()
     }
 
     /// Formats a variable for `--list`, resolving its reference if `--resolve` is set.
-    fn resolved(&self, variable: &Value) -> String {
+    fn format_resolved(&self, variable: &Value) -> String {
         let from = variable.at("valueFrom");
         for (field, resource) in
             [("configMapKeyRef", Resource::CONFIGMAPS), ("secretKeyRef", Resource::SECRETS)]
         {
             let (name, key) = (from.at_path(&[field, "name"]), from.at_path(&[field, "key"]));
-            let is_meant =
+            let is_source =
                 |object: &&Object| object.resource() == resource && object.name() == name.text();
-            if let Some(object) = self.known.iter().find(is_meant).filter(|_| self.resolve) {
+            if let Some(object) = self.sources.iter().find(is_source).filter(|_| self.resolve) {
                 let value = object.to_value().at_path(&["data", key.text()]).text().to_owned();
                 let value = match resource {
                     Resource::SECRETS => base64::decode(&value).unwrap_or_default(),
@@ -245,14 +245,14 @@ impl Variables {
                 return format!("{}={value}", variable.at("name").text());
             }
         }
-        listed(variable)
+        format_variable(variable)
     }
 }
 
 /// Formats a variable for `--list` without resolving references.
-fn listed(variable: &Value) -> String {
+fn format_variable(variable: &Value) -> String {
     let (name, from) = (variable.at("name").text(), variable.at("valueFrom"));
-    let of = |source: &Value, kind: &str| {
+    let format_key_ref = |source: &Value, kind: &str| {
         let (object, key) = (source.at("name").text(), source.at("key").text());
         format!("# {name} from {kind} {object}, key {key}")
     };
@@ -267,13 +267,13 @@ fn listed(variable: &Value) -> String {
                     "" => String::new(),
                     container => format!("{container}/"),
                 };
-                let what = resource.at("resource").text();
-                return format!("# {name} from resource field {container}{what}");
+                let resource_name = resource.at("resource").text();
+                return format!("# {name} from resource field {container}{resource_name}");
             }
             let path = from.at_path(&["fieldRef", "fieldPath"]).text();
             format!("# {name} from field path {path}")
         }
-        (Value::Null, secret) => of(secret, "secret"),
-        (map, _) => of(map, "configmap"),
+        (Value::Null, secret) => format_key_ref(secret, "secret"),
+        (map, _) => format_key_ref(map, "configmap"),
     }
 }

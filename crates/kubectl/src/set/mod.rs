@@ -7,15 +7,15 @@
 pub mod env;
 pub mod subject;
 
-use super::change::{Change, Edit, Edited};
+use super::change::{Change, Edit, EditResult};
 use super::command::{Command, Invocation};
 use super::error::Error;
-use super::flags::{Flag, Tables};
+use super::flags::{Flag, FlagTables};
 use super::options::{self, DryRun};
 use super::output::{self, Format};
 use super::pairs;
-use super::resources::{self, Finding};
-use super::script::{Ctx, Env, Flow};
+use super::resources::{self, FindOptions};
+use super::step::{CommandEnv, Ctx, Flow};
 use super::task::Task;
 use orrery_api::labels::{Operator, Requirement, Selector};
 use orrery_api::rpc::Patch;
@@ -28,11 +28,11 @@ pub const IMAGE: Command = Command {
             CONTAINER_NAME_N=CONTAINER_IMAGE_N",
     about: "Change the images of a template",
     flags: &[
-        COMMON[0],
-        COMMON[1],
-        COMMON[2],
-        COMMON[3],
-        COMMON[4],
+        COMMON_FLAGS[0],
+        COMMON_FLAGS[1],
+        COMMON_FLAGS[2],
+        COMMON_FLAGS[3],
+        COMMON_FLAGS[4],
         options::RECORD,
         &[ALL, options::LOCAL],
     ],
@@ -45,11 +45,11 @@ pub const RESOURCES: Command = Command {
     usage: "(-f FILENAME | TYPE NAME)  ([--limits=LIMITS & --requests=REQUESTS]",
     about: "Change the resource requests and limits of a template",
     flags: &[
-        COMMON[0],
-        COMMON[1],
-        COMMON[2],
-        COMMON[3],
-        COMMON[4],
+        COMMON_FLAGS[0],
+        COMMON_FLAGS[1],
+        COMMON_FLAGS[2],
+        COMMON_FLAGS[3],
+        COMMON_FLAGS[4],
         options::RECORD,
         &[
             ALL,
@@ -60,16 +60,16 @@ pub const RESOURCES: Command = Command {
         ],
     ],
     required: &[],
-    start: amounts,
+    start: start_resources,
 };
 
 pub const SERVICE_ACCOUNT: Command = Command {
     path: "set serviceaccount",
     usage: "(-f FILENAME | TYPE NAME) SERVICE_ACCOUNT",
     about: "Change the service account of a template",
-    flags: UNSELECTED,
+    flags: FLAGS_WITHOUT_SELECTOR,
     required: &[],
-    start: account,
+    start: start_service_account,
 };
 
 pub const SELECTOR: Command = Command {
@@ -78,10 +78,10 @@ pub const SELECTOR: Command = Command {
     about: "Change the selector of a service",
     flags: &[
         options::FILES_RECURSIVE,
-        UNSELECTED[1],
-        UNSELECTED[2],
-        UNSELECTED[3],
-        UNSELECTED[4],
+        FLAGS_WITHOUT_SELECTOR[1],
+        FLAGS_WITHOUT_SELECTOR[2],
+        FLAGS_WITHOUT_SELECTOR[3],
+        FLAGS_WITHOUT_SELECTOR[4],
         &[
             ALL,
             options::LOCAL,
@@ -92,17 +92,17 @@ pub const SELECTOR: Command = Command {
     start: selector,
 };
 
-const COMMON: Tables = &[
+const COMMON_FLAGS: FlagTables = &[
     options::FILES,
     options::SELECTOR,
     options::DRY_RUN,
     &[options::field_manager("kubectl-set")],
     output::FLAGS,
 ];
-const UNSELECTED: Tables = &[
+const FLAGS_WITHOUT_SELECTOR: FlagTables = &[
     options::FILES,
     options::DRY_RUN,
-    COMMON[3],
+    COMMON_FLAGS[3],
     output::FLAGS,
     options::RECORD,
     &[ALL, options::LOCAL],
@@ -113,15 +113,15 @@ const CONTAINERS: Flag =
 
 /// The edit that a `kubectl set` subcommand makes.
 #[derive(Clone, Debug)]
-pub enum Set {
+pub enum SetEdit {
     /// Pairs of container name and image.
     Image(Vec<(Str, Str)>),
     /// Environment variable changes for the matching containers.
-    Env(env::Variables),
+    Env(env::EnvEdit),
     /// A container name pattern, and the limits and requests to merge.
     Resources(Str, Value),
     /// The service account name.
-    Account(Str),
+    ServiceAccount(Str),
     /// A Service selector: the match labels, and the formatted match expressions, which Services
     /// reject.
     Selector(Value, Str),
@@ -129,39 +129,44 @@ pub enum Set {
     Subjects(Vec<Value>),
 }
 
-fn begin(invocation: &Invocation, env: &Env, words: Vec<String>, edit: Set) -> Result<Task, Error> {
+fn start_edit(
+    invocation: &Invocation,
+    env: &CommandEnv,
+    args: Vec<String>,
+    edit: SetEdit,
+) -> Result<Task, Error> {
     let flags = &invocation.flags;
     let dry_run = DryRun::of(flags)?;
     let format = Format::of(flags, output::OPERATION_FORMATS)?;
-    let cause = invocation.cause();
-    let invocation = Invocation { args: words, ..invocation.clone() };
+    let cause = invocation.change_cause();
+    let invocation = Invocation { args, ..invocation.clone() };
     let is_local = options::is_local(flags)?;
-    let finding = Finding { all: flags.is_on("all"), is_local, ..Finding::default() };
-    let targets = resources::find(&invocation, env, finding)?;
+    let find_options = FindOptions { all: flags.is_on("all"), is_local, ..FindOptions::default() };
+    let targets = resources::find(&invocation, env, find_options)?;
     Ok(Change::new(targets, Edit::Set(edit), format, dry_run)
         .locally(is_local)
         .caused_by(cause)
         .task())
 }
 
-fn image(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let (words, pairs) = pairs::split(&invocation.args, "image")?;
-    if words.is_empty() && !options::are_described(&invocation.flags) {
-        return Err(Error::plain(resources::NOTHING_GIVEN));
+fn image(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let (args, pairs) = pairs::split(&invocation.args, "image")?;
+    if args.is_empty() && !options::has_file_input(&invocation.flags) {
+        return Err(Error::plain(resources::NO_RESOURCES_MESSAGE));
     }
     let images = pairs::parse(&pairs, "image")?.set;
-    begin(invocation, env, words, Set::Image(images))
+    start_edit(invocation, env, args, SetEdit::Image(images))
 }
 
-fn amounts(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start_resources(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    if invocation.args.is_empty() && !options::are_described(flags) {
-        return Err(Error::plain(resources::NOTHING_GIVEN));
+    if invocation.args.is_empty() && !options::has_file_input(flags) {
+        return Err(Error::plain(resources::NO_RESOURCES_MESSAGE));
     }
     let mut change = Fields::new();
     for (flag, field) in [("limits", "limits"), ("requests", "requests")] {
         if flags.is_given(flag) {
-            change.insert(field, quantities(flags.text(flag))?);
+            change.insert(field, parse_resource_list(flags.text(flag))?);
         }
     }
     if change.is_empty() {
@@ -171,12 +176,12 @@ fn amounts(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         ));
     }
     let containers = flags.text("containers").into();
-    let edit = Set::Resources(containers, change.into());
-    begin(invocation, env, invocation.args.clone(), edit)
+    let edit = SetEdit::Resources(containers, change.into());
+    start_edit(invocation, env, invocation.args.clone(), edit)
 }
 
 /// Parses a resource list such as `cpu=1,memory=1Gi`.
-fn quantities(text: &str) -> Result<Value, Error> {
+fn parse_resource_list(text: &str) -> Result<Value, Error> {
     let mut fields = Fields::new();
     for part in text.split(',') {
         let Some((name, amount)) = part.split_once('=') else {
@@ -195,15 +200,15 @@ fn quantities(text: &str) -> Result<Value, Error> {
     Ok(fields.into())
 }
 
-fn account(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let Some((name, words)) = invocation.args.split_last() else {
+fn start_service_account(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let Some((name, args)) = invocation.args.split_last() else {
         return Err(Error::plain("serviceaccount is required"));
     };
-    begin(invocation, env, words.to_vec(), Set::Account(name.as_str().into()))
+    start_edit(invocation, env, args.to_vec(), SetEdit::ServiceAccount(name.as_str().into()))
 }
 
-fn selector(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
-    let Some((text, words)) = invocation.args.split_last() else {
+fn selector(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
+    let Some((text, args)) = invocation.args.split_last() else {
         return Err(Error::plain("one selector is required"));
     };
     let selector = Selector::parse(text).map_err(|error| {
@@ -222,12 +227,12 @@ fn selector(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
             Operator::Exists => "Exists",
             Operator::DoesNotExist => "DoesNotExist",
             Operator::NotEquals | Operator::GreaterThan | Operator::LessThan => {
-                let sign = match operator {
+                let symbol = match operator {
                     Operator::NotEquals => "!=",
                     Operator::GreaterThan => "gt",
                     _ => "lt",
                 };
-                let text = format!("{} is not a valid label selector operator", quote(sign));
+                let text = format!("{} is not a valid label selector operator", quote(symbol));
                 return Err(Error::plain(text));
             }
         };
@@ -235,10 +240,10 @@ fn selector(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
         expressions.push(format!("{{{key} {kind} [{}]}}", values.join(" ")));
     }
     let expressions = expressions.join(" ").into();
-    begin(invocation, env, words.to_vec(), Set::Selector(map.into(), expressions))
+    start_edit(invocation, env, args.to_vec(), SetEdit::Selector(map.into(), expressions))
 }
 
-impl Set {
+impl SetEdit {
     /// Fetches the objects that the edit depends on.
     pub fn prepare(&mut self, ctx: &mut Ctx<'_>, namespace: &str) -> Flow<()> {
         match self {
@@ -248,7 +253,7 @@ impl Set {
     }
 
     /// Computes the patch for one object.
-    pub fn edit(&self, resource: Resource, before: &Value) -> Result<Edited, Error> {
+    pub fn edit(&self, resource: Resource, before: &Value) -> Result<EditResult, Error> {
         match self {
             Self::Selector(map, expressions) => {
                 return set_selector(resource, before, (map, expressions));
@@ -256,11 +261,11 @@ impl Set {
             Self::Subjects(added) => return subject::edit(resource, before, added),
             _ => {}
         }
-        let path = spec_path(resource).ok_or_else(|| {
+        let path = pod_spec_path(resource).ok_or_else(|| {
             let info = resource.info();
             Error::plain(format!(
                 "{} the object is not a pod or does not have a pod template: *{}.{}",
-                named(resource, before),
+                object_name(resource, before),
                 info.version,
                 info.kind
             ))
@@ -279,7 +284,7 @@ impl Set {
             }
             Self::Resources(pattern, change) => {
                 let mut found = false;
-                for container in matching(spec, pattern) {
+                for container in matching_containers(spec, pattern) {
                     let resources = container.entry("resources");
                     *resources = patch::apply_merge(resources, change);
                     found = true;
@@ -290,7 +295,7 @@ impl Set {
                 }
                 "resource requirements updated"
             }
-            Self::Account(name) => {
+            Self::ServiceAccount(name) => {
                 *spec.entry("serviceAccountName") = name.clone().into();
                 "serviceaccount updated"
             }
@@ -300,20 +305,20 @@ impl Set {
             .map_err(|error| Error::plain(error.to_string()))?;
         // `set serviceaccount` sends its patch even if nothing changed.
         let is_same = change.as_map().is_none_or(Fields::is_empty);
-        if is_same && !matches!(self, Self::Account(_)) {
-            return Ok(Edited { lines, errors, ..Edited::default() });
+        if is_same && !matches!(self, Self::ServiceAccount(_)) {
+            return Ok(EditResult { lines, errors, ..EditResult::default() });
         }
         let patch = Some(Patch::Strategic(change));
-        Ok(Edited { patch, verb: verb.to_owned(), lines, errors, ..Edited::default() })
+        Ok(EditResult { patch, verb: verb.to_owned(), lines, errors, ..EditResult::default() })
     }
 
     /// Returns the prefix for the server's error when the patch fails.
-    pub fn failure(&self) -> &'static str {
+    pub fn error_prefix(&self) -> &'static str {
         match self {
             Self::Image(_) => "failed to patch image update to pod template: ",
             Self::Env(_) => "failed to patch env update to pod template: ",
             Self::Resources(..) => "failed to patch resources update to pod template ",
-            Self::Account(_) => "failed to patch ServiceAccountName ",
+            Self::ServiceAccount(_) => "failed to patch ServiceAccountName ",
             Self::Subjects(_) => "failed to patch subjects to rolebinding: ",
             Self::Selector(..) => "",
         }
@@ -321,7 +326,7 @@ impl Set {
 }
 
 /// Returns `plural/name`, as errors refer to an object.
-fn named(resource: Resource, object: &Value) -> String {
+fn object_name(resource: Resource, object: &Value) -> String {
     format!("{}/{}", resource.info().plural, object.at_path(&["metadata", "name"]).text())
 }
 
@@ -329,7 +334,7 @@ fn set_selector(
     resource: Resource,
     before: &Value,
     (map, expressions): (&Value, &str),
-) -> Result<Edited, Error> {
+) -> Result<EditResult, Error> {
     if resource != Resource::SERVICES {
         return Err(Error::plain("setting a selector is only supported for Services"));
     }
@@ -340,11 +345,11 @@ fn set_selector(
     let mut after = before.clone();
     *after.entry_path(&["spec", "selector"]) = map.clone();
     let patch = Some(Patch::Merge(patch::create_merge(before, &after)));
-    Ok(Edited { patch, verb: "selector updated".to_owned(), ..Edited::default() })
+    Ok(EditResult { patch, verb: "selector updated".to_owned(), ..EditResult::default() })
 }
 
 /// Returns the path of the pod spec, or `None` if the kind has none.
-fn spec_path(resource: Resource) -> Option<&'static [&'static str]> {
+fn pod_spec_path(resource: Resource) -> Option<&'static [&'static str]> {
     match resource.info().kind {
         "Pod" => Some(&["spec"]),
         "CronJob" => Some(&["spec", "jobTemplate", "spec", "template", "spec"]),
@@ -383,15 +388,18 @@ fn set_images(spec: &mut Value, images: &[(Str, Str)]) -> Vec<Error> {
 }
 
 /// Returns the containers whose names match a glob, init containers last.
-fn matching<'a>(spec: &'a mut Value, pattern: &'a str) -> impl Iterator<Item = &'a mut Value> {
-    let (mut plain, mut first) = (None, None);
+fn matching_containers<'a>(
+    spec: &'a mut Value,
+    pattern: &'a str,
+) -> impl Iterator<Item = &'a mut Value> {
+    let (mut regular, mut init) = (None, None);
     for (field, value) in spec.make_map().iter_mut() {
         match (field.as_str(), value) {
-            ("containers", value) => plain = Some(value.make_list()),
-            ("initContainers", value) => first = Some(value.make_list()),
+            ("containers", value) => regular = Some(value.make_list()),
+            ("initContainers", value) => init = Some(value.make_list()),
             _ => {}
         }
     }
-    let containers = plain.into_iter().chain(first).flat_map(|list| list.iter_mut());
+    let containers = regular.into_iter().chain(init).flat_map(|list| list.iter_mut());
     containers.filter(move |container| glob::matches(pattern, container.at("name").text()))
 }

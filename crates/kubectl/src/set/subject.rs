@@ -2,14 +2,14 @@
 //!
 //! Models kubectl/pkg/cmd/set/set_subject.go.
 
-use super::{ALL, COMMON, Set, begin, named};
-use crate::change::Edited;
+use super::{ALL, COMMON_FLAGS, SetEdit, object_name, start_edit};
+use crate::change::EditResult;
 use crate::command::{Command, Invocation};
 use crate::error::Error;
-use crate::flags::{Flag, Kind};
+use crate::flags::{Flag, FlagKind};
 use crate::options;
 use crate::resources;
-use crate::script::Env;
+use crate::step::CommandEnv;
 use crate::subjects;
 use crate::task::Task;
 use orrery_api::rpc::Patch;
@@ -21,43 +21,43 @@ pub const COMMAND: Command = Command {
             [--serviceaccount=namespace:serviceaccountname] [--dry-run=server|client|none]",
     about: "Update the user, group, or service account in a role binding or cluster role binding",
     flags: &[
-        COMMON[0],
-        COMMON[1],
-        COMMON[2],
-        COMMON[3],
-        COMMON[4],
+        COMMON_FLAGS[0],
+        COMMON_FLAGS[1],
+        COMMON_FLAGS[2],
+        COMMON_FLAGS[3],
+        COMMON_FLAGS[4],
         &[
             ALL,
             options::LOCAL,
-            Flag::text("user", "Users to bind to the role.").kind(Kind::List),
-            Flag::text("group", "Groups to bind to the role.").kind(Kind::List),
+            Flag::text("user", "Users to bind to the role.").kind(FlagKind::List),
+            Flag::text("group", "Groups to bind to the role.").kind(FlagKind::List),
             Flag::text("serviceaccount", "Service accounts to bind, as namespace:name.")
-                .kind(Kind::List),
+                .kind(FlagKind::List),
         ],
     ],
     required: &[],
     start,
 };
 
-fn start(invocation: &Invocation, env: &Env) -> Result<Task, Error> {
+fn start(invocation: &Invocation, env: &CommandEnv) -> Result<Task, Error> {
     let flags = &invocation.flags;
-    if invocation.args.is_empty() && !options::are_described(flags) {
-        return Err(Error::plain(resources::NOTHING_GIVEN));
+    if invocation.args.is_empty() && !options::has_file_input(flags) {
+        return Err(Error::plain(resources::NO_RESOURCES_MESSAGE));
     }
-    let subjects = subjects::named(flags, &env.globals.namespace)?;
+    let subjects = subjects::from_flags(flags, &env.globals.namespace)?;
     if subjects.is_empty() {
         let text = "you must specify at least one value of user, group or serviceaccount";
         return Err(Error::plain(text));
     }
-    begin(invocation, env, invocation.args.clone(), Set::Subjects(subjects))
+    start_edit(invocation, env, invocation.args.clone(), SetEdit::Subjects(subjects))
 }
 
 /// Computes the patch that appends the subjects in `added` that the binding lacks.
-pub fn edit(resource: Resource, before: &Value, added: &[Value]) -> Result<Edited, Error> {
+pub fn edit(resource: Resource, before: &Value, added: &[Value]) -> Result<EditResult, Error> {
     if !matches!(resource.info().kind, "RoleBinding" | "ClusterRoleBinding") {
         return Err(Error::plain(format!(
             "{} setting subjects is only supported for RoleBinding/ClusterRoleBinding",
-            named(resource, before)
+            object_name(resource, before)
         )));
     }
     let mut subjects = before.at("subjects").items().to_vec();
@@ -68,10 +68,10 @@ pub fn edit(resource: Resource, before: &Value, added: &[Value]) -> Result<Edite
         }
     }
     if subjects.len() == len {
-        return Ok(Edited::default());
+        return Ok(EditResult::default());
     }
     let mut after = before.clone();
     *after.entry("subjects") = subjects.into();
     let patch = Some(Patch::Merge(patch::create_merge(before, &after)));
-    Ok(Edited { patch, verb: "subjects updated".to_owned(), ..Edited::default() })
+    Ok(EditResult { patch, verb: "subjects updated".to_owned(), ..EditResult::default() })
 }

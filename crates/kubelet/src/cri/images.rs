@@ -56,12 +56,12 @@ impl ImageStore {
             layers.filter(|layer| is_missing(&layer.digest)).map(|layer| layer.bytes).sum();
         let transfer = missing.saturating_mul(1_000_000) / bytes_per_second.max(1);
         // A refused pull makes only some of the requests, and a failed DNS lookup makes none.
-        let asks = match &result {
+        let request_time = match &result {
             Ok(_) => latency,
-            Err(_) if registry::is_unknown(&reference.domain) => latency / 20,
+            Err(_) if registry::is_unresolvable(&reference.domain) => latency / 20,
             Err(_) => latency / 2,
         };
-        Pull { takes: asks + Duration::from_micros(transfer), result }
+        Pull { takes: request_time + Duration::from_micros(transfer), result }
     }
 
     /// Stores a pulled image.
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn a_failing_pull_takes_half_the_time_of_asking() {
+    fn a_refused_pull_takes_half_the_latency() {
         let store = ImageStore::default();
         let reference = Reference::parse("ngnix").unwrap();
         let pull = store.plan(&reference, Duration::from_millis(500), 1);

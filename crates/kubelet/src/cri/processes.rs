@@ -13,12 +13,12 @@ use orrery_sim::{Duration, Fingerprint, Time, VecMap};
 const LOGS_MAX: usize = 16;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum State {
-    Runs,
+enum ProcessState {
+    Running,
     /// The process has been signaled to stop.
-    Ends,
+    Stopping,
     /// The process will run as soon as its container starts.
-    Waits,
+    AwaitingStart,
 }
 
 /// The failure of a process shortly after its start.
@@ -35,8 +35,8 @@ pub struct Failure {
 /// The external processes, by manifest name.
 #[derive(Clone, Default, Debug)]
 pub struct Processes {
-    all: VecMap<Str, State>,
-    asked: Vec<(Str, bool)>,
+    all: VecMap<Str, ProcessState>,
+    requests: Vec<(Str, bool)>,
     /// The logs of failed processes, by name and container attempt.
     logs: VecMap<(Str, u32), Arc<Failure>>,
 }
@@ -47,9 +47,9 @@ impl Processes {
     pub fn set(&mut self, name: &Str, runs: bool) -> bool {
         let before = self.all.get(name).copied();
         match (runs, before) {
-            (true, _) => _ = self.all.insert(name.clone(), State::Runs),
-            (false, Some(State::Ends | State::Waits)) => {
-                self.all.insert(name.clone(), State::Waits);
+            (true, _) => _ = self.all.insert(name.clone(), ProcessState::Running),
+            (false, Some(ProcessState::Stopping | ProcessState::AwaitingStart)) => {
+                self.all.insert(name.clone(), ProcessState::AwaitingStart);
                 return true;
             }
             (false, _) => _ = self.all.remove(name),
@@ -59,45 +59,57 @@ impl Processes {
 
     /// Returns whether a process is running.
     pub fn runs(&self, name: &str) -> bool {
-        self.all.get(name) == Some(&State::Runs)
+        self.all.get(name) == Some(&ProcessState::Running)
     }
 
     /// Returns whether a process will run as soon as its container starts.
     pub fn waits(&self, name: &str) -> bool {
-        matches!(self.all.get(name), Some(State::Ends | State::Waits))
+        matches!(self.all.get(name), Some(ProcessState::Stopping | ProcessState::AwaitingStart))
     }
 
     /// Registers the process of a new manifest, unless it is already known.
     pub fn expect(&mut self, name: &Str) {
-        self.all.entry(name.clone()).or_insert(State::Waits);
+        self.all.entry(name.clone()).or_insert(ProcessState::AwaitingStart);
     }
 
     /// Marks a process as exiting on its own, to run again when its container restarts.
     pub fn wait(&mut self, name: &Str) {
-        self.all.insert(name.clone(), State::Waits);
+        self.all.insert(name.clone(), ProcessState::AwaitingStart);
     }
 
     /// Requests the start of a process whose container has started.
     pub fn begin(&mut self, name: &Str) {
-        self.asked.push((name.clone(), true));
+        self.requests.push((name.clone(), true));
     }
 
     /// Requests that a running process stop.
     pub fn end(&mut self, name: &Str) {
         if self.runs(name) {
-            self.all.insert(name.clone(), State::Ends);
-            self.asked.push((name.clone(), false));
+            self.all.insert(name.clone(), ProcessState::Stopping);
+            self.requests.push((name.clone(), false));
         }
     }
 
     /// Takes the pending requests to start (`true`) or stop processes.
+    pub fn take_process_requests(&mut self) -> Vec<(Str, bool)> {
+        std::mem::take(&mut self.requests)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `take_process_requests`")]
     pub fn take_asked(&mut self) -> Vec<(Str, bool)> {
-        std::mem::take(&mut self.asked)
+        self.take_process_requests()
     }
 
     /// Returns whether there are pending requests.
+    pub fn has_process_requests(&self) -> bool {
+        !self.requests.is_empty()
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `has_process_requests`")]
     pub fn has_asked(&self) -> bool {
-        !self.asked.is_empty()
+        self.has_process_requests()
     }
 
     /// Stores the failure of one container attempt.
@@ -116,7 +128,7 @@ impl Processes {
     /// Forgets all processes and requests, as after a power loss.
     pub fn clear(&mut self) {
         self.all.clear();
-        self.asked.clear();
+        self.requests.clear();
     }
 }
 

@@ -6,7 +6,7 @@
 use super::Reference;
 use std::fmt::Write as _;
 
-use super::catalog::{self, ALPINE_KILOBYTES, DEBIAN_KILOBYTES, Known};
+use super::catalog::{self, ALPINE_KILOBYTES, CatalogEntry, DEBIAN_KILOBYTES};
 use orrery_api::Str;
 use orrery_sim::Fingerprint;
 
@@ -44,23 +44,23 @@ impl std::error::Error for PullError {}
 
 /// Resolves an image reference against its registry.
 pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
-    let known = Known::find(reference);
+    let entry = CatalogEntry::find(reference);
     if let Some(name) = reference.official() {
         if !catalog::is_official(name) {
             return Err(access_denied(reference));
         }
-        if reference.tag.as_deref().is_some_and(|tag| !catalog::has_tag(known, tag)) {
+        if reference.tag.as_deref().is_some_and(|tag| !catalog::has_tag(entry, tag)) {
             return Err(not_found(reference));
         }
-    } else if reference.tag.as_deref().is_some_and(|tag| catalog::lacks(known, tag))
-        || known.is_none() && reference.repository().starts_with("registry.k8s.io/kube-")
+    } else if reference.tag.as_deref().is_some_and(|tag| catalog::lacks_version(entry, tag))
+        || entry.is_none() && reference.repository().starts_with("registry.k8s.io/kube-")
     {
         return Err(not_found(reference));
     }
-    if is_unknown(&reference.domain) {
+    if is_unresolvable(&reference.domain) {
         return Err(no_such_host(reference));
     }
-    Ok(describe(reference, known))
+    Ok(build_image(reference, entry))
 }
 
 impl Image {
@@ -74,17 +74,17 @@ impl Image {
 pub fn digest_text(seed: u64) -> String {
     let mut hash = Fingerprint::resume(seed);
     let mut text = String::from("sha256:");
-    for word in 0..4 {
-        hash.u64(word);
+    for chunk in 0..4 {
+        hash.u64(chunk);
         write!(text, "{:016x}", hash.finish()).expect("writing to a string cannot fail");
     }
     text
 }
 
-fn describe(reference: &Reference, known: Option<&Known>) -> Image {
+fn build_image(reference: &Reference, entry: Option<&CatalogEntry>) -> Image {
     let tag = reference.tag.as_deref().unwrap_or_default();
     let is_alpine = tag.contains("alpine");
-    let total = total_kilobytes(reference, known, is_alpine);
+    let total = total_kilobytes(reference, entry, is_alpine);
     // Small images have no base layer.
     let (base, base_size) = match is_alpine {
         true => ("alpine", ALPINE_KILOBYTES),
@@ -95,16 +95,16 @@ fn describe(reference: &Reference, known: Option<&Known>) -> Image {
     // The last digits of the size vary by tag, as real sizes do.
     let bytes = total * 1000 + digest % 1000;
     let base_bytes = u64::from(base_size) * 1000;
-    let own = Layer { digest, bytes: bytes.saturating_sub(base_bytes) };
+    let top = Layer { digest, bytes: bytes.saturating_sub(base_bytes) };
     let base = Layer { digest: Fingerprint::of_str(base), bytes: base_bytes.min(bytes) };
-    let layers = if base.bytes == 0 { vec![own] } else { vec![base, own] };
+    let layers = if base.bytes == 0 { vec![top] } else { vec![base, top] };
     Image { digest, layers }
 }
 
-fn total_kilobytes(reference: &Reference, known: Option<&Known>, is_alpine: bool) -> u64 {
-    match known {
-        Some(known) if is_alpine && known.alpine_kilobytes != 0 => known.alpine_kilobytes.into(),
-        Some(known) => known.kilobytes.into(),
+fn total_kilobytes(reference: &Reference, entry: Option<&CatalogEntry>, is_alpine: bool) -> u64 {
+    match entry {
+        Some(entry) if is_alpine && entry.alpine_kilobytes != 0 => entry.alpine_kilobytes.into(),
+        Some(entry) => entry.kilobytes.into(),
         // Most application images are between 20 and 200 MB.
         None => 20_000 + Fingerprint::of_str(&reference.repository()) % 180_001,
     }
@@ -112,7 +112,7 @@ fn total_kilobytes(reference: &Reference, known: Option<&Known>, is_alpine: bool
 
 /// Returns whether a host name fails to resolve. Models public DNS, which reserves these domains
 /// for examples.
-pub(super) fn is_unknown(host: &str) -> bool {
+pub(super) fn is_unresolvable(host: &str) -> bool {
     let host = host.split(':').next().unwrap_or_default();
     [".example.com", ".example.net", ".example.org", ".example", ".invalid", ".test"]
         .iter()
@@ -143,14 +143,14 @@ fn access_denied(reference: &Reference) -> PullError {
 
 fn not_found(reference: &Reference) -> PullError {
     let full = reference.full();
-    let PullError(why) = unresolved(reference, &format!("{full}: not found"));
-    PullError(format!("rpc error: code = NotFound desc = {why}").into())
+    let PullError(reason) = unresolved(reference, &format!("{full}: not found"));
+    PullError(format!("rpc error: code = NotFound desc = {reason}").into())
 }
 
-fn unresolved(reference: &Reference, why: &str) -> PullError {
+fn unresolved(reference: &Reference, reason: &str) -> PullError {
     let full = reference.full();
     let text =
-        format!("failed to pull and unpack image \"{full}\": failed to resolve image: {why}");
+        format!("failed to pull and unpack image \"{full}\": failed to resolve image: {reason}");
     PullError(text.into())
 }
 
@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn misspelt_official_images_are_refused_as_docker_hub_does() {
+    fn misspelled_official_images_fail_as_on_docker_hub() {
         assert_eq!(
             image("ngnix").unwrap_err().0,
             "failed to pull and unpack image \"docker.io/library/ngnix:latest\": failed to resolve \
@@ -177,8 +177,8 @@ mod tests {
              docker.io/library/nginx:1.161: not found"
         );
         assert!(image("example.com/team/app:v1").is_ok());
-        let lost = image("registry.example.com/shop/api:2").unwrap_err().0;
-        assert!(lost.ends_with("lookup registry.example.com on 192.168.1.1:53: no such host"));
+        let error = image("registry.example.com/shop/api:2").unwrap_err().0;
+        assert!(error.ends_with("lookup registry.example.com on 192.168.1.1:53: no such host"));
     }
 
     #[test]

@@ -14,17 +14,17 @@ mod readiness;
 use std::sync::Arc;
 
 pub use self::id::ContainerId;
-use self::network::Network;
+use self::network::PodIpAllocator;
 use super::images::{ImageStore, StoredImage};
 use super::processes::Processes;
-use crate::{Calls, Turn};
+use crate::{Calls, ContainerEvent};
 use orrery_api::types::Uid;
 use orrery_api::{Str, volumes};
 use orrery_sim::{Map, Time};
-use orrery_workload::{Disks, Inside, Program};
+use orrery_workload::{Disks, PodProcesses, Program};
 
 /// The exit code that containerd reports after a reboot for containers lost with the power.
-const LOST: i32 = 255;
+const EXIT_UNKNOWN: i32 = 255;
 /// The exit code of a container that could not be started.
 pub const NOT_STARTED: i32 = 128;
 /// The exit code after SIGKILL.
@@ -38,7 +38,7 @@ pub struct Runtime {
     /// The contents of the pods' volumes.
     pub disks: Disks,
     pods: Map<Uid, Arc<PodRuntime>>,
-    network: Network,
+    network: PodIpAllocator,
     network_ready_at: Option<Time>,
     /// The CNI configuration.
     pub plugins: Plugins,
@@ -60,7 +60,7 @@ pub struct Runtime {
     /// The outbound network calls of the pods' programs.
     pub calls: Calls,
     /// Container start and exit events that have not been taken yet.
-    pub turns: Vec<Turn<Uid>>,
+    pub turns: Vec<ContainerEvent<Uid>>,
 }
 
 /// The state of a machine's CNI configuration.
@@ -83,11 +83,11 @@ pub struct PodRuntime {
     /// All container instances, including exited ones, in creation order.
     containers: Vec<Container>,
     /// The interpreter of the containers' programs, created on demand.
-    inside: Option<Arc<Inside>>,
+    inside: Option<Arc<PodProcesses>>,
     /// The time of the interpreter's next relevant event.
-    foreseen: Option<Time>,
+    next_event: Option<Time>,
     /// True if the pod mounts a disk that other pods can see.
-    shares: bool,
+    has_shared_disks: bool,
 }
 
 /// A pod sandbox, which holds the pod's IP address.
@@ -165,7 +165,7 @@ impl Runtime {
             images: ImageStore::default(),
             disks: Disks::default(),
             pods: Map::new(),
-            network: Network::new(prefix),
+            network: PodIpAllocator::new(prefix),
             network_ready_at: None,
             plugins: Plugins::Work,
             stopped_at: None,
@@ -208,10 +208,10 @@ impl Runtime {
         let id = ContainerId::new(pod, "", attempt);
         let octet = match on_host {
             true => None,
-            false => Some(self.connect().map_err(|why| {
+            false => Some(self.allocate_ip().map_err(|error| {
                 format!(
                     "rpc error: code = Unknown desc = failed to setup network for sandbox \"{id}\": \
-                     plugin {why}"
+                     plugin {error}"
                 )
             })?),
         };
@@ -220,10 +220,10 @@ impl Runtime {
     }
 
     /// Allocates the last octet of a sandbox's IP, or returns the CNI plugin's error.
-    fn connect(&mut self) -> Result<u8, String> {
+    fn allocate_ip(&mut self) -> Result<u8, String> {
         match &self.plugins {
-            Plugins::Fail(why) => Err(why.to_string()),
-            _ => self.network.allocate().ok_or_else(|| self.network.exhausted()),
+            Plugins::Fail(error) => Err(error.to_string()),
+            _ => self.network.allocate().ok_or_else(|| self.network.exhausted_error()),
         }
     }
 
@@ -276,7 +276,7 @@ impl Runtime {
         let Run::Running { program, ending, .. } = &mut container.run else { return None };
         if program.is_inside {
             // Passing time zero keeps the interpreter's clock from advancing.
-            return self.within(pod, Time::default(), |inside, _| {
+            return self.with_interpreter(pod, Time::default(), |inside, _| {
                 inside.signal(name, term_at, "TERM");
                 inside.signal(name, kill_at, "KILL");
                 None
@@ -286,7 +286,7 @@ impl Runtime {
         let on_term = program.on_term.map(|(after, code)| Ending { at: term_at + after, code });
         let stopped = on_term.filter(|on_term| on_term.at < kill_at).unwrap_or(killed);
         // The container may exit on its own first.
-        let first = ending.filter(|own| own.at <= stopped.at).unwrap_or(stopped);
+        let first = ending.filter(|natural| natural.at <= stopped.at).unwrap_or(stopped);
         *ending = Some(first);
         Some(first.at)
     }
@@ -302,11 +302,11 @@ impl Runtime {
 
     /// Terminates a container immediately with the given exit code.
     pub fn end(&mut self, pod: Uid, name: &str, ending: Ending) {
-        self.turns.push(Turn::Ended(pod, name.into()));
+        self.turns.push(ContainerEvent::Exited(pod, name.into()));
         let pod = self.pod_mut(pod);
         if let Some(container) = pod.latest_mut(name) {
             container.end(ending);
-            pod.cut(name);
+            pod.kill_processes(name);
         }
     }
 
@@ -318,7 +318,7 @@ impl Runtime {
             container.end(Ending { at: now, code: KILLED });
             container.is_removed = true;
         }
-        pod.cut_all();
+        pod.kill_all_processes();
     }
 
     /// Advances a pod to `now` and returns the containers that exited.
@@ -326,7 +326,7 @@ impl Runtime {
         if self.next_end(pod).is_none_or(|at| at > now) {
             return Vec::new();
         }
-        self.within(pod, now, |_, _| ());
+        self.with_interpreter(pod, now, |_, _| ());
         let (uid, pod) = (pod, self.pod_mut(pod));
         let mut ended = Vec::new();
         for container in &mut pod.containers {
@@ -336,17 +336,17 @@ impl Runtime {
             }
         }
         for container in &ended {
-            pod.cut(&container.name);
+            pod.kill_processes(&container.name);
         }
-        self.turns.extend(ended.iter().map(|it| Turn::Ended(uid, it.name.clone())));
+        self.turns.extend(ended.iter().map(|it| ContainerEvent::Exited(uid, it.name.clone())));
         ended
     }
 
     /// Returns the earliest time at which a container of the pod may exit.
     pub fn next_end(&self, pod: Uid) -> Option<Time> {
         let pod = self.pod(pod)?;
-        let known = pod.containers.iter().filter_map(Container::ending).map(|ending| ending.at);
-        known.chain(pod.foreseen).min()
+        let exits = pod.containers.iter().filter_map(Container::ending).map(|ending| ending.at);
+        exits.chain(pod.next_event).min()
     }
 
     /// Removes a pod's sandbox, containers and ephemeral volumes.
@@ -459,7 +459,7 @@ impl Ending {
     pub fn reason(self) -> &'static str {
         match self.code {
             0 => "Completed",
-            LOST => "Unknown",
+            EXIT_UNKNOWN => "Unknown",
             _ => "Error",
         }
     }
@@ -471,7 +471,7 @@ mod tests {
     use crate::cri::{Reference, resolve};
     use orrery_api::types::{Container as Spec, ContainerSettings, PodSpec};
     use orrery_programs::Input;
-    use orrery_workload::{Named, Scene, words};
+    use orrery_workload::{ContainerConfig, ResolvedImage, argv};
 
     const POD: Uid = Uid(7);
 
@@ -490,7 +490,7 @@ mod tests {
     fn start(runtime: &mut Runtime, image: &str, command: &[&str], now: Time) {
         let reference = Reference::parse(image).unwrap();
         let stored = runtime.images.store(&reference, &resolve(&reference).unwrap());
-        let command = command.iter().map(|word| Str::from(*word)).collect();
+        let command = command.iter().map(|arg| Str::from(*arg)).collect();
         let settings =
             ContainerSettings { image: image.into(), command, ..ContainerSettings::default() };
         let spec = Spec { rest: settings.into(), ..Spec::default() };
@@ -498,10 +498,14 @@ mod tests {
         if let Some(program) = Program::known(&spec, &PodSpec::default()) {
             return runtime.start(POD, "c", Arc::new(program), now);
         }
-        let scene =
-            Scene { name: "c".into(), image: Named::new(image), started: now, ..Scene::default() };
-        let words = words(&spec, &[]);
-        runtime.start_inside(POD, scene, &words, &Input::Nothing).expect("the program exists");
+        let process_env = ContainerConfig {
+            name: "c".into(),
+            image: ResolvedImage::new(image),
+            started: now,
+            ..ContainerConfig::default()
+        };
+        let args = argv(&spec, &[]);
+        runtime.start_inside(POD, process_env, &args, &Input::Null).expect("the program exists");
     }
 
     fn ending(runtime: &mut Runtime, now: Time) -> Option<(u64, i32)> {
@@ -511,7 +515,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_end_when_it_is_time_whoever_looks() {
+    fn exit_time_does_not_depend_on_when_it_is_observed() {
         let mut runtime = running("busybox", &["sh", "-c", "sleep 5; exit 2"]);
         assert_eq!(ending(&mut runtime, at(4)), None);
         assert_eq!(ending(&mut runtime, at(60)), Some((5000, 2)));
@@ -519,7 +523,7 @@ mod tests {
     }
 
     #[test]
-    fn stopping_takes_what_the_program_takes_or_the_grace() {
+    fn stopping_ends_with_the_program_or_the_grace_period() {
         let check = |image, command: &[&str], grace: u64, expected| {
             let mut runtime = running(image, command);
             runtime.stop(POD, "c", at(10), at(10 + grace));
@@ -558,8 +562,8 @@ mod tests {
     }
 
     #[test]
-    fn addresses_go_round_before_they_come_again() {
-        let mut network = Network::new([10, 244, 1]);
+    fn ips_are_allocated_round_robin() {
+        let mut network = PodIpAllocator::new([10, 244, 1]);
         assert_eq!([network.allocate(), network.allocate()], [Some(2), Some(3)]);
         network.release(2);
         assert_eq!(network.allocate(), Some(4));

@@ -4,16 +4,18 @@
 //! (k8s.io/kubelet/pkg/cri/streaming/remotecommand): output is sent on the stdout and stderr
 //! channels, and the exit status on the error channel.
 
-use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
+use super::{
+    POLL_INTERVAL, Stream, StreamKind, StreamPoll, TEXT_PLAIN, end_stream, respond, send_chunk,
+};
 use crate::Kubelet;
+use crate::go_format::exec_error;
 use crate::host::Out;
-use crate::text::exec_error;
-use crate::worker::{PodWorker, nth};
+use crate::worker::{PodWorker, container_at};
 use orrery_api::channel::{CLOSE, END, ERROR, INTERRUPT, STDERR, STDIN, STDOUT};
 use orrery_api::{Connect, ExecOptions, HttpResponse, Str, Value};
 use orrery_programs::{Input, Stream as Channel};
 use orrery_sim::Time;
-use orrery_workload::Inside;
+use orrery_workload::PodProcesses;
 
 /// The maximum number of buffered stdin bytes.
 const INPUT_MAX: usize = 1 << 20;
@@ -22,42 +24,42 @@ const KILLED: i32 = 137;
 
 /// An exec or attach session.
 #[derive(Clone, Debug)]
-pub struct Running {
+pub struct ExecSession {
     /// The process's channel in the interpreter, once started. Channel 0 is the main process.
     channel: Option<u32>,
     /// Stdin that has not been passed to the process yet.
     input: String,
     /// True if stdin was closed and the process has yet to see that.
-    is_closed: bool,
+    is_stdin_closed: bool,
     has_terminal: bool,
     /// True if the user pressed Ctrl+C.
     is_interrupted: bool,
     /// True if the user pressed Ctrl+D.
-    is_ended: bool,
+    has_eof: bool,
     /// True while the process is blocked on stdin.
-    waits: bool,
+    awaits_input: bool,
     /// True if a prompt was sent since the client's last input.
-    has_asked: bool,
+    has_prompted: bool,
     /// The position up to which the main process's log has been sent.
-    told: u64,
+    log_position: u64,
     /// The version of the pod's files at the last poll.
-    version: u64,
+    files_version: u64,
 }
 
 /// A chunk of output and its stream.
-type Said = (Channel, Str);
+type OutputChunk = (Channel, Str);
 
-impl Running {
+impl ExecSession {
     /// Returns whether there is input or output to handle, now or before `next_poll`.
-    pub fn has_news(&self, inside: Option<&Inside>, wakes: Time) -> bool {
+    pub fn needs_poll(&self, inside: Option<&PodProcesses>, next_poll: Time) -> bool {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
-        let is_pressed = self.is_interrupted || self.is_ended;
-        let is_quiet = self.input.is_empty() && !self.is_closed && !is_pressed;
-        let asks = self.has_terminal && !self.has_asked && inside.awaits("", channel);
+        let is_pressed = self.is_interrupted || self.has_eof;
+        let is_quiet = self.input.is_empty() && !self.is_stdin_closed && !is_pressed;
+        let needs_prompt = self.has_terminal && !self.has_prompted && inside.awaits("", channel);
         !is_quiet
-            || asks
+            || needs_prompt
             || inside.has_news(channel)
-            || inside.next_event().is_some_and(|at| at < wakes)
+            || inside.next_event().is_some_and(|at| at < next_poll)
     }
 
     /// Creates a session whose process has not been started or attached yet.
@@ -65,19 +67,19 @@ impl Running {
         Self {
             channel: None,
             input: options.input.as_ref().map(Str::to_string).unwrap_or_default(),
-            is_closed: options.input.is_some() || !options.stdin,
+            is_stdin_closed: options.input.is_some() || !options.stdin,
             has_terminal: options.tty,
             is_interrupted: false,
-            is_ended: false,
-            waits: false,
-            has_asked: false,
-            told: 0,
-            version: 0,
+            has_eof: false,
+            awaits_input: false,
+            has_prompted: false,
+            log_position: 0,
+            files_version: 0,
         }
     }
 
     /// Handles a message from the client, whose first character is the channel.
-    pub fn hear(&mut self, text: &str) {
+    pub fn on_client_message(&mut self, text: &str) {
         let mut chars = text.chars();
         match chars.next() {
             Some(STDIN) if self.input.len() + text.len() <= INPUT_MAX => {
@@ -85,48 +87,48 @@ impl Running {
                 if !self.has_terminal {
                     return;
                 }
-                self.has_asked = false;
+                self.has_prompted = false;
                 if let Some(at) = self.input.rfind(INTERRUPT) {
                     self.input.drain(..=at);
                     self.is_interrupted = true;
                 }
                 if let Some(at) = self.input.find(END) {
                     self.input.truncate(at);
-                    self.is_ended = true;
+                    self.has_eof = true;
                 }
             }
-            Some(CLOSE) if chars.next() == Some(STDIN) => self.is_closed = true,
+            Some(CLOSE) if chars.next() == Some(STDIN) => self.is_stdin_closed = true,
             _ => {}
         }
     }
 
     /// Encodes output as channel messages.
-    fn messages(&mut self, mut said: Vec<Said>) -> Vec<String> {
-        said.retain(|(_, text)| !text.is_empty());
-        if self.has_terminal && self.waits {
-            let (channel, last) = said.pop().unwrap_or((Channel::Out, Str::default()));
+    fn messages(&mut self, mut chunks: Vec<OutputChunk>) -> Vec<String> {
+        chunks.retain(|(_, text)| !text.is_empty());
+        if self.has_terminal && self.awaits_input {
+            let (channel, last) = chunks.pop().unwrap_or((Channel::Out, Str::default()));
             let (lines, prompt) = last.split_at(last.rfind('\n').map_or(0, |at| at + 1));
-            said.extend((!lines.is_empty()).then(|| (channel, lines.into())));
-            if !std::mem::replace(&mut self.has_asked, true) || !prompt.is_empty() {
-                said.extend([(channel, Str::default()), (channel, prompt.into())]);
+            chunks.extend((!lines.is_empty()).then(|| (channel, lines.into())));
+            if !std::mem::replace(&mut self.has_prompted, true) || !prompt.is_empty() {
+                chunks.extend([(channel, Str::default()), (channel, prompt.into())]);
             }
         }
-        let message = |(channel, text): Said| match (channel, self.has_terminal) {
+        let message = |(channel, text): OutputChunk| match (channel, self.has_terminal) {
             (_, true) => format!("{STDOUT}{}", text.replace('\n', "\r\n")),
             (Channel::Err, false) => format!("{STDERR}{text}"),
             (Channel::Out, false) => format!("{STDOUT}{text}"),
         };
-        said.into_iter().map(message).collect()
+        chunks.into_iter().map(message).collect()
     }
 }
 
 /// Encodes an exit code as the session's final message.
-pub fn status(code: i32) -> String {
+pub fn exit_message(code: i32) -> String {
     if code == 0 {
         return format!("{ERROR}{{\"metadata\":{{}},\"status\":\"Success\"}}");
     }
     let cause = Value::map([("reason", "ExitCode".into()), ("message", code.to_string().into())]);
-    let status = Value::map([
+    let exit_message = Value::map([
         ("metadata", Value::map::<&str, 0>([])),
         ("status", "Failure".into()),
         (
@@ -140,13 +142,13 @@ pub fn status(code: i32) -> String {
         ("reason", "NonZeroExitCode".into()),
         ("details", Value::map([("causes", Value::from(vec![cause]))])),
     ]);
-    format!("{ERROR}{}", status.to_json())
+    format!("{ERROR}{}", exit_message.to_json())
 }
 
 /// Encodes the error for a command that could not be run. The apiserver wraps the runtime's error,
 /// so the prefix appears twice.
-fn failure(why: &str) -> String {
-    let inner = format!("Internal error occurred: error executing command in container: {why}");
+fn error_message(reason: &str) -> String {
+    let inner = format!("Internal error occurred: error executing command in container: {reason}");
     let cause = Value::map([("message", inner.as_str().into())]);
     let status = Value::map([
         ("metadata", Value::map::<&str, 0>([])),
@@ -161,139 +163,149 @@ fn failure(why: &str) -> String {
 
 impl Kubelet {
     /// Starts the session if needed, and sends the output since the last poll.
-    pub(super) fn run_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
-        let Work::Exec(running) = &stream.work else { return Flow::Done };
-        let (client, mut running) = (stream.client, running.clone());
-        if running.channel.is_none() {
-            let answer = HttpResponse { streams: true, ..HttpResponse::new(101, TEXT, "") };
-            answer_with(client, answer, out);
-            self.enter(stream.pod);
-            if let Err(why) = self.begin(stream, &mut running, out) {
-                more(client, failure(&exec_error(&why, out.now().as_micros())), out);
-                end(client, out);
-                return Flow::Done;
+    pub(super) fn poll_exec(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
+        let StreamKind::Exec(session) = &stream.kind else { return StreamPoll::Done };
+        let (client, mut session) = (stream.client, session.clone());
+        if session.channel.is_none() {
+            let response = HttpResponse { streams: true, ..HttpResponse::new(101, TEXT_PLAIN, "") };
+            respond(client, response, out);
+            self.start_interpreting(stream.pod);
+            if let Err(reason) = self.begin_exec(stream, &mut session, out) {
+                send_chunk(client, error_message(&exec_error(&reason, out.now().as_micros())), out);
+                end_stream(client, out);
+                return StreamPoll::Done;
             }
         }
-        let version = running.version;
-        let (said, ended, next) = self.listen(stream, &mut running, out);
-        let has_written = running.version != version;
-        for message in running.messages(said) {
-            more(client, message, out);
+        let files_version = session.files_version;
+        let (chunks, ended, next) = self.exchange_io(stream, &mut session, out);
+        let has_written = session.files_version != files_version;
+        for message in session.messages(chunks) {
+            send_chunk(client, message, out);
         }
-        stream.work = Work::Exec(running);
+        stream.kind = StreamKind::Exec(session);
         // Other pods may see the process's writes, and its container may have exited.
-        let look = if has_written { PodWorker::on_touched } else { PodWorker::on_wake };
-        self.work(stream.pod, out, look);
+        let notify = if has_written { PodWorker::on_files_changed } else { PodWorker::on_wake };
+        self.update_worker(stream.pod, out, notify);
         let Some(code) = ended else {
-            return Flow::Until(next.unwrap_or(out.now() + LOOK));
+            return StreamPoll::Until(next.unwrap_or(out.now() + POLL_INTERVAL));
         };
-        more(client, status(code), out);
-        end(client, out);
-        Flow::Done
+        send_chunk(client, exit_message(code), out);
+        end_stream(client, out);
+        StreamPoll::Done
     }
 
     /// Starts the command, or attaches to the container's main process.
-    fn begin(&mut self, stream: &Stream, running: &mut Running, out: &Out) -> Result<(), String> {
+    fn begin_exec(
+        &mut self,
+        stream: &Stream,
+        session: &mut ExecSession,
+        out: &Out,
+    ) -> Result<(), String> {
         let Connect::Exec(options) = &*stream.request.how else {
-            running.channel = Some(0);
-            running.told = self.unfinished(stream);
+            session.channel = Some(0);
+            session.log_position = self.attach_position(stream);
             return Ok(());
         };
         let input = match (options.stdin, &options.input) {
             (_, Some(text)) => Input::Text(text.clone()),
             (true, None) => Input::Open,
-            (false, None) => Input::Nothing,
+            (false, None) => Input::Null,
         };
         if options.input.is_some() {
-            running.input.clear();
+            session.input.clear();
         }
         let name = &stream.request.container;
-        let begun = self.host.runtime.within(stream.pod, out.now(), |inside, disks| {
+        let launch = self.host.runtime.with_interpreter(stream.pod, out.now(), |inside, disks| {
             inside.exec(name, &options.command, (&input, options.tty), disks)
         });
-        running.channel = Some(begun.unwrap_or_else(|| Err("container not found".to_owned()))?);
+        session.channel = Some(launch.unwrap_or_else(|| Err("container not found".to_owned()))?);
         Ok(())
     }
 
     /// Returns the log position to attach at: the end, or the start of an unterminated last line
     /// such as a prompt.
-    fn unfinished(&self, stream: &Stream) -> u64 {
+    fn attach_position(&self, stream: &Stream) -> u64 {
         let inside = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
         let log = inside.and_then(|it| it.log(&stream.request.container, stream.attempt));
         let Some(log) = log else { return 0 };
-        let is_whole = log.last().is_none_or(|said| said.text.ends_with('\n'));
-        log.end() - u64::from(!is_whole)
+        let is_terminated = log.last().is_none_or(|entry| entry.text.ends_with('\n'));
+        log.end() - u64::from(!is_terminated)
     }
 
     /// Passes buffered input to the process. Returns its output, its exit code if it exited, and
     /// the time of the next poll.
-    fn listen(
+    fn exchange_io(
         &mut self,
         stream: &Stream,
-        running: &mut Running,
+        session: &mut ExecSession,
         out: &Out,
-    ) -> (Vec<Said>, Option<i32>, Option<Time>) {
+    ) -> (Vec<OutputChunk>, Option<i32>, Option<Time>) {
         let (name, now) = (&stream.request.container, out.now());
-        let channel = running.channel.unwrap_or_default();
-        let found = self.found(stream);
-        let was_over = found.is_none_or(|found| found.ended.is_some_and(|at| at <= now));
-        let heard = self.host.runtime.within(stream.pod, now, |inside, disks| {
-            if !was_over && std::mem::take(&mut running.is_interrupted) {
+        let channel = session.channel.unwrap_or_default();
+        let found = self.stream_target(stream);
+        let had_exited = found.is_none_or(|found| found.ended.is_some_and(|at| at <= now));
+        let polled = self.host.runtime.with_interpreter(stream.pod, now, |inside, disks| {
+            if !had_exited && std::mem::take(&mut session.is_interrupted) {
                 inside.interrupt(name, channel, disks);
             }
-            if !was_over && !running.input.is_empty() {
-                inside.write(name, channel, &std::mem::take(&mut running.input), disks);
+            if !had_exited && !session.input.is_empty() {
+                inside.write(name, channel, &std::mem::take(&mut session.input), disks);
             }
-            if !was_over && std::mem::take(&mut running.is_ended) {
+            if !had_exited && std::mem::take(&mut session.has_eof) {
                 inside.end_input(name, channel, disks);
             }
-            if !was_over && std::mem::take(&mut running.is_closed) {
+            if !had_exited && std::mem::take(&mut session.is_stdin_closed) {
                 inside.close(name, channel, disks);
             }
-            running.version = inside.files_version(disks);
-            running.waits = !was_over && inside.awaits(name, channel);
+            session.files_version = inside.files_version(disks);
+            session.awaits_input = !had_exited && inside.awaits(name, channel);
             if channel > 0 {
-                let told = inside.take_told(channel).into_iter();
-                let said: Vec<Said> = told.map(|told| (told.stream, told.text)).collect();
-                return (said, inside.end_of(channel), inside.next_event());
+                let output = inside.take_output(channel).into_iter();
+                let chunks: Vec<OutputChunk> =
+                    output.map(|output| (output.stream, output.text)).collect();
+                return (chunks, inside.end_of(channel), inside.next_event());
             }
-            let mut said = Vec::new();
+            let mut chunks = Vec::new();
             if let Some(log) = inside.log(name, stream.attempt) {
-                let new = log.range(running.told.max(log.start())..log.end());
-                said.extend(
-                    new.take_while(|said| said.at <= now).map(|it| (it.stream, it.text.clone())),
+                let new = log.range(session.log_position.max(log.start())..log.end());
+                chunks.extend(
+                    new.take_while(|chunks| chunks.at <= now)
+                        .map(|it| (it.stream, it.text.clone())),
                 );
-                running.told = running.told.max(log.start()) + said.len() as u64;
+                session.log_position = session.log_position.max(log.start()) + chunks.len() as u64;
             }
-            (said, None, inside.next_event())
+            (chunks, None, inside.next_event())
         });
-        let (said, ended, next) = heard.unwrap_or((Vec::new(), Some(KILLED), None));
+        let (chunks, ended, next) = polled.unwrap_or((Vec::new(), Some(KILLED), None));
         // The pod status reports the main process's exit code, so attach just ends.
-        let is_over = channel == 0 && self.is_over(stream, now);
-        (said, if is_over { Some(0) } else { ended }, next)
+        let has_exited = channel == 0 && self.has_exited(stream, now);
+        (chunks, if has_exited { Some(0) } else { ended }, next)
     }
 
     /// Returns whether the container instance that a stream targets has exited.
-    fn is_over(&self, stream: &Stream, now: Time) -> bool {
-        let Some(found) = self.found(stream) else { return true };
+    fn has_exited(&self, stream: &Stream, now: Time) -> bool {
+        let Some(found) = self.stream_target(stream) else { return true };
         let inside = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
-        let has_next = inside.is_some_and(|inside| inside.is_running(&found.run.name));
-        found.ended.is_some_and(|at| at <= now) || !has_next
+        let is_running = inside.is_some_and(|inside| inside.is_running(&found.run.name));
+        found.ended.is_some_and(|at| at <= now) || !is_running
     }
 
     /// Handles a client's disconnect: ends an exec'd process, or closes the main process's stdin if
     /// `stdinOnce` is set.
-    pub(super) fn on_left(&mut self, stream: &Stream, out: &mut Out) {
-        let Work::Exec(Running { channel: Some(channel), .. }) = &stream.work else { return };
+    pub(super) fn on_client_disconnected(&mut self, stream: &Stream, out: &mut Out) {
+        let StreamKind::Exec(ExecSession { channel: Some(channel), .. }) = &stream.kind else {
+            return;
+        };
         let (name, channel) = (&stream.request.container, *channel);
         let Some(worker) = self.workers.get(&stream.pod) else { return };
-        let once = nth(&worker.pod.spec, stream.at).other("stdinOnce").and_then(Value::as_bool);
-        self.host.runtime.within(stream.pod, out.now(), |inside, disks| match channel {
+        let once =
+            container_at(&worker.pod.spec, stream.at).other("stdinOnce").and_then(Value::as_bool);
+        self.host.runtime.with_interpreter(stream.pod, out.now(), |inside, disks| match channel {
             0 if once == Some(true) => inside.close(name, 0, disks),
             0 => {}
             channel => inside.leave(channel),
         });
-        self.work(stream.pod, out, PodWorker::on_touched);
+        self.update_worker(stream.pod, out, PodWorker::on_files_changed);
     }
 }
 
@@ -302,23 +314,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_message_tells_how_it_ended() {
-        assert_eq!(status(0), "\u{3}{\"metadata\":{},\"status\":\"Success\"}");
-        assert!(status(3).contains("\"reason\":\"NonZeroExitCode\""));
-        assert!(status(3).contains("command terminated with exit code 3"));
-        assert!(failure("x").contains("Internal error occurred: Internal error occurred: error"));
+    fn the_last_message_carries_the_exit_status() {
+        assert_eq!(exit_message(0), "\u{3}{\"metadata\":{},\"status\":\"Success\"}");
+        assert!(exit_message(3).contains("\"reason\":\"NonZeroExitCode\""));
+        assert!(exit_message(3).contains("command terminated with exit code 3"));
+        assert!(
+            error_message("x").contains("Internal error occurred: Internal error occurred: error")
+        );
     }
 
     #[test]
-    fn channels_are_told_apart() {
-        let mut running = Running::new(&ExecOptions { stdin: true, ..ExecOptions::default() });
-        running.hear("\u{0}ab");
-        running.hear("\u{4}{\"Width\":80}");
-        running.hear("");
-        assert_eq!((running.input.as_str(), running.is_closed), ("ab", false));
-        running.hear("\u{ff}\u{0}");
-        assert!(running.is_closed);
-        running.hear(&format!("\u{0}{}", "x".repeat(INPUT_MAX)));
-        assert_eq!(running.input, "ab", "the stdin buffer is bounded");
+    fn client_messages_are_routed_by_channel() {
+        let mut session = ExecSession::new(&ExecOptions { stdin: true, ..ExecOptions::default() });
+        session.on_client_message("\u{0}ab");
+        session.on_client_message("\u{4}{\"Width\":80}");
+        session.on_client_message("");
+        assert_eq!((session.input.as_str(), session.is_stdin_closed), ("ab", false));
+        session.on_client_message("\u{ff}\u{0}");
+        assert!(session.is_stdin_closed);
+        session.on_client_message(&format!("\u{0}{}", "x".repeat(INPUT_MAX)));
+        assert_eq!(session.input, "ab", "the stdin buffer is bounded");
     }
 }

@@ -6,115 +6,121 @@
 //! Departure: every listener speaks HTTP/1.1, and bodies need a Content-Length. Invariant: the
 //! strings here carry bytes, each as the character with that code point.
 
-use super::{Flow, LOOK, Stream, TEXT, Work, answer_with, end, more};
+use super::{
+    POLL_INTERVAL, Stream, StreamKind, StreamPoll, TEXT_PLAIN, end_stream, respond, send_chunk,
+};
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::{HttpRequest, HttpResponse, Str};
 
 /// The maximum number of bytes buffered for an incomplete request.
-const HEARD_MAX: usize = 1 << 20;
+const BUFFER_MAX: usize = 1 << 20;
 /// The blank line that ends a request's headers.
-const BLANK: &str = "\r\n\r\n";
+const HEADERS_END: &str = "\r\n\r\n";
 
 /// The forwarded connections of one client.
 #[derive(Clone, Debug)]
-pub struct Forwarding {
-    lines: Vec<Line>,
+pub struct PortForwardSession {
+    connections: Vec<ForwardedConnection>,
     has_begun: bool,
 }
 
 /// A connection to one port.
 #[derive(Clone, Debug)]
-struct Line {
+struct ForwardedConnection {
     port: u16,
     /// Received bytes that have not been parsed yet.
-    heard: String,
+    buffer: String,
     is_open: bool,
 }
 
 /// The result of parsing the received bytes.
 #[derive(PartialEq, Debug)]
-enum Heard {
-    Part,
+enum ParsedRequest {
+    Incomplete,
     /// A request, and whether the connection is kept alive.
     Request(HttpRequest, bool),
-    Noise,
+    Invalid,
 }
 
 /// The source address of forwarded requests, which come from inside the pod.
-const HERE: &str = "127.0.0.1";
+const LOOPBACK: &str = "127.0.0.1";
 
-impl Forwarding {
+impl PortForwardSession {
     /// Creates a session with one connection per port.
     pub fn new(ports: &[u16]) -> Self {
-        let line = |port: &u16| Line { port: *port, heard: String::new(), is_open: true };
-        Self { lines: ports.iter().map(line).collect(), has_begun: false }
+        let conn =
+            |port: &u16| ForwardedConnection { port: *port, buffer: String::new(), is_open: true };
+        Self { connections: ports.iter().map(conn).collect(), has_begun: false }
     }
 
     /// Buffers a message from the client, whose first character is the channel.
-    pub fn hear(&mut self, text: &str) {
+    pub fn on_client_message(&mut self, text: &str) {
         let mut chars = text.chars();
         let channel = chars.next().map_or(0, |channel| channel as usize);
-        let line = self.lines.get_mut(channel / 2).filter(|_| channel.is_multiple_of(2));
-        if let Some(line) = line.filter(|line| line.is_open) {
-            line.heard.push_str(chars.as_str());
+        let conn = self.connections.get_mut(channel / 2).filter(|_| channel.is_multiple_of(2));
+        if let Some(conn) = conn.filter(|conn| conn.is_open) {
+            conn.buffer.push_str(chars.as_str());
         }
     }
 }
 
 impl Kubelet {
     /// Responds to the requests received since the last poll.
-    pub(super) fn forward_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
+    pub(super) fn poll_port_forward(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
         let client = stream.client;
         // The buffers may be large, so the state is moved rather than cloned.
-        let work = std::mem::replace(&mut stream.work, Work::Port);
-        let Work::PortForward(mut all) = work else { return Flow::Done };
-        let begins = !std::mem::replace(&mut all.has_begun, true);
+        let work = std::mem::replace(&mut stream.kind, StreamKind::Port);
+        let StreamKind::PortForward(mut session) = work else { return StreamPoll::Done };
+        let begins = !std::mem::replace(&mut session.has_begun, true);
         if begins {
-            let opened = HttpResponse { streams: true, ..HttpResponse::new(101, TEXT, "") };
-            answer_with(client, opened, out);
+            let opened = HttpResponse { streams: true, ..HttpResponse::new(101, TEXT_PLAIN, "") };
+            respond(client, opened, out);
         }
-        for (data, line) in (0..).step_by(2).zip(&mut all.lines) {
-            let tell = |channel: u8, bytes: &[u8], out: &mut Out| {
+        for (data, conn) in (0..).step_by(2).zip(&mut session.connections) {
+            let send = |channel: u8, bytes: &[u8], out: &mut Out| {
                 let text = std::iter::once(channel).chain(bytes.iter().copied());
-                more(client, text.map(char::from).collect::<String>(), out);
+                send_chunk(client, text.map(char::from).collect::<String>(), out);
             };
             if begins {
-                tell(data, &line.port.to_le_bytes(), out);
-                tell(data + 1, &line.port.to_le_bytes(), out);
+                send(data, &conn.port.to_le_bytes(), out);
+                send(data + 1, &conn.port.to_le_bytes(), out);
             }
-            if line.is_open && !self.listens(stream.pod, line.port, out.now()) {
-                line.is_open = false;
-                tell(data + 1, refusal(stream, line.port).as_bytes(), out);
+            if conn.is_open && !self.listens(stream.pod, conn.port, out.now()) {
+                conn.is_open = false;
+                send(data + 1, refused_error(stream, conn.port).as_bytes(), out);
             }
-            while line.is_open {
-                let (answer, keeps) = match take(&mut line.heard) {
-                    Heard::Part => break,
-                    Heard::Noise => (HttpResponse::new(400, TEXT, "400 Bad Request"), false),
-                    Heard::Request(request, keeps) => {
-                        let Some(answer) = self.visit(stream.pod, line.port, (&request, HERE), out)
+            while conn.is_open {
+                let (response, keep_alive) = match take_request(&mut conn.buffer) {
+                    ParsedRequest::Incomplete => break,
+                    ParsedRequest::Invalid => {
+                        (HttpResponse::new(400, TEXT_PLAIN, "400 Bad Request"), false)
+                    }
+                    ParsedRequest::Request(request, keep_alive) => {
+                        let Some(response) =
+                            self.send_http(stream.pod, conn.port, (&request, LOOPBACK), out)
                         else {
                             break;
                         };
-                        (answer, keeps)
+                        (response, keep_alive)
                     }
                 };
-                tell(data, written(&answer, keeps).as_bytes(), out);
-                line.is_open = keeps;
+                send(data, serialize_response(&response, keep_alive).as_bytes(), out);
+                conn.is_open = keep_alive;
             }
         }
-        let is_over = all.lines.iter().all(|line| !line.is_open);
-        stream.work = Work::PortForward(all);
+        let is_over = session.connections.iter().all(|conn| !conn.is_open);
+        stream.kind = StreamKind::PortForward(session);
         if is_over {
-            end(client, out);
-            return Flow::Done;
+            end_stream(client, out);
+            return StreamPoll::Done;
         }
-        Flow::Until(out.now() + LOOK)
+        StreamPoll::Until(out.now() + POLL_INTERVAL)
     }
 }
 
 /// Returns the error message for a port without a listener.
-fn refusal(stream: &Stream, port: u16) -> String {
+fn refused_error(stream: &Stream, port: u16) -> String {
     let pod = stream.request.pod.name();
     format!(
         "error forwarding port {port} to pod {pod}, uid : failed to execute portforward in network \
@@ -124,15 +130,19 @@ fn refusal(stream: &Stream, port: u16) -> String {
 }
 
 /// Removes and parses the first request in `buffer`.
-fn take(heard: &mut String) -> Heard {
-    let Some(end) = heard.find(BLANK) else {
-        return if heard.len() > HEARD_MAX { Heard::Noise } else { Heard::Part };
+fn take_request(buffer: &mut String) -> ParsedRequest {
+    let Some(end) = buffer.find(HEADERS_END) else {
+        return if buffer.len() > BUFFER_MAX {
+            ParsedRequest::Invalid
+        } else {
+            ParsedRequest::Incomplete
+        };
     };
-    let head = text_of(&heard[..end]);
+    let head = decode_bytes(&buffer[..end]);
     let mut lines = head.split("\r\n");
     let first: Vec<&str> = lines.next().unwrap_or_default().split(' ').collect();
     let [method, target, version @ ("HTTP/1.1" | "HTTP/1.0")] = first[..] else {
-        return Heard::Noise;
+        return ParsedRequest::Invalid;
     };
     let headers = lines.filter_map(|line| line.split_once(':'));
     let headers = headers
@@ -144,45 +154,45 @@ fn take(heard: &mut String) -> Heard {
     };
     let length = match request.header("content-length") {
         "" if request.header("transfer-encoding").is_empty() => Some(0),
-        length => length.parse().ok().filter(|length| *length <= HEARD_MAX),
+        length => length.parse().ok().filter(|length| *length <= BUFFER_MAX),
     };
-    let Some(length) = length else { return Heard::Noise };
-    let rest = &heard[end + BLANK.len()..];
+    let Some(length) = length else { return ParsedRequest::Invalid };
+    let rest = &buffer[end + HEADERS_END.len()..];
     let body = match length {
         0 => 0,
         // Each character stands for one byte but may take two in UTF-8.
         length => match rest.char_indices().nth(length - 1) {
             Some((at, last)) => at + last.len_utf8(),
-            None => return Heard::Part,
+            None => return ParsedRequest::Incomplete,
         },
     };
-    let keeps = match request.header("connection").to_ascii_lowercase().as_str() {
+    let keep_alive = match request.header("connection").to_ascii_lowercase().as_str() {
         "close" => false,
         "keep-alive" => true,
         _ => version == "HTTP/1.1",
     };
-    let request = HttpRequest { body: text_of(&rest[..body]).into(), ..request };
-    heard.drain(..end + BLANK.len() + body);
-    Heard::Request(request, keeps)
+    let request = HttpRequest { body: decode_bytes(&rest[..body]).into(), ..request };
+    buffer.drain(..end + HEADERS_END.len() + body);
+    ParsedRequest::Request(request, keep_alive)
 }
 
 /// Decodes a byte-per-character string as UTF-8.
-fn text_of(bytes: &str) -> String {
+fn decode_bytes(bytes: &str) -> String {
     let bytes: Vec<u8> = bytes.chars().map(|c| u8::try_from(c).unwrap_or(b'?')).collect();
     String::from_utf8_lossy(&bytes).into_owned()
 }
 
 /// Serializes an HTTP response.
-fn written(answer: &HttpResponse, keeps: bool) -> String {
-    let phrase = match answer.code {
+fn serialize_response(response: &HttpResponse, keep_alive: bool) -> String {
+    let phrase = match response.code {
         200 => "OK",
         400 => "Bad Request",
         403 => "Forbidden",
         404 => "Not Found",
         _ => "",
     };
-    let HttpResponse { code, media_type, body, .. } = answer;
-    let connection = if keeps { "keep-alive" } else { "close" };
+    let HttpResponse { code, media_type, body, .. } = response;
+    let connection = if keep_alive { "keep-alive" } else { "close" };
     format!(
         "HTTP/1.1 {code} {phrase}\r\nContent-Type: {media_type}\r\nContent-Length: {}\r\n\
          Connection: {connection}\r\n\r\n{body}",
@@ -195,17 +205,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn requests_are_taken_off_one_by_one() {
-        let check = |heard: &str, expected: Option<(&str, &str, bool)>, left: &str| {
-            let mut rest = heard.to_owned();
-            let taken = match take(&mut rest) {
-                Heard::Request(request, keeps) => {
-                    Some((format!("{} {}", request.method, request.path), request.body, keeps))
+    fn requests_are_parsed_one_at_a_time() {
+        let check = |buffer: &str, expected: Option<(&str, &str, bool)>, left: &str| {
+            let mut rest = buffer.to_owned();
+            let taken = match take_request(&mut rest) {
+                ParsedRequest::Request(request, keep_alive) => {
+                    Some((format!("{} {}", request.method, request.path), request.body, keep_alive))
                 }
-                Heard::Part | Heard::Noise => None,
+                ParsedRequest::Incomplete | ParsedRequest::Invalid => None,
             };
-            let taken = taken.as_ref().map(|(what, body, keeps)| (&**what, &**body, *keeps));
-            assert_eq!((taken, &*rest), (expected, left), "{heard:?}");
+            let taken = taken
+                .as_ref()
+                .map(|(request_line, body, keep_alive)| (&**request_line, &**body, *keep_alive));
+            assert_eq!((taken, &*rest), (expected, left), "{buffer:?}");
         };
         let get = "GET /a?b=c HTTP/1.1\r\nHost: x\r\n\r\n";
         check(get, Some(("GET /a", "", true)), "");
@@ -219,15 +231,18 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_request_is_told_from_what_is_not_there_yet() {
-        let check = |heard: &str, expected: &Heard| {
-            assert_eq!(take(&mut heard.to_owned()), *expected, "{heard:?}");
+    fn invalid_requests_differ_from_incomplete_ones() {
+        let check = |buffer: &str, expected: &ParsedRequest| {
+            assert_eq!(take_request(&mut buffer.to_owned()), *expected, "{buffer:?}");
         };
-        check("", &Heard::Part);
-        check("GET / HTTP/1.1\r\n", &Heard::Part);
-        check(&"x".repeat(HEARD_MAX + 1), &Heard::Noise);
-        check("PING\r\n\r\n", &Heard::Noise);
-        check("POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n", &Heard::Noise);
-        check("POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", &Heard::Noise);
+        check("", &ParsedRequest::Incomplete);
+        check("GET / HTTP/1.1\r\n", &ParsedRequest::Incomplete);
+        check(&"x".repeat(BUFFER_MAX + 1), &ParsedRequest::Invalid);
+        check("PING\r\n\r\n", &ParsedRequest::Invalid);
+        check("POST / HTTP/1.1\r\nContent-Length: -1\r\n\r\n", &ParsedRequest::Invalid);
+        check(
+            "POST / HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n",
+            &ParsedRequest::Invalid,
+        );
     }
 }

@@ -5,30 +5,33 @@
 
 use std::sync::Arc;
 
-use super::{Flow, Found, LOOK, Stream, TEXT, Work, answer_with, end, last_run, more};
+use super::{
+    POLL_INTERVAL, Stream, StreamKind, StreamPoll, StreamTarget, TEXT_PLAIN, end_stream, last_run,
+    respond, send_chunk,
+};
 use crate::Kubelet;
+use crate::container_env;
 use crate::cri::{Container as Run, PodRuntime};
 use crate::host::Out;
-use crate::surroundings;
-use crate::worker::{PodWorker, nth};
+use crate::worker::{PodWorker, container_at};
 use orrery_api::rpc::NodeRequest;
 use orrery_api::types::Uid;
 use orrery_api::{Connect, HttpResponse, Key, LogOptions, MicroTime, Str, quote};
 use orrery_programs::{Input, Stream as Channel};
 use orrery_sim::{Address, Duration, HostId, SharedSort, Time};
-use orrery_workload::{self as workload, Inside};
+use orrery_workload::{self as workload, PodProcesses};
 
 /// The progress of a log request.
 #[derive(Clone, Default, Debug)]
-pub struct Reading {
+pub struct LogCursor {
     /// The time up to which lines have been sent; `None` before the first poll.
-    told: Option<Time>,
+    sent_until: Option<Time>,
     /// The number of bytes sent.
     bytes: usize,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Line {
+pub struct LogLine {
     /// The time of the line's first write.
     pub time: Time,
     /// True for stderr.
@@ -38,19 +41,20 @@ pub struct Line {
 
 /// Selects the container instance whose log is requested, or fails with an HTTP status code and
 /// message.
-pub fn run_of<'a>(
+pub fn select_instance<'a>(
     worker: &PodWorker,
     runtime: Option<&'a PodRuntime>,
     name: &str,
     previous: bool,
 ) -> Result<&'a Run, (u16, String)> {
-    let (what, whose) = (quote(name), quote(worker.about.pod.name()));
+    let (container_name, pod_name) = (quote(name), quote(worker.about.pod.name()));
     let refuse = |text: String| (400, text);
     if previous {
         let (last, before) = (last_run(runtime, name), runtime.and_then(|pod| pod.previous(name)));
         let has_ended = last.is_some_and(|last| last.exited().is_some());
-        let text = format!("previous terminated container {what} in pod {whose} not found");
-        return match (has_ended, reason(worker, name).is_some(), before) {
+        let text =
+            format!("previous terminated container {container_name} in pod {pod_name} not found");
+        return match (has_ended, waiting_reason(worker, name).is_some(), before) {
             // While the container waits to restart, its last instance counts as the previous one.
             (true, true, _) => last.ok_or_else(|| refuse(text)),
             // Only the log of the newest exited instance is kept.
@@ -61,19 +65,21 @@ pub fn run_of<'a>(
         };
     }
     last_run(runtime, name).ok_or_else(|| {
-        let why = match reason(worker, name).unwrap_or_default().as_str() {
+        let message = match waiting_reason(worker, name).unwrap_or_default().as_str() {
             "" => "ContainerCreating".to_owned(),
             "ErrImagePull" => "image can't be pulled".to_owned(),
             "ImagePullBackOff" => "trying and failing to pull image".to_owned(),
             reason => reason.to_owned(),
         };
-        refuse(format!("container {what} in pod {whose} is waiting to start: {why}"))
+        refuse(format!(
+            "container {container_name} in pod {pod_name} is waiting to start: {message}"
+        ))
     })
 }
 
 /// Returns a container's waiting reason, if it is waiting.
-fn reason(worker: &PodWorker, name: &str) -> Option<Str> {
-    let status = worker.report.status();
+fn waiting_reason(worker: &PodWorker, name: &str) -> Option<Str> {
+    let status = worker.status_tracker.status();
     let mut all = status.container_statuses.iter().chain(status.init_container_statuses.iter());
     let found = all.find(|status| status.name == name)?;
     found.state.waiting.as_ref().map(|waiting| waiting.reason.clone())
@@ -85,20 +91,21 @@ impl Kubelet {
     pub fn glance(&self, (pod, container): (Key, Str), tail: i64, now: Time) -> String {
         let options = LogOptions { tail_lines: Some(tail), ..LogOptions::default() };
         let how = Arc::new(Connect::Log(options.clone()));
-        let nobody = (Address::new(HostId(0), 0), 0);
-        match self.opened(nobody, &Arc::new(NodeRequest { pod, container, how }), now) {
+        let no_client = (Address::new(HostId(0), 0), 0);
+        match self.open_stream(no_client, &Arc::new(NodeRequest { pod, container, how }), now) {
             Ok(stream) => {
-                let lines = self.found(&stream).map(|found| self.lines(&found, &stream, now).0);
-                shown(&lines.unwrap_or_default(), &options, now, true)
+                let lines =
+                    self.stream_target(&stream).map(|found| self.log_lines(&found, &stream, now).0);
+                format_lines(&lines.unwrap_or_default(), &options, now, true)
             }
-            Err((_, why)) => why,
+            Err((_, message)) => message,
         }
     }
 
     /// Returns the lines that a container instance has printed by `now`.
-    pub fn lines_of(&self, pod: Uid, run: &Run, now: Time) -> Vec<Line> {
+    pub fn lines_of(&self, pod: Uid, run: &Run, now: Time) -> Vec<LogLine> {
         let Some(worker) = self.workers.get(&pod) else { return Vec::new() };
-        let Some(at) = worker.position(&run.name) else { return Vec::new() };
+        let Some(at) = worker.container_index(&run.name) else { return Vec::new() };
         let how = Arc::new(Connect::Log(LogOptions::default()));
         let request =
             NodeRequest { pod: worker.about.pod.clone(), container: run.name.clone(), how };
@@ -109,74 +116,92 @@ impl Kubelet {
             at,
             attempt: run.attempt,
             since: now,
-            wakes: now,
-            work: Work::Log(Reading::default()),
+            next_poll: now,
+            kind: StreamKind::Log(LogCursor::default()),
         };
-        self.found(&stream).map(|found| self.lines(&found, &stream, now).0).unwrap_or_default()
+        self.stream_target(&stream)
+            .map(|found| self.log_lines(&found, &stream, now).0)
+            .unwrap_or_default()
     }
 
     /// Sends the log lines written since the last poll.
-    pub(super) fn read_on(&mut self, stream: &mut Stream, out: &mut Out) -> Flow {
-        let Connect::Log(options) = &*stream.request.how else { return Flow::Done };
-        let Work::Log(reading) = &stream.work else { return Flow::Done };
-        let mut reading = reading.clone();
+    pub(super) fn poll_log(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
+        let Connect::Log(options) = &*stream.request.how else { return StreamPoll::Done };
+        let StreamKind::Log(cursor) = &stream.kind else { return StreamPoll::Done };
+        let mut cursor = cursor.clone();
         let now = out.now();
-        let is_first = reading.told.is_none();
-        self.host.runtime.within(stream.pod, now, |_, _| ());
-        let found = self.found(stream);
+        let is_first = cursor.sent_until.is_none();
+        self.host.runtime.with_interpreter(stream.pod, now, |_, _| ());
+        let found = self.stream_target(stream);
         let ended = found.as_ref().is_none_or(|found| found.ended.is_some());
         let (mut lines, next) = match &found {
-            Some(found) => self.lines(found, stream, now),
+            Some(found) => self.log_lines(found, stream, now),
             None => (Vec::new(), None),
         };
-        if let Some(told) = reading.told {
-            lines.retain(|line| line.time > told);
+        if let Some(sent_until) = cursor.sent_until {
+            lines.retain(|line| line.time > sent_until);
         }
-        let mut text = shown(&lines, options, now, is_first);
+        let mut text = format_lines(&lines, options, now, is_first);
         if let Some(limit) = options.limit_bytes.and_then(|limit| usize::try_from(limit).ok()) {
-            let mut left = limit.saturating_sub(reading.bytes).min(text.len());
+            let mut left = limit.saturating_sub(cursor.bytes).min(text.len());
             while !text.is_char_boundary(left) {
                 left -= 1;
             }
             text.truncate(left);
         }
-        reading.bytes += text.len();
-        let is_full = options.limit_bytes.is_some_and(|limit| reading.bytes as i64 >= limit);
-        let goes_on = options.follow && !ended && !is_full;
+        cursor.bytes += text.len();
+        let is_full = options.limit_bytes.is_some_and(|limit| cursor.bytes as i64 >= limit);
+        let keeps_following = options.follow && !ended && !is_full;
         if is_first && !options.follow {
-            answer_with(stream.client, HttpResponse::new(200, TEXT, text), out);
+            respond(stream.client, HttpResponse::new(200, TEXT_PLAIN, text), out);
         } else {
             if is_first {
-                let answer = HttpResponse { streams: true, ..HttpResponse::new(200, TEXT, "") };
-                answer_with(stream.client, answer, out);
+                let response =
+                    HttpResponse { streams: true, ..HttpResponse::new(200, TEXT_PLAIN, "") };
+                respond(stream.client, response, out);
             }
             if !text.is_empty() {
-                more(stream.client, text, out);
+                send_chunk(stream.client, text, out);
             }
         }
-        if options.follow && !goes_on {
-            end(stream.client, out);
+        if options.follow && !keeps_following {
+            end_stream(stream.client, out);
         }
-        reading.told = Some(now);
-        stream.work = Work::Log(reading);
-        if goes_on { Flow::Until(next.unwrap_or(now + LOOK)) } else { Flow::Done }
+        cursor.sent_until = Some(now);
+        stream.kind = StreamKind::Log(cursor);
+        if keeps_following {
+            StreamPoll::Until(next.unwrap_or(now + POLL_INTERVAL))
+        } else {
+            StreamPoll::Done
+        }
     }
 
     /// Returns a copy of the pod's interpreter, advanced to `until`. For a container that is not
     /// interpreted yet, replays it from its start.
-    fn around(&self, found: &Found<'_>, stream: &Stream, until: Time) -> Inside {
+    fn interpreter_snapshot(
+        &self,
+        found: &StreamTarget<'_>,
+        stream: &Stream,
+        until: Time,
+    ) -> PodProcesses {
         let name = &found.run.name;
         let mut disks = self.host.runtime.disks.clone();
-        let known = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
-        let mut inside = match known.filter(|it| it.log(name, stream.attempt).is_some()) {
+        let existing = self.host.runtime.pod(stream.pod).and_then(|pod| pod.inside());
+        let mut inside = match existing.filter(|it| it.log(name, stream.attempt).is_some()) {
             Some(inside) => inside.clone(),
             None => {
-                let (worker, mut inside) = (found.worker, Inside::default());
-                let scene =
-                    surroundings::scene(worker, stream.at, &self.host, &mut disks, found.started);
-                let words = workload::words(nth(&worker.pod.spec, stream.at), &scene.env);
+                let (worker, mut inside) = (found.worker, PodProcesses::default());
+                let process_env = container_env::build_process_env(
+                    worker,
+                    stream.at,
+                    &self.host,
+                    &mut disks,
+                    found.started,
+                );
+                let args =
+                    workload::argv(container_at(&worker.pod.spec, stream.at), &process_env.env);
                 // A container that could not be started has printed nothing.
-                _ = inside.begin(stream.attempt, scene, &words, &Input::Nothing, &mut disks);
+                _ = inside.begin(stream.attempt, process_env, &args, &Input::Null, &mut disks);
                 inside
             }
         };
@@ -185,32 +210,41 @@ impl Kubelet {
     }
 
     /// Returns a container's log lines up to `now`, and the time at which the next may appear.
-    fn lines(&self, found: &Found<'_>, stream: &Stream, now: Time) -> (Vec<Line>, Option<Time>) {
+    fn log_lines(
+        &self,
+        found: &StreamTarget<'_>,
+        stream: &Stream,
+        now: Time,
+    ) -> (Vec<LogLine>, Option<Time>) {
         let until = found.ended.unwrap_or(now).min(now);
         if found.worker.is_process {
             // An external process has a log only if it failed.
-            let (name, attempt) = (found.worker.process(), stream.attempt);
+            let (name, attempt) = (found.worker.process_name(), stream.attempt);
             let failure = self.host.runtime.processes.failure(&name, attempt);
-            let lines = failure.into_iter().flat_map(|failure| &failure.lines);
+            let log_lines = failure.into_iter().flat_map(|failure| &failure.lines);
             let line = |(after, text): &(Duration, String)| {
                 let time = found.started + *after;
-                Line { time, is_error: true, text: text.clone() }
+                LogLine { time, is_error: true, text: text.clone() }
             };
-            return (lines.map(line).filter(|line| line.time <= until).collect(), None);
+            return (log_lines.map(line).filter(|line| line.time <= until).collect(), None);
         }
-        let inside = self.around(found, stream, until);
+        let inside = self.interpreter_snapshot(found, stream, until);
         let log = inside.log(&found.run.name, stream.attempt);
-        let mut lines: Vec<Line> = Vec::new();
+        let mut log_lines: Vec<LogLine> = Vec::new();
         let mut open: [Option<usize>; 2] = [None, None];
-        for said in log.into_iter().flat_map(|log| log.iter()).filter(|said| said.at <= until) {
-            let channel = usize::from(said.stream == Channel::Err);
-            for piece in said.text.split_inclusive('\n') {
+        for entry in log.into_iter().flat_map(|log| log.iter()).filter(|entry| entry.at <= until) {
+            let channel = usize::from(entry.stream == Channel::Err);
+            for piece in entry.text.split_inclusive('\n') {
                 match open[channel] {
-                    Some(at) => lines[at].text.push_str(piece),
+                    Some(at) => log_lines[at].text.push_str(piece),
                     None => {
-                        open[channel] = Some(lines.len());
-                        let is_error = said.stream == Channel::Err;
-                        lines.push(Line { time: said.at, is_error, text: piece.to_owned() });
+                        open[channel] = Some(log_lines.len());
+                        let is_error = entry.stream == Channel::Err;
+                        log_lines.push(LogLine {
+                            time: entry.at,
+                            is_error,
+                            text: piece.to_owned(),
+                        });
                     }
                 }
                 if piece.ends_with('\n') {
@@ -220,22 +254,22 @@ impl Kubelet {
         }
         if found.ended.is_none() {
             // The runtime writes a line only once it is complete.
-            lines.retain(|line| line.text.ends_with('\n'));
+            log_lines.retain(|line| line.text.ends_with('\n'));
         }
-        lines.shared_sort_by_key(|line| line.time);
-        (lines, inside.next_event())
+        log_lines.shared_sort_by_key(|line| line.time);
+        (log_lines, inside.next_event())
     }
 }
 
 /// Formats lines according to the `since`, `tail` and `timestamps` options.
-fn shown(lines: &[Line], options: &LogOptions, now: Time, is_first: bool) -> String {
+fn format_lines(lines: &[LogLine], options: &LogOptions, now: Time, is_first: bool) -> String {
     let seconds = options.since_seconds.and_then(|secs| u64::try_from(secs).ok());
     let since = match (seconds, options.since_time) {
         (Some(secs), _) => Some(now - Duration::from_secs(secs).min(now.since(Time::default()))),
         (None, Some(time)) => Some(time.time()),
         (None, None) => None,
     };
-    let lines: Vec<&Line> =
+    let lines: Vec<&LogLine> =
         lines.iter().filter(|line| since.is_none_or(|since| line.time >= since)).collect();
     let tail = options.tail_lines.filter(|_| is_first).and_then(|n| usize::try_from(n).ok());
     let skipped = lines.len() - tail.unwrap_or(lines.len()).min(lines.len());
@@ -256,15 +290,19 @@ mod tests {
     use orrery_api::Timestamp;
 
     #[test]
-    fn options_choose_lines() {
-        let line = |secs: u64| Line {
+    fn options_select_lines() {
+        let line = |secs: u64| LogLine {
             time: Time::from_secs(secs),
             is_error: false,
             text: format!("line {secs}\n"),
         };
         let lines = [line(1), line(2), line(3)];
         let check = |options: LogOptions, expected: &str| {
-            assert_eq!(shown(&lines, &options, Time::from_secs(4), true), expected, "{options:?}");
+            assert_eq!(
+                format_lines(&lines, &options, Time::from_secs(4), true),
+                expected,
+                "{options:?}"
+            );
         };
         let options = LogOptions::default;
         check(options(), "line 1\nline 2\nline 3\n");
@@ -279,6 +317,6 @@ mod tests {
         });
         // `tail_lines` does not limit lines that arrive later.
         let none = LogOptions { tail_lines: Some(0), ..options() };
-        assert_eq!(shown(&lines[2..], &none, Time::from_secs(4), false), "line 3\n");
+        assert_eq!(format_lines(&lines[2..], &none, Time::from_secs(4), false), "line 3\n");
     }
 }

@@ -13,7 +13,7 @@ mod log;
 mod port;
 pub(super) mod stats;
 
-pub use log::Line;
+pub use log::LogLine;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,8 +21,8 @@ use std::sync::Arc;
 use super::Kubelet;
 use super::cri::{Container as Run, PodRuntime};
 use super::host::Out;
-use super::message::Timer;
-use super::start::HEAR;
+use super::start::CACHE_POLL_INTERVAL;
+use super::timer::Timer;
 use super::worker::PodWorker;
 use orrery_api::rpc::{FromNode, NodeRequest, ToNode};
 use orrery_api::types::Uid;
@@ -32,14 +32,14 @@ use orrery_sim::{Address, Duration, Time};
 /// The maximum number of concurrent requests.
 const STREAMS_MAX: usize = 256;
 /// The maximum wait for the Services that a container's environment needs.
-const PATIENCE: Duration = Duration::from_secs(1);
+const SERVICES_TIMEOUT: Duration = Duration::from_secs(1);
 /// The longest interval between polls of an open stream.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// The error for a container runtime that is not running.
 pub const UNAVAILABLE: &str = "rpc error: code = Unavailable desc = connection error: desc = \"transport: \
      Error while dialing: dial unix /var/run/containerd/containerd.sock: connect: no such file or \
      directory\"";
-const TEXT: &str = "text/plain";
+const TEXT_PLAIN: &str = "text/plain";
 
 /// The kubelet server's open requests.
 #[derive(Clone, Default, Debug)]
@@ -62,28 +62,28 @@ struct Stream {
     /// The request's arrival time.
     since: Time,
     /// The time of the next scheduled poll.
-    wakes: Time,
-    work: Work,
+    next_poll: Time,
+    kind: StreamKind,
 }
 
 /// The state specific to each kind of request.
 #[derive(Clone, Debug)]
-enum Work {
-    Log(log::Reading),
-    Exec(exec::Running),
+enum StreamKind {
+    Log(log::LogCursor),
+    Exec(exec::ExecSession),
     Port,
-    PortForward(forward::Forwarding),
+    PortForward(forward::PortForwardSession),
 }
 
 /// The result of polling a stream.
-enum Flow {
+enum StreamPoll {
     /// Poll again at this time at the latest.
     Until(Time),
     Done,
 }
 
 /// The container instance that a request targets.
-struct Found<'a> {
+struct StreamTarget<'a> {
     worker: &'a PodWorker,
     run: &'a Run,
     started: Time,
@@ -95,40 +95,40 @@ impl Kubelet {
     /// Handles a request, cancellation or stream input from an apiserver.
     pub(super) fn on_node_message(&mut self, from: Address, message: ToNode, out: &mut Out) {
         match message {
-            ToNode::Ask(id, request) => self.on_ask((from, id), request, out),
-            ToNode::Cancel(id) => self.forget(|client| client == (from, id), out),
+            ToNode::Ask(id, request) => self.on_request((from, id), request, out),
+            ToNode::Cancel(id) => self.close_streams(|client| client == (from, id), out),
             ToNode::Input(id, text) => {
                 let mut streams = self.server.streams.iter_mut();
                 let found = streams.find(|(_, stream)| stream.client == (from, id));
                 let Some((&number, stream)) = found else { return };
-                match &mut stream.work {
-                    Work::Exec(running) => running.hear(&text),
-                    Work::PortForward(all) => all.hear(&text),
-                    Work::Log(_) | Work::Port => {}
+                match &mut stream.kind {
+                    StreamKind::Exec(running) => running.on_client_message(&text),
+                    StreamKind::PortForward(all) => all.on_client_message(&text),
+                    StreamKind::Log(_) | StreamKind::Port => {}
                 }
-                self.look(number, out);
+                self.poll_stream(number, out);
             }
         }
     }
 
     /// Closes the streams of an apiserver that disconnected.
     pub(super) fn on_node_disconnected(&mut self, peer: Address, out: &mut Out) {
-        self.forget(|(from, _)| from == peer, out);
+        self.close_streams(|(from, _)| from == peer, out);
     }
 
-    fn forget(&mut self, is_gone: impl Fn((Address, u32)) -> bool, out: &mut Out) {
+    fn close_streams(&mut self, is_gone: impl Fn((Address, u32)) -> bool, out: &mut Out) {
         let is_gone = |_: &u32, stream: &mut Stream| is_gone(stream.client);
         let gone: Vec<_> = self.server.streams.extract_if(.., is_gone).collect();
         for (_, stream) in &gone {
-            self.on_left(stream, out);
+            self.on_client_disconnected(stream, out);
         }
     }
 
-    fn on_ask(&mut self, client: (Address, u32), request: Arc<NodeRequest>, out: &mut Out) {
+    fn on_request(&mut self, client: (Address, u32), request: Arc<NodeRequest>, out: &mut Out) {
         if request.pod.name().is_empty() {
-            let answer = match &*request.how {
+            let response = match &*request.how {
                 Connect::Proxy(options) if options.request.path.ends_with("healthz") => {
-                    HttpResponse::new(200, TEXT, "ok")
+                    HttpResponse::new(200, TEXT_PLAIN, "ok")
                 }
                 Connect::Proxy(options) if options.request.path == "/metrics/resource" => {
                     self.resource_page(out.now()).into()
@@ -143,23 +143,23 @@ impl Kubelet {
                         self.summary(out.now()).to_json_pretty(),
                     )
                 }
-                _ => HttpResponse::new(404, TEXT, "404 page not found\n"),
+                _ => HttpResponse::new(404, TEXT_PLAIN, "404 page not found\n"),
             };
-            return answer_with(client, answer, out);
+            return respond(client, response, out);
         }
-        match self.opened(client, &request, out.now()) {
+        match self.open_stream(client, &request, out.now()) {
             Ok(stream) => {
                 self.server.next = self.server.next.wrapping_add(1);
                 let number = self.server.next;
                 self.server.streams.insert(number, stream);
-                self.look(number, out);
+                self.poll_stream(number, out);
             }
-            Err((code, text)) => answer_with(client, HttpResponse::new(code, TEXT, text), out),
+            Err((code, text)) => respond(client, HttpResponse::new(code, TEXT_PLAIN, text), out),
         }
     }
 
     /// Opens the stream for a request, or fails with an HTTP status code and message.
-    fn opened(
+    fn open_stream(
         &self,
         client: (Address, u32),
         request: &Arc<NodeRequest>,
@@ -174,16 +174,17 @@ impl Kubelet {
         let listens = matches!(*request.how, Connect::Proxy(_) | Connect::PortForward(_));
         let at = match listens {
             true => worker.pod.spec.init_containers.len(),
-            false => worker.position(&request.container).ok_or_else(|| {
-                let (what, whose) = (quote(&request.container), quote(request.pod.name()));
-                (404, format!("container {what} not found in pod {whose}"))
+            false => worker.container_index(&request.container).ok_or_else(|| {
+                let (container_name, pod_name) =
+                    (quote(&request.container), quote(request.pod.name()));
+                (404, format!("container {container_name} not found in pod {pod_name}"))
             })?,
         };
         let name = &worker.about.containers[at];
-        let (attempt, work) = match &*request.how {
+        let (attempt, kind) = match &*request.how {
             Connect::Log(options) => {
-                let run = log::run_of(worker, runtime, name, options.previous)?;
-                (run.attempt, Work::Log(log::Reading::default()))
+                let run = log::select_instance(worker, runtime, name, options.previous)?;
+                (run.attempt, StreamKind::Log(log::LogCursor::default()))
             }
             Connect::Exec(_) | Connect::Attach(_) if self.host.runtime.stopped_at.is_some() => {
                 return Err((500, UNAVAILABLE.to_owned()));
@@ -192,73 +193,76 @@ impl Kubelet {
                 let run = runtime.and_then(|pod| pod.latest(name)).filter(|run| run.is_running());
                 let run =
                     run.ok_or_else(|| (500, format!("container not found ({})", quote(name))))?;
-                (run.attempt, Work::Exec(exec::Running::new(options)))
+                (run.attempt, StreamKind::Exec(exec::ExecSession::new(options)))
             }
-            Connect::Proxy(_) => (0, Work::Port),
-            Connect::PortForward(ports) => (0, Work::PortForward(forward::Forwarding::new(ports))),
+            Connect::Proxy(_) => (0, StreamKind::Port),
+            Connect::PortForward(ports) => {
+                (0, StreamKind::PortForward(forward::PortForwardSession::new(ports)))
+            }
         };
         let (request, pod) = (request.clone(), worker.uid());
-        Ok(Stream { client, request, pod, at, attempt, since, wakes: Time::default(), work })
+        Ok(Stream { client, request, pod, at, attempt, since, next_poll: Time::default(), kind })
     }
 
     /// Polls a stream whose timer fired. Timers superseded by an earlier poll are ignored.
     pub(super) fn on_stream_timer(&mut self, number: u32, out: &mut Out) {
-        if self.server.streams.get(&number).is_some_and(|stream| stream.wakes == out.now()) {
-            self.look(number, out);
+        if self.server.streams.get(&number).is_some_and(|stream| stream.next_poll == out.now()) {
+            self.poll_stream(number, out);
         }
     }
 
     /// Sends a stream's pending output and schedules its next poll.
-    pub(super) fn look(&mut self, number: u32, out: &mut Out) {
+    pub(super) fn poll_stream(&mut self, number: u32, out: &mut Out) {
         let Some(mut stream) = self.server.streams.remove(&number) else { return };
-        let is_heard = self.host.objects.services().is_some();
-        let flow = match &stream.work {
-            Work::Log(_) => self.read_on(&mut stream, out),
-            _ if !is_heard && out.now() < stream.since + PATIENCE => {
-                self.host.follow_services(out);
-                Flow::Until(out.now() + HEAR)
+        let has_services = self.host.objects.services().is_some();
+        let flow = match &stream.kind {
+            StreamKind::Log(_) => self.poll_log(&mut stream, out),
+            _ if !has_services && out.now() < stream.since + SERVICES_TIMEOUT => {
+                self.host.watch_services(out);
+                StreamPoll::Until(out.now() + CACHE_POLL_INTERVAL)
             }
-            Work::Exec(_) => self.run_on(&mut stream, out),
-            Work::Port => self.answer_at(&stream, out),
-            Work::PortForward(_) => self.forward_on(&mut stream, out),
+            StreamKind::Exec(_) => self.poll_exec(&mut stream, out),
+            StreamKind::Port => self.serve_proxy(&stream, out),
+            StreamKind::PortForward(_) => self.poll_port_forward(&mut stream, out),
         };
-        if let Flow::Until(time) = flow {
-            let time = time.min(out.now() + LOOK).max(out.now() + Duration::from_millis(1));
+        if let StreamPoll::Until(time) = flow {
+            let time =
+                time.min(out.now() + POLL_INTERVAL).max(out.now() + Duration::from_millis(1));
             out.timer_at(time, Timer::Stream(number));
-            stream.wakes = time;
+            stream.next_poll = time;
             self.server.streams.insert(number, stream);
         }
     }
 
     /// Polls the streams of a pod that may have new output.
-    pub(super) fn look_at_streams_of(&mut self, pod: Uid, out: &mut Out) {
+    pub(super) fn poll_pod_streams(&mut self, pod: Uid, out: &mut Out) {
         let inside = self.host.runtime.pod(pod).and_then(|runtime| runtime.inside());
-        let has_news = |stream: &Stream| match &stream.work {
-            Work::Exec(running) => running.has_news(inside, stream.wakes),
+        let needs_poll = |stream: &Stream| match &stream.kind {
+            StreamKind::Exec(running) => running.needs_poll(inside, stream.next_poll),
             _ => true,
         };
         let of_pod = self.server.streams.iter();
-        let of_pod = of_pod.filter(|(_, stream)| stream.pod == pod && has_news(stream));
+        let of_pod = of_pod.filter(|(_, stream)| stream.pod == pod && needs_poll(stream));
         for number in of_pod.map(|(number, _)| *number).collect::<Vec<_>>() {
-            self.look(number, out);
+            self.poll_stream(number, out);
         }
     }
 
     /// Returns the container instance that a stream targets, if it still exists.
-    fn found(&self, stream: &Stream) -> Option<Found<'_>> {
+    fn stream_target(&self, stream: &Stream) -> Option<StreamTarget<'_>> {
         let worker = self.workers.get(&stream.pod)?;
         let name = worker.about.containers.get(stream.at)?;
         let runtime = self.host.runtime.pod(stream.pod)?;
-        let is_it = |run: &&Run| run.name == *name && run.attempt == stream.attempt;
-        let run = runtime.containers().iter().find(is_it)?;
+        let is_match = |run: &&Run| run.name == *name && run.attempt == stream.attempt;
+        let run = runtime.containers().iter().find(is_match)?;
         let (started, ended) = run.times()?;
-        Some(Found { worker, run, started, ended })
+        Some(StreamTarget { worker, run, started, ended })
     }
 
     /// Starts interpreting a pod's programs.
-    pub(super) fn enter(&mut self, pod: Uid) {
+    pub(super) fn start_interpreting(&mut self, pod: Uid) {
         if let Some(worker) = self.workers.get(&pod) {
-            worker.enter(&mut self.host);
+            worker.start_interpreting(&mut self.host);
         }
     }
 }
@@ -270,14 +274,14 @@ fn last_run<'a>(runtime: Option<&'a PodRuntime>, name: &str) -> Option<&'a Run> 
     if latest.times().is_some() { Some(latest) } else { runtime.previous(name) }
 }
 
-fn answer_with((client, id): (Address, u32), answer: HttpResponse, out: &mut Out) {
-    out.send(client, FromNode::Answer(id, Arc::new(answer)).into());
+fn respond((client, id): (Address, u32), response: HttpResponse, out: &mut Out) {
+    out.send(client, FromNode::Answer(id, Arc::new(response)).into());
 }
 
-fn more((client, id): (Address, u32), text: impl Into<Str>, out: &mut Out) {
+fn send_chunk((client, id): (Address, u32), text: impl Into<Str>, out: &mut Out) {
     out.send(client, FromNode::More(id, text.into()).into());
 }
 
-fn end((client, id): (Address, u32), out: &mut Out) {
+fn end_stream((client, id): (Address, u32), out: &mut Out) {
     out.send(client, FromNode::End(id).into());
 }

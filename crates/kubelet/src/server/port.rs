@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use super::{Flow, Stream, answer_with};
+use super::{Stream, StreamPoll, respond};
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::rpc::FromNode;
@@ -20,20 +20,21 @@ const CLIENT: &str = "10.244.0.1";
 
 impl Kubelet {
     /// Responds to a request for a pod's port, or refuses the connection.
-    pub(super) fn answer_at(&mut self, stream: &Stream, out: &mut Out) -> Flow {
-        let Connect::Proxy(options) = &*stream.request.how else { return Flow::Done };
+    pub(super) fn serve_proxy(&mut self, stream: &Stream, out: &mut Out) -> StreamPoll {
+        let Connect::Proxy(options) = &*stream.request.how else { return StreamPoll::Done };
         let port = options.port.parse().ok();
         let from = if options.from.is_empty() { CLIENT } else { &options.from };
-        match port.and_then(|port| self.visit(stream.pod, port, (&options.request, from), out)) {
-            Some(answer) => answer_with(stream.client, answer, out),
+        match port.and_then(|port| self.send_http(stream.pod, port, (&options.request, from), out))
+        {
+            Some(response) => respond(stream.client, response, out),
             None => out.send(stream.client.0, FromNode::Refused(stream.client.1).into()),
         }
-        Flow::Done
+        StreamPoll::Done
     }
 
     /// Sends an HTTP request to the port's listener, which may log it. Returns `None` if there is
     /// no listener.
-    pub(super) fn visit(
+    pub(super) fn send_http(
         &mut self,
         pod: Uid,
         port: u16,
@@ -43,18 +44,18 @@ impl Kubelet {
         if !self.listens(pod, port, out.now()) {
             return None;
         }
-        let answer = self.host.runtime.within(pod, out.now(), |inside, disks| {
-            workload::visit(&mut inside.look(disks)?, port, request, from)
+        let response = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
+            workload::visit(&mut inside.any_view(disks)?, port, request, from)
         });
-        answer.flatten()
+        response.flatten()
     }
 
     /// Returns the CoreDNS server running in a pod, if any.
     pub fn name_server(&mut self, pod: Uid, now: Time) -> Option<Arc<dns::Server>> {
-        let look = |inside: &mut workload::Inside, disks: &mut workload::Disks| {
-            workload::name_server(&mut inside.look(disks)?)
+        let find_server = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
+            workload::name_server(&mut inside.any_view(disks)?)
         };
-        self.host.runtime.within(pod, now, look)?
+        self.host.runtime.with_interpreter(pod, now, find_server)?
     }
 
     /// Returns whether the named pod listens on `port`.
@@ -65,12 +66,12 @@ impl Kubelet {
 
     /// Returns whether a pod listens on `port`.
     pub(super) fn listens(&mut self, pod: Uid, port: u16, now: Time) -> bool {
-        if self.workers.get(&pod).is_none_or(|worker| worker.is_sick) {
+        if self.workers.get(&pod).is_none_or(|worker| worker.has_injected_failure) {
             return false;
         }
-        self.enter(pod);
-        let listens = self.host.runtime.within(pod, now, |inside, disks| {
-            inside.look(disks).is_some_and(|view| view.listener(port).is_some())
+        self.start_interpreting(pod);
+        let listens = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
+            inside.any_view(disks).is_some_and(|view| view.listener(port).is_some())
         });
         listens == Some(true)
     }

@@ -11,7 +11,7 @@ use orrery_sim::{Duration, SharedSort, Time, VecMap};
 use orrery_workload::usage;
 
 /// The machine's usage outside of pods: millicores and bytes.
-const SYSTEM: (u32, u64) = (45, 620 << 20);
+const SYSTEM_USAGE: (u32, u64) = (45, 620 << 20);
 
 /// A container's resource usage.
 #[derive(Clone, Debug)]
@@ -28,7 +28,7 @@ pub struct Used {
 }
 
 /// Formats a time as seconds in Prometheus's exponent notation.
-fn moment(time: Time) -> String {
+fn format_timestamp(time: Time) -> String {
     format!("{:e}", time.as_micros() as f64 / 1e6).replace('e', "e+0")
 }
 
@@ -44,10 +44,11 @@ fn by_pod(used: &[Used]) -> VecMap<&Key, Vec<&Used>> {
 }
 
 /// CPU time and bytes of memory.
-type Sum = (Duration, u64);
+type UsageTotals = (Duration, u64);
 
-fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> Sum {
-    all.into_iter().fold(Sum::default(), |(cpu, memory), it| (cpu + it.cpu, memory + it.memory))
+fn sum<'a>(all: impl IntoIterator<Item = &'a Used>) -> UsageTotals {
+    all.into_iter()
+        .fold(UsageTotals::default(), |(cpu, memory), it| (cpu + it.cpu, memory + it.memory))
 }
 
 impl Kubelet {
@@ -57,12 +58,12 @@ impl Kubelet {
         for worker in self.workers.values().cloned().collect::<Vec<_>>() {
             let pod: &Pod = &worker.pod;
             let Some(runtime) = self.host.runtime.pod(worker.uid()) else { continue };
-            let running = container::all(&pod.spec).filter_map(|container| {
+            let running = container::all_containers(&pod.spec).filter_map(|container| {
                 let latest = runtime.latest(&container.name).filter(|run| run.is_running())?;
                 Some((container.name.clone(), latest.times()?.0, container))
             });
             let running: Vec<_> = running.collect();
-            let inside = self.host.runtime.within(worker.uid(), now, |inside, disks| {
+            let inside = self.host.runtime.with_interpreter(worker.uid(), now, |inside, disks| {
                 running.iter().map(|(name, ..)| inside.used(name, disks)).collect::<Vec<_>>()
             });
             let inside = inside.unwrap_or_else(|| vec![None; running.len()]);
@@ -111,8 +112,8 @@ impl Kubelet {
         write_sums("container", &containers, now, &mut page);
         let help = "[STABLE] Start time of the container since unix epoch in seconds";
         let mut started = page.gauge("container_start_time_seconds", help);
-        used.iter().for_each(|it| started.add(&labels(it), moment(it.started)));
-        write_sums("node", &[(Vec::new(), self.of_node(&used, now))], now, &mut page);
+        used.iter().for_each(|it| started.add(&labels(it), format_timestamp(it.started)));
+        write_sums("node", &[(Vec::new(), self.node_usage(&used, now))], now, &mut page);
         let pods = by_pod(&used).into_values().map(|all| (labels(all[0])[1..].to_vec(), sum(all)));
         write_sums("pod", &pods.collect::<Vec<_>>(), now, &mut page);
         let help = "[STABLE] 1 if there was an error while getting container metrics, 0 otherwise";
@@ -124,7 +125,7 @@ impl Kubelet {
     pub(super) fn summary(&mut self, now: Time) -> Value {
         let used = self.used(now);
         let time = |at: Time| Value::from(Timestamp::at(at).to_string());
-        let stats = |name: (&str, Value), started: Time, (cpu, bytes): Sum| {
+        let stats = |name: (&str, Value), started: Time, (cpu, bytes): UsageTotals| {
             let cpu = ("usageCoreNanoSeconds", (cpu.as_nanos() as i64).into());
             let memory = ("workingSetBytes", (bytes as i64).into());
             Value::map([
@@ -143,19 +144,19 @@ impl Kubelet {
             pod
         });
         let name = ("nodeName", self.host.config.name.clone().into());
-        let node = stats(name, self.host.started, self.of_node(&used, now));
+        let node = stats(name, self.host.started, self.node_usage(&used, now));
         Value::map([("node", node), ("pods", pods.collect())])
     }
 
     /// Returns the node's total usage: these containers plus the system.
-    fn of_node(&self, used: &[Used], now: Time) -> Sum {
+    fn node_usage(&self, used: &[Used], now: Time) -> UsageTotals {
         let (cpu, memory) = sum(used);
-        (cpu + now.since(self.host.started) * SYSTEM.0 / 1000, memory + SYSTEM.1)
+        (cpu + now.since(self.host.started) * SYSTEM_USAGE.0 / 1000, memory + SYSTEM_USAGE.1)
     }
 }
 
 /// Writes the CPU and memory metric families for containers, pods or the node.
-fn write_sums(kind: &str, all: &[(Vec<(&str, &str)>, Sum)], now: Time, page: &mut Page) {
+fn write_sums(kind: &str, all: &[(Vec<(&str, &str)>, UsageTotals)], now: Time, page: &mut Page) {
     let millis = now.as_micros() / 1000;
     let name = format!("{kind}_cpu_usage_seconds_total");
     let help = format!("[STABLE] Cumulative cpu time consumed by the {kind} in core-seconds");

@@ -14,7 +14,7 @@ mod statuses;
 
 use std::sync::Arc;
 
-use self::statuses::Recent;
+use self::statuses::SharedStatusLists;
 use super::record::Record;
 use orrery_api::rpc::{Call, Request, Response, Selection, ToClient, ToServer};
 use orrery_api::types::{HostIp, Lease, ResourceList, Taint};
@@ -25,9 +25,9 @@ use orrery_sim::{Address, Duration, Map, Outbox, Rng, Time, VecMap};
 /// The user agent of requests.
 const AGENT: Str = Str::new_static("kubelet");
 /// The Lease renewal interval.
-const RENEWAL: Duration = Duration::from_secs(10);
+const RENEW_INTERVAL: Duration = Duration::from_secs(10);
 /// The number of groups that Lease renewals are spread over within that interval.
-const GROUPS: usize = 100;
+const RENEW_GROUPS: usize = 100;
 /// The retry delay after a failed request.
 const RETRY: Duration = Duration::from_secs(1);
 
@@ -93,16 +93,16 @@ pub struct StandIns {
     /// The user name of each node.
     users: Arc<[Str]>,
     by_name: Arc<VecMap<Str, u32>>,
-    nodes: Map<u32, State>,
+    nodes: Map<u32, FakeNodeState>,
     client: Client<Token>,
     pods: Informer,
-    objects: Informer,
-    recent: Recent,
+    node_informer: Informer,
+    recent: SharedStatusLists,
     rng: Rng,
 }
 
 #[derive(Clone, Debug)]
-struct State {
+struct FakeNodeState {
     is_running: bool,
     is_registered: bool,
     lease: Option<Typed<Lease>>,
@@ -120,9 +120,9 @@ enum Token {
     Lease(u32),
     NodeStatus(u32),
     /// The status patch that starts a pod, with the node index and the last octet of its IP.
-    Up(Key, u32, u8),
+    StartPod(Key, u32, u8),
     /// Any other status patch of a pod, or its deletion.
-    Other(Key),
+    UpdatePod(Key),
 }
 
 type Out = Outbox<ToServer, Timer, Record>;
@@ -145,8 +145,13 @@ impl StandIns {
     pub fn new(profiles: Vec<Profile>, server: Address, rng: Rng) -> Self {
         let by_name = profiles.iter().zip(0..).map(|(profile, at)| (profile.name.clone(), at));
         let identity = Identity { user: Str::new_static("system:node"), agent: AGENT };
-        let state =
-            State { is_running: true, is_registered: false, lease: None, used: [0; 4], last: 1 };
+        let state = FakeNodeState {
+            is_running: true,
+            is_registered: false,
+            lease: None,
+            used: [0; 4],
+            last: 1,
+        };
         let user = |profile: &Profile| format!("system:node:{}", profile.name).into();
         Self {
             users: profiles.iter().map(user).collect(),
@@ -156,8 +161,8 @@ impl StandIns {
             // No single kubelet would reach its own rate limit, so the shared client has none.
             client: Client::new(server, identity, (1_000_000, 1_000_000), 0),
             pods: Informer::new(Selection::all(Resource::PODS), &[]),
-            objects: Informer::new(Selection::all(Resource::NODES), &[]),
-            recent: Recent::default(),
+            node_informer: Informer::new(Selection::all(Resource::NODES), &[]),
+            recent: SharedStatusLists::default(),
             rng,
         }
     }
@@ -188,30 +193,30 @@ impl StandIns {
 
     fn start(&mut self, out: &mut Out) {
         self.pods.start(&mut self.client, out, Token::Pods);
-        self.objects.start(&mut self.client, out, Token::Nodes);
+        self.node_informer.start(&mut self.client, out, Token::Nodes);
         (0..self.profiles.len() as u32).for_each(|at| self.register(at, out));
-        let groups = GROUPS.min(self.profiles.len());
+        let groups = RENEW_GROUPS.min(self.profiles.len());
         for at in 0..self.profiles.len() as u32 {
             self.renew(at, out);
         }
         for group in 0..groups as u16 {
-            let offset = RENEWAL * (u32::from(group) + 1) / groups as u32;
+            let offset = RENEW_INTERVAL * (u32::from(group) + 1) / groups as u32;
             out.timer(offset, Timer::Renew(group));
         }
     }
 
     fn on_timer(&mut self, timer: Timer, out: &mut Out) {
         match timer {
-            Timer::Pod(key) => self.look_after(&key, out),
+            Timer::Pod(key) => self.sync_pod(&key, out),
             Timer::Renew(group) => {
-                out.timer(RENEWAL, Timer::Renew(group));
-                for at in (usize::from(group)..self.profiles.len()).step_by(GROUPS) {
+                out.timer(RENEW_INTERVAL, Timer::Renew(group));
+                for at in (usize::from(group)..self.profiles.len()).step_by(RENEW_GROUPS) {
                     self.renew(at as u32, out);
                 }
             }
-            Timer::Node(at) => self.look_after_node(at, out),
+            Timer::Node(at) => self.sync_node(at, out),
             Timer::Pods => self.pods.start(&mut self.client, out, Token::Pods),
-            Timer::Nodes => self.objects.start(&mut self.client, out, Token::Nodes),
+            Timer::Nodes => self.node_informer.start(&mut self.client, out, Token::Nodes),
         }
     }
 
@@ -223,7 +228,7 @@ impl StandIns {
                 deltas.iter().for_each(|delta| self.on_pod(delta, out));
             }
             Some(Inbound::Events(_, events)) => {
-                let deltas = self.objects.on_events(&events);
+                let deltas = self.node_informer.on_events(&events);
                 deltas.iter().for_each(|delta| self.on_node(delta, out));
             }
             Some(Inbound::WatchClosed(Token::Pods, status)) => {
@@ -231,7 +236,7 @@ impl StandIns {
                 self.on_pods_progress(progress, out);
             }
             Some(Inbound::WatchClosed(_, status)) => {
-                let progress = self.objects.on_watch_closed(status.as_deref(), &mut self.rng);
+                let progress = self.node_informer.on_watch_closed(status.as_deref(), &mut self.rng);
                 self.on_nodes_progress(progress, out);
             }
             Some(Inbound::Text(..)) | None => {}
@@ -246,7 +251,8 @@ impl StandIns {
                 self.on_pods_progress(progress, out);
             }
             Token::Nodes => {
-                let progress = self.objects.on_response(response, client, out, Token::Nodes, rng);
+                let progress =
+                    self.node_informer.on_response(response, client, out, Token::Nodes, rng);
                 self.on_nodes_progress(progress, out);
             }
             other => self.on_outcome(other, Some(response), out),
@@ -261,7 +267,7 @@ impl StandIns {
                     self.on_pods_progress(progress, out);
                 }
                 Token::Nodes => {
-                    let progress = self.objects.on_failure(None, &mut self.rng);
+                    let progress = self.node_informer.on_failure(None, &mut self.rng);
                     self.on_nodes_progress(progress, out);
                 }
                 other => self.on_outcome(other, None, out),
@@ -291,7 +297,7 @@ impl StandIns {
                 out.timer(RETRY, Timer::Node(at));
             }
             Token::Lease(at) => self.on_lease(at, result, out),
-            Token::Up(key, at, octet) => {
+            Token::StartPod(key, at, octet) => {
                 if !matches!(result, Some(Ok(_))) {
                     self.release(at, octet);
                 }
@@ -299,8 +305,8 @@ impl StandIns {
                     out.timer(RETRY, Timer::Pod(key));
                 }
             }
-            Token::Other(key) if !is_settled => out.timer(RETRY, Timer::Pod(key)),
-            Token::Other(_) | Token::NodeStatus(_) | Token::Pods | Token::Nodes => {}
+            Token::UpdatePod(key) if !is_settled => out.timer(RETRY, Timer::Pod(key)),
+            Token::UpdatePod(_) | Token::NodeStatus(_) | Token::Pods | Token::Nodes => {}
         }
     }
 
@@ -321,7 +327,7 @@ impl StandIns {
     }
 
     /// Sends a request as the user of node `at`.
-    fn ask(&mut self, at: u32, call: Call, token: Token, out: &mut Out) {
+    fn send_as_node(&mut self, at: u32, call: Call, token: Token, out: &mut Out) {
         let request = Request::new(self.users[at as usize].clone(), AGENT, call);
         self.client.send(out, request, token);
     }

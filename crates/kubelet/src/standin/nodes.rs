@@ -2,7 +2,7 @@
 
 use super::{Out, StandIns, Token, statuses};
 use crate::record::{NodeRecord, Record};
-use orrery_api::rpc::{Answer, Call, Part, Patch, Payload};
+use orrery_api::rpc::{Call, Part, Patch, Payload, ResponseBody};
 use orrery_api::types::{Lease, LeaseSpec, Node, ObjectMeta, Pod};
 use orrery_api::{Key, MicroTime, Object, Resource, Status, Str, Typed};
 use orrery_client::Delta;
@@ -11,7 +11,7 @@ use orrery_sim::Causes;
 /// The Lease duration.
 const LEASE_SECS: i32 = 40;
 /// The namespace of node Leases.
-const LEASES: &str = "kube-node-lease";
+const LEASE_NAMESPACE: &str = "kube-node-lease";
 
 impl StandIns {
     /// Reports a running node as ready again if it was marked not ready.
@@ -21,7 +21,7 @@ impl StandIns {
         };
         let at = self.by_name.get(node.name()).copied();
         if let Some(at) = at.filter(|at| self.runs(*at) && !node.is_ready()) {
-            self.report(at, &node, out);
+            self.report_ready(at, &node, out);
         }
     }
 
@@ -42,9 +42,10 @@ impl StandIns {
         let name = self.profiles[at as usize].name.clone();
         out.record_now(causes, Record::Node(name.clone(), NodeRecord::Starting));
         self.renew(at, out);
-        let node = self.objects.get(&Key::new("", &name)).and_then(|object| object.typed::<Node>());
+        let node =
+            self.node_informer.get(&Key::new("", &name)).and_then(|object| object.typed::<Node>());
         match node {
-            Some(node) => self.report(at, &node, out),
+            Some(node) => self.report_ready(at, &node, out),
             None => {
                 // The Node may have been deleted in the meantime.
                 if let Some(state) = self.nodes.get_mut(&at) {
@@ -53,21 +54,21 @@ impl StandIns {
                 self.register(at, out);
             }
         }
-        let is_its = |pod: &Typed<Pod>| pod.spec.node_name == name;
+        let is_on_node = |pod: &Typed<Pod>| pod.spec.node_name == name;
         let pods = self.pods.objects().iter().filter_map(|object| object.typed::<Pod>());
-        let keys: Vec<Key> = pods.filter(is_its).map(|pod| pod.key()).collect();
+        let keys: Vec<Key> = pods.filter(is_on_node).map(|pod| pod.key()).collect();
         for key in keys {
-            self.look_after(&key, out);
+            self.sync_pod(&key, out);
         }
     }
 
     /// Registers a node or reports it as ready, as needed.
-    pub(super) fn look_after_node(&mut self, at: u32, out: &mut Out) {
+    pub(super) fn sync_node(&mut self, at: u32, out: &mut Out) {
         self.register(at, out);
         let key = Key::new("", &self.profiles[at as usize].name);
-        let node = self.objects.get(&key).and_then(|object| object.typed::<Node>());
+        let node = self.node_informer.get(&key).and_then(|object| object.typed::<Node>());
         if let Some(node) = node.filter(|node| self.runs(at) && !node.is_ready()) {
-            self.report(at, &node, out);
+            self.report_ready(at, &node, out);
         }
     }
 
@@ -82,22 +83,27 @@ impl StandIns {
         let before = out.current();
         let record = Record::Node(profile.name.clone(), NodeRecord::Registering);
         out.record_now(Causes::one(before), record);
-        self.ask(at, Call::Create { resource, namespace, body }, Token::Register(at), out);
+        self.send_as_node(at, Call::Create { resource, namespace, body }, Token::Register(at), out);
         out.resume(before);
     }
 
     /// Patches a node's status to ready.
-    fn report(&mut self, at: u32, node: &Typed<Node>, out: &mut Out) {
-        let status = statuses::well(&node.status, out.now()).into();
+    fn report_ready(&mut self, at: u32, node: &Typed<Node>, out: &mut Out) {
+        let status = statuses::healthy_node(&node.status, out.now()).into();
         let body = Node { spec: node.spec.clone(), status };
         let patch = Patch::Status(Object::from(node.clone()).with_body(body));
         let (resource, key, part) = (Resource::NODES, node.key(), Part::Status);
-        self.ask(at, Call::Patch { resource, key, part, patch }, Token::NodeStatus(at), out);
+        self.send_as_node(
+            at,
+            Call::Patch { resource, key, part, patch },
+            Token::NodeStatus(at),
+            out,
+        );
     }
 
     pub(super) fn renew(&mut self, at: u32, out: &mut Out) {
         let Some(state) = self.nodes.get(&at).filter(|state| state.is_running) else { return };
-        let (resource, namespace) = (Resource::LEASES, Str::new_static(LEASES));
+        let (resource, namespace) = (Resource::LEASES, Str::new_static(LEASE_NAMESPACE));
         let now = Some(MicroTime::at(out.now()));
         let name = &self.profiles[at as usize].name;
         let call = match &state.lease {
@@ -123,25 +129,25 @@ impl StandIns {
                 Call::Create { resource, namespace, body }
             }
         };
-        self.ask(at, call, Token::Lease(at), out);
+        self.send_as_node(at, call, Token::Lease(at), out);
     }
 
     pub(super) fn on_lease(
         &mut self,
         at: u32,
-        result: Option<&Result<Answer, Status>>,
+        result: Option<&Result<ResponseBody, Status>>,
         out: &mut Out,
     ) {
         match result {
-            Some(Ok(Answer::Object(lease))) => self.set_lease(at, lease.typed()),
+            Some(Ok(ResponseBody::Object(lease))) => self.set_lease(at, lease.typed()),
             Some(Err(status)) if status.is_not_found() => {
                 self.set_lease(at, None);
                 self.renew(at, out);
             }
             Some(Err(status)) if status.is_conflict() || status.is_already_exists() => {
-                let key = Key::new(LEASES, &self.profiles[at as usize].name);
+                let key = Key::new(LEASE_NAMESPACE, &self.profiles[at as usize].name);
                 let call = Call::Get { resource: Resource::LEASES, key, part: Part::Main };
-                self.ask(at, call, Token::Lease(at), out);
+                self.send_as_node(at, call, Token::Lease(at), out);
             }
             // The next renewal retries.
             _ => {}

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::{Out, StandIns, State, Timer, Token, statuses};
+use super::{FakeNodeState, Out, StandIns, Timer, Token, statuses};
 use crate::record::{About, PodRecord, Record};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch};
 use orrery_api::types::{Pod, PodStatus};
@@ -11,61 +11,61 @@ use orrery_client::Delta;
 use orrery_sim::{Causes, Duration, RecordId};
 
 /// The delay between a pod's binding and its start.
-const START: Duration = Duration::from_millis(500);
+const START_DELAY: Duration = Duration::from_millis(500);
 
 impl StandIns {
     /// Handles a change of a pod.
     pub(super) fn on_pod(&mut self, delta: &Delta, out: &mut Out) {
         let pod = |object: &Option<Object>| object.as_ref().and_then(|o| o.typed::<Pod>());
         let (before, after) = (pod(&delta.before), pod(&delta.after));
-        let has_left = |before: &&Typed<Pod>| {
+        let has_ended = |before: &&Typed<Pod>| {
             let is_gone = after.as_ref().is_none_or(|after| after.uid() != before.uid());
             is_gone || after.as_ref().is_some_and(|a| a.is_terminal()) && !before.is_terminal()
         };
-        if let Some(before) = before.as_ref().filter(has_left) {
+        if let Some(before) = before.as_ref().filter(has_ended) {
             self.release_address(before);
         }
         let Some(pod) = after.filter(|pod| self.by_name.contains_key(&pod.spec.node_name)) else {
             return;
         };
-        let known = before.filter(|before| before.uid() == pod.uid());
-        let was_bound = known.as_ref().is_some_and(|before| before.is_assigned());
-        let was_deleting = known.as_ref().is_some_and(|before| before.meta().is_deleting());
-        let was_ready = known.as_ref().is_some_and(|before| before.is_ready());
-        let is_shaken = was_ready && !pod.is_ready();
-        if is_shaken || pod.meta().is_deleting() && !was_deleting {
-            self.look_after(&pod.key(), out);
+        let previous = before.filter(|before| before.uid() == pod.uid());
+        let was_bound = previous.as_ref().is_some_and(|before| before.is_assigned());
+        let was_deleting = previous.as_ref().is_some_and(|before| before.meta().is_deleting());
+        let was_ready = previous.as_ref().is_some_and(|before| before.is_ready());
+        let lost_readiness = was_ready && !pod.is_ready();
+        if lost_readiness || pod.meta().is_deleting() && !was_deleting {
+            self.sync_pod(&pod.key(), out);
         } else if !was_bound && is_pending(&pod) {
-            out.timer(START, Timer::Pod(pod.key()));
+            out.timer(START_DELAY, Timer::Pod(pod.key()));
         }
     }
 
     /// Deletes, starts or restores the readiness of a pod, as its object requires.
-    pub(super) fn look_after(&mut self, key: &Key, out: &mut Out) {
+    pub(super) fn sync_pod(&mut self, key: &Key, out: &mut Out) {
         let Some(pod) = self.pods.get(key).and_then(|object| object.typed::<Pod>()) else { return };
         let Some(&at) = self.by_name.get(&pod.spec.node_name) else { return };
         if !self.runs(at) {
             return;
         }
         if pod.meta().is_deleting() {
-            self.say(at, &pod, PodRecord::Deleted, out);
+            self.trace(at, &pod, PodRecord::Deleted, out);
             let options = DeleteOptions {
                 grace_period_seconds: Some(0),
                 uid: Some(pod.uid()),
                 ..DeleteOptions::default()
             };
             let (resource, key) = (Resource::PODS, key.clone());
-            let token = Token::Other(key.clone());
-            self.ask(at, Call::Delete { resource, key, options }, token, out);
+            let token = Token::UpdatePod(key.clone());
+            self.send_as_node(at, Call::Delete { resource, key, options }, token, out);
         } else if is_pending(&pod) {
-            self.bring_up(at, &pod, out);
+            self.start_pod(at, &pod, out);
         } else if let Some(status) = statuses::ready_again(pod.meta(), &pod, out.now()) {
-            self.tell(at, &pod, status, Token::Other(pod.key()), out);
+            self.patch_status(at, &pod, status, Token::UpdatePod(pod.key()), out);
         }
     }
 
-    fn bring_up(&mut self, at: u32, pod: &Typed<Pod>, out: &mut Out) {
-        let Some(octet) = self.nodes.get_mut(&at).map(State::allocate) else { return };
+    fn start_pod(&mut self, at: u32, pod: &Typed<Pod>, out: &mut Out) {
+        let Some(octet) = self.nodes.get_mut(&at).map(FakeNodeState::allocate) else { return };
         let profile = &self.profiles[at as usize];
         let address = match pod.spec.host_network {
             true => profile.host_ip().clone(),
@@ -74,22 +74,22 @@ impl StandIns {
         let parts = (pod.meta(), &**pod);
         let recent = &mut self.recent;
         let status = statuses::running(parts, &profile.host_ips, address, out.now(), recent);
-        self.say(at, pod, PodRecord::Started, out);
-        self.tell(at, pod, status, Token::Up(pod.key(), at, octet), out);
+        self.trace(at, pod, PodRecord::Started, out);
+        self.patch_status(at, pod, status, Token::StartPod(pod.key(), at, octet), out);
     }
 
     /// Makes the containers exit in running pods whose name starts with `prefix`.
     pub(super) fn finish(&mut self, prefix: &str, code: i32, out: &mut Out) {
-        let is_meant =
+        let is_match =
             |pod: &Typed<Pod>| pod.meta().name.starts_with(prefix) && pod.status.phase == "Running";
         let pods = self.pods.objects().iter().filter_map(|object| object.typed::<Pod>());
-        let pods: Vec<_> = pods.filter(is_meant).collect();
+        let pods: Vec<_> = pods.filter(is_match).collect();
         for pod in pods {
             let Some(&at) = self.by_name.get(&pod.spec.node_name) else { continue };
             if self.runs(at) {
                 let status = statuses::finished(pod.meta(), &pod, code, out.now());
-                let before = self.say(at, &pod, PodRecord::Finished(code), out);
-                self.tell(at, &pod, status, Token::Other(pod.key()), out);
+                let before = self.trace(at, &pod, PodRecord::Finished(code), out);
+                self.patch_status(at, &pod, status, Token::UpdatePod(pod.key()), out);
                 out.resume(before);
             }
         }
@@ -110,16 +110,23 @@ impl StandIns {
         }
     }
 
-    fn tell(&mut self, at: u32, pod: &Typed<Pod>, status: PodStatus, token: Token, out: &mut Out) {
+    fn patch_status(
+        &mut self,
+        at: u32,
+        pod: &Typed<Pod>,
+        status: PodStatus,
+        token: Token,
+        out: &mut Out,
+    ) {
         let body = Pod { spec: pod.spec.clone(), status: status.into() };
         let patch = Patch::Status(Object::from(pod.clone()).with_body(body));
         let (resource, key, part) = (Resource::PODS, pod.key(), Part::Status);
-        self.ask(at, Call::Patch { resource, key, part, patch }, token, out);
+        self.send_as_node(at, Call::Patch { resource, key, part, patch }, token, out);
     }
 
     /// Adds a trace record about a pod, which becomes the cause of later effects. Returns the
     /// previous cause.
-    fn say(&self, at: u32, pod: &Typed<Pod>, record: PodRecord, out: &mut Out) -> RecordId {
+    fn trace(&self, at: u32, pod: &Typed<Pod>, record: PodRecord, out: &mut Out) -> RecordId {
         let about = About {
             node: self.profiles[at as usize].name.clone(),
             pod: pod.key(),
@@ -130,7 +137,7 @@ impl StandIns {
     }
 }
 
-impl State {
+impl FakeNodeState {
     /// Allocates the next free IP octet. A node with more pods than addresses reuses some.
     fn allocate(&mut self) -> u8 {
         const FIRST: u8 = 2;

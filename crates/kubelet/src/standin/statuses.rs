@@ -17,7 +17,7 @@ const CONTAINER_ID: &str = "containerd://x";
 
 /// The status lists of the most recently started pod, for the next one to share.
 #[derive(Clone, Default, Debug)]
-pub(super) struct Recent {
+pub(super) struct SharedStatusLists {
     conditions: List<PodCondition>,
     containers: List<ContainerStatus>,
     inits: List<ContainerStatus>,
@@ -25,7 +25,7 @@ pub(super) struct Recent {
 
 /// Builds the Node object to register.
 pub(super) fn node(profile: &Profile, now: Time) -> Object {
-    let own = [
+    let defaults = [
         ("beta.kubernetes.io/arch", "amd64"),
         ("beta.kubernetes.io/os", "linux"),
         ("kubernetes.io/arch", "amd64"),
@@ -33,7 +33,7 @@ pub(super) fn node(profile: &Profile, now: Time) -> Object {
         ("kubernetes.io/os", "linux"),
     ];
     let labels =
-        own.iter().fold(profile.labels.clone(), |labels: StrMap, (k, v)| labels.with(*k, *v));
+        defaults.iter().fold(profile.labels.clone(), |labels: StrMap, (k, v)| labels.with(*k, *v));
     let meta = ObjectMeta { name: profile.name.clone(), labels, ..ObjectMeta::default() };
     let addresses = [("InternalIP", profile.host_ip()), ("Hostname", &profile.name)];
     let status = NodeStatus {
@@ -60,7 +60,7 @@ pub(super) fn node(profile: &Profile, now: Time) -> Object {
 }
 
 /// Returns the status of a healthy node.
-pub(super) fn well(old: &NodeStatus, now: Time) -> NodeStatus {
+pub(super) fn healthy_node(old: &NodeStatus, now: Time) -> NodeStatus {
     let conditions = node_status::conditions(old, (None, [false; 2]), now, &mut Vec::new());
     NodeStatus { conditions, ..old.clone() }
 }
@@ -71,7 +71,7 @@ pub(super) fn running(
     host_ips: &List<HostIp>,
     address: Str,
     now: Time,
-    recent: &mut Recent,
+    recent: &mut SharedStatusLists,
 ) -> PodStatus {
     let states = [("True", ""); 4];
     let conditions = conditions(meta, &pod.status, states, now);
@@ -81,9 +81,9 @@ pub(super) fn running(
     let inits = pod.spec.init_containers.iter();
     let inits = inits.map(|c| ended(started(&c.name, &c.image, start, 0), 0, start, true));
     PodStatus {
-        conditions: shared(conditions, &mut recent.conditions),
-        container_statuses: shared(statuses, &mut recent.containers),
-        init_container_statuses: shared(inits.collect(), &mut recent.inits),
+        conditions: intern(conditions, &mut recent.conditions),
+        container_statuses: intern(statuses, &mut recent.containers),
+        init_container_statuses: intern(inits.collect(), &mut recent.inits),
         host_ip: host_ips.first().map(|host| host.ip.clone()).unwrap_or_default(),
         host_ips: host_ips.clone(),
         observed_generation: meta.generation,
@@ -98,9 +98,9 @@ pub(super) fn running(
 /// Returns a ready status for a healthy pod that was marked not ready along with its node; `None`
 /// for other pods. Models the kubelet's reconciliation of the API's pod status.
 pub(super) fn ready_again(meta: &ObjectMeta, pod: &Pod, now: Time) -> Option<PodStatus> {
-    let is_well = pod.condition("ContainersReady").is_some_and(|ready| ready.status == "True");
-    let is_lost = pod.status.phase == "Running" && is_well && !pod.is_ready();
-    is_lost.then(|| PodStatus {
+    let is_healthy = pod.condition("ContainersReady").is_some_and(|ready| ready.status == "True");
+    let was_marked_unready = pod.status.phase == "Running" && is_healthy && !pod.is_ready();
+    was_marked_unready.then(|| PodStatus {
         conditions: conditions(meta, &pod.status, [("True", ""); 4], now).into(),
         ..(*pod.status).clone()
     })
@@ -149,7 +149,7 @@ fn conditions(
     [sandbox, initialized, ready, containers]: [(&'static str, &'static str); 4],
     now: Time,
 ) -> Vec<PodCondition> {
-    let own = [
+    let owned = [
         ("PodReadyToStartContainers", sandbox),
         ("Initialized", initialized),
         ("Ready", ready),
@@ -157,9 +157,9 @@ fn conditions(
         ("PodScheduled", ("True", "")),
     ];
     let is_foreign =
-        |condition: &&PodCondition| !own.iter().any(|(kind, _)| condition.kind == *kind);
+        |condition: &&PodCondition| !owned.iter().any(|(kind, _)| condition.kind == *kind);
     let foreign = old.conditions.iter().filter(is_foreign).cloned();
-    let conditions = own.iter().map(|(kind, (status, reason))| {
+    let conditions = owned.iter().map(|(kind, (status, reason))| {
         let before = old.conditions.iter().find(|condition| condition.kind == *kind);
         let since = before.filter(|condition| condition.status == *status);
         PodCondition {
@@ -205,7 +205,7 @@ fn ended(old: ContainerStatus, code: i32, at: Timestamp, ready: bool) -> Contain
 }
 
 /// Returns the shared `recent` list, first replacing it if `list` differs.
-fn shared<T: Clone + PartialEq>(list: Vec<T>, recent: &mut List<T>) -> List<T> {
+fn intern<T: Clone + PartialEq>(list: Vec<T>, recent: &mut List<T>) -> List<T> {
     if **recent != *list {
         *recent = list.into();
     }

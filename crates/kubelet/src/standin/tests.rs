@@ -9,16 +9,16 @@ use orrery_api::{Object, Quantity};
 use orrery_sim::{Effect, Queue, RecordId};
 use orrery_testkit::FakeServer;
 
-struct Lab {
+struct Harness {
     now: Time,
     nodes: StandIns,
     server: FakeServer,
-    queue: Queue<Happening>,
+    queue: Queue<QueuedEvent>,
     records: Vec<String>,
     inputs: u64,
 }
 
-enum Happening {
+enum QueuedEvent {
     ToServer(ToServer),
     ToNodes(ToClient),
     Timer(Timer),
@@ -41,10 +41,10 @@ fn profile(number: u32) -> Profile {
     }
 }
 
-impl Lab {
+impl Harness {
     fn new() -> Self {
         let nodes = StandIns::new(vec![profile(1), profile(2)], Address::default(), Rng::new(1));
-        let mut lab = Self {
+        let mut harness = Self {
             now: ZERO,
             nodes,
             server: FakeServer::default(),
@@ -52,9 +52,9 @@ impl Lab {
             records: Vec::new(),
             inputs: 0,
         };
-        lab.input(Input::Start);
-        lab.run_until(1);
-        lab
+        harness.input(Input::Start);
+        harness.run_until(1);
+        harness
     }
 
     fn input(&mut self, input: Input) {
@@ -65,10 +65,10 @@ impl Lab {
         for effect in out.drain() {
             match effect {
                 Effect::Send { after, message, .. } => {
-                    _ = self.queue.push(self.now + after, Happening::ToServer(message));
+                    _ = self.queue.push(self.now + after, QueuedEvent::ToServer(message));
                 }
                 Effect::Timer { at, token, .. } => {
-                    _ = self.queue.push(at, Happening::Timer(token));
+                    _ = self.queue.push(at, QueuedEvent::Timer(token));
                 }
                 Effect::Record { payload, .. } => self.records.push(payload.to_string()),
             }
@@ -78,12 +78,12 @@ impl Lab {
     fn run_until(&mut self, secs: u64) {
         let until = ZERO + Duration::from_secs(secs);
         while self.queue.next_time().is_some_and(|time| time <= until) {
-            let (time, _, happening) = self.queue.pop().expect("the queue is not empty");
+            let (time, _, event) = self.queue.pop().expect("the queue is not empty");
             self.now = time;
-            match happening {
-                Happening::Timer(timer) => self.input(Input::Timer(timer)),
-                Happening::ToNodes(message) => self.input(Input::Message(message)),
-                Happening::ToServer(message) => self.server.handle(time, message),
+            match event {
+                QueuedEvent::Timer(timer) => self.input(Input::Timer(timer)),
+                QueuedEvent::ToNodes(message) => self.input(Input::Message(message)),
+                QueuedEvent::ToServer(message) => self.server.handle(time, message),
             }
             self.deliver();
         }
@@ -92,12 +92,12 @@ impl Lab {
 
     fn deliver(&mut self) {
         for message in self.server.take_messages() {
-            self.queue.push(self.now, Happening::ToNodes(message));
+            self.queue.push(self.now, QueuedEvent::ToNodes(message));
         }
     }
 
-    fn ask(&mut self, call: Call) {
-        self.server.answer(self.now, u32::MAX, &call).expect("the test's request succeeds");
+    fn call(&mut self, call: Call) {
+        self.server.execute(self.now, u32::MAX, &call).expect("the test's request succeeds");
         self.deliver();
     }
 
@@ -116,15 +116,15 @@ impl Lab {
         let spec = PodSpec { containers, rest: settings.into(), ..PodSpec::default() };
         let pod = Object::new(meta, Pod { spec: spec.into(), ..Pod::default() });
         let (resource, namespace) = (Resource::PODS, "default".into());
-        self.ask(Call::Create { resource, namespace, body: Payload::Object(pod) });
+        self.call(Call::Create { resource, namespace, body: Payload::Object(pod) });
         let key = Key::new("default", name);
         let uid = self.server.get(Resource::PODS, &key).unwrap().uid();
-        self.ask(Call::Bind { key, uid, node: node.into() });
+        self.call(Call::Bind { key, uid, node: node.into() });
     }
 
     fn delete(&mut self, name: &str) {
         let (resource, key) = (Resource::PODS, Key::new("default", name));
-        self.ask(Call::Delete { resource, key, options: DeleteOptions::default() });
+        self.call(Call::Delete { resource, key, options: DeleteOptions::default() });
     }
 
     fn status(&self, name: &str) -> Option<Arc<PodStatus>> {
@@ -143,7 +143,7 @@ impl Lab {
 
     /// Sets a node's conditions to Unknown, as the node lifecycle controller does without
     /// heartbeats.
-    fn give_up(&mut self, node: &str) {
+    fn mark_unknown(&mut self, node: &str) {
         let key = Key::new("", node);
         let object = self.server.get(Resource::NODES, &key).unwrap();
         let mut body = object.get::<Node>().unwrap().clone();
@@ -153,7 +153,7 @@ impl Lab {
         status.conditions = conditions.into();
         let patch = orrery_api::rpc::Patch::Status(object.with_body(body));
         let (resource, part) = (Resource::NODES, Default::default());
-        self.ask(Call::Patch { resource, key, part, patch });
+        self.call(Call::Patch { resource, key, part, patch });
     }
 
     fn is_ready(&self, node: &str) -> bool {
@@ -163,18 +163,18 @@ impl Lab {
 }
 
 #[test]
-fn nodes_are_there_with_their_leases() {
-    let mut lab = Lab::new();
-    let node = lab.server.get(Resource::NODES, &Key::new("", "node-2")).unwrap();
+fn nodes_register_and_renew_their_leases() {
+    let mut harness = Harness::new();
+    let node = harness.server.get(Resource::NODES, &Key::new("", "node-2")).unwrap();
     assert_eq!(node.meta().label("kubernetes.io/hostname"), Some("node-2"));
     let status = node.get::<Node>().unwrap().status.clone();
-    let told: Vec<_> = status
+    let conditions: Vec<_> = status
         .conditions
         .iter()
         .map(|c| format!("{}={} {}: {}", c.kind, c.status, c.reason, c.message))
         .collect();
     assert_eq!(
-        told,
+        conditions,
         [
             "MemoryPressure=False KubeletHasSufficientMemory: kubelet has sufficient memory \
              available",
@@ -185,19 +185,19 @@ fn nodes_are_there_with_their_leases() {
     );
     let addresses: Vec<_> = status.addresses.iter().map(|a| format!("{a:?}")).collect();
     assert!(addresses[0].contains("192.168.1.102") && addresses[1].contains("node-2"));
-    lab.run_until(60);
-    assert!(lab.now.since(lab.renewed("node-1")) <= Duration::from_secs(10));
+    harness.run_until(60);
+    assert!(harness.now.since(harness.renewed("node-1")) <= Duration::from_secs(10));
 }
 
 #[test]
 fn pods_run_half_a_second_after_they_are_bound() {
-    let mut lab = Lab::new();
-    lab.create("web", "node-2", "Always");
-    lab.create("web-2", "node-2", "Always");
-    lab.run_until(2);
-    let status = lab.status("web").unwrap();
+    let mut harness = Harness::new();
+    harness.create("web", "node-2", "Always");
+    harness.create("web-2", "node-2", "Always");
+    harness.run_until(2);
+    let status = harness.status("web").unwrap();
     assert_eq!((status.phase.as_str(), status.pod_ip.as_str()), ("Running", "10.244.2.2"));
-    assert_eq!(lab.status("web-2").unwrap().pod_ip, "10.244.2.3");
+    assert_eq!(harness.status("web-2").unwrap().pod_ip, "10.244.2.3");
     assert_eq!(status.host_ip, "192.168.1.102");
     let kinds: Vec<_> =
         status.conditions.iter().map(|c| format!("{} {}", c.kind, c.status)).collect();
@@ -217,40 +217,40 @@ fn pods_run_half_a_second_after_they_are_bound() {
         ("containerd://x", "nginx")
     );
     assert!(container.image_id.is_empty() && container.ready);
-    let other = lab.status("web-2").unwrap();
+    let other = harness.status("web-2").unwrap();
     assert!(Arc::ptr_eq(&status.conditions, &other.conditions), "equal lists are shared");
     assert!(Arc::ptr_eq(&status.container_statuses, &other.container_statuses));
-    assert!(lab.server.objects(Resource::EVENTS).is_empty());
+    assert!(harness.server.objects(Resource::EVENTS).is_empty());
 }
 
 #[test]
-fn deleted_pods_go_at_once_and_free_their_addresses() {
-    let mut lab = Lab::new();
-    lab.create("web", "node-1", "Always");
-    lab.run_until(2);
-    lab.delete("web");
-    lab.run_until(3);
-    assert_eq!(lab.phase("web"), "gone");
-    assert_eq!(lab.nodes.nodes.get(&0).unwrap().used, [0; 4]);
+fn deleted_pods_are_removed_at_once_and_release_their_ips() {
+    let mut harness = Harness::new();
+    harness.create("web", "node-1", "Always");
+    harness.run_until(2);
+    harness.delete("web");
+    harness.run_until(3);
+    assert_eq!(harness.phase("web"), "gone");
+    assert_eq!(harness.nodes.nodes.get(&0).unwrap().used, [0; 4]);
     assert_eq!(
-        lab.records[2..],
+        harness.records[2..],
         ["Pod default/web is Running", "Pod default/web fully terminated and removed from etcd"]
     );
 }
 
 #[test]
-fn a_person_ends_containers_with_a_code_of_their_choice() {
-    let mut lab = Lab::new();
+fn finish_exits_containers_with_the_given_code() {
+    let mut harness = Harness::new();
     for (name, policy) in [("job-a", "Never"), ("job-b", "OnFailure"), ("web", "Always")] {
-        lab.create(name, "node-1", policy);
+        harness.create(name, "node-1", policy);
     }
-    lab.run_until(2);
-    lab.input(Input::Finish { prefix: "job-a".into(), code: 1 });
-    lab.input(Input::Finish { prefix: "job-b".into(), code: 0 });
-    lab.input(Input::Finish { prefix: "web".into(), code: 2 });
-    lab.run_until(3);
+    harness.run_until(2);
+    harness.input(Input::Finish { prefix: "job-a".into(), code: 1 });
+    harness.input(Input::Finish { prefix: "job-b".into(), code: 0 });
+    harness.input(Input::Finish { prefix: "web".into(), code: 2 });
+    harness.run_until(3);
     let of = |name: &str| {
-        let status = lab.status(name).unwrap();
+        let status = harness.status(name).unwrap();
         let container = &status.container_statuses[0];
         let last = container.last_state.terminated.clone().or(container.state.terminated.clone());
         let last = last.unwrap();
@@ -272,51 +272,51 @@ fn a_person_ends_containers_with_a_code_of_their_choice() {
 
 #[test]
 fn a_stopped_node_does_nothing_until_it_starts() {
-    let mut lab = Lab::new();
-    lab.create("old", "node-1", "Always");
-    lab.run_until(2);
-    lab.input(Input::StopNode("node-1".into()));
-    let stopped_at = lab.now;
-    lab.create("new", "node-1", "Always");
-    lab.create("elsewhere", "node-2", "Always");
-    lab.delete("old");
-    lab.run_until(60);
-    assert!(lab.renewed("node-1") <= stopped_at);
-    assert_eq!([lab.phase("old"), lab.phase("new")], ["Running", "Pending"]);
-    assert_eq!(lab.phase("elsewhere"), "Running");
-    lab.give_up("node-1");
-    lab.run_until(61);
-    assert!(!lab.is_ready("node-1"));
-    lab.input(Input::StartNode("node-1".into()));
-    lab.run_until(62);
-    assert!(lab.is_ready("node-1"));
-    assert_eq!([lab.phase("old"), lab.phase("new")], ["gone", "Running"]);
-    assert!(lab.renewed("node-1") > stopped_at);
+    let mut harness = Harness::new();
+    harness.create("old", "node-1", "Always");
+    harness.run_until(2);
+    harness.input(Input::StopNode("node-1".into()));
+    let stopped_at = harness.now;
+    harness.create("new", "node-1", "Always");
+    harness.create("elsewhere", "node-2", "Always");
+    harness.delete("old");
+    harness.run_until(60);
+    assert!(harness.renewed("node-1") <= stopped_at);
+    assert_eq!([harness.phase("old"), harness.phase("new")], ["Running", "Pending"]);
+    assert_eq!(harness.phase("elsewhere"), "Running");
+    harness.mark_unknown("node-1");
+    harness.run_until(61);
+    assert!(!harness.is_ready("node-1"));
+    harness.input(Input::StartNode("node-1".into()));
+    harness.run_until(62);
+    assert!(harness.is_ready("node-1"));
+    assert_eq!([harness.phase("old"), harness.phase("new")], ["gone", "Running"]);
+    assert!(harness.renewed("node-1") > stopped_at);
 }
 
 #[test]
-fn a_node_that_was_given_up_wrongly_says_so() {
-    let mut lab = Lab::new();
-    lab.give_up("node-2");
-    lab.run_until(2);
-    assert!(lab.is_ready("node-2"));
+fn a_running_node_marked_unknown_reports_ready() {
+    let mut harness = Harness::new();
+    harness.mark_unknown("node-2");
+    harness.run_until(2);
+    assert!(harness.is_ready("node-2"));
 }
 
 #[test]
-fn nothing_is_lost_with_a_connection_or_a_server() {
-    let mut lab = Lab::new();
-    lab.server.is_down = true;
-    lab.create("web", "node-1", "Always");
-    lab.run_until(3);
-    assert_eq!(lab.phase("web"), "Pending");
-    lab.server.is_down = false;
-    lab.run_until(5);
-    assert_eq!(lab.phase("web"), "Running");
-    assert_eq!(lab.status("web").unwrap().pod_ip, "10.244.1.4", "IPs are round-robin");
-    lab.create("late", "node-1", "Always");
-    lab.run_until(5);
-    lab.server.disconnect();
-    lab.input(Input::Disconnected);
-    lab.run_until(10);
-    assert_eq!(lab.phase("late"), "Running");
+fn pods_start_after_an_outage_or_a_disconnect() {
+    let mut harness = Harness::new();
+    harness.server.is_down = true;
+    harness.create("web", "node-1", "Always");
+    harness.run_until(3);
+    assert_eq!(harness.phase("web"), "Pending");
+    harness.server.is_down = false;
+    harness.run_until(5);
+    assert_eq!(harness.phase("web"), "Running");
+    assert_eq!(harness.status("web").unwrap().pod_ip, "10.244.1.4", "IPs are round-robin");
+    harness.create("late", "node-1", "Always");
+    harness.run_until(5);
+    harness.server.disconnect();
+    harness.input(Input::Disconnected);
+    harness.run_until(10);
+    assert_eq!(harness.phase("late"), "Running");
 }

@@ -15,61 +15,62 @@ const KINDS: [&str; 9] = [
     ".activeDeadlineSeconds: 9223372036854775807\n.terminationGracePeriodSeconds: 9",
 ];
 
-fn step(lab: &mut Lab, rng: &mut Rng, made: &mut Vec<String>) {
-    let pick =
-        |rng: &mut Rng, made: &[String]| made.get(rng.below(made.len() as u64) as usize).cloned();
+fn step(harness: &mut Harness, rng: &mut Rng, created: &mut Vec<String>) {
+    let pick = |rng: &mut Rng, created: &[String]| {
+        created.get(rng.below(created.len() as u64) as usize).cloned()
+    };
     match rng.below(12) {
         0..4 => {
-            let name = format!("pod-{}", made.len());
+            let name = format!("pod-{}", created.len());
             let kind = KINDS[rng.below(KINDS.len() as u64) as usize];
-            lab.create(pod(&name, kind));
-            made.push(name);
+            harness.create(pod(&name, kind));
+            created.push(name);
         }
         4 | 5 => {
             let grace = [None, Some(0), Some(1)][rng.below(3) as usize];
-            let name = pick(rng, made).filter(|name| lab.exists(name));
-            name.into_iter().for_each(|name| lab.delete(&name, grace));
+            let name = pick(rng, created).filter(|name| harness.exists(name));
+            name.into_iter().for_each(|name| harness.delete(&name, grace));
         }
         6 => {
-            let prefix = pick(rng, made).unwrap_or_default().into();
-            lab.input(Input::Finish { prefix, code: rng.below(3) as i32 });
+            let prefix = pick(rng, created).unwrap_or_default().into();
+            harness.input(Input::Finish { prefix, code: rng.below(3) as i32 });
         }
-        7 => lab.input(Input::Sicken { prefix: "pod-1".into(), sick: rng.chance(500_000) }),
-        8 => lab.server.is_down = rng.chance(300_000),
-        9 => lab.disconnect(),
-        10 => lab.restart(|_, _| {}),
-        _ if rng.chance(300_000) => lab.restart(|runtime, now| runtime.power_off(now)),
+        7 => harness.input(Input::Sicken { prefix: "pod-1".into(), sick: rng.chance(500_000) }),
+        8 => harness.server.is_down = rng.chance(300_000),
+        9 => harness.disconnect(),
+        10 => harness.restart(|_, _| {}),
+        _ if rng.chance(300_000) => harness.restart(|runtime, now| runtime.power_off(now)),
         _ => {}
     }
-    let until = lab.secs() + rng.below(6_000) as f64 / 1000.0;
-    lab.run_until(until);
+    let until = harness.secs() + rng.below(6_000) as f64 / 1000.0;
+    harness.run_until(until);
 }
 
 #[test]
 fn nothing_gets_stuck() {
     for seed in 0..40 {
-        let (mut lab, mut rng, mut made) = (Lab::ready(), Rng::new(seed), Vec::new());
+        let (mut harness, mut rng, mut created) = (Harness::ready(), Rng::new(seed), Vec::new());
         for _ in 0..60 {
-            step(&mut lab, &mut rng, &mut made);
+            step(&mut harness, &mut rng, &mut created);
         }
-        lab.server.is_down = false;
-        let settled = lab.secs() + 120.0;
-        lab.run_until(settled);
-        for name in &made {
-            if lab.exists(name) {
-                lab.delete(name, None);
+        harness.server.is_down = false;
+        let settled = harness.secs() + 120.0;
+        harness.run_until(settled);
+        for name in &created {
+            if harness.exists(name) {
+                harness.delete(name, None);
             }
         }
-        let ended = lab.secs() + 120.0;
-        lab.run_until(ended);
-        let left: Vec<_> = made.iter().filter(|name| lab.exists(name)).collect();
+        let ended = harness.secs() + 120.0;
+        harness.run_until(ended);
+        let left: Vec<_> = created.iter().filter(|name| harness.exists(name)).collect();
         assert!(left.is_empty(), "seed {seed}: {left:?} are still there");
-        let kept = lab.kubelet.runtime().pods().count();
+        let kept = harness.kubelet.runtime().pods().count();
         assert_eq!(kept, 0, "seed {seed}: {kept} pods are left in the runtime");
-        lab.create(pod("last", "image: redis:7\nimagePullPolicy: Always"));
-        let up = lab.secs() + 20.0;
-        lab.run_until(up);
-        assert_eq!(lab.status("last").phase, "Running", "seed {seed}");
-        assert!(lab.queue.len() < 50, "seed {seed}: {} timers wait", lab.queue.len());
+        harness.create(pod("last", "image: redis:7\nimagePullPolicy: Always"));
+        let up = harness.secs() + 20.0;
+        harness.run_until(up);
+        assert_eq!(harness.status("last").phase, "Running", "seed {seed}");
+        assert!(harness.queue.len() < 50, "seed {seed}: {} timers wait", harness.queue.len());
     }
 }

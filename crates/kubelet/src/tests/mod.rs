@@ -1,10 +1,10 @@
 //! Pod lifecycle tests: a kubelet against a fake apiserver.
 
 mod chaos;
-mod ending;
 mod failing;
 mod nodes;
 mod pods;
+mod termination;
 
 use std::sync::Arc;
 
@@ -39,11 +39,11 @@ pub fn config(name: &str) -> Config {
 }
 
 /// A kubelet, a fake apiserver and the event queue that connects them.
-struct Lab {
+struct Harness {
     now: Time,
     kubelet: Kubelet,
     server: FakeServer,
-    queue: Queue<Happening>,
+    queue: Queue<QueuedEvent>,
     out: Outbox<Message, Timer, Record>,
     next_record: u64,
     /// The trace records, with seconds since the start.
@@ -54,7 +54,7 @@ struct Lab {
     statuses: Vec<(f64, Key, Arc<PodStatus>)>,
 }
 
-enum Happening {
+enum QueuedEvent {
     ToServer(ToServer),
     ToKubelet(ToClient),
     Timer(Timer),
@@ -63,7 +63,7 @@ enum Happening {
 const START: Time = Time::from_secs(1_000_000);
 const LATENCY: Duration = Duration::from_millis(1);
 
-impl Lab {
+impl Harness {
     fn new(config: Config) -> Self {
         let mut runtime = Runtime::new(config.pod_network);
         runtime.images.preload("nginx:1.25");
@@ -87,10 +87,10 @@ impl Lab {
 
     /// Creates a harness whose node has become ready.
     fn ready() -> Self {
-        let mut lab = Self::new(config("node-1"));
-        lab.input(Input::Start);
-        lab.run_until(10.0);
-        lab
+        let mut harness = Self::new(config("node-1"));
+        harness.input(Input::Start);
+        harness.run_until(10.0);
+        harness
     }
 
     fn secs(&self) -> f64 {
@@ -106,12 +106,12 @@ impl Lab {
         for effect in self.out.drain() {
             match effect {
                 Effect::Send { after, message: Message::Server(message), .. } => {
-                    self.queue.push(self.now + after + LATENCY, Happening::ToServer(message));
+                    self.queue.push(self.now + after + LATENCY, QueuedEvent::ToServer(message));
                 }
                 // These tests send no requests to the kubelet's server.
                 Effect::Send { .. } => {}
                 Effect::Timer { at, token, .. } => {
-                    self.queue.push(at, Happening::Timer(token));
+                    self.queue.push(at, QueuedEvent::Timer(token));
                 }
                 Effect::Record { payload, .. } => {
                     self.next_record += 1;
@@ -124,13 +124,13 @@ impl Lab {
     fn run_until(&mut self, secs: f64) {
         let until = START + Duration::from_micros((secs * 1e6) as u64);
         while self.queue.next_time().is_some_and(|time| time <= until) {
-            let (time, _, happening) = self.queue.pop().expect("the queue is not empty");
+            let (time, _, event) = self.queue.pop().expect("the queue is not empty");
             self.now = time;
-            match happening {
-                Happening::Timer(timer) => self.input(Input::Timer(timer)),
-                Happening::ToKubelet(message) => self.input(Input::Message(message)),
-                Happening::ToServer(message) => {
-                    self.note_status(&message);
+            match event {
+                QueuedEvent::Timer(timer) => self.input(Input::Timer(timer)),
+                QueuedEvent::ToKubelet(message) => self.input(Input::Message(message)),
+                QueuedEvent::ToServer(message) => {
+                    self.record_status(&message);
                     self.server.handle(time, message);
                 }
             }
@@ -141,11 +141,11 @@ impl Lab {
 
     fn deliver(&mut self) {
         for message in self.server.take_messages() {
-            self.queue.push(self.now + LATENCY, Happening::ToKubelet(message));
+            self.queue.push(self.now + LATENCY, QueuedEvent::ToKubelet(message));
         }
     }
 
-    fn note_status(&mut self, message: &ToServer) {
+    fn record_status(&mut self, message: &ToServer) {
         let ToServer::Request(_, request) = message else { return };
         if let Call::Patch { patch: Patch::Status(object), .. } = &request.call
             && let Some(pod) = object.get::<Pod>()
@@ -172,9 +172,9 @@ impl Lab {
     /// Breaks the connection, dropping in-flight messages but not timers.
     fn disconnect(&mut self) {
         let mut kept = Queue::new();
-        while let Some((time, _, happening)) = self.queue.pop() {
-            if matches!(happening, Happening::Timer(_)) {
-                kept.push(time, happening);
+        while let Some((time, _, event)) = self.queue.pop() {
+            if matches!(event, QueuedEvent::Timer(_)) {
+                kept.push(time, event);
             }
         }
         self.queue = kept;
@@ -182,8 +182,8 @@ impl Lab {
         self.input(Input::Disconnected);
     }
 
-    fn ask(&mut self, call: Call) {
-        self.server.answer(self.now, u32::MAX, &call).expect("the test's request succeeds");
+    fn call(&mut self, call: Call) {
+        self.server.execute(self.now, u32::MAX, &call).expect("the test's request succeeds");
         self.deliver();
     }
 
@@ -191,15 +191,15 @@ impl Lab {
     fn create(&mut self, pod: Object) {
         let key = pod.key();
         let (resource, namespace) = (Resource::PODS, Str::from(pod.namespace()));
-        self.ask(Call::Create { resource, namespace, body: Payload::Object(pod) });
+        self.call(Call::Create { resource, namespace, body: Payload::Object(pod) });
         let uid = self.server.get(Resource::PODS, &key).unwrap().uid();
-        self.ask(Call::Bind { key, uid, node: "node-1".into() });
+        self.call(Call::Bind { key, uid, node: "node-1".into() });
     }
 
     fn delete(&mut self, name: &str, grace: Option<i64>) {
         let options = DeleteOptions { grace_period_seconds: grace, ..DeleteOptions::default() };
         let (resource, key) = (Resource::PODS, Key::new("default", name));
-        self.ask(Call::Delete { resource, key, options });
+        self.call(Call::Delete { resource, key, options });
     }
 
     fn status(&self, name: &str) -> Arc<PodStatus> {
@@ -218,13 +218,13 @@ impl Lab {
     /// Returns an object's events, each as type, reason, count, field path and message.
     fn events(&self, name: &str) -> Vec<String> {
         let events = self.server.objects(Resource::EVENTS);
-        let mut told: Vec<_> = events
+        let mut matching: Vec<_> = events
             .iter()
             .filter_map(|object| Some((object.revision, object.get::<Event>()?.body.clone())))
             .filter(|(_, event)| event.involved_object.name == name)
             .collect();
         // Sort by creation time, since a repeated event is rewritten with a later revision.
-        told.shared_sort_by_key(|(revision, event)| (event.first_timestamp, *revision));
+        matching.shared_sort_by_key(|(revision, event)| (event.first_timestamp, *revision));
         let line = |(_, event): &(u64, Arc<EventBody>)| {
             let field = match event.involved_object.field_path.as_str() {
                 "" => String::new(),
@@ -233,21 +233,21 @@ impl Lab {
             let times = if event.count > 1 { format!(" x{}", event.count) } else { String::new() };
             format!("{} {}{times} {field}{}", event.kind, event.reason, event.message)
         };
-        told.iter().map(line).collect()
+        matching.iter().map(line).collect()
     }
 
     /// Returns the phases and container states reported for a pod, each with its time in seconds.
-    fn told_of(&self, name: &str) -> Vec<String> {
-        let of_it = self.statuses.iter().filter(|(_, key, _)| key.name() == name);
+    fn status_history(&self, name: &str) -> Vec<String> {
+        let of_pod = self.statuses.iter().filter(|(_, key, _)| key.name() == name);
         let states = |status: &PodStatus| {
             let all = status.init_container_statuses.iter().chain(&*status.container_statuses);
             all.map(state).collect::<Vec<_>>().join(", ")
         };
-        of_it.map(|(at, _, s)| format!("{at:.1} {}: {}", s.phase, states(s))).collect()
+        of_pod.map(|(at, _, s)| format!("{at:.1} {}: {}", s.phase, states(s))).collect()
     }
 
     /// Returns the trace records from second `from` on, one line each.
-    fn told_since(&self, from: f64) -> Vec<String> {
+    fn records_since(&self, from: f64) -> Vec<String> {
         let since = self.records.iter().filter(|(at, _)| *at >= from);
         since.map(|(at, record)| format!("{:.3} {record}", at - from)).collect()
     }

@@ -7,13 +7,17 @@ mod objects;
 
 use std::net::Ipv4Addr;
 
-use super::certificate::{Certificate, Name, Usage, key, public_key};
-use super::{About, Disk, VERSION};
+use super::certificate::{
+    CertUsage, Certificate, DistinguishedName, private_key_pem, public_key_pem,
+};
+use super::{DiskBuilder, MachineInfo, VERSION};
 use orrery_api::{Str, base64};
-use orrery_programs::files::{Entry, Kind};
+use orrery_programs::files::{Entry, FileKind};
 use orrery_sim::{Duration, Time};
 
-pub use objects::{Kept, config_map, configuration, first_token, objects, usual_terms};
+pub use objects::{
+    PhaseObjects, config_map, configuration, default_token_options, initial_token, objects,
+};
 
 /// The static pod directory.
 pub const MANIFESTS: &str = "/etc/kubernetes/manifests";
@@ -27,99 +31,105 @@ const KUBELET_CONFIG: &str = include_str!("kubelet-config.yaml");
 const PKI: &str = "/etc/kubernetes/pki";
 
 /// The image tags of etcd, CoreDNS and pause for each Kubernetes minor version.
-const COMPANIONS: [(&str, [&str; 3]); 3] = [
+const DEPENDENCY_TAGS: [(&str, [&str; 3]); 3] = [
     ("1.36", ["3.6.8-0", "v1.14.2", "3.10.2"]),
     ("1.35", ["3.6.6-0", "v1.13.1", "3.10.1"]),
     ("1.34", ["3.6.5-0", "v1.12.1", "3.10.1"]),
 ];
 
 /// Returns the image tags of etcd, CoreDNS and pause for a Kubernetes version.
-pub fn companions(version: &str) -> [&'static str; 3] {
-    let is_of = |minor: &str| {
+pub fn dependency_tags(version: &str) -> [&'static str; 3] {
+    let matches_minor = |minor: &str| {
         version.strip_prefix(minor).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
     };
-    let known = COMPANIONS.iter().find(|(minor, _)| is_of(minor));
-    known.unwrap_or(&COMPANIONS[0]).1
+    let entry = DEPENDENCY_TAGS.iter().find(|(minor, _)| matches_minor(minor));
+    entry.unwrap_or(&DEPENDENCY_TAGS[0]).1
 }
 
 /// Returns the images that kubeadm pre-pulls on a master.
 pub fn images(version: &str, repository: &str) -> Vec<String> {
-    let [etcd, dns, pause] = companions(version);
-    let own = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
-    let own = own.map(|name| format!("{repository}/{name}:v{version}"));
+    let [etcd, dns, pause] = dependency_tags(version);
+    let core = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
+    let core = core.map(|name| format!("{repository}/{name}:v{version}"));
     let dns = match repository {
         "registry.k8s.io" => format!("{repository}/coredns/coredns:{dns}"),
         _ => format!("{repository}/coredns:{dns}"),
     };
     let others = [dns, format!("{repository}/pause:{pause}"), format!("{repository}/etcd:{etcd}")];
-    own.into_iter().chain(others).collect()
+    core.into_iter().chain(others).collect()
 }
 
 /// Renders a manifest template with the cluster's API server URL and versions.
-pub fn filled(template: &str, about: &About) -> String {
-    let text = template.replace("$SERVER", &about.server);
-    at_version(&text, VERSION, &about.version)
+pub fn render_template(template: &str, info: &MachineInfo) -> String {
+    let text = template.replace("$SERVER", &info.server_url);
+    retag_images(&text, VERSION, &info.version)
 }
 
 /// Rewrites a manifest's image tags from one Kubernetes version to another.
-pub fn at_version(manifest: &str, from: &str, to: &str) -> String {
+pub fn retag_images(manifest: &str, from: &str, to: &str) -> String {
     let text = manifest.replace(&format!(":v{from}"), &format!(":v{to}"));
-    let tags = companions(from).into_iter().zip(companions(to));
-    let other = |text: String, (from, to): (&str, &str)| {
+    let tags = dependency_tags(from).into_iter().zip(dependency_tags(to));
+    let retag = |text: String, (from, to): (&str, &str)| {
         text.replace(&format!(":{from}\n"), &format!(":{to}\n"))
     };
-    tags.fold(text, other)
+    tags.fold(text, retag)
 }
 
 /// Returns a master's static pod manifests, by pod name.
-pub fn manifests(about: &About) -> Vec<(&'static str, String)> {
+pub fn manifests(info: &MachineInfo) -> Vec<(&'static str, String)> {
     // Each master's `--initial-cluster` lists itself and the masters that joined before it.
-    let known = about.master.map_or(0, |at| at + 1);
+    let member_count = info.master_index.map_or(0, |at| at + 1);
     let member = |(name, ip): &(Str, Str)| format!("{name}=https://{ip}:2380");
-    let members: Vec<String> = about.masters.iter().take(known).map(member).collect();
-    let joins = if known > 1 { "\n    - --initial-cluster-state=existing" } else { "" };
+    let members: Vec<String> = info.masters.iter().take(member_count).map(member).collect();
+    let joins = if member_count > 1 { "\n    - --initial-cluster-state=existing" } else { "" };
     let values = [
-        ("$NAME", about.name.to_string()),
-        ("$IP", about.ip.to_string()),
+        ("$NAME", info.name.to_string()),
+        ("$IP", info.ip.to_string()),
         ("$MEMBERS", members.join(",") + joins),
     ];
     let fill = |text: String, (name, value): &(&str, String)| text.replace(name, value);
-    let whole = |template: &str| values.iter().fold(filled(template, about), fill);
-    TEMPLATES.iter().map(|(name, template)| (*name, whole(template))).collect()
+    let render = |template: &str| values.iter().fold(render_template(template, info), fill);
+    TEMPLATES.iter().map(|(name, template)| (*name, render(template))).collect()
 }
 
 /// Writes the files of `kubeadm init` or `kubeadm join`.
-pub fn install(about: &About, disk: &mut Disk) {
-    if !about.has_joined {
+pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
+    if !info.has_joined {
         // The kubelet package creates this directory.
-        return disk.folder(MANIFESTS, 0o755);
+        return disk.dir(MANIFESTS, 0o755);
     }
-    if !about.is_by_hand() {
-        kubelet(about, disk);
+    if !info.is_manual_master() {
+        install_kubelet(info, disk);
     }
-    let authority = Authority::of_cluster(about);
+    let authority = Authority::of_cluster(info);
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
-    if about.master.is_none() {
-        return disk.folder(MANIFESTS, 0o755);
+    if info.master_index.is_none() {
+        return disk.dir(MANIFESTS, 0o755);
     }
-    if about.is_by_hand() {
-        super::systemd::install(about, disk);
+    if info.is_manual_master() {
+        super::systemd::install(info, disk);
     } else {
-        disk.folder(MANIFESTS, 0o755);
-        for (name, text) in manifests(about) {
+        disk.dir(MANIFESTS, 0o755);
+        for (name, text) in manifests(info) {
             disk.text(&format!("{MANIFESTS}/{name}.yaml"), 0o600, text);
         }
     }
-    certificates(about, &authority, disk);
+    install_certificates(info, &authority, disk);
     let users = [
-        ("admin", Name::of("kubeadm:cluster-admins", "kubernetes-admin")),
-        ("super-admin", Name::of("system:masters", "kubernetes-super-admin")),
-        ("controller-manager", Name::new("system:kube-controller-manager")),
-        ("scheduler", Name::new("system:kube-scheduler")),
+        (
+            "admin",
+            DistinguishedName::with_organization("kubeadm:cluster-admins", "kubernetes-admin"),
+        ),
+        (
+            "super-admin",
+            DistinguishedName::with_organization("system:masters", "kubernetes-super-admin"),
+        ),
+        ("controller-manager", DistinguishedName::new("system:kube-controller-manager")),
+        ("scheduler", DistinguishedName::new("system:kube-scheduler")),
     ];
     for (file, user) in users {
         let certificate = Certificate { subject: user, ..authority.client(disk.now) };
-        let text = with_certificate(about, file, certificate);
+        let text = kubeconfig_with_cert(info, file, certificate);
         if file == "admin" {
             disk.text("/root/.kube/config", 0o600, text.clone());
         }
@@ -128,43 +138,48 @@ pub fn install(about: &About, disk: &mut Disk) {
 }
 
 /// Returns a kubeconfig with an embedded client certificate and the key seeded by `label`.
-fn with_certificate(about: &About, label: &str, certificate: Certificate) -> String {
-    let (authority, user) = (Authority::of_cluster(about), certificate.subject.common.clone());
+fn kubeconfig_with_cert(info: &MachineInfo, label: &str, certificate: Certificate) -> String {
+    let (authority, user) = (Authority::of_cluster(info), certificate.subject.common_name.clone());
     let data = |text: String| base64::encode(text.as_bytes());
-    let shown = format!(
+    let credentials = format!(
         "    client-certificate-data: {}\n    client-key-data: {}\n",
-        data(authority.signed(label, certificate)),
-        data(key(&about.luck, label))
+        data(authority.sign(label, certificate)),
+        data(private_key_pem(&info.rng, label))
     );
-    kubeconfig(about, &authority, &user, &shown)
+    kubeconfig(info, &authority, &user, &credentials)
 }
 
 /// Returns a kubeconfig for an additional user, with a certificate valid from `now` for `validity`.
-pub fn of_user(about: &About, (user, group): (&str, &str), now: Time, life: Duration) -> String {
-    let client = Authority::of_cluster(about).client(now);
-    let (subject, not_after) = (Name::of(group, user), now + life);
-    with_certificate(about, user, Certificate { subject, not_after, ..client })
+pub fn kubeconfig_for_user(
+    info: &MachineInfo,
+    (user, group): (&str, &str),
+    now: Time,
+    validity: Duration,
+) -> String {
+    let client = Authority::of_cluster(info).client(now);
+    let (subject, not_after) = (DistinguishedName::with_organization(group, user), now + validity);
+    kubeconfig_with_cert(info, user, Certificate { subject, not_after, ..client })
 }
 
 /// Returns a kubeconfig for an additional user who authenticates with a token.
-pub fn with_token(about: &About, user: &str, token: &str) -> String {
-    kubeconfig(about, &Authority::of_cluster(about), user, &format!("    token: {token}\n"))
+pub fn kubeconfig_with_token(info: &MachineInfo, user: &str, token: &str) -> String {
+    kubeconfig(info, &Authority::of_cluster(info), user, &format!("    token: {token}\n"))
 }
 
 /// Returns the files that kubeadm writes at `now` when it sets up a master.
-pub fn created(about: &About, now: Time) -> Vec<(Str, Entry)> {
-    let mut disk = Disk::new(now);
-    install(about, &mut disk);
-    super::system::store(&mut disk);
+pub fn master_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
+    let mut disk = DiskBuilder::new(now);
+    install(info, &mut disk);
+    super::system::install_etcd_data(&mut disk);
     // The user has to copy admin.conf to /root/.kube/config.
     disk.into_entries().into_iter().filter(|(path, _)| !path.starts_with("/root")).collect()
 }
 
 /// Returns the files that `kubeadm join` and the kubelet write at `now`.
-pub fn joined(about: &About, now: Time) -> Vec<(Str, Entry)> {
-    let (mut disk, authority) = (Disk::new(now), Authority::of_cluster(about));
+pub fn worker_files(info: &MachineInfo, now: Time) -> Vec<(Str, Entry)> {
+    let (mut disk, authority) = (DiskBuilder::new(now), Authority::of_cluster(info));
     disk.text(&format!("{PKI}/ca.crt"), 0o644, authority.own());
-    kubelet(&About { has_joined: true, ..about.clone() }, &mut disk);
+    install_kubelet(&MachineInfo { has_joined: true, ..info.clone() }, &mut disk);
     disk.into_entries()
 }
 
@@ -174,55 +189,70 @@ pub fn kubelet_config() -> &'static str {
 }
 
 /// Returns the KubeletConfiguration with the machine's CRI socket.
-pub fn kubelet_config_of(about: &About) -> String {
-    KUBELET_CONFIG.replace(super::Engine::Containerd.socket(), about.runtime.socket())
+pub fn kubelet_config_of(info: &MachineInfo) -> String {
+    KUBELET_CONFIG.replace(super::Engine::Containerd.socket(), info.runtime.socket())
 }
 
-fn kubeconfig(about: &About, authority: &Authority<'_>, user: &str, shown: &str) -> String {
+fn kubeconfig(
+    info: &MachineInfo,
+    authority: &Authority<'_>,
+    user: &str,
+    credentials: &str,
+) -> String {
     let data = base64::encode(authority.own().as_bytes());
-    let server = &about.server;
+    let server = &info.server_url;
     format!(
         "apiVersion: v1\nclusters:\n- cluster:\n    certificate-authority-data: {data}\n    server: \
          {server}\n  name: kubernetes\ncontexts:\n- context:\n    cluster: kubernetes\n    user: \
          {user}\n  name: {user}@kubernetes\ncurrent-context: {user}@kubernetes\nkind: Config\n\
-         users:\n- name: {user}\n  user:\n{shown}"
+         users:\n- name: {user}\n  user:\n{credentials}"
     )
 }
 
 /// Writes the kubelet's configuration, certificates and state files.
-fn kubelet(about: &About, disk: &mut Disk) {
+fn install_kubelet(info: &MachineInfo, disk: &mut DiskBuilder) {
     const HOME: &str = "/var/lib/kubelet";
     const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
-    disk.text(&format!("{HOME}/config.yaml"), 0o644, kubelet_config_of(about));
-    let flags = if about.is_rented { "--cloud-provider=external" } else { "" };
+    disk.text(&format!("{HOME}/config.yaml"), 0o644, kubelet_config_of(info));
+    let flags = if info.is_cloud_instance { "--cloud-provider=external" } else { "" };
     let flags = format!("KUBELET_KUBEADM_ARGS=\"{flags}\"\n");
     disk.text(&format!("{HOME}/kubeadm-flags.env"), 0o644, flags);
-    let socket = format!("containerRuntimeEndpoint: \"unix:///var{}\"\n", about.runtime.socket());
+    let socket = format!("containerRuntimeEndpoint: \"unix:///var{}\"\n", info.runtime.socket());
     disk.text(&format!("{HOME}/instance-config.yaml"), 0o644, socket);
-    let authority = Authority::of_cluster(about);
-    let user = format!("system:node:{}", about.name);
-    let shown = format!("    client-certificate: {CURRENT}\n    client-key: {CURRENT}\n");
-    let text = kubeconfig(about, &authority, &user, &shown);
+    let authority = Authority::of_cluster(info);
+    let user = format!("system:node:{}", info.name);
+    let credentials = format!("    client-certificate: {CURRENT}\n    client-key: {CURRENT}\n");
+    let text = kubeconfig(info, &authority, &user, &credentials);
     disk.text("/etc/kubernetes/kubelet.conf", 0o600, text);
-    let label = format!("kubelet of {}", about.name);
-    let (issuer, now) = (Name::new("kubernetes"), disk.now);
-    let client = Certificate::new(Name::of("system:nodes", user), issuer, Usage::Client, now);
+    let label = format!("kubelet of {}", info.name);
+    let (issuer, now) = (DistinguishedName::new("kubernetes"), disk.now);
+    let client = Certificate::new(
+        DistinguishedName::with_organization("system:nodes", user),
+        issuer,
+        CertUsage::Client,
+        now,
+    );
     let time = orrery_api::Timestamp::at(now).to_string();
     let file = format!(
         "{HOME}/pki/kubelet-client-{}.pem",
         time.trim_end_matches('Z').replace(['T', ':'], "-")
     );
-    disk.text(&file, 0o600, authority.signed(&label, client) + &key(&about.luck, &label));
-    disk.put(CURRENT, Entry { kind: Kind::Link(file.into()), ..Entry::folder() }.with_mode(0o777));
+    disk.text(&file, 0o600, authority.sign(&label, client) + &private_key_pem(&info.rng, &label));
+    disk.put(CURRENT, Entry { kind: FileKind::Link(file.into()), ..Entry::dir() }.with_mode(0o777));
     let seconds = now.as_secs();
-    let own = Name::new(format!("{}-ca@{seconds}", about.name));
+    let kubelet_ca = DistinguishedName::new(format!("{}-ca@{seconds}", info.name));
     let server = Certificate {
-        names: vec![about.name.to_string()],
-        ..Certificate::new(Name::new(format!("{}@{seconds}", about.name)), own, Usage::Server, now)
+        names: vec![info.name.to_string()],
+        ..Certificate::new(
+            DistinguishedName::new(format!("{}@{seconds}", info.name)),
+            kubelet_ca,
+            CertUsage::Server,
+            now,
+        )
     };
-    let label = format!("server of {}", about.name);
-    disk.text(&format!("{HOME}/pki/kubelet.crt"), 0o644, server.to_pem(&about.luck, &label));
-    disk.text(&format!("{HOME}/pki/kubelet.key"), 0o600, key(&about.luck, &label));
+    let label = format!("server of {}", info.name);
+    disk.text(&format!("{HOME}/pki/kubelet.crt"), 0o644, server.to_pem(&info.rng, &label));
+    disk.text(&format!("{HOME}/pki/kubelet.key"), 0o600, private_key_pem(&info.rng, &label));
     // These are the kubelet's checkpoint files.
     let states = [
         ("allocated_pods_state", "{\"Data\":\"{\\\"entries\\\":{}}\",\"Checksum\":1177203902}"),
@@ -236,7 +266,7 @@ fn kubelet(about: &About, disk: &mut Disk) {
         ),
     ];
     states.iter().for_each(|(name, text)| disk.text(&format!("{HOME}/{name}"), 0o600, *text));
-    let folders = [
+    let dirs = [
         ("checkpoints", 0o700),
         ("device-plugins", 0o755),
         ("image_manager", 0o700),
@@ -245,31 +275,31 @@ fn kubelet(about: &About, disk: &mut Disk) {
         ("pod-resources", 0o750),
         ("pods", 0o750),
     ];
-    folders.iter().for_each(|(name, mode)| disk.folder(&format!("{HOME}/{name}"), *mode));
+    dirs.iter().for_each(|(name, mode)| disk.dir(&format!("{HOME}/{name}"), *mode));
 }
 
 /// Writes the control plane's certificates and keys.
-fn certificates(about: &About, kubernetes: &Authority<'_>, disk: &mut Disk) {
+fn install_certificates(info: &MachineInfo, kubernetes: &Authority<'_>, disk: &mut DiskBuilder) {
     let now = disk.now;
-    let etcd = Authority { about, name: "etcd-ca", file: "etcd/ca" };
-    let proxy = Authority { about, name: "front-proxy-ca", file: "front-proxy-ca" };
+    let etcd = Authority { info, name: "etcd-ca", file: "etcd/ca" };
+    let proxy = Authority { info, name: "front-proxy-ca", file: "front-proxy-ca" };
     let ip = |text: &str| text.parse::<Ipv4Addr>().map(|ip| ip.octets()).unwrap_or_default();
-    let named = |names: &[&str], addresses: &[[u8; 4]], usage| Certificate {
+    let with_sans = |names: &[&str], addresses: &[[u8; 4]], usage| Certificate {
         usage,
         names: names.iter().map(|name| (*name).to_owned()).collect(),
         addresses: addresses.to_vec(),
         ..kubernetes.client(now)
     };
-    let own = ip(&about.ip);
-    let (short, whole) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
-    let server = ["kubernetes", "kubernetes.default", short, whole, &about.name];
-    let mut addresses = vec![[10, 96, 0, 1], own];
-    let balancer = ip(about.server.trim_start_matches("https://").trim_end_matches(":6443"));
-    addresses.extend((balancer != own).then_some(balancer));
-    let server = named(&server, &addresses, Usage::Server);
-    let peer = named(&["localhost", &about.name], &[own, [127, 0, 0, 1]], Usage::Peer);
+    let node_ip = ip(&info.ip);
+    let (short, fqdn) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
+    let server = ["kubernetes", "kubernetes.default", short, fqdn, &info.name];
+    let mut addresses = vec![[10, 96, 0, 1], node_ip];
+    let balancer = ip(info.server_url.trim_start_matches("https://").trim_end_matches(":6443"));
+    addresses.extend((balancer != node_ip).then_some(balancer));
+    let server = with_sans(&server, &addresses, CertUsage::Server);
+    let peer = with_sans(&["localhost", &info.name], &[node_ip, [127, 0, 0, 1]], CertUsage::Peer);
     let client = kubernetes.client(now);
-    let host: &str = &about.name;
+    let host: &str = &info.name;
     let all = [
         (kubernetes, "apiserver", "kube-apiserver", server),
         (kubernetes, "apiserver-kubelet-client", "kube-apiserver-kubelet-client", client.clone()),
@@ -281,26 +311,26 @@ fn certificates(about: &About, kubernetes: &Authority<'_>, disk: &mut Disk) {
     ];
     for (authority, file, common, certificate) in all {
         let label = format!("{file} of {host}");
-        let text =
-            authority.signed(&label, Certificate { subject: Name::new(common), ..certificate });
+        let text = authority
+            .sign(&label, Certificate { subject: DistinguishedName::new(common), ..certificate });
         disk.text(&format!("{PKI}/{file}.crt"), 0o644, text);
-        disk.text(&format!("{PKI}/{file}.key"), 0o600, key(&about.luck, &label));
+        disk.text(&format!("{PKI}/{file}.key"), 0o600, private_key_pem(&info.rng, &label));
     }
     for authority in [kubernetes, &etcd, &proxy] {
         disk.text(&format!("{PKI}/{}.crt", authority.file), 0o644, authority.own());
         disk.text(
             &format!("{PKI}/{}.key", authority.file),
             0o600,
-            key(&about.luck, authority.file),
+            private_key_pem(&info.rng, authority.file),
         );
     }
-    disk.text(&format!("{PKI}/sa.key"), 0o600, key(&about.luck, "sa"));
-    disk.text(&format!("{PKI}/sa.pub"), 0o600, public_key(&about.luck, "sa"));
+    disk.text(&format!("{PKI}/sa.key"), 0o600, private_key_pem(&info.rng, "sa"));
+    disk.text(&format!("{PKI}/sa.pub"), 0o600, public_key_pem(&info.rng, "sa"));
 }
 
 /// A certificate authority.
 pub struct Authority<'a> {
-    about: &'a About,
+    info: &'a MachineInfo,
     name: &'a str,
     /// The base name of the CA's certificate and key, relative to the PKI directory.
     file: &'a str,
@@ -308,29 +338,34 @@ pub struct Authority<'a> {
 
 impl<'a> Authority<'a> {
     /// Returns the cluster CA, which the API server and all its clients trust.
-    pub fn of_cluster(about: &'a About) -> Self {
-        Self { about, name: "kubernetes", file: "ca" }
+    pub fn of_cluster(info: &'a MachineInfo) -> Self {
+        Self { info, name: "kubernetes", file: "ca" }
     }
 
     /// Returns the CA's self-signed certificate as PEM.
     pub fn own(&self) -> String {
-        let name = Name::new(self.name);
-        let now = self.about.installed;
-        let own = Certificate {
+        let name = DistinguishedName::new(self.name);
+        let now = self.info.installed_at;
+        let certificate = Certificate {
             names: vec![self.name.to_owned()],
-            ..Certificate::new(name.clone(), name, Usage::Authority, now)
+            ..Certificate::new(name.clone(), name, CertUsage::Authority, now)
         };
-        own.to_pem(&self.about.luck, self.file)
+        certificate.to_pem(&self.info.rng, self.file)
     }
 
     /// Returns a client certificate issued at `now`, with an empty subject.
     fn client(&self, now: Time) -> Certificate {
-        Certificate::new(Name::default(), Name::new(self.name), Usage::Client, now)
+        Certificate::new(
+            DistinguishedName::default(),
+            DistinguishedName::new(self.name),
+            CertUsage::Client,
+            now,
+        )
     }
 
     /// Signs a certificate for the key seeded by `label`, and returns it as PEM.
-    fn signed(&self, label: &str, certificate: Certificate) -> String {
-        let issuer = Name::new(self.name);
-        Certificate { issuer, ..certificate }.to_pem(&self.about.luck, label)
+    fn sign(&self, label: &str, certificate: Certificate) -> String {
+        let issuer = DistinguishedName::new(self.name);
+        Certificate { issuer, ..certificate }.to_pem(&self.info.rng, label)
     }
 }

@@ -4,8 +4,8 @@
 //! Models cmd/kubeadm/app/phases/{uploadconfig,kubelet,bootstraptoken}. As upstream, a bootstrap
 //! token is a Secret.
 
-use super::{Authority, KUBELET_CONFIG, filled};
-use crate::About;
+use super::{Authority, KUBELET_CONFIG, render_template};
+use crate::MachineInfo;
 use orrery_api::base64;
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_sim::{Duration, Time};
@@ -16,7 +16,7 @@ const PROXY: &str = include_str!("kube-proxy.yaml");
 /// The group that bootstrap tokens authenticate as.
 const BOOTSTRAPPERS: &str = "system:bootstrappers:kubeadm:default-node-token";
 /// The default lifetime of a bootstrap token.
-const TOKEN_LIFE: Duration = Duration::from_secs(24 * 3600);
+const TOKEN_TTL: Duration = Duration::from_secs(24 * 3600);
 
 /// ClusterRoleBindings: binding name, role, subject kind and subject name.
 const BINDINGS: [(&str, &str, &str, &str); 6] = [
@@ -43,10 +43,10 @@ const BINDINGS: [(&str, &str, &str, &str); 6] = [
     ),
 ];
 /// An RBAC subject: kind and name.
-type Who = (&'static str, &'static str);
+type RbacSubject = (&'static str, &'static str);
 
 /// Roles that grant read access to a ConfigMap: role name, namespace, ConfigMap and subjects.
-const READERS: [(&str, &str, &str, &[Who]); 3] = [
+const READERS: [(&str, &str, &str, &[RbacSubject]); 3] = [
     (
         "kubelet-config",
         "kube-system",
@@ -68,26 +68,28 @@ const READERS: [(&str, &str, &str, &[Who]); 3] = [
 ];
 
 /// Returns the default expiry, usages and groups of a token created at `now`.
-pub fn usual_terms(now: Time) -> Terms {
+pub fn default_token_options(now: Time) -> Terms {
     Terms {
         description: String::new(),
-        expires: Some(now + TOKEN_LIFE),
+        expires: Some(now + TOKEN_TTL),
         usages: vec!["authentication".to_owned(), "signing".to_owned()],
         groups: vec![BOOTSTRAPPERS.to_owned()],
     }
 }
 
 /// Returns the ClusterConfiguration as kubeadm stores it.
-pub fn configuration(about: &About) -> String {
-    let endpoint = match about.masters.len() {
+pub fn configuration(info: &MachineInfo) -> String {
+    let endpoint = match info.masters.len() {
         0 | 1 => String::new(),
-        _ => format!("controlPlaneEndpoint: {}\n", about.server.trim_start_matches("https://")),
+        _ => format!("controlPlaneEndpoint: {}\n", info.server_url.trim_start_matches("https://")),
     };
-    filled(CONFIGURATION, about).replace("$ENDPOINT", &endpoint).replace("$VERSION", &about.version)
+    render_template(CONFIGURATION, info)
+        .replace("$ENDPOINT", &endpoint)
+        .replace("$VERSION", &info.version)
 }
 
 /// Indents every line by `depth` spaces, for a YAML block scalar.
-fn block(text: &str, depth: usize) -> String {
+fn indent(text: &str, depth: usize) -> String {
     text.lines().map(|line| format!("{:depth$}{line}\n", "")).collect()
 }
 
@@ -98,24 +100,24 @@ fn subjects(all: &[(&str, &str)]) -> String {
     all.iter().map(one).collect()
 }
 
-fn binding(kind: &str, meta: &str, role: (&str, &str), who: &[(&str, &str)]) -> String {
+fn binding(kind: &str, meta: &str, role: (&str, &str), grantees: &[(&str, &str)]) -> String {
     format!(
         "apiVersion: rbac.authorization.k8s.io/v1\nkind: {kind}\nmetadata:\n{meta}roleRef:\n  \
          apiGroup: rbac.authorization.k8s.io\n  kind: {}\n  name: {}\nsubjects:\n{}",
         role.0,
         role.1,
-        subjects(who)
+        subjects(grantees)
     )
 }
 
 /// Returns the cluster's initial bootstrap token.
-pub fn first_token(about: &About) -> Token {
-    Token::random(&mut about.luck.split("the first bootstrap token"))
+pub fn initial_token(info: &MachineInfo) -> Token {
+    Token::random(&mut info.rng.split("the first bootstrap token"))
 }
 
 /// A set of API objects that one kubeadm phase creates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kept {
+pub enum PhaseObjects {
     /// CoreDNS and its Service.
     Dns,
     /// The kube-proxy DaemonSet.
@@ -123,28 +125,28 @@ pub enum Kept {
     /// The cluster-info ConfigMap and the bootstrap RBAC rules.
     Discovery,
     /// The kubelet-config ConfigMap.
-    Kubelets,
+    KubeletConfig,
     /// The kubeadm-config ConfigMap. It is created last, so its presence implies all the others.
-    Configuration,
+    ClusterConfig,
 }
 
-impl Kept {
+impl PhaseObjects {
     const ALL: [Self; 5] =
-        [Self::Dns, Self::Proxy, Self::Discovery, Self::Kubelets, Self::Configuration];
+        [Self::Dns, Self::Proxy, Self::Discovery, Self::KubeletConfig, Self::ClusterConfig];
 
     /// Returns the objects as YAML.
-    pub fn manifests(self, master: &About) -> String {
+    pub fn manifests(self, master: &MachineInfo) -> String {
         match self {
-            Self::Dns => filled(DNS, master),
-            Self::Proxy => filled(PROXY, master),
+            Self::Dns => render_template(DNS, master),
+            Self::Proxy => render_template(PROXY, master),
             Self::Discovery => discovery(master),
-            Self::Kubelets => {
+            Self::KubeletConfig => {
                 // Each kubelet gets its CRI socket from a per-node file instead.
                 let socket = "unix:///var/run/containerd/containerd.sock";
                 let text = KUBELET_CONFIG.replace(socket, "\"\"");
                 config_map("kube-system", "kubelet-config", "kubelet", &text)
             }
-            Self::Configuration => {
+            Self::ClusterConfig => {
                 let text = configuration(master);
                 config_map("kube-system", "kubeadm-config", "ClusterConfiguration", &text)
             }
@@ -157,45 +159,45 @@ pub fn config_map(namespace: &str, name: &str, key: &str, text: &str) -> String 
     format!(
         "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\n  namespace: \
          {namespace}\ndata:\n  {key}: |\n{}",
-        block(text, 4)
+        indent(text, 4)
     )
 }
 
 /// Returns the manifests of the cluster-info ConfigMap and kubeadm's RBAC objects.
-fn discovery(master: &About) -> String {
+fn discovery(master: &MachineInfo) -> String {
     let authority = base64::encode(Authority::of_cluster(master).own().as_bytes());
-    let info = format!(
+    let kubeconfig = format!(
         "apiVersion: v1\nclusters:\n- cluster:\n    certificate-authority-data: {authority}\n    \
          server: {}\n  name: \"\"\ncontexts: null\ncurrent-context: \"\"\nkind: Config\nusers: null\n",
-        master.server
+        master.server_url
     );
     let mut all = vec![
-        config_map("kube-public", "cluster-info", "kubeconfig", &info),
+        config_map("kube-public", "cluster-info", "kubeconfig", &kubeconfig),
         "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata:\n  name: \
          kubeadm:get-nodes\nrules:\n- apiGroups: [\"\"]\n  resources: [nodes]\n  verbs: [get]\n"
             .to_owned(),
     ];
-    for (name, role, kind, who) in BINDINGS {
+    for (name, role, kind, grantees) in BINDINGS {
         let meta = format!("  name: kubeadm:{name}\n");
-        all.push(binding("ClusterRoleBinding", &meta, ("ClusterRole", role), &[(kind, who)]));
+        all.push(binding("ClusterRoleBinding", &meta, ("ClusterRole", role), &[(kind, grantees)]));
     }
-    for (name, namespace, read, who) in READERS {
+    for (name, namespace, config_map_name, grantees) in READERS {
         let meta = format!("  name: kubeadm:{name}\n  namespace: {namespace}\n");
         all.push(format!(
             "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata:\n{meta}rules:\n- \
-             apiGroups: [\"\"]\n  resourceNames: [{read}]\n  resources: [configmaps]\n  verbs: \
+             apiGroups: [\"\"]\n  resourceNames: [{config_map_name}]\n  resources: [configmaps]\n  verbs: \
              [get]\n"
         ));
-        all.push(binding("RoleBinding", &meta, ("Role", &format!("kubeadm:{name}")), who));
+        all.push(binding("RoleBinding", &meta, ("Role", &format!("kubeadm:{name}")), grantees));
     }
     all.join("---\n")
 }
 
 /// Returns the manifests of all objects that kubeadm creates, including the initial bootstrap
 /// token.
-pub fn objects(master: &About) -> String {
-    let token = first_token(master).manifest(&usual_terms(master.installed));
-    let all = Kept::ALL.iter().map(|kept| kept.manifests(master));
+pub fn objects(master: &MachineInfo) -> String {
+    let token = initial_token(master).manifest(&default_token_options(master.installed_at));
+    let all = PhaseObjects::ALL.iter().map(|phase| phase.manifests(master));
     [token].into_iter().chain(all).collect::<Vec<_>>().join("\n---\n")
 }
 
@@ -205,9 +207,9 @@ mod tests {
     use orrery_manifest as manifest;
 
     #[test]
-    fn every_object_can_be_read() {
-        let about = crate::sample_master();
-        let (documents, error) = manifest::read(&objects(&about));
+    fn all_manifests_parse() {
+        let info = crate::sample_master();
+        let (documents, error) = manifest::read(&objects(&info));
         assert_eq!(error, None);
         let names: Vec<String> = documents
             .iter()

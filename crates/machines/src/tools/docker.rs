@@ -2,10 +2,10 @@
 //!
 //! Docker lists pod containers together with all others; nerdctl lists one containerd namespace.
 
-use super::ctr::{self, head};
-use super::foreign::{self, Listed};
+use super::containers::{self, ContainerSummary};
+use super::ctr::{self, table_row};
 use super::text::{ago, columns, size};
-use super::{Deed, Look, Outcome, crictl};
+use super::{Effect, MachineContext, ToolResult, crictl};
 use orrery_api::{Str, Timestamp, Value};
 use orrery_kubelet::cri::Engine;
 use orrery_programs::getopt::{Args, Style, Syntax};
@@ -17,43 +17,43 @@ const SYNTAX: Syntax<'static> = Syntax {
 };
 
 /// Returns whether the machine's runtime ships with this client.
-pub fn is_installed(client: &str, look: &Look<'_>) -> bool {
+pub fn is_installed(client: &str, ctx: &MachineContext<'_>) -> bool {
     matches!(
-        (look.about.runtime, client),
+        (ctx.info.runtime, client),
         (Engine::Containerd, "ctr" | "nerdctl") | (Engine::Docker, "ctr" | "docker")
     )
 }
 
 /// Runs `docker COMMAND`.
-pub fn docker(args: &[&str], look: &Look<'_>) -> Outcome {
-    const DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
+pub fn docker(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+    const DAEMON_DOWN: &str = "Cannot connect to the Docker daemon at unix:///var/run/docker.sock. Is the \
                         docker daemon running?\n";
     match args {
         ["--version" | "version"] => {
-            Outcome::said(format!("Docker version {}\n", Engine::Docker.version()))
+            ToolResult::stdout(format!("Docker version {}\n", Engine::Docker.version()))
         }
-        _ if look.is_runtime_down() => Outcome::failed(1, DOWN),
-        _ => run("moby", args, look).unwrap_or_else(|why| {
-            Outcome::failed(1, format!("Error response from daemon: {why}\n"))
+        _ if ctx.is_runtime_down() => ToolResult::failed(1, DAEMON_DOWN),
+        _ => run("moby", args, ctx).unwrap_or_else(|reason| {
+            ToolResult::failed(1, format!("Error response from daemon: {reason}\n"))
         }),
     }
 }
 
 /// Runs `nerdctl [-n NAMESPACE] COMMAND`.
-pub fn nerdctl(args: &[&str], look: &Look<'_>) -> Outcome {
-    let ((namespace, words), socket) = (ctr::words(args, "default"), Engine::Containerd.socket());
-    let done = match look.is_runtime_down() {
+pub fn nerdctl(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+    let ((namespace, argv), socket) = (ctr::argv(args, "default"), Engine::Containerd.socket());
+    let result = match ctx.is_runtime_down() {
         true => {
             Err(format!("cannot access containerd socket \"{socket}\": no such file or directory"))
         }
-        false => run(namespace, &words, look),
+        false => run(namespace, &argv, ctx),
     };
-    done.unwrap_or_else(|why| Outcome::failed(1, format!("FATA[0000] {why}\n")))
+    result.unwrap_or_else(|reason| ToolResult::failed(1, format!("FATA[0000] {reason}\n")))
 }
 
 // long: one match arm per subcommand.
-fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
-    let (command, rest) = match words {
+fn run(namespace: &str, argv: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let (command, rest) = match argv {
         ["container", "ls", rest @ ..] => ("ps", rest),
         ["image", "ls", rest @ ..] => ("images", rest),
         [command, rest @ ..] => (*command, rest),
@@ -64,113 +64,140 @@ fn run(namespace: &str, words: &[&str], look: &Look<'_>) -> Result<Outcome, Stri
         }
     };
     let parsed = Args::parse(rest, SYNTAX);
-    let (flags, named) = rest.split_at(rest.len() - parsed.operands.len());
-    let is_shared = namespace == ctr::namespace_of_pods(look);
-    let done = |deeds, text: &str| Outcome { deeds, ..Outcome::said(format!("{text}\n")) };
-    let all = || named.iter().map(|name| foreign::called(namespace, name, look));
-    Ok(match (command, named) {
+    let (flags, positional) = rest.split_at(rest.len() - parsed.operands.len());
+    let is_pod_namespace = namespace == ctr::namespace_of_pods(ctx);
+    let success =
+        |effects, text: &str| ToolResult { effects, ..ToolResult::stdout(format!("{text}\n")) };
+    let all = || positional.iter().map(|name| containers::find_container(namespace, name, ctx));
+    Ok(match (command, positional) {
         ("ps", _) => ps(
-            foreign::with_pods(namespace, look),
+            containers::list_in_namespace(namespace, ctx),
             parsed.has("a|all"),
             parsed.has("q|quiet"),
-            look,
+            ctx,
         ),
-        ("images", _) => images(is_shared, look),
+        ("images", _) => images(is_pod_namespace, ctx),
         ("pull", [image]) => {
-            let (name, digest) = foreign::find(image)?;
-            done(
-                is_shared.then(|| Deed::Pull(name.clone())).into_iter().collect(),
+            let (name, digest) = containers::resolve_image(image)?;
+            success(
+                is_pod_namespace.then(|| Effect::PullImage(name.clone())).into_iter().collect(),
                 &format!("Digest: {digest}\n{name}"),
             )
         }
         ("run", [image, args @ ..]) => {
             let (name, variables) =
                 (parsed.value("name").unwrap_or_default(), parsed.values("e|env"));
-            let new = foreign::new((namespace, name), (image, args), &variables, look)?;
-            let mut outcome = match parsed.has("d|detach") {
-                true => done(vec![Deed::Keep(new.clone())], &new.id),
-                false => foreign::attend(new, parsed.has("rm"), look),
+            let new = containers::create((namespace, name), (image, args), &variables, ctx)?;
+            let mut result = match parsed.has("d|detach") {
+                true => success(vec![Effect::SaveContainer(new.clone())], &new.id),
+                false => containers::run_attached(new, parsed.has("rm"), ctx),
             };
-            outcome.deeds.extend(is_shared.then(|| Deed::Pull((*image).into())));
-            outcome
+            result.effects.extend(is_pod_namespace.then(|| Effect::PullImage((*image).into())));
+            result
         }
         ("stop" | "kill", [_, ..]) => {
-            let grace = if command == "stop" { foreign::PATIENCE } else { Duration::ZERO };
-            let mut outcome = done(Vec::new(), &named.join("\n"));
-            all().try_for_each(|it| it.map(|it| it.stop(grace, look, &mut outcome)))?;
-            outcome
+            let grace = if command == "stop" { containers::TIMEOUT } else { Duration::ZERO };
+            let mut result = success(Vec::new(), &positional.join("\n"));
+            all().try_for_each(|it| it.map(|it| it.stop(grace, ctx, &mut result)))?;
+            result
         }
-        ("rm", [_, ..]) => done(
-            all().map(|it| it?.removed(parsed.has("f|force"))).collect::<Result<_, _>>()?,
-            &named.join("\n"),
+        ("rm", [_, ..]) => success(
+            all().map(|it| it?.remove(parsed.has("f|force"))).collect::<Result<_, _>>()?,
+            &positional.join("\n"),
         ),
-        ("inspect", [_, ..]) => done(
+        ("inspect", [_, ..]) => success(
             Vec::new(),
-            &all().map(|it| it.map(inspected)).collect::<Result<Value, _>>()?.to_json_pretty(),
+            &all().map(|it| it.map(inspect_json)).collect::<Result<Value, _>>()?.to_json_pretty(),
         ),
-        ("logs" | "exec", [name, more @ ..]) => match foreign::called(namespace, name, look)? {
-            Listed { own: Some(own), .. } if command == "logs" => Outcome::said(own.log()),
-            Listed { own: Some(mut own), .. } => {
-                let words: Vec<Str> = more.iter().copied().map(Str::from).collect();
-                let (text, code, takes) = own.exec(&words, look.now, foreign::PATIENCE)?;
-                Outcome { code, takes, deeds: vec![Deed::Keep(own)], ..Outcome::said(text) }
+        ("logs" | "exec", [name, more @ ..]) => {
+            match containers::find_container(namespace, name, ctx)? {
+                ContainerSummary { unmanaged: Some(container), .. } if command == "logs" => {
+                    ToolResult::stdout(container.log())
+                }
+                ContainerSummary { unmanaged: Some(mut container), .. } => {
+                    let argv: Vec<Str> = more.iter().copied().map(Str::from).collect();
+                    let (text, code, duration) =
+                        container.exec(&argv, ctx.now, containers::TIMEOUT)?;
+                    ToolResult {
+                        code,
+                        duration,
+                        effects: vec![Effect::SaveContainer(container)],
+                        ..ToolResult::stdout(text)
+                    }
+                }
+                ContainerSummary { id, .. } => {
+                    crictl::crictl(&[&[command], flags, &[&id], more].concat(), ctx)
+                }
             }
-            Listed { id, .. } => crictl::crictl(&[&[command], flags, &[&id], more].concat(), look),
-        },
+        }
         _ => return Err(format!("{command}: this is not simulated")),
     })
 }
 
-fn ps(mut all: Vec<Listed>, is_all: bool, is_quiet: bool, look: &Look<'_>) -> Outcome {
+fn ps(
+    mut all: Vec<ContainerSummary>,
+    is_all: bool,
+    is_quiet: bool,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
     all.retain(|it| is_all || it.ended.is_none());
-    all.shared_sort_by_key(|it| std::cmp::Reverse(it.since));
+    all.shared_sort_by_key(|it| std::cmp::Reverse(it.started_at));
     if is_quiet {
-        return Outcome::said(all.iter().map(|it| format!("{:.12}\n", it.id)).collect::<String>());
+        return ToolResult::stdout(
+            all.iter().map(|it| format!("{:.12}\n", it.id)).collect::<String>(),
+        );
     }
-    let row = |it: &Listed| {
-        let made = ago(look.now.since(it.since));
+    let row = |it: &ContainerSummary| {
+        let created = ago(ctx.now.since(it.started_at));
         let status = match it.ended {
-            Some((code, at)) => format!("Exited ({code}) {}", ago(look.now.since(at))),
-            None if look.about.runtime == Engine::Docker => {
-                format!("Up {}", made.trim_end_matches(" ago"))
+            Some((code, at)) => format!("Exited ({code}) {}", ago(ctx.now.since(at))),
+            None if ctx.info.runtime == Engine::Docker => {
+                format!("Up {}", created.trim_end_matches(" ago"))
             }
             None => "Up".to_owned(),
         };
-        head([
+        table_row([
             &format!("{:.12}", it.id),
             &it.image,
             &format!("\"{:.18}\"", it.command),
-            &made,
+            &created,
             &status,
             "",
             &it.name,
         ])
     };
-    let names = head(["CONTAINER ID", "IMAGE", "COMMAND", "CREATED", "STATUS", "PORTS", "NAMES"]);
-    Outcome::said(columns(
+    let names =
+        table_row(["CONTAINER ID", "IMAGE", "COMMAND", "CREATED", "STATUS", "PORTS", "NAMES"]);
+    ToolResult::stdout(columns(
         &std::iter::once(names).chain(all.iter().map(row)).collect::<Vec<_>>(),
         0,
     ))
 }
 
-fn images(is_shared: bool, look: &Look<'_>) -> Outcome {
-    let all = look.kubelet.filter(|_| is_shared).map(|kubelet| kubelet.runtime().images.list());
-    let mut rows = vec![head(["REPOSITORY", "TAG", "IMAGE ID", "SIZE"])];
+fn images(is_pod_namespace: bool, ctx: &MachineContext<'_>) -> ToolResult {
+    let all =
+        ctx.kubelet.filter(|_| is_pod_namespace).map(|kubelet| kubelet.runtime().images.list());
+    let mut rows = vec![table_row(["REPOSITORY", "TAG", "IMAGE ID", "SIZE"])];
     for image in all.unwrap_or_default() {
         let name =
             image.names.last().map_or("", |name| name.trim_start_matches("docker.io/library/"));
         let (name, tag) = name.rsplit_once(':').unwrap_or((name, "latest"));
         let id = image.names.first().map_or("", |id| crictl::digest(id));
-        rows.push(head([name, tag, &format!("{id:.12}"), &size(image.size_bytes.unsigned_abs())]));
+        rows.push(table_row([
+            name,
+            tag,
+            &format!("{id:.12}"),
+            &size(image.size_bytes.unsigned_abs()),
+        ]));
     }
-    Outcome::said(columns(&rows, 0))
+    ToolResult::stdout(columns(&rows, 0))
 }
 
-fn inspected(it: Listed) -> Value {
+fn inspect_json(it: ContainerSummary) -> Value {
     let state = Value::map([
         ("ExitCode", it.ended.map_or(0, |(code, _)| i64::from(code)).into()),
         ("Running", it.ended.is_none().into()),
-        ("StartedAt", Timestamp::at(it.since).to_string().into()),
+        ("StartedAt", Timestamp::at(it.started_at).to_string().into()),
         ("Status", if it.ended.is_none() { "running" } else { "exited" }.into()),
     ]);
     let config = Value::map([("Image", it.image.into())]);

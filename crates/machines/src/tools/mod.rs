@@ -7,46 +7,46 @@
 //! Invariant: for any input, the output is bounded and the command takes no longer than the real
 //! one.
 
+mod containers;
 mod crictl;
+mod crictl_extra;
 mod ctr;
 mod docker;
-mod foreign;
 mod iptables;
 pub mod journal;
 mod kubeadm;
 mod network;
 mod openssl;
 mod packages;
-mod pods;
 mod processes;
 mod service;
+mod systemctl;
 pub mod text;
-mod units;
 mod users;
 
-use crate::containers::Foreign;
-use crate::{About, runtime};
+use crate::containers::UnmanagedContainer;
+use crate::{MachineInfo, runtime};
 use orrery_api::types::Uid;
 use orrery_api::{Collection, Resource, Str};
 use orrery_kubelet::Kubelet;
 use orrery_programs::Stream;
-use orrery_programs::files::{Entry, Files, whole};
+use orrery_programs::files::{Entry, Files, absolute_path};
 use orrery_proxy as proxy;
 use orrery_sim::{Duration, Rng, Time};
 
-pub use service::{Service, Trouble, Unit};
+pub use service::{Service, ServiceFailure, Unit};
 
 /// A read-only view of a machine at one point in time, passed to every tool.
 #[derive(Clone, Copy)]
-pub struct Look<'a> {
+pub struct MachineContext<'a> {
     pub now: Time,
-    pub installed: Time,
+    pub installed_at: Time,
     pub hostname: &'a Str,
     pub ip: &'a Str,
     /// The source of key material.
-    pub luck: &'a Rng,
+    pub rng: &'a Rng,
     /// The first three octets of the node's pod CIDR.
-    pub pods: [u8; 3],
+    pub pod_prefix: [u8; 3],
     /// Total memory in bytes.
     pub memory: u64,
     /// The systemd services.
@@ -54,35 +54,35 @@ pub struct Look<'a> {
     /// True if containerd runs with its CRI plugin disabled.
     pub lacks_cri: bool,
     /// The containers created outside Kubernetes.
-    pub containers: &'a [Foreign],
+    pub containers: &'a [UnmanagedContainer],
     /// The running kubelet, or the last one that ran.
     pub kubelet: Option<&'a Kubelet>,
     /// The kube-proxy that programmed the node's packet rules, if any.
     pub proxy: Option<&'a proxy::Agent>,
     pub files: &'a dyn Files,
     /// The kubelet's static pod directory.
-    pub folder: &'a str,
+    pub static_pod_dir: &'a str,
     /// The unit files as systemd last loaded them.
-    pub units: &'a super::systemd::Units,
+    pub units: &'a super::systemd::UnitFiles,
     /// The tool's working directory.
-    pub here: &'a str,
-    pub about: &'a About,
+    pub cwd: &'a str,
+    pub info: &'a MachineInfo,
     /// A lookup of the cluster's objects, for tools with a suitable kubeconfig. Yields `None` while
     /// no API server responds.
     pub objects: &'a dyn Fn(Resource) -> Option<&'a Collection>,
     /// Piped standard input, if any.
-    pub input: Option<&'a str>,
+    pub stdin: Option<&'a str>,
 }
 
 /// A change to the machine that a tool requests.
 #[derive(Clone, Debug)]
-pub enum Deed {
+pub enum Effect {
     PowerOff,
     Reboot,
     /// `systemctl daemon-reload`.
-    Reload,
+    DaemonReload,
     /// An image pull into the container runtime.
-    Pull(Str),
+    PullImage(Str),
     /// A service start.
     Start(Unit),
     /// A service stop.
@@ -96,47 +96,47 @@ pub enum Deed {
     /// A recursive removal of a path.
     Remove(String),
     /// The removal of all pods that the kubelet has run, and of the etcd member's state.
-    Clear,
+    ResetNode,
     /// A stop of a pod's container: pod UID and container name.
     StopContainer(Uid, Str),
     /// An insert or update of an unmanaged container.
-    Keep(Foreign),
+    SaveContainer(UnmanagedContainer),
     /// The removal of an unmanaged container: containerd namespace and ID.
-    Discard(String, String),
+    RemoveContainer(String, String),
 }
 
 /// The result of running a tool.
 #[derive(Clone, Debug, Default)]
-pub struct Outcome {
+pub struct ToolResult {
     /// The text written to stdout and stderr, in order.
-    pub said: Vec<(Stream, String)>,
+    pub output: Vec<(Stream, String)>,
     /// The exit code.
     pub code: i32,
     /// The simulated run time.
-    pub takes: Duration,
-    pub deeds: Vec<Deed>,
+    pub duration: Duration,
+    pub effects: Vec<Effect>,
     /// A shell script that the command continues as, and that produces all of its output.
     pub script: Option<Str>,
 }
 
-impl Outcome {
+impl ToolResult {
     /// Returns a successful result that prints `text` to stdout.
-    pub fn said(text: impl Into<String>) -> Self {
-        Self { said: vec![(Stream::Out, text.into())], ..Self::default() }
+    pub fn stdout(text: impl Into<String>) -> Self {
+        Self { output: vec![(Stream::Out, text.into())], ..Self::default() }
     }
 
     /// Returns a result that prints `text` to stderr and exits with `code`.
     pub fn failed(code: i32, text: impl Into<String>) -> Self {
-        Self { said: vec![(Stream::Err, text.into())], code, ..Self::default() }
+        Self { output: vec![(Stream::Err, text.into())], code, ..Self::default() }
     }
 
     /// Returns a successful result with one effect and no output.
-    pub fn does(deed: Deed) -> Self {
-        Self { deeds: vec![deed], ..Self::default() }
+    pub fn with_effect(effect: Effect) -> Self {
+        Self { effects: vec![effect], ..Self::default() }
     }
 }
 
-impl Look<'_> {
+impl MachineContext<'_> {
     /// Returns the state of a service, if the machine has it.
     fn service(&self, unit: Unit) -> Option<&Service> {
         self.services.iter().find(|service| service.unit == unit)
@@ -148,56 +148,56 @@ impl Look<'_> {
     }
 
     /// Returns the error that a CRI client gets at `socket`, if the runtime is unavailable.
-    pub fn outage(&self, socket: &str) -> Option<String> {
+    pub fn cri_error(&self, socket: &str) -> Option<String> {
         match self.is_runtime_down() {
-            true => Some(runtime::nobody_at(socket)),
-            false => self.lacks_cri.then(|| runtime::no_cri_at(socket)),
+            true => Some(runtime::dial_error(socket)),
+            false => self.lacks_cri.then(|| runtime::unimplemented_error(socket)),
         }
     }
 
     /// Reads a text file, resolving `name` against the working directory.
     fn read(&self, name: &str) -> Option<Str> {
-        super::text_of(&whole(self.here, name), self.files)
+        super::read_text(&absolute_path(self.cwd, name), self.files)
     }
 }
 
 /// Runs the tool named by the first element of `argv`.
-pub fn run(words: &[Str], look: &Look<'_>) -> Outcome {
-    let Some((name, args)) = words.split_first() else { return Outcome::default() };
+pub fn run(argv: &[Str], ctx: &MachineContext<'_>) -> ToolResult {
+    let Some((name, args)) = argv.split_first() else { return ToolResult::default() };
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
     match name.rsplit('/').next().unwrap_or_default() {
-        name @ ("apt" | "apt-cache" | "apt-get" | "apt-mark") => packages::run(name, &args, look),
-        "containerd" if args == ["config", "default"] => Outcome::said(runtime::CONTAINERD),
-        "crictl" => crictl::crictl(&args, look),
-        name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, look) => {
-            Outcome::failed(127, format!("bash: {name}: command not found\n"))
+        name @ ("apt" | "apt-cache" | "apt-get" | "apt-mark") => packages::run(name, &args, ctx),
+        "containerd" if args == ["config", "default"] => ToolResult::stdout(runtime::CONTAINERD),
+        "crictl" => crictl::crictl(&args, ctx),
+        name @ ("ctr" | "nerdctl" | "docker") if !docker::is_installed(name, ctx) => {
+            ToolResult::failed(127, format!("bash: {name}: command not found\n"))
         }
-        "ctr" => ctr::ctr(&args, look),
-        "docker" => docker::docker(&args, look),
-        "reboot" => Outcome::does(Deed::Reboot),
-        "free" => processes::free(&args, look),
-        "ip" => network::ip(&args, look),
-        "iptables" => iptables::iptables(&args, look),
-        "iptables-save" => iptables::save(&args, look),
-        "journalctl" => journal::journalctl(&args, look),
+        "ctr" => ctr::ctr(&args, ctx),
+        "docker" => docker::docker(&args, ctx),
+        "reboot" => ToolResult::with_effect(Effect::Reboot),
+        "free" => processes::free(&args, ctx),
+        "ip" => network::ip(&args, ctx),
+        "iptables" => iptables::iptables(&args, ctx),
+        "iptables-save" => iptables::save(&args, ctx),
+        "journalctl" => journal::journalctl(&args, ctx),
         "kubelet" if args.contains(&"--version") => {
-            let version = crate::packages::version("kubelet", look.files);
-            Outcome::said(format!("Kubernetes v{version}\n"))
+            let version = crate::packages::version("kubelet", ctx.files);
+            ToolResult::stdout(format!("Kubernetes v{version}\n"))
         }
-        "kubeadm" => kubeadm::kubeadm(&args, look),
-        "nerdctl" => docker::nerdctl(&args, look),
-        "nft" => iptables::nft(&args, look),
-        "openssl" => openssl::openssl(&args, look),
-        "poweroff" => Outcome::does(Deed::PowerOff),
-        "ps" => processes::ps(&args, look),
-        "service" if args.len() == 2 => units::systemctl(&[args[1], args[0]], look),
-        "ss" => network::ss(&args, look),
-        "systemctl" => units::systemctl(&args, look),
-        "useradd" => users::useradd(&args, look),
-        "uptime" => processes::uptime(look),
+        "kubeadm" => kubeadm::kubeadm(&args, ctx),
+        "nerdctl" => docker::nerdctl(&args, ctx),
+        "nft" => iptables::nft(&args, ctx),
+        "openssl" => openssl::openssl(&args, ctx),
+        "poweroff" => ToolResult::with_effect(Effect::PowerOff),
+        "ps" => processes::ps(&args, ctx),
+        "service" if args.len() == 2 => systemctl::systemctl(&[args[1], args[0]], ctx),
+        "ss" => network::ss(&args, ctx),
+        "systemctl" => systemctl::systemctl(&args, ctx),
+        "useradd" => users::useradd(&args, ctx),
+        "uptime" => processes::uptime(ctx),
         name => {
-            let called = [&[name][..], &args[..args.len().min(1)]].concat().join(" ");
-            Outcome::failed(1, format!("{called}: this is not simulated\n"))
+            let command = [&[name][..], &args[..args.len().min(1)]].concat().join(" ");
+            ToolResult::failed(1, format!("{command}: this is not simulated\n"))
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The systemd services of a machine and their state.
 
-use super::Look;
+use super::MachineContext;
 use orrery_kubelet::cri::Engine;
 use orrery_sim::Time;
 
@@ -35,7 +35,7 @@ pub enum Unit {
     /// stop and start together.
     Runtime(usize),
     /// A control plane component.
-    Control(&'static str),
+    ControlPlane(&'static str),
 }
 
 /// The state of a service.
@@ -47,25 +47,25 @@ pub struct Service {
     /// The stop time; `None` while running.
     pub stopped: Option<Time>,
     /// The startup failure, if the service is in a restart loop.
-    pub trouble: Option<Trouble>,
+    pub failure: Option<ServiceFailure>,
 }
 
 /// The failure of a service that systemd keeps restarting.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Trouble {
+pub struct ServiceFailure {
     /// The message printed before the process exits.
-    pub why: String,
+    pub reason: String,
     /// The time of the last start attempt.
     pub at: Time,
     /// systemd's restart counter.
-    pub count: u32,
+    pub restart_count: u32,
 }
 
 impl Unit {
     pub const CONTAINERD: Self = Self::Runtime(0);
 
     /// Returns the units of a container runtime.
-    pub fn of(engine: Engine) -> impl Iterator<Item = Self> {
+    pub fn for_runtime(engine: Engine) -> impl Iterator<Item = Self> {
         let all: &[usize] = match engine {
             Engine::Containerd => &[0],
             Engine::CriO => &[1],
@@ -79,39 +79,39 @@ impl Unit {
         match self {
             Self::Kubelet => "kubelet",
             Self::Runtime(at) => DAEMONS[at][0],
-            Self::Control(name) => name,
+            Self::ControlPlane(name) => name,
         }
     }
 
     /// Returns the description and documentation URL.
-    pub(super) fn about(self) -> (&'static str, &'static str) {
+    pub(super) fn description_and_docs(self) -> (&'static str, &'static str) {
         match self {
             Self::Kubelet => ("kubelet: The Kubernetes Node Agent", "https://kubernetes.io/docs/"),
             Self::Runtime(at) => (DAEMONS[at][1], DAEMONS[at][2]),
-            Self::Control(name) => (name, "https://kubernetes.io/docs/"),
+            Self::ControlPlane(name) => (name, "https://kubernetes.io/docs/"),
         }
     }
 
     /// Returns the command line with variables expanded.
-    pub(super) fn command(self, look: &Look<'_>) -> String {
+    pub(super) fn command(self, ctx: &MachineContext<'_>) -> String {
         match self {
             Self::Runtime(at) => DAEMONS[at][3].to_owned(),
-            _ => look.units.command(self.name(), look.files).unwrap_or_default().1.join(" "),
+            _ => ctx.units.command(self.name(), ctx.files).unwrap_or_default().1.join(" "),
         }
     }
 
     /// Returns the `ExecStart` line with variables unexpanded.
-    pub(super) fn written(self, look: &Look<'_>) -> String {
-        let lines = look.units.files(self.name()).iter().flat_map(|(_, text)| text.lines());
+    pub(super) fn exec_start(self, ctx: &MachineContext<'_>) -> String {
+        let lines = ctx.units.files(self.name()).iter().flat_map(|(_, text)| text.lines());
         let last = lines.rev().find_map(|line| line.strip_prefix("ExecStart="));
-        last.filter(|line| line.contains('$')).map_or_else(|| self.command(look), str::to_owned)
+        last.filter(|line| line.contains('$')).map_or_else(|| self.command(ctx), str::to_owned)
     }
 }
 
 impl Service {
     /// Returns systemd's active state and substate.
     pub fn state(&self) -> (&'static str, &'static str) {
-        match (&self.trouble, self.stopped) {
+        match (&self.failure, self.stopped) {
             (Some(_), _) => ("activating", "auto-restart"),
             (None, Some(_)) => ("inactive", "dead"),
             (None, None) => ("active", "running"),
@@ -119,17 +119,17 @@ impl Service {
     }
 }
 
-impl Trouble {
+impl ServiceFailure {
     /// Returns whether systemd failed before it could execute the program.
-    pub(super) fn is_of_systemd(&self) -> bool {
+    pub(super) fn is_spawn_failure(&self) -> bool {
         self.status() != "1/FAILURE"
     }
 
     /// Returns the exit status as systemd prints it.
     pub(super) fn status(&self) -> &'static str {
-        match self.why.as_str() {
-            crate::systemd::NO_USER => "217/USER",
-            why if why.starts_with("Failed to locate executable") => "203/EXEC",
+        match self.reason.as_str() {
+            crate::systemd::UNKNOWN_USER_ERROR => "217/USER",
+            reason if reason.starts_with("Failed to locate executable") => "203/EXEC",
             _ => "1/FAILURE",
         }
     }

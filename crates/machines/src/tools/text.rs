@@ -33,7 +33,7 @@ pub fn columns(rows: &[Vec<String>], width_min: usize) -> String {
 pub fn ago(time: Duration) -> String {
     let secs = time.as_secs();
     let (minutes, hours) = (secs / 60, (secs + 1800) / 3600);
-    let said = match () {
+    let text = match () {
         () if secs < 1 => "Less than a second".to_owned(),
         () if secs == 1 => "1 second".to_owned(),
         () if secs < 60 => format!("{secs} seconds"),
@@ -44,11 +44,11 @@ pub fn ago(time: Duration) -> String {
         () if hours < 24 * 14 => format!("{} days", hours / 24),
         () => format!("{} weeks", hours / 24 / 7),
     };
-    said + " ago"
+    text + " ago"
 }
 
 /// Formats a duration as systemd does, like `3min 11s`.
-pub fn lasting(time: Duration) -> String {
+pub fn timespan(time: Duration) -> String {
     let secs = time.as_secs();
     let units = [(86_400, "day"), (3600, "h"), (60, "min"), (1, "s")];
     let mut left = secs;
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_and_sizes_are_said_as_recorded() {
+    fn times_and_sizes_match_recorded_output() {
         let agos = [0, 1, 48, 60, 119, 120, 3599, 5000, 90_000, 400_000]
             .map(|secs| ago(Duration::from_secs(secs)));
         let expected = [
@@ -124,7 +124,7 @@ mod tests {
         assert_eq!([2_007_811, 78_858_966, 686_806, 3_001_091, 900].map(size), {
             ["2.01MB", "78.9MB", "687kB", "3MB", "900B"]
         });
-        assert_eq!([0, 191, 4000, 90_000].map(|secs| lasting(Duration::from_secs(secs))), {
+        assert_eq!([0, 191, 4000, 90_000].map(|secs| timespan(Duration::from_secs(secs))), {
             ["0s", "3min 11s", "1h 6min", "1 day 1h"]
         });
         let rows = [vec!["A".to_owned(), "B".to_owned()], vec!["x".repeat(20), "y".to_owned()]];

@@ -9,7 +9,7 @@ mod outline;
 mod tests;
 
 use super::diagnose::{all_kinds, type_at};
-use super::place::{Pos, Span};
+use super::position::{Pos, Span};
 use orrery_api::schema::{Field, Ty, Type};
 use orrery_api::{Path, Resource, Step, Str};
 use orrery_sim::SharedSort;
@@ -67,7 +67,7 @@ fn keys(ty: Option<&'static Type>, path: &Path, present: &[Str]) -> Vec<Completi
         // Without a type, only the top-level fields common to all manifests can be offered.
         let first = if path.0.is_empty() { &["apiVersion", "kind", "metadata"][..] } else { &[] };
         let first = first.iter().filter(|name| !present.iter().any(|p| p == *name));
-        return first.map(|name| plain_field(name)).collect();
+        return first.map(|name| common_field(name)).collect();
     };
     let is_root = path.0.is_empty();
     let absent = ty.fields.iter().filter(|field| !present.iter().any(|p| p == field.name));
@@ -87,7 +87,7 @@ fn completion(field: &'static Field, is_root: bool) -> Completion {
     Completion { label: Str::new_static(field.name), kind }
 }
 
-fn plain_field(name: &'static str) -> Completion {
+fn common_field(name: &'static str) -> Completion {
     let nests = name == "metadata";
     let ty = if nests { "ObjectMeta" } else { "string" }.to_owned();
     let kind = CompletionKind::Field { ty, required: !nests, nests };
@@ -100,9 +100,9 @@ fn values(ty: Option<&'static Type>, outline: &Outline) -> Vec<Completion> {
         [Step::Key(key)] if key == "apiVersion" => return api_versions(&outline.kind),
         _ => {}
     }
-    let listed = ty.and_then(|ty| field_at(ty, &outline.path)).map_or(&[][..], |f| &f.values);
+    let enum_values = ty.and_then(|ty| field_at(ty, &outline.path)).map_or(&[][..], |f| &f.values);
     let is_bool = matches!(ty.and_then(|ty| type_at(ty, &outline.path.0)), Some(Ty::Bool));
-    let values = if is_bool { &["true", "false"][..] } else { listed };
+    let values = if is_bool { &["true", "false"][..] } else { enum_values };
     let value = |value: &&'static str| Completion {
         label: Str::new_static(value),
         kind: CompletionKind::Value,
@@ -111,9 +111,9 @@ fn values(ty: Option<&'static Type>, outline: &Outline) -> Vec<Completion> {
 }
 
 fn kinds(api_version: &str) -> Vec<Completion> {
-    let fits = |version: &str| api_version.is_empty() || version == api_version;
+    let is_in_version = |version: &str| api_version.is_empty() || version == api_version;
     let mut items: Vec<_> = all_kinds()
-        .filter(|(version, _)| fits(version))
+        .filter(|(version, _)| is_in_version(version))
         .map(|(version, kind)| Completion {
             label: kind.into(),
             kind: CompletionKind::Kind(version),
@@ -125,7 +125,7 @@ fn kinds(api_version: &str) -> Vec<Completion> {
 
 fn api_versions(kind: &str) -> Vec<Completion> {
     let mut versions: Vec<_> = all_kinds()
-        .filter(|(_, known)| kind.is_empty() || *known == kind)
+        .filter(|(_, candidate)| kind.is_empty() || *candidate == kind)
         .map(|(version, _)| version)
         .collect();
     versions.shared_sort();

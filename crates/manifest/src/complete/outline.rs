@@ -2,7 +2,7 @@
 //!
 //! Scans line by line for indentation, `-`, keys and brackets, and never reports an error.
 
-use crate::place::{Pos, Span};
+use crate::position::{Pos, Span};
 use orrery_api::{Path, Step, Str};
 
 /// The context at the cursor.
@@ -41,30 +41,31 @@ impl Outline {
         let end = lines.iter().skip(line_index).position(is_separator);
         let end = end.map_or(lines.len(), |length| line_index + length);
         let line = lines.get(line_index).copied().unwrap_or("");
-        let written: String = line.chars().take(at.column.saturating_sub(1) as usize).collect();
+        let before_cursor: String =
+            line.chars().take(at.column.saturating_sub(1) as usize).collect();
         let mut stack = Stack::default();
         for line in lines.get(start..line_index.min(lines.len()))? {
             stack.line(line);
         }
-        let word = stack.open_line(&written)?;
+        let prefix = stack.scan_cursor_line(&before_cursor)?;
         let mut outline = Self {
             api_version: String::new(),
             kind: String::new(),
             path: stack.path(),
             target: Target::Value,
-            span: Span { from: Pos { column: at.column - word.length, ..at }, to: at },
+            span: Span { from: Pos { column: at.column - prefix.length, ..at }, to: at },
         };
         let all = lines.get(start..end).unwrap_or(&[]);
         outline.find_kind(all, &stack, line_index - start);
-        if !word.is_value {
+        if !prefix.is_value {
             let below = lines.get(line_index + 1..end).unwrap_or(&[]);
-            outline.target = Target::Key { present: stack.present(below) };
+            outline.target = Target::Key { present: stack.existing_keys(below) };
         }
         Some(outline)
     }
 
     /// Sets the kind and API version from the document, or from the enclosing item of a `List`.
-    fn find_kind(&mut self, lines: &[&str], stack: &Stack, here: usize) {
+    fn find_kind(&mut self, lines: &[&str], stack: &Stack, cursor_line: usize) {
         let (mut first, mut indent) = (0, 0);
         let item = stack.levels.iter().position(|level| matches!(level.step, Step::Index(_)));
         let is_list = |lines: &[&str]| value_of(lines, 0, "kind").is_some_and(|k| k == "List");
@@ -72,9 +73,12 @@ impl Outline {
         if let Some(item) = item.filter(|_| in_items && is_list(lines)) {
             let level = &stack.levels[item];
             indent = level.column + 2;
-            let begins =
+            let starts_item =
                 |line: &&str| indent_of(line) == level.column && line.trim_start().starts_with('-');
-            first = lines[..=here.min(lines.len() - 1)].iter().rposition(begins).unwrap_or(0);
+            first = lines[..=cursor_line.min(lines.len() - 1)]
+                .iter()
+                .rposition(starts_item)
+                .unwrap_or(0);
             self.path.0.drain(..=item);
         }
         let lines = &lines[first.min(lines.len())..];
@@ -142,7 +146,7 @@ struct Flow {
 }
 
 /// The partial key or value before the cursor.
-struct Word {
+struct Prefix {
     /// The length, in characters.
     length: u32,
     is_value: bool,
@@ -226,75 +230,78 @@ impl Stack {
 
     /// Scans flow collections and their contents.
     fn flow(&mut self, text: &str) {
-        let mut word = String::new();
+        let mut token = String::new();
         let mut quote = None;
         for c in text.chars() {
             match (quote, c) {
                 (Some(open), c) if c == open => quote = None,
-                (Some(_), c) => word.push(c),
-                (None, '"' | '\'') if word.trim().is_empty() => quote = Some(c),
-                (None, '{' | '[') if !self.flows.is_empty() || word.trim().is_empty() => {
+                (Some(_), c) => token.push(c),
+                (None, '"' | '\'') if token.trim().is_empty() => quote = Some(c),
+                (None, '{' | '[') if !self.flows.is_empty() || token.trim().is_empty() => {
                     let (is_map, keys) = (c == '{', Vec::new());
                     self.flows.push(Flow { is_map, key: None, index: 0, keys });
-                    word.clear();
+                    token.clear();
                 }
                 (None, '}' | ']') if !self.flows.is_empty() => {
                     self.flows.pop();
-                    word.clear();
+                    token.clear();
                 }
                 (None, ':' | ',') => {
                     if let Some(flow) = self.flows.last_mut() {
-                        flow.punctuate(c, word.trim());
-                        word.clear();
+                        flow.punctuate(c, token.trim());
+                        token.clear();
                     } else {
-                        word.push(c);
+                        token.push(c);
                     }
                 }
-                (None, '#') if word.ends_with(' ') => return,
-                (None, c) => word.push(c),
+                (None, '#') if token.ends_with(' ') => return,
+                (None, c) => token.push(c),
             }
         }
     }
 
     /// Scans the cursor's line up to the cursor.
-    fn open_line(&mut self, written: &str) -> Option<Word> {
+    fn scan_cursor_line(&mut self, before_cursor: &str) -> Option<Prefix> {
         if let Some(column) = self.block {
-            if written.trim().is_empty() && indent_of(written) <= column {
+            if before_cursor.trim().is_empty() && indent_of(before_cursor) <= column {
                 self.block = None;
-            } else if indent_of(written) > column {
+            } else if indent_of(before_cursor) > column {
                 return None;
             }
         }
         let in_flow = !self.flows.is_empty();
-        let rest = if in_flow { written } else { self.indentation(written) };
-        if rest.is_empty() && written.contains('#') {
+        let rest = if in_flow { before_cursor } else { self.indentation(before_cursor) };
+        if rest.is_empty() && before_cursor.contains('#') {
             return None;
         }
         if !in_flow {
-            let column = written.len() - rest.len();
+            let column = before_cursor.len() - rest.len();
             match split_key(rest) {
                 Some((key, value)) => {
                     self.push_key(column, key);
                     self.flow(value);
                     if self.flows.is_empty() {
-                        return Some(Word { length: value.chars().count() as u32, is_value: true });
+                        return Some(Prefix {
+                            length: value.chars().count() as u32,
+                            is_value: true,
+                        });
                     }
                 }
                 None if rest.starts_with(['{', '[']) => self.flow(rest),
                 None => {
                     self.open_key(column);
                     let length = rest.chars().count() as u32;
-                    return Some(Word { length, is_value: false });
+                    return Some(Prefix { length, is_value: false });
                 }
             }
         } else {
             self.flow(rest);
         }
-        let word = rest.rsplit(['{', '[', ',', ':']).next().unwrap_or("").trim_start();
-        let word = word.trim_start_matches(['"', '\'']);
+        let token = rest.rsplit(['{', '[', ',', ':']).next().unwrap_or("").trim_start();
+        let token = token.trim_start_matches(['"', '\'']);
         let flow = self.flows.last()?;
         let is_value = !flow.is_map || flow.key.is_some();
-        Some(Word { length: word.chars().count() as u32, is_value })
+        Some(Prefix { length: token.chars().count() as u32, is_value })
     }
 
     /// Starts a key at `column`. Its sibling keys are stored in a synthetic flow map.
@@ -306,9 +313,9 @@ impl Stack {
 
     /// Returns the keys of the map in which a key is being typed, including those on the lines
     /// `below`.
-    fn present(&self, below: &[&str]) -> Vec<Str> {
-        let mut present = self.flows.last().map_or(Vec::new(), |flow| flow.keys.clone());
-        let Some(column) = self.block else { return present };
+    fn existing_keys(&self, below: &[&str]) -> Vec<Str> {
+        let mut existing_keys = self.flows.last().map_or(Vec::new(), |flow| flow.keys.clone());
+        let Some(column) = self.block else { return existing_keys };
         for line in below.iter().filter(|line| !line.trim().is_empty()) {
             let indent = indent_of(line);
             if indent < column {
@@ -316,19 +323,19 @@ impl Stack {
             }
             if indent == column {
                 let Some((key, _)) = split_key(&line[column..]) else { break };
-                present.push(key);
+                existing_keys.push(key);
             }
         }
-        present
+        existing_keys
     }
 }
 
 impl Flow {
-    fn punctuate(&mut self, c: char, word: &str) {
+    fn punctuate(&mut self, c: char, token: &str) {
         match c {
             ':' if self.is_map && self.key.is_none() => {
-                self.key = Some(word.into());
-                self.keys.push(word.into());
+                self.key = Some(token.into());
+                self.keys.push(token.into());
             }
             ',' => {
                 self.key = None;

@@ -11,10 +11,10 @@ fn completed(text: &str) -> Option<(u32, Vec<String>)> {
     let text = text.replace('^', "");
     let completions = complete(&text, Pos { line, column })?;
     let length = completions.span.to.column - completions.span.from.column;
-    let word: String = before.chars().rev().take(length as usize).collect();
-    let word: String = word.chars().rev().collect();
+    let prefix: String = before.chars().rev().take(length as usize).collect();
+    let prefix: String = prefix.chars().rev().collect();
     let labels = completions.items.iter().map(|item| item.label.to_string());
-    Some((length, labels.filter(|label| label.starts_with(&word)).collect()))
+    Some((length, labels.filter(|label| label.starts_with(&prefix)).collect()))
 }
 
 #[track_caller]
@@ -141,7 +141,7 @@ fn completes_in_brackets_and_json() {
 }
 
 #[test]
-fn knows_the_object_around_the_place() {
+fn uses_the_kind_of_the_enclosing_object() {
     check(
         "kind: Pod\napiVersion: v1\n---\nspec:\n  rep^\nkind: Deployment\napiVersion: apps/v1\n",
         3,
@@ -155,7 +155,7 @@ fn knows_the_object_around_the_place() {
 }
 
 #[test]
-fn tells_what_a_field_is() {
+fn reports_field_type_and_required_flag() {
     let text = "apiVersion: v1\nkind: Pod\nspec:\n  ";
     let completions = complete(text, Pos { line: 4, column: 3 }).unwrap();
     let field = |label: &str| {
@@ -169,7 +169,7 @@ fn tells_what_a_field_is() {
 }
 
 #[test]
-fn is_silent_in_comments_and_block_scalars() {
+fn offers_nothing_in_comments_and_block_scalars() {
     assert_eq!(completed(&format!("{POD}# spec^")), None);
     assert_eq!(completed("apiVersion: v1\nkind: ConfigMap\ndata:\n  a: |\n    spe^"), None);
 }

@@ -5,7 +5,7 @@
 //! function of the text, and fast enough to compute on every keystroke.
 
 mod document;
-mod known;
+mod kinds;
 mod suggest;
 
 #[cfg(test)]
@@ -14,14 +14,14 @@ mod tests;
 use std::collections::VecDeque;
 use std::fmt;
 
-use super::place::{Pos, Span};
-use super::read::{Document, Documents, Piece, SyntaxError};
+use super::position::{Pos, Span};
+use super::read::{Chunk, Document, Documents, SyntaxError};
 use super::yaml;
 use orrery_api::{Path, Str, quote};
 use orrery_sim::SharedSort;
 
 pub(super) use document::type_at;
-pub(super) use known::all as all_kinds;
+pub(super) use kinds::all as all_kinds;
 
 /// A problem found in a text.
 #[derive(Clone, PartialEq, Debug)]
@@ -100,62 +100,67 @@ const DIAGNOSTICS_MAX: usize = 500;
 
 /// The number of cached documents searched for a match. A document that moved up further is parsed
 /// again.
-const GONE_MAX: usize = 8;
+const CACHE_LOOKAHEAD: usize = 8;
 
 /// An incremental checker for a text being edited. Documents unchanged since the previous call are
 /// not parsed again.
 #[derive(Clone, Debug, Default)]
 pub struct Diagnoser {
     /// The documents of the previous text, in order.
-    known: VecDeque<Known>,
+    cache: VecDeque<CachedDocument>,
 }
 
 /// The source of a document with its diagnostics.
 #[derive(Clone, Debug)]
-struct Known {
+struct CachedDocument {
     lines: String,
     /// The diagnostics, with lines relative to the start of the document.
-    found: Vec<Diagnostic>,
+    diagnostics: Vec<Diagnostic>,
 }
 
 impl Diagnoser {
     /// Returns the diagnostics of `text` in source order.
     pub fn diagnose(&mut self, text: &str) -> Vec<Diagnostic> {
-        let mut before = std::mem::take(&mut self.known);
-        let mut found = Vec::new();
+        let mut previous = std::mem::take(&mut self.cache);
+        let mut diagnostics = Vec::new();
         let mut documents = Documents::new(text);
-        while let Some(piece) = documents.next_piece()
-            && found.len() <= DIAGNOSTICS_MAX
+        while let Some(chunk) = documents.next_chunk()
+            && diagnostics.len() <= DIAGNOSTICS_MAX
         {
-            match piece {
-                Piece::Read(document) => check(text, document, &mut found),
-                Piece::Lines(lines, lines_before) => {
-                    let known =
-                        take_known(&mut before, lines).unwrap_or_else(|| Known::read(lines));
-                    found.extend(known.found.iter().map(|one| one.lower(lines_before)));
-                    self.known.push_back(known);
+            match chunk {
+                Chunk::Parsed(document) => check(text, document, &mut diagnostics),
+                Chunk::Unparsed(lines, lines_before) => {
+                    let cached = take_cached(&mut previous, lines)
+                        .unwrap_or_else(|| CachedDocument::read(lines));
+                    diagnostics.extend(
+                        cached
+                            .diagnostics
+                            .iter()
+                            .map(|diagnostic| diagnostic.shift_down(lines_before)),
+                    );
+                    self.cache.push_back(cached);
                 }
             }
         }
-        found.shared_sort_by_key(|diagnostic| (diagnostic.span.from, diagnostic.severity));
-        found.truncate(DIAGNOSTICS_MAX);
-        found
+        diagnostics.shared_sort_by_key(|diagnostic| (diagnostic.span.from, diagnostic.severity));
+        diagnostics.truncate(DIAGNOSTICS_MAX);
+        diagnostics
     }
 }
 
 /// Removes and returns the cached document whose source is `lines`, discarding the entries before
 /// it.
-fn take_known(before: &mut VecDeque<Known>, lines: &str) -> Option<Known> {
-    let gone = before.iter().take(GONE_MAX).position(|known| known.lines == lines)?;
-    before.drain(..gone);
-    before.pop_front()
+fn take_cached(previous: &mut VecDeque<CachedDocument>, lines: &str) -> Option<CachedDocument> {
+    let skipped = previous.iter().take(CACHE_LOOKAHEAD).position(|cached| cached.lines == lines)?;
+    previous.drain(..skipped);
+    previous.pop_front()
 }
 
-impl Known {
+impl CachedDocument {
     fn read(lines: &str) -> Self {
-        let mut found = Vec::new();
-        check(lines, yaml::read(lines, 0, yaml::Words::Booleans), &mut found);
-        Self { lines: lines.to_owned(), found }
+        let mut diagnostics = Vec::new();
+        check(lines, yaml::read(lines, 0, yaml::BooleanSyntax::Yaml11), &mut diagnostics);
+        Self { lines: lines.to_owned(), diagnostics }
     }
 }
 
@@ -166,30 +171,32 @@ pub fn diagnose(text: &str) -> Vec<Diagnostic> {
 
 impl Diagnostic {
     /// Returns a copy moved down by `lines` lines.
-    fn lower(&self, lines: u32) -> Self {
-        let lower = |at: Pos| Pos { line: at.line + lines, ..at };
-        let span = Span { from: lower(self.span.from), to: lower(self.span.to) };
+    fn shift_down(&self, lines: u32) -> Self {
+        let shift_down = |at: Pos| Pos { line: at.line + lines, ..at };
+        let span = Span { from: shift_down(self.span.from), to: shift_down(self.span.to) };
         Self { span, ..self.clone() }
     }
 }
 
-fn check(text: &str, document: Result<Document, SyntaxError>, found: &mut Vec<Diagnostic>) {
+fn check(text: &str, document: Result<Document, SyntaxError>, diagnostics: &mut Vec<Diagnostic>) {
     match document {
         Ok(document) if document.is_empty() => {}
-        Ok(document) => document::check(&document, found),
-        Err(error) => found.push(syntax(text, error)),
+        Ok(document) => document::check(&document, diagnostics),
+        Err(error) => diagnostics.push(syntax_diagnostic(text, error)),
     }
 }
 
-fn syntax(text: &str, error: SyntaxError) -> Diagnostic {
+fn syntax_diagnostic(text: &str, error: SyntaxError) -> Diagnostic {
     let line = text.lines().nth(error.at.from.line as usize - 1).unwrap_or("");
     let rest = line.chars().skip(error.at.from.column as usize - 1);
-    let starts = rest.clone().next();
-    let hint = if error.problem.contains("tab character") || starts == Some('\t') {
+    let first_char = rest.clone().next();
+    let hint = if error.problem.contains("tab character") || first_char == Some('\t') {
         Some(Hint::SpacesNotTabs)
     } else if error.problem.starts_with("invalid map key") && line.contains("{{") {
         Some(Hint::Template)
-    } else if matches!(starts, Some('@' | '`' | '%')) || is_second_value(&error.problem, line) {
+    } else if matches!(first_char, Some('@' | '`' | '%'))
+        || has_unquoted_colon(&error.problem, line)
+    {
         Some(Hint::Quote)
     } else {
         None
@@ -201,7 +208,7 @@ fn syntax(text: &str, error: SyntaxError) -> Diagnostic {
 }
 
 /// Returns whether the error is caused by an unquoted colon in a value, as in `image: nginx: 1.27`.
-fn is_second_value(problem: &str, line: &str) -> bool {
+fn has_unquoted_colon(problem: &str, line: &str) -> bool {
     problem.starts_with("mapping values are not allowed") && line.matches(": ").count() > 1
 }
 

@@ -2,28 +2,32 @@
 
 /// Returns the candidate closest to `input`, if it is within one edit per three letters. A
 /// transposition counts as one edit.
-pub(super) fn nearest<'a>(word: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+pub(super) fn nearest<'a>(
+    input: &str,
+    candidates: impl Iterator<Item = &'a str>,
+) -> Option<&'a str> {
     /// No API name is longer, and the distance takes time proportional to the product of both
     /// lengths.
     const CHARS_MAX: usize = 64;
-    let chars: Vec<char> = word.chars().take(CHARS_MAX + 1).collect();
+    let chars: Vec<char> = input.chars().take(CHARS_MAX + 1).collect();
     if chars.is_empty() || chars.len() > CHARS_MAX {
         return None;
     }
     let allowed = |name: &str| (chars.len().max(name.len()) / 3).max(1) * 2;
-    let fits = known.filter(|name| chars.len().abs_diff(name.len()) * 2 <= allowed(name));
-    let scored = fits.map(|name| (distance(&chars, name), name));
+    let similar_length =
+        candidates.filter(|name| chars.len().abs_diff(name.len()) * 2 <= allowed(name));
+    let scored = similar_length.map(|name| (distance(&chars, name), name));
     let (best, name) = scored.min_by_key(|&(distance, _)| distance)?;
     (best > 0 && best <= allowed(name)).then_some(name)
 }
 
 /// Returns the edit distance, where an insertion, deletion, substitution or transposition costs 2
 /// and a change of case costs 1.
-fn distance(word: &[char], name: &str) -> usize {
+fn distance(input: &[char], name: &str) -> usize {
     let name: Vec<char> = name.chars().collect();
     let mut before = vec![0; name.len() + 1];
     let mut last: Vec<usize> = (0..=name.len()).map(|n| n * 2).collect();
-    for (i, &a) in word.iter().enumerate() {
+    for (i, &a) in input.iter().enumerate() {
         let mut row = vec![(i + 1) * 2];
         for (j, &b) in name.iter().enumerate() {
             let change = match (a == b, a.eq_ignore_ascii_case(&b)) {
@@ -32,7 +36,7 @@ fn distance(word: &[char], name: &str) -> usize {
                 _ => 2,
             };
             let mut best = (last[j] + change).min(last[j + 1] + 2).min(row[j] + 2);
-            if i > 0 && j > 0 && a == name[j - 1] && word[i - 1] == b {
+            if i > 0 && j > 0 && a == name[j - 1] && input[i - 1] == b {
                 best = best.min(before[j - 1] + 2);
             }
             row.push(best);
@@ -47,10 +51,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_what_was_meant() {
+    fn suggests_the_nearest_name() {
         let fields =
             ["containers", "initContainers", "volumes", "name", "namespace", "labels", "ports"];
-        for (word, meant) in [
+        for (input, expected) in [
             ("contaners", Some("containers")),
             ("container", Some("containers")),
             ("Containers", Some("containers")),
@@ -63,7 +67,7 @@ mod tests {
             ("", None),
             ("labels", None),
         ] {
-            assert_eq!(nearest(word, fields.into_iter()), meant, "{word}");
+            assert_eq!(nearest(input, fields.into_iter()), expected, "{input}");
         }
         assert_eq!(nearest(&"x".repeat(100_000), fields.into_iter()), None);
         assert_eq!(nearest("한글", fields.into_iter()), None);

@@ -21,7 +21,7 @@ fn check(text: &str, expected: &[&str]) {
 const HEAD: &str = "apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: web}\n";
 
 #[test]
-fn finds_nothing_wrong_with_what_is_right() {
+fn accepts_valid_manifests() {
     check("", &[]);
     check("# nothing\n", &[]);
     check(
@@ -78,7 +78,7 @@ fn finds_syntax_errors() {
 }
 
 #[test]
-fn finds_what_makes_no_object() {
+fn finds_non_objects_and_missing_type_meta() {
     check("text\n", &["1:1-2 error a manifest is an object with apiVersion and kind"]);
     check("- a\n", &["1:1-2 error a manifest is an object with apiVersion and kind"]);
     check("a: 1\n", &["1:1-2 error apiVersion not set", "1:1-2 error kind not set"]);
@@ -132,7 +132,7 @@ fn finds_unknown_kinds() {
 }
 
 #[test]
-fn finds_unknown_fields_and_what_was_meant() {
+fn finds_unknown_fields_and_suggests_fixes() {
     check(
         &format!(
             "{HEAD}spec:\n  replica: 1\n  template:\n    spec:\n      contaners: []\n    containers: []\n"
@@ -221,7 +221,7 @@ fn stays_bounded() {
 }
 
 #[test]
-fn a_text_that_grows_is_diagnosed_as_if_it_were_new() {
+fn incremental_diagnostics_match_a_fresh_run() {
     let text = "apiVersion: v1\nkind: Pod\nsepc: {}\n---\nkind: Pod\n---\n{}\n---\na: b: c\n---\n\
                 kind: Pod\n---\n--- x\n{\n";
     let mut diagnoser = Diagnoser::default();

@@ -15,8 +15,8 @@ use style::Style;
 
 /// Formats `value` as a YAML document with a trailing newline.
 pub fn to_yaml(value: &Value) -> String {
-    let mut emitter = Emitter { line_is_fresh: true, after_space: true, ..Emitter::default() };
-    emitter.value(value, Within::Nothing);
+    let mut emitter = Emitter { in_indentation: true, after_space: true, ..Emitter::default() };
+    emitter.value(value, EmitContext::Root);
     emitter.new_line();
     emitter.out
 }
@@ -38,13 +38,13 @@ struct Emitter {
     /// Whether the last output was whitespace, so that no separating space is needed.
     after_space: bool,
     /// Whether the line holds only indentation and `-`, `?` or `:`.
-    line_is_fresh: bool,
+    in_indentation: bool,
 }
 
 /// The context in which a value is emitted.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Within {
-    Nothing,
+enum EmitContext {
+    Root,
     List,
     /// A simple key.
     Key,
@@ -53,32 +53,32 @@ enum Within {
 }
 
 impl Emitter {
-    fn value(&mut self, value: &Value, within: Within) {
+    fn value(&mut self, value: &Value, context: EmitContext) {
         match value {
-            Value::Null => self.plain_word("null"),
-            Value::Bool(truth) => self.plain_word(if *truth { "true" } else { "false" }),
-            Value::Int(number) => self.plain_word(&number.to_string()),
-            Value::Float(number) => self.plain_word(&float(*number)),
-            Value::Str(text) => self.text(text, within == Within::Key),
+            Value::Null => self.plain_token("null"),
+            Value::Bool(boolean) => self.plain_token(if *boolean { "true" } else { "false" }),
+            Value::Int(number) => self.plain_token(&number.to_string()),
+            Value::Float(number) => self.plain_token(&float(*number)),
+            Value::Str(text) => self.text(text, context == EmitContext::Key),
             Value::List(items) if items.is_empty() => self.indicator("[]", true),
             Value::Map(fields) if fields.is_empty() => self.indicator("{}", true),
-            Value::List(items) => self.list(items, within),
+            Value::List(items) => self.list(items, context),
             Value::Map(fields) => self.map(fields),
         }
     }
 
-    fn list(&mut self, items: &[Value], within: Within) {
+    fn list(&mut self, items: &[Value], context: EmitContext) {
         // A list that is a map value is aligned with its key.
         let indent = match self.indent {
-            Some(indent) if within == Within::Map && !self.line_is_fresh => indent,
+            Some(indent) if context == EmitContext::Map && !self.in_indentation => indent,
             Some(indent) => indent + INDENT,
             None => 0,
         };
         let outer = self.indent.replace(indent);
         for item in items {
             self.new_line();
-            self.mark("-");
-            self.value(item, Within::List);
+            self.block_indicator("-");
+            self.value(item, EmitContext::List);
         }
         self.indent = outer;
     }
@@ -91,19 +91,19 @@ impl Emitter {
                 self.text(key, true);
                 self.indicator(":", false);
             } else {
-                self.mark("?");
+                self.block_indicator("?");
                 self.text(key, false);
                 self.new_line();
-                self.mark(":");
+                self.block_indicator(":");
             }
-            self.value(value, Within::Map);
+            self.value(value, EmitContext::Map);
         }
         self.indent = outer;
     }
 
     /// Writes a number, a boolean or `null`.
-    fn plain_word(&mut self, word: &str) {
-        self.indicator(word, true);
+    fn plain_token(&mut self, token: &str) {
+        self.indicator(token, true);
     }
 
     fn text(&mut self, text: &str, is_key: bool) {
@@ -123,21 +123,21 @@ impl Emitter {
     fn new_line(&mut self) {
         let indent = self.indent.unwrap_or(0);
         let past = self.column > indent || (self.column == indent && !self.after_space);
-        if !self.line_is_fresh || past {
+        if !self.in_indentation || past {
             self.put('\n');
         }
         while self.column < indent {
             self.put(' ');
         }
         self.after_space = true;
-        self.line_is_fresh = true;
+        self.in_indentation = true;
     }
 
     /// Writes `-`, `?` or `:`, which count as indentation.
-    fn mark(&mut self, mark: &str) {
-        let fresh = self.line_is_fresh;
-        self.indicator(mark, true);
-        self.line_is_fresh = fresh;
+    fn block_indicator(&mut self, symbol: &str) {
+        let was_in_indentation = self.in_indentation;
+        self.indicator(symbol, true);
+        self.in_indentation = was_in_indentation;
     }
 
     /// Writes `text`, preceded by a space if `spaced` is set and there is none yet.
@@ -147,7 +147,7 @@ impl Emitter {
         }
         text.chars().for_each(|c| self.put(c));
         self.after_space = false;
-        self.line_is_fresh = false;
+        self.in_indentation = false;
     }
 
     fn put(&mut self, c: char) {
@@ -169,8 +169,8 @@ fn is_break(c: char) -> bool {
 /// bits, and Go's `%g` otherwise.
 fn float(number: f64) -> String {
     const UINT_LIMIT: f64 = 18_446_744_073_709_551_616.0;
-    let is_whole = number.fract() == 0.0 && (-UINT_LIMIT / 2.0..UINT_LIMIT).contains(&number);
-    if is_whole { format!("{number}") } else { number::go_general(number, false) }
+    let is_integer = number.fract() == 0.0 && (-UINT_LIMIT / 2.0..UINT_LIMIT).contains(&number);
+    if is_integer { format!("{number}") } else { number::format_go_float(number, false) }
 }
 
 #[cfg(test)]

@@ -10,29 +10,29 @@ use super::{Emitter, INDENT, is_break};
 const WIDTH: usize = 80;
 
 impl Emitter {
-    pub(super) fn plain(&mut self, text: &str, folds: bool) {
+    pub(super) fn plain(&mut self, text: &str, allow_folding: bool) {
         if !self.after_space {
             self.put(' ');
         }
-        self.words(text, folds, false);
+        self.write_folded(text, allow_folding, false);
         self.after_space = false;
-        self.line_is_fresh = false;
+        self.in_indentation = false;
     }
 
-    pub(super) fn single_quoted(&mut self, text: &str, folds: bool) {
+    pub(super) fn single_quoted(&mut self, text: &str, allow_folding: bool) {
         self.indicator("'", true);
-        self.words(text, folds, true);
+        self.write_folded(text, allow_folding, true);
         self.indicator("'", false);
     }
 
     /// Writes the content of a plain or single-quoted scalar. A quoted scalar is never folded at a
     /// leading or trailing space.
-    fn words(&mut self, text: &str, folds: bool, quoted: bool) {
+    fn write_folded(&mut self, text: &str, allow_folding: bool, quoted: bool) {
         let (mut after_space, mut after_break) = (false, false);
         for (at, c) in text.char_indices() {
             let rest = &text[at + c.len_utf8()..];
             if c == ' ' {
-                let long = folds && !after_space && self.column > WIDTH;
+                let long = allow_folding && !after_space && self.column > WIDTH;
                 let inside = !quoted || (at > 0 && !rest.is_empty());
                 if long && inside && !rest.starts_with(' ') {
                     self.new_line();
@@ -45,7 +45,7 @@ impl Emitter {
                     self.put('\n');
                 }
                 self.put(c);
-                self.line_is_fresh = true;
+                self.in_indentation = true;
                 after_break = true;
             } else {
                 if after_break {
@@ -55,13 +55,13 @@ impl Emitter {
                     self.put('\'');
                 }
                 self.put(c);
-                self.line_is_fresh = false;
+                self.in_indentation = false;
                 (after_space, after_break) = (false, false);
             }
         }
     }
 
-    pub(super) fn double_quoted(&mut self, text: &str, folds: bool) {
+    pub(super) fn double_quoted(&mut self, text: &str, allow_folding: bool) {
         self.indicator("\"", true);
         let mut after_space = false;
         for (at, c) in text.char_indices() {
@@ -70,7 +70,7 @@ impl Emitter {
                 self.escape(c);
                 after_space = false;
             } else if c == ' ' {
-                let long = folds && !after_space && self.column > WIDTH;
+                let long = allow_folding && !after_space && self.column > WIDTH;
                 if long && at > 0 && !rest.is_empty() {
                     self.new_line();
                     if rest.starts_with(' ') {
@@ -132,20 +132,20 @@ impl Emitter {
             _ => self.indicator("-", false),
         }
         self.put('\n');
-        self.line_is_fresh = true;
+        self.in_indentation = true;
         self.after_space = true;
         let mut after_break = true;
         for c in text.chars() {
             if is_break(c) {
                 self.put(c);
-                self.line_is_fresh = true;
+                self.in_indentation = true;
                 after_break = true;
             } else {
                 if after_break {
                     self.new_line();
                 }
                 self.put(c);
-                self.line_is_fresh = false;
+                self.in_indentation = false;
                 after_break = false;
             }
         }

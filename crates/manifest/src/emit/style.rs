@@ -16,35 +16,39 @@ pub(super) enum Style {
 
 /// Selects the style for `text`. `is_key` is set for a simple key.
 pub(super) fn of(text: &str, is_key: bool) -> Style {
-    let shape = Shape::of(text);
+    let analysis = ScalarAnalysis::of(text);
     if text.contains('\n') {
-        return if shape.block_allowed && !is_key { Style::Literal } else { Style::DoubleQuoted };
+        return if analysis.block_allowed && !is_key {
+            Style::Literal
+        } else {
+            Style::DoubleQuoted
+        };
     }
-    if is_key && shape.has_breaks {
+    if is_key && analysis.has_breaks {
         return Style::DoubleQuoted;
     }
-    let means_text = matches!(plain(text.into()), Scalar::Text(_)) && text != "<<";
-    if !means_text || is_base_60(text) {
+    let resolves_to_string = matches!(plain(text.into()), Scalar::Text(_)) && text != "<<";
+    if !resolves_to_string || is_base_60(text) {
         return Style::DoubleQuoted;
     }
-    match shape {
-        Shape { plain_allowed: true, .. } => Style::Plain,
-        Shape { single_quoted_allowed: true, .. } => Style::SingleQuoted,
+    match analysis {
+        ScalarAnalysis { plain_allowed: true, .. } => Style::Plain,
+        ScalarAnalysis { single_quoted_allowed: true, .. } => Style::SingleQuoted,
         _ => Style::DoubleQuoted,
     }
 }
 
 /// The styles that can represent a string unchanged.
-struct Shape {
+struct ScalarAnalysis {
     plain_allowed: bool,
     single_quoted_allowed: bool,
     block_allowed: bool,
     has_breaks: bool,
 }
 
-impl Shape {
+impl ScalarAnalysis {
     fn of(text: &str) -> Self {
-        let mut shape = Self {
+        let mut analysis = Self {
             plain_allowed: !has_indicators(text),
             single_quoted_allowed: true,
             block_allowed: !text.is_empty() && !text.ends_with(' '),
@@ -56,18 +60,18 @@ impl Shape {
         let break_then_space = pairs.any(|(a, b)| is_break(a) && b == ' ');
         let mut pairs = text.chars().zip(text.chars().skip(1));
         let space_then_break = pairs.any(|(a, b)| a == ' ' && is_break(b));
-        if is_spaced || break_then_space || shape.has_breaks {
-            shape.plain_allowed = false;
+        if is_spaced || break_then_space || analysis.has_breaks {
+            analysis.plain_allowed = false;
         }
         if break_then_space {
-            shape.single_quoted_allowed = false;
+            analysis.single_quoted_allowed = false;
         }
         if space_then_break || text.chars().any(|c| !is_printable(c)) {
-            shape.plain_allowed = false;
-            shape.single_quoted_allowed = false;
-            shape.block_allowed = false;
+            analysis.plain_allowed = false;
+            analysis.single_quoted_allowed = false;
+            analysis.block_allowed = false;
         }
-        shape
+        analysis
     }
 }
 
@@ -76,23 +80,24 @@ fn has_indicators(text: &str) -> bool {
     if text.starts_with("---") || text.starts_with("...") {
         return true;
     }
-    let mut after_gap = true;
+    let mut after_whitespace = true;
     let mut chars = text.chars().peekable();
     let mut first = true;
     while let Some(c) = chars.next() {
-        let before_gap = chars.peek().is_none_or(|c| matches!(c, ' ' | '\t') || is_break(*c));
-        let indicates = match c {
+        let before_whitespace =
+            chars.peek().is_none_or(|c| matches!(c, ' ' | '\t') || is_break(*c));
+        let is_indicator = match c {
             ',' | '[' | ']' | '{' | '}' | '&' | '*' | '!' | '|' | '>' | '\'' | '"' | '%' | '@'
             | '`' => first,
-            '?' | '-' => first && before_gap,
-            ':' => before_gap,
-            '#' => first || after_gap,
+            '?' | '-' => first && before_whitespace,
+            ':' => before_whitespace,
+            '#' => first || after_whitespace,
             _ => false,
         };
-        if indicates {
+        if is_indicator {
             return true;
         }
-        after_gap = matches!(c, ' ' | '\t') || is_break(c);
+        after_whitespace = matches!(c, ' ' | '\t') || is_break(c);
         first = false;
     }
     false
@@ -108,12 +113,12 @@ pub(super) fn is_printable(c: char) -> bool {
 /// older ones read a number.
 fn is_base_60(text: &str) -> bool {
     let unsigned = text.strip_prefix(['+', '-']).unwrap_or(text);
-    let (whole, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
-    let mut parts = whole.split(':');
+    let (integer, fraction) = unsigned.split_once('.').unwrap_or((unsigned, ""));
+    let mut parts = integer.split(':');
     let first = parts.next().unwrap_or("");
     let is_digits = |text: &str| text.bytes().all(|b| b.is_ascii_digit() || b == b'_');
     let mut count = 0;
-    let fits = parts.all(|part| {
+    let parts_are_valid = parts.all(|part| {
         count += 1;
         let digits = part.bytes().all(|b| b.is_ascii_digit());
         digits && (part.len() == 1 || (part.len() == 2 && part.as_bytes()[0] < b'6'))
@@ -122,5 +127,5 @@ fn is_base_60(text: &str) -> bool {
         && is_digits(first)
         && is_digits(fraction)
         && count > 0
-        && fits
+        && parts_are_valid
 }

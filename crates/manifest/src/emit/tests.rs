@@ -49,7 +49,7 @@ const DOUBLE: &[&str] = &[
 ];
 
 #[test]
-fn quotes_what_needs_quotes() {
+fn quotes_only_where_needed() {
     for &plain in PLAIN {
         check(plain, &format!("{plain}\n"));
     }
@@ -68,8 +68,8 @@ fn quotes_what_needs_quotes() {
 }
 
 #[test]
-fn prints_texts_of_several_lines() {
-    for (text, written) in [
+fn prints_multiline_strings() {
+    for (text, yaml) in [
         ("a\nb\n", "|\n  a\n  b\n"),
         ("a\nb", "|-\n  a\n  b\n"),
         ("a\nb\n\n", "|+\n  a\n  b\n\n"),
@@ -83,7 +83,7 @@ fn prints_texts_of_several_lines() {
         ("a\n\tb", "\"a\\n\\tb\"\n"),
         ("한\n글", "|-\n  한\n  글\n"),
     ] {
-        check(text, written);
+        check(text, yaml);
     }
     check(
         Value::map([("a", "x\ny\n"), ("b", "z")].map(|(k, v)| (k, v.into()))),
@@ -101,19 +101,19 @@ fn prints_collections() {
     let item = Value::map([("a", list(&[1])), ("b", Value::Map(Default::default()))]);
     check(Value::from(vec![item.clone(), item]), "- a:\n  - 1\n  b: {}\n- a:\n  - 1\n  b: {}\n");
     let long = "k".repeat(129);
-    let written = format!("? {long}\n: - 1\n");
-    check(Value::map([(long, list(&[1]))]), &written);
+    let yaml = format!("? {long}\n: - 1\n");
+    check(Value::map([(long, list(&[1]))]), &yaml);
     check(Value::map([("true", Value::Null), ("1", Value::Null)]), "\"1\": null\n\"true\": null\n");
 }
 
 #[test]
-fn folds_long_texts() {
-    let word = "abcdefghi ".repeat(20);
-    let first = &word[..89];
-    let text = word.trim_end();
-    let written = to_yaml(&Value::map([("a", text.into())]));
-    assert_eq!(written.lines().next(), Some(format!("a: {}", &first[..79]).as_str()));
-    assert_eq!(read(&written).0[0].value.at("a").text(), text);
+fn folds_long_strings() {
+    let repeated = "abcdefghi ".repeat(20);
+    let first = &repeated[..89];
+    let text = repeated.trim_end();
+    let yaml = to_yaml(&Value::map([("a", text.into())]));
+    assert_eq!(yaml.lines().next(), Some(format!("a: {}", &first[..79]).as_str()));
+    assert_eq!(read(&yaml).0[0].value.at("a").text(), text);
     // This case comes from go-yaml's tests.
     let alphabet = "abcdefghijklmnopqrstuvwxyz ABCDEFGHIJKLMNOPQRSTUVWXYZ 1234567890 ";
     check(

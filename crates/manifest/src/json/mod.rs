@@ -7,7 +7,7 @@ use std::fmt;
 
 use super::cursor::{Cursor, Mark};
 use super::number;
-use super::place::{Duplicate, MapBuilder, Pos, Spot};
+use super::position::{Duplicate, MapBuilder, Pos, SpanTree};
 use orrery_api::{Str, Value, quote};
 
 /// A JSON syntax error.
@@ -46,7 +46,7 @@ pub fn parse_json(text: &str) -> Result<Value> {
     let (value, _) = reader.value("looking for beginning of value", 0)?;
     reader.skip_space();
     if !reader.at_end() {
-        return reader.refuse("after top-level value");
+        return reader.unexpected("after top-level value");
     }
     Ok(value)
 }
@@ -85,7 +85,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the next value. `expected` is the context phrase for Go's error message.
-    pub(super) fn value(&mut self, expected: &str, depth: usize) -> Result<(Value, Spot)> {
+    pub(super) fn value(&mut self, expected: &str, depth: usize) -> Result<(Value, SpanTree)> {
         self.skip_space();
         let from = self.cursor.mark();
         let value = match self.cursor.byte(0) {
@@ -96,12 +96,12 @@ impl<'a> Reader<'a> {
             b't' => self.literal("true", Value::Bool(true))?,
             b'f' => self.literal("false", Value::Bool(false))?,
             b'n' => self.literal("null", Value::Null)?,
-            _ => return self.refuse(expected),
+            _ => return self.unexpected(expected),
         };
-        Ok((value, Spot::leaf(from.span(self.cursor.mark(), 0))))
+        Ok((value, SpanTree::leaf(from.span(self.cursor.mark(), 0))))
     }
 
-    fn map(&mut self, depth: usize) -> Result<(Value, Spot)> {
+    fn map(&mut self, depth: usize) -> Result<(Value, SpanTree)> {
         let from = self.open(depth)?;
         let mut map = MapBuilder::default();
         self.skip_space();
@@ -110,18 +110,18 @@ impl<'a> Reader<'a> {
                 self.skip_space();
                 let key_from = self.cursor.mark();
                 if self.cursor.byte(0) != b'"' {
-                    return self.refuse("looking for beginning of object key string");
+                    return self.unexpected("looking for beginning of object key string");
                 }
                 let key = self.string()?;
                 let key_span = key_from.span(self.cursor.mark(), 0);
                 self.skip_space();
                 if self.cursor.byte(0) != b':' {
-                    return self.refuse("after object key");
+                    return self.unexpected("after object key");
                 }
                 self.cursor.bump();
-                let (value, spot) = self.value("looking for beginning of value", depth + 1)?;
-                map.push(key, key_span, value, spot);
-                if self.ends(b'}', "after object key:value pair")? {
+                let (value, span_tree) = self.value("looking for beginning of value", depth + 1)?;
+                map.push(key, key_span, value, span_tree);
+                if self.at_collection_end(b'}', "after object key:value pair")? {
                     break;
                 }
             }
@@ -131,23 +131,23 @@ impl<'a> Reader<'a> {
         Ok(map.finish(span, &mut self.duplicates))
     }
 
-    fn list(&mut self, depth: usize) -> Result<(Value, Spot)> {
+    fn list(&mut self, depth: usize) -> Result<(Value, SpanTree)> {
         let from = self.open(depth)?;
-        let (mut items, mut spots) = (Vec::new(), Vec::new());
+        let (mut items, mut span_trees) = (Vec::new(), Vec::new());
         self.skip_space();
         if self.cursor.byte(0) != b']' {
             loop {
-                let (value, spot) = self.value("looking for beginning of value", depth + 1)?;
+                let (value, span_tree) = self.value("looking for beginning of value", depth + 1)?;
                 items.push(value);
-                spots.push(spot);
-                if self.ends(b']', "after array element")? {
+                span_trees.push(span_tree);
+                if self.at_collection_end(b']', "after array element")? {
                     break;
                 }
             }
         }
         self.cursor.bump();
-        let spot = Spot::list(from.span(self.cursor.mark(), 0), spots);
-        Ok((items.into(), spot))
+        let span_tree = SpanTree::list(from.span(self.cursor.mark(), 0), span_trees);
+        Ok((items.into(), span_tree))
     }
 
     fn open(&mut self, depth: usize) -> Result<Mark> {
@@ -160,7 +160,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns whether the closing bracket is next; otherwise consumes a comma.
-    fn ends(&mut self, closing: u8, expected: &str) -> Result<bool> {
+    fn at_collection_end(&mut self, closing: u8, expected: &str) -> Result<bool> {
         self.skip_space();
         match self.cursor.byte(0) {
             b',' => {
@@ -168,7 +168,7 @@ impl<'a> Reader<'a> {
                 Ok(false)
             }
             byte if byte == closing => Ok(true),
-            _ => self.refuse(expected),
+            _ => self.unexpected(expected),
         }
     }
 
@@ -176,7 +176,7 @@ impl<'a> Reader<'a> {
         for letter in name.bytes() {
             if self.cursor.byte(0) != letter {
                 let letter = char::from(letter);
-                return self.refuse(&format!("in literal {name} (expecting '{letter}')"));
+                return self.unexpected(&format!("in literal {name} (expecting '{letter}')"));
             }
             self.cursor.bump();
         }
@@ -194,14 +194,14 @@ impl<'a> Reader<'a> {
         } else {
             self.digits("in numeric literal")?;
         }
-        let mut whole = true;
+        let mut is_integer = true;
         if self.cursor.byte(0) == b'.' {
-            whole = false;
+            is_integer = false;
             self.cursor.bump();
             self.digits("after decimal point in numeric literal")?;
         }
         if matches!(self.cursor.byte(0), b'e' | b'E') {
-            whole = false;
+            is_integer = false;
             self.cursor.bump();
             if matches!(self.cursor.byte(0), b'+' | b'-') {
                 self.cursor.bump();
@@ -209,7 +209,7 @@ impl<'a> Reader<'a> {
             self.digits("in exponent of numeric literal")?;
         }
         let text = self.cursor.since(start);
-        if whole && let Ok(number) = text.parse() {
+        if is_integer && let Ok(number) = text.parse() {
             return Ok(Value::Int(number));
         }
         match text.parse::<f64>() {
@@ -224,7 +224,7 @@ impl<'a> Reader<'a> {
 
     fn digits(&mut self, expected: &str) -> Result<()> {
         if !self.cursor.byte(0).is_ascii_digit() {
-            return self.refuse(expected);
+            return self.unexpected(expected);
         }
         while self.cursor.byte(0).is_ascii_digit() {
             self.cursor.bump();
@@ -248,14 +248,14 @@ impl<'a> Reader<'a> {
                     return Ok(text.into());
                 }
                 b'\\' => text.push(self.escape()?),
-                _ => return self.refuse("in string literal"),
+                _ => return self.unexpected("in string literal"),
             }
         }
     }
 
     fn escape(&mut self) -> Result<char> {
         self.cursor.bump();
-        let meaning = match self.cursor.byte(0) {
+        let decoded = match self.cursor.byte(0) {
             byte @ (b'"' | b'\\' | b'/') => char::from(byte),
             b'b' => '\u{8}',
             b'f' => '\u{c}',
@@ -263,10 +263,10 @@ impl<'a> Reader<'a> {
             b'r' => '\r',
             b't' => '\t',
             b'u' => return self.unicode_escape(),
-            _ => return self.refuse("in string escape code"),
+            _ => return self.unexpected("in string escape code"),
         };
         self.cursor.bump();
-        Ok(meaning)
+        Ok(decoded)
     }
 
     /// Parses `\u1234` or a surrogate pair. An unpaired surrogate becomes U+FFFD.
@@ -275,7 +275,7 @@ impl<'a> Reader<'a> {
         let is_pair = (0xd800..0xdc00).contains(&high)
             && self.cursor.byte(0) == b'\\'
             && self.cursor.byte(1) == b'u';
-        if is_pair && let Some(low @ 0xdc00..0xe000) = self.hex_ahead() {
+        if is_pair && let Some(low @ 0xdc00..0xe000) = self.peek_hex() {
             self.cursor.bump_by(6);
             let code = 0x10000 + ((high - 0xd800) << 10) + (low - 0xdc00);
             return Ok(char::from_u32(code).unwrap_or(char::REPLACEMENT_CHARACTER));
@@ -289,7 +289,7 @@ impl<'a> Reader<'a> {
         let mut code = 0;
         for _ in 0..4 {
             let Some(digit) = char::from(self.cursor.byte(0)).to_digit(16) else {
-                return self.refuse("in \\u hexadecimal character escape");
+                return self.unexpected("in \\u hexadecimal character escape");
             };
             code = code << 4 | digit;
             self.cursor.bump();
@@ -298,14 +298,14 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns the code of the next `\u` escape without consuming it.
-    fn hex_ahead(&self) -> Option<u32> {
+    fn peek_hex(&self) -> Option<u32> {
         (2..6).try_fold(0, |code, ahead| {
             Some(code << 4 | char::from(self.cursor.byte(ahead)).to_digit(16)?)
         })
     }
 
     /// Fails on the next character. `expected` is the context phrase for Go's error message.
-    pub(super) fn refuse<T>(&self, expected: &str) -> Result<T> {
+    pub(super) fn unexpected<T>(&self, expected: &str) -> Result<T> {
         if self.at_end() {
             let mut error = self.error("unexpected end of JSON input".into());
             error.is_end = true;

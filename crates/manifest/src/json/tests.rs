@@ -21,7 +21,7 @@ fn reads_json() {
 }
 
 #[test]
-fn refuses_in_the_words_of_go() {
+fn errors_match_go() {
     for (text, message, offset) in [
         ("", "unexpected end of JSON input", 1),
         ("  ", "unexpected end of JSON input", 3),

@@ -5,8 +5,8 @@
 //! decoder.go YAMLOrJSONDecoder.
 
 use super::json::{JsonError, Reader};
-use super::place::{Duplicate, Pos, Span, Spot};
-use super::yaml::{self, Words};
+use super::position::{Duplicate, Pos, Span, SpanTree};
+use super::yaml::{self, BooleanSyntax};
 use orrery_api::{Path, Value};
 
 /// The maximum input size in bytes, equal to the API server's request limit.
@@ -18,7 +18,7 @@ pub struct Document {
     /// The parsed content.
     pub value: Value,
     /// The source spans of all keys and values.
-    pub spot: Spot,
+    pub spot: SpanTree,
     /// The keys that occur more than once.
     pub duplicates: Vec<Duplicate>,
     /// The start of any ignored text after the end of the document.
@@ -72,8 +72,8 @@ pub fn read(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
 }
 
 /// Parses like [`read`], but as kustomize does: unquoted `yes`, `on`, `y` and the like are strings.
-pub fn read_with_words(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
-    collect(Documents { words: Words::Text, ..Documents::new(text) })
+pub fn read_with_strict_booleans(text: &str) -> (Vec<Document>, Option<SyntaxError>) {
+    collect(Documents { booleans: BooleanSyntax::Yaml12, ..Documents::new(text) })
 }
 
 fn collect(all: Documents<'_>) -> (Vec<Document>, Option<SyntaxError>) {
@@ -88,11 +88,11 @@ fn collect(all: Documents<'_>) -> (Vec<Document>, Option<SyntaxError>) {
 }
 
 /// A part of the input that holds at most one manifest.
-pub(super) enum Piece<'a> {
+pub(super) enum Chunk<'a> {
     /// The result for a document that had to be parsed during splitting.
-    Read(Result<Document, SyntaxError>),
+    Parsed(Result<Document, SyntaxError>),
     /// Unparsed YAML and the number of lines before it. It can be parsed independently of the rest.
-    Lines(&'a str, u32),
+    Unparsed(&'a str, u32),
 }
 
 /// An iterator over the documents of a text, which continues after a document with an error.
@@ -101,7 +101,7 @@ pub(super) struct Documents<'a> {
     mode: Mode<'a>,
     /// The number of lines before `text`.
     lines_before: u32,
-    words: Words,
+    booleans: BooleanSyntax,
 }
 
 enum Mode<'a> {
@@ -114,7 +114,7 @@ enum Mode<'a> {
     },
     /// YAML documents. `json_error` is reported if the next one is not valid YAML either.
     Yaml {
-        instead_of: Option<SyntaxError>,
+        json_error: Option<SyntaxError>,
     },
     Ended,
 }
@@ -126,19 +126,19 @@ impl<'a> Documents<'a> {
         } else if text.trim_start().starts_with('{') {
             Mode::Json { reader: Reader::new(text), count: 0 }
         } else {
-            Mode::Yaml { instead_of: None }
+            Mode::Yaml { json_error: None }
         };
-        Self { text, mode, lines_before: 0, words: Words::Booleans }
+        Self { text, mode, lines_before: 0, booleans: BooleanSyntax::Yaml11 }
     }
 
     /// Returns the next chunk, unparsed if it can be parsed independently.
-    pub(super) fn next_piece(&mut self) -> Option<Piece<'a>> {
+    pub(super) fn next_chunk(&mut self) -> Option<Chunk<'a>> {
         match self.mode {
             Mode::TooLong => {
                 self.mode = Mode::Ended;
                 let at = Span::at(Pos { line: 1, column: 1 });
                 let message = format!("Request entity too large: limit is {BYTES_MAX}");
-                Some(Piece::Read(Err(SyntaxError { at, problem: message.clone(), message })))
+                Some(Chunk::Parsed(Err(SyntaxError { at, problem: message.clone(), message })))
             }
             Mode::Json { .. } => self.next_json(),
             Mode::Yaml { .. } => self.next_yaml(),
@@ -146,7 +146,7 @@ impl<'a> Documents<'a> {
         }
     }
 
-    fn next_json(&mut self) -> Option<Piece<'a>> {
+    fn next_json(&mut self) -> Option<Chunk<'a>> {
         let Mode::Json { reader, count } = &mut self.mode else { return None };
         let end = reader.mark();
         reader.skip_space();
@@ -154,16 +154,21 @@ impl<'a> Documents<'a> {
             return None;
         }
         let error = match reader.value("looking for beginning of value", 0) {
-            Ok((value, spot)) => {
+            Ok((value, span_tree)) => {
                 *count += 1;
                 let duplicates = std::mem::take(&mut reader.duplicates);
-                return Some(Piece::Read(Ok(Document { value, spot, duplicates, rest: None })));
+                return Some(Chunk::Parsed(Ok(Document {
+                    value,
+                    spot: span_tree,
+                    duplicates,
+                    rest: None,
+                })));
             }
             Err(error) => error,
         };
         if *count > 1 {
             self.mode = Mode::Ended;
-            return Some(Piece::Read(Err(json_error(&error, error.message.clone()))));
+            return Some(Chunk::Parsed(Err(to_syntax_error(&error, error.message.clone()))));
         }
         let message = match error.is_end {
             true => "unexpected EOF".to_owned(),
@@ -176,30 +181,30 @@ impl<'a> Documents<'a> {
         let skipped = rest[..space].find('\n').map_or(space, |at| at + 1);
         self.lines_before = end.line + u32::from(rest[..skipped].ends_with('\n'));
         self.text = &rest[skipped..];
-        self.mode = Mode::Yaml { instead_of: Some(json_error(&error, message)) };
-        self.next_piece()
+        self.mode = Mode::Yaml { json_error: Some(to_syntax_error(&error, message)) };
+        self.next_chunk()
     }
 
-    fn next_yaml(&mut self) -> Option<Piece<'a>> {
-        let Mode::Yaml { instead_of } = &mut self.mode else { return None };
-        let instead_of = instead_of.take();
+    fn next_yaml(&mut self) -> Option<Chunk<'a>> {
+        let Mode::Yaml { json_error } = &mut self.mode else { return None };
+        let json_error = json_error.take();
         if self.text.is_empty() {
             return None;
         }
         let lines_before = self.lines_before;
-        let piece = match (self.take_chunk(), instead_of) {
-            (Ok(chunk), None) => Piece::Lines(chunk, lines_before),
-            (Err(error), instead_of) => Piece::Read(Err(instead_of.unwrap_or(error))),
+        let next = match (self.take_yaml_document(), json_error) {
+            (Ok(chunk), None) => Chunk::Unparsed(chunk, lines_before),
+            (Err(error), json_error) => Chunk::Parsed(Err(json_error.unwrap_or(error))),
             (Ok(chunk), Some(error)) => {
-                Piece::Read(yaml::read(chunk, lines_before, self.words).map_err(|_| error))
+                Chunk::Parsed(yaml::read(chunk, lines_before, self.booleans).map_err(|_| error))
             }
         };
-        Some(piece)
+        Some(next)
     }
 
     /// Takes the lines up to the next separator. A leading separator belongs to the document after
     /// it.
-    fn take_chunk(&mut self) -> Result<&'a str, SyntaxError> {
+    fn take_yaml_document(&mut self) -> Result<&'a str, SyntaxError> {
         let (text, mut end) = (self.text, 0);
         for line in text.split_inclusive('\n') {
             let line_number = self.lines_before;
@@ -225,7 +230,7 @@ impl<'a> Documents<'a> {
     }
 }
 
-fn json_error(error: &JsonError, message: String) -> SyntaxError {
+fn to_syntax_error(error: &JsonError, message: String) -> SyntaxError {
     SyntaxError { at: Span::at(error.at), message, problem: error.message.clone() }
 }
 
@@ -234,9 +239,11 @@ impl Iterator for Documents<'_> {
 
     fn next(&mut self) -> Option<Self::Item> {
         loop {
-            let document = match self.next_piece()? {
-                Piece::Read(document) => document,
-                Piece::Lines(text, lines_before) => yaml::read(text, lines_before, self.words),
+            let document = match self.next_chunk()? {
+                Chunk::Parsed(document) => document,
+                Chunk::Unparsed(text, lines_before) => {
+                    yaml::read(text, lines_before, self.booleans)
+                }
             };
             if !document.as_ref().is_ok_and(Document::is_empty) {
                 return Some(document);

@@ -15,7 +15,7 @@ fn check(text: &str, expected: &[&str]) {
 }
 
 #[test]
-fn cuts_a_text_as_kubectl_does() {
+fn splits_documents_as_kubectl_does() {
     check("", &[]);
     check("# nothing\n", &[]);
     check("---\n---\n# x\n---\n", &[]);
@@ -32,7 +32,7 @@ fn cuts_a_text_as_kubectl_does() {
 }
 
 #[test]
-fn counts_lines_in_the_document_for_kubectl_and_in_the_text_for_people() {
+fn message_line_is_per_document_and_span_is_absolute() {
     check(
         "a: 1\n---\nb: 2\n c: 3\n",
         &[
@@ -49,14 +49,14 @@ fn counts_lines_in_the_document_for_kubectl_and_in_the_text_for_people() {
 }
 
 #[test]
-fn goes_on_after_an_error_for_the_editor() {
+fn iterator_continues_after_an_error() {
     let all: Vec<_> = Documents::new("a: b: c\n---\nd: 4\n---\n\tx\n---\n--- x\ne: 5\n").collect();
     let ok: Vec<_> = all.iter().map(Result::is_ok).collect();
     assert_eq!(ok, [false, true, false, false, true]);
 }
 
 #[test]
-fn says_where_a_text_is_not_read() {
+fn reports_ignored_trailing_text() {
     let rest = |text: &str| read(text).0[0].rest.map(|pos| (pos.line, pos.column));
     assert_eq!(rest("a: 1\n...\n"), None);
     assert_eq!(rest("a: 1\n...\nb: 2\n"), Some((3, 1)));
@@ -65,7 +65,7 @@ fn says_where_a_text_is_not_read() {
 }
 
 #[test]
-fn reads_json_objects_one_after_another() {
+fn reads_a_stream_of_json_objects() {
     check(r#"{"a": 1}"#, &[r#"{"a":1}"#]);
     check("\n {\"a\": 1} {\"b\": 2}\n{\"c\": 3}\n", &[r#"{"a":1}"#, r#"{"b":2}"#, r#"{"c":3}"#]);
     check("{\"a\": 1}\n---\n{\"b\": 2}\n---\nc: 3\n", &[r#"{"a":1}"#, r#"{"b":2}"#, r#"{"c":3}"#]);
@@ -88,24 +88,24 @@ fn reads_json_objects_one_after_another() {
 }
 
 #[test]
-fn knows_the_place_of_everything() {
+fn records_key_and_value_spans() {
     let text = "# one\nmetadata:\n  name: web\n  labels: {app: web, 한글: x}\nspec:\n- image: a\n  \
                 args: [\"1\", 2]\n- image: &i b\n---\nkind: X\nkind: Y\n";
     let (documents, error) = read(text);
     assert_eq!(error, None);
-    let place = |document: usize, path: &str| {
+    let spans_at = |document: usize, path: &str| {
         let path = Path::parse(path);
-        let places = [documents[document].key_span(&path), documents[document].value_span(&path)];
-        places.map(|span| (span.from.line, span.from.column, span.to.column))
+        let spans = [documents[document].key_span(&path), documents[document].value_span(&path)];
+        spans.map(|span| (span.from.line, span.from.column, span.to.column))
     };
-    assert_eq!(place(0, "metadata"), [(2, 1, 9), (3, 3, 1)]);
-    assert_eq!(place(0, "metadata.name"), [(3, 3, 7), (3, 9, 12)]);
-    assert_eq!(place(0, "metadata.labels[한글]"), [(4, 22, 24), (4, 26, 27)]);
-    assert_eq!(place(0, "spec[0].args[1]"), [(7, 15, 16), (7, 15, 16)]);
-    assert_eq!(place(0, "spec[1].image"), [(8, 3, 8), (8, 13, 14)]);
+    assert_eq!(spans_at(0, "metadata"), [(2, 1, 9), (3, 3, 1)]);
+    assert_eq!(spans_at(0, "metadata.name"), [(3, 3, 7), (3, 9, 12)]);
+    assert_eq!(spans_at(0, "metadata.labels[한글]"), [(4, 22, 24), (4, 26, 27)]);
+    assert_eq!(spans_at(0, "spec[0].args[1]"), [(7, 15, 16), (7, 15, 16)]);
+    assert_eq!(spans_at(0, "spec[1].image"), [(8, 3, 8), (8, 13, 14)]);
     // A missing path resolves to its longest existing prefix.
-    assert_eq!(place(0, "metadata.nope.x"), [(2, 1, 9), (3, 3, 1)]);
-    assert_eq!(place(1, "kind"), [(11, 1, 5), (11, 7, 8)]);
+    assert_eq!(spans_at(0, "metadata.nope.x"), [(2, 1, 9), (3, 3, 1)]);
+    assert_eq!(spans_at(1, "kind"), [(11, 1, 5), (11, 7, 8)]);
     let duplicates: Vec<_> =
         documents[1].duplicates.iter().map(|d| (d.key.as_str(), d.span.from.line)).collect();
     assert_eq!(duplicates, [("kind", 11)]);

@@ -4,13 +4,13 @@
 //! counted, so no input can expand without bound. Models gopkg.in/yaml.v2 parserc.go and decode.go,
 //! and sigs.k8s.io/yaml convertToJSONableObject.
 
-use super::Words;
+use super::BooleanSyntax;
 use super::node::{Anchor, ListNode, MapNode, Node, check_depth};
 use super::resolve::{self, Scalar};
 use super::scan::{Result, Scanner};
-use super::token::{By, Kind, Problem, Style, Tag, Token};
+use super::token::{ErrorStage, Kind, Style, Tag, Token, YamlError};
 use crate::cursor::Mark;
-use crate::place::{Duplicate, Pos, Spot};
+use crate::position::{Duplicate, Pos, SpanTree};
 use orrery_api::{Str, Value};
 use orrery_sim::VecMap;
 
@@ -18,7 +18,7 @@ use orrery_sim::VecMap;
 #[derive(Debug, Default)]
 pub(super) struct Composed {
     pub(super) value: Value,
-    pub(super) spot: Spot,
+    pub(super) span_tree: SpanTree,
     pub(super) duplicates: Vec<Duplicate>,
     /// The start of any ignored text after the end of the document.
     pub(super) rest: Option<Mark>,
@@ -26,35 +26,35 @@ pub(super) struct Composed {
 
 /// Parses the first document of `text`, which starts after `lines_before` lines. Like upstream,
 /// ignores the text after the document.
-pub(super) fn compose(text: &str, lines_before: u32, words: Words) -> Result<Composed> {
+pub(super) fn compose(text: &str, lines_before: u32, booleans: BooleanSyntax) -> Result<Composed> {
     let mut composer = Composer {
         scanner: Scanner::new(text),
         lines_before,
-        words,
+        booleans,
         anchors: VecMap::new(),
         duplicates: Vec::new(),
-        refusal: None,
+        deferred_error: None,
         visited: 0,
         aliased: 0,
     };
     let node = composer.document()?;
-    if let Some(refusal) = composer.refusal {
-        return Err(refusal);
+    if let Some(deferred_error) = composer.deferred_error {
+        return Err(deferred_error);
     }
     let rest = composer.scanner.rest();
-    let Node { value, spot, .. } = node;
-    Ok(Composed { value, spot, duplicates: composer.duplicates, rest })
+    let Node { value, span_tree, .. } = node;
+    Ok(Composed { value, span_tree, duplicates: composer.duplicates, rest })
 }
 
 pub(super) struct Composer<'a> {
     scanner: Scanner<'a>,
     pub(super) lines_before: u32,
-    words: Words,
+    booleans: BooleanSyntax,
     anchors: VecMap<Str, Anchor>,
     pub(super) duplicates: Vec<Duplicate>,
     /// The first decoding error. It is deferred because upstream decodes only after parsing
     /// succeeds, so a later syntax error takes precedence.
-    refusal: Option<Problem>,
+    deferred_error: Option<YamlError>,
     /// The number of nodes the decoder would visit with all aliases expanded.
     pub(super) visited: u64,
     /// The number of those nodes that come from aliases.
@@ -72,12 +72,12 @@ struct Properties {
 impl Composer<'_> {
     fn document(&mut self) -> Result<Node> {
         let explicit = match self.scanner.peek()?.kind {
-            Kind::StreamEnd => return Ok(self.nothing_at(Mark::default())),
+            Kind::StreamEnd => return Ok(self.null_at(Mark::default())),
             Kind::DocumentStart => {
                 self.scanner.take()?;
                 true
             }
-            Kind::Directive => return Err(self.refuse_directives()?),
+            Kind::Directive => return Err(self.directive_error()?),
             _ => false,
         };
         let next = self.scanner.peek()?;
@@ -86,9 +86,9 @@ impl Composer<'_> {
             Kind::Directive | Kind::DocumentStart | Kind::DocumentEnd | Kind::StreamEnd
                 if explicit =>
             {
-                self.nothing_at(at)
+                self.null_at(at)
             }
-            _ => self.node(Place::BLOCK, 0)?,
+            _ => self.node(NodeContext::BLOCK, 0)?,
         };
         // Upstream peeks for an end marker here, which surfaces scanner errors.
         self.scanner.peek()?;
@@ -97,21 +97,21 @@ impl Composer<'_> {
 
     /// Returns the error for directives. kubectl's reader splits at the `---` after them, so their
     /// document is always missing.
-    fn refuse_directives(&mut self) -> Result<Problem> {
+    fn directive_error(&mut self) -> Result<YamlError> {
         while self.scanner.peek()?.kind == Kind::Directive {
             self.scanner.take()?;
         }
         let at = self.scanner.peek()?.from;
-        Ok(Problem::parser("did not find expected <document start>", at, Mark::default()))
+        Ok(YamlError::parser("did not find expected <document start>", at, Mark::default()))
     }
 
-    fn node(&mut self, place: Place, depth: usize) -> Result<Node> {
+    fn node(&mut self, context: NodeContext, depth: usize) -> Result<Node> {
         let properties = self.properties()?;
         let visited = self.visited;
         if let Some(anchor) = &properties.anchor {
             self.anchors.insert(anchor.clone(), Anchor::Open);
         }
-        let mut node = self.content(place, depth, &properties)?;
+        let mut node = self.content(context, depth, &properties)?;
         node.weight = self.visited - visited;
         if let Some(anchor) = properties.anchor {
             self.anchors.insert(anchor, Anchor::Done(node.clone()));
@@ -123,12 +123,12 @@ impl Composer<'_> {
     fn properties(&mut self) -> Result<Properties> {
         let mut properties = Properties::default();
         loop {
-            let takes = match self.scanner.peek()?.kind {
+            let is_new_property = match self.scanner.peek()?.kind {
                 Kind::Anchor(_) => properties.anchor.is_none(),
                 Kind::Tag(_) => properties.tag.is_none(),
                 _ => false,
             };
-            if !takes {
+            if !is_new_property {
                 break;
             }
             let token = self.scanner.take()?;
@@ -143,28 +143,33 @@ impl Composer<'_> {
             && !matches!(tag.handle.as_str(), "" | "!" | "!!")
         {
             let from = properties.from.unwrap_or(*at);
-            return Err(Problem::parser("found undefined tag handle", *at, from));
+            return Err(YamlError::parser("found undefined tag handle", *at, from));
         }
         Ok(properties)
     }
 
-    fn content(&mut self, place: Place, depth: usize, properties: &Properties) -> Result<Node> {
-        let bare = properties.from.is_none();
+    fn content(
+        &mut self,
+        context: NodeContext,
+        depth: usize,
+        properties: &Properties,
+    ) -> Result<Node> {
+        let has_no_properties = properties.from.is_none();
         let next = self.scanner.peek()?;
         let (at, from) = (next.from, properties.from.unwrap_or(next.from));
         match next.kind {
-            Kind::Alias(_) if bare => self.alias(depth),
+            Kind::Alias(_) if has_no_properties => self.alias(depth),
             Kind::Scalar(..) => self.scalar(properties),
             Kind::FlowList => self.flow_list(depth),
             Kind::FlowMap => self.flow_map(depth),
-            Kind::BlockList if place.block => self.block_list(depth, from),
-            Kind::BlockMap if place.block => self.block_map(depth, from),
-            Kind::BlockEntry if place.bare_list => self.bare_list(depth),
-            _ if !bare => {
+            Kind::BlockList if context.block => self.block_list(depth, from),
+            Kind::BlockMap if context.block => self.block_map(depth, from),
+            Kind::BlockEntry if context.indentless_list => self.indentless_list(depth),
+            _ if !has_no_properties => {
                 let tag = properties.tag.as_ref().map(|(tag, _)| tag);
                 self.make_scalar(Str::default(), Style::Plain, tag, from, at)
             }
-            _ => Err(Problem::parser("did not find expected node content", at, from)),
+            _ => Err(YamlError::parser("did not find expected node content", at, from)),
         }
     }
 
@@ -176,19 +181,19 @@ impl Composer<'_> {
         match self.anchors.get(&name) {
             Some(Anchor::Done(node)) => {
                 let mut node = node.clone();
-                node.spot = Spot::leaf(from.span(to, self.lines_before));
+                node.span_tree = SpanTree::leaf(from.span(to, self.lines_before));
                 self.visited += node.weight;
                 self.aliased += node.weight;
                 check_depth(depth + node.height, from)?;
                 self.check_aliases(from)?;
-                node.merges = false;
+                node.is_merge_key = false;
                 Ok(node)
             }
             Some(Anchor::Open) => {
-                self.refuse(format!("anchor '{name}' value contains itself"), from);
-                Ok(self.nothing_at(from))
+                self.defer_decode_error(format!("anchor '{name}' value contains itself"), from);
+                Ok(self.null_at(from))
             }
-            None => Err(Problem::decoder(format!("unknown anchor '{name}' referenced"), from)),
+            None => Err(YamlError::decoder(format!("unknown anchor '{name}' referenced"), from)),
         }
     }
 
@@ -198,11 +203,13 @@ impl Composer<'_> {
     fn check_aliases(&self, at: Mark) -> Result<()> {
         const SMALL: u64 = 400_000;
         const LARGE: u64 = 4_000_000;
-        let beyond = self.visited.clamp(SMALL, LARGE) - SMALL;
-        let allowed = 99 - 89 * beyond / (LARGE - SMALL);
-        if self.aliased > 100 && self.visited > 1000 && self.aliased * 100 > allowed * self.visited
+        let excess = self.visited.clamp(SMALL, LARGE) - SMALL;
+        let allowed_percent = 99 - 89 * excess / (LARGE - SMALL);
+        if self.aliased > 100
+            && self.visited > 1000
+            && self.aliased * 100 > allowed_percent * self.visited
         {
-            return Err(Problem::decoder("document contains excessive aliasing", at));
+            return Err(YamlError::decoder("document contains excessive aliasing", at));
         }
         Ok(())
     }
@@ -228,34 +235,34 @@ impl Composer<'_> {
             "!!" => format!("!!{}", tag.suffix),
             handle => resolve::short_tag(&[handle, &tag.suffix].concat()),
         });
-        let merges = text == "<<"
+        let is_merge_key = text == "<<"
             && match tag.as_deref() {
                 None | Some("!") => style == Style::Plain,
                 tag => tag == Some("!!merge"),
             };
         let scalar = match tag.as_deref() {
             None if style == Style::Quoted => Ok(Scalar::Text(text)),
-            None => Ok(resolve::plain_with(text, self.words)),
+            None => Ok(resolve::plain_with(text, self.booleans)),
             Some(tag) => resolve::tagged(tag, text),
         };
-        let scalar = scalar.unwrap_or_else(|complaint| {
-            self.refuse(complaint, from);
+        let scalar = scalar.unwrap_or_else(|message| {
+            self.defer_decode_error(message, from);
             Scalar::Null
         });
         if let Some(name) = scalar.unsupported() {
-            self.refuse_in_json(format!("json: unsupported value: {name}"), from);
+            self.defer_json_error(format!("json: unsupported value: {name}"), from);
         }
         let key = scalar.key();
         let value = Value::from(scalar);
-        let spot = Spot::leaf(from.span(to, self.lines_before));
-        Ok(Node { value, spot, key, merges, height: 0, weight: 1 })
+        let span_tree = SpanTree::leaf(from.span(to, self.lines_before));
+        Ok(Node { value, span_tree, key, is_merge_key, height: 0, weight: 1 })
     }
 
     /// Returns a null node for an omitted value.
-    fn nothing_at(&mut self, at: Mark) -> Node {
+    fn null_at(&mut self, at: Mark) -> Node {
         self.visited += 1;
-        let spot = Spot::leaf(at.span(at, self.lines_before));
-        Node { value: Value::Null, spot, key: None, merges: false, height: 0, weight: 1 }
+        let span_tree = SpanTree::leaf(at.span(at, self.lines_before));
+        Node { value: Value::Null, span_tree, key: None, is_merge_key: false, height: 0, weight: 1 }
     }
 
     /// Parses a block sequence (`- a`) that is indented deeper than its parent.
@@ -268,22 +275,22 @@ impl Composer<'_> {
                 Kind::BlockEntry => {
                     let next = self.scanner.peek()?;
                     let item = match next.kind {
-                        Kind::BlockEntry | Kind::BlockEnd => self.nothing_at(token.to),
-                        _ => self.node(Place::BLOCK, depth + 1)?,
+                        Kind::BlockEntry | Kind::BlockEnd => self.null_at(token.to),
+                        _ => self.node(NodeContext::BLOCK, depth + 1)?,
                     };
                     list.push(item);
                 }
                 Kind::BlockEnd => return Ok(list.finish(self, token.to)),
                 _ => {
                     let text = "did not find expected '-' indicator";
-                    return Err(Problem::parser(text, token.from, opening));
+                    return Err(YamlError::parser(text, token.from, opening));
                 }
             }
         }
     }
 
     /// Parses a block sequence (`- a`) at the same indentation as its key.
-    fn bare_list(&mut self, depth: usize) -> Result<Node> {
+    fn indentless_list(&mut self, depth: usize) -> Result<Node> {
         let from = self.scanner.peek()?.from;
         let mut list = ListNode::begin(self, depth, from)?;
         loop {
@@ -295,8 +302,8 @@ impl Composer<'_> {
             let at = self.scanner.take()?.to;
             let next = self.scanner.peek()?;
             let item = match next.kind {
-                Kind::BlockEntry | Kind::Key | Kind::Value | Kind::BlockEnd => self.nothing_at(at),
-                _ => self.node(Place::BLOCK, depth + 1)?,
+                Kind::BlockEntry | Kind::Key | Kind::Value | Kind::BlockEnd => self.null_at(at),
+                _ => self.node(NodeContext::BLOCK, depth + 1)?,
             };
             list.push(item);
         }
@@ -313,30 +320,35 @@ impl Composer<'_> {
                 Kind::BlockEnd => return Ok(map.finish(self, token.to)),
                 _ => {
                     let text = "did not find expected key";
-                    return Err(Problem::parser(text, token.from, opening));
+                    return Err(YamlError::parser(text, token.from, opening));
                 }
             }
             let key = match ends(&self.scanner.peek()?.kind) {
-                true => self.nothing_at(token.to),
-                false => self.node(Place::ENTRY, depth + 1)?,
+                true => self.null_at(token.to),
+                false => self.node(NodeContext::ENTRY, depth + 1)?,
             };
-            let value = self.value(Place::ENTRY, depth, ends)?;
+            let value = self.value(NodeContext::ENTRY, depth, ends)?;
             map.push(self, key, value);
         }
     }
 
     /// Parses the `:` and value of a map entry. Returns null if the value is omitted.
-    fn value(&mut self, place: Place, depth: usize, ends: fn(&Kind) -> bool) -> Result<Node> {
+    fn value(
+        &mut self,
+        context: NodeContext,
+        depth: usize,
+        ends: fn(&Kind) -> bool,
+    ) -> Result<Node> {
         let next = self.scanner.peek()?;
         if next.kind != Kind::Value {
             let at = next.from;
-            return Ok(self.nothing_at(at));
+            return Ok(self.null_at(at));
         }
         let at = self.scanner.take()?.to;
         if ends(&self.scanner.peek()?.kind) {
-            return Ok(self.nothing_at(at));
+            return Ok(self.null_at(at));
         }
-        self.node(place, depth + 1)
+        self.node(context, depth + 1)
     }
 
     fn flow_list(&mut self, depth: usize) -> Result<Node> {
@@ -353,15 +365,15 @@ impl Composer<'_> {
                     return Ok(list.finish(self, end));
                 }
                 Kind::Key => list.push(self.flow_pair(depth + 1)?),
-                _ => list.push(self.node(Place::FLOW, depth + 1)?),
+                _ => list.push(self.node(NodeContext::FLOW, depth + 1)?),
             }
         }
     }
 
-    fn take_flow_entry(&mut self, complaint: &str, opening: Mark) -> Result<()> {
+    fn take_flow_entry(&mut self, message: &str, opening: Mark) -> Result<()> {
         let next = self.scanner.peek()?;
         if next.kind != Kind::FlowEntry {
-            return Err(Problem::parser(complaint, next.from, opening));
+            return Err(YamlError::parser(message, next.from, opening));
         }
         self.scanner.take().map(|_| ())
     }
@@ -375,11 +387,11 @@ impl Composer<'_> {
         let key = if ends(&next.kind) || next.kind == Kind::Value {
             // Upstream consumes the token that ends the key.
             let at = self.scanner.take()?.to;
-            self.nothing_at(at)
+            self.null_at(at)
         } else {
-            self.node(Place::FLOW, depth + 1)?
+            self.node(NodeContext::FLOW, depth + 1)?
         };
-        let value = self.value(Place::FLOW, depth, ends)?;
+        let value = self.value(NodeContext::FLOW, depth, ends)?;
         let end = self.scanner.peek()?.from;
         map.push(self, key, value);
         Ok(map.finish(self, end))
@@ -406,49 +418,49 @@ impl Composer<'_> {
                     self.scanner.take()?;
                     let next = &self.scanner.peek()?.kind;
                     let key = match ends(next) || *next == Kind::Value {
-                        true => self.nothing_at(at),
-                        false => self.node(Place::FLOW, depth + 1)?,
+                        true => self.null_at(at),
+                        false => self.node(NodeContext::FLOW, depth + 1)?,
                     };
-                    let value = self.value(Place::FLOW, depth, ends)?;
+                    let value = self.value(NodeContext::FLOW, depth, ends)?;
                     map.push(self, key, value);
                 }
                 _ => {
-                    let key = self.node(Place::FLOW, depth + 1)?;
-                    let value = self.nothing_at(at);
+                    let key = self.node(NodeContext::FLOW, depth + 1)?;
+                    let value = self.null_at(at);
                     map.push(self, key, value);
                 }
             }
         }
     }
 
-    pub(super) fn refuse(&mut self, complaint: String, at: Mark) {
-        if self.refusal.as_ref().is_none_or(|first| first.by == By::Conversion) {
-            self.refusal = Some(Problem::decoder(complaint, at));
+    pub(super) fn defer_decode_error(&mut self, message: String, at: Mark) {
+        if self.deferred_error.as_ref().is_none_or(|first| first.stage == ErrorStage::Conversion) {
+            self.deferred_error = Some(YamlError::decoder(message, at));
         }
     }
 
     /// Records an error of the JSON conversion, which runs after decoding, so any decoding error
     /// takes precedence.
-    pub(super) fn refuse_in_json(&mut self, complaint: String, at: Mark) {
-        self.refusal.get_or_insert_with(|| Problem::conversion(complaint, at));
+    pub(super) fn defer_json_error(&mut self, message: String, at: Mark) {
+        self.deferred_error.get_or_insert_with(|| YamlError::conversion(message, at));
     }
 
     pub(super) fn mark_of(&self, node: &Node) -> Mark {
-        let Pos { line, column } = node.spot.span.from;
+        let Pos { line, column } = node.span_tree.span.from;
         Mark { offset: 0, line: line - self.lines_before - 1, column: column - 1 }
     }
 }
 
 /// The collection styles allowed where a node is expected.
 #[derive(Clone, Copy)]
-struct Place {
+struct NodeContext {
     block: bool,
     /// Whether a list may be at the same indentation as its key.
-    bare_list: bool,
+    indentless_list: bool,
 }
 
-impl Place {
-    const BLOCK: Self = Self { block: true, bare_list: false };
-    const ENTRY: Self = Self { block: true, bare_list: true };
-    const FLOW: Self = Self { block: false, bare_list: false };
+impl NodeContext {
+    const BLOCK: Self = Self { block: true, indentless_list: false };
+    const ENTRY: Self = Self { block: true, indentless_list: true };
+    const FLOW: Self = Self { block: false, indentless_list: false };
 }

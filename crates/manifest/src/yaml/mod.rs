@@ -21,44 +21,49 @@ pub(super) use resolve::{Scalar, plain};
 use std::borrow::Cow;
 
 use super::cursor::{Cursor, Mark};
-use super::place::Span;
+use super::position::Span;
 use super::read::{Document, SyntaxError};
-use token::Problem;
+use token::YamlError;
 
 /// The interpretation of unquoted `yes`, `no`, `on`, `off`, `y` and `n`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Words {
+pub(super) enum BooleanSyntax {
     /// Booleans, as in YAML 1.1.
-    Booleans,
+    Yaml11,
     /// Strings, as in YAML 1.2.
-    Text,
+    Yaml12,
 }
 
 /// Parses the first document of `text`, which starts after `lines_before` lines.
-pub(super) fn read(text: &str, lines_before: u32, words: Words) -> Result<Document, SyntaxError> {
+pub(super) fn read(
+    text: &str,
+    lines_before: u32,
+    booleans: BooleanSyntax,
+) -> Result<Document, SyntaxError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    let refuse = |problem: Problem| {
-        let at = Span::at(within(text, problem.at).pos(lines_before));
-        let message = format!("error converting YAML to JSON: {}", problem.sentence());
+    let to_syntax_error = |problem: YamlError| {
+        let at = Span::at(clamp_to_text(text, problem.at).pos(lines_before));
+        let message = format!("error converting YAML to JSON: {}", problem.format_message());
         SyntaxError { at, message, problem: problem.text }
     };
-    check_characters(text).map_err(refuse)?;
+    check_characters(text).map_err(to_syntax_error)?;
     // kubectl's reader appends a final newline if it is missing.
-    let ended = match text.ends_with('\n') {
+    let terminated = match text.ends_with('\n') {
         true => Cow::Borrowed(text),
         false => Cow::Owned([text, "\n"].concat()),
     };
-    let composed = compose::compose(&ended, lines_before, words).map_err(refuse)?;
+    let composed =
+        compose::compose(&terminated, lines_before, booleans).map_err(to_syntax_error)?;
     Ok(Document {
         value: composed.value,
-        spot: composed.spot,
+        spot: composed.span_tree,
         duplicates: composed.duplicates,
         rest: composed.rest.map(|mark| mark.pos(lines_before)),
     })
 }
 
 /// Returns `mark`, or the end of `text` if `mark` lies after the appended newline.
-fn within(text: &str, mark: Mark) -> Mark {
+fn clamp_to_text(text: &str, mark: Mark) -> Mark {
     let lines = text.matches('\n').count() as u32;
     if mark.column > 0 || mark.line <= lines {
         return mark;
@@ -69,16 +74,16 @@ fn within(text: &str, mark: Mark) -> Mark {
 
 /// Rejects characters that YAML does not allow. Models gopkg.in/yaml.v2 readerc.go.
 fn check_characters(text: &str) -> scan::Result<()> {
-    let is_refused = |c: char| {
+    let is_forbidden = |c: char| {
         let allowed = matches!(c, '\t' | '\n' | '\r' | ' '..='~' | '\u{85}' | '\u{a0}'..);
         !allowed || matches!(c, '\u{fffe}' | '\u{ffff}')
     };
-    let Some(offset) = text.find(is_refused) else { return Ok(()) };
+    let Some(offset) = text.find(is_forbidden) else { return Ok(()) };
     let mut cursor = Cursor::new(text);
     while cursor.mark().offset < offset {
         if cursor.bump_break().is_empty() {
             cursor.bump();
         }
     }
-    Err(Problem::decoder("control characters are not allowed", cursor.mark()))
+    Err(YamlError::decoder("control characters are not allowed", cursor.mark()))
 }

@@ -3,9 +3,9 @@
 use super::compose::Composer;
 use super::resolve;
 use super::scan::{DEPTH_MAX, Result};
-use super::token::Problem;
+use super::token::YamlError;
 use crate::cursor::Mark;
-use crate::place::{MapBuilder, Spot};
+use crate::position::{MapBuilder, SpanTree};
 use orrery_api::{Str, Value};
 
 #[derive(Clone)]
@@ -18,11 +18,11 @@ pub(super) enum Anchor {
 #[derive(Clone)]
 pub(super) struct Node {
     pub(super) value: Value,
-    pub(super) spot: Spot,
+    pub(super) span_tree: SpanTree,
     /// The value as a map key; `None` for a collection or null.
     pub(super) key: Option<Str>,
     /// Whether the node is the merge key `<<`, plain or tagged.
-    pub(super) merges: bool,
+    pub(super) is_merge_key: bool,
     /// The nesting depth of collections within the node.
     pub(super) height: usize,
     /// The number of nodes the decoder would visit for it.
@@ -32,7 +32,7 @@ pub(super) struct Node {
 /// A list being parsed.
 pub(super) struct ListNode {
     pub(super) items: Vec<Value>,
-    spots: Vec<Spot>,
+    span_trees: Vec<SpanTree>,
     from: Mark,
     height: usize,
 }
@@ -41,19 +41,19 @@ impl ListNode {
     pub(super) fn begin(composer: &mut Composer, depth: usize, from: Mark) -> Result<Self> {
         check_depth(depth + 1, from)?;
         composer.visited += 1;
-        Ok(Self { items: Vec::new(), spots: Vec::new(), from, height: 0 })
+        Ok(Self { items: Vec::new(), span_trees: Vec::new(), from, height: 0 })
     }
 
     pub(super) fn push(&mut self, item: Node) {
         self.height = self.height.max(item.height);
         self.items.push(item.value);
-        self.spots.push(item.spot);
+        self.span_trees.push(item.span_tree);
     }
 
     pub(super) fn finish(self, composer: &Composer, end: Mark) -> Node {
-        let spot = Spot::list(self.from.span(end, composer.lines_before), self.spots);
+        let span_tree = SpanTree::list(self.from.span(end, composer.lines_before), self.span_trees);
         let (value, height) = (self.items.into(), self.height + 1);
-        Node { value, spot, key: None, merges: false, height, weight: 0 }
+        Node { value, span_tree, key: None, is_merge_key: false, height, weight: 0 }
     }
 }
 
@@ -73,28 +73,28 @@ impl MapNode {
 
     pub(super) fn push(&mut self, composer: &mut Composer, key: Node, value: Node) {
         self.height = self.height.max(value.height);
-        let span = key.spot.span;
+        let span = key.span_tree.span;
         let at = composer.mark_of(&key);
-        if key.merges {
-            return self.merge(composer, &value.value, &key.spot, at);
+        if key.is_merge_key {
+            return self.merge(composer, &value.value, &key.span_tree, at);
         }
         match (key.key, &key.value) {
-            (Some(key), _) => self.map.push(key, span, value.value, value.spot),
+            (Some(key), _) => self.map.push(key, span, value.value, value.span_tree),
             (None, Value::List(_) | Value::Map(_)) => {
                 let key = resolve::go_syntax(&key.value);
-                composer.refuse(format!("invalid map key: {key}"), at);
+                composer.defer_decode_error(format!("invalid map key: {key}"), at);
             }
             (None, _) => {
                 let value = resolve::go_syntax(&value.value);
-                let what = "unsupported map key of type: %!s(<nil>), key: <nil>";
-                composer.refuse_in_json(format!("{what}, value: {value}"), at);
+                let message = "unsupported map key of type: %!s(<nil>), key: <nil>";
+                composer.defer_json_error(format!("{message}, value: {value}"), at);
             }
         }
     }
 
     /// Merges one map, or a list of maps in which earlier ones take precedence. The entries get the
     /// span of the `<<`. As in go-yaml v2, they also override earlier explicit entries.
-    fn merge(&mut self, composer: &mut Composer, value: &Value, key: &Spot, at: Mark) {
+    fn merge(&mut self, composer: &mut Composer, value: &Value, key: &SpanTree, at: Mark) {
         let sources = match value {
             Value::List(items) => items.iter().rev().collect::<Vec<_>>(),
             other => vec![other],
@@ -102,7 +102,7 @@ impl MapNode {
         for source in sources {
             let Some(fields) = source.as_map() else {
                 let text = "map merge requires map or sequence of maps as the value";
-                return composer.refuse(text.into(), at);
+                return composer.defer_decode_error(text.into(), at);
             };
             for (name, value) in fields.iter() {
                 let (name, value) = (name.clone(), value.clone());
@@ -113,8 +113,15 @@ impl MapNode {
 
     pub(super) fn finish(self, composer: &mut Composer, end: Mark) -> Node {
         let span = self.from.span(end, composer.lines_before);
-        let (value, spot) = self.map.finish(span, &mut composer.duplicates);
-        Node { value, spot, key: None, merges: false, height: self.height + 1, weight: 0 }
+        let (value, span_tree) = self.map.finish(span, &mut composer.duplicates);
+        Node {
+            value,
+            span_tree,
+            key: None,
+            is_merge_key: false,
+            height: self.height + 1,
+            weight: 0,
+        }
     }
 }
 
@@ -123,5 +130,5 @@ pub(super) fn check_depth(depth: usize, at: Mark) -> Result<()> {
     if depth <= DEPTH_MAX {
         return Ok(());
     }
-    Err(Problem::scanner(&format!("exceeded max depth of {DEPTH_MAX}"), at, at))
+    Err(YamlError::scanner(&format!("exceeded max depth of {DEPTH_MAX}"), at, at))
 }

@@ -1,7 +1,7 @@
 //! Scans YAML anchors, aliases, tags and directives. Models gopkg.in/yaml.v2 scannerc.go.
 
 use super::scan::{Result, Scanner};
-use super::token::{Kind, Problem, Tag, Token};
+use super::token::{Kind, Tag, Token, YamlError};
 use crate::cursor::Mark;
 
 impl<'a> Scanner<'a> {
@@ -18,12 +18,12 @@ impl<'a> Scanner<'a> {
 
     fn scan_anchor_name(&mut self, from: Mark) -> Result<orrery_api::Str> {
         self.cursor.bump();
-        let name = self.scan_word(is_name_byte);
-        let ends = self.cursor.is_gap(0)
+        let name = self.scan_while(is_name_byte);
+        let ends = self.cursor.is_space_or_end(0)
             || matches!(self.cursor.byte(0), b'?' | b':' | b',' | b']' | b'}' | b'%' | b'@' | b'`');
         if name.is_empty() || !ends {
             let text = "did not find expected alphabetic or numeric character";
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         }
         Ok(name.into())
     }
@@ -34,16 +34,16 @@ impl<'a> Scanner<'a> {
             let suffix = self.scan_uri("", from)?;
             if self.cursor.byte(0) != b'>' {
                 let text = "did not find the expected '>'";
-                return Err(Problem::scanner(text, self.cursor.mark(), from));
+                return Err(YamlError::scanner(text, self.cursor.mark(), from));
             }
             self.cursor.bump();
             Tag { handle: String::new(), suffix }
         } else {
             self.scan_short_tag(from)?
         };
-        if !self.cursor.is_gap(0) {
+        if !self.cursor.is_space_or_end(0) {
             let text = "did not find expected whitespace or line break";
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         }
         Ok(tag)
     }
@@ -52,7 +52,7 @@ impl<'a> Scanner<'a> {
     fn scan_short_tag(&mut self, from: Mark) -> Result<Tag> {
         let start = self.cursor.mark().offset;
         self.cursor.bump();
-        self.scan_word(is_name_byte);
+        self.scan_while(is_name_byte);
         if self.cursor.byte(0) == b'!' {
             self.cursor.bump();
             let handle = self.cursor.since(start).to_owned();
@@ -80,7 +80,7 @@ impl<'a> Scanner<'a> {
         }
         if length == 0 {
             let text = "did not find expected tag URI";
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         }
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     }
@@ -89,7 +89,7 @@ impl<'a> Scanner<'a> {
         let digit = |ahead| char::from(self.cursor.byte(ahead)).to_digit(16);
         let Some((high, low)) = digit(1).zip(digit(2)) else {
             let text = "did not find URI escaped octet";
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         };
         self.cursor.bump_by(3);
         Ok((high << 4 | low) as u8)
@@ -100,15 +100,17 @@ impl<'a> Scanner<'a> {
     pub(super) fn scan_directive(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
         self.cursor.bump();
-        let name = self.scan_word(is_name_byte);
-        let complaint = match name {
+        let name = self.scan_while(is_name_byte);
+        let error = match name {
             "" => Some("could not find expected directive name"),
-            _ if !self.cursor.is_gap(0) => Some("found unexpected non-alphabetical character"),
+            _ if !self.cursor.is_space_or_end(0) => {
+                Some("found unexpected non-alphabetical character")
+            }
             "YAML" | "TAG" => None,
             _ => Some("found unknown directive name"),
         };
-        if let Some(text) = complaint {
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+        if let Some(text) = error {
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         }
         while !self.cursor.is_break_or_end(0) {
             self.cursor.bump();
@@ -116,9 +118,9 @@ impl<'a> Scanner<'a> {
         Ok(Token { kind: Kind::Directive, from, to: self.cursor.mark() })
     }
 
-    fn scan_word(&mut self, belongs: fn(u8) -> bool) -> &'a str {
+    fn scan_while(&mut self, predicate: fn(u8) -> bool) -> &'a str {
         let start = self.cursor.mark().offset;
-        while belongs(self.cursor.byte(0)) {
+        while predicate(self.cursor.byte(0)) {
             self.cursor.bump();
         }
         self.cursor.since(start)

@@ -4,7 +4,7 @@
 //! `yes`, `on` and `y` are true, `010` is 8, and `1_000` is 1000; dates and base-60 numbers are
 //! strings. Models gopkg.in/yaml.v2 resolve.go.
 
-use super::Words;
+use super::BooleanSyntax;
 use crate::number;
 use orrery_api::{Str, Value, quote};
 
@@ -33,10 +33,10 @@ pub(crate) fn plain(text: Str) -> Scalar {
 }
 
 /// Resolves like [`plain`], except that in YAML 1.2 only `true` and `false` are booleans.
-pub(super) fn plain_with(text: Str, words: Words) -> Scalar {
+pub(super) fn plain_with(text: Str, booleans: BooleanSyntax) -> Scalar {
     match plain(text.clone()) {
         Scalar::Bool(_)
-            if words == Words::Text
+            if booleans == BooleanSyntax::Yaml12
                 && !text.eq_ignore_ascii_case("true")
                 && !text.eq_ignore_ascii_case("false") =>
         {
@@ -97,11 +97,11 @@ impl Scalar {
     pub(super) fn key(&self) -> Option<Str> {
         Some(match self {
             Self::Null => return None,
-            Self::Bool(truth) => Str::new(if *truth { "true" } else { "false" }),
+            Self::Bool(boolean) => Str::new(if *boolean { "true" } else { "false" }),
             Self::Int(number) => number.to_string().into(),
             Self::Uint(number) => number.to_string().into(),
             // Upstream formats floating-point keys with 32-bit precision.
-            Self::Float(number) => number::go_general(f64::from(*number as f32), true).into(),
+            Self::Float(number) => number::format_go_float(f64::from(*number as f32), true).into(),
             Self::Text(text) | Self::Timestamp(text) => text.clone(),
         })
     }
@@ -112,7 +112,7 @@ impl From<Scalar> for Value {
     fn from(scalar: Scalar) -> Self {
         match scalar {
             Scalar::Null => Self::Null,
-            Scalar::Bool(truth) => Self::Bool(truth),
+            Scalar::Bool(boolean) => Self::Bool(boolean),
             Scalar::Int(number) => Self::Int(number),
             Scalar::Uint(number) => Self::Float(number as f64),
             Scalar::Float(number) if number.is_finite() => number::value(number),
@@ -125,7 +125,7 @@ impl From<Scalar> for Value {
 fn resolve(text: Str) -> Scalar {
     match text.as_bytes().first() {
         None | Some(b'y' | b'Y' | b'n' | b'N' | b't' | b'T' | b'f' | b'F' | b'o' | b'O' | b'~') => {
-            word(&text).unwrap_or(Scalar::Text(text))
+            keyword(&text).unwrap_or(Scalar::Text(text))
         }
         Some(b'.') => match special_float(&text) {
             Some(number) => Scalar::Float(number),
@@ -143,7 +143,7 @@ fn resolve(text: Str) -> Scalar {
     }
 }
 
-fn word(text: &str) -> Option<Scalar> {
+fn keyword(text: &str) -> Option<Scalar> {
     Some(match text {
         "" | "~" | "null" | "Null" | "NULL" => Scalar::Null,
         "y" | "Y" | "yes" | "Yes" | "YES" | "true" | "True" | "TRUE" | "on" | "On" | "ON" => {
@@ -198,13 +198,14 @@ fn float(text: &str) -> Option<f64> {
         None => (unsigned, None),
     };
     let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let exponent_fits = exponent.is_none_or(|exponent| {
+    let (integer_part, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
+    let exponent_is_valid = exponent.is_none_or(|exponent| {
         let digits = exponent.strip_prefix(['+', '-']).unwrap_or(exponent);
         !digits.is_empty() && is_digits(digits)
     });
-    let fits = is_digits(whole) && is_digits(fraction);
-    if !fits || !exponent_fits || (whole.is_empty() && fraction.is_empty()) {
+    let mantissa_is_valid = is_digits(integer_part) && is_digits(fraction);
+    if !mantissa_is_valid || !exponent_is_valid || (integer_part.is_empty() && fraction.is_empty())
+    {
         return None;
     }
     // Go fails to parse an out-of-range float, so it stays a string.
@@ -233,14 +234,14 @@ fn is_timestamp(text: &str) -> bool {
     }
     match rest.bytes().next() {
         None => true,
-        Some(b' ') => take_clock(&rest[1..]).is_some_and(str::is_empty),
-        Some(b'T' | b't') => take_clock(&rest[1..]).is_some_and(is_zone),
+        Some(b' ') => take_time_of_day(&rest[1..]).is_some_and(str::is_empty),
+        Some(b'T' | b't') => take_time_of_day(&rest[1..]).is_some_and(is_zone),
         Some(_) => false,
     }
 }
 
 /// Strips a time of day such as `15:4:5.25` from `text` and returns the remainder.
-fn take_clock(text: &str) -> Option<&str> {
+fn take_time_of_day(text: &str) -> Option<&str> {
     let mut rest = text;
     let hour = take_number(&mut rest, 1, 2)?;
     take(&mut rest, ":")?;
@@ -275,9 +276,9 @@ fn take(rest: &mut &str, prefix: &str) -> Option<()> {
 }
 
 /// Consumes a number of `min_digits` to `max_digits` digits.
-fn take_number(rest: &mut &str, least: usize, most: usize) -> Option<u32> {
-    let digits = rest.bytes().take(most).take_while(u8::is_ascii_digit).count();
-    if digits < least {
+fn take_number(rest: &mut &str, min_digits: usize, max_digits: usize) -> Option<u32> {
+    let digits = rest.bytes().take(max_digits).take_while(u8::is_ascii_digit).count();
+    if digits < min_digits {
         return None;
     }
     let (number, after) = rest.split_at(digits);
@@ -306,9 +307,9 @@ fn write_go_syntax(value: &Value, out: &mut String, limit: usize) {
     }
     match value {
         Value::Null => out.push_str("interface {}(nil)"),
-        Value::Bool(truth) => out.push_str(if *truth { "true" } else { "false" }),
+        Value::Bool(boolean) => out.push_str(if *boolean { "true" } else { "false" }),
         Value::Int(number) => out.push_str(&number.to_string()),
-        Value::Float(number) => out.push_str(&number::go_general(*number, false)),
+        Value::Float(number) => out.push_str(&number::format_go_float(*number, false)),
         Value::Str(text) => out.push_str(&quote(text)),
         Value::List(items) => {
             out.push_str("[]interface {}{");

@@ -1,42 +1,42 @@
 //! Scans plain, quoted and block YAML scalars. Models gopkg.in/yaml.v2 scannerc.go.
 
 use super::scan::{Result, Scanner};
-use super::token::{Kind, Problem, Style, Token};
+use super::token::{Kind, Style, Token, YamlError};
 use crate::cursor::{Cursor, Mark};
 use orrery_api::Str;
 
 /// Pending whitespace inside a scalar, for line folding: spaces are kept, one line break becomes a
 /// space, and of several breaks the first is dropped.
 #[derive(Default)]
-struct Gap {
+struct Whitespace {
     spaces: String,
     first_break: &'static str,
     more_breaks: String,
-    broken: bool,
+    has_break: bool,
 }
 
-impl Gap {
+impl Whitespace {
     fn add_break(&mut self, cursor: &mut Cursor) {
         let line_break = cursor.bump_break();
-        if self.broken {
+        if self.has_break {
             self.more_breaks.push_str(line_break);
         } else {
             self.spaces.clear();
             self.first_break = line_break;
-            self.broken = true;
+            self.has_break = true;
         }
     }
 
     /// Consumes a space or tab. Those at the start of a line are indentation and are dropped.
     fn add_blank(&mut self, cursor: &mut Cursor) {
-        if !self.broken {
+        if !self.has_break {
             self.spaces.push(char::from(cursor.byte(0)));
         }
         cursor.bump();
     }
 
-    fn fill(&mut self, text: &mut String) {
-        match (self.broken, self.first_break) {
+    fn flush(&mut self, text: &mut String) {
+        match (self.has_break, self.first_break) {
             (false, _) => text.push_str(&self.spaces),
             (true, "\n") if self.more_breaks.is_empty() => text.push(' '),
             (true, "\n") => text.push_str(&self.more_breaks),
@@ -52,49 +52,54 @@ impl Gap {
 impl Scanner<'_> {
     pub(super) fn scan_plain(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
-        let (mut to, mut text, mut gap) = (from, String::new(), Gap::default());
+        let (mut to, mut text, mut whitespace) = (from, String::new(), Whitespace::default());
         let indent = self.indent + 1;
         loop {
             if self.is_document_marker() || self.cursor.byte(0) == b'#' {
                 break;
             }
-            let word = self.cursor.mark().offset;
-            while !self.cursor.is_gap(0) && !self.ends_plain() {
+            let run = self.cursor.mark().offset;
+            while !self.cursor.is_space_or_end(0) && !self.ends_plain() {
                 self.cursor.bump();
             }
-            let word = self.cursor.since(word);
-            if !word.is_empty() {
-                gap.fill(&mut text);
-                text.push_str(word);
+            let run = self.cursor.since(run);
+            if !run.is_empty() {
+                whitespace.flush(&mut text);
+                text.push_str(run);
                 to = self.cursor.mark();
             }
             if !self.cursor.is_blank(0) && !self.cursor.is_break(0) {
                 break;
             }
-            self.scan_plain_gap(&mut gap, indent, from)?;
+            self.scan_plain_whitespace(&mut whitespace, indent, from)?;
             if !self.in_flow() && i64::from(self.cursor.mark().column) < indent {
                 break;
             }
         }
-        if gap.broken {
+        if whitespace.has_break {
             self.key_allowed = true;
         }
         Ok(Token { kind: Kind::Scalar(Str::new(text), Style::Plain), from, to })
     }
 
-    fn scan_plain_gap(&mut self, gap: &mut Gap, indent: i64, from: Mark) -> Result<()> {
+    fn scan_plain_whitespace(
+        &mut self,
+        whitespace: &mut Whitespace,
+        indent: i64,
+        from: Mark,
+    ) -> Result<()> {
         while self.cursor.is_blank(0) || self.cursor.is_break(0) {
             if self.cursor.is_break(0) {
-                gap.add_break(&mut self.cursor);
+                whitespace.add_break(&mut self.cursor);
                 continue;
             }
             let at = self.cursor.mark();
-            let indents = gap.broken && i64::from(at.column) < indent;
+            let indents = whitespace.has_break && i64::from(at.column) < indent;
             if indents && self.cursor.byte(0) == b'\t' {
                 let text = "found a tab character that violates indentation";
-                return Err(Problem::scanner(text, at, from));
+                return Err(YamlError::scanner(text, at, from));
             }
-            gap.add_blank(&mut self.cursor);
+            whitespace.add_blank(&mut self.cursor);
         }
         Ok(())
     }
@@ -105,7 +110,7 @@ impl Scanner<'_> {
 
     fn ends_plain(&self) -> bool {
         match self.cursor.byte(0) {
-            b':' => self.cursor.is_gap(1),
+            b':' => self.cursor.is_space_or_end(1),
             b',' | b'?' | b'[' | b']' | b'{' | b'}' => self.in_flow(),
             _ => false,
         }
@@ -114,28 +119,28 @@ impl Scanner<'_> {
     pub(super) fn scan_quoted(&mut self) -> Result<Token> {
         let from = self.cursor.mark();
         let quote = self.cursor.byte(0);
-        let (mut text, mut gap) = (String::new(), Gap::default());
+        let (mut text, mut whitespace) = (String::new(), Whitespace::default());
         self.cursor.bump();
         loop {
-            let refuse = |cursor: &Cursor, text| Err(Problem::scanner(text, cursor.mark(), from));
+            let fail = |cursor: &Cursor, text| Err(YamlError::scanner(text, cursor.mark(), from));
             if self.is_document_marker() {
-                return refuse(&self.cursor, "found unexpected document indicator");
+                return fail(&self.cursor, "found unexpected document indicator");
             }
             if self.cursor.at_end() {
-                return refuse(&self.cursor, "found unexpected end of stream");
+                return fail(&self.cursor, "found unexpected end of stream");
             }
-            self.scan_quoted_word(quote, &mut text, &mut gap, from)?;
+            self.scan_quoted_run(quote, &mut text, &mut whitespace, from)?;
             if self.cursor.byte(0) == quote {
                 break;
             }
             while self.cursor.is_blank(0) || self.cursor.is_break(0) {
                 if self.cursor.is_break(0) {
-                    gap.add_break(&mut self.cursor);
+                    whitespace.add_break(&mut self.cursor);
                 } else {
-                    gap.add_blank(&mut self.cursor);
+                    whitespace.add_blank(&mut self.cursor);
                 }
             }
-            gap.fill(&mut text);
+            whitespace.flush(&mut text);
         }
         self.cursor.bump();
         let kind = Kind::Scalar(Str::new(text), Style::Quoted);
@@ -143,14 +148,14 @@ impl Scanner<'_> {
     }
 
     /// Scans up to the next whitespace, closing quote or escaped line break.
-    fn scan_quoted_word(
+    fn scan_quoted_run(
         &mut self,
         quote: u8,
         text: &mut String,
-        gap: &mut Gap,
+        whitespace: &mut Whitespace,
         from: Mark,
     ) -> Result<()> {
-        while !self.cursor.is_gap(0) {
+        while !self.cursor.is_space_or_end(0) {
             match self.cursor.byte(0) {
                 b'\'' if quote == b'\'' && self.cursor.byte(1) == b'\'' => {
                     text.push('\'');
@@ -160,7 +165,7 @@ impl Scanner<'_> {
                 b'\\' if quote == b'"' && self.cursor.is_break(1) => {
                     self.cursor.bump();
                     self.cursor.bump_break();
-                    gap.broken = true;
+                    whitespace.has_break = true;
                     return Ok(());
                 }
                 b'\\' if quote == b'"' => text.push(self.scan_escape(from)?),
@@ -181,11 +186,11 @@ impl Scanner<'_> {
             b'u' => 4,
             b'U' => 8,
             letter => {
-                let meaning = simple_escape(letter);
-                let problem = || Problem::scanner("found unknown escape character", at, from);
-                let meaning = meaning.ok_or_else(problem)?;
+                let decoded = simple_escape(letter);
+                let problem = || YamlError::scanner("found unknown escape character", at, from);
+                let decoded = decoded.ok_or_else(problem)?;
                 self.cursor.bump_by(2);
-                return Ok(meaning);
+                return Ok(decoded);
             }
         };
         self.cursor.bump_by(2);
@@ -194,14 +199,14 @@ impl Scanner<'_> {
         for ahead in 0..digits {
             let digit = char::from(self.cursor.byte(ahead)).to_digit(16);
             // The misspelling is upstream's.
-            let complaint = "did not find expected hexdecimal number";
-            let digit = digit.ok_or_else(|| Problem::scanner(complaint, at, from))?;
+            let message = "did not find expected hexdecimal number";
+            let digit = digit.ok_or_else(|| YamlError::scanner(message, at, from))?;
             code = code << 4 | digit;
         }
-        let complaint = "found invalid Unicode character escape code";
-        let meaning = char::from_u32(code).ok_or_else(|| Problem::scanner(complaint, at, from))?;
+        let message = "found invalid Unicode character escape code";
+        let decoded = char::from_u32(code).ok_or_else(|| YamlError::scanner(message, at, from))?;
         self.cursor.bump_by(digits);
-        Ok(meaning)
+        Ok(decoded)
     }
 
     pub(super) fn scan_block_scalar(&mut self, literal: bool) -> Result<Token> {
@@ -212,17 +217,17 @@ impl Scanner<'_> {
             block.indent = self.indent.max(0) + increment;
         }
         let mut breaks = self.scan_block_breaks(&mut block, from)?;
-        let (mut line_break, mut led_by_blank) = ("", false);
+        let (mut line_break, mut leading_blank) = ("", false);
         while i64::from(self.cursor.mark().column) == block.indent && !self.cursor.at_end() {
             let blank = self.cursor.is_blank(0);
-            let folds = !literal && line_break == "\n" && !led_by_blank && !blank;
+            let folds = !literal && line_break == "\n" && !leading_blank && !blank;
             match folds {
                 true if breaks.is_empty() => block.text.push(' '),
                 true => {}
                 false => block.text.push_str(line_break),
             }
             block.text.push_str(&breaks);
-            led_by_blank = blank;
+            leading_blank = blank;
             let line = self.cursor.mark().offset;
             while !self.cursor.is_break_or_end(0) {
                 self.cursor.bump();
@@ -251,7 +256,7 @@ impl Scanner<'_> {
                 b'-' if chomping.is_none() => chomping = Some(Chomping::Strip),
                 b'0' if increment == 0 => {
                     let text = "found an indentation indicator equal to 0";
-                    return Err(Problem::scanner(text, self.cursor.mark(), from));
+                    return Err(YamlError::scanner(text, self.cursor.mark(), from));
                 }
                 digit @ b'1'..=b'9' if increment == 0 => increment = i64::from(digit - b'0'),
                 _ => break,
@@ -268,7 +273,7 @@ impl Scanner<'_> {
         }
         if !self.cursor.is_break_or_end(0) {
             let text = "did not find expected comment or line break";
-            return Err(Problem::scanner(text, self.cursor.mark(), from));
+            return Err(YamlError::scanner(text, self.cursor.mark(), from));
         }
         self.cursor.bump_break();
         Ok((chomping.unwrap_or(Chomping::Clip), increment))
@@ -288,7 +293,7 @@ impl Scanner<'_> {
             widest = widest.max(i64::from(at.column));
             if indents(at.column, block.indent) && self.cursor.byte(0) == b'\t' {
                 let text = "found a tab character where an indentation space is expected";
-                return Err(Problem::scanner(text, at, from));
+                return Err(YamlError::scanner(text, at, from));
             }
             if !self.cursor.is_break(0) {
                 break;

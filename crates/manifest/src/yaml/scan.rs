@@ -8,7 +8,7 @@
 
 use std::collections::VecDeque;
 
-use super::token::{Kind, Problem, Token};
+use super::token::{Kind, Token, YamlError};
 use crate::cursor::{Cursor, Mark};
 
 /// The maximum nesting depth of collections. Real manifests stay below 40; go-yaml's limit is
@@ -18,7 +18,7 @@ pub(super) const DEPTH_MAX: usize = 100;
 /// The maximum length of a simple key, in characters, including its `:`.
 const KEY_CHARS_MAX: u32 = 1024;
 
-pub(super) type Result<T> = std::result::Result<T, Problem>;
+pub(super) type Result<T> = std::result::Result<T, YamlError>;
 
 /// A tokenizer that scans a few tokens ahead of its consumer.
 pub(super) struct Scanner<'a> {
@@ -124,9 +124,9 @@ impl<'a> Scanner<'a> {
             b']' => self.close_flow(Kind::FlowListEnd),
             b'}' => self.close_flow(Kind::FlowMapEnd),
             b',' => self.fetch_flow_entry(),
-            b'-' if self.cursor.is_gap(1) => self.fetch_block_entry(),
-            b'?' if in_flow || self.cursor.is_gap(1) => self.fetch_key(),
-            b':' if in_flow || self.cursor.is_gap(1) => self.fetch_value(),
+            b'-' if self.cursor.is_space_or_end(1) => self.fetch_block_entry(),
+            b'?' if in_flow || self.cursor.is_space_or_end(1) => self.fetch_key(),
+            b':' if in_flow || self.cursor.is_space_or_end(1) => self.fetch_value(),
             b'*' | b'&' | b'!' => self.fetch_key_part(Self::scan_property),
             b'|' if !in_flow => self.fetch_block_scalar(true),
             b'>' if !in_flow => self.fetch_block_scalar(false),
@@ -134,20 +134,20 @@ impl<'a> Scanner<'a> {
             b'-' => self.fetch_key_part(Self::scan_plain),
             b'?' | b':' if !in_flow => self.fetch_key_part(Self::scan_plain),
             b'?' | b':' | b'#' | b'|' | b'>' | b'%' | b'@' | b'`' | b'\t' => {
-                self.refuse_character()
+                self.invalid_character()
             }
             _ => self.fetch_key_part(Self::scan_plain),
         }
     }
 
-    fn refuse_character(&self) -> Result<()> {
+    fn invalid_character(&self) -> Result<()> {
         let at = self.cursor.mark();
-        Err(Problem::scanner("found character that cannot start any token", at, at))
+        Err(YamlError::scanner("found character that cannot start any token", at, at))
     }
 
     /// Returns whether `---` or `...` is next, followed by whitespace or the end of input.
     pub(super) fn is_marker(&self, mark: u8) -> bool {
-        (0..3).all(|ahead| self.cursor.byte(ahead) == mark) && self.cursor.is_gap(3)
+        (0..3).all(|ahead| self.cursor.byte(ahead) == mark) && self.cursor.is_space_or_end(3)
     }
 
     /// Skips spaces, comments and line breaks. Tabs are skipped only where they cannot be
@@ -302,9 +302,9 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
-    fn check_allowed(&self, complaint: &str) -> Result<()> {
+    fn check_allowed(&self, message: &str) -> Result<()> {
         let at = self.cursor.mark();
-        if self.key_allowed { Ok(()) } else { Err(Problem::scanner(complaint, at, at)) }
+        if self.key_allowed { Ok(()) } else { Err(YamlError::scanner(message, at, at)) }
     }
 
     fn check_depth(&self, depth: usize) -> Result<()> {
@@ -312,12 +312,12 @@ impl<'a> Scanner<'a> {
             return Ok(());
         }
         let at = self.cursor.mark();
-        Err(Problem::scanner(&format!("exceeded max depth of {DEPTH_MAX}"), at, at))
+        Err(YamlError::scanner(&format!("exceeded max depth of {DEPTH_MAX}"), at, at))
     }
 
     /// Starts a block collection at `at` if it is indented deeper than the enclosing one.
     /// `queue_index` is the position of its token in the queue; `None` appends.
-    fn open_block(&mut self, at: Mark, place: Option<usize>, kind: Kind) -> Result<()> {
+    fn open_block(&mut self, at: Mark, queue_index: Option<usize>, kind: Kind) -> Result<()> {
         let column = i64::from(at.column);
         if self.in_flow() || self.indent >= column {
             return Ok(());
@@ -326,7 +326,7 @@ impl<'a> Scanner<'a> {
         self.indent = column;
         self.check_depth(self.outer_indents.len())?;
         let token = Token { kind, from: at, to: at };
-        self.tokens.insert(place.unwrap_or(self.tokens.len()), token);
+        self.tokens.insert(queue_index.unwrap_or(self.tokens.len()), token);
         Ok(())
     }
 
@@ -375,6 +375,6 @@ impl<'a> Scanner<'a> {
         if !key.required {
             return Ok(());
         }
-        Err(Problem::scanner("could not find expected ':'", self.cursor.mark(), key.at))
+        Err(YamlError::scanner("could not find expected ':'", self.cursor.mark(), key.at))
     }
 }

@@ -137,7 +137,7 @@ fn reads_collections_keys_and_aliases() {
 }
 
 #[test]
-fn reads_texts_of_several_lines() {
+fn reads_multiline_strings() {
     for (text, json) in [
         ("a: |\n  x\n   y\n\nb: 1\n", r#"{"a":"x\n y\n","b":1}"#),
         ("a: |-\n  x\n", r#"{"a":"x"}"#),
@@ -277,21 +277,21 @@ const BAD: &[(&str, &str, (u32, u32))] = &[
 ];
 
 #[test]
-fn refuses_in_the_words_of_go_yaml() {
-    for (text, said, (line, column)) in BAD {
+fn errors_match_go_yaml() {
+    for (text, expected, (line, column)) in BAD {
         let error = read::read(text).1.unwrap_or_else(|| panic!("{text:?} was accepted"));
         let at = (error.at.from.line, error.at.from.column);
-        let said = format!("error converting YAML to JSON: yaml: {said}");
-        assert_eq!((error.message, at), (said, (*line, *column)), "{text:?}");
+        let expected = format!("error converting YAML to JSON: yaml: {expected}");
+        assert_eq!((error.message, at), (expected, (*line, *column)), "{text:?}");
     }
-    for (text, said) in [
+    for (text, expected) in [
         ("a: .nan", "json: unsupported value: NaN"),
         ("a: .inf", "json: unsupported value: +Inf"),
         ("a: [-.inf]", "json: unsupported value: -Inf"),
         ("~: x", "unsupported map key of type: %!s(<nil>), key: <nil>, value: \"x\""),
     ] {
-        let said = format!("error converting YAML to JSON: {said}");
-        assert_eq!(read::read(text).1.map(|error| error.message), Some(said), "{text:?}");
+        let expected = format!("error converting YAML to JSON: {expected}");
+        assert_eq!(read::read(text).1.map(|error| error.message), Some(expected), "{text:?}");
     }
 }
 
@@ -324,7 +324,7 @@ fn stays_bounded() {
     assert_eq!(value(&keys).as_map().map(|fields| fields.len()), Some(200_000));
     let message = read::read(&"k: 1\n".repeat(1_000_000)).1.unwrap().message;
     assert_eq!(message, "Request entity too large: limit is 3145728");
-    for (unit, refused) in [
+    for (unit, is_rejected) in [
         ("\0", true),
         ("\"", false),
         ("a: ", true),
@@ -343,6 +343,6 @@ fn stays_bounded() {
         ("|\n ", false),
     ] {
         let text = unit.repeat(read::BYTES_MAX / unit.len() - 1);
-        assert_eq!(read::read(&text).1.is_some(), refused, "{unit:?}");
+        assert_eq!(read::read(&text).1.is_some(), is_rejected, "{unit:?}");
     }
 }

@@ -52,19 +52,19 @@ pub(super) struct Tag {
 
 /// A YAML error.
 #[derive(Debug)]
-pub(super) struct Problem {
+pub(super) struct YamlError {
     /// go-yaml's message.
     pub(super) text: String,
     /// The position of the error.
     pub(super) at: Mark,
     /// The start of the construct being parsed.
     pub(super) context: Mark,
-    pub(super) by: By,
+    pub(super) stage: ErrorStage,
 }
 
 /// The stage that raised an error, which determines the line number that go-yaml reports.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum By {
+pub(super) enum ErrorStage {
     /// The character reader or the tree decoder, which report no line.
     Decoder,
     /// The conversion to JSON, which is outside go-yaml.
@@ -73,33 +73,33 @@ pub(super) enum By {
     Parser,
 }
 
-impl Problem {
+impl YamlError {
     pub(super) fn decoder(text: impl Into<String>, at: Mark) -> Self {
-        Self { text: text.into(), at, context: at, by: By::Decoder }
+        Self { text: text.into(), at, context: at, stage: ErrorStage::Decoder }
     }
 
     pub(super) fn conversion(text: impl Into<String>, at: Mark) -> Self {
-        Self { text: text.into(), at, context: at, by: By::Conversion }
+        Self { text: text.into(), at, context: at, stage: ErrorStage::Conversion }
     }
 
     pub(super) fn scanner(text: &str, at: Mark, context: Mark) -> Self {
-        Self { text: text.into(), at, context, by: By::Scanner }
+        Self { text: text.into(), at, context, stage: ErrorStage::Scanner }
     }
 
     pub(super) fn parser(text: &str, at: Mark, context: Mark) -> Self {
-        Self { text: text.into(), at, context, by: By::Parser }
+        Self { text: text.into(), at, context, stage: ErrorStage::Parser }
     }
 
     /// Formats the error as go-yaml does. It reports the line of the error, or of the context if
     /// the error is on the first line; parser errors are one line too low, and line 0 is omitted.
     /// Models gopkg.in/yaml.v2 decode.go parser.fail.
-    pub(super) fn sentence(&self) -> String {
-        let line = match self.by {
-            By::Conversion => return self.text.clone(),
-            By::Decoder => 0,
-            By::Scanner if self.at.line != 0 => self.at.line + 1,
-            By::Parser if self.at.line != 0 => self.at.line,
-            By::Scanner | By::Parser => self.context.line,
+    pub(super) fn format_message(&self) -> String {
+        let line = match self.stage {
+            ErrorStage::Conversion => return self.text.clone(),
+            ErrorStage::Decoder => 0,
+            ErrorStage::Scanner if self.at.line != 0 => self.at.line + 1,
+            ErrorStage::Parser if self.at.line != 0 => self.at.line,
+            ErrorStage::Scanner | ErrorStage::Parser => self.context.line,
         };
         if line == 0 {
             return format!("yaml: {}", self.text);

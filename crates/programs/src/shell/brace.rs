@@ -4,7 +4,7 @@
 //!
 //! Invariant: one word expands to at most [`WORDS_MAX`] words.
 
-use super::tree::{Part, Word};
+use super::ast::{Part, Word};
 
 /// Maximum number of words that one word expands to.
 const WORDS_MAX: usize = 10_000;
@@ -12,18 +12,18 @@ const WORDS_MAX: usize = 10_000;
 const DEPTH_MAX: u32 = 8;
 
 /// Expands the braces in the unquoted parts of a word.
-pub fn words(word: &Word) -> Vec<Word> {
+pub fn expand_word(word: &Word) -> Vec<Word> {
     let has_braces = |part: &Part| matches!(part, Part::Plain(text) if text.contains('{'));
     if !word.iter().any(has_braces) {
         return vec![word.clone()];
     }
     let mut all = vec![Word::new()];
     for part in word {
-        let texts = match part {
-            Part::Plain(text) => texts(text, 0),
+        let expansions = match part {
+            Part::Plain(text) => expand_text(text, 0),
             _ => Vec::new(),
         };
-        if texts.is_empty() {
+        if expansions.is_empty() {
             all.iter_mut().for_each(|word| word.push(part.clone()));
             continue;
         }
@@ -32,32 +32,33 @@ pub fn words(word: &Word) -> Vec<Word> {
             word.push(Part::Plain(text.as_str().into()));
             word
         };
-        let several = all.iter().flat_map(|word| texts.iter().map(move |text| with(word, text)));
-        all = several.take(WORDS_MAX).collect();
+        let product =
+            all.iter().flat_map(|word| expansions.iter().map(move |text| with(word, text)));
+        all = product.take(WORDS_MAX).collect();
     }
     all
 }
 
 /// Expands the braces in unquoted text.
-fn texts(text: &str, depth: u32) -> Vec<String> {
+fn expand_text(text: &str, depth: u32) -> Vec<String> {
     let group = text.match_indices('{').find_map(|(at, _)| {
-        let (inner, behind) = closed(&text[at + 1..])?;
-        Some((&text[..at], choices(inner)?, behind))
+        let (inner, after) = split_at_close(&text[at + 1..])?;
+        Some((&text[..at], alternatives(inner)?, after))
     });
-    let Some((start, choices, behind)) = group.filter(|_| depth < DEPTH_MAX) else {
+    let Some((start, alternatives, after)) = group.filter(|_| depth < DEPTH_MAX) else {
         return vec![text.to_owned()];
     };
-    let ends = texts(behind, depth + 1);
-    let inner = choices.iter().flat_map(|choice| texts(choice, depth + 1));
+    let suffixes = expand_text(after, depth + 1);
+    let inner = alternatives.iter().flat_map(|choice| expand_text(choice, depth + 1));
     let all = inner.flat_map(|inner| {
-        let whole = |end: &String| format!("{start}{inner}{end}");
-        ends.iter().map(whole).collect::<Vec<_>>()
+        let join = |end: &String| format!("{start}{inner}{end}");
+        suffixes.iter().map(join).collect::<Vec<_>>()
     });
     all.take(WORDS_MAX).collect()
 }
 
 /// Splits at the matching closing brace.
-fn closed(text: &str) -> Option<(&str, &str)> {
+fn split_at_close(text: &str) -> Option<(&str, &str)> {
     let mut depth = 0;
     for (at, c) in text.char_indices() {
         match c {
@@ -70,7 +71,7 @@ fn closed(text: &str) -> Option<(&str, &str)> {
     None
 }
 
-fn choices(inner: &str) -> Option<Vec<String>> {
+fn alternatives(inner: &str) -> Option<Vec<String>> {
     if let Some((from, to)) = inner.split_once("..") {
         return range(from, to);
     }
@@ -107,14 +108,14 @@ fn range(from: &str, to: &str) -> Option<Vec<String>> {
     let sign = if last < first { -1 } else { 1 };
     let width =
         if from.starts_with('0') || to.starts_with('0') { from.len().max(to.len()) } else { 0 };
-    let shown = |at: i64| {
+    let format_item = |at: i64| {
         let value = first.wrapping_add((sign * at).wrapping_mul(step as i64));
         match u8::try_from(value) {
             Ok(byte) if is_letter => char::from(byte).to_string(),
             _ => format!("{value:0width$}"),
         }
     };
-    Some((0..count).map(shown).collect())
+    Some((0..count).map(format_item).collect())
 }
 
 #[cfg(test)]
@@ -123,7 +124,8 @@ mod tests {
 
     #[test]
     fn braces() {
-        let check = |text: &str, expected: &str| assert_eq!(texts(text, 0).join(" "), expected);
+        let check =
+            |text: &str, expected: &str| assert_eq!(expand_text(text, 0).join(" "), expected);
         check("nginx{1..3}", "nginx1 nginx2 nginx3");
         check("{a,b}{1,2}c", "a1c a2c b1c b2c");
         check("{a,b{1,2}}", "a b1 b2");
@@ -131,9 +133,9 @@ mod tests {
         check("{01..10..4}", "01 05 09");
         check("{a..e..2}", "a c e");
         check("{} {a {", "{} {a {");
-        assert!(texts("{1..99999999999}", 0).len() <= WORDS_MAX);
+        assert!(expand_text("{1..99999999999}", 0).len() <= WORDS_MAX);
         let all = format!("{{{}..{}}}", i64::MIN, i64::MAX);
-        assert_eq!(texts(&all, 0).len(), WORDS_MAX);
-        assert!(texts(&"{a,b}".repeat(40), 0).len() <= WORDS_MAX);
+        assert_eq!(expand_text(&all, 0).len(), WORDS_MAX);
+        assert!(expand_text(&"{a,b}".repeat(40), 0).len() <= WORDS_MAX);
     }
 }

@@ -4,32 +4,32 @@
 
 use std::sync::Arc;
 
-use super::command::sets;
+use super::ast::Dialect;
+use super::command::split_assignment;
 use super::lex::is_name;
 use super::state::Var;
-use super::tree::Dialect;
 use super::work::Work;
 use crate::Stream;
-use crate::files::{Kind, whole};
-use crate::process::{Flow, Job, Kernel, Process};
+use crate::files::{FileKind, absolute_path};
+use crate::process::{Flow, Kernel, Process, Task};
 use crate::tools::find_tool;
 use orrery_api::Str;
 
 /// bash builtins that are accepted and do nothing.
-const QUIET: [&str; 11] = [
+const NO_OPS: [&str; 11] = [
     "bg", "bind", "compgen", "complete", "compopt", "disown", "enable", "hash", "shopt", "ulimit",
     "umask",
 ];
 
 /// Returns whether `work` belongs to a running loop.
 fn is_loop(work: &Work) -> bool {
-    matches!(work, Work::Condition(..) | Work::Again(..) | Work::Each(..))
+    matches!(work, Work::LoopTest(..) | Work::NextIteration(..) | Work::ForEach(..))
 }
 
 impl Process {
     /// Runs a builtin. Returns `false` if `name` is not one.
     // long: one arm for each builtin.
-    pub fn builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
+    pub fn run_builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let first = args.first().map(Str::as_str);
         let mut code = 0;
         match name {
@@ -41,12 +41,12 @@ impl Process {
             }
             "return" => {
                 let before = self.shell.code;
-                self.unwind(|work| matches!(work, Work::Leave(..)), kernel);
+                self.unwind(|work| matches!(work, Work::Return(..)), kernel);
                 code = first.map_or(before, |code| code.parse().unwrap_or(2)) & 0xff;
             }
             "break" | "continue" => {
                 let count = first.and_then(|count| count.parse().ok()).unwrap_or(1_u32);
-                self.jump(name == "break", count, kernel);
+                self.break_or_continue(name == "break", count, kernel);
             }
             "eval" => {
                 self.work.push(Work::source(args.join(" ").into()));
@@ -56,12 +56,12 @@ impl Process {
             "exec" => {
                 self.exit(0);
                 self.shell.traps = orrery_sim::Map::new();
-                self.program(args, kernel);
+                self.run_program(args, kernel);
                 return true;
             }
-            "command" | "builtin" => return self.by_name(args, kernel),
-            "type" => return self.by_name(&[&["-V".into()][..], args].concat(), kernel),
-            "cd" => code = self.change_folder(first, kernel),
+            "command" | "builtin" => return self.command_builtin(args, kernel),
+            "type" => return self.command_builtin(&[&["-V".into()][..], args].concat(), kernel),
+            "cd" => code = self.change_dir(first, kernel),
             "export" | "local" | "readonly" | "declare" | "typeset" => {
                 self.declare(name, args, kernel)
             }
@@ -79,11 +79,11 @@ impl Process {
                     None => code = 1,
                 }
             }
-            "read" => return self.read_words(args, kernel),
+            "read" => return self.start_read(args, kernel),
             "let" => {
                 let mut value = 0;
-                for sum in args {
-                    value = super::sum::evaluate(sum, &mut self.shell).unwrap_or(0);
+                for expression in args {
+                    value = super::arithmetic::evaluate(expression, &mut self.shell).unwrap_or(0);
                 }
                 code = i32::from(value == 0);
             }
@@ -91,16 +91,16 @@ impl Process {
             "unalias" => args.iter().for_each(|name| _ = self.shell.aliases.remove(name.as_str())),
             "trap" => self.trap(args),
             "kill" => code = self.kill(args, kernel),
-            "jobs" => self.tell_of_jobs(true, kernel),
+            "jobs" => self.report_jobs(true, kernel),
             "wait" => {
                 self.wait_for_jobs(args);
                 return true;
             }
             "fg" => {
-                self.bring_back(first, kernel);
+                self.fg(first, kernel);
                 return true;
             }
-            name if QUIET.contains(&name) && self.shell.dialect.is_bash() => {}
+            name if NO_OPS.contains(&name) && self.shell.dialect.is_bash() => {}
             _ => return false,
         }
         self.shell.code = code;
@@ -108,29 +108,29 @@ impl Process {
     }
 
     /// Implements `break` and `continue` across `count` loops.
-    fn jump(&mut self, ends: bool, count: u32, kernel: &mut Kernel<'_>) {
+    fn break_or_continue(&mut self, is_break: bool, count: u32, kernel: &mut Kernel<'_>) {
         for left in (0..count.clamp(1, 100)).rev() {
             if !self.unwind(is_loop, kernel) {
                 return;
             }
-            if ends || left > 0 {
+            if is_break || left > 0 {
                 self.work.pop();
-                self.steady = None;
+                self.steady_loop = None;
             }
         }
     }
 
     fn source_file(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let Some((name, more)) = args.split_first() else {
-            self.complain(kernel, "filename argument required");
+            self.print_error(kernel, "filename argument required");
             self.shell.code = 2;
             return true;
         };
-        let path = whole(&self.shell.here, name);
-        let text = match self.shell.read_given(name) {
+        let path = absolute_path(&self.shell.cwd, name);
+        let text = match self.shell.read_fd_file(name) {
             Some(text) => Some(text.clone()),
             None => match kernel.world.entry(&path).map(|entry| entry.kind) {
-                Ok(Kind::Text(text)) => Some(text),
+                Ok(FileKind::Text(text)) => Some(text),
                 _ => None,
             },
         };
@@ -140,17 +140,17 @@ impl Process {
                 Dialect::Dash => format!(".: cannot open {name}: No such file"),
                 _ => format!("{name}: No such file or directory"),
             };
-            self.complain(kernel, &text);
+            self.print_error(kernel, &text);
             self.shell.code = 1;
             return true;
         };
         let args = if more.is_empty() { self.shell.args.clone() } else { more.into() };
         let before = std::mem::replace(&mut self.shell.args, args);
-        self.work.push(Work::Leave(before, Vec::new()));
+        self.work.push(Work::Return(before, Vec::new()));
         self.shell.code = 0;
         // In an interactive shell, syntax errors name both the shell and the file.
         let file = match self.shell.dialect {
-            Dialect::Typed => format!("{}: {name}", self.shell.name).into(),
+            Dialect::Interactive => format!("{}: {name}", self.shell.name).into(),
             _ => name.clone(),
         };
         self.work.push(Work::Source(text, (0, 1), Some(file)));
@@ -158,35 +158,35 @@ impl Process {
     }
 
     /// Implements `command [-v] NAME`: runs a command, bypassing functions, or describes it.
-    fn by_name(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
+    fn command_builtin(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let flag = args.first().map_or("", Str::as_str);
         if !matches!(flag, "-v" | "-V") {
             match args.split_first() {
-                Some((name, rest)) if self.builtin(name, rest, kernel) => {}
-                Some(_) => self.program(args, kernel),
+                Some((name, rest)) if self.run_builtin(name, rest, kernel) => {}
+                Some(_) => self.run_program(args, kernel),
                 None => self.shell.code = 0,
             }
             return true;
         }
         self.shell.code = 0;
         for name in &args[1..] {
-            const OWN: [&str; 7] = ["cd", "echo", "test", "[", "export", "read", "set"];
+            const BUILTINS: [&str; 7] = ["cd", "echo", "test", "[", "export", "read", "set"];
             // `command -v` prints `short`; `type` prints `long`.
             let (short, long) = match self.shell.aliases.get(name) {
                 Some(text) => (format!("alias {name}='{text}'"), format!("is aliased to `{text}'")),
                 None if self.shell.functions.contains_key(name) => {
                     (name.to_string(), "is a function".to_owned())
                 }
-                None if OWN.contains(&name.as_str()) => {
+                None if BUILTINS.contains(&name.as_str()) => {
                     (name.to_string(), "is a shell builtin".to_owned())
                 }
-                None if kernel.world.has(name) => {
+                None if kernel.world.has_program(name) => {
                     (format!("/usr/bin/{name}"), format!("is /usr/bin/{name}"))
                 }
                 None => {
                     self.shell.code = if self.shell.dialect.is_bash() { 1 } else { 127 };
                     if flag == "-V" {
-                        self.complain(kernel, &format!("type: {name}: not found"));
+                        self.print_error(kernel, &format!("type: {name}: not found"));
                     }
                     continue;
                 }
@@ -197,34 +197,34 @@ impl Process {
         true
     }
 
-    fn change_folder(&mut self, to: Option<&str>, kernel: &mut Kernel<'_>) -> i32 {
-        let back = self.shell.get("OLDPWD");
+    fn change_dir(&mut self, to: Option<&str>, kernel: &mut Kernel<'_>) -> i32 {
+        let previous = self.shell.get("OLDPWD");
         let home = self.shell.get("HOME");
         let name = match to {
             None | Some("~") => home.as_str(),
-            Some("-") if back.is_empty() => {
-                self.complain(kernel, "cd: OLDPWD not set");
+            Some("-") if previous.is_empty() => {
+                self.print_error(kernel, "cd: OLDPWD not set");
                 return 1;
             }
-            Some("-") => back.as_str(),
+            Some("-") => previous.as_str(),
             Some(name) => name,
         };
-        let path = whole(&self.shell.here, name);
+        let path = absolute_path(&self.shell.cwd, name);
         let found = kernel.world.entry(&path);
-        if !found.as_ref().is_ok_and(|entry| entry.is_folder()) {
-            let why = match found {
+        if !found.as_ref().is_ok_and(|entry| entry.is_dir()) {
+            let reason = match found {
                 Ok(_) => "Not a directory",
-                Err(fault) => fault.text(),
+                Err(error) => error.message(),
             };
             let text = match self.shell.dialect {
-                Dialect::Ash => format!("cd: can't cd to {name}: {why}"),
+                Dialect::Ash => format!("cd: can't cd to {name}: {reason}"),
                 Dialect::Dash => format!("cd: can't cd to {name}"),
-                _ => format!("cd: {name}: {why}"),
+                _ => format!("cd: {name}: {reason}"),
             };
-            self.complain(kernel, &text);
+            self.print_error(kernel, &text);
             return if self.shell.dialect.is_bash() { 1 } else { 2 };
         }
-        let before = std::mem::replace(&mut self.shell.here, path.as_str().into());
+        let before = std::mem::replace(&mut self.shell.cwd, path.as_str().into());
         self.shell.set("OLDPWD", &before);
         self.shell.set("PWD", &path);
         if to == Some("-") {
@@ -233,27 +233,30 @@ impl Process {
         0
     }
 
-    fn declare(&mut self, how: &str, args: &[Str], kernel: &mut Kernel<'_>) {
+    fn declare(&mut self, keyword: &str, args: &[Str], kernel: &mut Kernel<'_>) {
         let names: Vec<&Str> = args.iter().filter(|arg| !arg.starts_with('-')).collect();
         if names.is_empty() {
             let line = |(name, value): (&Str, &Str)| format!("export {name}='{value}'\n");
             let text: String = self.shell.exported().map(line).collect();
             return self.print(kernel, Stream::Out, &text);
         }
-        for word in names {
-            let (name, value) =
-                sets(word).map_or((word.as_str(), None), |(name, it)| (name, Some(it)));
+        for operand in names {
+            let (name, value) = split_assignment(operand)
+                .map_or((operand.as_str(), None), |(name, it)| (name, Some(it)));
             if !is_name(name) {
-                self.complain(kernel, &format!("{how}: `{word}': not a valid identifier"));
+                self.print_error(
+                    kernel,
+                    &format!("{keyword}: `{operand}': not a valid identifier"),
+                );
                 continue;
             }
-            if how == "local" {
+            if keyword == "local" {
                 let before = self.shell.vars.get(name).cloned();
-                let place = self.work.iter_mut().rev().find_map(|work| match work {
-                    Work::Leave(_, vars) => Some(vars),
+                let saved = self.work.iter_mut().rev().find_map(|work| match work {
+                    Work::Return(_, vars) => Some(vars),
                     _ => None,
                 });
-                if let Some(vars) = place {
+                if let Some(vars) = saved {
                     vars.push((name.into(), before));
                 }
             }
@@ -264,7 +267,9 @@ impl Process {
                 }
                 None => {}
             }
-            if how == "export" || args.iter().any(|arg| arg.starts_with('-') && arg.contains('x')) {
+            if keyword == "export"
+                || args.iter().any(|arg| arg.starts_with('-') && arg.contains('x'))
+            {
                 self.shell.export(name);
             }
         }
@@ -285,16 +290,16 @@ impl Process {
                 return;
             }
             for letter in arg[1..].chars() {
-                let flags = &mut self.shell.flags;
+                let flags = &mut self.shell.options;
                 match letter {
-                    'e' => flags.ends_on_failure = is_on,
-                    'u' => flags.needs_set = is_on,
-                    'x' => flags.shows = is_on,
+                    'e' => flags.errexit = is_on,
+                    'u' => flags.nounset = is_on,
+                    'x' => flags.xtrace = is_on,
                     'o' => match rest.next().map_or("", Str::as_str) {
-                        "pipefail" => flags.pipes_fail = is_on,
-                        "errexit" => flags.ends_on_failure = is_on,
-                        "nounset" => flags.needs_set = is_on,
-                        "xtrace" => flags.shows = is_on,
+                        "pipefail" => flags.pipefail = is_on,
+                        "errexit" => flags.errexit = is_on,
+                        "nounset" => flags.nounset = is_on,
+                        "xtrace" => flags.xtrace = is_on,
                         _ => {}
                     },
                     _ => {}
@@ -303,7 +308,7 @@ impl Process {
         }
     }
 
-    fn read_words(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
+    fn start_read(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let mut names = Vec::new();
         let mut rest = args.iter();
         while let Some(arg) = rest.next() {
@@ -317,7 +322,7 @@ impl Process {
                 _ => names.push(arg.clone()),
             }
         }
-        self.job = Some(Job::Reads(names.into()));
+        self.task = Some(Task::ReadVars(names.into()));
         true
     }
 
@@ -328,15 +333,15 @@ impl Process {
             let line = |(name, value): (&Str, &Str)| format!("alias {name}='{value}'\n");
             text = self.shell.aliases.iter().map(line).collect();
         }
-        for word in args {
-            match word.split_once('=') {
+        for arg in args {
+            match arg.split_once('=') {
                 Some((name, value)) => {
                     self.shell.aliases.insert(name.into(), value.into());
                 }
-                None => match self.shell.aliases.get(word.as_str()) {
-                    Some(value) => text += &format!("alias {word}='{value}'\n"),
+                None => match self.shell.aliases.get(arg.as_str()) {
+                    Some(value) => text += &format!("alias {arg}='{value}'\n"),
                     None => {
-                        self.complain(kernel, &format!("alias: {word}: not found"));
+                        self.print_error(kernel, &format!("alias: {arg}: not found"));
                         code = 1;
                     }
                 },
@@ -364,36 +369,36 @@ impl Process {
         }
     }
 
-    /// Implements `read`: reads a line of stdin into variables.
-    pub fn read(&mut self, names: Arc<[Str]>, kernel: &mut Kernel<'_>) -> Flow {
+    /// Implements `read_vars`: reads a line of stdin into variables.
+    pub fn read_vars(&mut self, names: Arc<[Str]>, kernel: &mut Kernel<'_>) -> Flow {
         let Some(id) = self.io.input else {
             self.finish(1);
-            return Flow::Goes;
+            return Flow::Continue;
         };
         match kernel.pipes.take_line(id) {
             Some(line) => {
-                let is_whole = line.ends_with('\n');
-                self.set_line(line.trim_end_matches('\n'), &names);
-                self.finish(i32::from(!is_whole));
+                let is_terminated = line.ends_with('\n');
+                self.assign_fields(line.trim_end_matches('\n'), &names);
+                self.finish(i32::from(!is_terminated));
             }
             None if kernel.pipes.is_closed(id) => {
-                kernel.pipes.pass_end(Some(id));
-                self.set_line("", &names);
+                kernel.pipes.consume_eof(Some(id));
+                self.assign_fields("", &names);
                 self.finish(1);
             }
             None => {
-                self.job = Some(Job::Reads(names));
-                return Flow::Waits;
+                self.task = Some(Task::ReadVars(names));
+                return Flow::Blocked;
             }
         }
-        Flow::Goes
+        Flow::Continue
     }
 
     /// Splits a line at `IFS` and assigns the fields; the last variable gets the remainder.
-    fn set_line(&mut self, line: &str, names: &[Str]) {
-        let borders = self.shell.vars.get("IFS").map_or(" \t", |var| var.text.as_str()).to_owned();
-        let is_border = |c: char| borders.contains(c);
-        let mut rest = line.trim_matches(|c| is_border(c) && c.is_whitespace());
+    fn assign_fields(&mut self, line: &str, names: &[Str]) {
+        let ifs = self.shell.vars.get("IFS").map_or(" \t", |var| var.text.as_str()).to_owned();
+        let is_separator = |c: char| ifs.contains(c);
+        let mut rest = line.trim_matches(|c| is_separator(c) && c.is_whitespace());
         let reply = [Str::new_static("REPLY")];
         let names = if names.is_empty() { &reply[..] } else { names };
         for (at, name) in names.iter().enumerate() {
@@ -401,18 +406,18 @@ impl Process {
                 self.shell.set(name, rest);
                 return;
             }
-            let (word, behind) = rest.split_once(is_border).unwrap_or((rest, ""));
-            self.shell.set(name, word);
-            rest = behind.trim_start_matches(|c| is_border(c) && c.is_whitespace());
+            let (field, after) = rest.split_once(is_separator).unwrap_or((rest, ""));
+            self.shell.set(name, field);
+            rest = after.trim_start_matches(|c| is_separator(c) && c.is_whitespace());
         }
     }
 }
 
 /// Returns the builtin names offered for interactive use, excluding those of standard utilities.
 pub fn names() -> impl Iterator<Item = &'static str> {
-    const TYPED: [&str; 16] = [
+    const NAMES: [&str; 16] = [
         "alias", "cd", "command", "eval", "exit", "export", "jobs", "kill", "read", "set",
         "source", "trap", "type", "unalias", "unset", "wait",
     ];
-    TYPED.into_iter().filter(|name| find_tool(name).is_none())
+    NAMES.into_iter().filter(|name| find_tool(name).is_none())
 }

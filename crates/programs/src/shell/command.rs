@@ -4,96 +4,98 @@
 
 use std::sync::Arc;
 
-use super::expand::{Expander, Pause, Ready, Target};
+use super::ast::{Dialect, Node, Script};
+use super::expand::{ExpandError, ExpandedCommand, Expander, RedirectTarget};
 use super::lex::is_name;
 use super::state::{Shell, Var};
-use super::tree::{Dialect, Node, Script};
 use super::work::Work;
-use crate::files::{Fault, Kind, whole};
+use crate::files::{FileKind, FsError, absolute_path};
 use crate::glob;
 use crate::machine::Sink;
-use crate::process::{Job, Kernel, Process};
-use crate::tools::{find_tool, words_of};
-use crate::{Flavour, Start, Stream, World};
+use crate::process::{Kernel, Process, Task};
+use crate::tools::{find_tool, split_args};
+use crate::{Flavour, ProgramState, Stream, World};
 use orrery_api::Str;
 use orrery_sim::Duration;
 
 /// Utilities that are built into the shell, so they work even when not installed.
-const OWN: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
+const BUILTIN_TOOLS: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
 /// Directories that contain the installed programs.
-const FOLDERS: [&str; 6] =
+const BIN_DIRS: [&str; 6] =
     ["/bin", "/sbin", "/usr/bin", "/usr/local/bin", "/usr/local/sbin", "/usr/sbin"];
 
 /// The result of expanding the words of a node.
-pub enum Reply {
-    Command(Ready),
+pub enum Expansion {
+    Command(ExpandedCommand),
     /// The values of a `for` loop.
     Values(Arc<[Str]>),
     /// The script to run, if any, and its redirections.
-    Body(Option<Script>, Vec<Target>),
-    Sum(i64),
+    Body(Option<Script>, Vec<RedirectTarget>),
+    Arithmetic(i64),
 }
 
 impl Process {
     /// Expands the words of a node. `results` holds the output of the command substitutions run so
     /// far.
-    pub fn ready(
+    pub fn expand_node(
         &mut self,
         script: &Script,
         results: &[Str],
         world: &dyn World,
-    ) -> Result<Reply, Pause> {
+    ) -> Result<Expansion, ExpandError> {
         let mut expander = Expander { shell: &mut self.shell, files: world, results, used: 0 };
         match &**script {
             Node::Simple(words, redirects, _) => {
-                expander.simple(words, redirects).map(Reply::Command)
+                expander.simple(words, redirects).map(Expansion::Command)
             }
             Node::For(_, Some(words), _) => {
-                expander.words(words).map(|words| Reply::Values(words.into()))
+                expander.words(words).map(|words| Expansion::Values(words.into()))
             }
-            Node::For(..) => Ok(Reply::Values(expander.shell.args.clone())),
+            Node::For(..) => Ok(Expansion::Values(expander.shell.args.clone())),
             Node::Redirected(inner, redirects) => {
-                Ok(Reply::Body(Some(inner.clone()), expander.targets(redirects)?))
+                Ok(Expansion::Body(Some(inner.clone()), expander.targets(redirects)?))
             }
-            Node::Sum(sum) => expander.sum(sum).map(Reply::Sum),
+            Node::Arithmetic(value) => expander.arithmetic(value).map(Expansion::Arithmetic),
             Node::Case(word, arms) => {
-                let text = expander.one(word)?;
+                let text = expander.expand_single(word)?;
                 for (patterns, body) in arms {
                     for pattern in patterns {
                         if glob::matches_text(&expander.pattern(pattern)?, &text) {
-                            return Ok(Reply::Body(Some(body.clone()), Vec::new()));
+                            return Ok(Expansion::Body(Some(body.clone()), Vec::new()));
                         }
                     }
                 }
-                Ok(Reply::Body(None, Vec::new()))
+                Ok(Expansion::Body(None, Vec::new()))
             }
-            _ => Ok(Reply::Body(None, Vec::new())),
+            _ => Ok(Expansion::Body(None, Vec::new())),
         }
     }
 
     /// Starts executing an expanded node. `before` is the shell state before expansion, and
     /// `has_substituted` is whether a command substitution ran.
-    pub fn go(
+    pub fn execute(
         &mut self,
         script: &Script,
-        reply: Reply,
-        (before, has_caught): (&Shell, bool),
+        expansion: Expansion,
+        (before, has_substituted): (&Shell, bool),
         kernel: &mut Kernel<'_>,
     ) {
-        match reply {
-            Reply::Command(ready) => self.command(ready, before, has_caught, kernel),
-            Reply::Values(words) => {
-                self.shell.code = 0;
-                self.work.push(Work::Each(script.clone(), words, 0));
+        match expansion {
+            Expansion::Command(expanded) => {
+                self.run_simple(expanded, before, has_substituted, kernel)
             }
-            Reply::Sum(sum) => self.shell.code = i32::from(sum == 0),
-            Reply::Body(body, targets) => {
+            Expansion::Values(values) => {
+                self.shell.code = 0;
+                self.work.push(Work::ForEach(script.clone(), values, 0));
+            }
+            Expansion::Arithmetic(value) => self.shell.code = i32::from(value == 0),
+            Expansion::Body(body, targets) => {
                 let io = self.io.clone();
                 if !self.redirect(&targets, kernel) {
                     return;
                 }
                 if !targets.is_empty() {
-                    self.work.push(Work::Give(io));
+                    self.work.push(Work::RestoreIo(io));
                 }
                 match body {
                     Some(body) => self.begin(&body, kernel),
@@ -103,60 +105,72 @@ impl Process {
         }
     }
 
-    fn command(&mut self, ready: Ready, before: &Shell, has_caught: bool, kernel: &mut Kernel<'_>) {
-        let Ready { assigned, words, targets } = ready;
-        if self.shell.flags.shows {
-            let sets = assigned.iter().map(|(name, var)| format!("{name}={} ", var.text));
-            let line = format!("+ {}{}\n", sets.collect::<String>(), words.join(" "));
+    fn run_simple(
+        &mut self,
+        expanded: ExpandedCommand,
+        before: &Shell,
+        has_substituted: bool,
+        kernel: &mut Kernel<'_>,
+    ) {
+        let ExpandedCommand { assignments: assigned, argv, targets } = expanded;
+        if self.shell.options.xtrace {
+            let assignments = assigned.iter().map(|(name, var)| format!("{name}={} ", var.text));
+            let line = format!("+ {}{}\n", assignments.collect::<String>(), argv.join(" "));
             self.print(kernel, Stream::Err, &line);
         }
         let io = self.io.clone();
         if !self.redirect(&targets, kernel) {
             return;
         }
-        let is_lasting = matches!(&words[..], [name] if name == "exec");
-        if self.shell.flags.ends_on_failure && !self.work.iter().any(Work::is_test) {
-            self.work.push(Work::Check);
+        let is_bare_exec = matches!(&argv[..], [name] if name == "exec");
+        if self.shell.options.errexit && !self.work.iter().any(Work::is_test) {
+            self.work.push(Work::CheckErrexit);
         }
-        if !targets.is_empty() && !is_lasting {
-            self.work.push(Work::Give(io));
+        if !targets.is_empty() && !is_bare_exec {
+            self.work.push(Work::RestoreIo(io));
         }
-        if words.is_empty() || is_lasting {
-            self.shell.code = if has_caught { self.shell.code } else { 0 };
+        if argv.is_empty() || is_bare_exec {
+            self.shell.code = if has_substituted { self.shell.code } else { 0 };
             return;
         }
         if !assigned.is_empty() {
             let old = |(name, _): &(Str, Var)| (name.clone(), before.vars.get(name).cloned());
-            self.work.push(Work::Restore(assigned.iter().map(old).collect()));
+            self.work.push(Work::RestoreVars(assigned.iter().map(old).collect()));
             assigned.iter().for_each(|(name, _)| self.shell.export(name));
         }
-        self.run_words(&words, kernel);
+        self.run_argv(&argv, kernel);
     }
 
     /// Applies redirections. Prints an error and returns `false` if one fails.
-    fn redirect(&mut self, targets: &[Target], kernel: &mut Kernel<'_>) -> bool {
+    fn redirect(&mut self, targets: &[RedirectTarget], kernel: &mut Kernel<'_>) -> bool {
         let mut io = self.io.clone();
         for target in targets {
             let done = match target {
-                Target::Same(stream, other) => {
+                RedirectTarget::Duplicate(stream, other) => {
                     let sink = if *other == 2 { io.err.clone() } else { io.out.clone() };
                     *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
                     Ok(())
                 }
-                Target::To(stream, path, adds) => self.sink(path, *adds, kernel).map(|sink| {
-                    *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
-                }),
-                Target::Both(path, adds) => self.sink(path, *adds, kernel).map(|sink| {
-                    (io.out, io.err) = (sink.clone(), sink);
-                }),
-                Target::Text(text) => {
-                    io.input = Some(kernel.pipes.of(text.clone(), self.id));
+                RedirectTarget::To(stream, path, append) => {
+                    self.open_output(path, *append, kernel).map(|sink| {
+                        *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
+                    })
+                }
+                RedirectTarget::Both(path, append) => {
+                    self.open_output(path, *append, kernel).map(|sink| {
+                        (io.out, io.err) = (sink.clone(), sink);
+                    })
+                }
+                RedirectTarget::Text(text) => {
+                    io.input = Some(kernel.pipes.open_with_text(text.clone(), self.id));
                     Ok(())
                 }
-                Target::From(path) => self.source(path, kernel).map(|source| io.input = source),
+                RedirectTarget::From(path) => {
+                    self.open_input(path, kernel).map(|source| io.input = source)
+                }
             };
-            if let Err(why) = done {
-                self.complain(kernel, &why);
+            if let Err(message) = done {
+                self.print_error(kernel, &message);
                 self.shell.code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
                 return false;
             }
@@ -165,207 +179,229 @@ impl Process {
         true
     }
 
-    fn sink(&self, name: &str, adds: bool, kernel: &mut Kernel<'_>) -> Result<Sink, String> {
+    fn open_output(
+        &self,
+        name: &str,
+        append: bool,
+        kernel: &mut Kernel<'_>,
+    ) -> Result<Sink, String> {
         match name {
-            "/dev/null" => return Ok(Sink::Nothing),
+            "/dev/null" => return Ok(Sink::Null),
             "/dev/stdout" | "/proc/1/fd/1" | "/proc/self/fd/1" | "/dev/tty" => {
                 return Ok(Sink::Out);
             }
             "/dev/stderr" | "/proc/1/fd/2" | "/proc/self/fd/2" => return Ok(Sink::Err),
             _ => {}
         }
-        let path = whole(&self.shell.here, name);
+        let path = absolute_path(&self.shell.cwd, name);
         let before = kernel.world.entry(&path);
-        let made = match &before {
-            Ok(entry) if entry.is_folder() => Err(Fault::IsFolder),
-            Ok(entry) if adds => kernel.world.write(&path, entry.kind.clone()),
-            _ => kernel.world.write(&path, Kind::Text(Str::default())),
+        let created = match &before {
+            Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
+            Ok(entry) if append => kernel.world.write(&path, entry.kind.clone()),
+            _ => kernel.world.write(&path, FileKind::Text(Str::default())),
         };
-        made.map_err(|fault| match (self.shell.dialect, fault) {
-            (Dialect::Ash, Fault::Missing) => format!("can't create {name}: nonexistent directory"),
-            (Dialect::Ash, fault) => format!("can't create {name}: {}", fault.text()),
-            (Dialect::Dash, Fault::Missing) => {
+        created.map_err(|error| match (self.shell.dialect, error) {
+            (Dialect::Ash, FsError::NotFound) => {
+                format!("can't create {name}: nonexistent directory")
+            }
+            (Dialect::Ash, error) => format!("can't create {name}: {}", error.message()),
+            (Dialect::Dash, FsError::NotFound) => {
                 format!("cannot create {name}: Directory nonexistent")
             }
-            (Dialect::Dash, fault) => format!("cannot create {name}: {}", fault.text()),
-            (_, fault) => format!("{name}: {}", fault.text()),
+            (Dialect::Dash, error) => format!("cannot create {name}: {}", error.message()),
+            (_, error) => format!("{name}: {}", error.message()),
         })?;
         Ok(Sink::File(path.into()))
     }
 
-    fn source(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
+    fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
         if name == "/dev/null" {
             return Ok(None);
         }
         if matches!(name, "/dev/stdin" | "/dev/tty") {
             return Ok(self.io.input);
         }
-        let path = whole(&self.shell.here, name);
-        let text = match self.shell.read_given(name) {
+        let path = absolute_path(&self.shell.cwd, name);
+        let text = match self.shell.read_fd_file(name) {
             Some(text) => Ok(text.clone()),
             None => match kernel.world.entry(&path).map(|entry| entry.kind) {
-                Ok(Kind::Text(text)) => Ok(text),
-                Ok(Kind::Folder) => Err(Fault::IsFolder),
+                Ok(FileKind::Text(text)) => Ok(text),
+                Ok(FileKind::Dir) => Err(FsError::IsDir),
                 Ok(_) => Ok(Str::default()),
-                Err(fault) => Err(fault),
+                Err(error) => Err(error),
             },
         };
-        let text = text.map_err(|fault| match (self.shell.dialect, fault) {
-            (Dialect::Ash, Fault::Missing) => format!("can't open {name}: no such file"),
-            (Dialect::Ash, fault) => format!("can't open {name}: {}", fault.text()),
-            (Dialect::Dash, Fault::Missing) => format!("cannot open {name}: No such file"),
-            (Dialect::Dash, fault) => format!("cannot open {name}: {}", fault.text()),
-            (_, fault) => format!("{name}: {}", fault.text()),
+        let text = text.map_err(|error| match (self.shell.dialect, error) {
+            (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file"),
+            (Dialect::Ash, error) => format!("can't open {name}: {}", error.message()),
+            (Dialect::Dash, FsError::NotFound) => format!("cannot open {name}: No such file"),
+            (Dialect::Dash, error) => format!("cannot open {name}: {}", error.message()),
+            (_, error) => format!("{name}: {}", error.message()),
         })?;
-        Ok(Some(kernel.pipes.of(text.to_string(), self.id)))
+        Ok(Some(kernel.pipes.open_with_text(text.to_string(), self.id)))
     }
 
     /// Runs `argv`: expands aliases, then tries functions, builtins and programs.
-    pub fn run_words(&mut self, words: &[Str], kernel: &mut Kernel<'_>) {
+    pub fn run_argv(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
         /// Maximum number of successive alias expansions.
         const ALIASES_MAX: usize = 8;
-        let mut words = words.to_vec();
+        let mut argv = argv.to_vec();
         for _ in 0..ALIASES_MAX {
-            let meant = words.first().and_then(|name| self.shell.aliases.get(name)).map(words_of);
-            let Some(meant) = meant.filter(|it| it.first() != words.first()) else { break };
-            words.splice(..1, meant);
+            let replacement =
+                argv.first().and_then(|name| self.shell.aliases.get(name)).map(split_args);
+            let Some(replacement) = replacement.filter(|it| it.first() != argv.first()) else {
+                break;
+            };
+            argv.splice(..1, replacement);
         }
-        let words = &words[..];
-        let Some((name, args)) = words.split_first() else { return };
+        let argv = &argv[..];
+        let Some((name, args)) = argv.split_first() else { return };
         if let Some(body) = self.shell.functions.get(name).cloned() {
             let before = std::mem::replace(&mut self.shell.args, args.into());
-            self.work.push(Work::Leave(before, Vec::new()));
+            self.work.push(Work::Return(before, Vec::new()));
             return self.begin(&body, kernel);
         }
-        if !self.builtin(name, args, kernel) {
-            self.program(words, kernel);
+        if !self.run_builtin(name, args, kernel) {
+            self.run_program(argv, kernel);
         }
     }
 
     /// Runs an installed program or an executable script.
-    pub fn program(&mut self, words: &[Str], kernel: &mut Kernel<'_>) {
-        let name = &words[0];
-        let short = name.rsplit('/').next().unwrap_or_default().to_owned();
+    pub fn run_program(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
+        let name = &argv[0];
+        let basename = name.rsplit('/').next().unwrap_or_default().to_owned();
         let is_path = name.contains('/');
-        let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
-        let is_there = OWN.contains(&short.as_str()) && !is_path
-            || kernel.world.has(&short) && (!is_path || FOLDERS.contains(&folder));
-        if is_path && !is_there && self.run_file(words, kernel) {
+        let dir = name.rsplit_once('/').map_or("", |(dir, _)| dir);
+        let is_installed = BUILTIN_TOOLS.contains(&basename.as_str()) && !is_path
+            || kernel.world.has_program(&basename) && (!is_path || BIN_DIRS.contains(&dir));
+        if is_path && !is_installed && self.run_file(argv, kernel) {
             return;
         }
-        if is_there {
-            let has_busybox = kernel.world.place().flavour == Flavour::Busybox;
-            if let Some(dialect) = Dialect::of(&short, has_busybox) {
-                return self.inner_shell(dialect, words, kernel);
+        if is_installed {
+            let has_busybox = kernel.world.process_env().flavour == Flavour::Busybox;
+            if let Some(dialect) = Dialect::of(&basename, has_busybox) {
+                return self.run_nested_shell(dialect, argv, kernel);
             }
-            if self.takes_time(&short, &words[1..], kernel) {
+            if self.run_blocking(&basename, &argv[1..], kernel) {
                 return;
             }
             // `getent hosts` needs name resolution, which the world implements.
-            let asks = short == "getent" && words.get(1).is_some_and(|it| it.contains("hosts"))
-                || kernel.world.has_own(&short);
-            if find_tool(&short).is_some() && !asks || short == "[[" {
-                self.job = Some(Job::Tool(words.into(), None, 0));
+            let is_overridden = basename == "getent"
+                && argv.get(1).is_some_and(|it| it.contains("hosts"))
+                || kernel.world.overrides_program(&basename);
+            if find_tool(&basename).is_some() && !is_overridden || basename == "[[" {
+                self.task = Some(Task::Tool(argv.into(), None, 0));
                 return;
             }
         }
-        self.start(words, None, kernel);
+        self.state(argv, None, kernel);
     }
 
     /// Starts a program that the world implements.
-    pub fn start(&mut self, words: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
-        let mut start = kernel.world.start(self.id, words, input, &self.shell);
-        if start == Start::Reads && self.io.input.is_some_and(|id| kernel.pipes.is_typed(id)) {
-            start = kernel.world.start_typed(self.id, words, &self.shell);
+    pub fn state(&mut self, argv: &[Str], input: Option<&str>, kernel: &mut Kernel<'_>) {
+        let mut start = kernel.world.start(self.id, argv, input, &self.shell);
+        if start == ProgramState::NeedsStdin
+            && self.io.input.is_some_and(|id| kernel.pipes.is_interactive(id))
+        {
+            start = kernel.world.start_interactive(self.id, argv, &self.shell);
         }
         match start {
-            Start::Reads => self.job = Some(Job::Gathers(words.into(), String::new())),
-            Start::Missing => {
+            ProgramState::NeedsStdin => {
+                self.task = Some(Task::BufferStdin(argv.into(), String::new()))
+            }
+            ProgramState::NotFound => {
                 let text = match self.shell.dialect {
-                    Dialect::Typed | Dialect::Bash if words[0].contains('/') => {
-                        format!("{}: No such file or directory", words[0])
+                    Dialect::Interactive | Dialect::Bash if argv[0].contains('/') => {
+                        format!("{}: No such file or directory", argv[0])
                     }
-                    Dialect::Typed | Dialect::Bash => format!("{}: command not found", words[0]),
-                    _ => format!("{}: not found", words[0]),
+                    Dialect::Interactive | Dialect::Bash => {
+                        format!("{}: command not found", argv[0])
+                    }
+                    _ => format!("{}: not found", argv[0]),
                 };
-                self.complain(kernel, &text);
+                self.print_error(kernel, &text);
                 self.shell.code = 127;
             }
-            start => self.follow_up(start, kernel),
+            start => self.apply_program_state(start, kernel),
         }
     }
 
     /// Sends the next line of stdin to a program that has prompted for one.
-    pub fn answer(&mut self, kernel: &mut Kernel<'_>) {
+    pub fn send_next_line(&mut self, kernel: &mut Kernel<'_>) {
         let line = self.io.input.and_then(|id| kernel.pipes.take_line(id));
-        kernel.pipes.pass_end(self.io.input.filter(|_| line.is_none()));
-        let start = kernel.world.answer(self.id, line.as_deref());
-        self.follow_up(start, kernel);
+        kernel.pipes.consume_eof(self.io.input.filter(|_| line.is_none()));
+        let state = kernel.world.send_line(self.id, line.as_deref());
+        self.apply_program_state(state, kernel);
     }
 
     /// Applies the program state that the world returned.
-    fn follow_up(&mut self, start: Start, kernel: &mut Kernel<'_>) {
+    fn apply_program_state(&mut self, state: ProgramState, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
-        match start {
-            Start::Missing | Start::Reads => self.shell.code = 1,
-            Start::Asks(said) => {
-                for (stream, text) in said {
+        match state {
+            ProgramState::NotFound | ProgramState::NeedsStdin => self.shell.code = 1,
+            ProgramState::Prompt(output) => {
+                for (stream, text) in output {
                     self.print(kernel, stream, &text);
                 }
-                self.job = Some(Job::Asks);
+                self.task = Some(Task::ProgramInput);
             }
-            Start::Done { said, code } => {
-                for (stream, text) in said {
+            ProgramState::Exited { output, code } => {
+                for (stream, text) in output {
                     self.print(kernel, stream, &text);
                 }
                 self.shell.code = code;
             }
-            Start::Runs { end: Some((after, code)), .. } => {
-                self.job = Some(Job::Until(now + after, code));
+            ProgramState::Running { end: Some((after, code)), .. } => {
+                self.task = Some(Task::SleepUntil(now + after, code));
             }
-            Start::Runs { end: None, on_term } => self.job = Some(Job::Forever(on_term)),
-            Start::Starves => self.job = Some(Job::Starves(now + Duration::from_millis(100))),
-            Start::Outside => self.job = Some(Job::Outside),
+            ProgramState::Running { end: None, on_term } => {
+                self.task = Some(Task::Forever(on_term))
+            }
+            ProgramState::OutOfMemory => {
+                self.task = Some(Task::OomKill(now + Duration::from_millis(100)))
+            }
+            ProgramState::External => self.task = Some(Task::External),
         }
     }
 
     /// Runs a script file. Returns `false` if the file does not exist.
-    fn run_file(&mut self, words: &[Str], kernel: &mut Kernel<'_>) -> bool {
-        let path = whole(&self.shell.here, &words[0]);
+    fn run_file(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) -> bool {
+        let path = absolute_path(&self.shell.cwd, &argv[0]);
         let Ok(entry) = kernel.world.entry(&path) else { return false };
-        let Kind::Text(text) = &entry.kind else {
-            self.complain(kernel, &format!("{}: Permission denied", words[0]));
+        let FileKind::Text(text) = &entry.kind else {
+            self.print_error(kernel, &format!("{}: Permission denied", argv[0]));
             self.shell.code = 126;
             return true;
         };
         if entry.mode & 0o111 == 0 {
-            self.complain(kernel, &format!("{}: Permission denied", words[0]));
+            self.print_error(kernel, &format!("{}: Permission denied", argv[0]));
             self.shell.code = 126;
             return true;
         }
         // The shebang line names the interpreter.
-        let reader = text.strip_prefix("#!").and_then(|text| text.lines().next()).map(words_of);
-        let reader = reader.filter(|words| !words.is_empty()).unwrap_or_else(|| {
+        let interpreter =
+            text.strip_prefix("#!").and_then(|text| text.lines().next()).map(split_args);
+        let interpreter = interpreter.filter(|argv| !argv.is_empty()).unwrap_or_else(|| {
             vec![Str::new_static(if self.shell.dialect.is_bash() { "bash" } else { "sh" })]
         });
-        self.program(&[&reader[..], words].concat(), kernel);
+        self.run_program(&[&interpreter[..], argv].concat(), kernel);
         true
     }
 
     /// Runs a nested shell: `sh [-c SCRIPT] [FILE] [ARGUMENT]...`.
-    fn inner_shell(&mut self, dialect: Dialect, words: &[Str], kernel: &mut Kernel<'_>) {
+    fn run_nested_shell(&mut self, dialect: Dialect, argv: &[Str], kernel: &mut Kernel<'_>) {
         let exported = self.shell.vars.iter().filter(|(_, var)| var.is_exported);
         let mut shell = Shell {
             dialect,
-            name: words[0].rsplit('/').next().unwrap_or_default().into(),
+            name: argv[0].rsplit('/').next().unwrap_or_default().into(),
             vars: exported.map(|(name, var)| (name.clone(), var.clone())).collect(),
-            here: self.shell.here.clone(),
+            cwd: self.shell.cwd.clone(),
             line: 1,
             id: self.id,
             ..Shell::default()
         };
-        let mut args = words[1..].iter();
-        let (mut takes_text, mut rest) = (false, Vec::new());
+        let mut args = argv[1..].iter();
+        let (mut has_c_flag, mut rest) = (false, Vec::new());
         while let Some(arg) = args.next() {
             let flags = arg.strip_prefix('-').filter(|flags| !flags.starts_with('-'));
             let Some(flags) = flags.filter(|flags| !flags.is_empty()) else {
@@ -375,25 +411,26 @@ impl Process {
                 }
                 continue;
             };
-            takes_text |= flags.contains('c');
-            shell.flags.ends_on_failure |= flags.contains('e');
-            shell.flags.needs_set |= flags.contains('u');
-            shell.flags.shows |= flags.contains('x');
+            has_c_flag |= flags.contains('c');
+            shell.options.errexit |= flags.contains('e');
+            shell.options.nounset |= flags.contains('u');
+            shell.options.xtrace |= flags.contains('x');
             if flags.ends_with('o') {
-                shell.flags.pipes_fail |= args.next().is_some_and(|name| name == "pipefail");
+                shell.options.pipefail |= args.next().is_some_and(|name| name == "pipefail");
             }
         }
         rest.extend(args.cloned());
         let work = match rest.split_first() {
-            Some((text, more)) if takes_text => {
+            Some((text, more)) if has_c_flag => {
                 if let Some((name, more)) = more.split_first() {
                     (shell.name, shell.args) = (name.clone(), more.into());
                 }
                 Work::source(text.clone())
             }
             Some((name, more)) => {
-                let path = whole(&shell.here, name);
-                let Ok(Kind::Text(text)) = kernel.world.entry(&path).map(|entry| entry.kind) else {
+                let path = absolute_path(&shell.cwd, name);
+                let Ok(FileKind::Text(text)) = kernel.world.entry(&path).map(|entry| entry.kind)
+                else {
                     let text = match dialect {
                         Dialect::Ash => format!("can't open '{name}': No such file or directory"),
                         Dialect::Dash => format!("0: cannot open {name}: No such file"),
@@ -407,23 +444,23 @@ impl Process {
                 (shell.name, shell.args) = (name.clone(), more.into());
                 Work::source(text)
             }
-            None if takes_text => {
-                self.complain(kernel, "-c requires an argument");
+            None if has_c_flag => {
+                self.print_error(kernel, "-c requires an argument");
                 self.shell.code = 2;
                 return;
             }
-            None => Work::Lines { text: String::new(), has_asked: false },
+            None => Work::ReadLines { text: String::new(), has_prompted: false },
         };
-        let is_alone = self.is_alone();
+        let is_last_command = self.is_last_command();
         let before = std::mem::replace(&mut self.shell, shell);
-        if !is_alone {
-            self.work.push(Work::Back(before.into()));
+        if !is_last_command {
+            self.work.push(Work::RestoreShell(before.into()));
         }
         self.work.push(work);
     }
 }
 
 /// Splits `NAME=VALUE` if `word` is an assignment.
-pub fn sets(word: &str) -> Option<(&str, &str)> {
+pub fn split_assignment(word: &str) -> Option<(&str, &str)> {
     word.split_once('=').filter(|(name, _)| is_name(name))
 }

@@ -6,7 +6,7 @@
 
 use super::work::Work;
 use crate::Stream;
-use crate::process::{Job, Kernel, Process};
+use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
 use orrery_sim::Map;
 
@@ -14,7 +14,7 @@ use orrery_sim::Map;
 const JOBS_MAX: usize = 1000;
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct Behind {
+pub struct BackgroundJob {
     /// The job number, as in `%1`.
     number: u32,
     /// The PID.
@@ -25,26 +25,26 @@ pub struct Behind {
 
 impl Process {
     /// Adds a background job and returns its job number.
-    pub fn put_behind(&mut self, id: u32, text: Str) -> u32 {
-        let number = self.behind.last().map_or(1, |last| last.number + 1);
-        self.behind.push(Behind { number, id, text });
-        if self.behind.len() > JOBS_MAX {
-            self.behind.remove(0);
+    pub fn add_job(&mut self, id: u32, text: Str) -> u32 {
+        let number = self.background_jobs.last().map_or(1, |last| last.number + 1);
+        self.background_jobs.push(BackgroundJob { number, id, text });
+        if self.background_jobs.len() > JOBS_MAX {
+            self.background_jobs.remove(0);
         }
         number
     }
 
     /// Prints and removes finished jobs. With `all`, also prints running jobs.
-    pub fn tell_of_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
-        let (count, mut told) = (self.behind.len(), String::new());
-        for (at, job) in std::mem::take(&mut self.behind).into_iter().enumerate() {
+    pub fn report_jobs(&mut self, all: bool, kernel: &mut Kernel<'_>) {
+        let (count, mut output) = (self.background_jobs.len(), String::new());
+        for (at, job) in std::mem::take(&mut self.background_jobs).into_iter().enumerate() {
             let mark = match count - at {
                 1 => '+',
                 2 => '-',
                 _ => ' ',
             };
-            let end = kernel.ended.remove(&job.id).map(|end| end.code);
-            let state = match end {
+            let exit_code = kernel.exited.remove(&job.id).map(|exit_code| exit_code.code);
+            let state = match exit_code {
                 None => "Running".to_owned(),
                 Some(0) => "Done".to_owned(),
                 Some(130) => "Interrupt".to_owned(),
@@ -52,49 +52,55 @@ impl Process {
                 Some(143) => "Terminated".to_owned(),
                 Some(code) => format!("Exit {code}"),
             };
-            if all || end.is_some() {
-                let sign = if end.is_none() { " &" } else { "" };
-                told += &format!("[{}]{mark}  {state:<24}{}{sign}\n", job.number, job.text);
+            if all || exit_code.is_some() {
+                let sign = if exit_code.is_none() { " &" } else { "" };
+                output += &format!("[{}]{mark}  {state:<24}{}{sign}\n", job.number, job.text);
             }
-            self.behind.extend(end.is_none().then_some(job));
+            self.background_jobs.extend(exit_code.is_none().then_some(job));
         }
-        self.print(kernel, Stream::Out, &told);
+        self.print(kernel, Stream::Out, &output);
     }
 
     /// Moves the foreground command to the background, like Ctrl+Z and `bg`. Returns a new process
     /// with PID `id`, unless the command already has its own process.
-    pub fn part(&mut self, id: u32, text: Str, kernel: &mut Kernel<'_>) -> Option<Self> {
-        if let (Some(Job::Children(ids)), Some(Work::Rest)) = (&self.job, self.work.last())
+    pub fn detach_foreground(
+        &mut self,
+        id: u32,
+        text: Str,
+        kernel: &mut Kernel<'_>,
+    ) -> Option<Self> {
+        if let (Some(Task::WaitChildren(ids)), Some(Work::AwaitScript)) =
+            (&self.task, self.work.last())
             && let [id] = ids[..]
         {
-            self.job = None;
-            self.put_behind(id, text);
+            self.task = None;
+            self.add_job(id, text);
             return None;
         }
         let rest = self.work.iter().rposition(Work::is_prompt).map_or(0, |at| at + 1);
-        let mut parted = self.clone();
-        (parted.id, parted.command, parted.behind) = (id, text.clone(), Vec::new());
-        parted.work.drain(..rest);
-        parted.shell.traps = Map::new();
-        parted.io.input = parted.io.input.filter(|id| !kernel.pipes.is_typed(*id));
-        kernel.pipes.share(self.id, id);
-        self.job = None;
+        let mut detached = self.clone();
+        (detached.id, detached.command, detached.background_jobs) = (id, text.clone(), Vec::new());
+        detached.work.drain(..rest);
+        detached.shell.traps = Map::new();
+        detached.io.input = detached.io.input.filter(|id| !kernel.pipes.is_interactive(*id));
+        kernel.pipes.inherit_readers(self.id, id);
+        self.task = None;
         self.unwind(Work::is_prompt, kernel);
-        self.put_behind(id, text);
-        Some(parted)
+        self.add_job(id, text);
+        Some(detached)
     }
 
     /// Brings a background job to the foreground. Returns its command line.
-    pub fn resume(&mut self, id: u32) -> Option<Str> {
-        let at = self.behind.iter().position(|job| job.id == id)?;
-        self.job = Some(Job::Children(vec![id]));
-        Some(self.behind.remove(at).text)
+    pub fn resume_job(&mut self, id: u32) -> Option<Str> {
+        let at = self.background_jobs.iter().position(|job| job.id == id)?;
+        self.task = Some(Task::WaitChildren(vec![id]));
+        Some(self.background_jobs.remove(at).text)
     }
 
     /// Resolves a job spec such as `%1`, or a PID, to a PID.
-    fn meant(&self, name: &str) -> Option<u32> {
+    fn resolve_job_spec(&self, name: &str) -> Option<u32> {
         let Some(number) = name.strip_prefix('%') else { return name.parse().ok() };
-        let mut jobs = self.behind.iter().rev();
+        let mut jobs = self.background_jobs.iter().rev();
         jobs.find(|job| matches!(number, "" | "%" | "+") || job.number.to_string() == number)
             .map(|job| job.id)
     }
@@ -102,21 +108,21 @@ impl Process {
     /// Implements `wait [JOB]...`.
     pub fn wait_for_jobs(&mut self, args: &[Str]) {
         let ids: Vec<u32> = match args.is_empty() {
-            true => self.behind.iter().map(|job| job.id).collect(),
-            false => args.iter().filter_map(|arg| self.meant(arg)).collect(),
+            true => self.background_jobs.iter().map(|job| job.id).collect(),
+            false => args.iter().filter_map(|arg| self.resolve_job_spec(arg)).collect(),
         };
-        self.behind.retain(|job| !ids.contains(&job.id));
-        self.job = Some(Job::Waits(ids));
+        self.background_jobs.retain(|job| !ids.contains(&job.id));
+        self.task = Some(Task::WaitJobs(ids));
     }
 
     /// Implements `fg [JOB]`.
-    pub fn bring_back(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
+    pub fn fg(&mut self, name: Option<&str>, kernel: &mut Kernel<'_>) {
         let name = name.unwrap_or("%+");
-        match self.meant(name).and_then(|id| self.resume(id)) {
+        match self.resolve_job_spec(name).and_then(|id| self.resume_job(id)) {
             Some(text) => self.print(kernel, Stream::Out, &format!("{text}\n")),
             None => {
                 let name = if name == "%+" { "current" } else { name };
-                self.complain(kernel, &format!("fg: {name}: no such job"));
+                self.print_error(kernel, &format!("fg: {name}: no such job"));
                 self.shell.code = 1;
             }
         }
@@ -141,8 +147,9 @@ impl Process {
                 .into();
                 continue;
             }
-            let found =
-                self.meant(arg).filter(|id| *id <= *kernel.last && !kernel.ended.contains_key(id));
+            let found = self
+                .resolve_job_spec(arg)
+                .filter(|id| *id <= *kernel.last_pid && !kernel.exited.contains_key(id));
             match found {
                 Some(_) if signal == "0" => {}
                 Some(id) => kernel.signals.push((id, signal.clone())),
@@ -151,7 +158,7 @@ impl Process {
                         true => format!("kill: {arg}: no such job"),
                         false => format!("kill: ({arg}) - No such process"),
                     };
-                    self.complain(kernel, &text);
+                    self.print_error(kernel, &text);
                     code = 1;
                 }
             }

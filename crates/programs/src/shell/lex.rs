@@ -4,18 +4,18 @@
 //!
 //! Invariant: nesting depth is bounded, so that no input can overflow the stack.
 
-use super::problem::{Mistake, Problem};
-use super::tree::{Change, Dialect, Part, Script, Value, Word};
+use super::ast::{Dialect, ParamOp, Part, Script, Value, Word};
+use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
 
 /// Maximum nesting depth of a script.
 const DEPTH_MAX: u32 = 60;
 /// Characters that end an unquoted word.
-const ENDS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
+const METACHARACTERS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
 
 /// A recursive-descent parser over the text of a script.
 #[derive(Clone, Debug)]
-pub struct Reader<'a> {
+pub struct ShellParser<'a> {
     /// The source text.
     pub text: &'a str,
     /// The byte offset of the next character.
@@ -24,22 +24,22 @@ pub struct Reader<'a> {
     pub dialect: Dialect,
     /// The offset of the end of this line and the offset after its here-document bodies, if it has
     /// any.
-    pub below: Option<(usize, usize)>,
+    pub heredoc_span: Option<(usize, usize)>,
     /// Whether a here-document reached the end of input without its delimiter.
-    pub lacks_mark: bool,
+    pub has_open_heredoc: bool,
     /// The offset up to which lines have been counted, and its line number.
-    pub counted: (usize, u32),
+    pub line_cache: (usize, u32),
     depth: u32,
 }
 
 /// A word under construction.
 #[derive(Default)]
-struct Builder {
+struct WordBuilder {
     parts: Word,
     plain: String,
 }
 
-impl Builder {
+impl WordBuilder {
     fn push(&mut self, part: Part) {
         if !self.plain.is_empty() {
             self.parts.push(Part::Plain(std::mem::take(&mut self.plain).into()));
@@ -55,10 +55,18 @@ impl Builder {
     }
 }
 
-impl<'a> Reader<'a> {
+impl<'a> ShellParser<'a> {
     /// Creates a parser for `text`, which is nested `depth` levels deep.
     pub fn new(text: &'a str, dialect: Dialect, depth: u32) -> Self {
-        Self { text, at: 0, dialect, below: None, lacks_mark: false, counted: (0, 1), depth }
+        Self {
+            text,
+            at: 0,
+            dialect,
+            heredoc_span: None,
+            has_open_heredoc: false,
+            line_cache: (0, 1),
+            depth,
+        }
     }
 
     /// Returns the unread input.
@@ -67,34 +75,34 @@ impl<'a> Reader<'a> {
     }
 
     /// Returns a syntax error at the current position.
-    pub fn problem(&self, mistake: Mistake) -> Problem {
+    pub fn error(&self, kind: SyntaxErrorKind) -> SyntaxError {
         let start = self.text[..self.at].rfind('\n').map_or(0, |at| at + 1);
         let source = self.text[start..].lines().next().unwrap_or_default().into();
-        Problem { line: self.clone().line(), source, mistake }
+        SyntaxError { line: self.clone().line(), source, kind }
     }
 
     /// Returns the current line number, starting at 1.
     pub fn line(&mut self) -> u32 {
-        let (from, line) = self.counted;
+        let (from, line) = self.line_cache;
         let passed = self.text.get(from..self.at).unwrap_or_default();
         let line = line + passed.matches('\n').count() as u32;
-        self.counted = (self.at.max(from), line);
+        self.line_cache = (self.at.max(from), line);
         line
     }
 
     /// Increments the nesting depth, and fails beyond [`DEPTH_MAX`].
-    pub fn deeper(&mut self) -> Result<(), Problem> {
+    pub fn descend(&mut self) -> Result<(), SyntaxError> {
         self.depth += 1;
-        if self.depth > DEPTH_MAX { Err(self.problem(Mistake::TooDeep)) } else { Ok(()) }
+        if self.depth > DEPTH_MAX { Err(self.error(SyntaxErrorKind::TooDeep)) } else { Ok(()) }
     }
 
     /// Decrements the nesting depth.
-    pub fn back(&mut self) {
+    pub fn ascend(&mut self) {
         self.depth -= 1;
     }
 
     /// Skips blanks, line continuations and comments.
-    pub fn blanks(&mut self) {
+    pub fn skip_blanks(&mut self) {
         loop {
             let rest = self.rest();
             if rest.starts_with([' ', '\t', '\r']) {
@@ -111,16 +119,16 @@ impl<'a> Reader<'a> {
 
     /// Skips a newline and the here-document bodies that follow it.
     pub fn end_line(&mut self) {
-        match self.below.take() {
+        match self.heredoc_span.take() {
             Some((end, next)) if end == self.at => self.at = next,
             _ => self.at += 1,
         }
     }
 
     /// Consumes `token` if it is next, and returns whether it was.
-    pub fn takes(&mut self, mark: &str) -> bool {
-        let is_next = self.rest().starts_with(mark);
-        self.at += if is_next { mark.len() } else { 0 };
+    pub fn eat(&mut self, token: &str) -> bool {
+        let is_next = self.rest().starts_with(token);
+        self.at += if is_next { token.len() } else { 0 };
         is_next
     }
 
@@ -131,51 +139,51 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses a word. Returns an empty word if none is next.
-    pub fn word(&mut self) -> Result<Word, Problem> {
-        let mut word = Builder::default();
-        if self.dialect.is_bash() && self.takes("<(") {
-            let script = self.inner()?;
-            word.push(Part::Value(Value::File(script), true));
+    pub fn word(&mut self) -> Result<Word, SyntaxError> {
+        let mut word = WordBuilder::default();
+        if self.dialect.is_bash() && self.eat("<(") {
+            let script = self.nested_script()?;
+            word.push(Part::Value(Value::ProcessSubst(script), true));
         }
         while let Some(c) = self.rest().chars().next() {
-            if c == '(' && word.parts.is_empty() && self.begins_list(&word.plain) {
+            if c == '(' && word.parts.is_empty() && self.starts_array(&word.plain) {
                 self.at += 1;
-                let list = Value::List(self.list_of_words()?);
+                let list = Value::Array(self.array_literal()?);
                 word.push(Part::Value(list, true));
             } else if c == '<'
-                && let Some(len) = self.placeholder(&word)
+                && let Some(len) = self.placeholder_len(&word)
             {
                 word.plain.push_str(&self.rest()[..len]);
                 self.at += len;
-            } else if ENDS.contains(&c) {
+            } else if METACHARACTERS.contains(&c) {
                 break;
             } else {
-                self.piece(&mut word, c)?;
+                self.word_part(&mut word, c)?;
             }
         }
         Ok(word.finish())
     }
 
-    fn begins_list(&self, plain: &str) -> bool {
+    fn starts_array(&self, plain: &str) -> bool {
         let name = plain.strip_suffix('=').map(|name| name.strip_suffix('+').unwrap_or(name));
         self.dialect.is_bash() && name.is_some_and(is_name)
     }
 
     /// Returns the length of a `<name>` placeholder that continues `word` in interactive input.
-    fn placeholder(&self, word: &Builder) -> Option<usize> {
+    fn placeholder_len(&self, word: &WordBuilder) -> Option<usize> {
         let is_within = !word.parts.is_empty() || !word.plain.is_empty();
         let (name, _) = self.rest().strip_prefix('<')?.split_once('>')?;
         let is_plain = |c: char| c.is_alphanumeric() || matches!(c, '-' | '_');
-        let fits = !name.is_empty() && name.chars().all(is_plain);
-        (self.dialect == Dialect::Typed && is_within && fits).then_some(name.len() + 2)
+        let is_valid = !name.is_empty() && name.chars().all(is_plain);
+        (self.dialect == Dialect::Interactive && is_within && is_valid).then_some(name.len() + 2)
     }
 
     /// Parses the words of an array literal `(a b c)`, after the opening parenthesis.
-    fn list_of_words(&mut self) -> Result<Vec<Word>, Problem> {
+    fn array_literal(&mut self) -> Result<Vec<Word>, SyntaxError> {
         let mut words = Vec::new();
         loop {
-            self.blanks();
-            if self.takes(")") {
+            self.skip_blanks();
+            if self.eat(")") {
                 return Ok(words);
             }
             if self.rest().starts_with('\n') {
@@ -184,19 +192,19 @@ impl<'a> Reader<'a> {
             }
             let word = self.word()?;
             if word.is_empty() {
-                return Err(self.problem(Mistake::Unclosed(')')));
+                return Err(self.error(SyntaxErrorKind::Unclosed(')')));
             }
             words.push(word);
         }
     }
 
     /// Parses the word part that begins with `c`, outside quotes.
-    fn piece(&mut self, word: &mut Builder, c: char) -> Result<(), Problem> {
+    fn word_part(&mut self, word: &mut WordBuilder, c: char) -> Result<(), SyntaxError> {
         match c {
             '\'' => {
                 self.at += 1;
                 let Some((inner, _)) = self.rest().split_once('\'') else {
-                    return Err(self.problem(Mistake::Unclosed('\'')));
+                    return Err(self.error(SyntaxErrorKind::Unclosed('\'')));
                 };
                 self.at += inner.len() + 1;
                 word.push(Part::Quoted(inner.into()));
@@ -215,7 +223,7 @@ impl<'a> Reader<'a> {
             }
             '$' if self.rest().starts_with("$'") && self.dialect.is_bash() => {
                 self.at += 2;
-                let text = self.escaped()?;
+                let text = self.ansi_c_quoted()?;
                 word.push(Part::Quoted(text.into()));
             }
             '$' | '`' => self.value(word, false)?,
@@ -228,11 +236,11 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the content of `$'…'`.
-    fn escaped(&mut self) -> Result<String, Problem> {
+    fn ansi_c_quoted(&mut self) -> Result<String, SyntaxError> {
         let mut text = String::new();
         loop {
             match self.take() {
-                None => return Err(self.problem(Mistake::Unclosed('\''))),
+                None => return Err(self.error(SyntaxErrorKind::Unclosed('\''))),
                 Some('\'') => return Ok(text),
                 Some('\\') => match self.take() {
                     Some('n') => text.push('\n'),
@@ -248,15 +256,15 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses double-quoted text up to `end`, or to the end of input if `end` is `None`.
-    fn quoted(&mut self, word: &mut Builder, end: Option<char>) -> Result<(), Problem> {
+    fn quoted(&mut self, word: &mut WordBuilder, end: Option<char>) -> Result<(), SyntaxError> {
         let mut text = String::new();
         let (before, start) = (word.parts.len(), self.at);
         loop {
             let Some(c) = self.rest().chars().next() else {
                 match end {
-                    Some(mark) => {
+                    Some(quote) => {
                         self.at = start;
-                        return Err(self.problem(Mistake::Unclosed(mark)));
+                        return Err(self.error(SyntaxErrorKind::Unclosed(quote)));
                     }
                     None => break,
                 }
@@ -281,7 +289,7 @@ impl<'a> Reader<'a> {
                     if !text.is_empty() {
                         word.push(Part::Quoted(std::mem::take(&mut text).into()));
                     }
-                    let mut inner = Builder::default();
+                    let mut inner = WordBuilder::default();
                     self.value(&mut inner, true)?;
                     text.push_str(&inner.plain);
                     inner.parts.into_iter().for_each(|part| word.push(part));
@@ -300,22 +308,22 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses an expansion that begins with `$` or a backquote.
-    fn value(&mut self, word: &mut Builder, is_quoted: bool) -> Result<(), Problem> {
-        if self.takes("`") {
+    fn value(&mut self, word: &mut WordBuilder, is_quoted: bool) -> Result<(), SyntaxError> {
+        if self.eat("`") {
             let script = self.backquoted()?;
-            word.push(Part::Value(Value::Output(script), is_quoted));
+            word.push(Part::Value(Value::CommandSubst(script), is_quoted));
             return Ok(());
         }
         self.at += 1;
         let value = if self.rest().starts_with("((")
-            && let Some(len) = sum_len(&self.rest()[2..])
+            && let Some(len) = arithmetic_len(&self.rest()[2..])
         {
-            let sum = &self.rest()[2..2 + len];
+            let expression = &self.rest()[2..2 + len];
             self.at += len + 4;
-            Value::Sum(self.quoted_text(sum)?)
-        } else if self.takes("(") {
-            Value::Output(self.inner()?)
-        } else if self.takes("{") {
+            Value::Arithmetic(self.quoted_text(expression)?)
+        } else if self.eat("(") {
+            Value::CommandSubst(self.nested_script()?)
+        } else if self.eat("{") {
             self.braced()?
         } else {
             match name_len(self.rest()) {
@@ -326,7 +334,7 @@ impl<'a> Reader<'a> {
                 len => {
                     let name = Str::from(&self.rest()[..len]);
                     self.at += len;
-                    Value::Variable(name, Change::None)
+                    Value::Variable(name, ParamOp::None)
                 }
             }
         };
@@ -335,27 +343,27 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses embedded text as if it were double-quoted, except that `"` is literal.
-    pub fn quoted_text(&self, text: &str) -> Result<Word, Problem> {
-        let mut reader = Reader::new(text, self.dialect, self.depth);
-        reader.deeper()?;
-        let mut word = Builder::default();
-        reader.quoted(&mut word, None)?;
+    pub fn quoted_text(&self, text: &str) -> Result<Word, SyntaxError> {
+        let mut parser = ShellParser::new(text, self.dialect, self.depth);
+        parser.descend()?;
+        let mut word = WordBuilder::default();
+        parser.quoted(&mut word, None)?;
         Ok(word.finish())
     }
 
     /// Parses a script and its closing parenthesis, after the opening one.
-    fn inner(&mut self) -> Result<Script, Problem> {
-        self.deeper()?;
+    fn nested_script(&mut self) -> Result<Script, SyntaxError> {
+        self.descend()?;
         let script = self.list(&[])?;
-        self.back();
-        if self.takes(")") { Ok(script) } else { Err(self.problem(Mistake::Unclosed(')'))) }
+        self.ascend();
+        if self.eat(")") { Ok(script) } else { Err(self.error(SyntaxErrorKind::Unclosed(')'))) }
     }
 
-    fn backquoted(&mut self) -> Result<Script, Problem> {
+    fn backquoted(&mut self) -> Result<Script, SyntaxError> {
         let mut inner = String::new();
         loop {
             match self.take() {
-                None => return Err(self.problem(Mistake::Unclosed('`'))),
+                None => return Err(self.error(SyntaxErrorKind::Unclosed('`'))),
                 Some('`') => break,
                 Some('\\') => match self.take() {
                     Some(c @ ('`' | '\\' | '$')) => inner.push(c),
@@ -365,87 +373,87 @@ impl<'a> Reader<'a> {
                 Some(c) => inner.push(c),
             }
         }
-        self.deeper()?;
-        let script = Reader::new(&inner, self.dialect, self.depth).whole()?;
-        self.back();
+        self.descend()?;
+        let script = ShellParser::new(&inner, self.dialect, self.depth).script()?;
+        self.ascend();
         Ok(script)
     }
 
     /// Parses `${…}`, after the `${`.
-    fn braced(&mut self) -> Result<Value, Problem> {
-        self.deeper()?;
-        let asks_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
-        self.at += usize::from(asks_length);
+    fn braced(&mut self) -> Result<Value, SyntaxError> {
+        self.descend()?;
+        let is_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
+        self.at += usize::from(is_length);
         let len = name_len(self.rest());
         let name = Str::from(&self.rest()[..len]);
         self.at += len;
-        let index = if self.takes("[") { Some(self.until(&[']'])?) } else { None };
+        let index = if self.eat("[") { Some(self.word_until(&[']'])?) } else { None };
         if index.is_some() {
-            self.takes("]");
+            self.eat("]");
         }
         let value = match index {
-            index if asks_length => Value::Length(name, index),
+            index if is_length => Value::Length(name, index),
             Some(index) => Value::Element(name, index),
-            None => Value::Variable(name, self.change()?),
+            None => Value::Variable(name, self.param_op()?),
         };
-        self.back();
-        if len == 0 || !self.takes("}") {
-            return Err(self.problem(Mistake::Unclosed('}')));
+        self.ascend();
+        if len == 0 || !self.eat("}") {
+            return Err(self.error(SyntaxErrorKind::Unclosed('}')));
         }
         Ok(value)
     }
 
     /// Parses the operator that follows the name in `${…}`.
-    fn change(&mut self) -> Result<Change, Problem> {
-        let is_colon = self.takes(":");
-        let Some(c) = self.rest().chars().next() else { return Ok(Change::None) };
+    fn param_op(&mut self) -> Result<ParamOp, SyntaxError> {
+        let is_colon = self.eat(":");
+        let Some(c) = self.rest().chars().next() else { return Ok(ParamOp::None) };
         if matches!(c, '-' | '=' | '+' | '?') {
             self.at += 1;
-            return Ok(Change::Otherwise(c, is_colon, self.until(&['}'])?));
+            return Ok(ParamOp::Fallback(c, is_colon, self.word_until(&['}'])?));
         }
         if is_colon {
-            let from = self.until(&[':', '}'])?;
-            let count = if self.takes(":") { Some(self.until(&['}'])?) } else { None };
-            return Ok(Change::Slice(from, count));
+            let from = self.word_until(&[':', '}'])?;
+            let count = if self.eat(":") { Some(self.word_until(&['}'])?) } else { None };
+            return Ok(ParamOp::Substring(from, count));
         }
         match c {
             '#' | '%' => {
                 self.at += 1;
-                let is_longest = self.takes(&c.to_string());
-                let pattern = self.until(&['}'])?;
+                let is_longest = self.eat(&c.to_string());
+                let pattern = self.word_until(&['}'])?;
                 Ok(match c {
-                    '#' => Change::WithoutStart(is_longest, pattern),
-                    _ => Change::WithoutEnd(is_longest, pattern),
+                    '#' => ParamOp::RemovePrefix(is_longest, pattern),
+                    _ => ParamOp::RemoveSuffix(is_longest, pattern),
                 })
             }
             '/' => {
                 self.at += 1;
-                let all = self.takes("/");
-                let from = self.until(&['/', '}'])?;
-                let to = if self.takes("/") { self.until(&['}'])? } else { Word::new() };
-                Ok(Change::Replaced(all, from, to))
+                let all = self.eat("/");
+                let from = self.word_until(&['/', '}'])?;
+                let to = if self.eat("/") { self.word_until(&['}'])? } else { Word::new() };
+                Ok(ParamOp::Replace(all, from, to))
             }
             '^' | ',' => {
                 self.at += 1;
-                self.takes(&c.to_string());
-                Ok(Change::Cased(c == '^'))
+                self.eat(&c.to_string());
+                Ok(ParamOp::ChangeCase(c == '^'))
             }
-            _ => Ok(Change::None),
+            _ => Ok(ParamOp::None),
         }
     }
 
     /// Parses a word up to one of `ends`, including blanks.
-    fn until(&mut self, ends: &[char]) -> Result<Word, Problem> {
-        let mut word = Builder::default();
+    fn word_until(&mut self, ends: &[char]) -> Result<Word, SyntaxError> {
+        let mut word = WordBuilder::default();
         while let Some(c) = self.rest().chars().next().filter(|c| !ends.contains(c)) {
-            self.piece(&mut word, c)?;
+            self.word_part(&mut word, c)?;
         }
         Ok(word.finish())
     }
 }
 
 /// Returns the length of the arithmetic expression before the closing `))`.
-fn sum_len(text: &str) -> Option<usize> {
+fn arithmetic_len(text: &str) -> Option<usize> {
     let mut depth = 0;
     for (at, byte) in text.bytes().enumerate() {
         match byte {
@@ -460,10 +468,10 @@ fn sum_len(text: &str) -> Option<usize> {
 
 /// Returns the length of the parameter name at the start of `text`, or 0 if there is none.
 pub fn name_len(text: &str) -> usize {
-    let is_letter = |c: char| c.is_ascii_alphanumeric() || c == '_';
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '_';
     match text.chars().next() {
         Some('?' | '$' | '#' | '!' | '@' | '*' | '-' | '0'..='9') => 1,
-        Some(c) if is_letter(c) => text.find(|c| !is_letter(c)).unwrap_or(text.len()),
+        Some(c) if is_name_char(c) => text.find(|c| !is_name_char(c)).unwrap_or(text.len()),
         _ => 0,
     }
 }

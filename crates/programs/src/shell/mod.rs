@@ -4,6 +4,8 @@
 //! Models POSIX sh as implemented by bash, dash and BusyBox ash, plus commonly used bash
 //! extensions.
 
+pub mod arithmetic;
+mod ast;
 mod brace;
 mod builtins;
 mod command;
@@ -11,20 +13,18 @@ mod expand;
 mod jobs;
 pub mod lex;
 mod parse;
-mod problem;
 mod redirect;
+mod remote;
 pub mod state;
-pub mod sum;
+mod syntax_error;
 mod timed;
-mod tree;
-mod visit;
 pub mod work;
 
+pub use self::ast::{Dialect, Node, Script};
 pub use self::builtins::names;
-pub use self::expand::matching;
-pub use self::jobs::Behind;
-pub use self::parse::parse_typed;
-pub use self::problem::Problem;
+pub use self::expand::expand_glob;
+pub use self::jobs::BackgroundJob;
+pub use self::parse::parse_interactive;
 pub use self::state::{Shell, Var};
-pub use self::timed::duration;
-pub use self::tree::{Dialect, Node, Script};
+pub use self::syntax_error::SyntaxError;
+pub use self::timed::parse_duration;

@@ -1,12 +1,13 @@
 //! The shell parser: builds the syntax tree of a script.
 //!
-//! Models the grammar of POSIX sh (2.10), plus `function`, `((…))`, `&>` and `<<<` from bash.
+//! Models the grammar of POSIX sh (2.10), plus `function_header`, `((…))`, `&>` and `<<<` from
+//! bash.
 
 use std::sync::Arc;
 
-use super::lex::{Reader, is_name};
-use super::problem::{Mistake, Problem};
-use super::tree::{Dialect, Joint, Node, Part, Redirect, Script};
+use super::ast::{Connector, Dialect, Node, Part, Redirect, Script};
+use super::lex::{ShellParser, is_name};
+use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
 
 /// Tokens that end a list when they appear in command position.
@@ -15,49 +16,53 @@ const CLOSING: [&str; 9] = ["do", "done", "then", "else", "elif", "fi", "}", "es
 const OPERATORS: [&str; 9] = ["&&", "||", ";;", "&", "|", ";", "\n", "(", ")"];
 
 /// Parses a complete script.
-pub fn parse(text: &str, dialect: Dialect) -> Result<Script, Problem> {
-    Reader::new(text, dialect, 0).whole()
+pub fn parse(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
+    ShellParser::new(text, dialect, 0).script()
 }
 
 /// Parses interactive input. An unterminated here-document is an error, so that the shell prompts
 /// for more.
-pub fn parse_typed(text: &str, dialect: Dialect) -> Result<Script, Problem> {
-    let mut reader = Reader::new(text, dialect, 0);
-    let script = reader.whole()?;
-    if reader.lacks_mark { Err(reader.problem(Mistake::End(""))) } else { Ok(script) }
+pub fn parse_interactive(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
+    let mut parser = ShellParser::new(text, dialect, 0);
+    let script = parser.script()?;
+    if parser.has_open_heredoc {
+        Err(parser.error(SyntaxErrorKind::UnexpectedEof("")))
+    } else {
+        Ok(script)
+    }
 }
 
 /// A byte offset in a script and its line number.
-pub type Spot = (usize, u32);
+pub type SourcePos = (usize, u32);
 
 /// Parses the line at `from`, including any lines that continue it. Returns it with the position of
 /// the next line, or `None` at the end of input.
 pub fn next_line(
     text: &str,
-    from: Spot,
+    from: SourcePos,
     dialect: Dialect,
-) -> Result<Option<(Script, Spot)>, Problem> {
-    let mut reader = Reader::new(text, dialect, 0);
-    (reader.at, reader.counted) = (from.0, from);
-    reader.gap();
-    let start = reader.at;
-    if reader.rest().is_empty() {
+) -> Result<Option<(Script, SourcePos)>, SyntaxError> {
+    let mut parser = ShellParser::new(text, dialect, 0);
+    (parser.at, parser.line_cache) = (from.0, from);
+    parser.skip_linebreaks();
+    let start = parser.at;
+    if parser.rest().is_empty() {
         return Ok(None);
     }
-    let script = reader.commands(&[], true)?;
-    let is_over = reader.rest().is_empty() || text[..reader.at].ends_with('\n');
-    if reader.at == start || !is_over {
-        return Err(reader.unexpected());
+    let script = parser.commands(&[], true)?;
+    let is_complete = parser.rest().is_empty() || text[..parser.at].ends_with('\n');
+    if parser.at == start || !is_complete {
+        return Err(parser.unexpected());
     }
     // Skipping blank lines lets the caller detect the end of the script.
-    reader.gap();
-    let line = reader.line();
-    Ok(Some((script, (reader.at, line))))
+    parser.skip_linebreaks();
+    let line = parser.line();
+    Ok(Some((script, (parser.at, line))))
 }
 
-impl Reader<'_> {
+impl ShellParser<'_> {
     /// Parses a script up to the end of input.
-    pub fn whole(&mut self) -> Result<Script, Problem> {
+    pub fn script(&mut self) -> Result<Script, SyntaxError> {
         let script = self.list(&[])?;
         match self.rest().is_empty() {
             true => Ok(script),
@@ -66,13 +71,13 @@ impl Reader<'_> {
     }
 
     /// Returns an error for the next token, or for the end of input.
-    pub fn unexpected(&mut self) -> Problem {
+    pub fn unexpected(&mut self) -> SyntaxError {
         let rest = self.rest();
         let operator = OPERATORS.iter().find(|operator| rest.starts_with(**operator));
         let token = operator.map_or_else(|| self.keyword().to_owned(), |it| (*it).to_owned());
         match rest.is_empty() {
-            true => self.problem(Mistake::End("")),
-            false => self.problem(Mistake::Unexpected(token)),
+            true => self.error(SyntaxErrorKind::UnexpectedEof("")),
+            false => self.error(SyntaxErrorKind::Unexpected(token)),
         }
     }
 
@@ -84,16 +89,16 @@ impl Reader<'_> {
         if rest[len..].starts_with(['"', '\'', '\\', '$', '`']) { "" } else { &rest[..len] }
     }
 
-    fn takes_keyword(&mut self, word: &str) -> bool {
+    fn eat_keyword(&mut self, word: &str) -> bool {
         let is_next = self.keyword() == word;
         self.at += if is_next { word.len() } else { 0 };
         is_next
     }
 
     /// Skips blanks, comments and newlines.
-    fn gap(&mut self) {
+    fn skip_linebreaks(&mut self) {
         loop {
-            self.blanks();
+            self.skip_blanks();
             if !self.rest().starts_with('\n') {
                 return;
             }
@@ -101,41 +106,41 @@ impl Reader<'_> {
         }
     }
 
-    fn needs(&mut self, word: &'static str) -> Result<(), Problem> {
-        self.gap();
+    fn expect_keyword(&mut self, word: &'static str) -> Result<(), SyntaxError> {
+        self.skip_linebreaks();
         match () {
-            () if self.takes_keyword(word) => Ok(()),
-            () if self.rest().is_empty() => Err(self.problem(Mistake::End(word))),
+            () if self.eat_keyword(word) => Ok(()),
+            () if self.rest().is_empty() => Err(self.error(SyntaxErrorKind::UnexpectedEof(word))),
             () => Err(self.unexpected()),
         }
     }
 
     /// Parses a command list up to a closing keyword or parenthesis. If `needed` names the expected
     /// terminator, the list must not be empty.
-    pub fn list(&mut self, needed: &[&'static str]) -> Result<Script, Problem> {
+    pub fn list(&mut self, needed: &[&'static str]) -> Result<Script, SyntaxError> {
         self.commands(needed, false)
     }
 
     /// Parses a command list; with `is_line`, stops at the end of the line.
-    fn commands(&mut self, needed: &[&'static str], is_line: bool) -> Result<Script, Problem> {
+    fn commands(&mut self, needed: &[&'static str], is_line: bool) -> Result<Script, SyntaxError> {
         let mut all: Vec<Script> = Vec::new();
         loop {
             if is_line && !all.is_empty() {
-                self.blanks();
+                self.skip_blanks();
                 if self.rest().starts_with('\n') {
                     self.end_line();
                     break;
                 }
             }
-            self.gap();
+            self.skip_linebreaks();
             let rest = self.rest();
             let is_closed = rest.starts_with([')']) || CLOSING.contains(&self.keyword());
             if rest.is_empty() || is_closed || rest.starts_with(";;") {
                 break;
             }
             let from = self.at;
-            let script = self.chain()?;
-            self.blanks();
+            let script = self.and_or_list()?;
+            self.skip_blanks();
             if self.rest().starts_with('&') {
                 let text = self.text[from..self.at].trim_end().into();
                 self.at += 1;
@@ -143,7 +148,7 @@ impl Reader<'_> {
                 continue;
             }
             all.push(script);
-            let is_separated = !self.rest().starts_with(";;") && self.takes(";");
+            let is_separated = !self.rest().starts_with(";;") && self.eat(";");
             if !is_separated
                 && !self.rest().starts_with(['\n', ')', ';'])
                 && !self.rest().is_empty()
@@ -153,7 +158,7 @@ impl Reader<'_> {
         }
         if let (true, Some(word)) = (all.is_empty(), needed.first()) {
             return Err(match self.rest().is_empty() {
-                true => self.problem(Mistake::End(word)),
+                true => self.error(SyntaxErrorKind::UnexpectedEof(word)),
                 false => self.unexpected(),
             });
         }
@@ -163,62 +168,62 @@ impl Reader<'_> {
         })
     }
 
-    fn chain(&mut self) -> Result<Script, Problem> {
-        let mut parts = vec![(Joint::And, self.pipeline()?)];
+    fn and_or_list(&mut self) -> Result<Script, SyntaxError> {
+        let mut parts = vec![(Connector::And, self.pipeline()?)];
         loop {
-            self.blanks();
-            let joint = match () {
-                () if self.takes("&&") => Joint::And,
-                () if self.takes("||") => Joint::Or,
+            self.skip_blanks();
+            let connector = match () {
+                () if self.eat("&&") => Connector::And,
+                () if self.eat("||") => Connector::Or,
                 () => break,
             };
-            self.gap();
-            parts.push((joint, self.pipeline()?));
+            self.skip_linebreaks();
+            parts.push((connector, self.pipeline()?));
         }
         Ok(match parts.len() {
             1 => parts.swap_remove(0).1,
-            _ => Arc::new(Node::Chain(parts)),
+            _ => Arc::new(Node::AndOr(parts)),
         })
     }
 
-    fn pipeline(&mut self) -> Result<Script, Problem> {
-        self.blanks();
+    fn pipeline(&mut self) -> Result<Script, SyntaxError> {
+        self.skip_blanks();
         let mut is_negated = false;
-        while self.takes_keyword("!") {
+        while self.eat_keyword("!") {
             is_negated = !is_negated;
-            self.blanks();
+            self.skip_blanks();
         }
         let mut parts = vec![self.command()?];
         loop {
-            self.blanks();
-            if self.rest().starts_with("||") || !self.takes("|") {
+            self.skip_blanks();
+            if self.rest().starts_with("||") || !self.eat("|") {
                 break;
             }
             // `|&` is short for `2>&1 |`.
-            if self.takes("&") {
+            if self.eat("&") {
                 let last = parts.pop().expect("a pipeline has at least one command");
-                parts.push(Arc::new(Node::Redirected(last, vec![Redirect::Same(2, 1)])));
+                parts.push(Arc::new(Node::Redirected(last, vec![Redirect::Duplicate(2, 1)])));
             }
-            self.gap();
+            self.skip_linebreaks();
             parts.push(self.command()?);
         }
         let script = match parts.len() {
             1 => parts.swap_remove(0),
-            _ => Arc::new(Node::Pipe(parts)),
+            _ => Arc::new(Node::Pipeline(parts)),
         };
         Ok(if is_negated { Arc::new(Node::Not(script)) } else { script })
     }
 
-    fn command(&mut self) -> Result<Script, Problem> {
-        self.deeper()?;
+    fn command(&mut self) -> Result<Script, SyntaxError> {
+        self.descend()?;
         let compound = self.compound()?;
-        self.back();
+        self.ascend();
         let Some(node) = compound else { return self.simple() };
         let mut redirects = Vec::new();
-        self.blanks();
+        self.skip_blanks();
         while let Some(redirect) = self.redirect()? {
             redirects.push(redirect);
-            self.blanks();
+            self.skip_blanks();
         }
         let script = Arc::new(node);
         Ok(match redirects.is_empty() {
@@ -228,23 +233,23 @@ impl Reader<'_> {
     }
 
     /// Parses a compound command or function definition, if one is next.
-    fn compound(&mut self) -> Result<Option<Node>, Problem> {
+    fn compound(&mut self) -> Result<Option<Node>, SyntaxError> {
         if self.rest().starts_with("((")
             && self.dialect.is_bash()
             && let Some(len) = self.rest().find("))")
         {
-            let sum = self.quoted_text(&self.rest()[2..len])?;
+            let arithmetic = self.quoted_text(&self.rest()[2..len])?;
             self.at += len + 2;
-            return Ok(Some(Node::Sum(sum)));
+            return Ok(Some(Node::Arithmetic(arithmetic)));
         }
-        if self.takes("(") {
+        if self.eat("(") {
             let inner = self.list(&[")"])?;
-            self.closed(")")?;
+            self.expect_token(")")?;
             return Ok(Some(Node::Subshell(inner)));
         }
         let word = self.keyword().to_owned();
-        if let Some(name) = self.function(&word) {
-            self.gap();
+        if let Some(name) = self.function_header(&word) {
+            self.skip_linebreaks();
             return Ok(Some(Node::Function(name, self.command()?)));
         }
         match word.as_str() {
@@ -254,50 +259,50 @@ impl Reader<'_> {
         Ok(Some(match word.as_str() {
             "while" | "until" => {
                 let condition = self.list(&["do"])?;
-                self.needs("do")?;
+                self.expect_keyword("do")?;
                 let body = self.list(&["done"])?;
-                self.needs("done")?;
+                self.expect_keyword("done")?;
                 Node::While(word == "until", condition, body)
             }
-            "for" => self.each()?,
+            "for" => self.for_clause()?,
             "if" => self.condition()?,
-            "case" => self.choice()?,
+            "case" => self.case_clause()?,
             _ => {
                 let inner = self.list(&["}"])?;
-                self.needs("}")?;
+                self.expect_keyword("}")?;
                 Node::List(vec![inner])
             }
         }))
     }
 
-    fn closed(&mut self, mark: &'static str) -> Result<(), Problem> {
-        self.gap();
+    fn expect_token(&mut self, token: &'static str) -> Result<(), SyntaxError> {
+        self.skip_linebreaks();
         match () {
-            () if self.takes(mark) => Ok(()),
-            () if self.rest().is_empty() => Err(self.problem(Mistake::End(mark))),
+            () if self.eat(token) => Ok(()),
+            () if self.rest().is_empty() => Err(self.error(SyntaxErrorKind::UnexpectedEof(token))),
             () => Err(self.unexpected()),
         }
     }
 
     /// Parses a function header, including its `()`, and returns the name.
-    fn function(&mut self, word: &str) -> Option<Str> {
+    fn function_header(&mut self, word: &str) -> Option<Str> {
         if word == "function" && self.dialect.is_bash() {
             self.at += word.len();
-            self.blanks();
+            self.skip_blanks();
             let name = Str::from(self.keyword());
             self.at += name.len();
-            self.blanks();
-            if self.takes("(") {
-                self.blanks();
-                self.takes(")");
+            self.skip_blanks();
+            if self.eat("(") {
+                self.skip_blanks();
+                self.eat(")");
             }
             return Some(name);
         }
-        let behind = self.rest()[word.len()..].trim_start_matches([' ', '\t']);
-        let inner = behind.strip_prefix('(')?.trim_start_matches([' ', '\t']);
+        let after = self.rest()[word.len()..].trim_start_matches([' ', '\t']);
+        let inner = after.strip_prefix('(')?.trim_start_matches([' ', '\t']);
         let rest = inner.strip_prefix(')')?;
-        let is_fit = is_name(&word.replace('-', "_"));
-        is_fit.then(|| {
+        let is_valid = is_name(&word.replace('-', "_"));
+        is_valid.then(|| {
             self.at = self.text.len() - rest.len();
             word.into()
         })
@@ -305,50 +310,51 @@ impl Reader<'_> {
 
     /// Parses `for ((START; CONDITION; STEP))` as a `while` loop that runs STEP before every test
     /// of CONDITION but the first.
-    fn counted(&mut self) -> Result<Option<Node>, Problem> {
+    fn arithmetic_for(&mut self) -> Result<Option<Node>, SyntaxError> {
         const HAS_BEGUN: &str = "_for";
-        let whole = self.rest().strip_prefix("((").filter(|_| self.dialect.is_bash());
-        let Some((inner, _)) = whole.and_then(|rest| rest.split_once("))")) else {
+        let header = self.rest().strip_prefix("((").filter(|_| self.dialect.is_bash());
+        let Some((inner, _)) = header.and_then(|rest| rest.split_once("))")) else {
             return Ok(None);
         };
         let parts: Vec<&str> = inner.split(';').collect();
         let [start, condition, step] = parts[..] else { return Err(self.unexpected()) };
         let condition = if condition.trim().is_empty() { "1" } else { condition };
-        let sum = |text: &str| -> Result<Script, Problem> {
-            Ok(Arc::new(Node::Sum(self.quoted_text(text)?)))
+        let arithmetic = |text: &str| -> Result<Script, SyntaxError> {
+            Ok(Arc::new(Node::Arithmetic(self.quoted_text(text)?)))
         };
-        let step = Node::If(sum(HAS_BEGUN)?, sum(step)?, None);
-        let looks = vec![step.into(), sum(&format!("{HAS_BEGUN} = 1"))?, sum(condition)?];
-        let begins = vec![sum(start)?, sum(&format!("{HAS_BEGUN} = 0"))?];
+        let step = Node::If(arithmetic(HAS_BEGUN)?, arithmetic(step)?, None);
+        let tests =
+            vec![step.into(), arithmetic(&format!("{HAS_BEGUN} = 1"))?, arithmetic(condition)?];
+        let init = vec![arithmetic(start)?, arithmetic(&format!("{HAS_BEGUN} = 0"))?];
         // The `if` discards the exit code of the initialization.
-        let begins = Node::If(Arc::new(Node::List(begins)), Arc::new(Node::List(vec![])), None);
+        let init = Node::If(Arc::new(Node::List(init)), Arc::new(Node::List(vec![])), None);
         let len = inner.len() + 4;
         self.at += len;
-        self.blanks();
-        self.takes(";");
-        self.needs("do")?;
+        self.skip_blanks();
+        self.eat(";");
+        self.expect_keyword("do")?;
         let body = self.list(&["done"])?;
-        self.needs("done")?;
-        let again = Node::While(false, Arc::new(Node::List(looks)), body);
-        Ok(Some(Node::List(vec![begins.into(), again.into()])))
+        self.expect_keyword("done")?;
+        let while_loop = Node::While(false, Arc::new(Node::List(tests)), body);
+        Ok(Some(Node::List(vec![init.into(), while_loop.into()])))
     }
 
-    fn each(&mut self) -> Result<Node, Problem> {
-        self.blanks();
-        if let Some(counted) = self.counted()? {
-            return Ok(counted);
+    fn for_clause(&mut self) -> Result<Node, SyntaxError> {
+        self.skip_blanks();
+        if let Some(arithmetic_for) = self.arithmetic_for()? {
+            return Ok(arithmetic_for);
         }
         let name = Str::from(self.keyword());
         if !is_name(&name) {
             return Err(self.unexpected());
         }
         self.at += name.len();
-        self.gap();
+        self.skip_linebreaks();
         let mut words = None;
-        if self.takes_keyword("in") {
+        if self.eat_keyword("in") {
             let mut all = Vec::new();
             loop {
-                self.blanks();
+                self.skip_blanks();
                 let word = self.word()?;
                 if word.is_empty() {
                     break;
@@ -357,83 +363,83 @@ impl Reader<'_> {
             }
             words = Some(all);
         }
-        self.blanks();
-        self.takes(";");
-        self.needs("do")?;
+        self.skip_blanks();
+        self.eat(";");
+        self.expect_keyword("do")?;
         let body = self.list(&["done"])?;
-        self.needs("done")?;
+        self.expect_keyword("done")?;
         Ok(Node::For(name, words, body))
     }
 
-    fn condition(&mut self) -> Result<Node, Problem> {
-        self.deeper()?;
+    fn condition(&mut self) -> Result<Node, SyntaxError> {
+        self.descend()?;
         let condition = self.list(&["then"])?;
-        self.needs("then")?;
+        self.expect_keyword("then")?;
         let then = self.list(&["fi"])?;
-        self.gap();
-        let otherwise = if self.takes_keyword("elif") {
+        self.skip_linebreaks();
+        let otherwise = if self.eat_keyword("elif") {
             let node = self.condition()?;
-            self.back();
+            self.ascend();
             return Ok(Node::If(condition, then, Some(Arc::new(node))));
-        } else if self.takes_keyword("else") {
+        } else if self.eat_keyword("else") {
             Some(self.list(&["fi"])?)
         } else {
             None
         };
-        self.needs("fi")?;
-        self.back();
+        self.expect_keyword("fi")?;
+        self.ascend();
         Ok(Node::If(condition, then, otherwise))
     }
 
-    fn choice(&mut self) -> Result<Node, Problem> {
-        self.blanks();
+    fn case_clause(&mut self) -> Result<Node, SyntaxError> {
+        self.skip_blanks();
         let word = self.word()?;
-        self.needs("in")?;
+        self.expect_keyword("in")?;
         let mut arms = Vec::new();
         loop {
-            self.gap();
-            if self.takes_keyword("esac") {
+            self.skip_linebreaks();
+            if self.eat_keyword("esac") {
                 return Ok(Node::Case(word, arms));
             }
-            self.takes("(");
+            self.eat("(");
             let mut patterns = Vec::new();
             loop {
-                self.blanks();
+                self.skip_blanks();
                 let pattern = self.word()?;
                 if pattern.is_empty() {
                     return Err(match self.rest().is_empty() {
-                        true => self.problem(Mistake::End("esac")),
+                        true => self.error(SyntaxErrorKind::UnexpectedEof("esac")),
                         false => self.unexpected(),
                     });
                 }
                 patterns.push(pattern);
-                self.blanks();
-                if !self.takes("|") {
+                self.skip_blanks();
+                if !self.eat("|") {
                     break;
                 }
             }
-            self.closed(")")?;
+            self.expect_token(")")?;
             arms.push((patterns, self.list(&[])?));
-            self.gap();
-            if !self.takes(";;") && self.keyword() != "esac" {
+            self.skip_linebreaks();
+            if !self.eat(";;") && self.keyword() != "esac" {
                 return Err(match self.rest().is_empty() {
-                    true => self.problem(Mistake::End("esac")),
+                    true => self.error(SyntaxErrorKind::UnexpectedEof("esac")),
                     false => self.unexpected(),
                 });
             }
         }
     }
 
-    fn simple(&mut self) -> Result<Script, Problem> {
+    fn simple(&mut self) -> Result<Script, SyntaxError> {
         let (mut words, mut redirects, line) = (Vec::new(), Vec::new(), self.line());
         let is_test = self.dialect.is_bash() && self.keyword() == "[[";
         loop {
-            self.blanks();
+            self.skip_blanks();
             // Inside `[[ … ]]` these operators are ordinary words.
-            let marks = ["&&", "||", "<", ">", "(", ")"];
-            let mark = marks.into_iter().find(|mark| is_test && self.takes(mark));
-            if let Some(mark) = mark {
-                words.push(vec![Part::Quoted(mark.into())]);
+            let tokens = ["&&", "||", "<", ">", "(", ")"];
+            let token = tokens.into_iter().find(|token| is_test && self.eat(token));
+            if let Some(token) = token {
+                words.push(vec![Part::Quoted(token.into())]);
                 continue;
             }
             if let Some(redirect) = self.redirect()? {
@@ -444,9 +450,9 @@ impl Reader<'_> {
             if word.is_empty() {
                 break;
             }
-            let is_over = is_test && matches!(&word[..], [Part::Plain(text)] if text == "]]");
+            let is_complete = is_test && matches!(&word[..], [Part::Plain(text)] if text == "]]");
             words.push(word);
-            if is_over {
+            if is_complete {
                 break;
             }
         }
@@ -461,15 +467,15 @@ impl Reader<'_> {
 mod tests {
     use super::*;
 
-    fn told(text: &str, dialect: Dialect) -> String {
+    fn parse_message(text: &str, dialect: Dialect) -> String {
         match parse(text, dialect) {
             Ok(_) => "fine".to_owned(),
-            Err(problem) => problem.told("sh", dialect).trim_end().to_owned(),
+            Err(error) => error.message("sh", dialect).trim_end().to_owned(),
         }
     }
 
     #[test]
-    fn scripts_are_read() {
+    fn valid_scripts_parse() {
         for script in [
             "",
             "# nothing",
@@ -488,22 +494,24 @@ mod tests {
             "{ a; b; } && ! c || (d; e) &",
             "a | b |\n c",
         ] {
-            assert_eq!(told(script, Dialect::Ash), "fine", "{script}");
+            assert_eq!(parse_message(script, Dialect::Ash), "fine", "{script}");
         }
         for script in ["a=(b c); echo ${a[1]}", "source <(a b)", "a &> b", "a <<< b", "((1))"] {
-            assert_eq!(told(script, Dialect::Typed), "fine", "{script}");
+            assert_eq!(parse_message(script, Dialect::Interactive), "fine", "{script}");
         }
     }
 
     #[test]
-    fn mistakes_are_told_in_the_words_of_the_shell() {
-        let check = |text: &str, dialect, expected: &str| assert_eq!(told(text, dialect), expected);
+    fn syntax_errors_match_the_dialect() {
+        let check = |text: &str, dialect, expected: &str| {
+            assert_eq!(parse_message(text, dialect), expected)
+        };
         let unexpected = "sh: syntax error near unexpected token";
-        check("a &&", Dialect::Typed, "sh: syntax error: unexpected end of file");
-        check("; a", Dialect::Typed, &format!("{unexpected} `;'"));
-        check("a <", Dialect::Typed, &format!("{unexpected} `newline'"));
-        check("a )", Dialect::Typed, &format!("{unexpected} `)'"));
-        check("a 'b", Dialect::Typed, "sh: unexpected EOF while looking for matching `''");
+        check("a &&", Dialect::Interactive, "sh: syntax error: unexpected end of file");
+        check("; a", Dialect::Interactive, &format!("{unexpected} `;'"));
+        check("a <", Dialect::Interactive, &format!("{unexpected} `newline'"));
+        check("a )", Dialect::Interactive, &format!("{unexpected} `)'"));
+        check("a 'b", Dialect::Interactive, "sh: unexpected EOF while looking for matching `''");
         check("for i in 1; do a", Dialect::Ash, {
             "sh: syntax error: unexpected end of file (expecting \"done\")"
         });
@@ -512,7 +520,7 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_read_in_bounded_time() {
+    fn malformed_input_parses_in_bounded_time() {
         for part in [
             "(",
             "$(",
@@ -527,7 +535,7 @@ mod tests {
             "<",
             "cat <<A\n$(",
         ] {
-            _ = parse(&part.repeat(20_000), Dialect::Typed);
+            _ = parse(&part.repeat(20_000), Dialect::Interactive);
             _ = parse(&part.repeat(20_000), Dialect::Ash);
         }
     }

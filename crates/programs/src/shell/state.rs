@@ -6,8 +6,8 @@
 
 use std::sync::Arc;
 
+use super::ast::{Dialect, Script};
 use super::lex::is_name;
-use super::tree::{Dialect, Script};
 use crate::BYTES_MAX;
 use orrery_api::Str;
 use orrery_sim::{Fingerprint, Map};
@@ -15,7 +15,7 @@ use orrery_sim::{Fingerprint, Map};
 /// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
 /// Path prefix of process substitutions (`<(…)`).
-const GIVEN: &str = "/dev/fd/";
+const DEV_FD: &str = "/dev/fd/";
 
 /// A shell variable.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -35,15 +35,15 @@ impl From<&str> for Var {
 
 /// Shell options controlled by `set`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Flags {
+pub struct ShellOptions {
     /// `-e`: exit when a command fails.
-    pub ends_on_failure: bool,
+    pub errexit: bool,
     /// `-u`: expanding an unset variable is an error.
-    pub needs_set: bool,
+    pub nounset: bool,
     /// `-x`: print commands before running them.
-    pub shows: bool,
+    pub xtrace: bool,
     /// `-o pipefail`: a pipeline fails if any of its commands fails.
-    pub pipes_fail: bool,
+    pub pipefail: bool,
 }
 
 /// The execution environment of a shell.
@@ -58,30 +58,30 @@ pub struct Shell {
     /// Positional parameters: `$1` and so on.
     pub args: Arc<[Str]>,
     /// The working directory.
-    pub here: Str,
+    pub cwd: Str,
     /// `$?`: the exit code of the last command.
     pub code: i32,
     /// `$LINENO`: the current line number.
     pub line: u32,
-    pub flags: Flags,
+    pub options: ShellOptions,
     /// Trap handlers by signal name.
     pub traps: Map<Str, Str>,
     /// `$$`: the PID.
     pub id: u32,
     /// `$!`: the PID of the last background job, or 0.
-    pub last: u32,
+    pub last_background_pid: u32,
     /// The number of times `$RANDOM` has been expanded.
-    pub drawn: u32,
+    pub random_count: u32,
     /// The output of each process substitution.
-    pub files: Vec<Str>,
+    pub fd_files: Vec<Str>,
 }
 
 impl Shell {
     /// Returns the prefix of error messages.
-    pub fn prefix(&self) -> String {
+    pub fn error_prefix(&self) -> String {
         let (name, line) = (&self.name, self.line.max(1));
         match self.dialect {
-            Dialect::Typed | Dialect::Ash => format!("{name}: "),
+            Dialect::Interactive | Dialect::Ash => format!("{name}: "),
             Dialect::Bash => format!("{name}: line {line}: "),
             Dialect::Dash => format!("{name}: {line}: "),
         }
@@ -94,10 +94,10 @@ impl Shell {
             "$" => self.id.to_string(),
             "#" => self.args.len().to_string(),
             "@" | "*" => self.args.join(" "),
-            "!" if self.last == 0 => String::new(),
-            "!" => self.last.to_string(),
+            "!" if self.last_background_pid == 0 => String::new(),
+            "!" => self.last_background_pid.to_string(),
             "0" => self.name.to_string(),
-            "-" => String::from(if self.flags.ends_on_failure { "e" } else { "" }),
+            "-" => String::from(if self.options.errexit { "e" } else { "" }),
             "RANDOM" => self.random().to_string(),
             "LINENO" => self.line.to_string(),
             name => {
@@ -139,7 +139,7 @@ impl Shell {
         let fits = before.is_some() || self.vars.len() < VARIABLES_MAX;
         if fits && var.text.len() <= BYTES_MAX {
             if name == "RANDOM" {
-                self.drawn = 0;
+                self.random_count = 0;
             }
             self.vars.insert(name, Var { is_exported, ..var });
         }
@@ -158,32 +158,32 @@ impl Shell {
     }
 
     /// Stores the output of a process substitution and returns its `/dev/fd` path.
-    pub fn given(&mut self, text: Str) -> String {
-        self.files.push(text);
-        format!("{GIVEN}{}", 62 + self.files.len())
+    pub fn add_fd_file(&mut self, text: Str) -> String {
+        self.fd_files.push(text);
+        format!("{DEV_FD}{}", 62 + self.fd_files.len())
     }
 
     /// Returns the path and content of every process substitution.
-    pub fn all_given(&self) -> impl Iterator<Item = (String, &Str)> {
-        (63..).zip(&self.files).map(|(number, text)| (format!("{GIVEN}{number}"), text))
+    pub fn all_fd_files(&self) -> impl Iterator<Item = (String, &Str)> {
+        (63..).zip(&self.fd_files).map(|(number, text)| (format!("{DEV_FD}{number}"), text))
     }
 
     /// Returns the content of the process substitution at `path`.
-    pub fn read_given(&self, path: &str) -> Option<&Str> {
-        let number: usize = path.strip_prefix(GIVEN)?.parse().ok()?;
-        self.files.get(number.checked_sub(63)?)
+    pub fn read_fd_file(&self, path: &str) -> Option<&Str> {
+        let number: usize = path.strip_prefix(DEV_FD)?.parse().ok()?;
+        self.fd_files.get(number.checked_sub(63)?)
     }
 
     fn random(&self) -> u64 {
         let mut hash = Fingerprint::new();
-        hash.u64(self.drawn.into());
+        hash.u64(self.random_count.into());
         hash.u64(self.id.into());
         hash.str(&self.vars.get("HOSTNAME").map(|var| var.text.clone()).unwrap_or_default());
         hash.finish() % 32_768
     }
 
     /// Advances `$RANDOM` to its next value.
-    pub fn draw(&mut self) {
-        self.drawn = self.drawn.wrapping_add(1);
+    pub fn advance_random(&mut self) {
+        self.random_count = self.random_count.wrapping_add(1);
     }
 }

@@ -6,11 +6,11 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::parse::{Spot, next_line, parse, parse_typed};
+use super::ast::{Connector, Dialect, Node, Script};
+use super::parse::{SourcePos, next_line, parse, parse_interactive};
 use super::state::{Shell, Var};
-use super::tree::{Dialect, Joint, Node, Script};
-use crate::machine::{Io, Seat, Sink};
-use crate::process::{Job, Kernel, Process};
+use crate::machine::{Attachment, Io, Sink};
+use crate::process::{Kernel, Process, Task};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::{Str, channel};
 use orrery_sim::{Duration, Fingerprint, Map, Time};
@@ -25,60 +25,60 @@ pub enum Work {
     Run(Script),
     /// Parses and runs source text line by line from a position. Syntax errors use the name, if
     /// given.
-    Source(Str, Spot, Option<Str>),
+    Source(Str, SourcePos, Option<Str>),
     /// Continues a list at this index.
     List(Script, usize),
     /// Continues an AND-OR list at this index.
-    Chain(Script, usize),
+    AndOr(Script, usize),
     /// Negates the exit code.
     Not,
     /// Selects a branch by the exit code of the condition.
     If(Script),
     /// Runs the loop body or ends the loop, by the exit code of the condition.
-    Condition(Script, Box<Round>),
+    LoopTest(Script, Box<Iteration>),
     /// Starts the next iteration of a loop.
-    Again(Script, Box<Round>),
+    NextIteration(Script, Box<Iteration>),
     /// Continues a `for` loop at this index of its values.
-    Each(Script, Arc<[Str]>, usize),
+    ForEach(Script, Arc<[Str]>, usize),
     /// Expands the words of a node, given the output of the command substitutions run so far.
     Expand(Script, Vec<Str>),
     /// Collects the output of a command substitution from this pipe.
-    Caught(u32),
+    CollectOutput(u32),
     /// Undoes redirections.
-    Give(Io),
+    RestoreIo(Io),
     /// Restores variables; `None` unsets one.
-    Restore(Vec<(Str, Option<Var>)>),
+    RestoreVars(Vec<(Str, Option<Var>)>),
     /// Returns from a function or sourced file, restoring these arguments and variables.
-    Leave(Arc<[Str]>, Vec<(Str, Option<Var>)>),
+    Return(Arc<[Str]>, Vec<(Str, Option<Var>)>),
     /// Returns from a nested shell.
-    Back(Box<Shell>),
+    RestoreShell(Box<Shell>),
     /// Returns from a remote session and prints this message.
-    Return(Seat, Str),
+    LeaveRemote(Attachment, Str),
     /// The `timeout` deadline for the work above it on the stack.
     Deadline(Time),
     /// Runs already expanded commands in order.
-    Words(VecDeque<Vec<Str>>),
+    Commands(VecDeque<Vec<Str>>),
     /// Reads and runs commands from stdin. Holds the incomplete command and whether the prompt has
     /// been printed.
-    Lines { text: String, has_asked: bool },
+    ReadLines { text: String, has_prompted: bool },
     /// Waits for a script to be submitted.
-    Rest,
+    AwaitScript,
     /// Exits the shell if the last command failed (`set -e`).
-    Check,
+    CheckErrexit,
     /// Sets `$?`.
-    Code(i32),
+    SetExitCode(i32),
     /// Exits with this code after this delay.
-    Ends(Duration, i32),
+    ExitAfter(Duration, i32),
 }
 
 /// The state at the start of a loop iteration, used to detect steady loops.
 #[derive(Clone, Debug)]
-pub struct Round {
+pub struct Iteration {
     at: Time,
     shell: Shell,
     version: u64,
     /// A hash of the command substitution output in the previous iteration.
-    caught: u64,
+    substitution_hash: u64,
 }
 
 impl Work {
@@ -90,21 +90,21 @@ impl Work {
     /// Returns whether this is a read-eval loop, which continues after a failed or interrupted
     /// command.
     pub fn is_prompt(&self) -> bool {
-        matches!(self, Self::Lines { .. } | Self::Rest)
+        matches!(self, Self::ReadLines { .. } | Self::AwaitScript)
     }
 
     /// Returns whether this item is only cleanup, with no commands left to run.
-    pub fn is_idle(&self) -> bool {
+    pub fn is_cleanup(&self) -> bool {
         match self {
-            Self::Words(words) => words.is_empty(),
+            Self::Commands(commands) => commands.is_empty(),
             Self::List(script, at) => matches!(&**script, Node::List(all) if all.len() <= *at),
-            Self::Chain(script, at) => matches!(&**script, Node::Chain(all) if all.len() <= *at),
-            Self::Give(_)
-            | Self::Restore(_)
-            | Self::Back(_)
+            Self::AndOr(script, at) => matches!(&**script, Node::AndOr(all) if all.len() <= *at),
+            Self::RestoreIo(_)
+            | Self::RestoreVars(_)
+            | Self::RestoreShell(_)
+            | Self::LeaveRemote(..)
             | Self::Return(..)
-            | Self::Leave(..)
-            | Self::Check => true,
+            | Self::CheckErrexit => true,
             _ => false,
         }
     }
@@ -113,8 +113,8 @@ impl Work {
     /// `set -e`.
     pub fn is_test(&self) -> bool {
         match self {
-            Self::If(_) | Self::Condition(..) | Self::Not => true,
-            Self::Chain(script, at) => matches!(&**script, Node::Chain(all) if *at < all.len()),
+            Self::If(_) | Self::LoopTest(..) | Self::Not => true,
+            Self::AndOr(script, at) => matches!(&**script, Node::AndOr(all) if *at < all.len()),
             _ => false,
         }
     }
@@ -124,12 +124,12 @@ impl Process {
     /// Starts executing a script.
     pub fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
-            self.complain(kernel, "maximum recursion depth exceeded");
+            self.print_error(kernel, "maximum recursion depth exceeded");
             return self.exit(2);
         }
         match &**script {
             Node::List(_) => self.work.push(Work::List(script.clone(), 0)),
-            Node::Chain(_) => self.work.push(Work::Chain(script.clone(), 0)),
+            Node::AndOr(_) => self.work.push(Work::AndOr(script.clone(), 0)),
             Node::Not(inner) => {
                 self.work.push(Work::Not);
                 self.work.push(Work::Run(inner.clone()));
@@ -138,20 +138,20 @@ impl Process {
                 self.work.push(Work::If(script.clone()));
                 self.work.push(Work::Run(condition.clone()));
             }
-            Node::While(..) => self.begin_round(script, None, kernel),
-            Node::Pipe(parts) => self.pipe(parts, kernel),
+            Node::While(..) => self.begin_iteration(script, None, kernel),
+            Node::Pipeline(parts) => self.pipe(parts, kernel),
             Node::Subshell(inner) => {
                 let io = self.io.clone();
-                self.wait_for(inner, io, kernel);
+                self.run_subshell(inner, io, kernel);
             }
             Node::Background(inner, text) => {
                 let io = Io { input: None, ..self.io.clone() };
                 if let Some(id) = self.fork(inner, io, text, kernel) {
-                    let number = self.put_behind(id, text.clone());
-                    if matches!(self.work.first(), Some(Work::Rest)) {
+                    let number = self.add_job(id, text.clone());
+                    if matches!(self.work.first(), Some(Work::AwaitScript)) {
                         self.print(kernel, Stream::Out, &format!("[{number}] {id}\n"));
                     }
-                    self.shell.last = id;
+                    self.shell.last_background_pid = id;
                     self.shell.code = 0;
                 }
             }
@@ -163,7 +163,7 @@ impl Process {
             | Node::For(..)
             | Node::Case(..)
             | Node::Redirected(..)
-            | Node::Sum(_) => {
+            | Node::Arithmetic(_) => {
                 self.work.push(Work::Expand(script.clone(), Vec::new()));
             }
         }
@@ -174,18 +174,18 @@ impl Process {
     pub fn perform(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
             Work::Run(script) => self.begin(&script, kernel),
-            Work::Source(text, from, name) => self.go_through(text, from, name, kernel),
+            Work::Source(text, from, name) => self.run_next_line(text, from, name, kernel),
             Work::List(script, at) => {
                 let Node::List(all) = &*script else { return };
                 let Some(next) = all.get(at).cloned() else { return };
                 self.work.push(Work::List(script, at + 1));
                 self.begin(&next, kernel);
             }
-            Work::Chain(script, at) => {
-                let Node::Chain(all) = &*script else { return };
-                let Some((joint, next)) = all.get(at).cloned() else { return };
-                let applies = at == 0 || (self.shell.code == 0) == (joint == Joint::And);
-                self.work.push(Work::Chain(script, at + 1));
+            Work::AndOr(script, at) => {
+                let Node::AndOr(all) = &*script else { return };
+                let Some((connector, next)) = all.get(at).cloned() else { return };
+                let applies = at == 0 || (self.shell.code == 0) == (connector == Connector::And);
+                self.work.push(Work::AndOr(script, at + 1));
                 if applies {
                     self.begin(&next, kernel);
                 }
@@ -199,46 +199,54 @@ impl Process {
                     self.begin(chosen, kernel);
                 }
             }
-            Work::Condition(script, round) => self.decide(&script, round, kernel),
-            Work::Again(script, round) => self.begin_round(&script, Some(round), kernel),
-            Work::Each(script, words, at) => {
+            Work::LoopTest(script, iteration) => self.test_loop(&script, iteration, kernel),
+            Work::NextIteration(script, iteration) => {
+                self.begin_iteration(&script, Some(iteration), kernel)
+            }
+            Work::ForEach(script, items, at) => {
                 let Node::For(name, _, body) = &*script else { return };
-                let Some(word) = words.get(at).cloned() else { return };
-                self.shell.set(name, &word);
-                self.work.push(Work::Each(script.clone(), words, at + 1));
+                let Some(item) = items.get(at).cloned() else { return };
+                self.shell.set(name, &item);
+                self.work.push(Work::ForEach(script.clone(), items, at + 1));
                 self.begin(body, kernel);
             }
             Work::Expand(script, results) => self.expand(&script, results, kernel),
-            Work::Caught(pipe) => {
+            Work::CollectOutput(pipe) => {
                 let text = Str::from(kernel.pipes.take(pipe).replace('\0', ""));
-                kernel.pipes.drop_text(pipe, self.id);
-                let mut hash = Fingerprint::resume(self.caught);
+                kernel.pipes.close_reader(pipe, self.id);
+                let mut hash = Fingerprint::resume(self.substitution_hash);
                 hash.str(&text);
-                self.caught = hash.finish();
+                self.substitution_hash = hash.finish();
                 if let Some(Work::Expand(_, results)) = self.work.last_mut() {
                     results.push(text);
                 }
             }
-            Work::Words(mut words) => {
-                let Some(next) = words.pop_front() else { return };
-                if !words.is_empty() {
-                    self.work.push(Work::Words(words));
+            Work::Commands(mut items) => {
+                let Some(next) = items.pop_front() else { return };
+                if !items.is_empty() {
+                    self.work.push(Work::Commands(items));
                 }
-                self.run_words(&next, kernel);
+                self.run_argv(&next, kernel);
             }
-            Work::Lines { text, has_asked } => self.read_lines(text, has_asked, kernel),
-            Work::Rest => self.rest(kernel),
-            Work::Check if self.shell.code != 0 => self.exit(self.shell.code),
-            Work::Ends(after, code) => {
+            Work::ReadLines { text, has_prompted } => self.read_lines(text, has_prompted, kernel),
+            Work::AwaitScript => self.await_script(kernel),
+            Work::CheckErrexit if self.shell.code != 0 => self.exit(self.shell.code),
+            Work::ExitAfter(after, code) => {
                 self.work.clear();
-                self.job = Some(Job::Until(kernel.world.now() + after, code));
+                self.task = Some(Task::SleepUntil(kernel.world.now() + after, code));
             }
-            other => self.leave(other, kernel),
+            other => self.clean_up(other, kernel),
         }
     }
 
     /// Parses and starts the next line of source text.
-    fn go_through(&mut self, text: Str, from: Spot, name: Option<Str>, kernel: &mut Kernel<'_>) {
+    fn run_next_line(
+        &mut self,
+        text: Str,
+        from: SourcePos,
+        name: Option<Str>,
+        kernel: &mut Kernel<'_>,
+    ) {
         match next_line(&text, from, self.shell.dialect) {
             Ok(None) => {}
             Ok(Some((script, next))) => {
@@ -247,61 +255,61 @@ impl Process {
                 }
                 self.begin(&script, kernel);
             }
-            Err(problem) => {
+            Err(error) => {
                 // Errors in a sourced file include the line number, even in an interactive shell.
                 let dialect = match self.shell.dialect {
-                    Dialect::Typed if name.is_some() => Dialect::Bash,
+                    Dialect::Interactive if name.is_some() => Dialect::Bash,
                     dialect => dialect,
                 };
-                let told = problem.told(name.as_ref().unwrap_or(&self.shell.name), dialect);
-                self.print(kernel, Stream::Err, &told);
+                let message = error.message(name.as_ref().unwrap_or(&self.shell.name), dialect);
+                self.print(kernel, Stream::Err, &message);
                 self.shell.code = 2;
             }
         }
     }
 
     /// Reports finished jobs, discards unread input and waits for the next submitted script.
-    fn rest(&mut self, kernel: &mut Kernel<'_>) {
-        self.tell_of_jobs(false, kernel);
-        if let Some(id) = self.first_input {
+    fn await_script(&mut self, kernel: &mut Kernel<'_>) {
+        self.report_jobs(false, kernel);
+        if let Some(id) = self.original_stdin {
             kernel.pipes.take(id);
             kernel.pipes.reopen(id);
         }
-        self.work.push(Work::Rest);
-        self.job = Some(Job::Listens);
+        self.work.push(Work::AwaitScript);
+        self.task = Some(Task::ShellInput);
     }
 
     /// Runs the cleanup of a work item, on normal completion or during unwinding.
-    pub fn leave(&mut self, work: Work, kernel: &mut Kernel<'_>) {
+    pub fn clean_up(&mut self, work: Work, kernel: &mut Kernel<'_>) {
         match work {
-            Work::Give(io) => {
+            Work::RestoreIo(io) => {
                 let old = std::mem::replace(&mut self.io, io);
                 if let Some(id) = old.input.filter(|id| self.io.input != Some(*id)) {
-                    kernel.pipes.drop_text(id, self.id);
+                    kernel.pipes.close_reader(id, self.id);
                 }
             }
-            Work::Restore(vars) => self.restore(vars),
-            Work::Leave(args, vars) => {
+            Work::RestoreVars(vars) => self.restore_vars(vars),
+            Work::Return(args, vars) => {
                 self.shell.args = args;
-                self.restore(vars);
+                self.restore_vars(vars);
             }
-            Work::Back(mut shell) => {
+            Work::RestoreShell(mut shell) => {
                 // Only the exit code of the nested shell survives.
                 shell.code = self.shell.code;
                 self.shell = *shell;
             }
-            Work::Return(seat, farewell) => {
-                self.seat = seat;
-                kernel.world.enter(seat);
-                self.print(kernel, Stream::Err, &farewell);
+            Work::LeaveRemote(attachment, close_message) => {
+                self.attachment = attachment;
+                kernel.world.enter(attachment);
+                self.print(kernel, Stream::Err, &close_message);
             }
-            Work::Code(code) => self.shell.code = code,
-            Work::Caught(pipe) => kernel.pipes.drop_text(pipe, self.id),
+            Work::SetExitCode(code) => self.shell.code = code,
+            Work::CollectOutput(pipe) => kernel.pipes.close_reader(pipe, self.id),
             _ => {}
         }
     }
 
-    fn restore(&mut self, vars: Vec<(Str, Option<Var>)>) {
+    fn restore_vars(&mut self, vars: Vec<(Str, Option<Var>)>) {
         for (name, var) in vars {
             match var {
                 Some(var) => _ = self.shell.vars.insert(name, var),
@@ -312,27 +320,27 @@ impl Process {
 
     /// Unwinds the stack down to, but excluding, the topmost item that matches `is_target`. Returns
     /// `false` and changes nothing if there is none.
-    pub fn unwind(&mut self, is_meant: impl Fn(&Work) -> bool, kernel: &mut Kernel<'_>) -> bool {
-        if !self.work.iter().any(&is_meant) {
+    pub fn unwind(&mut self, is_target: impl Fn(&Work) -> bool, kernel: &mut Kernel<'_>) -> bool {
+        if !self.work.iter().any(&is_target) {
             return false;
         }
         while let Some(work) = self.work.pop() {
-            if is_meant(&work) {
+            if is_target(&work) {
                 self.work.push(work);
                 return true;
             }
-            self.leave(work, kernel);
+            self.clean_up(work, kernel);
         }
         false
     }
 
     /// Unwinds past the outermost expired deadline and sets the exit code of `timeout` (124).
-    pub fn overrun(&mut self, kernel: &mut Kernel<'_>) {
+    pub fn expire_deadline(&mut self, kernel: &mut Kernel<'_>) {
         let now = kernel.world.now();
-        let is_over = |work: &Work| matches!(work, Work::Deadline(time) if *time <= now);
-        if let Some(at) = self.work.iter().position(is_over) {
+        let is_expired = |work: &Work| matches!(work, Work::Deadline(time) if *time <= now);
+        if let Some(at) = self.work.iter().position(is_expired) {
             for work in self.work.split_off(at).into_iter().rev() {
-                self.leave(work, kernel);
+                self.clean_up(work, kernel);
             }
             self.shell.code = 124;
         }
@@ -341,42 +349,43 @@ impl Process {
     /// Exits the innermost shell.
     pub fn exit(&mut self, code: i32) {
         self.shell.code = code & 0xff;
-        match self.work.iter().rposition(|work| matches!(work, Work::Back(_))) {
+        match self.work.iter().rposition(|work| matches!(work, Work::RestoreShell(_))) {
             Some(at) => self.work.truncate(at + 1),
             None => self.work.clear(),
         }
     }
 
-    fn begin_round(
+    fn begin_iteration(
         &mut self,
         script: &Script,
-        before: Option<Box<Round>>,
+        before: Option<Box<Iteration>>,
         kernel: &mut Kernel<'_>,
     ) {
         let Node::While(_, condition, _) = &**script else { return };
         let (now, version) = (kernel.world.now(), kernel.world.version());
         if let Some(before) = &before {
             let is_same = before.version == version
-                && before.caught == self.caught
+                && before.substitution_hash == self.substitution_hash
                 && before.shell == self.shell;
-            let takes = now.since(before.at);
-            self.steady = (is_same && !takes.is_zero()).then_some((takes, version));
+            let period = now.since(before.at);
+            self.steady_loop = (is_same && !period.is_zero()).then_some((period, version));
         }
-        let caught = std::mem::take(&mut self.caught);
-        let round = Round { at: now, shell: self.shell.clone(), version, caught };
-        self.work.push(Work::Condition(script.clone(), round.into()));
+        let substitution_hash = std::mem::take(&mut self.substitution_hash);
+        let iteration =
+            Iteration { at: now, shell: self.shell.clone(), version, substitution_hash };
+        self.work.push(Work::LoopTest(script.clone(), iteration.into()));
         self.work.push(Work::Run(condition.clone()));
     }
 
-    fn decide(&mut self, script: &Script, round: Box<Round>, kernel: &mut Kernel<'_>) {
+    fn test_loop(&mut self, script: &Script, iteration: Box<Iteration>, kernel: &mut Kernel<'_>) {
         let Node::While(until, _, body) = &**script else { return };
         let holds = (self.shell.code == 0) != *until;
         self.shell.code = 0;
         if !holds {
-            self.steady = None;
+            self.steady_loop = None;
             return;
         }
-        self.work.push(Work::Again(script.clone(), round));
+        self.work.push(Work::NextIteration(script.clone(), iteration));
         self.begin(body, kernel);
     }
 
@@ -392,22 +401,22 @@ impl Process {
             ids.push(id);
             input = pipe;
         }
-        self.job = Some(Job::Children(ids));
+        self.task = Some(Task::WaitChildren(ids));
     }
 
     /// Runs a script in a subshell and waits for it.
-    fn wait_for(&mut self, script: &Script, io: Io, kernel: &mut Kernel<'_>) {
+    fn run_subshell(&mut self, script: &Script, io: Io, kernel: &mut Kernel<'_>) {
         if let Some(id) = self.fork(script, io, "", kernel) {
-            self.job = Some(Job::Children(vec![id]));
+            self.task = Some(Task::WaitChildren(vec![id]));
         }
     }
 
     /// Runs a command substitution.
-    pub fn catch(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
-        let pipe = kernel.pipes.of(String::new(), self.id);
-        self.work.push(Work::Caught(pipe));
+    pub fn run_substitution(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
+        let pipe = kernel.pipes.open_with_text(String::new(), self.id);
+        self.work.push(Work::CollectOutput(pipe));
         let io = Io { out: Sink::Pipe(pipe), ..self.io.clone() };
-        self.wait_for(script, io, kernel);
+        self.run_subshell(script, io, kernel);
     }
 
     /// Forks a subshell with a copy of the shell state. Returns its PID.
@@ -418,36 +427,36 @@ impl Process {
         text: &str,
         kernel: &mut Kernel<'_>,
     ) -> Option<u32> {
-        if kernel.room <= kernel.born.len() {
-            self.complain(kernel, "fork: Resource temporarily unavailable");
+        if kernel.free_slots <= kernel.spawned.len() {
+            self.print_error(kernel, "fork: Resource temporarily unavailable");
             self.exit(254);
             return None;
         }
-        *kernel.last += 1;
-        let id = *kernel.last;
+        *kernel.last_pid += 1;
+        let id = *kernel.last_pid;
         kernel.pipes.hold(id, &io);
         let mut shell = self.shell.clone();
         shell.traps = Map::new();
         let command = if text.is_empty() { self.command.clone() } else { text.into() };
         let work = Work::Run(script.clone());
-        kernel.born.push(Process::new(id, self.seat, shell, work, io, command));
+        kernel.spawned.push(Process::new(id, self.attachment, shell, work, io, command));
         Some(id)
     }
 
     /// Reads the next line from an interactive or piped stdin and runs it.
-    fn read_lines(&mut self, mut text: String, has_asked: bool, kernel: &mut Kernel<'_>) {
+    fn read_lines(&mut self, mut text: String, has_prompted: bool, kernel: &mut Kernel<'_>) {
         let Some(id) = self.io.input else { return };
-        let has_terminal = kernel.world.place().has_terminal;
-        if has_terminal && !has_asked {
+        let has_terminal = kernel.world.process_env().has_terminal;
+        if has_terminal && !has_prompted {
             let prompt = if text.is_empty() { channel::PROMPT } else { channel::PROMPT_FOR_MORE };
             self.print(kernel, Stream::Out, prompt);
         }
         let Some(line) = kernel.pipes.take_line(id) else {
             if kernel.pipes.is_closed(id) {
-                kernel.pipes.pass_end(Some(id));
+                kernel.pipes.consume_eof(Some(id));
             } else {
-                self.work.push(Work::Lines { text, has_asked: true });
-                self.job = Some(Job::Listens);
+                self.work.push(Work::ReadLines { text, has_prompted: true });
+                self.task = Some(Task::ShellInput);
             }
             return;
         };
@@ -457,20 +466,20 @@ impl Process {
         }
         text.push_str(&line.replace('\r', "\n"));
         let is_closed = kernel.pipes.is_closed(id);
-        let read = if is_closed { parse } else { parse_typed };
-        match read(&text, self.shell.dialect) {
+        let parser = if is_closed { parse } else { parse_interactive };
+        match parser(&text, self.shell.dialect) {
             Ok(script) => {
-                self.work.push(Work::Lines { text: String::new(), has_asked: false });
+                self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
                 self.work.push(Work::Run(script));
             }
-            Err(problem) if problem.wants_more() && !is_closed && text.len() < BYTES_MAX => {
-                self.work.push(Work::Lines { text, has_asked: false });
+            Err(error) if error.is_incomplete() && !is_closed && text.len() < BYTES_MAX => {
+                self.work.push(Work::ReadLines { text, has_prompted: false });
             }
-            Err(problem) => {
-                let told = problem.told(&self.shell.name, self.shell.dialect);
-                self.print(kernel, Stream::Err, &told);
+            Err(error) => {
+                let message = error.message(&self.shell.name, self.shell.dialect);
+                self.print(kernel, Stream::Err, &message);
                 self.shell.code = 2;
-                self.work.push(Work::Lines { text: String::new(), has_asked: false });
+                self.work.push(Work::ReadLines { text: String::new(), has_prompted: false });
             }
         }
     }
@@ -481,15 +490,17 @@ impl Process {
             self.shell.line = *line;
         }
         let before = self.shell.clone();
-        match self.ready(script, &results, &*kernel.world) {
-            Ok(reply) => self.go(script, reply, (&before, !results.is_empty()), kernel),
-            Err(super::expand::Pause::Run(inner)) => {
+        match self.expand_node(script, &results, &*kernel.world) {
+            Ok(expansion) => {
+                self.execute(script, expansion, (&before, !results.is_empty()), kernel)
+            }
+            Err(super::expand::ExpandError::NeedsOutput(inner)) => {
                 self.shell = before;
                 self.work.push(Work::Expand(script.clone(), results));
-                self.catch(&inner, kernel);
+                self.run_substitution(&inner, kernel);
             }
-            Err(super::expand::Pause::Fail(why)) => {
-                self.complain(kernel, &why);
+            Err(super::expand::ExpandError::Fail(message)) => {
+                self.print_error(kernel, &message);
                 self.shell.code = 1;
                 // Only an interactive shell survives an expansion error.
                 if !self.work.iter().any(Work::is_prompt) {

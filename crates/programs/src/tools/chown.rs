@@ -2,42 +2,42 @@
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, Outcome};
-use crate::files::{account, walk};
+use super::{Args, Call, ToolResult};
+use crate::files::{lookup_id, walk};
 
 /// Implements `chown [-R] [USER][:GROUP] FILE...`.
-pub fn chown(call: &mut Call<'_>) -> Outcome {
+pub fn chown(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let Some((who, names)) = args.operands.split_first().filter(|(_, names)| !names.is_empty())
+    let Some((spec, names)) = args.operands.split_first().filter(|(_, names)| !names.is_empty())
     else {
         return call.fail(1, "missing operand");
     };
-    let (user, group) = who.split_once(':').unwrap_or((who, ""));
-    let mut numbers = [None; 2];
-    for (at, (name, file, what)) in
+    let (user, group) = spec.split_once(':').unwrap_or((spec, ""));
+    let mut ids = [None; 2];
+    for (at, (name, file, kind)) in
         [(user, "/etc/passwd", "user"), (group, "/etc/group", "group")].into_iter().enumerate()
     {
-        numbers[at] = account(&call.read(file).unwrap_or_default(), name);
-        if numbers[at].is_none() && !name.is_empty() {
+        ids[at] = lookup_id(&call.read(file).unwrap_or_default(), name);
+        if ids[at].is_none() && !name.is_empty() {
             return match call.is_busybox() {
-                true => call.fail(1, &format!("unknown {what} {name}")),
-                false => call.fail(1, &format!("invalid {what}: '{who}'")),
+                true => call.fail(1, &format!("unknown {kind} {name}")),
+                false => call.fail(1, &format!("invalid {kind}: '{spec}'")),
             };
         }
     }
     let mut code = 0;
     for name in names {
         let path = call.path(name);
-        let below = if args.has('R') { walk(&*call.world, &path) } else { Vec::new() };
-        let mut paths = below.iter().map(|(it, _)| format!("{path}/{it}")).chain([path.clone()]);
+        let descendants = if args.has('R') { walk(&*call.world, &path) } else { Vec::new() };
+        let mut paths =
+            descendants.iter().map(|(it, _)| format!("{path}/{it}")).chain([path.clone()]);
         let changed = paths.try_for_each(|path| {
             let entry = call.world.entry(&path)?;
-            let (owner, group) =
-                (numbers[0].unwrap_or(entry.owner), numbers[1].unwrap_or(entry.group));
+            let (owner, group) = (ids[0].unwrap_or(entry.owner), ids[1].unwrap_or(entry.group));
             call.world.set_owner(&path, owner, group)
         });
-        if let Err(fault) = changed {
-            call.blame(name, fault);
+        if let Err(error) = changed {
+            call.print_fs_error(name, error);
             code = 1;
         }
     }

@@ -3,10 +3,10 @@
 //! Models the normal output format of diffutils. Where several diffs are possible, it may choose
 //! other matching lines than GNU diff does.
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 
 /// Implements `diff [-q] FILE FILE`. Exits with 1 if the files differ.
-pub fn diff(call: &mut Call<'_>) -> Outcome {
+pub fn diff(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "U");
     let [first, second] = args.operands[..] else {
         return call.fail(2, "missing operand");
@@ -15,8 +15,8 @@ pub fn diff(call: &mut Call<'_>) -> Outcome {
     for name in [first, second] {
         match call.read(name) {
             Ok(text) => texts.push(text),
-            Err(fault) => {
-                call.blame(name, fault);
+            Err(error) => {
+                call.print_fs_error(name, error);
                 return Ok(2);
             }
         }
@@ -25,12 +25,12 @@ pub fn diff(call: &mut Call<'_>) -> Outcome {
         return Ok(0);
     }
     if args.has('q') {
-        call.say(format!("Files {first} and {second} differ\n"));
+        call.print(format!("Files {first} and {second} differ\n"));
         return Ok(1);
     }
     let [old, new] = [&texts[0], &texts[1]].map(|text| text.lines().collect::<Vec<&str>>());
     let text = changes(&old, &new);
-    call.say(text);
+    call.print(text);
     Ok(1)
 }
 
@@ -43,23 +43,23 @@ fn changes(old: &[&str], new: &[&str]) -> String {
 }
 
 /// Formats one hunk from the removed and added lines, each with the number of lines before them.
-fn hunk((gone, before): (&[&str], usize), (new, above): (&[&str], usize)) -> String {
+fn hunk((removed, old_start): (&[&str], usize), (added, new_start): (&[&str], usize)) -> String {
     let range = |lines: &[&str], from: usize| match lines.len() {
         0 => from.to_string(),
         1 => (from + 1).to_string(),
         len => format!("{},{}", from + 1, from + len),
     };
-    let letter = match (gone.is_empty(), new.is_empty()) {
+    let letter = match (removed.is_empty(), added.is_empty()) {
         (true, _) => 'a',
         (_, true) => 'd',
         _ => 'c',
     };
-    let mut out = format!("{}{letter}{}\n", range(gone, before), range(new, above));
-    out.extend(gone.iter().map(|line| format!("< {line}\n")));
+    let mut out = format!("{}{letter}{}\n", range(removed, old_start), range(added, new_start));
+    out.extend(removed.iter().map(|line| format!("< {line}\n")));
     if letter == 'c' {
         out += "---\n";
     }
-    out.extend(new.iter().map(|line| format!("> {line}\n")));
+    out.extend(added.iter().map(|line| format!("> {line}\n")));
     out
 }
 
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn changes_are_told_as_diff_does() {
+    fn hunks_use_normal_diff_format() {
         let check = |old: &str, new: &str, expected: &str| {
             let [old, new] = [old, new].map(|text| text.split_whitespace().collect::<Vec<_>>());
             assert_eq!(changes(&old, &new), expected, "{old:?} {new:?}");

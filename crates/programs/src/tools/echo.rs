@@ -2,12 +2,12 @@
 //!
 //! Models the builtins of bash and BusyBox.
 
-use super::{Call, Outcome};
+use super::{Call, ToolResult};
 use crate::BYTES_MAX;
 use orrery_api::Str;
 
 /// Implements `echo [-neE] [TEXT]...`.
-pub fn echo(call: &mut Call<'_>) -> Outcome {
+pub fn echo(call: &mut Call<'_>) -> ToolResult {
     // dash accepts only `-n` and always interprets backslash escapes.
     let is_dash = call.shell.dialect == crate::shell::Dialect::Dash;
     let letters = if is_dash { "n" } else { "neE" };
@@ -18,23 +18,23 @@ pub fn echo(call: &mut Call<'_>) -> Outcome {
     let count = call.args.iter().take_while(is_flag).count();
     let flags: String = call.args[..count].iter().map(Str::as_str).collect();
     let text = call.args[count..].join(" ");
-    let (text, goes_on) = match is_dash || flags.contains('e') {
-        true => unescaped(&text),
+    let (text, continues) = match is_dash || flags.contains('e') {
+        true => unescape(&text),
         false => (text, true),
     };
-    call.say(if flags.contains('n') || !goes_on { text } else { text + "\n" });
+    call.print(if flags.contains('n') || !continues { text } else { text + "\n" });
     Ok(0)
 }
 
 /// Interprets backslash escapes. The flag is `false` if `\c` suppresses further output.
-fn unescaped(text: &str) -> (String, bool) {
-    let (mut out, mut letters) = (String::new(), text.chars().peekable());
-    while let Some(c) = letters.next() {
+fn unescape(text: &str) -> (String, bool) {
+    let (mut out, mut chars) = (String::new(), text.chars().peekable());
+    while let Some(c) = chars.next() {
         if c != '\\' {
             out.push(c);
             continue;
         }
-        match letters.next() {
+        match chars.next() {
             Some('n') => out.push('\n'),
             Some('t') => out.push('\t'),
             Some('r') => out.push('\r'),
@@ -43,9 +43,9 @@ fn unescaped(text: &str) -> (String, bool) {
             Some('c') => return (out, false),
             Some('0') => {
                 let mut value = 0;
-                while let Some(digit) = letters.peek().and_then(|c| c.to_digit(8)) {
+                while let Some(digit) = chars.peek().and_then(|c| c.to_digit(8)) {
                     value = (value * 8 + digit) % 256;
-                    letters.next();
+                    chars.next();
                 }
                 out.extend(char::from_u32(value));
             }
@@ -57,45 +57,45 @@ fn unescaped(text: &str) -> (String, bool) {
 }
 
 /// Implements `printf FORMAT [VALUE]...`.
-pub fn printf(call: &mut Call<'_>) -> Outcome {
+pub fn printf(call: &mut Call<'_>) -> ToolResult {
     let start = usize::from(call.args.first().is_some_and(|first| *first == "--"));
     let Some((format, values)) = call.args[start..].split_first() else {
         return call.fail(2, "usage: printf format [arguments]");
     };
-    match filled(format, values) {
+    match sprintf(format, values) {
         Ok(text) => {
-            call.say(text);
+            call.print(text);
             Ok(0)
         }
-        Err(why) => call.fail(1, &why),
+        Err(reason) => call.fail(1, &reason),
     }
 }
 
 /// Formats values like `printf`, repeating the format until all are consumed.
-pub fn filled(format: &str, values: &[Str]) -> Result<String, String> {
+pub fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
     /// Output size in bytes beyond which the format is no longer repeated.
     const LEN_MAX: usize = 1 << 20;
-    let (format, _) = unescaped(format);
+    let (format, _) = unescape(format);
     let (mut out, mut left) = (String::new(), values.iter());
     loop {
         let before = left.len();
         let mut rest = format.as_str();
-        while let Some((start, behind)) = rest.split_once('%') {
+        while let Some((start, after)) = rest.split_once('%') {
             out.push_str(start);
-            let end = behind.find(|c: char| !"-+ #0123456789.".contains(c)).unwrap_or(behind.len());
-            let (how, behind) = behind.split_at(end);
-            let Some(kind) = behind.chars().next() else {
-                out.extend(["%", how]);
+            let end = after.find(|c: char| !"-+ #0123456789.".contains(c)).unwrap_or(after.len());
+            let (spec, after) = after.split_at(end);
+            let Some(kind) = after.chars().next() else {
+                out.extend(["%", spec]);
                 rest = "";
                 break;
             };
-            rest = &behind[kind.len_utf8()..];
+            rest = &after[kind.len_utf8()..];
             if kind == '%' {
                 out.push('%');
                 continue;
             }
             let value = left.next().map_or("", Str::as_str);
-            out.push_str(&shown(how, kind, value)?);
+            out.push_str(&format_conversion(spec, kind, value)?);
         }
         out.push_str(rest);
         // A format without conversions is printed once.
@@ -106,10 +106,11 @@ pub fn filled(format: &str, values: &[Str]) -> Result<String, String> {
 }
 
 /// Formats one value for a conversion such as `%-5s` or `%.2f`.
-fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
+fn format_conversion(spec: &str, kind: char, value: &str) -> Result<String, String> {
     const WIDTH_MAX: usize = 1000;
-    let (flags, size) = how.split_at(how.find(|c| "123456789.".contains(c)).unwrap_or(how.len()));
-    let (width, places) = size.split_once('.').unwrap_or((size, ""));
+    let (flags, size) =
+        spec.split_at(spec.find(|c| "123456789.".contains(c)).unwrap_or(spec.len()));
+    let (width, precision) = size.split_once('.').unwrap_or((size, ""));
     let width = width.parse().unwrap_or(0).min(WIDTH_MAX);
     let number = || match value.parse::<f64>() {
         Ok(number) => Ok(number),
@@ -117,11 +118,11 @@ fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
         Err(_) => Err(format!("{value}: invalid number")),
     };
     let text = match kind {
-        's' => match places.parse::<usize>() {
-            Ok(places) => value.chars().take(places).collect(),
+        's' => match precision.parse::<usize>() {
+            Ok(precision) => value.chars().take(precision).collect(),
             Err(_) => value.to_owned(),
         },
-        'b' => unescaped(value).0,
+        'b' => unescape(value).0,
         'q' => format!("'{value}'"),
         'c' => value.chars().take(1).collect(),
         'd' | 'i' | 'u' => (number()? as i64).to_string(),
@@ -129,8 +130,8 @@ fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
         'X' => format!("{:X}", number()? as i64),
         'o' => format!("{:o}", number()? as i64),
         'f' | 'F' | 'g' | 'e' => {
-            let places = places.parse().unwrap_or(6).min(WIDTH_MAX);
-            format!("{:.places$}", number()?)
+            let precision = precision.parse().unwrap_or(6).min(WIDTH_MAX);
+            format!("{:.precision$}", number()?)
         }
         other => return Err(format!("%{other}: invalid directive")),
     };
@@ -150,16 +151,16 @@ fn shown(how: &str, kind: char, value: &str) -> Result<String, String> {
 }
 
 /// Implements `seq [FIRST [STEP]] LAST`.
-pub fn seq(call: &mut Call<'_>) -> Outcome {
+pub fn seq(call: &mut Call<'_>) -> ToolResult {
     /// Maximum count of numbers printed.
     const COUNT_MAX: usize = 100_000;
     let mut args = call.args.iter().map(Str::as_str).peekable();
     let mut separator = "\n";
-    let mut is_even = false;
+    let mut equal_width = false;
     while let Some(flag) = args.next_if(|arg| matches!(*arg, "-s" | "-w")) {
         match flag {
             "-s" => separator = args.next().unwrap_or_default(),
-            _ => is_even = true,
+            _ => equal_width = true,
         }
     }
     let numbers: Vec<Option<i64>> = args.map(|arg| arg.parse().ok()).collect();
@@ -178,12 +179,12 @@ pub fn seq(call: &mut Call<'_>) -> Outcome {
         let Some(next) = at.checked_add(step) else { break };
         at = next;
     }
-    if is_even {
+    if equal_width {
         let width = all.iter().map(String::len).max().unwrap_or(0);
         all.iter_mut().for_each(|number| *number = format!("{number:0>width$}"));
     }
     if !all.is_empty() {
-        call.say(all.join(separator) + "\n");
+        call.print(all.join(separator) + "\n");
     }
     Ok(0)
 }
@@ -193,10 +194,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn formats_are_filled() {
+    fn printf_formats_values() {
         let check = |format: &str, values: &[&str], expected: &str| {
             let values: Vec<Str> = values.iter().map(|value| Str::from(*value)).collect();
-            assert_eq!(filled(format, &values).as_deref(), Ok(expected), "{format}");
+            assert_eq!(sprintf(format, &values).as_deref(), Ok(expected), "{format}");
         };
         check("%s-%s\\n", &["b", "c"], "b-c\n");
         check("%s ", &["a", "b", "c"], "a b c ");
@@ -204,7 +205,7 @@ mod tests {
         check("plain", &["a"], "plain");
         check("%d", &["-12"], "-12");
         check("%s", &[], "");
-        assert!(filled("%d", &["x".into()]).is_err());
-        assert!(filled("%999999999s", &["x".into()]).is_ok());
+        assert!(sprintf("%d", &["x".into()]).is_err());
+        assert!(sprintf("%999999999s", &["x".into()]).is_ok());
     }
 }

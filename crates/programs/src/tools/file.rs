@@ -2,64 +2,64 @@
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, Outcome};
-use crate::files::{Fault, Kind, link_at, walk};
+use super::{Args, Call, ToolResult};
+use crate::files::{FileKind, FsError, read_link, walk};
 use orrery_api::Str;
 
 /// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
-fn refuse(call: &mut Call<'_>, what: &str, name: &str, fault: Fault) {
+fn print_cannot(call: &mut Call<'_>, action: &str, name: &str, error: FsError) {
     let cannot = if call.is_busybox() { "can't" } else { "cannot" };
-    call.complain(&format!("{cannot} {what} '{name}': {}", fault.text()));
+    call.print_error(&format!("{cannot} {action} '{name}': {}", error.message()));
 }
 
-fn missing(call: &mut Call<'_>, what: &str) -> Outcome {
+fn fail_missing(call: &mut Call<'_>, what: &str) -> ToolResult {
     let name = call.name.to_owned();
     call.fail(1, &format!("missing {what}\nTry '{name} --help' for more information."))
 }
 
 /// Implements `basename PATH [SUFFIX]`.
-pub fn basename(call: &mut Call<'_>) -> Outcome {
-    let Some(path) = call.args.first() else { return missing(call, "operand") };
+pub fn basename(call: &mut Call<'_>) -> ToolResult {
+    let Some(path) = call.args.first() else { return fail_missing(call, "operand") };
     let name = path.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
     let suffix = call.args.get(1).map_or("", Str::as_str);
     let short = name.strip_suffix(suffix).filter(|name| !name.is_empty()).unwrap_or(name);
-    call.say(format!("{short}\n"));
+    call.print(format!("{short}\n"));
     Ok(0)
 }
 
 /// Implements `dirname PATH`.
-pub fn dirname(call: &mut Call<'_>) -> Outcome {
-    let Some(path) = call.args.first() else { return missing(call, "operand") };
-    let folder = match path.trim_end_matches('/').rsplit_once('/') {
+pub fn dirname(call: &mut Call<'_>) -> ToolResult {
+    let Some(path) = call.args.first() else { return fail_missing(call, "operand") };
+    let dir = match path.trim_end_matches('/').rsplit_once('/') {
         Some(("", _)) => "/",
-        Some((folder, _)) => folder,
+        Some((dir, _)) => dir,
         None => ".",
     };
-    call.say(format!("{folder}\n"));
+    call.print(format!("{dir}\n"));
     Ok(0)
 }
 
 /// Implements `touch FILE...`.
-pub fn touch(call: &mut Call<'_>) -> Outcome {
+pub fn touch(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "dtr");
     let mut code = 0;
     for name in args.operands {
         let path = call.path(name);
         let kind = match call.world.entry(&path) {
-            Ok(entry) if entry.is_folder() => continue,
+            Ok(entry) if entry.is_dir() => continue,
             Ok(entry) => entry.kind,
-            Err(Fault::Missing) => Kind::Text(Str::default()),
-            Err(fault) => {
-                call.blame(name, fault);
+            Err(FsError::NotFound) => FileKind::Text(Str::default()),
+            Err(error) => {
+                call.print_fs_error(name, error);
                 code = 1;
                 continue;
             }
         };
-        if let Err(fault) = call.world.write(&path, kind) {
+        if let Err(error) = call.world.write(&path, kind) {
             code = 1;
             match call.is_busybox() {
-                true => call.blame(name, fault),
-                false => refuse(call, "touch", name, fault),
+                true => call.print_fs_error(name, error),
+                false => print_cannot(call, "touch", name, error),
             }
         }
     }
@@ -67,18 +67,18 @@ pub fn touch(call: &mut Call<'_>) -> Outcome {
 }
 
 /// Implements `mkdir [-p] DIR...`.
-pub fn mkdir(call: &mut Call<'_>) -> Outcome {
+pub fn mkdir(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "m");
     if args.operands.is_empty() {
-        return missing(call, "operand");
+        return fail_missing(call, "operand");
     }
     let mut code = 0;
     for name in &args.operands {
         let path = call.path(name);
-        let made =
-            if args.has('p') { make_all(call, &path) } else { call.world.make_folder(&path) };
-        if let Err(fault) = made {
-            refuse(call, "create directory", name, fault);
+        let created =
+            if args.has('p') { create_dir_all(call, &path) } else { call.world.create_dir(&path) };
+        if let Err(error) = created {
+            print_cannot(call, "create directory", name, error);
             code = 1;
         }
     }
@@ -86,36 +86,38 @@ pub fn mkdir(call: &mut Call<'_>) -> Outcome {
 }
 
 /// Creates a directory and its missing parents.
-fn make_all(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
+fn create_dir_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
     for (end, _) in path.match_indices('/').skip(1).chain([(path.len(), "")]) {
         match call.world.entry(&path[..end]) {
-            Ok(entry) if entry.is_folder() => {}
-            Ok(_) => return Err(Fault::NotFolder),
-            Err(_) => call.world.make_folder(&path[..end])?,
+            Ok(entry) if entry.is_dir() => {}
+            Ok(_) => return Err(FsError::NotDir),
+            Err(_) => call.world.create_dir(&path[..end])?,
         }
     }
     Ok(())
 }
 
 /// Implements `rmdir DIR...`.
-pub fn rmdir(call: &mut Call<'_>) -> Outcome {
+pub fn rmdir(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
     if args.operands.is_empty() {
-        return missing(call, "operand");
+        return fail_missing(call, "operand");
     }
     let mut code = 0;
     for name in args.operands {
         let path = call.path(name);
         let removed = match call.world.entry(&path) {
-            Ok(entry) if !entry.is_folder() => Err(Fault::NotFolder),
+            Ok(entry) if !entry.is_dir() => Err(FsError::NotDir),
             Ok(_) => call.world.remove(&path),
-            Err(fault) => Err(fault),
+            Err(error) => Err(error),
         };
-        if let Err(fault) = removed {
+        if let Err(error) = removed {
             code = 1;
             match call.is_busybox() {
-                true => call.complain(&format!("'{name}': {}", fault.text())),
-                false => call.complain(&format!("failed to remove '{name}': {}", fault.text())),
+                true => call.print_error(&format!("'{name}': {}", error.message())),
+                false => {
+                    call.print_error(&format!("failed to remove '{name}': {}", error.message()))
+                }
             }
         }
     }
@@ -123,23 +125,23 @@ pub fn rmdir(call: &mut Call<'_>) -> Outcome {
 }
 
 /// Implements `rm [-rf] FILE...`.
-pub fn rm(call: &mut Call<'_>) -> Outcome {
+pub fn rm(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let (forced, deep) = (args.has('f'), args.has('r') || args.has('R'));
+    let (forced, recursive) = (args.has('f'), args.has('r') || args.has('R'));
     if args.operands.is_empty() && !forced {
-        return missing(call, "operand");
+        return fail_missing(call, "operand");
     }
     let mut code = 0;
     for name in args.operands {
         let path = call.path(name);
-        let is_link = link_at(&*call.world, &path).is_some();
+        let is_link = read_link(&*call.world, &path).is_some();
         let removed = match call.world.entry(&path) {
-            Ok(entry) if entry.is_folder() && !deep && !is_link => Err(Fault::IsFolder),
-            Err(Fault::Missing) if forced && !is_link => Ok(()),
-            _ => remove(call, &path),
+            Ok(entry) if entry.is_dir() && !recursive && !is_link => Err(FsError::IsDir),
+            Err(FsError::NotFound) if forced && !is_link => Ok(()),
+            _ => remove_all(call, &path),
         };
-        if let Err(fault) = removed {
-            refuse(call, "remove", name, fault);
+        if let Err(error) = removed {
+            print_cannot(call, "remove", name, error);
             code = 1;
         }
     }
@@ -147,9 +149,9 @@ pub fn rm(call: &mut Call<'_>) -> Outcome {
 }
 
 /// Removes a file, a symlink or a directory tree.
-fn remove(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
-    let is_folder = call.world.entry(path).is_ok_and(|entry| entry.is_folder());
-    if is_folder && link_at(&*call.world, path).is_none() {
+fn remove_all(call: &mut Call<'_>, path: &str) -> Result<(), FsError> {
+    let is_dir = call.world.entry(path).is_ok_and(|entry| entry.is_dir());
+    if is_dir && read_link(&*call.world, path).is_none() {
         for (inner, _) in walk(&*call.world, path).into_iter().rev() {
             call.world.remove(&format!("{path}/{inner}"))?;
         }
@@ -158,20 +160,20 @@ fn remove(call: &mut Call<'_>, path: &str) -> Result<(), Fault> {
 }
 
 /// Implements `cp [-r] FROM... TO`.
-pub fn cp(call: &mut Call<'_>) -> Outcome {
+pub fn cp(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "t");
-    let deep = ['r', 'R', 'a'].iter().any(|letter| args.has(*letter));
-    place_all(call, &args.operands, deep, false)
+    let recursive = ['r', 'R', 'a'].iter().any(|letter| args.has(*letter));
+    copy_or_move(call, &args.operands, recursive, false)
 }
 
 /// Implements `mv FROM... TO`.
-pub fn mv(call: &mut Call<'_>) -> Outcome {
+pub fn mv(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "t");
-    place_all(call, &args.operands, true, true)
+    copy_or_move(call, &args.operands, true, true)
 }
 
-fn place_all(call: &mut Call<'_>, names: &[&str], deep: bool, moves: bool) -> Outcome {
-    let [from @ .., to] = names else { return missing(call, "file operand") };
+fn copy_or_move(call: &mut Call<'_>, names: &[&str], recursive: bool, moves: bool) -> ToolResult {
+    let [from @ .., to] = names else { return fail_missing(call, "file operand") };
     if from.is_empty() {
         let name = call.name.to_owned();
         let text = format!(
@@ -182,27 +184,27 @@ fn place_all(call: &mut Call<'_>, names: &[&str], deep: bool, moves: bool) -> Ou
     }
     let target = call.path(to);
     let at = call.world.entry(&target);
-    let is_into = at.as_ref().is_ok_and(|entry| entry.is_folder());
+    let is_into = at.as_ref().is_ok_and(|entry| entry.is_dir());
     if from.len() > 1 && !is_into {
-        let why = if at.is_ok() { Fault::NotFolder } else { Fault::Missing };
-        return call.fail(1, &format!("target '{to}': {}", why.text()));
+        let reason = if at.is_ok() { FsError::NotDir } else { FsError::NotFound };
+        return call.fail(1, &format!("target '{to}': {}", reason.message()));
     }
     let mut code = 0;
     for name in from {
         let source = call.path(name);
         let last = source.rsplit('/').next().unwrap_or_default();
         let slash = if target == "/" { "" } else { "/" };
-        let (target, shown) = match is_into {
+        let (target, display_name) = match is_into {
             true => {
                 (format!("{target}{slash}{last}"), format!("{}/{last}", to.trim_end_matches('/')))
             }
             false => (target.clone(), (*to).to_owned()),
         };
-        let is_placed = place(call, (name, &source), (&shown, &target), deep);
-        if !is_placed {
+        let is_copied = copy_one(call, (name, &source), (&display_name, &target), recursive);
+        if !is_copied {
             code = 1;
-        } else if moves && let Err(fault) = remove(call, &source) {
-            refuse(call, "remove", name, fault);
+        } else if moves && let Err(error) = remove_all(call, &source) {
+            print_cannot(call, "remove", name, error);
             code = 1;
         }
     }
@@ -210,41 +212,41 @@ fn place_all(call: &mut Call<'_>, names: &[&str], deep: bool, moves: bool) -> Ou
 }
 
 /// Copies one file or directory. Prints an error and returns `false` on failure.
-fn place(
+fn copy_one(
     call: &mut Call<'_>,
     (from, source): (&str, &str),
     (to, target): (&str, &str),
-    deep: bool,
+    recursive: bool,
 ) -> bool {
     if source == target {
-        call.complain(&format!("'{from}' and '{to}' are the same file"));
+        call.print_error(&format!("'{from}' and '{to}' are the same file"));
         return false;
     }
     let entry = match call.world.entry(source) {
         Ok(entry) => entry,
-        Err(fault) => {
-            refuse(call, "stat", from, fault);
+        Err(error) => {
+            print_cannot(call, "stat", from, error);
             return false;
         }
     };
-    if !entry.is_folder() {
+    if !entry.is_dir() {
         let is_new = call.world.entry(target).is_err();
         let written = call.world.write(target, entry.kind);
         if is_new && written.is_ok() {
             _ = call.world.set_mode(target, entry.mode);
         }
-        if let Err(fault) = written {
+        if let Err(error) = written {
             match call.is_busybox() {
-                true => refuse(call, "create", to, fault),
-                false => refuse(call, "create regular file", to, fault),
+                true => print_cannot(call, "create", to, error),
+                false => print_cannot(call, "create regular file", to, error),
             }
         }
         return written.is_ok();
     }
-    if !deep {
+    if !recursive {
         match call.is_busybox() {
-            true => call.complain(&format!("omitting directory '{from}'")),
-            false => call.complain(&format!("-r not specified; omitting directory '{from}'")),
+            true => call.print_error(&format!("omitting directory '{from}'")),
+            false => call.print_error(&format!("-r not specified; omitting directory '{from}'")),
         }
         return false;
     }
@@ -253,80 +255,83 @@ fn place(
             "mv" => format!("cannot move '{from}' to a subdirectory of itself, '{to}'"),
             _ => format!("cannot copy a directory, '{from}', into itself, '{to}'"),
         };
-        call.complain(&text);
+        call.print_error(&text);
         return false;
     }
-    let inside = walk(&*call.world, source);
-    let mut made = match call.world.entry(target) {
+    let descendants = walk(&*call.world, source);
+    let mut created = match call.world.entry(target) {
         Ok(_) => Ok(()),
-        Err(_) => call.world.make_folder(target),
+        Err(_) => call.world.create_dir(target),
     };
-    for (path, entry) in inside {
+    for (path, entry) in descendants {
         let path = format!("{target}/{path}");
-        made = made.and_then(|()| match entry.kind {
-            Kind::Folder => match call.world.make_folder(&path) {
-                Err(Fault::Exists) => Ok(()),
-                made => made,
+        created = created.and_then(|()| match entry.kind {
+            FileKind::Dir => match call.world.create_dir(&path) {
+                Err(FsError::Exists) => Ok(()),
+                created => created,
             },
             kind => call.world.write(&path, kind),
         });
     }
-    if let Err(fault) = made {
-        refuse(call, "create directory", to, fault);
+    if let Err(error) = created {
+        print_cannot(call, "create directory", to, error);
     }
-    made.is_ok()
+    created.is_ok()
 }
 
 /// Implements `ln -s TARGET NAME`.
-pub fn ln(call: &mut Call<'_>) -> Outcome {
+pub fn ln(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let [target, name] = args.operands[..] else { return missing(call, "file operand") };
+    let [target, name] = args.operands[..] else { return fail_missing(call, "file operand") };
     let path = call.path(name);
     if args.has('f') {
         _ = call.world.remove(&path);
     }
-    if call.world.entry(&path).is_ok() || link_at(&*call.world, &path).is_some() {
+    if call.world.entry(&path).is_ok() || read_link(&*call.world, &path).is_some() {
         match call.is_busybox() {
-            true => call.blame(name, Fault::Exists),
-            false => call.complain(&format!(
+            true => call.print_fs_error(name, FsError::Exists),
+            false => call.print_error(&format!(
                 "failed to create symbolic link '{name}': {}",
-                Fault::Exists.text()
+                FsError::Exists.message()
             )),
         }
         return Ok(1);
     }
     let kind = match args.has('s') {
-        true => Kind::Link(target.into()),
+        true => FileKind::Link(target.into()),
         false => match call.world.entry(&call.path(target)) {
             Ok(entry) => entry.kind,
-            Err(fault) => {
-                call.blame(target, fault);
+            Err(error) => {
+                call.print_fs_error(target, error);
                 return Ok(1);
             }
         },
     };
     match call.world.write(&path, kind) {
         Ok(()) => Ok(0),
-        Err(fault) => {
-            call.blame(name, fault);
+        Err(error) => {
+            call.print_fs_error(name, error);
             Ok(1)
         }
     }
 }
 
 /// Implements `chmod MODE FILE...` with an octal or symbolic mode.
-pub fn chmod(call: &mut Call<'_>) -> Outcome {
+pub fn chmod(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let Some((mode, names)) = args.operands.split_first() else { return missing(call, "operand") };
+    let Some((mode, names)) = args.operands.split_first() else {
+        return fail_missing(call, "operand");
+    };
     let mut code = 0;
     for name in names {
         let path = call.path(name);
-        let changed = call.world.entry(&path).and_then(|entry| {
-            let mode = u16::from_str_radix(mode, 8).unwrap_or_else(|_| changed(entry.mode, mode));
+        let result = call.world.entry(&path).and_then(|entry| {
+            let mode = u16::from_str_radix(mode, 8)
+                .unwrap_or_else(|_| apply_symbolic_mode(entry.mode, mode));
             call.world.set_mode(&path, mode)
         });
-        if let Err(fault) = changed {
-            call.blame(name, fault);
+        if let Err(error) = result {
+            call.print_fs_error(name, error);
             code = 1;
         }
     }
@@ -334,7 +339,7 @@ pub fn chmod(call: &mut Call<'_>) -> Outcome {
 }
 
 /// Applies a symbolic mode such as `u+x`.
-fn changed(mode: u16, text: &str) -> u16 {
+fn apply_symbolic_mode(mode: u16, text: &str) -> u16 {
     text.split(',').fold(mode, |mode, part| {
         let Some(at) = part.find(['+', '-', '=']) else { return mode };
         let (who, what) = part.split_at(at);
@@ -360,80 +365,84 @@ fn changed(mode: u16, text: &str) -> u16 {
 }
 
 /// Implements `mktemp [-d]`.
-pub fn mktemp(call: &mut Call<'_>) -> Outcome {
+pub fn mktemp(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "pt");
     for at in 0..1000 {
         let path = format!("/tmp/tmp.{at:06}");
         if call.world.entry(&path).is_ok() {
             continue;
         }
-        let made = match args.has('d') {
-            true => call.world.make_folder(&path),
-            false => call.world.write(&path, Kind::Text(Str::default())),
+        let created = match args.has('d') {
+            true => call.world.create_dir(&path),
+            false => call.world.write(&path, FileKind::Text(Str::default())),
         };
-        return match made {
+        return match created {
             Ok(()) => {
-                call.say(format!("{path}\n"));
+                call.print(format!("{path}\n"));
                 Ok(0)
             }
-            Err(fault) => call.fail(1, fault.text()),
+            Err(error) => call.fail(1, error.message()),
         };
     }
-    call.fail(1, Fault::Full.text())
+    call.fail(1, FsError::NoSpace.message())
 }
 
 /// Implements `dd if=FILE of=FILE bs=N count=N`.
-pub fn dd(call: &mut Call<'_>) -> Outcome {
+pub fn dd(call: &mut Call<'_>) -> ToolResult {
     let value = |name: &str| {
         let all = call.args.iter().rev();
         all.filter_map(|arg| arg.split_once('=')).find(|(known, _)| *known == name)
     };
     let (from, to) = (value("if").map(|it| it.1.to_owned()), value("of").map(|it| it.1.to_owned()));
-    let block = value("bs").and_then(|(_, size)| bytes(size)).unwrap_or(512).max(1);
-    let count = value("count").and_then(|(_, count)| bytes(count));
+    let block = value("bs").and_then(|(_, size)| parse_size(size)).unwrap_or(512).max(1);
+    let count = value("count").and_then(|(_, count)| parse_size(count));
     let is_endless = matches!(from.as_deref(), Some("/dev/zero" | "/dev/urandom" | "/dev/random"));
     let kind = match from.as_deref() {
-        _ if is_endless => Kind::Bytes(block.saturating_mul(count.unwrap_or(u64::MAX / block))),
+        _ if is_endless => FileKind::Bytes(block.saturating_mul(count.unwrap_or(u64::MAX / block))),
         Some(name) => match call.read(name) {
-            Ok(text) => Kind::Text(text),
-            Err(fault) => return call.fail(1, &format!("can't open '{name}': {}", fault.text())),
+            Ok(text) => FileKind::Text(text),
+            Err(error) => {
+                return call.fail(1, &format!("can't open '{name}': {}", error.message()));
+            }
         },
-        None => Kind::Text(call.all()?.into()),
+        None => FileKind::Text(call.stdin_to_eof()?.into()),
     };
-    let asked = match &kind {
-        Kind::Text(text) => text.len() as u64,
-        Kind::Bytes(len) => *len,
+    let requested = match &kind {
+        FileKind::Text(text) => text.len() as u64,
+        FileKind::Bytes(len) => *len,
         _ => 0,
     };
-    let (mut written, mut code) = (asked, 0);
+    let (mut written, mut code) = (requested, 0);
     if let Some(to) = to.filter(|to| to != "/dev/null") {
         let path = call.path(&to);
-        if let Err(fault) = call.world.write(&path, kind) {
+        if let Err(error) = call.world.write(&path, kind) {
             // A failed write leaves the part that fit in the file.
             written = call.world.entry(&path).map_or(0, |entry| entry.size());
             code = 1;
-            match fault {
-                Fault::Full => call.complain(&format!("error writing '{to}': {}", fault.text())),
-                fault => call.complain(&format!("can't open '{to}': {}", fault.text())),
+            match error {
+                FsError::NoSpace => {
+                    call.print_error(&format!("error writing '{to}': {}", error.message()))
+                }
+                error => call.print_error(&format!("can't open '{to}': {}", error.message())),
             }
-            if fault != Fault::Full {
+            if error != FsError::NoSpace {
                 return Ok(1);
             }
         }
     }
-    let (read, out) = (asked.min(written + block).div_ceil(block), written.div_ceil(block));
+    let (read, out) = (requested.min(written + block).div_ceil(block), written.div_ceil(block));
     let text = format!(
         "{read}+0 records in\n{out}+0 records out\n{written} bytes ({}) copied, 0.010000 seconds, \
          {}/s\n",
-        shown(written),
-        shown(written.saturating_mul(100)),
+        format_size(written),
+        format_size(written.saturating_mul(100)),
     );
-    call.said.push((crate::Stream::Err, text));
+    call.output.push((crate::Stream::Err, text));
     Ok(code)
 }
 
 /// Parses a size such as `10`, `4k`, `1M` or `2G` into bytes.
-pub fn bytes(text: &str) -> Option<u64> {
+pub fn parse_size(text: &str) -> Option<u64> {
     let len = text.bytes().take_while(u8::is_ascii_digit).count();
     let unit = match text[len..].trim_end_matches(['B', 'i', 'b']) {
         "" => 1,
@@ -446,7 +455,7 @@ pub fn bytes(text: &str) -> Option<u64> {
 }
 
 /// Formats a size such as `8.0MB`.
-fn shown(bytes: u64) -> String {
+fn format_size(bytes: u64) -> String {
     let (unit, name) = match bytes {
         0..1024 => return format!("{bytes}B"),
         1024..1_048_576 => (1 << 10, "KB"),

@@ -2,20 +2,20 @@
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, Outcome};
-use crate::files::Kind;
+use super::{Args, Call, ToolResult};
+use crate::files::FileKind;
 use orrery_api::{Str, base64 as coding};
 
 /// Implements `cat [-n] [FILE]...`.
-pub fn cat(call: &mut Call<'_>) -> Outcome {
+pub fn cat(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
     let mut code = 0;
     let names = if args.operands.is_empty() { vec!["-"] } else { args.operands.clone() };
     let mut number = 0;
     for name in names {
         let text = match name {
-            "-" => call.stream()?.to_owned(),
-            name => match call.texts(&[name], true)? {
+            "-" => call.stdin_so_far()?.to_owned(),
+            name => match call.file_contents(&[name], true)? {
                 (texts, true) => texts.into_iter().map(|(_, text)| text.to_string()).collect(),
                 _ => {
                     code = 1;
@@ -28,24 +28,24 @@ pub fn cat(call: &mut Call<'_>) -> Outcome {
             format!("{number:>6}\t{line}")
         };
         match args.has('n') {
-            true => call.say(text.split_inclusive('\n').map(numbered).collect::<String>()),
-            false => call.say(text),
+            true => call.print(text.split_inclusive('\n').map(numbered).collect::<String>()),
+            false => call.print(text),
         }
     }
     Ok(code)
 }
 
 /// Implements `head [-n N] [-c N] [FILE]...`.
-pub fn head(call: &mut Call<'_>) -> Outcome {
-    part_of(call)
+pub fn head(call: &mut Call<'_>) -> ToolResult {
+    head_or_tail(call)
 }
 
 /// Implements `tail [-n [+]N] [-c N] [FILE]...`.
-pub fn tail(call: &mut Call<'_>) -> Outcome {
-    part_of(call)
+pub fn tail(call: &mut Call<'_>) -> ToolResult {
+    head_or_tail(call)
 }
 
-fn part_of(call: &mut Call<'_>) -> Outcome {
+fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
     // `-5` is short for `-n 5`.
     let is_count = |arg: &Str| {
         let digits = arg.strip_prefix('-').unwrap_or_default();
@@ -59,39 +59,39 @@ fn part_of(call: &mut Call<'_>) -> Outcome {
     let amount = args.value(if by_bytes { 'c' } else { 'n' }).unwrap_or("10");
     let is_head = call.name == "head";
     let Ok(count) = amount.trim_start_matches(['+', '-']).parse::<usize>() else {
-        let what = if by_bytes { "bytes" } else { "lines" };
-        return call.fail(1, &format!("invalid number of {what}: '{amount}'"));
+        let unit = if by_bytes { "bytes" } else { "lines" };
+        return call.fail(1, &format!("invalid number of {unit}: '{amount}'"));
     };
-    let streams = is_head && !amount.starts_with('-');
-    let (texts, is_whole) = call.texts(&args.operands, streams)?;
+    let streaming = is_head && !amount.starts_with('-');
+    let (texts, all_read) = call.file_contents(&args.operands, streaming)?;
     let has_names = args.operands.len() > 1 && !args.has('q');
     for (at, (name, text)) in texts.iter().enumerate() {
         if has_names {
             let gap = if at > 0 { "\n" } else { "" };
-            call.say(format!("{gap}==> {name} <==\n"));
+            call.print(format!("{gap}==> {name} <==\n"));
         }
         let pieces: Vec<&str> = match by_bytes {
             true => text.split_inclusive(|_| true).collect(),
             false => text.split_inclusive('\n').collect(),
         };
         let len = pieces.len();
-        call.has_enough |= streams && len >= count;
+        call.is_done_reading |= streaming && len >= count;
         let range = match is_head {
             true if amount.starts_with('-') => 0..len.saturating_sub(count),
             true => 0..count.min(len),
             false if amount.starts_with('+') => count.saturating_sub(1).min(len)..len,
             false => len.saturating_sub(count)..len,
         };
-        call.say(pieces[range].concat());
+        call.print(pieces[range].concat());
     }
-    Ok(i32::from(!is_whole))
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `cut -d C -f LIST` and `cut -c LIST`.
-pub fn cut(call: &mut Call<'_>) -> Outcome {
+pub fn cut(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "dfcb");
-    let letters = args.value('c').or(args.value('b'));
-    let Some(list) = args.value('f').or(letters) else {
+    let char_list = args.value('c').or(args.value('b'));
+    let Some(list) = args.value('f').or(char_list) else {
         let text = "you must specify a list of bytes, characters, or fields\nTry 'cut --help' for \
                     more information.";
         return call.fail(1, text);
@@ -103,36 +103,37 @@ pub fn cut(call: &mut Call<'_>) -> Outcome {
             (from.parse().unwrap_or(1), to.parse().unwrap_or(usize::MAX))
         })
         .collect();
-    let is_meant = |at: &usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&(at + 1)));
-    let border = args.value('d').unwrap_or("\t");
-    let (texts, is_whole) = call.texts(&args.operands, true)?;
+    let is_selected =
+        |at: &usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&(at + 1)));
+    let delimiter = args.value('d').unwrap_or("\t");
+    let (texts, all_read) = call.file_contents(&args.operands, true)?;
     let mut out = String::new();
     for line in texts.iter().flat_map(|(_, text)| text.lines()) {
         if args.value('f').is_none() {
-            out.extend(line.chars().enumerate().filter(|(at, _)| is_meant(at)).map(|(_, c)| c));
-        } else if border.is_empty() || !line.contains(border) {
+            out.extend(line.chars().enumerate().filter(|(at, _)| is_selected(at)).map(|(_, c)| c));
+        } else if delimiter.is_empty() || !line.contains(delimiter) {
             if args.has('s') {
                 continue;
             }
             out.push_str(line);
         } else {
-            let parts = line.split(border).enumerate().filter(|(at, _)| is_meant(at));
-            out.push_str(&parts.map(|(_, part)| part).collect::<Vec<_>>().join(border));
+            let parts = line.split(delimiter).enumerate().filter(|(at, _)| is_selected(at));
+            out.push_str(&parts.map(|(_, part)| part).collect::<Vec<_>>().join(delimiter));
         }
         out.push('\n');
     }
-    call.say(out);
-    Ok(i32::from(!is_whole))
+    call.print(out);
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `tr [-dsc] SET1 [SET2]`.
-pub fn tr(call: &mut Call<'_>) -> Outcome {
+pub fn tr(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let Some(from) = args.operands.first().map(|text| letters_of(text)) else {
+    let Some(from) = args.operands.first().map(|text| expand_set(text)) else {
         return call.fail(1, "missing operand\nTry 'tr --help' for more information.");
     };
-    let to = args.operands.get(1).map(|text| letters_of(text)).unwrap_or_default();
-    let text = call.stream()?;
+    let to = args.operands.get(1).map(|text| expand_set(text)).unwrap_or_default();
+    let text = call.stdin_so_far()?;
     let position = |c: char| {
         let found = from.iter().position(|known| *known == c);
         match args.has('c') || args.has('C') {
@@ -157,12 +158,12 @@ pub fn tr(call: &mut Call<'_>) -> Outcome {
         last = Some(c);
         out.push(c);
     }
-    call.say(out);
+    call.print(out);
     Ok(0)
 }
 
 /// Expands the classes, escapes and ranges of a `tr` set.
-fn letters_of(text: &str) -> Vec<char> {
+fn expand_set(text: &str) -> Vec<char> {
     const CLASSES: [(&str, &str); 6] = [
         ("[:lower:]", "a-z"),
         ("[:upper:]", "A-Z"),
@@ -173,16 +174,16 @@ fn letters_of(text: &str) -> Vec<char> {
     ];
     let text = CLASSES.iter().fold(text.to_owned(), |text, (name, set)| text.replace(name, set));
     let text = text.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "\r");
-    let letters: Vec<char> = text.replace("\\\\", "\\").chars().collect();
+    let chars: Vec<char> = text.replace("\\\\", "\\").chars().collect();
     let (mut all, mut at) = (Vec::new(), 0);
-    while at < letters.len() && all.len() < 1000 {
-        match (letters.get(at + 1), letters.get(at + 2)) {
-            (Some('-'), Some(end)) if letters[at] <= *end => {
-                all.extend((letters[at]..=*end).take(1000));
+    while at < chars.len() && all.len() < 1000 {
+        match (chars.get(at + 1), chars.get(at + 2)) {
+            (Some('-'), Some(end)) if chars[at] <= *end => {
+                all.extend((chars[at]..=*end).take(1000));
                 at += 3;
             }
             _ => {
-                all.push(letters[at]);
+                all.push(chars[at]);
                 at += 1;
             }
         }
@@ -191,9 +192,9 @@ fn letters_of(text: &str) -> Vec<char> {
 }
 
 /// Implements `wc [-lwcm] [FILE]...`.
-pub fn wc(call: &mut Call<'_>) -> Outcome {
+pub fn wc(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let wanted = |letter: char| match args.flags.is_empty() {
         true => letter != 'm',
         false => args.has(letter),
@@ -202,16 +203,16 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
     let digits = texts.iter().map(|(_, text)| text.len()).sum::<usize>().to_string().len();
     let mut totals = [0; 4];
     let line = |counts: [usize; 4], name: &str| {
-        let shown = ['l', 'w', 'm', 'c'].into_iter().zip(counts);
-        let shown: Vec<usize> = shown.filter(|(it, _)| wanted(*it)).map(|(_, n)| n).collect();
+        let columns = ['l', 'w', 'm', 'c'].into_iter().zip(counts);
+        let columns: Vec<usize> = columns.filter(|(it, _)| wanted(*it)).map(|(_, n)| n).collect();
         // BusyBox uses columns of width 9; GNU derives the width from the input size.
-        let width = match shown.len() {
+        let width = match columns.len() {
             1 if is_busybox || texts.len() == 1 => 0,
             _ if is_busybox => 9,
             _ if args.operands.is_empty() => 7,
             _ => digits,
         };
-        let counts = shown.iter().map(|n| format!("{n:>width$}")).collect::<Vec<_>>().join(" ");
+        let counts = columns.iter().map(|n| format!("{n:>width$}")).collect::<Vec<_>>().join(" ");
         let space = if name.is_empty() { "" } else { " " };
         format!("{counts}{space}{name}\n")
     };
@@ -223,18 +224,18 @@ pub fn wc(call: &mut Call<'_>) -> Outcome {
             text.len(),
         ];
         (0..4).for_each(|at| totals[at] += counts[at]);
-        call.say(line(counts, name));
+        call.print(line(counts, name));
     }
     if texts.len() > 1 {
-        call.say(line(totals, "total"));
+        call.print(line(totals, "total"));
     }
-    Ok(i32::from(!is_whole))
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `tee [-a] FILE...`.
-pub fn tee(call: &mut Call<'_>) -> Outcome {
+pub fn tee(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let text = call.stream()?;
+    let text = call.stdin_so_far()?;
     let mut code = 0;
     for name in &args.operands {
         let path = call.path(name);
@@ -247,23 +248,24 @@ pub fn tee(call: &mut Call<'_>) -> Outcome {
         if waits {
             continue;
         }
-        if let Err(fault) = call.world.write(&path, Kind::Text((before.to_string() + text).into()))
+        if let Err(error) =
+            call.world.write(&path, FileKind::Text((before.to_string() + text).into()))
         {
-            call.blame(name, fault);
+            call.print_fs_error(name, error);
             code = 1;
         }
     }
-    call.say(text);
+    call.print(text);
     Ok(code)
 }
 
 /// Implements `rev [FILE]...`.
-pub fn rev(call: &mut Call<'_>) -> Outcome {
+pub fn rev(call: &mut Call<'_>) -> ToolResult {
     each_line(call, |line, _| line.chars().rev().collect())
 }
 
 /// Implements `nl [FILE]...`.
-pub fn nl(call: &mut Call<'_>) -> Outcome {
+pub fn nl(call: &mut Call<'_>) -> ToolResult {
     let mut number = 0;
     each_line(call, |line, _| {
         if line.is_empty() {
@@ -274,32 +276,32 @@ pub fn nl(call: &mut Call<'_>) -> Outcome {
     })
 }
 
-fn each_line(call: &mut Call<'_>, mut change: impl FnMut(&str, usize) -> String) -> Outcome {
+fn each_line(call: &mut Call<'_>, mut transform: impl FnMut(&str, usize) -> String) -> ToolResult {
     let args = Args::coreutils(call.args, "b");
-    let (texts, is_whole) = call.texts(&args.operands, true)?;
+    let (texts, all_read) = call.file_contents(&args.operands, true)?;
     let lines = texts.iter().flat_map(|(_, text)| text.lines()).enumerate();
-    let out: String = lines.map(|(at, line)| change(line, at) + "\n").collect();
-    call.say(out);
-    Ok(i32::from(!is_whole))
+    let out: String = lines.map(|(at, line)| transform(line, at) + "\n").collect();
+    call.print(out);
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `tac [FILE]...`.
-pub fn tac(call: &mut Call<'_>) -> Outcome {
+pub fn tac(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let lines = texts.iter().flat_map(|(_, text)| text.lines());
     let mut lines: Vec<String> = lines.map(|line| format!("{line}\n")).collect();
     lines.reverse();
-    call.say(lines.concat());
-    Ok(i32::from(!is_whole))
+    call.print(lines.concat());
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `sha256sum [FILE]...` and `md5sum`.
-pub fn sum(call: &mut Call<'_>) -> Outcome {
+pub fn checksum(call: &mut Call<'_>) -> ToolResult {
     use md5::Md5;
     use sha2::{Digest, Sha256};
     let args = Args::coreutils(call.args, "");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     for (name, text) in &texts {
         let digest: Vec<u8> = match call.name {
             "md5sum" => Md5::digest(text.as_bytes()).to_vec(),
@@ -307,17 +309,17 @@ pub fn sum(call: &mut Call<'_>) -> Outcome {
         };
         let digits: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
         let name = if name.is_empty() { "-" } else { name };
-        call.say(format!("{digits}  {name}\n"));
+        call.print(format!("{digits}  {name}\n"));
     }
-    Ok(i32::from(!is_whole))
+    Ok(i32::from(!all_read))
 }
 
 /// Implements `base64 [-d] [-w N] [FILE]`.
-pub fn base64(call: &mut Call<'_>) -> Outcome {
+pub fn base64(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "w");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let text: String = texts.iter().map(|(_, text)| text.as_str()).collect();
-    if !is_whole {
+    if !all_read {
         return Ok(1);
     }
     if args.has('d') || args.has('D') {
@@ -325,13 +327,13 @@ pub fn base64(call: &mut Call<'_>) -> Outcome {
         let print = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
         return match coding::decode(&text) {
             Ok(bytes) => {
-                call.say(print(bytes));
+                call.print(print(bytes));
                 Ok(0)
             }
             Err(coding::Base64Error(at)) => {
                 // Only the complete 4-character groups before the error are decoded.
-                let whole = text.get(..at.min(text.len()) / 4 * 4).unwrap_or_default();
-                call.say(print(coding::decode(whole).unwrap_or_default()));
+                let valid = text.get(..at.min(text.len()) / 4 * 4).unwrap_or_default();
+                call.print(print(coding::decode(valid).unwrap_or_default()));
                 call.fail(1, "invalid input")
             }
         };
@@ -342,10 +344,10 @@ pub fn base64(call: &mut Call<'_>) -> Outcome {
     };
     let encoded = coding::encode(text.as_bytes());
     if width == 0 {
-        call.say(encoded);
+        call.print(encoded);
         return Ok(0);
     }
     let lines = encoded.as_bytes().chunks(width).map(|line| String::from_utf8_lossy(line) + "\n");
-    call.say(lines.collect::<String>());
+    call.print(lines.collect::<String>());
     Ok(0)
 }

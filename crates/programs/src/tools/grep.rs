@@ -2,25 +2,26 @@
 //!
 //! Models GNU grep and BusyBox, with the commonly used flags.
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 use crate::files::walk;
 use crate::regex::Regex;
 
 /// Implements `grep [-ivcnowxqlLrsE] [-e PATTERN] [-m N] [-A N] [-B N] PATTERN [FILE]...`.
-pub fn grep(call: &mut Call<'_>) -> Outcome {
+pub fn grep(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "eABCmf");
-    let mut words = args.operands.clone();
-    let regex = match pattern(call.name, &args, &mut words) {
+    let mut operands = args.operands.clone();
+    let regex = match pattern(call.name, &args, &mut operands) {
         Ok(regex) => regex,
-        Err(why) => return call.fail(2, why),
+        Err(reason) => return call.fail(2, reason),
     };
-    let found_files = if args.has('r') || args.has('R') { below(call, &words) } else { Vec::new() };
+    let found_files =
+        if args.has('r') || args.has('R') { expand_dirs(call, &operands) } else { Vec::new() };
     let names: Vec<&str> = match found_files.is_empty() {
-        true => words,
+        true => operands,
         false => found_files.iter().map(String::as_str).collect(),
     };
-    let whole = args.has('c') || args.has('l') || args.has('L');
-    let (texts, is_whole) = call.texts(&names, !whole)?;
+    let needs_eof = args.has('c') || args.has('l') || args.has('L');
+    let (texts, all_read) = call.file_contents(&names, !needs_eof)?;
     let number = |letter: char| args.value(letter).and_then(|n| n.parse::<usize>().ok());
     let around = number('C').unwrap_or(0);
     let context = (number('B').unwrap_or(around), number('A').unwrap_or(around));
@@ -30,37 +31,37 @@ pub fn grep(call: &mut Call<'_>) -> Outcome {
     for (name, text) in &texts {
         let label = if has_names { name.as_str() } else { "" };
         let lines: Vec<&str> = text.lines().collect();
-        let is_meant = |line: &&str| {
+        let is_selected = |line: &&str| {
             let found = match args.has('w') {
-                true => is_word(&regex, line),
-                false => regex.is_in(line),
+                true => matches_whole_word(&regex, line),
+                false => regex.is_match(line),
             };
             found != args.has('v')
         };
-        let hits = (0..lines.len()).filter(|at| is_meant(&lines[*at]));
+        let hits = (0..lines.len()).filter(|at| is_selected(&lines[*at]));
         let hits: Vec<usize> = hits.take(hits_max).collect();
         found_any |= !hits.is_empty();
-        call.has_enough |= !hits.is_empty() && (args.has('q') || hits.len() >= hits_max);
+        call.is_done_reading |= !hits.is_empty() && (args.has('q') || hits.len() >= hits_max);
         match () {
             () if args.has('q') => {}
             () if args.has('l') || args.has('L') => {
                 if hits.is_empty() == args.has('L') {
                     let name = if name.is_empty() { "(standard input)" } else { name };
-                    call.say(format!("{name}\n"));
+                    call.print(format!("{name}\n"));
                 }
             }
             () if args.has('c') => {
-                let border = if label.is_empty() { "" } else { ":" };
-                call.say(format!("{label}{border}{}\n", hits.len()));
+                let separator = if label.is_empty() { "" } else { ":" };
+                call.print(format!("{label}{separator}{}\n", hits.len()));
             }
-            () => call.say(shown(&args, &regex, label, &lines, &hits, context)),
+            () => call.print(format_matches(&args, &regex, label, &lines, &hits, context)),
         }
     }
-    Ok(if is_whole || args.has('q') && found_any { i32::from(!found_any) } else { 2 })
+    Ok(if all_read || args.has('q') && found_any { i32::from(!found_any) } else { 2 })
 }
 
 /// Formats the matching lines with their context.
-fn shown(
+fn format_matches(
     args: &Args<'_>,
     regex: &Regex,
     label: &str,
@@ -100,15 +101,14 @@ fn shown(
 }
 
 /// Replaces each directory in `names` with the files under it, recursively.
-fn below(call: &Call<'_>, names: &[&str]) -> Vec<String> {
+fn expand_dirs(call: &Call<'_>, names: &[&str]) -> Vec<String> {
     let names = if names.is_empty() { &["."][..] } else { names };
     let mut all = Vec::new();
     for name in names {
         let path = call.path(name);
-        if call.world.entry(&path).is_ok_and(|entry| entry.is_folder()) {
-            let inside =
-                walk(&*call.world, &path).into_iter().filter(|(_, entry)| !entry.is_folder());
-            all.extend(inside.map(|(path, _)| format!("{}/{path}", name.trim_end_matches('/'))));
+        if call.world.entry(&path).is_ok_and(|entry| entry.is_dir()) {
+            let files = walk(&*call.world, &path).into_iter().filter(|(_, entry)| !entry.is_dir());
+            all.extend(files.map(|(path, _)| format!("{}/{path}", name.trim_end_matches('/'))));
         } else {
             all.push((*name).to_owned());
         }
@@ -117,15 +117,19 @@ fn below(call: &Call<'_>, names: &[&str]) -> Vec<String> {
 }
 
 /// Compiles the patterns given by `-e`, or else removes and compiles the first operand.
-fn pattern(program: &str, args: &Args<'_>, words: &mut Vec<&str>) -> Result<Regex, &'static str> {
+fn pattern(
+    program: &str,
+    args: &Args<'_>,
+    operands: &mut Vec<&str>,
+) -> Result<Regex, &'static str> {
     let given: Vec<&str> = args.values('e');
     let patterns = match given.is_empty() {
         false => given,
-        true if words.is_empty() => {
+        true if operands.is_empty() => {
             return Err("usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more \
                         information.");
         }
-        true => words.remove(0).split('\n').collect(),
+        true => operands.remove(0).split('\n').collect(),
     };
     let is_fixed = args.has('F') || program == "fgrep";
     let extended = args.has('E') || args.has('P') || is_fixed || program == "egrep";
@@ -133,8 +137,8 @@ fn pattern(program: &str, args: &Args<'_>, words: &mut Vec<&str>) -> Result<Rege
         true => pattern.chars().flat_map(|c| ['\\', c]).collect(),
         false => (*pattern).to_owned(),
     };
-    let border = if extended { "|" } else { "\\|" };
-    let source = patterns.iter().map(one).collect::<Vec<String>>().join(border);
+    let separator = if extended { "|" } else { "\\|" };
+    let source = patterns.iter().map(one).collect::<Vec<String>>().join(separator);
     let source = match (args.has('x'), extended) {
         (true, true) => format!("^({source})$"),
         (true, false) => format!("^\\({source}\\)$"),
@@ -161,11 +165,11 @@ fn matches<'a>(regex: &Regex, line: &'a str) -> Vec<&'a str> {
     parts
 }
 
-fn is_word(regex: &Regex, line: &str) -> bool {
-    let is_letter = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '_');
+fn matches_whole_word(regex: &Regex, line: &str) -> bool {
+    let is_word_char = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || c == '_');
     let Some(range) = regex.find(line, 0).and_then(|groups| groups[0].clone()) else {
         return false;
     };
-    !is_letter(line[..range.start].chars().next_back())
-        && !is_letter(line[range.end..].chars().next())
+    !is_word_char(line[..range.start].chars().next_back())
+        && !is_word_char(line[range.end..].chars().next())
 }

@@ -13,28 +13,28 @@ mod filter;
 mod find;
 mod grep;
 mod jq;
-mod look;
-mod machine;
+mod metadata;
 mod sed;
 mod sort;
+mod system;
 mod tar;
 mod test;
 mod time;
 
-use super::files::{Fault, Kind, whole};
+use super::files::{FileKind, FsError, absolute_path};
 use super::getopt::Args;
 use super::shell::state::Shell;
 use super::{Flavour, Stream, World};
 use orrery_api::Str;
 
 /// The error that a utility returns when it needs more stdin before it can print.
-pub struct Wants;
+pub struct NeedsInput;
 
 /// The exit code of a utility, or a request for more stdin.
-pub type Outcome = Result<i32, Wants>;
+pub type ToolResult = Result<i32, NeedsInput>;
 
 /// The entry point of a utility.
-pub type Tool = fn(&mut Call<'_>) -> Outcome;
+pub type Tool = fn(&mut Call<'_>) -> ToolResult;
 
 /// One invocation of a utility.
 pub struct Call<'a> {
@@ -48,69 +48,69 @@ pub struct Call<'a> {
     /// The stdin read so far and whether it has reached EOF; `None` until the utility requests it.
     pub input: Option<(&'a str, bool)>,
     /// The output so far, in order.
-    pub said: Vec<(Stream, String)>,
+    pub output: Vec<(Stream, String)>,
     /// Whether the utility exits without reading the rest of stdin.
-    pub has_enough: bool,
+    pub is_done_reading: bool,
 }
 
 /// All utilities, sorted by name for binary search.
 const TOOLS: &[(&str, Tool)] = &[
     ("[", test::test),
-    ("arch", machine::arch),
+    ("arch", system::arch),
     ("awk", awk::awk),
     ("base64", filter::base64),
     ("basename", file::basename),
     ("cat", filter::cat),
     ("chmod", file::chmod),
     ("chown", chown::chown),
-    ("clear", machine::clear),
+    ("clear", system::clear),
     ("cp", file::cp),
     ("cut", filter::cut),
     ("date", time::date),
     ("dd", file::dd),
-    ("df", machine::df),
+    ("df", system::df),
     ("diff", diff::diff),
     ("dirname", file::dirname),
-    ("du", look::du),
+    ("du", metadata::du),
     ("echo", echo::echo),
     ("egrep", grep::grep),
-    ("env", machine::env),
+    ("env", system::env),
     ("expr", test::expr),
-    ("fallocate", look::fallocate),
+    ("fallocate", metadata::fallocate),
     ("false", |_| Ok(1)),
     ("fgrep", grep::grep),
     ("find", find::find),
-    ("free", machine::free),
-    ("getent", machine::getent),
+    ("free", system::free),
+    ("getent", system::getent),
     ("grep", grep::grep),
     ("head", filter::head),
-    ("hostname", machine::hostname),
-    ("id", machine::id),
+    ("hostname", system::hostname),
+    ("id", system::id),
     ("jq", jq::jq),
     ("less", filter::cat),
     ("ln", file::ln),
-    ("ls", look::ls),
-    ("md5sum", filter::sum),
+    ("ls", metadata::ls),
+    ("md5sum", filter::checksum),
     ("mkdir", file::mkdir),
     ("mktemp", file::mktemp),
     ("more", filter::cat),
     ("mv", file::mv),
     ("nl", filter::nl),
-    ("nproc", machine::nproc),
-    ("printenv", machine::printenv),
+    ("nproc", system::nproc),
+    ("printenv", system::printenv),
     ("printf", echo::printf),
-    ("ps", machine::ps),
-    ("pwd", machine::pwd),
-    ("readlink", look::readlink),
-    ("realpath", look::realpath),
+    ("ps", system::ps),
+    ("pwd", system::pwd),
+    ("readlink", metadata::readlink),
+    ("realpath", metadata::realpath),
     ("rev", filter::rev),
     ("rm", file::rm),
     ("rmdir", file::rmdir),
     ("sed", sed::sed),
     ("seq", echo::seq),
-    ("sha256sum", filter::sum),
+    ("sha256sum", filter::checksum),
     ("sort", sort::sort),
-    ("stat", look::stat),
+    ("stat", metadata::stat),
     ("sync", |_| Ok(0)),
     ("tac", filter::tac),
     ("tail", filter::tail),
@@ -120,13 +120,13 @@ const TOOLS: &[(&str, Tool)] = &[
     ("touch", file::touch),
     ("tr", filter::tr),
     ("true", |_| Ok(0)),
-    ("tty", machine::tty),
-    ("uname", machine::uname),
+    ("tty", system::tty),
+    ("uname", system::uname),
     ("uniq", sort::uniq),
     ("uptime", time::uptime),
     ("wc", filter::wc),
-    ("which", machine::which),
-    ("whoami", machine::whoami),
+    ("which", system::which),
+    ("whoami", system::whoami),
 ];
 
 pub fn find_tool(name: &str) -> Option<Tool> {
@@ -139,109 +139,109 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// Splits text into arguments at whitespace, without quoting or expansion.
-pub fn words_of(text: impl AsRef<str>) -> Vec<Str> {
+pub fn split_args(text: impl AsRef<str>) -> Vec<Str> {
     text.as_ref().split_whitespace().map(Str::from).collect()
 }
 
 impl<'a> Call<'a> {
     /// Prints to stdout.
-    pub fn say(&mut self, text: impl Into<String>) {
+    pub fn print(&mut self, text: impl Into<String>) {
         let text = text.into();
         if !text.is_empty() {
-            self.said.push((Stream::Out, text));
+            self.output.push((Stream::Out, text));
         }
     }
 
     /// Prints a line to stderr, prefixed with the program name.
-    pub fn complain(&mut self, text: &str) {
-        self.said.push((Stream::Err, format!("{}: {text}\n", self.name)));
+    pub fn print_error(&mut self, text: &str) {
+        self.output.push((Stream::Err, format!("{}: {text}\n", self.name)));
     }
 
     /// Prints `PATH: ERROR` to stderr, prefixed with the program name.
-    pub fn blame(&mut self, path: &str, fault: Fault) {
-        self.complain(&format!("{path}: {}", fault.text()));
+    pub fn print_fs_error(&mut self, path: &str, error: FsError) {
+        self.print_error(&format!("{path}: {}", error.message()));
     }
 
     /// Prints an error and returns the exit code.
-    pub fn fail(&mut self, code: i32, text: &str) -> Outcome {
-        self.complain(text);
+    pub fn fail(&mut self, code: i32, text: &str) -> ToolResult {
+        self.print_error(text);
         Ok(code)
     }
 
     pub fn is_busybox(&self) -> bool {
-        self.world.place().flavour == Flavour::Busybox
+        self.world.process_env().flavour == Flavour::Busybox
     }
 
     /// Resolves `name` against the working directory.
     pub fn path(&self, name: &str) -> String {
-        whole(&self.shell.here, name)
+        absolute_path(&self.shell.cwd, name)
     }
 
     /// Reads a file.
-    pub fn read(&self, name: &str) -> Result<Str, Fault> {
-        if let Some(text) = self.shell.read_given(name) {
+    pub fn read(&self, name: &str) -> Result<Str, FsError> {
+        if let Some(text) = self.shell.read_fd_file(name) {
             return Ok(text.clone());
         }
         if name == "/dev/null" {
             return Ok(Str::default());
         }
         match self.world.entry(&self.path(name))?.kind {
-            Kind::Text(text) => Ok(text),
-            Kind::Bytes(_) => Ok(Str::default()),
-            Kind::Folder => Err(Fault::IsFolder),
-            Kind::Link(_) => Err(Fault::Missing),
+            FileKind::Text(text) => Ok(text),
+            FileKind::Bytes(_) => Ok(Str::default()),
+            FileKind::Dir => Err(FsError::IsDir),
+            FileKind::Link(_) => Err(FsError::NotFound),
         }
     }
 
     /// Returns the stdin read so far.
-    pub fn stream(&self) -> Result<&'a str, Wants> {
-        self.input.map(|(text, _)| text).ok_or(Wants)
+    pub fn stdin_so_far(&self) -> Result<&'a str, NeedsInput> {
+        self.input.map(|(text, _)| text).ok_or(NeedsInput)
     }
 
     /// Returns all of stdin once it has reached EOF.
-    pub fn all(&self) -> Result<&'a str, Wants> {
-        self.input.filter(|(_, is_all)| *is_all).map(|(text, _)| text).ok_or(Wants)
+    pub fn stdin_to_eof(&self) -> Result<&'a str, NeedsInput> {
+        self.input.filter(|(_, is_eof)| *is_eof).map(|(text, _)| text).ok_or(NeedsInput)
     }
 
     /// Reads the named files, or stdin if there are none, and prints an error for each unreadable
     /// file. With `streaming`, does not wait for EOF on stdin. Returns the names and contents, and
     /// whether every file was read.
-    pub fn texts(
+    pub fn file_contents(
         &mut self,
         names: &[&str],
-        streams: bool,
-    ) -> Result<(Vec<(String, Str)>, bool), Wants> {
-        let read = |call: &Self| if streams { call.stream() } else { call.all() };
+        streaming: bool,
+    ) -> Result<(Vec<(String, Str)>, bool), NeedsInput> {
+        let read = |call: &Self| if streaming { call.stdin_so_far() } else { call.stdin_to_eof() };
         if names.is_empty() {
             return Ok((vec![(String::new(), read(self)?.into())], true));
         }
-        let (mut texts, mut is_whole) = (Vec::new(), true);
+        let (mut file_contents, mut all_read) = (Vec::new(), true);
         for name in names {
             if matches!(*name, "-" | "/dev/stdin") {
-                texts.push((String::new(), read(self)?.into()));
+                file_contents.push((String::new(), read(self)?.into()));
                 continue;
             }
             match self.read(name) {
-                Ok(text) => texts.push(((*name).to_owned(), text)),
-                Err(fault) => {
-                    is_whole = false;
-                    let why = fault.text();
+                Ok(text) => file_contents.push(((*name).to_owned(), text)),
+                Err(error) => {
+                    all_read = false;
+                    let reason = error.message();
                     let text = match (self.name, self.is_busybox()) {
                         ("cat" | "head" | "tail" | "wc" | "sort" | "nl", true) => {
-                            format!("can't open '{name}': {why}")
+                            format!("can't open '{name}': {reason}")
                         }
                         ("head" | "tail", false) => {
-                            format!("cannot open '{name}' for reading: {why}")
+                            format!("cannot open '{name}' for reading: {reason}")
                         }
-                        ("sort", false) => format!("cannot read: {name}: {why}"),
-                        ("sed", false) => format!("can't read {name}: {why}"),
-                        _ => format!("{name}: {why}"),
+                        ("sort", false) => format!("cannot read: {name}: {reason}"),
+                        ("sed", false) => format!("can't read {name}: {reason}"),
+                        _ => format!("{name}: {reason}"),
                     };
-                    self.complain(&text);
+                    self.print_error(&text);
                 }
             }
         }
-        Ok((texts, is_whole))
+        Ok((file_contents, all_read))
     }
 }
 
@@ -250,7 +250,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tools_are_found() {
+    fn tools_are_sorted_and_found() {
         assert!(TOOLS.is_sorted_by(|a, b| a.0 < b.0));
         assert!(find_tool("grep").is_some() && find_tool("grap").is_none());
     }

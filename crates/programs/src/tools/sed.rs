@@ -2,85 +2,85 @@
 //!
 //! Models GNU sed, with the commonly used commands.
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 use crate::BYTES_MAX;
-use crate::files::Kind;
+use crate::files::FileKind;
 use crate::regex::Regex;
 
 /// Implements `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`. Supports the commands `s`, `y`,
 /// `p`, `d`, `q`, `=`, `a`, `i` and `c`, with line or regex addresses, separated by `;`.
-pub fn sed(call: &mut Call<'_>) -> Outcome {
+pub fn sed(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "ef");
-    let mut words = args.operands.clone();
+    let mut operands = args.operands.clone();
     let given: Vec<&str> = args.values('e');
     let script = match given.is_empty() {
         false => given.join("\n"),
-        true if words.is_empty() => {
+        true if operands.is_empty() => {
             let text = "no script specified\nUsage: sed [OPTION]... {script} [input-file]...";
             return call.fail(1, text);
         }
-        true => words.remove(0).to_owned(),
+        true => operands.remove(0).to_owned(),
     };
     let extended = args.has('E') || args.has('r');
-    let Some(edits) = Edit::all(&script, extended) else {
+    let Some(commands) = SedCommand::parse_script(&script, extended) else {
         let text = match call.is_busybox() {
             true => format!("unsupported command in '{script}'"),
             false => format!("-e expression #1, char {}: unknown command", script.len()),
         };
         return call.fail(1, &text);
     };
-    let needs_end = edits.iter().any(|edit| edit.needs_end());
+    let needs_eof = commands.iter().any(|command| command.needs_eof());
     let in_place = args.has('i');
-    let (texts, is_whole) = call.texts(&words, !needs_end)?;
+    let (texts, all_read) = call.file_contents(&operands, !needs_eof)?;
     for (name, text) in texts {
-        let Some((out, has_quit)) = edited(&edits, &text, args.has('n')) else {
+        let Some((out, has_quit)) = run_commands(&commands, &text, args.has('n')) else {
             return call.fail(4, "memory exhausted");
         };
-        call.has_enough |= has_quit;
+        call.is_done_reading |= has_quit;
         if !in_place || name.is_empty() {
-            call.say(out);
+            call.print(out);
             continue;
         }
         let path = call.path(&name);
-        if let Err(fault) = call.world.write(&path, Kind::Text(out.into())) {
-            call.blame(&name, fault);
+        if let Err(error) = call.world.write(&path, FileKind::Text(out.into())) {
+            call.print_fs_error(&name, error);
             return Ok(4);
         }
     }
-    Ok(if is_whole { 0 } else { 2 })
+    Ok(if all_read { 0 } else { 2 })
 }
 
 /// Runs the commands on `text`. Returns the output and whether `q` ran, or `None` if the output
 /// exceeds [`BYTES_MAX`].
-fn edited(edits: &[Edit], text: &str, is_silent: bool) -> Option<(String, bool)> {
+fn run_commands(commands: &[SedCommand], text: &str, is_silent: bool) -> Option<(String, bool)> {
     let mut out = String::new();
     let lines: Vec<&str> = text.lines().collect();
-    let mut within = vec![false; edits.len()];
+    let mut in_range = vec![false; commands.len()];
     for (at, line) in lines.iter().enumerate() {
-        let place = (at + 1, lines.len());
+        let position = (at + 1, lines.len());
         let mut line = (*line).to_owned();
-        let (mut is_gone, mut quits, mut after) = (false, false, String::new());
-        for (edit, within) in edits.iter().zip(&mut within) {
-            if !edit.is_for(place, &line, within) {
+        let (mut is_deleted, mut quits, mut after) = (false, false, String::new());
+        for (command, in_range) in commands.iter().zip(&mut in_range) {
+            if !command.applies_to(position, &line, in_range) {
                 continue;
             }
-            match &edit.what {
-                What::Delete => is_gone = true,
-                What::Print => out += &format!("{line}\n"),
-                What::Quit => quits = true,
-                What::Number => out += &format!("{}\n", at + 1),
-                What::Append(text) => after += &format!("{text}\n"),
-                What::Insert(text) => out += &format!("{text}\n"),
-                What::Change(text) => {
+            match &command.action {
+                SedAction::Delete => is_deleted = true,
+                SedAction::Print => out += &format!("{line}\n"),
+                SedAction::Quit => quits = true,
+                SedAction::LineNumber => out += &format!("{}\n", at + 1),
+                SedAction::Append(text) => after += &format!("{text}\n"),
+                SedAction::Insert(text) => out += &format!("{text}\n"),
+                SedAction::Change(text) => {
                     out += &format!("{text}\n");
-                    is_gone = true;
+                    is_deleted = true;
                 }
-                What::Turn(from, to) => {
-                    let turned = |c| from.iter().position(|it| *it == c).map_or(c, |at| to[at]);
-                    line = line.chars().map(turned).collect();
+                SedAction::Transliterate(from, to) => {
+                    let translate = |c| from.iter().position(|it| *it == c).map_or(c, |at| to[at]);
+                    line = line.chars().map(translate).collect();
                 }
-                What::Replace { regex, with, which, prints } => {
-                    if let Some(new) = replaced(regex, &line, with, *which) {
+                SedAction::Substitute { regex, with, occurrence, prints } => {
+                    if let Some(new) = substitute(regex, &line, with, *occurrence) {
                         if new.len() > BYTES_MAX {
                             return None;
                         }
@@ -91,11 +91,11 @@ fn edited(edits: &[Edit], text: &str, is_silent: bool) -> Option<(String, bool)>
                     }
                 }
             }
-            if is_gone || quits {
+            if is_deleted || quits {
                 break;
             }
         }
-        if !is_gone && !is_silent {
+        if !is_deleted && !is_silent {
             out += &format!("{line}\n");
         }
         out += &after;
@@ -113,142 +113,142 @@ fn edited(edits: &[Edit], text: &str, is_silent: bool) -> Option<(String, bool)>
 }
 
 /// A `sed` command with its address range.
-struct Edit {
-    from: Option<Line>,
-    to: Option<Line>,
+struct SedCommand {
+    from: Option<Address>,
+    to: Option<Address>,
     is_negated: bool,
-    what: What,
+    action: SedAction,
 }
 
-enum Line {
+enum Address {
     Number(usize),
     Last,
     Matching(Regex),
 }
 
-enum What {
+enum SedAction {
     Delete,
     Print,
     Quit,
-    Number,
+    LineNumber,
     Append(String),
     Insert(String),
     Change(String),
-    Turn(Vec<char>, Vec<char>),
+    Transliterate(Vec<char>, Vec<char>),
     /// `s`. `occurrence` is the match to replace, or 0 for all.
-    Replace {
+    Substitute {
         regex: Regex,
         with: String,
-        which: usize,
+        occurrence: usize,
         prints: bool,
     },
 }
 
-impl Line {
-    fn read(text: &str, extended: bool) -> Option<(Option<Self>, &str)> {
+impl Address {
+    fn parse(text: &str, extended: bool) -> Option<(Option<Self>, &str)> {
         if let Some(rest) = text.strip_prefix('$') {
             return Some((Some(Self::Last), rest));
         }
         if let Some(inner) = text.strip_prefix('/') {
-            let (source, rest) = part(inner, '/')?;
+            let (source, rest) = delimited(inner, '/')?;
             return Some((Some(Self::Matching(Regex::new(&source, extended, false)?)), rest));
         }
         let len = text.bytes().take_while(u8::is_ascii_digit).count();
         Some((text[..len].parse().ok().map(Self::Number), &text[len..]))
     }
 
-    fn is_it(&self, (at, count): (usize, usize), text: &str) -> bool {
+    fn matches(&self, (at, count): (usize, usize), text: &str) -> bool {
         match self {
             Self::Number(number) => *number == at,
             Self::Last => at == count,
-            Self::Matching(regex) => regex.is_in(text),
+            Self::Matching(regex) => regex.is_match(text),
         }
     }
 }
 
-impl Edit {
-    fn all(script: &str, extended: bool) -> Option<Vec<Self>> {
-        let separates = [';', ' ', '\n', '\t'];
-        let mut edits = Vec::new();
-        let mut rest = script.trim_start_matches(separates);
+impl SedCommand {
+    fn parse_script(script: &str, extended: bool) -> Option<Vec<Self>> {
+        let separators = [';', ' ', '\n', '\t'];
+        let mut commands = Vec::new();
+        let mut rest = script.trim_start_matches(separators);
         while !rest.is_empty() {
-            let (edit, behind) = Self::one(rest, extended)?;
-            edits.push(edit);
-            rest = behind.trim_start_matches(separates);
+            let (command, after) = Self::parse(rest, extended)?;
+            commands.push(command);
+            rest = after.trim_start_matches(separators);
         }
-        Some(edits)
+        Some(commands)
     }
 
-    fn one(text: &str, extended: bool) -> Option<(Self, &str)> {
-        let (from, mut rest) = Line::read(text, extended)?;
+    fn parse(text: &str, extended: bool) -> Option<(Self, &str)> {
+        let (from, mut rest) = Address::parse(text, extended)?;
         let mut to = None;
-        if let Some(behind) = rest.strip_prefix(',') {
-            (to, rest) = Line::read(behind, extended)?;
+        if let Some(after) = rest.strip_prefix(',') {
+            (to, rest) = Address::parse(after, extended)?;
         }
         rest = rest.trim_start();
-        let behind = rest.strip_prefix('!');
-        let is_negated = behind.is_some();
-        rest = behind.unwrap_or(rest).trim_start();
-        let mark = rest.chars().next()?;
-        rest = &rest[mark.len_utf8()..];
-        let what = match mark {
-            'd' => What::Delete,
-            'p' => What::Print,
-            'q' => What::Quit,
-            '=' => What::Number,
+        let after = rest.strip_prefix('!');
+        let is_negated = after.is_some();
+        rest = after.unwrap_or(rest).trim_start();
+        let letter = rest.chars().next()?;
+        rest = &rest[letter.len_utf8()..];
+        let action = match letter {
+            'd' => SedAction::Delete,
+            'p' => SedAction::Print,
+            'q' => SedAction::Quit,
+            '=' => SedAction::LineNumber,
             'a' | 'i' | 'c' => {
-                let (line, behind) = rest.split_once('\n').unwrap_or((rest, ""));
+                let (line, after) = rest.split_once('\n').unwrap_or((rest, ""));
                 let line = line.trim_start().trim_start_matches('\\').trim_start().to_owned();
-                rest = behind;
-                match mark {
-                    'a' => What::Append(line),
-                    'i' => What::Insert(line),
-                    _ => What::Change(line),
+                rest = after;
+                match letter {
+                    'a' => SedAction::Append(line),
+                    'i' => SedAction::Insert(line),
+                    _ => SedAction::Change(line),
                 }
             }
             'y' => {
-                let border = rest.chars().next()?;
-                let (from, behind) = part(&rest[border.len_utf8()..], border)?;
-                let (to, behind) = part(behind, border)?;
-                rest = behind;
+                let delimiter = rest.chars().next()?;
+                let (from, after) = delimited(&rest[delimiter.len_utf8()..], delimiter)?;
+                let (to, after) = delimited(after, delimiter)?;
+                rest = after;
                 let (from, to): (Vec<char>, Vec<char>) =
                     (from.chars().collect(), to.chars().collect());
                 if from.len() != to.len() {
                     return None;
                 }
-                What::Turn(from, to)
+                SedAction::Transliterate(from, to)
             }
             's' => {
-                let (what, behind) = replacement(rest, extended)?;
-                rest = behind;
-                what
+                let (action, after) = parse_substitute(rest, extended)?;
+                rest = after;
+                action
             }
             _ => return None,
         };
-        Some((Self { from, to, is_negated, what }, rest))
+        Some((Self { from, to, is_negated, action }, rest))
     }
 
     /// Returns whether the command uses the `$` address, which requires reading to EOF.
-    fn needs_end(&self) -> bool {
-        [&self.from, &self.to].iter().any(|line| matches!(line, Some(Line::Last)))
+    fn needs_eof(&self) -> bool {
+        [&self.from, &self.to].iter().any(|line| matches!(line, Some(Address::Last)))
     }
 
     /// Returns whether the command applies to this line. `in_range` tracks whether its range is
     /// active.
-    fn is_for(&self, at: (usize, usize), text: &str, within: &mut bool) -> bool {
+    fn applies_to(&self, at: (usize, usize), text: &str, in_range: &mut bool) -> bool {
         let found = match (&self.from, &self.to) {
             (None, _) => true,
-            (Some(from), None) => from.is_it(at, text),
-            (Some(_), Some(to)) if *within => {
-                *within = match to {
-                    Line::Number(last) => at.0 < *last,
-                    to => !to.is_it(at, text),
+            (Some(from), None) => from.matches(at, text),
+            (Some(_), Some(to)) if *in_range => {
+                *in_range = match to {
+                    Address::Number(last) => at.0 < *last,
+                    to => !to.matches(at, text),
                 };
                 true
             }
             (Some(from), Some(to)) => {
-                let begins = from.is_it(at, text);
-                *within = begins && !matches!(to, Line::Number(last) if *last <= at.0);
+                let begins = from.matches(at, text);
+                *in_range = begins && !matches!(to, Address::Number(last) if *last <= at.0);
                 begins
             }
         };
@@ -257,59 +257,59 @@ impl Edit {
 }
 
 /// Parses the `/FROM/TO/FLAGS` of an `s` command.
-fn replacement(text: &str, extended: bool) -> Option<(What, &str)> {
-    let border = text.chars().next()?;
-    let (source, rest) = part(&text[border.len_utf8()..], border)?;
-    let (with, mut rest) = part(rest, border)?;
-    let (mut which, mut prints, mut folds) = (1, false, false);
+fn parse_substitute(text: &str, extended: bool) -> Option<(SedAction, &str)> {
+    let delimiter = text.chars().next()?;
+    let (source, rest) = delimited(&text[delimiter.len_utf8()..], delimiter)?;
+    let (with, mut rest) = delimited(rest, delimiter)?;
+    let (mut occurrence, mut prints, mut ignore_case) = (1, false, false);
     while let Some(flag) = rest.chars().next() {
         match flag {
-            'g' => which = 0,
+            'g' => occurrence = 0,
             'p' => prints = true,
-            'i' | 'I' => folds = true,
-            '1'..='9' => which = flag as usize - '0' as usize,
+            'i' | 'I' => ignore_case = true,
+            '1'..='9' => occurrence = flag as usize - '0' as usize,
             _ => break,
         }
         rest = &rest[1..];
     }
-    let regex = Regex::new(&source, extended, folds)?;
-    Some((What::Replace { regex, with, which, prints }, rest))
+    let regex = Regex::new(&source, extended, ignore_case)?;
+    Some((SedAction::Substitute { regex, with, occurrence, prints }, rest))
 }
 
 /// Splits at the next unescaped delimiter, and unescapes the delimiters before it.
-fn part(text: &str, border: char) -> Option<(String, &str)> {
-    let (mut part, mut is_escaped) = (String::new(), false);
+fn delimited(text: &str, delimiter: char) -> Option<(String, &str)> {
+    let (mut delimited, mut is_escaped) = (String::new(), false);
     for (at, c) in text.char_indices() {
-        if c == border && !is_escaped {
-            return Some((part, &text[at + c.len_utf8()..]));
+        if c == delimiter && !is_escaped {
+            return Some((delimited, &text[at + c.len_utf8()..]));
         }
-        if is_escaped && c == border {
-            part.pop();
+        if is_escaped && c == delimiter {
+            delimited.pop();
         }
         is_escaped = c == '\\' && !is_escaped;
-        part.push(c);
+        delimited.push(c);
     }
     None
 }
 
 /// Substitutes matches in a line, or returns `None` if nothing is replaced. Stops early once the
 /// result exceeds [`BYTES_MAX`].
-fn replaced(regex: &Regex, line: &str, with: &str, which: usize) -> Option<String> {
+fn substitute(regex: &Regex, line: &str, with: &str, occurrence: usize) -> Option<String> {
     let (mut out, mut from, mut count, mut has_changed) = (String::new(), 0, 0, false);
     while let Some(groups) = regex.find(line, from) {
         let Some(range) = groups[0].clone() else { break };
         count += 1;
         out.push_str(&line[from..range.start]);
-        if which != 0 && count != which {
+        if occurrence != 0 && count != occurrence {
             out.push_str(&line[range.clone()]);
         } else {
             has_changed = true;
-            let mut letters = with.chars();
-            while let Some(c) = letters.next().filter(|_| out.len() <= BYTES_MAX) {
+            let mut chars = with.chars();
+            while let Some(c) = chars.next().filter(|_| out.len() <= BYTES_MAX) {
                 let group = |at: usize| groups.get(at).cloned().flatten().map_or("", |r| &line[r]);
                 match c {
                     '&' => out.push_str(group(0)),
-                    '\\' => match letters.next() {
+                    '\\' => match chars.next() {
                         Some(digit @ '0'..='9') => {
                             out.push_str(group(digit as usize - '0' as usize));
                         }
@@ -328,7 +328,7 @@ fn replaced(regex: &Regex, line: &str, with: &str, which: usize) -> Option<Strin
             out.push(c);
             from += c.len_utf8();
         }
-        if which != 0 && count == which || out.len() > BYTES_MAX {
+        if occurrence != 0 && count == occurrence || out.len() > BYTES_MAX {
             break;
         }
     }
@@ -340,10 +340,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_are_edited() {
+    fn scripts_edit_text() {
         let check = |script: &str, text: &str, expected: &str| {
-            let edits = Edit::all(script, false).expect(script);
-            let out = edited(&edits, text, false).map(|(out, _)| out);
+            let commands = SedCommand::parse_script(script, false).expect(script);
+            let out = run_commands(&commands, text, false).map(|(out, _)| out);
             assert_eq!(out.as_deref(), Some(expected), "{script}");
         };
         check("s/a/b/g", "aa\nca\n", "bb\ncb\n");
@@ -356,10 +356,14 @@ mod tests {
         check("1a x", "1\n2\n", "1\nx\n2\n");
         check("y/ab/cd/", "abc\n", "cdc\n");
         check("2q", "1\n2\n3\n", "1\n2\n");
-        let edits = Edit::all("/b/p", false).expect("valid script");
-        assert_eq!(edited(&edits, "a\nb\n", true), Some(("b\n".to_owned(), false)));
-        let edits = Edit::all(&"s/.*/&&/;".repeat(60), false).expect("valid script");
-        assert_eq!(edited(&edits, "abcd\n", false), None);
-        assert!(Edit::all("x", false).is_none() && Edit::all("s/a/b", false).is_none());
+        let commands = SedCommand::parse_script("/b/p", false).expect("valid script");
+        assert_eq!(run_commands(&commands, "a\nb\n", true), Some(("b\n".to_owned(), false)));
+        let commands =
+            SedCommand::parse_script(&"s/.*/&&/;".repeat(60), false).expect("valid script");
+        assert_eq!(run_commands(&commands, "abcd\n", false), None);
+        assert!(
+            SedCommand::parse_script("x", false).is_none()
+                && SedCommand::parse_script("s/a/b", false).is_none()
+        );
     }
 }

@@ -4,32 +4,32 @@
 
 use std::cmp::Ordering;
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 use orrery_sim::SharedSort;
 
 /// Implements `sort [-rnuhVf] [-k N[,N][nr]] [-t C] [FILE]...`.
-pub fn sort(call: &mut Call<'_>) -> Outcome {
+pub fn sort(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "kto");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let mut lines: Vec<&str> = texts.iter().flat_map(|(_, text)| text.lines()).collect();
-    let keys: Vec<Key> = args.values('k').into_iter().filter_map(Key::of).collect();
-    let border = args.value('t').filter(|border| !border.is_empty());
-    let whole = Key {
+    let keys: Vec<SortKey> = args.values('k').into_iter().filter_map(SortKey::parse).collect();
+    let separator = args.value('t').filter(|separator| !separator.is_empty());
+    let whole_line = SortKey {
         first: 0,
         last: None,
         is_number: args.has('n') || args.has('h') || args.has('g') || args.has('V'),
         is_reversed: false,
     };
-    let by = |a: &str, b: &str| {
-        let keys = if keys.is_empty() { std::slice::from_ref(&whole) } else { &keys[..] };
+    let compare_lines = |a: &str, b: &str| {
+        let keys = if keys.is_empty() { std::slice::from_ref(&whole_line) } else { &keys[..] };
         let orders = keys.iter().map(|key| {
-            let key = Key { is_number: key.is_number || whole.is_number, ..*key };
-            key.order(key.part(a, border), key.part(b, border), args.has('f'))
+            let key = SortKey { is_number: key.is_number || whole_line.is_number, ..*key };
+            key.order(key.extract(a, separator), key.extract(b, separator), args.has('f'))
         });
         orders.fold(Ordering::Equal, Ordering::then)
     };
     lines.shared_sort_by(|a, b| {
-        let order = by(a, b);
+        let order = compare_lines(a, b);
         let order = if args.has('r') { order.reverse() } else { order };
         match args.has('u') || args.has('s') {
             true => order,
@@ -37,25 +37,25 @@ pub fn sort(call: &mut Call<'_>) -> Outcome {
         }
     });
     if args.has('u') {
-        lines.dedup_by(|a, b| by(a, b) == Ordering::Equal);
+        lines.dedup_by(|a, b| compare_lines(a, b) == Ordering::Equal);
     }
     let out: String = lines.iter().map(|line| format!("{line}\n")).collect();
-    call.say(out);
-    Ok(if is_whole { 0 } else { 2 })
+    call.print(out);
+    Ok(if all_read { 0 } else { 2 })
 }
 
 /// A sort key (`-k`): a range of fields and its ordering options.
 #[derive(Clone, Copy)]
-struct Key {
+struct SortKey {
     first: usize,
     last: Option<usize>,
     is_number: bool,
     is_reversed: bool,
 }
 
-impl Key {
+impl SortKey {
     /// Reads `2`, `2,3` or `2nr`.
-    fn of(text: &str) -> Option<Self> {
+    fn parse(text: &str) -> Option<Self> {
         let (first, last) = text.split_once(',').map_or((text, None), |(a, b)| (a, Some(b)));
         let number = |text: &str| {
             let digits = text.bytes().take_while(u8::is_ascii_digit).count();
@@ -69,15 +69,15 @@ impl Key {
         })
     }
 
-    fn part<'a>(&self, line: &'a str, border: Option<&str>) -> &'a str {
+    fn extract<'a>(&self, line: &'a str, separator: Option<&str>) -> &'a str {
         if self.first == 0 && self.last.is_none() {
             return line;
         }
         let mut starts = Vec::new();
-        match border {
-            Some(border) => {
+        match separator {
+            Some(separator) => {
                 starts.push(0);
-                starts.extend(line.match_indices(border).map(|(at, _)| at + border.len()));
+                starts.extend(line.match_indices(separator).map(|(at, _)| at + separator.len()));
             }
             None => {
                 let mut was_blank = true;
@@ -94,10 +94,10 @@ impl Key {
         line.get(*from..to.max(*from)).unwrap_or_default()
     }
 
-    fn order(&self, a: &str, b: &str, folds: bool) -> Ordering {
+    fn order(&self, a: &str, b: &str, ignore_case: bool) -> Ordering {
         let order = match () {
             () if self.is_number => number(a).total_cmp(&number(b)),
-            () if folds => a.to_lowercase().cmp(&b.to_lowercase()),
+            () if ignore_case => a.to_lowercase().cmp(&b.to_lowercase()),
             () => a.cmp(b),
         };
         if self.is_reversed { order.reverse() } else { order }
@@ -118,9 +118,9 @@ fn number(text: &str) -> f64 {
 }
 
 /// Implements `uniq [-cdui] [FILE]`.
-pub fn uniq(call: &mut Call<'_>) -> Outcome {
+pub fn uniq(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "f");
-    let (texts, is_whole) = call.texts(&args.operands, false)?;
+    let (texts, all_read) = call.file_contents(&args.operands, false)?;
     let mut groups: Vec<(&str, usize)> = Vec::new();
     for line in texts.iter().flat_map(|(_, text)| text.lines()) {
         let is_same = |last: &str| match args.has('i') {
@@ -132,18 +132,18 @@ pub fn uniq(call: &mut Call<'_>) -> Outcome {
             _ => groups.push((line, 1)),
         }
     }
-    let is_meant = |(_, count): &(&str, usize)| match (args.has('d'), args.has('u')) {
+    let is_selected = |(_, count): &(&str, usize)| match (args.has('d'), args.has('u')) {
         (true, _) => *count > 1,
         (_, true) => *count == 1,
         _ => true,
     };
     let mut out = String::new();
-    for (line, count) in groups.into_iter().filter(is_meant) {
+    for (line, count) in groups.into_iter().filter(is_selected) {
         if args.has('c') {
             out += &format!("{count:>7} ");
         }
         out.extend([line, "\n"]);
     }
-    call.say(out);
-    Ok(i32::from(!is_whole))
+    call.print(out);
+    Ok(i32::from(!all_read))
 }

@@ -2,14 +2,14 @@
 //!
 //! Models POSIX test(1) and expr(1), plus `=~` and pattern matching from bash's `[[`.
 
-use super::{Call, Outcome};
-use crate::files::link_at;
+use super::{Call, ToolResult};
+use crate::files::read_link;
 use crate::glob;
 use crate::regex::Regex;
 use orrery_api::Str;
 
 /// Implements `test EXPRESSION`, `[ EXPRESSION ]` and `[[ EXPRESSION ]]`.
-pub fn test(call: &mut Call<'_>) -> Outcome {
+pub fn test(call: &mut Call<'_>) -> ToolResult {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let closing = match call.name {
         "[" => Some("]"),
@@ -21,70 +21,76 @@ pub fn test(call: &mut Call<'_>) -> Outcome {
         (Some(mark), Some((last, rest))) if *last == mark => rest,
         (Some(mark), _) => return call.fail(2, &format!("missing `{mark}'")),
     };
-    match either(call, args) {
+    match eval_expression(call, args) {
         Ok(holds) => Ok(i32::from(!holds)),
-        Err(why) => call.fail(2, &why),
+        Err(reason) => call.fail(2, &reason),
     }
 }
 
-fn either(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
+fn eval_expression(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
     // For `test` and `[`, `-o` and `-a` are connectives only with more than three arguments.
-    let parts = |args: &[&str], marks: [&str; 2]| {
-        let at = args.iter().position(|arg| marks.contains(arg)).filter(|at| *at > 0)?;
+    let find_operator = |args: &[&str], operators: [&str; 2]| {
+        let at = args.iter().position(|arg| operators.contains(arg)).filter(|at| *at > 0)?;
         Some((at, args.len()))
     };
     if args.len() > 3 || call.name == "[[" {
-        if let Some((at, _)) = parts(args, ["-o", "||"]) {
-            return Ok(either(call, &args[..at])? || either(call, &args[at + 1..])?);
+        if let Some((at, _)) = find_operator(args, ["-o", "||"]) {
+            return Ok(
+                eval_expression(call, &args[..at])? || eval_expression(call, &args[at + 1..])?
+            );
         }
-        if let Some((at, _)) = parts(args, ["-a", "&&"]) {
-            return Ok(either(call, &args[..at])? && either(call, &args[at + 1..])?);
+        if let Some((at, _)) = find_operator(args, ["-a", "&&"]) {
+            return Ok(
+                eval_expression(call, &args[..at])? && eval_expression(call, &args[at + 1..])?
+            );
         }
     }
     let negations = args.iter().take_while(|arg| **arg == "!").count();
     let negations = if negations == args.len() { 0 } else { negations };
-    Ok(one(call, &args[negations..])? == negations.is_multiple_of(2))
+    Ok(eval_primary(call, &args[negations..])? == negations.is_multiple_of(2))
 }
 
-fn one(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
+fn eval_primary(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
     match args {
         [] => Ok(false),
         [text] => Ok(!text.is_empty()),
-        [flag, of] if flag.starts_with('-') && flag.len() == 2 => alone(call, flag, of),
-        [left, operator, right] => two(call, left, operator, right),
+        [flag, operand] if flag.starts_with('-') && flag.len() == 2 => {
+            eval_unary(call, flag, operand)
+        }
+        [left, operator, right] => eval_binary(call, left, operator, right),
         [left, ..] => Err(format!("{left}: unexpected operator")),
     }
 }
 
-fn alone(call: &Call<'_>, flag: &str, of: &str) -> Result<bool, String> {
-    let entry = || call.world.entry(&call.path(of)).ok();
-    let place = call.world.place();
+fn eval_unary(call: &Call<'_>, flag: &str, operand: &str) -> Result<bool, String> {
+    let entry = || call.world.entry(&call.path(operand)).ok();
+    let env = call.world.process_env();
     let may = |bit: u16| {
         entry().is_some_and(|entry| {
             // Even root cannot execute a file that has no execute bit.
-            let is_inert = bit == 1 && entry.mode & 0o111 == 0;
-            !is_inert && entry.allows((place.user, place.group), &place.groups, bit)
+            let lacks_execute_bit = bit == 1 && entry.mode & 0o111 == 0;
+            !lacks_execute_bit && entry.allows((env.uid, env.gid), &env.groups, bit)
         })
     };
     Ok(match flag {
-        "-n" => !of.is_empty(),
-        "-z" => of.is_empty(),
-        "-e" | "-a" => entry().is_some() || of == "/dev/null",
-        "-f" => entry().is_some_and(|entry| !entry.is_folder()),
-        "-d" => entry().is_some_and(|entry| entry.is_folder()),
+        "-n" => !operand.is_empty(),
+        "-z" => operand.is_empty(),
+        "-e" | "-a" => entry().is_some() || operand == "/dev/null",
+        "-f" => entry().is_some_and(|entry| !entry.is_dir()),
+        "-d" => entry().is_some_and(|entry| entry.is_dir()),
         "-s" => entry().is_some_and(|entry| entry.size() > 0),
-        "-L" | "-h" => link_at(&*call.world, &call.path(of)).is_some(),
+        "-L" | "-h" => read_link(&*call.world, &call.path(operand)).is_some(),
         "-r" => may(4),
         "-w" => may(2),
         "-x" => may(1),
-        "-t" => place.has_terminal,
+        "-t" => env.has_terminal,
         "-p" | "-S" | "-b" | "-c" => false,
-        "-v" => call.shell.is_set(of),
+        "-v" => call.shell.is_set(operand),
         flag => return Err(format!("{flag}: unary operator expected")),
     })
 }
 
-fn two(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Result<bool, String> {
+fn eval_binary(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Result<bool, String> {
     let is_double = call.name == "[[";
     let number = |text: &str| {
         let read = text.trim().parse::<i64>();
@@ -94,17 +100,19 @@ fn two(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Result<bool,
         })
     };
     let numbers = || Ok::<_, String>((number(left)?, number(right)?));
-    let changed = |name: &str| call.world.entry(&call.path(name)).map(|entry| entry.changed).ok();
+    let mtime = |name: &str| call.world.entry(&call.path(name)).map(|entry| entry.modified).ok();
     Ok(match operator {
         "=" | "==" if is_double => glob::matches_text(right, left),
         "!=" if is_double => !glob::matches_text(right, left),
-        "=~" if is_double => Regex::new(right, true, false).is_some_and(|regex| regex.is_in(left)),
+        "=~" if is_double => {
+            Regex::new(right, true, false).is_some_and(|regex| regex.is_match(left))
+        }
         "=" | "==" => left == right,
         "!=" => left != right,
         "<" => left < right,
         ">" => left > right,
-        "-nt" => changed(left) > changed(right),
-        "-ot" => changed(left) < changed(right),
+        "-nt" => mtime(left) > mtime(right),
+        "-ot" => mtime(left) < mtime(right),
         "-eq" | "-ne" | "-lt" | "-le" | "-gt" | "-ge" => {
             let (left, right) = numbers()?;
             match operator {
@@ -121,7 +129,7 @@ fn two(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Result<bool,
 }
 
 /// Implements `expr`: `length`, `substr`, `:` and arithmetic with the usual precedence.
-pub fn expr(call: &mut Call<'_>) -> Outcome {
+pub fn expr(call: &mut Call<'_>) -> ToolResult {
     let args: Vec<&str> = call.args.iter().map(Str::as_str).collect();
     let value = match &args[..] {
         ["length", text] => text.chars().count().to_string(),
@@ -142,8 +150,8 @@ pub fn expr(call: &mut Call<'_>) -> Outcome {
             let text = args.join(" ").replace("\\*", "*");
             let compares = args.contains(&"=");
             let text = if compares { text.replace(" = ", " == ") } else { text };
-            let mut nothing = Shellless;
-            match crate::shell::sum::evaluate(&text, &mut nothing) {
+            let mut vars = NoVariables;
+            match crate::shell::arithmetic::evaluate(&text, &mut vars) {
                 Ok(value) => value.to_string(),
                 Err(_) if args.len() == 1 => args[0].to_owned(),
                 Err(_) => return call.fail(2, "syntax error"),
@@ -151,14 +159,14 @@ pub fn expr(call: &mut Call<'_>) -> Outcome {
         }
     };
     let code = i32::from(value.is_empty() || value == "0");
-    call.say(value + "\n");
+    call.print(value + "\n");
     Ok(code)
 }
 
 /// An empty variable scope for evaluating `expr` arithmetic.
-struct Shellless;
+struct NoVariables;
 
-impl crate::shell::sum::Names for Shellless {
+impl crate::shell::arithmetic::Variables for NoVariables {
     fn get(&self, _: &str) -> String {
         String::new()
     }

@@ -48,8 +48,13 @@ pub struct Table {
 }
 
 impl Table {
-    fn new(name: &'static str, built_in: &'static [&'static str], own: &[&'static str]) -> Self {
-        let chains = built_in.iter().chain(own).map(|name| (Str::new_static(name), Vec::new()));
+    fn new(
+        name: &'static str,
+        built_in: &'static [&'static str],
+        user_chains: &[&'static str],
+    ) -> Self {
+        let chains =
+            built_in.iter().chain(user_chains).map(|name| (Str::new_static(name), Vec::new()));
         Self { name, built_in, chains: chains.collect() }
     }
 
@@ -76,36 +81,36 @@ impl Tables {
             &["PREROUTING", "INPUT", "OUTPUT", "POSTROUTING"],
             &[SERVICES, NODE_PORTS, POSTROUTING, MARK, CANARY],
         );
-        let own = [SERVICES, EXTERNAL, FORWARD, NODE_PORTS, FIREWALL, LOCALNET, CANARY];
-        let filter = Table::new("filter", &["INPUT", "FORWARD", "OUTPUT"], &own);
+        let user_chains = [SERVICES, EXTERNAL, FORWARD, NODE_PORTS, FIREWALL, LOCALNET, CANARY];
+        let filter = Table::new("filter", &["INPUT", "FORWARD", "OUTPUT"], &user_chains);
         let mut tables = Self { nat, filter };
-        tables.enter_nat();
-        tables.enter_filter();
+        tables.add_base_nat_rules();
+        tables.add_base_filter_rules();
         let endpoints: usize = portals.iter().map(|portal| portal.endpoints.len()).sum();
         for portal in portals {
             service::write(&mut tables, node, portal, endpoints <= COMMENTED_MAX);
         }
         let last = "kubernetes service nodeports; NOTE: this must be the last rule in this chain";
-        let rule = Rule::going(last, NODE_PORTS).with(Match::Local(Side::To));
+        let rule = Rule::jump(last, NODE_PORTS).with(Match::Local(Side::To));
         tables.nat.add(SERVICES, rule);
         tables
     }
 
-    fn enter_nat(&mut self) {
-        let portals = || Rule::going("kubernetes service portals", SERVICES);
+    fn add_base_nat_rules(&mut self) {
+        let portals = || Rule::jump("kubernetes service portals", SERVICES);
         let nat = &mut self.nat;
         nat.add("PREROUTING", portals());
         nat.add("OUTPUT", portals());
-        nat.add("POSTROUTING", Rule::going("kubernetes postrouting rules", POSTROUTING));
+        nat.add("POSTROUTING", Rule::jump("kubernetes postrouting rules", POSTROUTING));
         nat.add(MARK, Rule { target: Target::Mark, ..Rule::default() });
         let unmarked = Rule { target: Target::Return, ..Rule::default() };
         nat.add(POSTROUTING, unmarked.with(Match::Marked(false)));
         nat.add(POSTROUTING, Rule { target: Target::Unmark, ..Rule::default() });
-        let why = "kubernetes service traffic requiring SNAT";
-        nat.add(POSTROUTING, Rule::saying(why, Target::Masquerade));
+        let comment = "kubernetes service traffic requiring SNAT";
+        nat.add(POSTROUTING, Rule::commented(comment, Target::Masquerade));
     }
 
-    fn enter_filter(&mut self) {
+    fn add_base_filter_rules(&mut self) {
         let state = |states, is_not| Match::State { states, is_not };
         let new = |comment, chain: &str| {
             let matches = vec![state("NEW", false), Match::Comment(Str::new_static(comment))];
@@ -116,27 +121,28 @@ impl Tables {
         let external = "kubernetes externally-visible service portals";
         let filter = &mut self.filter;
         filter.add("INPUT", new(balancer, FIREWALL));
-        filter.add("INPUT", Rule::going("kubernetes health check service ports", NODE_PORTS));
+        filter.add("INPUT", Rule::jump("kubernetes health check service ports", NODE_PORTS));
         filter.add("INPUT", new(external, EXTERNAL));
         let localnet = || Rule { target: Target::Chain(LOCALNET.into()), ..Rule::default() };
         filter.add("INPUT", localnet());
         filter.add("FORWARD", new(balancer, FIREWALL));
-        filter.add("FORWARD", Rule::going("kubernetes forwarding rules", FORWARD));
+        filter.add("FORWARD", Rule::jump("kubernetes forwarding rules", FORWARD));
         filter.add("FORWARD", new(portals, SERVICES));
         filter.add("FORWARD", new(external, EXTERNAL));
         filter.add("OUTPUT", new(balancer, FIREWALL));
         filter.add("OUTPUT", new(portals, SERVICES));
         filter.add("OUTPUT", localnet());
         let loopback = Cidr::new(std::net::Ipv4Addr::LOCALHOST, 8);
-        let block = Rule::saying("block incoming localnet connections", Target::Drop).to(loopback);
+        let block =
+            Rule::commented("block incoming localnet connections", Target::Drop).to(loopback);
         let block = block.with(state("RELATED,ESTABLISHED,DNAT", true));
         filter.add(LOCALNET, Rule { from: Some((loopback, true)), ..block });
         let invalid = Rule { target: Target::Drop, ..Rule::default() };
         let invalid = invalid.with(state("INVALID", false));
         filter.add(FORWARD, invalid.with(Match::Counted("ct_state_invalid_dropped_pkts")));
-        let marked = Rule::saying("kubernetes forwarding rules", Target::Accept);
+        let marked = Rule::commented("kubernetes forwarding rules", Target::Accept);
         filter.add(FORWARD, marked.with(Match::Marked(true)));
-        let known = Rule::saying("kubernetes forwarding conntrack rule", Target::Accept);
-        filter.add(FORWARD, known.with(state("RELATED,ESTABLISHED", false)));
+        let established = Rule::commented("kubernetes forwarding conntrack rule", Target::Accept);
+        filter.add(FORWARD, established.with(state("RELATED,ESTABLISHED", false)));
     }
 }

@@ -8,14 +8,14 @@ use orrery_api::Str;
 use orrery_sim::SharedSort;
 
 /// The kubelet's canary chain.
-const KUBELET: &str = "KUBE-KUBELET-CANARY";
+const KUBELET_CANARY: &str = "KUBE-KUBELET-CANARY";
 
 impl Tables {
     /// Returns all tables of a node, with the kubelet's chains, in `iptables-save` order.
     pub fn on_node(mut self) -> [Table; 3] {
         let built_in = &["PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"];
-        let own = &["KUBE-IPTABLES-HINT", super::CANARY];
-        let mut mangle = Table::new("mangle", built_in, own);
+        let user_chains = &["KUBE-IPTABLES-HINT", super::CANARY];
+        let mut mangle = Table::new("mangle", built_in, user_chains);
         // The kubelet prepends its jump to KUBE-FIREWALL.
         for chain in ["INPUT", "OUTPUT"] {
             if let Some(rules) = self.filter.chains.get_mut(chain) {
@@ -23,7 +23,7 @@ impl Tables {
             }
         }
         for table in [&mut mangle, &mut self.filter, &mut self.nat] {
-            table.chains.insert(Str::new_static(KUBELET), Vec::new());
+            table.chains.insert(Str::new_static(KUBELET_CANARY), Vec::new());
         }
         [mangle, self.filter, self.nat]
     }

@@ -7,9 +7,9 @@ use super::{Listed, Rule, Table, Target};
 impl Table {
     /// Returns all chains in output order: built-in chains first, then the others by name.
     pub fn chains(&self) -> impl Iterator<Item = (&str, &[Rule])> {
-        let own = self.chains.iter().filter(|(name, _)| !self.is_built_in(name));
-        let own = own.map(|(name, rules)| (name.as_str(), rules.as_slice()));
-        self.built_in.iter().map(|name| (*name, self.rules(name))).chain(own)
+        let user_chains = self.chains.iter().filter(|(name, _)| !self.is_built_in(name));
+        let user_chains = user_chains.map(|(name, rules)| (name.as_str(), rules.as_slice()));
+        self.built_in.iter().map(|name| (*name, self.rules(name))).chain(user_chains)
     }
 
     /// Returns the rules of a chain.
@@ -39,7 +39,7 @@ impl Table {
     }
 
     /// Returns the output of `iptables -S [CHAIN]`, or `None` if the chain does not exist.
-    pub fn written(&self, chain: Option<&str>) -> Option<String> {
+    pub fn list_rules(&self, chain: Option<&str>) -> Option<String> {
         let all = || self.chains().filter(|(name, _)| chain.is_none_or(|it| it == *name));
         let head = |(name, _): (&str, &[Rule])| match self.is_built_in(name) {
             true => format!("-P {name} ACCEPT\n"),
@@ -52,9 +52,16 @@ impl Table {
         (!text.is_empty()).then_some(text)
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `list_rules`")]
+    pub fn written(&self, chain: Option<&str>) -> Option<String> {
+        self.list_rules(chain)
+    }
+
     fn references(&self, chain: &str) -> usize {
-        let leads = |rule: &&Rule| matches!(&rule.target, Target::Chain(name) if name == chain);
-        self.chains.values().flatten().filter(leads).count()
+        let jumps_to_chain =
+            |rule: &&Rule| matches!(&rule.target, Target::Chain(name) if name == chain);
+        self.chains.values().flatten().filter(jumps_to_chain).count()
     }
 }
 

@@ -107,13 +107,13 @@ impl Rule {
     }
 
     /// Creates a commented rule that matches all packets.
-    pub fn saying(comment: impl Into<Str>, target: Target) -> Self {
+    pub fn commented(comment: impl Into<Str>, target: Target) -> Self {
         Self { matches: vec![Match::Comment(comment.into())], target, ..Self::default() }
     }
 
     /// Creates a commented rule that jumps to `chain`.
-    pub fn going(comment: impl Into<Str>, chain: &str) -> Self {
-        Self::saying(comment, Target::Chain(chain.into()))
+    pub fn jump(comment: impl Into<Str>, chain: &str) -> Self {
+        Self::commented(comment, Target::Chain(chain.into()))
     }
 
     /// Restricts the rule to a source range.
@@ -133,8 +133,8 @@ impl Rule {
     }
 
     /// Appends a match.
-    pub fn with(mut self, one: Match) -> Self {
-        self.matches.push(one);
+    pub fn with(mut self, extension: Match) -> Self {
+        self.matches.push(extension);
         self
     }
 }
@@ -151,7 +151,7 @@ impl fmt::Display for Rule {
         if let Some(protocol) = self.protocol {
             write!(f, " -p {protocol}")?;
         }
-        self.matches.iter().try_for_each(|one| one.save(f))?;
+        self.matches.iter().try_for_each(|extension| extension.save(f))?;
         match &self.target {
             Target::None => Ok(()),
             Target::Chain(chain) => write!(f, " -j {chain}"),
@@ -181,9 +181,13 @@ impl Match {
             Self::Header(protocol, None) => write!(f, " -m {protocol}"),
             Self::Header(protocol, Some(port)) => write!(f, " -m {protocol} --dport {port}"),
             Self::Local(side) => write!(f, " -m addrtype --{side}-type LOCAL"),
-            Self::Marked(is) => write!(f, " -m mark{} --mark 0x4000/0x4000", not(&!is)),
-            Self::Chance(chances) => {
-                write!(f, " -m statistic --mode random --probability {}", share(*chances))
+            Self::Marked(is_set) => write!(f, " -m mark{} --mark 0x4000/0x4000", not(&!is_set)),
+            Self::Chance(probability) => {
+                write!(
+                    f,
+                    " -m statistic --mode random --probability {}",
+                    format_probability(*probability)
+                )
             }
             Self::Known(list, seconds) => {
                 write!(f, " -m recent --rcheck --seconds {seconds} --reap --name {list} {CLIENT}")
@@ -204,9 +208,9 @@ impl Match {
             Self::Header(protocol, None) => write!(f, " {protocol}"),
             Self::Header(protocol, Some(port)) => write!(f, " {protocol} dpt:{port}"),
             Self::Local(side) => write!(f, " ADDRTYPE match {side}-type LOCAL"),
-            Self::Marked(is) => write!(f, " mark match {}0x4000/0x4000", not(&!is)),
-            Self::Chance(chances) => {
-                write!(f, " statistic mode random probability {}", share(*chances))
+            Self::Marked(is_set) => write!(f, " mark match {}0x4000/0x4000", not(&!is_set)),
+            Self::Chance(probability) => {
+                write!(f, " statistic mode random probability {}", format_probability(*probability))
             }
             Self::Known(list, seconds) => {
                 write!(f, " recent: CHECK seconds: {seconds} reap name: {list} {CLIENT}")
@@ -241,8 +245,8 @@ impl Target {
 }
 
 /// Formats a probability given in units of 2⁻³¹ as a decimal fraction.
-fn share(chances: u32) -> String {
-    format!("{:.11}", f64::from(chances) / f64::from(1_u32 << 31))
+fn format_probability(probability: u32) -> String {
+    format!("{:.11}", f64::from(probability) / f64::from(1_u32 << 31))
 }
 
 /// A rule formatted as `iptables -L -n` prints it.
@@ -251,7 +255,7 @@ pub struct Listed<'a>(pub &'a Rule);
 impl fmt::Display for Listed<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Rule { from, to, protocol, matches, target, .. } = self.0;
-        let range = |range: Cidr| match range.is_one() {
+        let range = |range: Cidr| match range.is_single_address() {
             true => range.address().to_string(),
             false => range.to_string(),
         };
@@ -260,7 +264,7 @@ impl fmt::Display for Listed<'_> {
         let protocol = protocol.map_or(0, Protocol::number);
         let not = if is_not { '!' } else { ' ' };
         write!(f, "{:<9}  {protocol:<4} -- {not}{from:<19}  {to:<19} ", target.name())?;
-        matches.iter().try_for_each(|one| one.list(f))?;
+        matches.iter().try_for_each(|extension| extension.list(f))?;
         match target {
             Target::Mark => f.write_str(" MARK or 0x4000"),
             Target::Unmark => f.write_str(" MARK xor 0x4000"),

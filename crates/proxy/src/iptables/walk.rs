@@ -17,13 +17,13 @@ const DEPTH_MAX: usize = 16;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Verdict {
     /// No verdict: traversal continues in the calling chain.
-    Open,
+    Continue,
     Accepted,
-    Refused,
+    Rejected,
     Dropped,
 }
 
-struct Walk<'a> {
+struct Traversal<'a> {
     node: &'a Node,
     kernel: &'a mut Kernel,
     packet: Packet,
@@ -35,25 +35,25 @@ impl Tables {
     /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
         let (packet, hits) = (Packet::new(flow), Vec::new());
-        let mut walk = Walk { node, kernel, packet, is_masqueraded: false, hits };
-        let fate = walk.run(self);
-        Passage { fate, is_masqueraded: walk.is_masqueraded, hits: walk.hits }
+        let mut traversal = Traversal { node, kernel, packet, is_masqueraded: false, hits };
+        let fate = traversal.run(self);
+        Passage { fate, is_masqueraded: traversal.is_masqueraded, hits: traversal.hits }
     }
 }
 
-impl Walk<'_> {
+impl Traversal<'_> {
     fn run(&mut self, tables: &Tables) -> Fate {
-        let is_sent_here = self.node.owns(self.packet.flow.from);
-        self.chain(&tables.nat, if is_sent_here { "OUTPUT" } else { "PREROUTING" }, 0);
-        let hook = match (is_sent_here, self.node.owns(self.packet.flow.to)) {
+        let is_local_source = self.node.owns(self.packet.flow.from);
+        self.chain(&tables.nat, if is_local_source { "OUTPUT" } else { "PREROUTING" }, 0);
+        let hook = match (is_local_source, self.node.owns(self.packet.flow.to)) {
             (true, _) => "OUTPUT",
             (false, true) => "INPUT",
             (false, false) => "FORWARD",
         };
         match self.chain(&tables.filter, hook, 0) {
-            Verdict::Refused => return Fate::Refused,
+            Verdict::Rejected => return Fate::Refused,
             Verdict::Dropped => return Fate::Dropped,
-            Verdict::Open | Verdict::Accepted => {}
+            Verdict::Continue | Verdict::Accepted => {}
         }
         self.chain(&tables.nat, "POSTROUTING", 0);
         Fate::Passed(self.packet.flow.to, self.packet.flow.port)
@@ -61,7 +61,7 @@ impl Walk<'_> {
 
     fn chain(&mut self, table: &Table, chain: &str, depth: usize) -> Verdict {
         for rule in table.rules(chain) {
-            if !self.fits(rule) {
+            if !self.rule_matches(rule) {
                 continue;
             }
             if !matches!(rule.target, Target::None | Target::Return) {
@@ -70,10 +70,10 @@ impl Walk<'_> {
             }
             match &rule.target {
                 Target::None => {}
-                Target::Return => return Verdict::Open,
+                Target::Return => return Verdict::Continue,
                 Target::Accept => return Verdict::Accepted,
                 Target::Drop => return Verdict::Dropped,
-                Target::Reject => return Verdict::Refused,
+                Target::Reject => return Verdict::Rejected,
                 Target::Mark => self.packet.is_marked = true,
                 Target::Unmark => self.packet.is_marked = false,
                 Target::Masquerade => {
@@ -81,44 +81,44 @@ impl Walk<'_> {
                     return Verdict::Accepted;
                 }
                 Target::Send(endpoint) => {
-                    self.packet.send_to(endpoint);
+                    self.packet.dnat_to(endpoint);
                     return Verdict::Accepted;
                 }
                 Target::Chain(next) => {
-                    let verdict = self.call(table, next, depth);
-                    if verdict != Verdict::Open {
+                    let verdict = self.jump(table, next, depth);
+                    if verdict != Verdict::Continue {
                         return verdict;
                     }
                 }
             }
         }
-        Verdict::Open
+        Verdict::Continue
     }
 
-    fn call(&mut self, table: &Table, chain: &Str, depth: usize) -> Verdict {
-        let calls = self.hits.len();
+    fn jump(&mut self, table: &Table, chain: &Str, depth: usize) -> Verdict {
+        let hits_before = self.hits.len();
         if depth == DEPTH_MAX {
             return Verdict::Dropped;
         }
         let verdict = self.chain(table, chain, depth + 1);
-        if self.hits.len() == calls && verdict == Verdict::Open {
+        if self.hits.len() == hits_before && verdict == Verdict::Continue {
             // No rule in the chain had an effect, so the jump is omitted from the trace.
             self.hits.pop();
         }
         verdict
     }
 
-    fn fits(&mut self, rule: &Rule) -> bool {
+    fn rule_matches(&mut self, rule: &Rule) -> bool {
         let flow = self.packet.flow;
         rule.from.is_none_or(|(range, is_not)| range.contains(flow.from) != is_not)
             && rule.to.is_none_or(|range| range.contains(flow.to))
             && rule.protocol.is_none_or(|protocol| protocol == flow.protocol)
-            && rule.matches.iter().all(|one| self.holds(one))
+            && rule.matches.iter().all(|extension| self.extension_matches(extension))
     }
 
-    fn holds(&mut self, one: &Match) -> bool {
+    fn extension_matches(&mut self, extension: &Match) -> bool {
         let Packet { flow, is_marked, is_translated } = self.packet;
-        match one {
+        match extension {
             Match::Comment(_) | Match::Counted(_) => true,
             Match::State { states, is_not } => {
                 let is = |state| state == "NEW" || (state == "DNAT" && is_translated);
@@ -130,10 +130,12 @@ impl Walk<'_> {
             Match::Local(Side::From) => self.node.owns(flow.from),
             Match::Local(Side::To) => self.node.owns(flow.to),
             Match::Marked(is) => is_marked == *is,
-            Match::Chance(chances) => self.kernel.below(1 << 31) < u64::from(*chances),
-            Match::Known(list, seconds) => self.kernel.remembers(list, flow.from, *seconds),
+            Match::Chance(probability) => {
+                self.kernel.random_below(1 << 31) < u64::from(*probability)
+            }
+            Match::Known(list, seconds) => self.kernel.has_affinity(list, flow.from, *seconds),
             Match::Learn(list) => {
-                self.kernel.remember(list, flow.from);
+                self.kernel.update_affinity(list, flow.from);
                 true
             }
         }

@@ -1,17 +1,17 @@
 //! The nftables chains that every node has, regardless of Services. Models setupNFTables.
 
-use super::rule::Map;
-use super::{Head, Node, Rule};
+use super::rule::MapName;
+use super::{ChainHeader, Node, Rule};
 
 /// Returns the chains in output order.
-pub(super) fn chains(node: &Node) -> Vec<(&'static str, Head, Vec<Rule>)> {
-    let hook = |kind, name, rules| (name, Head::Hook(kind), rules);
-    let own = |name, rules| (name, Head::None, rules);
+pub(super) fn chains(node: &Node) -> Vec<(&'static str, ChainHeader, Vec<Rule>)> {
+    let hook = |kind, name, rules| (name, ChainHeader::Hook(kind), rules);
+    let regular = |name, rules| (name, ChainHeader::None, rules);
     let check = || Rule::Jump("service-endpoints-check", true);
     let unallocated = || Rule::Jump("cluster-ips-check", true);
-    let strangers = node.pods.map(Rule::MarkStrangers);
-    let mut services: Vec<Rule> = strangers.into_iter().collect();
-    services.extend([Rule::Look(Map::Services), Rule::LookAtNode(Map::NodePorts)]);
+    let mark_external = node.pods.map(Rule::MarkStrangers);
+    let mut services: Vec<Rule> = mark_external.into_iter().collect();
+    services.extend([Rule::Look(MapName::Services), Rule::LookAtNode(MapName::NodePorts)]);
     vec![
         hook(
             "type filter hook prerouting priority dstnat - 10",
@@ -53,18 +53,18 @@ pub(super) fn chains(node: &Node) -> Vec<(&'static str, Head, Vec<Rule>)> {
             "nat-postrouting",
             vec![Rule::Jump("masquerading", false)],
         ),
-        own("nodeport-endpoints-check", vec![Rule::LookAtNode(Map::DesertedNodePorts)]),
-        own("service-endpoints-check", vec![Rule::Look(Map::Deserted)]),
-        own("firewall-check", vec![Rule::Look(Map::Guarded)]),
-        own("services", services),
-        own("masquerading", vec![Rule::Masquerade, Rule::MasqueradeHairpins]),
-        own(
+        regular("nodeport-endpoints-check", vec![Rule::LookAtNode(MapName::NoEndpointNodePorts)]),
+        regular("service-endpoints-check", vec![Rule::Look(MapName::NoEndpointServices)]),
+        regular("firewall-check", vec![Rule::Look(MapName::FirewallIps)]),
+        regular("services", services),
+        regular("masquerading", vec![Rule::Masquerade, Rule::MasqueradeHairpins]),
+        regular(
             "cluster-ips-check",
             vec![Rule::RefuseClusterIps, Rule::DropUnallocated(node.services)],
         ),
         (
             "reject-chain",
-            Head::Comment("helper for @no-endpoint-services / @no-endpoint-nodeports"),
+            ChainHeader::Comment("helper for @no-endpoint-services / @no-endpoint-nodeports"),
             vec![Rule::Reject],
         ),
     ]

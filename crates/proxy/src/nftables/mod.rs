@@ -18,7 +18,7 @@ use orrery_network::Protocol;
 use orrery_sim::{SharedSort, VecMap};
 
 /// A verdict map keyed by destination address, protocol and port.
-type Portals = VecMap<(Ipv4Addr, Protocol, u16), Entry>;
+type VerdictMap = VecMap<(Ipv4Addr, Protocol, u16), Entry>;
 
 /// The `kube-proxy` table.
 #[derive(Clone, PartialEq, Debug)]
@@ -30,17 +30,17 @@ pub struct Table {
     /// The `nodeport-ips` set: the node addresses that accept NodePort traffic.
     node_ips: Vec<Ipv4Addr>,
     /// The `no-endpoint-services` map.
-    deserted: Portals,
-    deserted_node_ports: VecMap<(Protocol, u16), Entry>,
+    no_endpoint_services: VerdictMap,
+    no_endpoint_node_ports: VecMap<(Protocol, u16), Entry>,
     /// The `firewall-ips` map: load balancer IPs with source ranges.
-    guarded: Portals,
+    firewall_ips: VerdictMap,
     /// The `service-ips` map, which dispatches to the chain of each port.
-    services: Portals,
+    services: VerdictMap,
     node_ports: VecMap<(Protocol, u16), Entry>,
     /// The session affinity sets by name, with their timeouts in seconds.
-    clients: VecMap<Str, u32>,
+    affinity_sets: VecMap<Str, u32>,
     /// The base and helper chains that every node has, in output order.
-    base: Vec<(&'static str, Head, Vec<Rule>)>,
+    base: Vec<(&'static str, ChainHeader, Vec<Rule>)>,
     /// The chains of Service ports and endpoints.
     chains: VecMap<Str, Vec<Rule>>,
 }
@@ -54,7 +54,7 @@ struct Entry {
 
 /// The first line of a chain's definition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Head {
+enum ChainHeader {
     None,
     /// The hook specification of a base chain.
     Hook(&'static str),
@@ -68,12 +68,12 @@ impl Table {
             hairpins: VecMap::new(),
             cluster_ips: Vec::new(),
             node_ips: vec![node.ip],
-            deserted: Portals::new(),
-            deserted_node_ports: VecMap::new(),
-            guarded: Portals::new(),
-            services: Portals::new(),
+            no_endpoint_services: VerdictMap::new(),
+            no_endpoint_node_ports: VecMap::new(),
+            firewall_ips: VerdictMap::new(),
+            services: VerdictMap::new(),
             node_ports: VecMap::new(),
-            clients: VecMap::new(),
+            affinity_sets: VecMap::new(),
             base: base::chains(node),
             chains: VecMap::new(),
         };

@@ -21,9 +21,9 @@ pub enum Rule {
     /// Jumps to a chain; the flag restricts the rule to new connections.
     Jump(&'static str, bool),
     /// Looks up the destination address, protocol and port in a verdict map.
-    Look(Map),
+    Look(MapName),
     /// Looks up the protocol and port in a verdict map, if the destination is a node IP.
-    LookAtNode(Map),
+    LookAtNode(MapName),
     /// Marks traffic to a cluster IP for masquerading if its source is outside this pod CIDR.
     MarkStrangers(Cidr),
     /// Masquerades marked packets.
@@ -61,28 +61,28 @@ pub enum Rule {
 
 /// The name of a verdict map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Map {
+pub enum MapName {
     /// `service-ips`.
     Services,
     /// `service-nodeports`.
     NodePorts,
     /// `no-endpoint-services`.
-    Deserted,
+    NoEndpointServices,
     /// `no-endpoint-nodeports`.
-    DesertedNodePorts,
+    NoEndpointNodePorts,
     /// `firewall-ips`.
-    Guarded,
+    FirewallIps,
 }
 
-impl Map {
+impl MapName {
     /// Returns the map's name in the table.
     pub fn name(self) -> &'static str {
         match self {
             Self::Services => "service-ips",
             Self::NodePorts => "service-nodeports",
-            Self::Deserted => "no-endpoint-services",
-            Self::DesertedNodePorts => "no-endpoint-nodeports",
-            Self::Guarded => "firewall-ips",
+            Self::NoEndpointServices => "no-endpoint-services",
+            Self::NoEndpointNodePorts => "no-endpoint-nodeports",
+            Self::FirewallIps => "firewall-ips",
         }
     }
 }
@@ -172,20 +172,24 @@ fn numbered(f: &mut fmt::Formatter<'_>, items: impl Iterator<Item = String>) -> 
 /// Formats ranges as nft prints an anonymous set: sorted, merged where they overlap or touch, and
 /// without braces if only one was given.
 fn sources(ranges: &[Cidr]) -> String {
-    if let [one] = ranges {
-        return if one.is_one() { one.address().to_string() } else { one.to_string() };
+    if let [single] = ranges {
+        return if single.is_single_address() {
+            single.address().to_string()
+        } else {
+            single.to_string()
+        };
     }
-    let mut ends: Vec<(u32, u32)> = ranges.iter().map(|range| range.ends()).collect();
-    ends.shared_sort();
-    let mut joined: Vec<(u32, u32)> = Vec::new();
-    for (first, last) in ends {
-        match joined.last_mut() {
+    let mut bounds: Vec<(u32, u32)> = ranges.iter().map(|range| range.bounds()).collect();
+    bounds.shared_sort();
+    let mut merged: Vec<(u32, u32)> = Vec::new();
+    for (first, last) in bounds {
+        match merged.last_mut() {
             Some(before) if first <= before.1.saturating_add(1) => before.1 = before.1.max(last),
-            _ => joined.push((first, last)),
+            _ => merged.push((first, last)),
         }
     }
-    let joined: Vec<String> = joined.into_iter().map(range).collect();
-    format!("{{ {} }}", joined.join(", "))
+    let merged: Vec<String> = merged.into_iter().map(range).collect();
+    format!("{{ {} }}", merged.join(", "))
 }
 
 fn range((first, last): (u32, u32)) -> String {
@@ -206,9 +210,9 @@ mod tests {
 
     #[test]
     fn sources_are_printed_as_nft_prints_them() {
-        let check = |written: &str, printed: &str| {
-            let ranges: Vec<Cidr> = written.split(' ').map(|r| Cidr::parse(r).unwrap()).collect();
-            assert_eq!(sources(&ranges), printed, "{written}");
+        let check = |input: &str, printed: &str| {
+            let ranges: Vec<Cidr> = input.split(' ').map(|r| Cidr::parse(r).unwrap()).collect();
+            assert_eq!(sources(&ranges), printed, "{input}");
         };
         check("10.0.0.0/8", "10.0.0.0/8");
         check("192.0.2.7/32", "192.0.2.7");

@@ -13,56 +13,56 @@ use orrery_network::Cidr;
 /// Writes the chains and map elements of one port.
 pub(super) fn write(table: &mut Table, node: &Node, portal: &Portal) {
     let port = &portal.port;
-    let base = names::long(port, None);
+    let base = names::nftables_suffix(port, None);
     let chain = |kind: &str| Str::from(format!("{kind}-{base}"));
-    let writer = Writer {
+    let writer = ServiceRuleWriter {
         node,
         port,
         reachable: Reachable::of(&portal.endpoints, port, node),
         cluster: chain("service"),
         local: chain("local"),
         external: chain("external"),
-        guard: chain("firewall"),
+        firewall: chain("firewall"),
         comment: names::port(port).into(),
     };
-    writer.capture(table);
-    writer.refuse(table);
-    writer.lead(table);
-    writer.spread(table);
+    writer.write_capture_rules(table);
+    writer.write_no_endpoint_rules(table);
+    writer.write_external_rules(table);
+    writer.write_endpoint_rules(table);
 }
 
-struct Writer<'a> {
+struct ServiceRuleWriter<'a> {
     node: &'a Node,
     port: &'a ServicePort,
     reachable: Reachable,
     cluster: Str,
     local: Str,
     external: Str,
-    guard: Str,
+    firewall: Str,
     comment: Str,
 }
 
-impl Writer<'_> {
-    fn is_deserted(&self, stays: bool) -> bool {
-        !self.reachable.exists || (stays && self.reachable.local.is_empty())
+impl ServiceRuleWriter<'_> {
+    fn lacks_endpoints(&self, local_policy: bool) -> bool {
+        !self.reachable.exists || (local_policy && self.reachable.local.is_empty())
     }
 
-    fn balanced(&self) -> impl Iterator<Item = &Ipv4Addr> {
+    fn external_addresses(&self) -> impl Iterator<Item = &Ipv4Addr> {
         self.port.external_ips.iter().chain(&self.port.balancer_ips)
     }
 
-    fn capture(&self, table: &mut Table) {
+    fn write_capture_rules(&self, table: &mut Table) {
         let port = self.port;
         let key = |ip: Ipv4Addr| (ip, port.protocol, port.port);
         let goto =
             |chain: &Str| Entry { verdict: Verdict::Goto(chain.clone()), comment: Str::default() };
         table.cluster_ips.push(port.cluster_ip);
-        if !self.is_deserted(port.internal_local) {
+        if !self.lacks_endpoints(port.internal_local) {
             let chain = if port.internal_local { &self.local } else { &self.cluster };
             table.services.insert(key(port.cluster_ip), goto(chain));
         }
         if self.reachable.exists {
-            let external = self.balanced().map(|ip| (key(*ip), goto(&self.external)));
+            let external = self.external_addresses().map(|ip| (key(*ip), goto(&self.external)));
             table.services.extend(external);
             if port.node_port != 0 {
                 let key = (port.protocol, port.node_port);
@@ -70,15 +70,15 @@ impl Writer<'_> {
             }
         }
         if port.is_guarded() {
-            let guarded = port.balancer_ips.iter().map(|ip| (key(*ip), goto(&self.guard)));
-            table.guarded.extend(guarded);
+            let firewalled = port.balancer_ips.iter().map(|ip| (key(*ip), goto(&self.firewall)));
+            table.firewall_ips.extend(firewalled);
         }
         for endpoint in self.reachable.all.iter().filter(|endpoint| endpoint.is_local) {
             table.hairpins.insert((endpoint.ip, port.protocol, endpoint.port), ());
         }
     }
 
-    fn refuse(&self, table: &mut Table) {
+    fn write_no_endpoint_rules(&self, table: &mut Table) {
         let port = self.port;
         let verdict = match self.reachable.exists {
             true => Verdict::Drop,
@@ -86,18 +86,20 @@ impl Writer<'_> {
         };
         let entry = || Entry { verdict: verdict.clone(), comment: self.comment.clone() };
         let key = |ip: Ipv4Addr| (ip, port.protocol, port.port);
-        if self.is_deserted(port.internal_local) {
-            table.deserted.insert(key(port.cluster_ip), entry());
+        if self.lacks_endpoints(port.internal_local) {
+            table.no_endpoint_services.insert(key(port.cluster_ip), entry());
         }
-        if self.is_deserted(port.external_local) {
-            table.deserted.extend(self.balanced().map(|ip| (key(*ip), entry())));
+        if self.lacks_endpoints(port.external_local) {
+            table
+                .no_endpoint_services
+                .extend(self.external_addresses().map(|ip| (key(*ip), entry())));
             if port.node_port != 0 {
-                table.deserted_node_ports.insert((port.protocol, port.node_port), entry());
+                table.no_endpoint_node_ports.insert((port.protocol, port.node_port), entry());
             }
         }
     }
 
-    fn lead(&self, table: &mut Table) {
+    fn write_external_rules(&self, table: &mut Table) {
         let port = self.port;
         if self.reachable.exists && port.is_open_to_outside() {
             let mut rules = Vec::new();
@@ -108,7 +110,7 @@ impl Writer<'_> {
             } else {
                 rules.push(Rule::Mark);
             }
-            if !self.is_deserted(port.external_local) {
+            if !self.lacks_endpoints(port.external_local) {
                 let chain = if port.external_local { &self.local } else { &self.cluster };
                 rules.push(Rule::Goto(chain.clone()));
             }
@@ -119,11 +121,11 @@ impl Writer<'_> {
             if allowed.iter().any(|range| range.contains(self.node.ip)) {
                 allowed.extend(port.balancer_ips.iter().map(|ip| Cidr::from(*ip)));
             }
-            table.chains.insert(self.guard.clone(), vec![Rule::DropUnlessFrom(allowed)]);
+            table.chains.insert(self.firewall.clone(), vec![Rule::DropUnlessFrom(allowed)]);
         }
     }
 
-    fn spread(&self, table: &mut Table) {
+    fn write_endpoint_rules(&self, table: &mut Table) {
         let (port, reachable) = (self.port, &self.reachable);
         for (chain, endpoints) in
             [(&self.cluster, &reachable.cluster), (&self.local, &reachable.local)]
@@ -133,7 +135,7 @@ impl Writer<'_> {
             }
             let rules = match port.affinity {
                 None => vec![Rule::Spread(port.protocol, endpoints.clone())],
-                Some(_) => self.choose(endpoints),
+                Some(_) => self.affinity_rules(endpoints),
             };
             table.chains.insert(chain.clone(), rules);
         }
@@ -143,23 +145,23 @@ impl Writer<'_> {
             let [chain, set] = self.chain_and_set(endpoint);
             let send = Rule::Send(port.protocol, endpoint.clone());
             table.chains.insert(chain, vec![Rule::Learn(set.clone()), send]);
-            table.clients.insert(set, seconds);
+            table.affinity_sets.insert(set, seconds);
         }
     }
 
     /// Returns the session affinity rules: a known client keeps its endpoint, and others get a
     /// random one.
-    fn choose(&self, endpoints: &[Endpoint]) -> Vec<Rule> {
-        let known = endpoints.iter().map(|endpoint| {
+    fn affinity_rules(&self, endpoints: &[Endpoint]) -> Vec<Rule> {
+        let sticky = endpoints.iter().map(|endpoint| {
             let [chain, set] = self.chain_and_set(endpoint);
             Rule::IfKnown(set, chain)
         });
         let chains = endpoints.iter().map(|endpoint| self.chain_and_set(endpoint)[0].clone());
-        known.chain([Rule::Choose(chains.collect())]).collect()
+        sticky.chain([Rule::Choose(chains.collect())]).collect()
     }
 
     fn chain_and_set(&self, endpoint: &Endpoint) -> [Str; 2] {
-        let base = names::long(self.port, Some(endpoint));
+        let base = names::nftables_suffix(self.port, Some(endpoint));
         ["endpoint", "affinity"].map(|kind| format!("{kind}-{base}").into())
     }
 }

@@ -5,7 +5,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::rule::Map;
+use super::rule::MapName;
 use super::{Entry, Rule, Table, Verdict};
 use crate::kernel::Packet;
 use crate::{Fate, Hit, Kernel, Node, Passage};
@@ -16,12 +16,12 @@ use orrery_network::Flow;
 const DEPTH_MAX: usize = 16;
 
 /// The result of traversing a chain.
-enum Outcome {
+enum ChainResult {
     /// No verdict: traversal continues in the calling chain.
-    Open,
+    Continue,
     /// The packet passes this hook.
-    Done,
-    Refused,
+    Accepted,
+    Rejected,
     Dropped,
 }
 
@@ -29,10 +29,10 @@ enum Outcome {
 enum Next {
     Rule,
     Goto(Str),
-    End(Outcome),
+    End(ChainResult),
 }
 
-struct Walk<'a> {
+struct Traversal<'a> {
     table: &'a Table,
     node: &'a Node,
     kernel: &'a mut Kernel,
@@ -46,33 +46,34 @@ impl Table {
     /// Evaluates the rules on the first packet of a connection.
     pub fn pass(&self, flow: Flow, node: &Node, kernel: &mut Kernel) -> Passage {
         let (packet, hits) = (Packet::new(flow), Vec::new());
-        let mut walk = Walk { table: self, node, kernel, packet, is_masqueraded: false, hits };
-        let fate = walk.run();
-        Passage { fate, is_masqueraded: walk.is_masqueraded, hits: walk.hits }
+        let mut traversal =
+            Traversal { table: self, node, kernel, packet, is_masqueraded: false, hits };
+        let fate = traversal.run();
+        Passage { fate, is_masqueraded: traversal.is_masqueraded, hits: traversal.hits }
     }
 
     fn rules(&self, chain: &str) -> &[Rule] {
         let base = self.base.iter().find(|(name, ..)| *name == chain);
-        let own = || self.chains.get(chain).map_or(&[][..], Vec::as_slice);
-        base.map_or_else(own, |(_, _, rules)| rules)
+        let service_chain = || self.chains.get(chain).map_or(&[][..], Vec::as_slice);
+        base.map_or_else(service_chain, |(_, _, rules)| rules)
     }
 
-    fn look(&self, map: Map, flow: Flow) -> Option<&Entry> {
+    fn lookup(&self, map: MapName, flow: Flow) -> Option<&Entry> {
         let (portal, port) = ((flow.to, flow.protocol, flow.port), (flow.protocol, flow.port));
         match map {
-            Map::Services => self.services.get(&portal),
-            Map::Deserted => self.deserted.get(&portal),
-            Map::Guarded => self.guarded.get(&portal),
-            Map::NodePorts => self.node_ports.get(&port),
-            Map::DesertedNodePorts => self.deserted_node_ports.get(&port),
+            MapName::Services => self.services.get(&portal),
+            MapName::NoEndpointServices => self.no_endpoint_services.get(&portal),
+            MapName::FirewallIps => self.firewall_ips.get(&portal),
+            MapName::NodePorts => self.node_ports.get(&port),
+            MapName::NoEndpointNodePorts => self.no_endpoint_node_ports.get(&port),
         }
     }
 }
 
-impl Walk<'_> {
+impl Traversal<'_> {
     fn run(&mut self) -> Fate {
-        let is_sent_here = self.node.owns(self.packet.flow.from);
-        let before = match is_sent_here {
+        let is_local_source = self.node.owns(self.packet.flow.from);
+        let before = match is_local_source {
             true => ["filter-output-pre-dnat", "nat-output"],
             false => ["filter-prerouting-pre-dnat", "nat-prerouting"],
         };
@@ -81,7 +82,7 @@ impl Walk<'_> {
                 return fate;
             }
         }
-        let after = match (is_sent_here, self.node.owns(self.packet.flow.to)) {
+        let after = match (is_local_source, self.node.owns(self.packet.flow.to)) {
             (true, _) => "filter-output",
             (false, true) => "filter-input",
             (false, false) => "filter-forward",
@@ -96,55 +97,55 @@ impl Walk<'_> {
 
     fn hook(&mut self, chain: &str) -> Option<Fate> {
         match self.chain(chain, 0) {
-            Outcome::Open | Outcome::Done => None,
-            Outcome::Refused => Some(Fate::Refused),
-            Outcome::Dropped => Some(Fate::Dropped),
+            ChainResult::Continue | ChainResult::Accepted => None,
+            ChainResult::Rejected => Some(Fate::Refused),
+            ChainResult::Dropped => Some(Fate::Dropped),
         }
     }
 
-    fn chain(&mut self, chain: &str, depth: usize) -> Outcome {
+    fn chain(&mut self, chain: &str, depth: usize) -> ChainResult {
         if depth == DEPTH_MAX {
-            return Outcome::Dropped;
+            return ChainResult::Dropped;
         }
         for rule in self.table.rules(chain) {
-            let met = self.hits.len();
+            let hits_before = self.hits.len();
             let next = match rule {
                 Rule::Jump(chain, _) => match self.chain(chain, depth + 1) {
-                    Outcome::Open => Next::Rule,
-                    outcome => Next::End(outcome),
+                    ChainResult::Continue => Next::Rule,
+                    result => Next::End(result),
                 },
-                rule => match self.meet(rule) {
+                rule => match self.evaluate(rule) {
                     Some(next) => next,
                     None => continue,
                 },
             };
-            if self.hits.len() > met || !matches!(rule, Rule::Jump(..)) {
+            if self.hits.len() > hits_before || !matches!(rule, Rule::Jump(..)) {
                 let rule = rule.to_string().into();
                 let hit = Hit { table: "kube-proxy", chain: chain.into(), rule };
-                self.hits.insert(met, hit);
+                self.hits.insert(hits_before, hit);
             }
             match next {
                 Next::Rule => {}
                 Next::Goto(next) => return self.chain(&next, depth + 1),
-                Next::End(outcome) => return outcome,
+                Next::End(result) => return result,
             }
         }
-        Outcome::Open
+        ChainResult::Continue
     }
 
     /// Applies a rule to the packet, or returns `None` if it does not match.
-    fn meet(&mut self, rule: &Rule) -> Option<Next> {
+    fn evaluate(&mut self, rule: &Rule) -> Option<Next> {
         let (flow, node) = (self.packet.flow, self.node);
         let goes_to = |ips: &[Ipv4Addr]| ips.contains(&flow.to);
-        let is_meant = match rule {
+        let is_match = match rule {
             Rule::MarkStrangers(pods) => {
                 goes_to(&self.table.cluster_ips) && !pods.contains(flow.from)
             }
             Rule::Masquerade => self.packet.is_marked,
             Rule::MasqueradeHairpins => {
                 let key = (flow.to, flow.protocol, flow.port);
-                let is_own = flow.from == flow.to && self.table.hairpins.contains_key(&key);
-                self.packet.is_translated && is_own
+                let is_hairpin = flow.from == flow.to && self.table.hairpins.contains_key(&key);
+                self.packet.is_translated && is_hairpin
             }
             Rule::RefuseClusterIps => goes_to(&self.table.cluster_ips),
             Rule::DropUnallocated(range) => range.contains(flow.to),
@@ -152,48 +153,48 @@ impl Walk<'_> {
             Rule::MarkLocal | Rule::GotoFromLocal(_) => node.owns(flow.from),
             Rule::GotoFromPods(pods, _) => pods.contains(flow.from),
             Rule::IfKnown(set, _) => {
-                let seconds = self.table.clients.get(set).copied().unwrap_or(0);
-                self.kernel.remembers(set, flow.from, seconds)
+                let seconds = self.table.affinity_sets.get(set).copied().unwrap_or(0);
+                self.kernel.has_affinity(set, flow.from, seconds)
             }
             Rule::DropUnlessFrom(ranges) => !ranges.iter().any(|range| range.contains(flow.from)),
             Rule::Spread(protocol, _) | Rule::Send(protocol, _) => *protocol == flow.protocol,
             _ => true,
         };
-        if is_meant { self.act(rule) } else { None }
+        if is_match { self.apply(rule) } else { None }
     }
 
-    fn act(&mut self, rule: &Rule) -> Option<Next> {
+    fn apply(&mut self, rule: &Rule) -> Option<Next> {
         match rule {
             Rule::Jump(..) => {}
             Rule::Look(map) | Rule::LookAtNode(map) => {
-                return match &self.table.look(*map, self.packet.flow)?.verdict {
+                return match &self.table.lookup(*map, self.packet.flow)?.verdict {
                     Verdict::Goto(chain) => Some(Next::Goto(chain.clone())),
-                    Verdict::Drop => Some(Next::End(Outcome::Dropped)),
+                    Verdict::Drop => Some(Next::End(ChainResult::Dropped)),
                 };
             }
             Rule::Mark | Rule::MarkLocal | Rule::MarkStrangers(_) => self.packet.is_marked = true,
             Rule::Masquerade | Rule::MasqueradeHairpins => {
                 (self.packet.is_marked, self.is_masqueraded) = (false, true);
-                return Some(Next::End(Outcome::Done));
+                return Some(Next::End(ChainResult::Accepted));
             }
-            Rule::RefuseClusterIps | Rule::Reject => return Some(Next::End(Outcome::Refused)),
+            Rule::RefuseClusterIps | Rule::Reject => return Some(Next::End(ChainResult::Rejected)),
             Rule::DropUnallocated(_) | Rule::DropUnlessFrom(_) => {
-                return Some(Next::End(Outcome::Dropped));
+                return Some(Next::End(ChainResult::Dropped));
             }
             Rule::Spread(_, endpoints) => {
-                let at = self.kernel.below(endpoints.len() as u64) as usize;
-                self.packet.send_to(endpoints.get(at)?);
-                return Some(Next::End(Outcome::Done));
+                let at = self.kernel.random_below(endpoints.len() as u64) as usize;
+                self.packet.dnat_to(endpoints.get(at)?);
+                return Some(Next::End(ChainResult::Accepted));
             }
             Rule::Send(_, endpoint) => {
-                self.packet.send_to(endpoint);
-                return Some(Next::End(Outcome::Done));
+                self.packet.dnat_to(endpoint);
+                return Some(Next::End(ChainResult::Accepted));
             }
             Rule::Choose(chains) => {
-                let at = self.kernel.below(chains.len() as u64) as usize;
+                let at = self.kernel.random_below(chains.len() as u64) as usize;
                 return Some(Next::Goto(chains.get(at)?.clone()));
             }
-            Rule::Learn(set) => self.kernel.remember(set, self.packet.flow.from),
+            Rule::Learn(set) => self.kernel.update_affinity(set, self.packet.flow.from),
             Rule::IfKnown(_, chain)
             | Rule::GotoFromPods(_, chain)
             | Rule::GotoFromLocal(chain)

@@ -54,11 +54,11 @@ pub struct Changer {
 }
 
 /// The new configuration and its members' progress, or an error.
-type Changed = Result<(Config, ProgressMap), ChangeError>;
+type ChangeResult = Result<(Config, ProgressMap), ChangeError>;
 
 impl Changer {
     /// Applies changes that add or remove at most one voter.
-    pub fn simple(mut self, changes: &[ConfChangeSingle]) -> Changed {
+    pub fn simple(mut self, changes: &[ConfChangeSingle]) -> ChangeResult {
         if self.config.voters.is_joint() {
             return Err(ChangeError::SimpleInJoint);
         }
@@ -73,7 +73,7 @@ impl Changer {
 
     /// Applies arbitrary changes by entering a joint configuration, which requires majorities of
     /// both the incoming and the outgoing voters.
-    pub fn enter_joint(mut self, auto_leave: bool, changes: &[ConfChangeSingle]) -> Changed {
+    pub fn enter_joint(mut self, auto_leave: bool, changes: &[ConfChangeSingle]) -> ChangeResult {
         if self.config.voters.is_joint() {
             return Err(ChangeError::AlreadyJoint);
         }
@@ -87,7 +87,7 @@ impl Changer {
     }
 
     /// Leaves a joint configuration, keeping only the incoming voters.
-    pub fn leave_joint(mut self) -> Changed {
+    pub fn leave_joint(mut self) -> ChangeResult {
         if !self.config.voters.is_joint() {
             return Err(ChangeError::NotJoint);
         }
@@ -141,9 +141,9 @@ impl Changer {
         if progress.is_learner {
             return;
         }
-        let known = progress.clone();
+        let saved = progress.clone();
         self.remove(id);
-        self.progress.insert(id, known);
+        self.progress.insert(id, saved);
         if self.config.voters.outgoing.contains(id) {
             self.config.learners_next.insert(id);
         } else {
@@ -226,23 +226,23 @@ mod tests {
             };
             let (config, progress) = start.clone().simple(&changes("v1")).unwrap();
             let begin = Changer { config, progress, ..start };
-            let draw: Vec<ConfChangeSingle> = (0..1 + rng.below(6))
+            let random_changes: Vec<ConfChangeSingle> = (0..1 + rng.below(6))
                 .map(|_| {
                     let letter = ["v", "l", "r", "u"][rng.below(4) as usize];
                     format!("{letter}{}", rng.below(5)).parse().unwrap()
                 })
                 .collect();
-            let one_by_one = draw.iter().try_fold(begin.clone(), |at, change| {
+            let one_by_one = random_changes.iter().try_fold(begin.clone(), |at, change| {
                 let (config, progress) = at.clone().simple(std::slice::from_ref(change))?;
                 Ok::<_, ChangeError>(Changer { config, progress, ..at })
             });
-            let at_once = begin.clone().enter_joint(true, &draw).and_then(|joint| {
+            let at_once = begin.clone().enter_joint(true, &random_changes).and_then(|joint| {
                 let (config, progress) = joint;
                 Changer { config, progress, ..begin }.leave_joint()
             });
             if let (Ok(simple), Ok((config, progress))) = (one_by_one, at_once) {
-                assert_eq!(simple.config, config, "{draw:?}");
-                assert!(simple.progress.keys().eq(progress.keys()), "{draw:?}");
+                assert_eq!(simple.config, config, "{random_changes:?}");
+                assert!(simple.progress.keys().eq(progress.keys()), "{random_changes:?}");
             }
         }
     }
@@ -255,7 +255,7 @@ mod tests {
             limits: Limits::default(),
             last_index: 0,
         };
-        let go_on = |(config, progress): (Config, ProgressMap)| Changer {
+        let next_changer = |(config, progress): (Config, ProgressMap)| Changer {
             config,
             progress,
             ..start.clone()
@@ -263,8 +263,8 @@ mod tests {
         let none = start.clone().enter_joint(false, &changes("v1"));
         assert_eq!(none.unwrap_err(), ChangeError::NoVotersToJoin);
         assert_eq!(start.clone().leave_joint().unwrap_err(), ChangeError::NotJoint);
-        let one = go_on(start.clone().simple(&changes("v1")).unwrap());
-        let joint = go_on(one.enter_joint(false, &changes("v2 v3")).unwrap());
+        let one = next_changer(start.clone().simple(&changes("v1")).unwrap());
+        let joint = next_changer(one.enter_joint(false, &changes("v2 v3")).unwrap());
         let again = joint.clone().enter_joint(true, &[]);
         assert_eq!(again.unwrap_err(), ChangeError::AlreadyJoint);
         let simple = joint.clone().simple(&changes("v4"));

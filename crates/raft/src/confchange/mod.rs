@@ -130,16 +130,16 @@ impl<D: EntryData> ConfChangeV2<D> {
     /// Returns the protobuf-encoded size in bytes.
     pub fn encoded_len(&self) -> u64 {
         let changes = self.changes.iter();
-        let changes: u64 = changes.map(|one| bytes_len(one.encoded_len())).sum();
+        let changes: u64 = changes.map(|change| bytes_len(change.encoded_len())).sum();
         uint_len(self.transition as u64) + changes + context_len(self.context.as_ref())
     }
 
     /// Adds the change to a hash.
     pub fn fingerprint(&self, hash: &mut Fingerprint) {
         hash.u64(self.transition as u64);
-        for one in &self.changes {
-            hash.u64(one.kind as u64);
-            hash.u64(one.node_id);
+        for change in &self.changes {
+            hash.u64(change.kind as u64);
+            hash.u64(change.node_id);
         }
         if let Some(context) = &self.context {
             context.fingerprint(hash);
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn short_form_reads_back() {
+    fn short_form_round_trips() {
         for text in ["v1", "l22", "r3", "u18446744073709551615"] {
             let change: ConfChangeSingle = text.parse().unwrap();
             assert_eq!(change.to_string(), text);

@@ -15,16 +15,16 @@ pub(crate) fn restore(
     last_index: u64,
 ) -> Result<(Config, ProgressMap), ChangeError> {
     use ConfChangeType::{AddLearnerNode, AddNode, RemoveNode};
-    let all = |kind, ids: &[u64]| -> Vec<ConfChangeSingle> {
+    let changes_for = |kind, ids: &[u64]| -> Vec<ConfChangeSingle> {
         let change = |&node_id| ConfChangeSingle { kind, node_id };
         ids.iter().map(change).collect()
     };
-    let outgoing = all(AddNode, &state.voters_outgoing);
+    let outgoing = changes_for(AddNode, &state.voters_outgoing);
     let incoming = [
-        all(RemoveNode, &state.voters_outgoing),
-        all(AddNode, &state.voters),
-        all(AddLearnerNode, &state.learners),
-        all(AddLearnerNode, &state.learners_next),
+        changes_for(RemoveNode, &state.voters_outgoing),
+        changes_for(AddNode, &state.voters),
+        changes_for(AddLearnerNode, &state.learners),
+        changes_for(AddLearnerNode, &state.learners_next),
     ]
     .concat();
 
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn restores_what_it_describes() {
+    fn conf_state_round_trips() {
         let check = |voters: &[u64], learners: &[u64], outgoing: &[u64], next: &[u64], leave| {
             let state = ConfState {
                 voters: voters.into(),

@@ -11,11 +11,11 @@ use crate::confchange::{Changer, ConfChangeSingle};
 use crate::tracker::{Config, Limits, ProgressMap};
 
 /// The runner for confchange scripts. The configuration carries over between commands.
-pub struct Changes {
+pub struct ConfChangeRunner {
     changer: Changer,
 }
 
-impl Default for Changes {
+impl Default for ConfChangeRunner {
     fn default() -> Self {
         Self {
             changer: Changer {
@@ -28,7 +28,7 @@ impl Default for Changes {
     }
 }
 
-impl Runner for Changes {
+impl Runner for ConfChangeRunner {
     fn run(&mut self, command: &Command) -> Result<String, String> {
         let changer = self.changer.clone();
         // Each command increments the index, so the output shows when a progress was created.
@@ -36,7 +36,7 @@ impl Runner for Changes {
         let changes = command.input.split_whitespace().map(str::parse);
         let changes: Vec<ConfChangeSingle> = match changes.collect() {
             Ok(changes) => changes,
-            Err(problem) => return Ok(problem),
+            Err(error) => return Ok(error),
         };
         let auto_leave = command.args.iter().any(|arg| arg.values == ["true"]);
         let changed = match command.name.as_str() {
@@ -48,7 +48,7 @@ impl Runner for Changes {
         };
         let (config, progress) = match changed {
             Ok(changed) => changed,
-            Err(refused) => return Ok(format!("{refused}\n")),
+            Err(change_error) => return Ok(format!("{change_error}\n")),
         };
         let mut text = format!("{config}\n");
         for (id, progress) in &progress {

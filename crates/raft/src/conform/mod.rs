@@ -54,31 +54,37 @@ impl Suite {
     pub const ALL: [Self; 3] = [Self::Interaction, Self::Quorum, Self::ConfChange];
 
     /// Returns the name of the directory that holds this suite's scripts.
-    pub const fn folder(self) -> &'static str {
+    pub const fn dir_name(self) -> &'static str {
         match self {
             Self::Interaction => "interaction",
             Self::Quorum => "quorum",
             Self::ConfChange => "confchange",
         }
     }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `dir_name`")]
+    pub const fn folder(self) -> &'static str {
+        self.dir_name()
+    }
 }
 
 /// Runs the script `text` and reports the result under `name`.
 pub fn run(suite: Suite, name: &str, text: &str) -> FileResult {
     let mut runner: Box<dyn Runner> = match suite {
-        Suite::Interaction => Box::new(interaction::Env::default()),
-        Suite::Quorum => Box::new(quorums::Quorums),
-        Suite::ConfChange => Box::new(changes::Changes::default()),
+        Suite::Interaction => Box::new(interaction::InteractionEnv::default()),
+        Suite::Quorum => Box::new(quorums::QuorumRunner),
+        Suite::ConfChange => Box::new(changes::ConfChangeRunner::default()),
     };
     FileResult { name: name.to_owned(), outcome: run_all(runner.as_mut(), text) }
 }
 
 fn run_all(runner: &mut dyn Runner, text: &str) -> Result<usize, Difference> {
-    let mut done = 0;
-    for command in script::read(text) {
+    let mut passed = 0;
+    for command in script::parse(text) {
         let mut actual = match runner.run(&command) {
             Ok(output) => output,
-            Err(problem) => format!("invalid command: {problem}"),
+            Err(error) => format!("invalid command: {error}"),
         };
         if !actual.is_empty() && !actual.ends_with('\n') {
             actual.push('\n');
@@ -91,9 +97,9 @@ fn run_all(runner: &mut dyn Runner, text: &str) -> Result<usize, Difference> {
                 actual,
             });
         }
-        done += 1;
+        passed += 1;
     }
-    Ok(done)
+    Ok(passed)
 }
 
 impl FileResult {
@@ -133,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tells_the_first_difference() {
+    fn reports_the_first_difference() {
         let text = "simple\nv1\n----\nvoters=(1)\n1: StateProbe match=0 next=1\n\n\
                     # wrong:\nsimple\nv2\n----\nvoters=(1 2)\n1: StateProbe match=0 next=1\n";
         let result = run(Suite::ConfChange, "some.txt", text);

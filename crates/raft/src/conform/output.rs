@@ -8,19 +8,19 @@ use crate::{Level, Line};
 
 /// The output of one command.
 #[derive(Debug)]
-pub struct Output {
+pub struct RedirectLogger {
     text: String,
     /// The minimum level of log lines to print. `Level::None` suppresses all output.
     pub level: Level,
 }
 
-impl Default for Output {
+impl Default for RedirectLogger {
     fn default() -> Self {
         Self { text: String::new(), level: Level::Debug }
     }
 }
 
-impl Output {
+impl RedirectLogger {
     /// Returns whether all output is suppressed.
     pub fn is_quiet(&self) -> bool {
         self.level == Level::None

@@ -12,14 +12,14 @@ use super::script::{Arg, Command};
 use crate::{JointConfig, MajorityConfig};
 
 /// The stateless runner for quorum scripts.
-pub struct Quorums;
+pub struct QuorumRunner;
 
 /// A committed index that prints `u64::MAX` as `∞`.
 struct Index(u64);
 
 /// The parsed arguments of a command.
 #[derive(Default)]
-struct Given {
+struct QuorumArgs {
     ids: Vec<u64>,
     joint_ids: Vec<u64>,
     is_joint: bool,
@@ -28,59 +28,59 @@ struct Given {
     values: Vec<u64>,
 }
 
-impl Runner for Quorums {
+impl Runner for QuorumRunner {
     fn run(&mut self, command: &Command) -> Result<String, String> {
-        let given = Given::read(&command.args)?;
+        let parsed = QuorumArgs::parse(&command.args)?;
         let joint = JointConfig {
-            incoming: given.ids.iter().copied().collect(),
-            outgoing: given.joint_ids.iter().copied().collect(),
+            incoming: parsed.ids.iter().copied().collect(),
+            outgoing: parsed.joint_ids.iter().copied().collect(),
         };
         let voters = joint.ids();
-        if voters.0.len() != given.values.len() {
+        if voters.0.len() != parsed.values.len() {
             let voters: Vec<String> = voters.0.iter().map(|id| format!("{id}:{{}}")).collect();
-            let values: Vec<String> = given.values.iter().map(u64::to_string).collect();
+            let values: Vec<String> = parsed.values.iter().map(u64::to_string).collect();
             return Ok(format!(
                 "error: mismatched input (explicit or _) for voters map[{}]: [{}]",
                 voters.join(" "),
                 values.join(" ")
             ));
         }
-        let known = given.known();
+        let by_id = parsed.values_by_id();
         match command.name.as_str() {
-            "committed" if given.is_joint => Ok(joint_committed(&joint, &known)),
-            "committed" => Ok(majority_committed(&joint.incoming, &known)),
-            "vote" => Ok(vote(&joint, &known)),
+            "committed" if parsed.is_joint => Ok(joint_committed(&joint, &by_id)),
+            "committed" => Ok(majority_committed(&joint.incoming, &by_id)),
+            "vote" => Ok(vote(&joint, &by_id)),
             other => Err(format!("unknown command: {other}")),
         }
     }
 }
 
-impl Given {
-    fn read(args: &[Arg]) -> Result<Self, String> {
+impl QuorumArgs {
+    fn parse(args: &[Arg]) -> Result<Self, String> {
         let number = |text: &str| text.parse::<u64>().map_err(|error| format!("{text}: {error}"));
-        let mut given = Self::default();
+        let mut parsed = Self::default();
         for Arg { key, values } in args {
             for value in values {
                 match (key.as_str(), value.as_str()) {
-                    ("cfg", _) => given.ids.push(number(value)?),
-                    ("cfgj", "zero") => given.is_joint = true,
+                    ("cfg", _) => parsed.ids.push(number(value)?),
+                    ("cfgj", "zero") => parsed.is_joint = true,
                     ("cfgj", _) => {
-                        given.is_joint = true;
-                        given.joint_ids.push(number(value)?);
+                        parsed.is_joint = true;
+                        parsed.joint_ids.push(number(value)?);
                     }
-                    ("idx" | "votes", "_") => given.values.push(0),
-                    ("idx", _) => given.values.push(number(value)?),
-                    ("votes", "n") => given.values.push(1),
-                    ("votes", "y") => given.values.push(2),
+                    ("idx" | "votes", "_") => parsed.values.push(0),
+                    ("idx", _) => parsed.values.push(number(value)?),
+                    ("votes", "n") => parsed.values.push(1),
+                    ("votes", "y") => parsed.values.push(2),
                     _ => return Err(format!("unknown argument {key}={value}")),
                 }
             }
         }
-        Ok(given)
+        Ok(parsed)
     }
 
     /// Maps each voter to its value, omitting unknown ones.
-    fn known(&self) -> BTreeMap<u64, u64> {
+    fn values_by_id(&self) -> BTreeMap<u64, u64> {
         let mut values = self.values.iter();
         let mut all = BTreeMap::new();
         for &id in self.ids.iter().chain(&self.joint_ids) {
@@ -95,45 +95,45 @@ impl Given {
     }
 }
 
-fn majority_committed(config: &MajorityConfig, known: &BTreeMap<u64, u64>) -> String {
-    let acked = |id| known.get(&id).copied();
+fn majority_committed(config: &MajorityConfig, by_id: &BTreeMap<u64, u64>) -> String {
+    let acked = |id| by_id.get(&id).copied();
     let index = config.committed_index(acked);
     let mut text = config.describe(acked);
-    let mut compare = |other: u64, how: fmt::Arguments<'_>| {
+    let mut compare = |other: u64, method: fmt::Arguments<'_>| {
         if other != index {
-            text += &format!("{} <-- {how}", Index(other));
+            text += &format!("{} <-- {method}", Index(other));
         }
     };
     let joined = |outgoing: MajorityConfig| JointConfig { incoming: config.clone(), outgoing };
-    let by_counting = counted_index(config, known);
+    let by_counting = counted_index(config, by_id);
     compare(by_counting, format_args!("via alternative computation\n"));
     let with_none = joined(MajorityConfig::default()).committed_index(acked);
     compare(with_none, format_args!("via zero-joint quorum\n"));
     let with_itself = joined(config.clone()).committed_index(acked);
     compare(with_itself, format_args!("via self-joint quorum\n"));
     // Lowering an index that is already below the committed index must not change the result.
-    for (&id, &own) in known.iter().filter(|&(_, &own)| own < index) {
+    for (&id, &acked_index) in by_id.iter().filter(|&(_, &acked_index)| acked_index < index) {
         let lowered =
             |to| config.committed_index(|other| if other == id { to } else { acked(other) });
-        compare(lowered(Some(own - 1)), format_args!("overlaying {id}->{own}"));
+        compare(lowered(Some(acked_index - 1)), format_args!("overlaying {id}->{acked_index}"));
         compare(lowered(Some(0)), format_args!("overlaying {id}->0"));
     }
     text + &format!("{}\n", Index(index))
 }
 
 /// Computes the committed index independently, by counting the voters that have reached each index.
-fn counted_index(config: &MajorityConfig, known: &BTreeMap<u64, u64>) -> u64 {
+fn counted_index(config: &MajorityConfig, by_id: &BTreeMap<u64, u64>) -> u64 {
     if config.is_empty() {
         return u64::MAX;
     }
-    let reached = |index: u64| known.values().filter(|&&own| own >= index).count();
-    let candidates = known.values().copied();
+    let reached = |index: u64| by_id.values().filter(|&&acked_index| acked_index >= index).count();
+    let candidates = by_id.values().copied();
     let won = candidates.filter(|&index| reached(index) > config.0.len() / 2);
     won.max().unwrap_or(0)
 }
 
-fn joint_committed(joint: &JointConfig, known: &BTreeMap<u64, u64>) -> String {
-    let acked = |id| known.get(&id).copied();
+fn joint_committed(joint: &JointConfig, by_id: &BTreeMap<u64, u64>) -> String {
+    let acked = |id| by_id.get(&id).copied();
     let index = joint.committed_index(acked);
     let mut text = joint.describe(acked);
     let other = swapped(joint).committed_index(acked);
@@ -143,10 +143,10 @@ fn joint_committed(joint: &JointConfig, known: &BTreeMap<u64, u64>) -> String {
     text + &format!("{}\n", Index(index))
 }
 
-fn vote(joint: &JointConfig, known: &BTreeMap<u64, u64>) -> String {
-    let said = |id| known.get(&id).map(|&value| value != 1);
-    let result = joint.vote_result(said);
-    let other = swapped(joint).vote_result(said);
+fn vote(joint: &JointConfig, by_id: &BTreeMap<u64, u64>) -> String {
+    let vote_of = |id| by_id.get(&id).map(|&value| value != 1);
+    let result = joint.vote_result(vote_of);
+    let other = swapped(joint).vote_result(vote_of);
     if other != result {
         return format!("{other} <-- via symmetry\n{result}\n");
     }

@@ -31,7 +31,7 @@ type Lines<'a> = std::iter::Peekable<std::iter::Enumerate<std::str::Lines<'a>>>;
 const SEPARATOR: &str = "----";
 
 /// Parses the commands in `text`.
-pub fn read(text: &str) -> impl Iterator<Item = Command> {
+pub fn parse(text: &str) -> impl Iterator<Item = Command> {
     let mut lines = text.lines().enumerate().peekable();
     std::iter::from_fn(move || next_command(&mut lines))
 }
@@ -41,9 +41,9 @@ fn next_command(lines: &mut Lines<'_>) -> Option<Command> {
     while lines.next_if(|(_, line)| is_skipped(line)).is_some() {}
     let (number, first) = lines.next()?;
     let mut text = first.trim().to_owned();
-    while let Some(begun) = text.strip_suffix('\\') {
+    while let Some(head) = text.strip_suffix('\\') {
         let more = lines.next().map_or("", |(_, line)| line.trim());
-        text = format!("{}{more}", begun);
+        text = format!("{}{more}", head);
     }
     let mut input = String::new();
     for (_, line) in lines.by_ref().take_while(|(_, line)| *line != SEPARATOR) {
@@ -120,18 +120,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_commands_with_input_and_output() {
+    fn parses_commands_with_input_and_output() {
         let text = "# a comment\n\nfirst 1 a=2 b=(3, 4) c=\n----\nout 1\n  out 2\n\n\n\
                     second \\\n  more\nin 1\n\nin 2\n----\n----\none\n\n\
                     two\n----\nthree\n----\n----\n\n\
                     third\n----\n";
-        let commands: Vec<Command> = read(text).collect();
-        let shown: Vec<_> = commands
+        let commands: Vec<Command> = parse(text).collect();
+        let summary: Vec<_> = commands
             .iter()
             .map(|c| (c.line, c.name.as_str(), c.input.as_str(), c.expected.as_str()))
             .collect();
         assert_eq!(
-            shown,
+            summary,
             [
                 (3, "first", "", "out 1\n  out 2\n"),
                 (9, "second", "in 1\n\nin 2", "one\n\ntwo\n----\nthree\n"),

@@ -11,7 +11,7 @@ use orrery_sim::Map;
 
 /// Maximum number of committed entries, applied entries and leaders remembered, each. A violation
 /// that involves older ones would also show in a later entry.
-const REMEMBERED_MAX: usize = 10_000;
+const HISTORY_MAX: usize = 10_000;
 
 /// The state observed in a cluster so far.
 #[derive(Clone, Debug, Default)]
@@ -25,12 +25,12 @@ pub struct History {
     /// By index: the applied entry's term and a hash of its payload.
     applied: Map<u64, (u64, u64)>,
     /// The nodes that were running at the last check.
-    nodes: BTreeMap<u64, Before>,
+    nodes: BTreeMap<u64, ObservedState>,
 }
 
 /// A node's state at the last check.
 #[derive(Clone, Copy, Debug)]
-struct Before {
+struct ObservedState {
     term: u64,
     vote: u64,
     role: Role,
@@ -59,7 +59,7 @@ impl History {
         &mut self,
         views: &[View<'_, D>],
         scope: Scope,
-        found: &mut Vec<Violation>,
+        violations: &mut Vec<Violation>,
     ) {
         for view in views {
             let Some(node) = view.node() else {
@@ -68,28 +68,28 @@ impl History {
             };
             let before = self.nodes.get(&node.id()).copied();
             let mut report = |rule, other, at| {
-                found.push(Violation { rule, node: node.id(), other, at });
+                violations.push(Violation { rule, node: node.id(), other, at });
             };
             if let Some(before) = before {
                 check_change(&before, node, &mut report);
             }
             let since = before.map_or(0, |before| before.commit);
-            self.note_committed(node, since, &mut report);
+            self.record_committed(node, since, &mut report);
             let since = before.map_or(0, |before| before.applied);
-            self.note_applied(node, since, &mut report);
+            self.record_applied(node, since, &mut report);
             if node.role() == Role::Leader {
                 self.check_leader(node, scope, &mut report);
-                let own = |index| node.term_at(index) == Some(node.term());
-                let index = Some(node.commit_index()).filter(|&index| own(index));
+                let is_current_term = |index| node.term_at(index) == Some(node.term());
+                let index = Some(node.commit_index()).filter(|&index| is_current_term(index));
                 let term = node.term();
                 let chosen = index.map(|index| EntryId { term, index });
                 self.chosen = self.chosen.max(chosen.unwrap_or_default());
             }
-            self.nodes.insert(node.id(), Before::of(node));
+            self.nodes.insert(node.id(), ObservedState::of(node));
         }
         for view in views {
             if view.last() >= self.chosen && !view.has(self.chosen) {
-                found.push(Violation {
+                violations.push(Violation {
                     rule: Rule::MoreUpToDateCorrect,
                     node: view.id(),
                     other: NONE,
@@ -98,12 +98,12 @@ impl History {
             }
         }
         for map in [&mut self.committed, &mut self.applied] {
-            forget_oldest(map);
+            evict_oldest(map);
         }
-        forget_oldest(&mut self.leaders);
+        evict_oldest(&mut self.leaders);
     }
 
-    fn note_committed<D: EntryData>(
+    fn record_committed<D: EntryData>(
         &mut self,
         node: &RawNode<D>,
         since: u64,
@@ -120,7 +120,7 @@ impl History {
         }
     }
 
-    fn note_applied<D: EntryData>(
+    fn record_applied<D: EntryData>(
         &mut self,
         node: &RawNode<D>,
         since: u64,
@@ -158,7 +158,7 @@ impl History {
 }
 
 fn check_change<D: EntryData>(
-    before: &Before,
+    before: &ObservedState,
     node: &RawNode<D>,
     report: &mut impl FnMut(Rule, u64, u64),
 ) {
@@ -179,11 +179,11 @@ fn check_change<D: EntryData>(
     let has_last = is_compacted || node.term_at(before.last.index) == Some(before.last.term);
     require(has_last, Rule::LeaderAppendOnly, before.last.index);
     let commit = node.commit_index();
-    let is_own = commit == before.commit || node.term_at(commit) == Some(node.term());
-    require(is_own, Rule::CommitsOwnTerm, commit);
+    let commits_own_term = commit == before.commit || node.term_at(commit) == Some(node.term());
+    require(commits_own_term, Rule::CommitsOwnTerm, commit);
 }
 
-impl Before {
+impl ObservedState {
     fn of<D: EntryData>(node: &RawNode<D>) -> Self {
         Self {
             term: node.term(),
@@ -196,8 +196,8 @@ impl Before {
     }
 }
 
-fn forget_oldest<V: Clone>(map: &mut Map<u64, V>) {
-    while map.len() > REMEMBERED_MAX {
+fn evict_oldest<V: Clone>(map: &mut Map<u64, V>) {
+    while map.len() > HISTORY_MAX {
         let oldest = map.first().map(|(&key, _)| key);
         let oldest = oldest.expect("a map this long has a first key");
         map.remove(&oldest);

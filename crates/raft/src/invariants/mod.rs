@@ -95,15 +95,15 @@ pub fn check<D: EntryData>(
     views: &[View<'_, D>],
     scope: Scope,
 ) -> Vec<Violation> {
-    let mut found = Vec::new();
+    let mut violations = Vec::new();
     for view in views {
-        pairs::check_alone(view, views, scope, &mut found);
+        pairs::check_node(view, views, scope, &mut violations);
         for other in views.iter().filter(|other| other.id() != view.id()) {
-            pairs::check_pair(view, other, scope, &mut found);
+            pairs::check_pair(view, other, scope, &mut violations);
         }
     }
-    history.check(views, scope, &mut found);
-    found
+    history.check(views, scope, &mut violations);
+    violations
 }
 
 /// Checks, at send time, that the vote or entries that `message` acknowledges are persisted in the

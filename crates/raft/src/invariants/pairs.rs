@@ -7,18 +7,18 @@ use crate::node::RawNode;
 use crate::quorum::VoteResult;
 
 /// Checks the invariants of a single node.
-pub(super) fn check_alone<D: EntryData>(
+pub(super) fn check_node<D: EntryData>(
     view: &View<'_, D>,
     views: &[View<'_, D>],
     scope: Scope,
-    found: &mut Vec<Violation>,
+    violations: &mut Vec<Violation>,
 ) {
     let Some(node) = view.node() else {
         return;
     };
     let mut require = |holds: bool, rule, other, at| {
         if !holds {
-            found.push(Violation { rule, node: view.id(), other, at });
+            violations.push(Violation { rule, node: view.id(), other, at });
         }
     };
     let log = node.log_view();
@@ -26,7 +26,7 @@ pub(super) fn check_alone<D: EntryData>(
         && log.applying <= log.committed
         && log.committed <= node.last_index();
     require(is_ordered, Rule::LogLimits, 0, log.committed);
-    let lacking = applied_by_too_few(node, views);
+    let lacking = quorum_lacks_applied_entry(node, views);
     require(!lacking, Rule::QuorumLog, 0, log.applied);
     if node.role() != Role::Leader {
         return;
@@ -45,7 +45,7 @@ pub(super) fn check_alone<D: EntryData>(
 ///
 /// This uses the applied index rather than the commit index, because the node's configuration
 /// reflects only applied entries. A later configuration may have committed the rest.
-fn applied_by_too_few<D: EntryData>(node: &RawNode<D>, views: &[View<'_, D>]) -> bool {
+fn quorum_lacks_applied_entry<D: EntryData>(node: &RawNode<D>, views: &[View<'_, D>]) -> bool {
     let index = node.applied_index();
     let voters = &node.members().voters;
     if index == 0 || voters.incoming.is_empty() {
@@ -66,10 +66,10 @@ pub(super) fn check_pair<D: EntryData>(
     view: &View<'_, D>,
     other: &View<'_, D>,
     scope: Scope,
-    found: &mut Vec<Violation>,
+    violations: &mut Vec<Violation>,
 ) {
     let mut report = |rule, at| {
-        found.push(Violation { rule, node: view.id(), other: other.id(), at });
+        violations.push(Violation { rule, node: view.id(), other: other.id(), at });
     };
     let commit = other.commit();
     let id = other.id_at(commit).filter(|_| commit <= view.commit());

@@ -53,7 +53,7 @@ fn leader(mut node: RawNode<Bytes>) -> RawNode<Bytes> {
     node
 }
 
-fn broken(history: &mut History, nodes: &[&RawNode<Bytes>]) -> Vec<Rule> {
+fn violated_rules(history: &mut History, nodes: &[&RawNode<Bytes>]) -> Vec<Rule> {
     let views: Vec<_> = nodes.iter().map(|node| View::running(node)).collect();
     let found = check(history, &views, SCOPE);
     let mut rules: Vec<Rule> = found.iter().map(|violation| violation.rule).collect();
@@ -63,10 +63,10 @@ fn broken(history: &mut History, nodes: &[&RawNode<Bytes>]) -> Vec<Rule> {
 }
 
 #[test]
-fn logs_at_one_moment() {
+fn detects_log_violations() {
     let check = |logs: [(&[u64], u64); 3], rules: &[Rule]| {
         let [a, b, c] = [0, 1, 2].map(|i| node(i as u64 + 1, logs[i].0, logs[i].1));
-        assert_eq!(broken(&mut History::new(), &[&a, &b, &c]), rules, "{logs:?}");
+        assert_eq!(violated_rules(&mut History::new(), &[&a, &b, &c]), rules, "{logs:?}");
     };
     let (log_inv, matching) = (Rule::LogInv, Rule::LogMatching);
     let (quorum, safety) = (Rule::QuorumLog, Rule::StateMachineSafety);
@@ -82,34 +82,34 @@ fn logs_at_one_moment() {
 }
 
 #[test]
-fn leaders() {
+fn detects_leader_violations() {
     let (one, two) = (leader(node(1, &[2, 2], 3)), leader(node(2, &[2, 2], 3)));
     let three = node(3, &[2, 2], 3);
-    assert_eq!(broken(&mut History::new(), &[&one, &three]), []);
+    assert_eq!(violated_rules(&mut History::new(), &[&one, &three]), []);
     // Two leaders in one term are detected even if they are never observed together.
     let mut history = History::new();
-    assert_eq!(broken(&mut history, &[&one, &three]), []);
-    assert_eq!(broken(&mut history, &[&two, &three]), [Rule::ElectionSafety]);
+    assert_eq!(violated_rules(&mut history, &[&one, &three]), []);
+    assert_eq!(violated_rules(&mut history, &[&two, &three]), [Rule::ElectionSafety]);
     // A follower has an entry of the leader's term that the leader lacks.
     let more = node(3, &[2, 2, 3, 3, 3], 3);
-    assert_eq!(broken(&mut History::new(), &[&one, &more]), [Rule::LeaderHasOwnTerm]);
+    assert_eq!(violated_rules(&mut History::new(), &[&one, &more]), [Rule::LeaderHasOwnTerm]);
     // The leader lacks an entry committed before its term.
-    let behind = leader(node(1, &[2], 2));
-    let lacking = broken(&mut History::new(), &[&node(2, &[2, 2], 3), &three, &behind]);
+    let lagging = leader(node(1, &[2], 2));
+    let lacking = violated_rules(&mut History::new(), &[&node(2, &[2, 2], 3), &three, &lagging]);
     assert_eq!(lacking, [Rule::LeaderCompleteness]);
 }
 
 #[test]
-fn changes_over_time() {
+fn detects_violations_over_time() {
     let check = |before: &RawNode<Bytes>, after: &RawNode<Bytes>, rules: &[Rule]| {
         let others = [node(2, &[2, 2, 3], 3), node(3, &[2, 2, 3], 3)];
         let mut history = History::new();
-        broken(&mut history, &[before, &others[0], &others[1]]);
-        assert_eq!(broken(&mut history, &[after, &others[0], &others[1]]), rules);
+        violated_rules(&mut history, &[before, &others[0], &others[1]]);
+        assert_eq!(violated_rules(&mut history, &[after, &others[0], &others[1]]), rules);
         history.restarted(1);
-        let after_a_stop = broken(&mut history, &[after, &others[0], &others[1]]);
-        assert!(!after_a_stop.contains(&Rule::TermRises));
-        assert!(!after_a_stop.contains(&Rule::CommitRises));
+        let after_restart = violated_rules(&mut history, &[after, &others[0], &others[1]]);
+        assert!(!after_restart.contains(&Rule::TermRises));
+        assert!(!after_restart.contains(&Rule::CommitRises));
     };
     let before = node(1, &[2, 2], 3);
     check(&before, &before, &[]);
@@ -129,16 +129,16 @@ fn changes_over_time() {
     let short = leader(node(1, &[2, 2], 3));
     check(&short, &short, &[]);
     let mut history = History::new();
-    broken(&mut history, &[&long]);
-    assert!(broken(&mut history, &[&short]).contains(&Rule::LeaderAppendOnly));
+    violated_rules(&mut history, &[&long]);
+    assert!(violated_rules(&mut history, &[&short]).contains(&Rule::LeaderAppendOnly));
 }
 
 #[test]
-fn a_leader_commits_what_it_has_stored_of_its_own_term() {
+fn detects_unpersisted_and_lost_commits() {
     let mut one = leader(node(1, &[2, 2], 3));
     let others = [node(2, &[2, 2], 3), node(3, &[2, 2], 3)];
     let mut history = History::new();
-    assert_eq!(broken(&mut history, &[&one, &others[0], &others[1]]), []);
+    assert_eq!(violated_rules(&mut history, &[&one, &others[0], &others[1]]), []);
     // The followers persist the entry before the leader does.
     for from in [2, 3] {
         let stored = Message {
@@ -158,12 +158,12 @@ fn a_leader_commits_what_it_has_stored_of_its_own_term() {
     assert_eq!(check(&mut history, &views, lenient), []);
     // This log lacks the committed entry but would win votes from nodes that have it.
     let ahead = node(3, &[2, 2, 2, 4], 3);
-    let later = broken(&mut history, &[&others[0], &ahead]);
+    let later = violated_rules(&mut history, &[&others[0], &ahead]);
     assert_eq!(later, [Rule::MoreUpToDateCorrect]);
 }
 
 #[test]
-fn promises() {
+fn detects_responses_sent_before_persisting() {
     let state = HardState { term: 3, vote: 2, commit: 1 };
     let storage = storage(&[2, 2], state);
     let check = |kind, term, to, index, reject, is_stored| {

@@ -133,14 +133,14 @@ impl Election {
                 "cannot campaign at term {term} since there are still pending configuration \
                  changes to apply"
             ),
-            Self::HigherTerm { term, kind, from, theirs }
-            | Self::LowerTerm { term, kind, from, theirs } => {
-                let (verb, height) = match self {
+            Self::HigherTerm { term, kind, from, theirs: message_term }
+            | Self::LowerTerm { term, kind, from, theirs: message_term } => {
+                let (verb, comparison) = match self {
                     Self::HigherTerm { .. } => ("received", "higher"),
                     _ => ("ignored", "lower"),
                 };
-                write!(f, "[term: {term}] {verb} a {kind} message with {height} term ")?;
-                write!(f, "from {from:x} [term: {theirs}]")
+                write!(f, "[term: {term}] {verb} a {kind} message with {comparison} term ")?;
+                write!(f, "from {from:x} [term: {message_term}]")
             }
             Self::QuorumInactive => {
                 f.write_str("stepped down to follower since quorum is not active")
@@ -174,10 +174,10 @@ impl Election {
 }
 
 impl VoteRequest {
-    fn write(&self, verb: &str, whom: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write(&self, verb: &str, preposition: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { last, vote, kind, from, candidate, term } = self;
         write!(f, "[logterm: {}, index: {}, vote: {vote:x}] ", last.term, last.index)?;
-        write!(f, "{verb} {kind} {whom} {from:x} ")?;
+        write!(f, "{verb} {kind} {preposition} {from:x} ")?;
         let EntryId { term: logterm, index } = candidate;
         write!(f, "[logterm: {logterm}, index: {index}] at term {term}")
     }

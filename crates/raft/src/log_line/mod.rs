@@ -19,7 +19,7 @@ pub use store::{LogView, Store};
 /// Maximum number of buffered lines, beyond which the oldest are dropped. It exceeds the output of
 /// any single step, so draining after each step loses nothing, and it bounds memory if the buffer
 /// is never drained.
-const WAITING_MAX: usize = 1024;
+const BUFFER_MAX: usize = 1024;
 
 /// The severity of a log line.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -59,34 +59,34 @@ pub enum Sentence {
 
 /// A buffer of one node's unread log lines.
 #[derive(Clone, Debug)]
-pub(super) struct Lines {
+pub(super) struct Logger {
     node: u64,
     level: Level,
-    waiting: VecDeque<Line>,
+    buffer: VecDeque<Line>,
 }
 
-impl Lines {
+impl Logger {
     pub const fn new(node: u64, level: Level) -> Self {
-        Self { node, level, waiting: VecDeque::new() }
+        Self { node, level, buffer: VecDeque::new() }
     }
 
     pub fn set_level(&mut self, level: Level) {
         self.level = level;
     }
 
-    pub fn say(&mut self, sentence: impl Into<Sentence>) {
-        let line = Line { node: self.node, sentence: sentence.into() };
+    pub fn log(&mut self, message: impl Into<Sentence>) {
+        let line = Line { node: self.node, sentence: message.into() };
         if line.level() < self.level {
             return;
         }
-        if self.waiting.len() == WAITING_MAX {
-            self.waiting.pop_front();
+        if self.buffer.len() == BUFFER_MAX {
+            self.buffer.pop_front();
         }
-        self.waiting.push_back(line);
+        self.buffer.push_back(line);
     }
 
     pub fn drain(&mut self) -> std::collections::vec_deque::Drain<'_, Line> {
-        self.waiting.drain(..)
+        self.buffer.drain(..)
     }
 }
 
@@ -155,20 +155,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_matters_less_is_not_kept() {
+    fn lines_below_the_level_are_dropped() {
         let check = |level, kept: usize| {
-            let mut lines = Lines::new(0x1f, level);
-            lines.say(Election::AlreadyLeader);
-            lines.say(Election::BecameLeader { term: 3 });
-            lines.say(Election::Unpromotable);
-            let said: Vec<String> =
-                lines.drain().map(|line| format!("{} {line}", line.level())).collect();
+            let mut logger = Logger::new(0x1f, level);
+            logger.log(Election::AlreadyLeader);
+            logger.log(Election::BecameLeader { term: 3 });
+            logger.log(Election::Unpromotable);
+            let output: Vec<String> =
+                logger.drain().map(|line| format!("{} {line}", line.level())).collect();
             let all = [
                 "DEBUG 1f ignoring MsgHup because already leader",
                 "INFO 1f became leader at term 3",
                 "WARN 1f is unpromotable and can not campaign",
             ];
-            assert_eq!(said, all[3 - kept..]);
+            assert_eq!(output, all[3 - kept..]);
         };
         check(Level::Debug, 3);
         check(Level::Info, 2);
@@ -177,13 +177,13 @@ mod tests {
     }
 
     #[test]
-    fn an_owner_that_never_reads_is_not_buried() {
-        let mut lines = Lines::new(1, Level::Info);
+    fn buffer_is_bounded() {
+        let mut logger = Logger::new(1, Level::Info);
         for term in 0..5000 {
-            lines.say(Election::BecameFollower { term });
+            logger.log(Election::BecameFollower { term });
         }
-        let last = lines.drain().next_back().unwrap().to_string();
+        let last = logger.drain().next_back().unwrap().to_string();
         assert_eq!(last, "1 became follower at term 4999");
-        assert!(lines.waiting.capacity() < 2 * WAITING_MAX);
+        assert!(logger.buffer.capacity() < 2 * BUFFER_MAX);
     }
 }

@@ -265,7 +265,8 @@ impl fmt::Display for ChangeRefusalReason {
 /// Formats the change as Go prints the protobuf message.
 impl fmt::Display for ChangeText {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let single = |one: &ConfChangeSingle| format!("type:{} node_id:{}", one.kind, one.node_id);
+        let single =
+            |change: &ConfChangeSingle| format!("type:{} node_id:{}", change.kind, change.node_id);
         let Some(transition) = self.transition else {
             let mut fields: Vec<String> = self.changes.iter().map(single).collect();
             if self.id != 0 {
@@ -274,8 +275,8 @@ impl fmt::Display for ChangeText {
             return f.write_str(&fields.join(" "));
         };
         write!(f, "transition:{transition}")?;
-        for one in &self.changes {
-            write!(f, " changes:{{{}}}", single(one))?;
+        for change in &self.changes {
+            write!(f, " changes:{{{}}}", single(change))?;
         }
         Ok(())
     }

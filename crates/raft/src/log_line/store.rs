@@ -150,9 +150,9 @@ impl Store {
                 write!(f, "{node:x} switched to configuration {config}")
             }
             Self::RejectedAppend { term, previous, from } => {
-                let EntryId { term: theirs, index } = previous;
+                let EntryId { term: message_term, index } = previous;
                 write!(f, "{node:x} [logterm: {term}, index: {index}] rejected MsgApp ")?;
-                write!(f, "[logterm: {theirs}, index: {index}] from {from:x}")
+                write!(f, "[logterm: {message_term}, index: {index}] from {from:x}")
             }
             Self::FoundConflict { index, existing, conflicting } => {
                 write!(f, "found conflict at index {index} [existing term: {existing}, ")?;
@@ -225,15 +225,15 @@ impl Store {
             Self::StoredUnderSnapshot { index } => {
                 write!(f, "entry at index {index} matched unstable snapshot; ignoring")
             }
-            Self::StoredReplaced { stored: EntryId { term: theirs, index }, term } => write!(
+            Self::StoredReplaced { stored: EntryId { term: message_term, index }, term } => write!(
                 f,
-                "entry at (index,term)=({index},{theirs}) mismatched with entry at \
+                "entry at (index,term)=({index},{message_term}) mismatched with entry at \
                  ({index},{term}) in unstable log; ignoring"
             ),
-            Self::StoredInLowerTerm { term, kind, theirs } => write!(
+            Self::StoredInLowerTerm { term, kind, theirs: message_term } => write!(
                 f,
                 "{node:x} [term: {term}] ignored entry appends from a {kind} message with lower \
-                 term [term: {theirs}]"
+                 term [term: {message_term}]"
             ),
             _ => unreachable!("other variants are formatted by the caller"),
         }

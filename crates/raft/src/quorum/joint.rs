@@ -69,7 +69,7 @@ mod tests {
     /// Any two quorums of a joint configuration share a voter, and the order of the halves does not
     /// matter.
     #[test]
-    fn quorums_intersect_and_halves_are_equal() {
+    fn quorums_intersect_and_halves_are_symmetric() {
         let mut rng = orrery_sim::Rng::new(9);
         for _ in 0..500 {
             let mut half = || -> MajorityConfig {

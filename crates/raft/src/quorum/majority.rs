@@ -122,7 +122,7 @@ mod tests {
 
     /// Counting the voters at each index agrees with sorting, for sizes below and above `ON_STACK`.
     #[test]
-    fn committed_index_is_what_a_majority_has_reached() {
+    fn committed_index_matches_counting() {
         let mut rng = orrery_sim::Rng::new(5);
         for _ in 0..2000 {
             let count = 1 + rng.below(10);

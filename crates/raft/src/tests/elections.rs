@@ -5,7 +5,7 @@ use Role::{Candidate, Follower, Leader, PreCandidate};
 use orrery_sim::Fingerprint;
 
 #[test]
-fn votes_are_given_once_and_to_logs_that_are_not_behind() {
+fn votes_once_per_term_for_an_up_to_date_log() {
     let check = |vote, log: &[u64], candidate: (u64, u64), granted: bool| {
         let state = HardState { term: 5, vote, commit: 1 };
         let mut storage = storage(ConfState::of_voters(1..=3), log);
@@ -21,8 +21,8 @@ fn votes_are_given_once_and_to_logs_that_are_not_behind() {
             ..Message::new(MessageType::MsgVote)
         };
         voter.step(request).unwrap();
-        let answer = work(&mut voter).remove(0);
-        let found = (answer.kind, answer.reject, answer.term);
+        let response = process_ready(&mut voter).remove(0);
+        let found = (response.kind, response.reject, response.term);
         assert_eq!(found, (MessageType::MsgVoteResp, !granted, 5), "{vote} {log:?} {candidate:?}");
         assert_eq!(voter.vote(), if granted { 2 } else { vote });
         assert_eq!(voter.storage().hard_state().vote, voter.vote(), "stored before it was sent");
@@ -40,11 +40,11 @@ fn votes_are_given_once_and_to_logs_that_are_not_behind() {
 
 #[test]
 fn a_majority_elects() {
-    let check = |voters, answers: &[(u64, bool)], role, term| {
+    let check = |voters, responses: &[(u64, bool)], role, term| {
         let mut candidate = node(config(1), voters, &[]);
         candidate.campaign().unwrap();
-        work(&mut candidate);
-        for &(from, granted) in answers {
+        process_ready(&mut candidate);
+        for &(from, granted) in responses {
             let vote = Message {
                 from,
                 to: 1,
@@ -54,7 +54,7 @@ fn a_majority_elects() {
             };
             candidate.step(vote).unwrap();
         }
-        assert_eq!((candidate.role(), candidate.term()), (role, term), "{voters} {answers:?}");
+        assert_eq!((candidate.role(), candidate.term()), (role, term), "{voters} {responses:?}");
     };
     let (yes, no) = (true, false);
     check(1, &[], Leader, 2);
@@ -71,24 +71,24 @@ fn a_majority_elects() {
 
 /// A joint configuration needs a majority of both halves to elect and to commit.
 #[test]
-fn both_halves_decide() {
+fn joint_config_needs_both_majorities() {
     let state = ConfState { voters_outgoing: vec![1, 2, 3], ..ConfState::of_voters([1, 4, 5]) };
     // In each list, the last response completes the quorum.
-    let check = |voters: &[u64], holders: &[u64]| {
+    let check = |voters: &[u64], ackers: &[u64]| {
         let storage = storage(state.clone(), &[]);
         let mut one = RawNode::new(config(1), storage, Rng::new(1)).unwrap();
         one.campaign().unwrap();
-        work(&mut one);
+        process_ready(&mut one);
         let votes = voters.iter().map(|&from| (MessageType::MsgVoteResp, from, 0));
-        let acks = holders.iter().map(|&from| (MessageType::MsgAppResp, from, 2));
+        let acks = ackers.iter().map(|&from| (MessageType::MsgAppResp, from, 2));
         for (kind, from, index) in votes.chain(acks) {
             let before = (one.role(), one.commit_index());
             let voted = kind == MessageType::MsgAppResp;
             let role = if voted { Leader } else { Candidate };
             assert_eq!(before, (role, 1), "before {kind} from {from}");
-            let answer = Message { from, to: 1, term: 2, index, ..Message::new(kind) };
-            one.step(answer).unwrap();
-            work(&mut one);
+            let response = Message { from, to: 1, term: 2, index, ..Message::new(kind) };
+            one.step(response).unwrap();
+            process_ready(&mut one);
         }
         assert_eq!((one.role(), one.commit_index()), (Leader, 2));
     };
@@ -98,21 +98,21 @@ fn both_halves_decide() {
 
 /// The timeout is in `election_tick..2 * election_tick` and is re-randomized in every term.
 #[test]
-fn timeouts_are_drawn_anew() {
+fn election_timeout_is_randomized_each_term() {
     let mut follower = node(config(2), 3, &[]);
-    let mut drawn = Vec::new();
+    let mut timeouts = Vec::new();
     for _ in 0..200 {
         let timeout = follower.randomized_election_timeout();
-        drawn.push(timeout);
+        timeouts.push(timeout);
         for tick in 1..=timeout {
-            assert_eq!(follower.term() as usize, drawn.len());
+            assert_eq!(follower.term() as usize, timeouts.len());
             assert_eq!(follower.election_elapsed(), tick - 1);
             follower.tick();
         }
-        work(&mut follower);
+        process_ready(&mut follower);
     }
-    let (least, most) = (drawn.iter().min(), drawn.iter().max());
-    assert_eq!((least, most), (Some(&10), Some(&19)));
+    let (min, max) = (timeouts.iter().min(), timeouts.iter().max());
+    assert_eq!((min, max), (Some(&10), Some(&19)));
     follower.set_randomized_election_timeout(1);
     let term = follower.term();
     follower.tick();
@@ -120,15 +120,15 @@ fn timeouts_are_drawn_anew() {
 }
 
 #[test]
-fn a_leader_is_followed_and_a_later_term_joined() {
-    let check = |start: fn(&mut Node), kind, term, role, lead, joined| {
+fn follows_leader_and_adopts_higher_term() {
+    let check = |start: fn(&mut Node), kind, term, role, lead, expected_term| {
         let mut one = node(config(1), 3, &[]);
         start(&mut one);
-        work(&mut one);
+        process_ready(&mut one);
         let message = Message { from: 2, to: 1, term, index: 1, log_term: 1, ..Message::new(kind) };
         one.step(message).unwrap();
         let found = (one.role(), one.leader(), one.term());
-        assert_eq!(found, (role, lead, joined), "{kind} in term {term}");
+        assert_eq!(found, (role, lead, expected_term), "{kind} in term {term}");
     };
     let follower: fn(&mut Node) = |_| {};
     let candidate: fn(&mut Node) = |node| node.campaign().unwrap();
@@ -143,7 +143,7 @@ fn a_leader_is_followed_and_a_later_term_joined() {
 
 /// A pre-vote changes no terms. The real election starts only after a majority grants it.
 #[test]
-fn pre_votes_disturb_nobody() {
+fn pre_vote_does_not_change_terms() {
     let pre = |id, terms| {
         let config = Config { pre_vote: true, ..config(id) };
         node(config, 3, terms)
@@ -152,10 +152,10 @@ fn pre_votes_disturb_nobody() {
     cluster.node(2).campaign().unwrap();
     cluster.node(3).campaign().unwrap();
     assert_eq!(cluster.node(2).role(), PreCandidate);
-    cluster.lost = |message| message.from == 3;
-    cluster.settle();
+    cluster.should_drop = |message| message.from == 3;
+    cluster.stabilize();
     assert_eq!(cluster.roles()[1], (PreCandidate, 1), "1 rejected, 3 is muted");
-    cluster.lost = |_| false;
+    cluster.should_drop = |_| false;
     cluster.elect(1);
     assert_eq!(cluster.roles(), [(Leader, 2), (Follower, 2), (Follower, 2)]);
 }
@@ -163,7 +163,7 @@ fn pre_votes_disturb_nobody() {
 /// Followers with an active leader ignore vote requests, and a leader without an active quorum
 /// steps down.
 #[test]
-fn quorum_checks_make_a_lease() {
+fn check_quorum_enforces_the_leader_lease() {
     let checked = |id| {
         let config = Config { check_quorum: true, ..config(id) };
         node(config, 3, &[])
@@ -171,35 +171,35 @@ fn quorum_checks_make_a_lease() {
     let mut cluster = Cluster::new(vec![checked(1), checked(2), checked(3)]);
     cluster.elect(1);
     cluster.node(2).campaign().unwrap();
-    cluster.settle();
+    cluster.stabilize();
     assert_eq!(cluster.roles()[0], (Leader, 2), "the vote requests were ignored");
     assert_eq!(cluster.roles()[1], (Candidate, 3));
     // The candidate's response to a heartbeat reveals the higher term to the leader.
     cluster.node(1).tick();
-    cluster.settle();
+    cluster.stabilize();
     assert_eq!(cluster.roles()[0], (Follower, 3));
 
     cluster.nodes = vec![checked(1), checked(2), checked(3)];
     cluster.elect(1);
-    cluster.lost = |message| message.to == 1;
+    cluster.should_drop = |message| message.to == 1;
     let ticks = 2 * cluster.node(1).config().election_tick;
     for _ in 0..ticks {
         cluster.node(1).tick();
-        cluster.settle();
+        cluster.stabilize();
     }
     assert_eq!(cluster.roles()[0], (Follower, 2), "no quorum is active");
 }
 
 #[test]
-fn learners_vote_and_do_not_stand() {
+fn learners_vote_but_do_not_campaign() {
     let state = ConfState { learners: vec![2], ..ConfState::of_voters([1]) };
     let storage = storage(state, &[]);
     let mut learner = RawNode::new(config(2), storage, Rng::new(2)).unwrap();
     (0..50).for_each(|_| learner.tick());
     assert_eq!((learner.role(), learner.term()), (Follower, 1));
-    said(&mut learner);
+    drain_log(&mut learner);
     learner.campaign().unwrap();
-    assert_eq!(said(&mut learner), ["2 is unpromotable and can not campaign"]);
+    assert_eq!(drain_log(&mut learner), ["2 is unpromotable and can not campaign"]);
     let request = Message {
         from: 1,
         to: 2,
@@ -209,12 +209,12 @@ fn learners_vote_and_do_not_stand() {
         ..Message::new(MessageType::MsgVote)
     };
     learner.step(request).unwrap();
-    assert!(!work(&mut learner)[0].reject);
+    assert!(!process_ready(&mut learner)[0].reject);
 }
 
 /// A node does not campaign while a configuration change is unapplied.
 #[test]
-fn changes_come_before_elections() {
+fn unapplied_conf_change_blocks_campaign() {
     let change = ConfChangeV2 {
         transition: ConfChangeTransition::Auto,
         changes: vec!["r3".parse().unwrap()],
@@ -230,31 +230,31 @@ fn changes_come_before_elections() {
     let mut one = RawNode::new(config(1), storage, Rng::new(1)).unwrap();
     one.campaign().unwrap();
     assert_eq!(one.role(), Follower);
-    work(&mut one);
+    process_ready(&mut one);
     one.campaign().unwrap();
     assert_eq!((one.role(), one.conf_state().voters), (Candidate, vec![1, 2]));
 }
 
 /// Persisted state survives a restart, and unstable entries do not.
 #[test]
-fn a_restart_takes_what_is_stored() {
+fn restart_recovers_only_persisted_state() {
     let mut cluster = Cluster::of(3);
     cluster.elect(1);
     cluster.node(1).propose(data("kept")).unwrap();
-    cluster.settle();
+    cluster.stabilize();
     cluster.node(1).propose(data("lost")).unwrap();
     let one = cluster.nodes.remove(0);
     assert_eq!((one.last_index(), one.stable_index()), (4, 3));
     let (term, vote) = (one.term(), one.vote());
-    let again = RawNode::new(config(1), one.into_storage(), Rng::new(9)).unwrap();
-    assert_eq!((again.term(), again.vote(), again.role()), (term, vote, Follower));
-    assert_eq!((again.last_index(), again.commit_index()), (3, 3));
-    assert_eq!(again.applied_index(), 1, "entries after the snapshot are reapplied");
+    let restarted = RawNode::new(config(1), one.into_storage(), Rng::new(9)).unwrap();
+    assert_eq!((restarted.term(), restarted.vote(), restarted.role()), (term, vote, Follower));
+    assert_eq!((restarted.last_index(), restarted.commit_index()), (3, 3));
+    assert_eq!(restarted.applied_index(), 1, "entries after the snapshot are reapplied");
 }
 
 /// A clone behaves identically and does not affect the original.
 #[test]
-fn clones_go_on_the_same() {
+fn clones_behave_identically() {
     let mut cluster = Cluster::of(3);
     cluster.elect(1);
     let before = cluster.nodes.clone();
@@ -263,7 +263,7 @@ fn clones_go_on_the_same() {
         nodes.iter().for_each(|node| node.fingerprint(&mut hash));
         hash.finish()
     };
-    let go_on = |nodes: &[Node]| {
+    let run = |nodes: &[Node]| {
         let mut cluster = Cluster::new(nodes.to_vec());
         for step in 0..200u64 {
             (0..3).for_each(|i| cluster.nodes[i].tick());
@@ -271,12 +271,12 @@ fn clones_go_on_the_same() {
             if step % 60 == 59 {
                 cluster.node(1 + step / 60 % 3).campaign().unwrap();
             }
-            cluster.settle();
+            cluster.stabilize();
         }
-        let shown: Vec<_> = cluster.nodes.iter().map(|node| format!("{node:?}")).collect();
-        (shown, fingerprint(&cluster.nodes))
+        let states: Vec<_> = cluster.nodes.iter().map(|node| format!("{node:?}")).collect();
+        (states, fingerprint(&cluster.nodes))
     };
-    let first = go_on(&before);
-    assert_eq!(first, go_on(&before));
+    let first = run(&before);
+    assert_eq!(first, run(&before));
     assert_ne!(first.1, fingerprint(&before));
 }

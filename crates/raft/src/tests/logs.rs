@@ -5,7 +5,7 @@ use super::*;
 
 /// A follower's log converges to the leader's, however it diverged (figure 7 of the paper).
 #[test]
-fn followers_logs_become_the_leaders() {
+fn follower_logs_converge_to_the_leader() {
     let leader: &[u64] = &[1, 1, 4, 4, 5, 5, 6, 6, 6];
     let check = |follower: &[u64]| {
         let mut cluster = Cluster::new(vec![
@@ -16,7 +16,7 @@ fn followers_logs_become_the_leaders() {
         // The first campaign's messages are discarded, because a follower may already be in that
         // term.
         cluster.node(1).campaign().unwrap();
-        work(cluster.node(1));
+        process_ready(cluster.node(1));
         cluster.elect(1);
         let terms = |node: &Node| node.entries(0, 99).map(|entry| entry.term).collect::<Vec<_>>();
         let expected = terms(&cluster.nodes[0]);
@@ -35,19 +35,19 @@ fn followers_logs_become_the_leaders() {
 
 /// Entries of earlier terms are committed only through an entry of the leader's term (figure 8).
 #[test]
-fn only_entries_of_the_own_term_are_counted() {
+fn leader_commits_only_its_own_term_directly() {
     let mut leader = node(config(1), 3, &[2]);
     leader.campaign().unwrap();
-    work(&mut leader);
-    let mut answer = |kind, index| {
-        let answer = Message { from: 2, to: 1, term: 3, index, ..Message::new(kind) };
-        leader.step(answer).unwrap();
-        work(&mut leader);
+    process_ready(&mut leader);
+    let mut respond = |kind, index| {
+        let respond = Message { from: 2, to: 1, term: 3, index, ..Message::new(kind) };
+        leader.step(respond).unwrap();
+        process_ready(&mut leader);
         leader.commit_index()
     };
-    assert_eq!(answer(MessageType::MsgVoteResp, 0), 1);
-    assert_eq!(answer(MessageType::MsgAppResp, 2), 1, "of term 2, on a majority");
-    assert_eq!(answer(MessageType::MsgAppResp, 3), 3, "of term 3");
+    assert_eq!(respond(MessageType::MsgVoteResp, 0), 1);
+    assert_eq!(respond(MessageType::MsgAppResp, 2), 1, "of term 2, on a majority");
+    assert_eq!(respond(MessageType::MsgAppResp, 3), 3, "of term 3");
 }
 
 /// With async storage writes, a follower acknowledges and applies entries only after persisting
@@ -69,9 +69,9 @@ fn nothing_is_acknowledged_before_it_is_stored() {
     follower.step(append).unwrap();
     let ready = follower.ready();
     assert_eq!(kinds(&ready.messages), [(MessageType::MsgStorageAppend, APPEND_THREAD)]);
-    let answers = kinds(&ready.messages[0].responses);
+    let responses = kinds(&ready.messages[0].responses);
     let acknowledged = (MessageType::MsgAppResp, 1);
-    assert_eq!(answers, [acknowledged, (MessageType::MsgStorageAppendResp, 2)]);
+    assert_eq!(responses, [acknowledged, (MessageType::MsgStorageAppendResp, 2)]);
     // The entry is committed, but is not applied until it is persisted.
     assert!(ready.committed_entries.is_empty() && !follower.has_ready());
     follower.storage_mut().append(&ready.entries);
@@ -112,44 +112,44 @@ fn entries_stay_in_memory_while_a_write_may_replace_them() {
         assert_eq!(follower.term_at(2), Some(1), "the log never shows a stale entry");
     }
     assert_eq!(offsets, [2, 2, 3], "only the last write makes the entry stable");
-    let lines = said(&mut follower);
+    let lines = drain_log(&mut follower);
     let ignored = lines.iter().filter(|line| line.contains("ignored entry appends"));
     assert_eq!(ignored.count(), 2);
 }
 
 /// A follower that needs compacted entries gets a snapshot, then the remaining entries.
 #[test]
-fn a_snapshot_takes_the_place_of_the_beginning() {
+fn lagging_follower_catches_up_from_a_snapshot() {
     let mut cluster = Cluster::of(3);
     cluster.elect(1);
-    cluster.lost = |message| message.to == 3;
+    cluster.should_drop = |message| message.to == 3;
     for _ in 0..5 {
         cluster.node(1).propose(data("x")).unwrap();
-        cluster.settle();
+        cluster.stabilize();
     }
     let state = cluster.node(1).conf_state();
     let storage = cluster.node(1).storage_mut();
     storage.create_snapshot(5, state, ()).unwrap();
     storage.compact(5).unwrap();
-    cluster.lost = |_| false;
-    said(cluster.node(1));
-    said(cluster.node(3));
+    cluster.should_drop = |_| false;
+    drain_log(cluster.node(1));
+    drain_log(cluster.node(3));
 
     // No snapshot is sent while the application is still creating one.
     cluster.node(1).set_snapshot_source(SnapshotSource::InTheMaking);
     cluster.node(1).tick();
-    cluster.settle();
+    cluster.stabilize();
     assert_eq!(cluster.commits(), [7, 7, 2]);
-    let refused = "1 failed to send snapshot to 3 because snapshot is temporarily unavailable";
-    assert!(said(cluster.node(1)).iter().any(|line| line == refused));
+    let unavailable = "1 failed to send snapshot to 3 because snapshot is temporarily unavailable";
+    assert!(drain_log(cluster.node(1)).iter().any(|line| line == unavailable));
 
     cluster.node(1).set_snapshot_source(SnapshotSource::Stored);
     cluster.node(1).tick();
-    cluster.settle();
+    cluster.stabilize();
     assert_eq!(cluster.commits(), [7, 7, 7]);
     let three = cluster.node(3);
     assert_eq!((three.first_index(), three.last_index()), (6, 7));
-    let lines = said(three);
+    let lines = drain_log(three);
     assert!(lines.iter().any(|line| line.ends_with("restored snapshot [index: 5, term: 2]")));
     assert!(cluster.node(1).progress().all(|(_, p)| p.state == ProgressState::Replicate));
 }
@@ -157,7 +157,7 @@ fn a_snapshot_takes_the_place_of_the_beginning() {
 /// A snapshot that is not restored changes at most the commit index.
 #[test]
 fn old_snapshots_are_ignored() {
-    let check = |last: (u64, u64), state: ConfState, commit, acknowledged, said_last: &str| {
+    let check = |last: (u64, u64), state: ConfState, commit, acknowledged, expected_line: &str| {
         let mut follower = node(config(2), 3, &[1, 1, 2]);
         follower.step(heartbeat(2, 2)).unwrap();
         let (term, index) = last;
@@ -171,10 +171,10 @@ fn old_snapshots_are_ignored() {
         };
         follower.step(message).unwrap();
         assert_eq!((follower.commit_index(), follower.last_index()), (commit, 4));
-        let answer = work(&mut follower).pop().unwrap();
-        assert_eq!((answer.kind, answer.index), (MessageType::MsgAppResp, acknowledged));
-        let lines = said(&mut follower);
-        assert!(lines.iter().any(|line| line == said_last), "{lines:?}");
+        let response = process_ready(&mut follower).pop().unwrap();
+        assert_eq!((response.kind, response.index), (MessageType::MsgAppResp, acknowledged));
+        let lines = drain_log(&mut follower);
+        assert!(lines.iter().any(|line| line == expected_line), "{lines:?}");
     };
     let members = ConfState::of_voters(1..=3);
     let ignored = "2 [commit: 2] ignored snapshot [index: 2, term: 1]";
@@ -182,14 +182,14 @@ fn old_snapshots_are_ignored() {
     let forward = "2 [commit: 2, lastindex: 4, lastterm: 2] fast-forwarded commit to snapshot \
                    [index: 3, term: 1]";
     check((1, 3), members, 3, 3, forward);
-    let stranger = "2 attempted to restore snapshot but it is not in the ConfState voters:1 \
+    let not_a_member = "2 attempted to restore snapshot but it is not in the ConfState voters:1 \
                     voters:3 auto_leave:false; should never happen";
-    check((2, 9), ConfState::of_voters([1, 3]), 2, 2, stranger);
+    check((2, 9), ConfState::of_voters([1, 3]), 2, 2, not_a_member);
 }
 
 /// A configuration change superseded by a pending snapshot is ignored.
 #[test]
-fn a_snapshots_configuration_is_not_undone() {
+fn pending_snapshot_supersedes_conf_changes() {
     let mut follower = node(config(2), 3, &[]);
     let snapshot = Snapshot {
         last: EntryId { term: 1, index: 9 },
@@ -208,7 +208,7 @@ fn a_snapshots_configuration_is_not_undone() {
     let change = ConfChangeV2 { changes: vec!["v7".parse().unwrap()], ..ConfChangeV2::default() };
     let state = follower.apply_conf_change(&change).unwrap();
     assert_eq!(state.voters, [1, 2]);
-    work(&mut follower);
+    process_ready(&mut follower);
     assert!(follower.pending_snapshot().is_none());
     let state = follower.apply_conf_change(&change).unwrap();
     assert_eq!(state.voters, [1, 2, 7]);
@@ -216,13 +216,13 @@ fn a_snapshots_configuration_is_not_undone() {
 
 /// A leader respects the message size limit and the in-flight message limit.
 #[test]
-fn sending_is_limited() {
+fn replication_respects_flow_control_limits() {
     let check = |size_per_msg_max, inflight_msgs_max, expected: &[usize]| {
         let limits = Limits { inflight_msgs_max, inflight_bytes_max: 0 };
         let limited = Config { size_per_msg_max, limits, ..config(1) };
         let mut cluster = Cluster::new(vec![node(limited, 2, &[]), node(config(2), 2, &[])]);
         cluster.elect(1);
-        cluster.lost = |message| message.kind == MessageType::MsgApp;
+        cluster.should_drop = |message| message.kind == MessageType::MsgApp;
         let entries = (0..6).map(|_| Entry::proposed(Payload::Data(data("x"))));
         let proposal = Message {
             from: 2,
@@ -231,18 +231,18 @@ fn sending_is_limited() {
             ..Message::new(MessageType::MsgProp)
         };
         cluster.node(1).step(proposal).unwrap();
-        let mut mail = work(cluster.node(1));
+        let mut messages = process_ready(cluster.node(1));
         // Acknowledging the first message lets the leader fill the in-flight window.
-        let answer = Message {
+        let response = Message {
             from: 2,
             to: 1,
             term: 2,
-            index: mail[0].index + mail[0].entries.len() as u64,
+            index: messages[0].index + messages[0].entries.len() as u64,
             ..Message::new(MessageType::MsgAppResp)
         };
-        cluster.node(1).step(answer).unwrap();
-        mail.extend(work(cluster.node(1)));
-        let counts = mail.iter().filter(|message| !message.entries.is_empty());
+        cluster.node(1).step(response).unwrap();
+        messages.extend(process_ready(cluster.node(1)));
+        let counts = messages.iter().filter(|message| !message.entries.is_empty());
         assert_eq!(counts.map(|message| message.entries.len()).collect::<Vec<_>>(), expected);
     };
     check(UNLIMITED, 100, &[6]);
@@ -254,7 +254,7 @@ fn sending_is_limited() {
 /// A node halts permanently when a leader contradicts its storage. Here it has lost persisted
 /// entries.
 #[test]
-fn a_contradiction_halts() {
+fn commit_beyond_the_log_halts_the_node() {
     let mut follower = node(config(2), 3, &[]);
     follower.step(heartbeat(1, 9)).unwrap();
     let line = follower.halted().unwrap();
@@ -270,6 +270,6 @@ fn a_contradiction_halts() {
     assert_eq!((follower.term(), follower.role()), (1, Role::Follower));
 }
 
-fn heartbeat(term: u64, commit: u64) -> Mail {
+fn heartbeat(term: u64, commit: u64) -> TestMessage {
     Message { from: 1, to: 2, term, commit, ..Message::new(MessageType::MsgHeartbeat) }
 }

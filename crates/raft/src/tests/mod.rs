@@ -10,14 +10,14 @@ use super::*;
 use orrery_sim::Rng;
 
 type Node = RawNode<Bytes>;
-type Mail = Message<Bytes>;
+type TestMessage = Message<Bytes>;
 
 /// A test cluster in which persisting, applying and sending are instantaneous, and nodes tick only
 /// on request.
 struct Cluster {
     nodes: Vec<Node>,
     /// The predicate that selects messages to drop.
-    lost: fn(&Mail) -> bool,
+    should_drop: fn(&TestMessage) -> bool,
 }
 
 /// Returns the default test configuration. PreVote and CheckQuorum are off, since they have their
@@ -53,8 +53,8 @@ fn node(config: Config, voters: u64, terms: &[u64]) -> Node {
 
 /// Processes every `Ready` and returns the outgoing messages. Also offers a snapshot of the applied
 /// state.
-fn work(node: &mut Node) -> Vec<Mail> {
-    let mut mail = Vec::new();
+fn process_ready(node: &mut Node) -> Vec<TestMessage> {
+    let mut messages = Vec::new();
     while node.has_ready() {
         let ready = node.ready();
         let storage = node.storage_mut();
@@ -72,20 +72,20 @@ fn work(node: &mut Node) -> Vec<Mail> {
             let newest = Snapshot { last: last.id(), conf_state: node.conf_state(), data: () };
             node.set_snapshot_source(SnapshotSource::Offered(Arc::new(newest)));
         }
-        mail.extend(ready.messages);
+        messages.extend(ready.messages);
         node.advance();
     }
-    mail
+    messages
 }
 
 /// Drains the node's log lines as strings.
-fn said(node: &mut Node) -> Vec<String> {
+fn drain_log(node: &mut Node) -> Vec<String> {
     node.drain_lines().map(|line| line.to_string()).collect()
 }
 
 /// Returns the type and recipient of each message.
-fn kinds(mail: &[Mail]) -> Vec<(MessageType, u64)> {
-    mail.iter().map(|message| (message.kind, message.to)).collect()
+fn kinds(messages: &[TestMessage]) -> Vec<(MessageType, u64)> {
+    messages.iter().map(|message| (message.kind, message.to)).collect()
 }
 
 fn data(payload: &str) -> Bytes {
@@ -94,7 +94,7 @@ fn data(payload: &str) -> Bytes {
 
 impl Cluster {
     fn new(nodes: Vec<Node>) -> Self {
-        Self { nodes, lost: |_| false }
+        Self { nodes, should_drop: |_| false }
     }
 
     /// Creates voters `1..=voters` with empty logs.
@@ -107,13 +107,14 @@ impl Cluster {
     }
 
     /// Delivers messages until there are none.
-    fn settle(&mut self) {
+    fn stabilize(&mut self) {
         loop {
-            let mail: Vec<Mail> = self.nodes.iter_mut().flat_map(work).collect();
-            if mail.is_empty() {
+            let messages: Vec<TestMessage> =
+                self.nodes.iter_mut().flat_map(process_ready).collect();
+            if messages.is_empty() {
                 return;
             }
-            for message in mail.into_iter().filter(|message| !(self.lost)(message)) {
+            for message in messages.into_iter().filter(|message| !(self.should_drop)(message)) {
                 let to = message.to as usize - 1;
                 if let Some(node) = self.nodes.get_mut(to) {
                     let _ = node.step(message);
@@ -125,7 +126,7 @@ impl Cluster {
     /// Makes `id` campaign and asserts that it wins.
     fn elect(&mut self, id: u64) {
         self.node(id).campaign().unwrap();
-        self.settle();
+        self.stabilize();
         assert_eq!(self.node(id).role(), Role::Leader);
     }
 

@@ -16,11 +16,11 @@
 //! Invariant: only the tail of a log is read, so that a goal can be checked after every event.
 
 use super::take_is;
-use crate::Problem;
-use crate::words::{Word, Words};
+use crate::ScriptError;
+use crate::tokens::{Token, Tokens};
 use orrery_api::{Stored, Str};
 use orrery_bundle::escape;
-use orrery_cluster::{Cluster, Payload as Packed, Places};
+use orrery_cluster::{Cluster, Payload as Packed, Topology};
 use orrery_etcd::mvcc::Op;
 use orrery_etcd::raft::{Entry, MessageType, Payload, Role};
 use orrery_etcd::{self as etcd, Command, Disk, Proposal};
@@ -32,15 +32,15 @@ const ENTRIES_MAX: u64 = 200;
 
 /// A filter on etcd members.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Members {
+pub struct MemberFilter {
     /// The 0-based index of the master; `None` matches any.
     master: Option<u8>,
-    state: Option<State>,
+    condition: Option<MemberCondition>,
 }
 
 /// A condition on a member. Other members are identified by master index.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum State {
+enum MemberCondition {
     Role(Role),
     Leader(u8),
     Term(u64),
@@ -48,13 +48,13 @@ enum State {
     Vote { from: u8, granted: bool },
     Last(u64),
     Committed(u64),
-    Entry(By, Standing),
+    Entry(EntrySelector, EntryCondition),
     Sends(MessageType),
 }
 
 /// A selector for a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum By {
+enum EntrySelector {
     Key(Str),
     Value(Str),
     Term(u64),
@@ -62,58 +62,72 @@ enum By {
 
 /// A condition on a log entry.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Standing {
+enum EntryCondition {
     Stored(bool),
     Committed(bool),
     Copies(usize),
 }
 
-impl Members {
+impl MemberFilter {
     /// Parses `etcd/MASTER FIELD is VALUE`, whose first token is `token`.
-    pub fn read(word: Word<'_>, words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
-        let name = word.text.strip_prefix("etcd/");
-        let master = name.map(|name| master(name, word, places)).transpose()?;
-        let state = words.next().map(|field| State::read(field, words, places)).transpose()?;
-        Ok(Self { master, state })
+    pub fn parse(
+        token: Token<'_>,
+        tokens: &mut Tokens<'_>,
+        topology: &Topology,
+    ) -> Result<Self, ScriptError> {
+        let name = token.text.strip_prefix("etcd/");
+        let master = name.map(|name| master(name, token, topology)).transpose()?;
+        let condition = tokens
+            .next()
+            .map(|field| MemberCondition::parse(field, tokens, topology))
+            .transpose()?;
+        Ok(Self { master, condition })
     }
 
     /// Counts the running members that match.
     pub fn count(&self, cluster: &Cluster) -> usize {
         let masters = match self.master {
             Some(master) => master..master + 1,
-            None => 0..cluster.places().masters(),
+            None => 0..cluster.topology().masters(),
         };
         let members = masters.filter_map(|at| cluster.etcd(at));
         members
-            .filter(|it| self.state.as_ref().is_none_or(|state| state.is_of(it, cluster)))
+            .filter(|it| {
+                self.condition.as_ref().is_none_or(|condition| condition.matches(it, cluster))
+            })
             .count()
     }
 }
 
-impl State {
+impl MemberCondition {
     /// Parses `FIELD is VALUE`, whose first token is `field`.
-    fn read(field: Word<'_>, words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
+    fn parse(
+        field: Token<'_>,
+        tokens: &mut Tokens<'_>,
+        topology: &Topology,
+    ) -> Result<Self, ScriptError> {
         let (path, part) = field.text.rsplit_once('.').unwrap_or((field.text, ""));
         let (list, chosen) = path.split_once('[').unwrap_or((path, ""));
         let chosen = chosen.strip_suffix(']').and_then(|chosen| chosen.split_once('='));
-        take_is(words)?;
-        let value = words.need("a value")?;
+        take_is(tokens)?;
+        let value = tokens.require("a value")?;
         Ok(match (list, chosen, part) {
             ("role", None, "") => Self::Role(role(value)?),
-            ("leader", None, "") => Self::Leader(master(value.text, value, places)?),
+            ("leader", None, "") => Self::Leader(master(value.text, value, topology)?),
             ("term", None, "") => Self::Term(value.number()?),
-            ("learner", None, "") => Self::Learner(truth(value)?),
+            ("learner", None, "") => Self::Learner(parse_bool(value)?),
             ("votes", Some(("from", name)), "granted") => {
-                Self::Vote { from: master(name, field, places)?, granted: truth(value)? }
+                Self::Vote { from: master(name, field, topology)?, granted: parse_bool(value)? }
             }
             ("log", None, "last") => Self::Last(value.number()?),
             ("log", None, "committed") => Self::Committed(value.number()?),
-            ("log", Some((by, wanted)), part) => {
-                Self::Entry(By::read(by, wanted, field)?, Standing::read(part, field, value)?)
-            }
+            ("log", Some((selector, wanted)), part) => Self::Entry(
+                EntrySelector::parse(selector, wanted, field)?,
+                EntryCondition::parse(part, field, value)?,
+            ),
             ("sends", None, "") => Self::Sends(message(value)?),
             _ => {
-                return Err(field.problem(
+                return Err(field.error(
                     "a member of etcd has role, leader, term, learner, votes[from=NAME].granted, \
                      log.last, log.committed, log[key=KEY].stored and sends",
                 ));
@@ -121,29 +135,29 @@ impl State {
         })
     }
 
-    fn is_of(&self, member: &Member, cluster: &Cluster) -> bool {
+    fn matches(&self, member: &Member, cluster: &Cluster) -> bool {
         let node = member.node();
         match self {
             Self::Role(role) => node.role() == *role,
-            Self::Leader(at) => id_of(cluster, *at) == Some(node.leader()),
+            Self::Leader(at) => member_id(cluster, *at) == Some(node.leader()),
             Self::Term(term) => node.term() == *term,
-            Self::Learner(is_so) => node.members().learners.contains(&node.id()) == *is_so,
+            Self::Learner(expected) => node.members().learners.contains(&node.id()) == *expected,
             Self::Vote { from, granted } => {
-                let id = id_of(cluster, *from);
+                let id = member_id(cluster, *from);
                 node.votes().any(|(from, vote)| Some(from) == id && vote == *granted)
             }
             Self::Last(index) => node.last_index() == *index,
             Self::Committed(index) => node.commit_index() == *index,
-            Self::Entry(by, standing) => {
+            Self::Entry(selector, entry_condition) => {
                 let last = node.last_index();
                 let entries = (last.saturating_sub(ENTRIES_MAX) + 1..=last).rev();
                 let mut entries = entries.filter_map(|index| node.entry(index));
-                let found = entries.find(|entry| by.is_of(entry));
-                found.is_some_and(|entry| standing.is_of(entry.index, member))
+                let found = entries.find(|entry| selector.matches(entry));
+                found.is_some_and(|entry| entry_condition.matches(entry.index, member))
             }
             Self::Sends(kind) => {
-                let left = cluster.in_flight().filter(|(.., packet)| packet.sent <= cluster.now());
-                { left }.any(|(.., packet)| match &packet.payload {
+                let sent = cluster.in_flight().filter(|(.., packet)| packet.sent <= cluster.now());
+                { sent }.any(|(.., packet)| match &packet.payload {
                     Packed::Peer(peer) => {
                         (peer.message.kind, peer.message.from) == (*kind, node.id())
                     }
@@ -154,17 +168,17 @@ impl State {
     }
 }
 
-impl By {
-    fn read(by: &str, wanted: &str, field: Word<'_>) -> Result<Self, Problem> {
-        Ok(match by {
+impl EntrySelector {
+    fn parse(selector: &str, wanted: &str, field: Token<'_>) -> Result<Self, ScriptError> {
+        Ok(match selector {
             "key" => Self::Key(wanted.into()),
             "value" => Self::Value(wanted.into()),
-            "term" => Self::Term(Word { text: wanted, ..field }.number()?),
-            _ => return Err(field.problem("select an entry by key=, value= or term=")),
+            "term" => Self::Term(Token { text: wanted, ..field }.number()?),
+            _ => return Err(field.error("select an entry by key=, value= or term=")),
         })
     }
 
-    fn is_of(&self, entry: &Entry<Proposal<Stored>>) -> bool {
+    fn matches(&self, entry: &Entry<Proposal<Stored>>) -> bool {
         if let Self::Term(term) = self {
             return entry.term == *term;
         }
@@ -178,21 +192,21 @@ impl By {
     }
 }
 
-impl Standing {
-    fn read(part: &str, field: Word<'_>, value: Word<'_>) -> Result<Self, Problem> {
+impl EntryCondition {
+    fn parse(part: &str, field: Token<'_>, value: Token<'_>) -> Result<Self, ScriptError> {
         Ok(match part {
-            "stored" => Self::Stored(truth(value)?),
-            "committed" => Self::Committed(truth(value)?),
+            "stored" => Self::Stored(parse_bool(value)?),
+            "committed" => Self::Committed(parse_bool(value)?),
             "copies" => Self::Copies(value.number()?),
-            _ => return Err(field.problem("expected stored, committed or copies")),
+            _ => return Err(field.error("expected stored, committed or copies")),
         })
     }
 
-    fn is_of(&self, index: u64, member: &Member) -> bool {
+    fn matches(&self, index: u64, member: &Member) -> bool {
         let node = member.node();
         match self {
-            Self::Stored(is_so) => (index <= node.stable_index()) == *is_so,
-            Self::Committed(is_so) => (index <= node.commit_index()) == *is_so,
+            Self::Stored(expected) => (index <= node.stable_index()) == *expected,
+            Self::Committed(expected) => (index <= node.commit_index()) == *expected,
             Self::Copies(count) => {
                 let has = node.progress().filter(|(_, progress)| progress.matched >= index);
                 node.role() == Role::Leader && has.count() == *count
@@ -202,26 +216,26 @@ impl Standing {
 }
 
 /// Returns the index of the master called `name`; errors point at `token`.
-fn master(name: &str, word: Word<'_>, places: &Places) -> Result<u8, Problem> {
-    let host = places.host(&escape::plain(name)).filter(|host| places.is_master(*host));
+fn master(name: &str, token: Token<'_>, topology: &Topology) -> Result<u8, ScriptError> {
+    let host = topology.host(&escape::unescape(name)).filter(|host| topology.is_master(*host));
     let at = host.and_then(|host| u8::try_from(host.0).ok());
-    at.ok_or_else(|| word.problem("there is no such master"))
+    at.ok_or_else(|| token.error("there is no such master"))
 }
 
 /// Returns the ID of the member on a master, running or not.
-fn id_of(cluster: &Cluster, at: u8) -> Option<u64> {
+fn member_id(cluster: &Cluster, at: u8) -> Option<u64> {
     let running = cluster.etcd(at).map(|member| member.node().id());
     running.or_else(|| cluster.etcd_disk(at).map(Disk::id))
 }
 
-fn role(value: Word<'_>) -> Result<Role, Problem> {
+fn role(value: Token<'_>) -> Result<Role, ScriptError> {
     Ok(match value.text {
         "leader" => Role::Leader,
         "follower" => Role::Follower,
         "candidate" => Role::Candidate,
         "pre-candidate" => Role::PreCandidate,
         _ => {
-            return Err(value.problem("a role is leader, follower, candidate or pre-candidate"));
+            return Err(value.error("a role is leader, follower, candidate or pre-candidate"));
         }
     })
 }
@@ -240,14 +254,14 @@ const MESSAGES: [MessageType; 10] = [
     MessageType::MsgTimeoutNow,
 ];
 
-fn message(value: Word<'_>) -> Result<MessageType, Problem> {
+fn message(value: Token<'_>) -> Result<MessageType, ScriptError> {
     let found = MESSAGES.into_iter().find(|kind| kind.to_string() == value.text);
     found.ok_or_else(|| {
         let names = MESSAGES.map(|kind| kind.to_string()).join(", ");
-        value.problem(format!("members send {names}"))
+        value.error(format!("members send {names}"))
     })
 }
 
-fn truth(value: Word<'_>) -> Result<bool, Problem> {
-    value.text.parse().map_err(|_| value.problem("expected true or false"))
+fn parse_bool(value: Token<'_>) -> Result<bool, ScriptError> {
+    value.text.parse().map_err(|_| value.error("expected true or false"))
 }

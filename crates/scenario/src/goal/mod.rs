@@ -14,11 +14,11 @@
 mod members;
 mod objects;
 
-use super::Problem;
-use super::words::Words;
-use members::Members;
-use objects::Objects;
-use orrery_cluster::{Cluster, Places};
+use super::ScriptError;
+use super::tokens::Tokens;
+use members::MemberFilter;
+use objects::ObjectFilter;
+use orrery_cluster::{Cluster, Topology};
 
 pub use objects::resource;
 
@@ -27,41 +27,41 @@ pub use objects::resource;
 pub struct Goal {
     /// The exact number of matches required; `None` means at least one.
     count: Option<usize>,
-    of: Of,
+    target: GoalTarget,
 }
 
 /// The objects or members that a goal counts.
 #[derive(Clone, PartialEq, Eq, Debug)]
-enum Of {
-    Objects(Objects),
-    Members(Members),
+enum GoalTarget {
+    Objects(ObjectFilter),
+    Members(MemberFilter),
 }
 
 impl Goal {
     /// Parses the arguments of `goal` for a cluster with this topology.
-    pub fn read(words: &mut Words<'_>, places: &Places) -> Result<Self, Problem> {
+    pub fn read(tokens: &mut Tokens<'_>, topology: &Topology) -> Result<Self, ScriptError> {
         const OBJECT: &str = "an object, such as pod/default/web,";
-        let mut word = words.need(OBJECT)?;
+        let mut token = tokens.require(OBJECT)?;
         let mut count = None;
-        if word.text == "no" {
+        if token.text == "no" {
             count = Some(0);
-        } else if word.text.starts_with(|c: char| c.is_ascii_digit()) {
-            count = Some(word.number()?);
+        } else if token.text.starts_with(|c: char| c.is_ascii_digit()) {
+            count = Some(token.number()?);
         }
         if count.is_some() {
-            word = words.need(OBJECT)?;
+            token = tokens.require(OBJECT)?;
         }
-        let of = match word.text == "etcd" || word.text.starts_with("etcd/") {
-            true => Of::Members(Members::read(word, words, places)?),
-            false => Of::Objects(Objects::read(word, words)?),
+        let target = match token.text == "etcd" || token.text.starts_with("etcd/") {
+            true => GoalTarget::Members(MemberFilter::parse(token, tokens, topology)?),
+            false => GoalTarget::Objects(ObjectFilter::parse(token, tokens)?),
         };
-        Ok(Self { count, of })
+        Ok(Self { count, target })
     }
 
     pub fn is_met(&self, cluster: &Cluster) -> bool {
-        let found = match &self.of {
-            Of::Objects(objects) => objects.count(cluster),
-            Of::Members(members) => Some(members.count(cluster)),
+        let found = match &self.target {
+            GoalTarget::Objects(objects) => objects.count(cluster),
+            GoalTarget::Members(members) => Some(members.count(cluster)),
         };
         found.is_some_and(|found| self.count.map_or(found > 0, |count| found == count))
     }
@@ -69,16 +69,16 @@ impl Goal {
     /// Returns whether the goal is about etcd members. Such goals are cheap to check and may hold
     /// only until the next message.
     pub fn is_of_members(&self) -> bool {
-        matches!(self.of, Of::Members(_))
+        matches!(self.target, GoalTarget::Members(_))
     }
 }
 
 /// Consumes the keyword `is` after a field.
-fn take_is(words: &mut Words<'_>) -> Result<(), Problem> {
-    let is = words.need("is")?;
+fn take_is(tokens: &mut Tokens<'_>) -> Result<(), ScriptError> {
+    let is = tokens.require("is")?;
     match is.text {
         "is" => Ok(()),
-        _ => Err(is.problem("a field must be followed by `is` and a value")),
+        _ => Err(is.error("a field must be followed by `is` and a value")),
     }
 }
 
@@ -88,11 +88,11 @@ mod tests {
     use orrery_cluster::Config;
 
     #[test]
-    fn mistakes_are_told_at_their_place() {
-        let places = Places::new(&Config::teaching(1));
+    fn errors_have_line_and_column() {
+        let topology = Topology::new(&Config::teaching(1));
         let check = |text, expected| {
-            let problem = Goal::read(&mut Words::of(1, text), &places).unwrap_err().to_string();
-            assert!(problem.contains(expected), "{text}: {problem}");
+            let error = Goal::read(&mut Tokens::of(1, text), &topology).unwrap_err().to_string();
+            assert!(error.contains(expected), "{text}: {error}");
         };
         check("", "1:1: an object");
         check("pood/default/web", "1:1: \"pood/default/web\": unknown kind");

@@ -1,14 +1,14 @@
 //! Goals on Kubernetes objects, selected by kind, namespace, name and field value.
 
 use super::take_is;
-use crate::Problem;
-use crate::words::{Word, Words};
+use crate::ScriptError;
+use crate::tokens::{Token, Tokens};
 use orrery_api::{Object, Resource, Value};
 use orrery_cluster::Cluster;
 
 /// A filter on objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Objects {
+pub struct ObjectFilter {
     resource: Resource,
     namespace: String,
     /// The object name; empty matches any.
@@ -17,21 +17,21 @@ pub struct Objects {
     field: Option<(String, String)>,
 }
 
-impl Objects {
+impl ObjectFilter {
     /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
-    pub fn read(word: Word<'_>, words: &mut Words<'_>) -> Result<Self, Problem> {
-        let mut parts = word.text.splitn(3, '/');
-        let resource = resource(word, parts.next().unwrap_or_default())?;
+    pub fn parse(token: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Self, ScriptError> {
+        let mut parts = token.text.splitn(3, '/');
+        let resource = resource(token, parts.next().unwrap_or_default())?;
         let (second, third) = (parts.next().unwrap_or_default(), parts.next());
         let (namespace, name) = match resource.info().namespaced {
             true => (second, third.unwrap_or_default()),
             false => ("", second),
         };
-        let field = match words.next() {
+        let field = match tokens.next() {
             None => None,
             Some(path) => {
-                take_is(words)?;
-                Some((path.text.to_owned(), words.rest("a value")?.to_owned()))
+                take_is(tokens)?;
+                Some((path.text.to_owned(), tokens.rest("a value")?.to_owned()))
             }
         };
         Ok(Self { resource, namespace: namespace.to_owned(), name: name.to_owned(), field })
@@ -42,18 +42,18 @@ impl Objects {
     pub fn count(&self, cluster: &Cluster) -> Option<usize> {
         let objects = cluster.collection(self.resource)?;
         let is_named = |object: &&Object| self.name.is_empty() || object.meta().name == *self.name;
-        let is_so = |object: &&Object| match &self.field {
-            Some((path, wanted)) => written(find(&object.to_value(), path)) == *wanted,
+        let field_matches = |object: &&Object| match &self.field {
+            Some((path, wanted)) => scalar_text(find(&object.to_value(), path)) == *wanted,
             None => true,
         };
-        Some(objects.in_namespace(&self.namespace).filter(is_named).filter(is_so).count())
+        Some(objects.in_namespace(&self.namespace).filter(is_named).filter(field_matches).count())
     }
 }
 
 /// Returns the resource for a kind, ignoring case.
-pub fn resource(word: Word<'_>, kind: &str) -> Result<Resource, Problem> {
+pub fn resource(token: Token<'_>, kind: &str) -> Result<Resource, ScriptError> {
     let found = Resource::all().find(|resource| resource.info().kind.eq_ignore_ascii_case(kind));
-    found.ok_or_else(|| word.problem("unknown kind; use one such as deployment or pod"))
+    found.ok_or_else(|| token.error("unknown kind; use one such as deployment or pod"))
 }
 
 /// Returns the value at a path such as `status.conditions[type=Ready].status`.
@@ -69,10 +69,10 @@ fn find<'v>(object: &'v Value, path: &str) -> &'v Value {
     })
 }
 
-fn written(value: &Value) -> String {
+fn scalar_text(value: &Value) -> String {
     let number = || value.as_int().map(|number| number.to_string());
-    let truth = || value.as_bool().map(|truth| truth.to_string());
-    value.as_str().map(str::to_owned).or_else(number).or_else(truth).unwrap_or_default()
+    let boolean = || value.as_bool().map(|boolean| boolean.to_string());
+    value.as_str().map(str::to_owned).or_else(number).or_else(boolean).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -80,11 +80,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_found_in_lists_too() {
+    fn paths_select_list_items() {
         let condition = Value::map([("type", Value::from("Ready")), ("status", "True".into())]);
         let status = Value::map([("conditions", Value::from(vec![condition]))]);
         let node = Value::map([("status", status)]);
-        let at = |path| written(find(&node, path));
+        let at = |path| scalar_text(find(&node, path));
         assert_eq!(at("status.conditions[type=Ready].status"), "True");
         assert_eq!(at("status.conditions[type=Other].status"), "");
         assert_eq!(at("status.nothing.there"), "");

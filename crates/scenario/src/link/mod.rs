@@ -20,7 +20,7 @@ use orrery_api::base64;
 /// The preset dictionary: text common in scripts, with the most frequent last.
 const DICTIONARY: &[u8] = include_bytes!("dictionary.txt");
 /// The prefix of the current format.
-const FORM: &str = "s1.";
+const FORMAT_PREFIX: &str = "s1.";
 /// Maximum size of a decoded script, in bytes.
 pub const TEXT_MAX: usize = 8 << 20;
 /// Size in bytes below which two compression strategies are tried and the shorter result is kept.
@@ -30,7 +30,7 @@ const LONG: usize = 128 << 10;
 
 /// A decoded link.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Read {
+pub struct DecodedLink {
     /// The script, or as much of it as could be decoded.
     pub text: String,
     /// Whether the script is complete.
@@ -64,32 +64,34 @@ impl std::error::Error for Unreadable {}
 
 /// Encodes a script as a URL fragment, without `#`.
 pub fn write(script: &str) -> String {
-    const USUAL: i32 = 0;
-    const FIXED: i32 = 4;
-    let usual = deflated(script.as_bytes(), USUAL);
-    let fixed = (script.len() < SHORT).then(|| deflated(script.as_bytes(), FIXED));
-    let shorter = fixed.filter(|fixed| fixed.len() < usual.len()).unwrap_or(usual);
-    FORM.to_owned() + &base64::encode_url(&shorter)
+    const DEFAULT_STRATEGY: i32 = 0;
+    const FIXED_STRATEGY: i32 = 4;
+    let default = deflated(script.as_bytes(), DEFAULT_STRATEGY);
+    let fixed = (script.len() < SHORT).then(|| deflated(script.as_bytes(), FIXED_STRATEGY));
+    let shorter = fixed.filter(|fixed| fixed.len() < default.len()).unwrap_or(default);
+    FORMAT_PREFIX.to_owned() + &base64::encode_url(&shorter)
 }
 
 /// Decodes a URL fragment.
-pub fn read(hash: &str) -> Result<Read, Unreadable> {
+pub fn read(hash: &str) -> Result<DecodedLink, Unreadable> {
     let hash = hash.trim().trim_start_matches('#');
-    let Some(data) = hash.strip_prefix(FORM) else {
-        let form = hash.split_once('.').map(|(form, _)| form);
-        let number = form.and_then(|form| form.strip_prefix('s')).unwrap_or_default();
+    let Some(data) = hash.strip_prefix(FORMAT_PREFIX) else {
+        let version = hash.split_once('.').map(|(version, _)| version);
+        let number = version.and_then(|version| version.strip_prefix('s')).unwrap_or_default();
         let is_newer =
             (1..=3).contains(&number.len()) && number.bytes().all(|b| b.is_ascii_digit());
         let newer = || Unreadable::Newer(format!("s{number}"));
         return Err(if is_newer { newer() } else { Unreadable::Damaged });
     };
-    let (bytes, is_whole) = decoded(data);
-    let (mut text, ends) = inflated(&bytes)?;
+    let (bytes, is_complete) = decoded(data);
+    let (mut text, stream_ended) = inflated(&bytes)?;
     let valid = std::str::from_utf8(&text).map_or_else(|error| error.valid_up_to(), str::len);
-    let is_whole = ends && is_whole && valid == text.len();
+    let is_complete = stream_ended && is_complete && valid == text.len();
     text.truncate(valid);
     match String::from_utf8(text) {
-        Ok(text) if is_whole || !text.is_empty() => Ok(Read { text, is_whole }),
+        Ok(text) if is_complete || !text.is_empty() => {
+            Ok(DecodedLink { text, is_whole: is_complete })
+        }
         _ => Err(Unreadable::Damaged),
     }
 }
@@ -136,11 +138,11 @@ fn inflated(data: &[u8]) -> Result<(Vec<u8>, bool), Unreadable> {
 /// used.
 fn decoded(text: &str) -> (Vec<u8>, bool) {
     let text = text.trim_end_matches('=');
-    let is_letter = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
-    let end = text.find(|c| !is_letter(c)).unwrap_or(text.len());
+    let is_base64 = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
+    let end = text.find(|c| !is_base64(c)).unwrap_or(text.len());
     // A single trailing character does not encode a byte.
-    let whole = if end % 4 == 1 { end - 1 } else { end };
-    (base64::decode_url(&text[..whole]).unwrap_or_default(), whole == text.len())
+    let usable = if end % 4 == 1 { end - 1 } else { end };
+    (base64::decode_url(&text[..usable]).unwrap_or_default(), usable == text.len())
 }
 
 #[cfg(test)]

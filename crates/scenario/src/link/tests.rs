@@ -19,10 +19,10 @@ fn samples() -> Vec<(&'static str, String)> {
 }
 
 #[test]
-fn links_that_were_written_once_are_read_for_ever() {
+fn old_links_still_decode() {
     assert!(samples().len() >= 4);
     for (link, script) in samples() {
-        assert_eq!(read(link), Ok(Read { text: script, is_whole: true }), "{link}");
+        assert_eq!(read(link), Ok(DecodedLink { text: script, is_whole: true }), "{link}");
     }
     let digest = Sha256::digest(DICTIONARY);
     let digest: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
@@ -30,21 +30,21 @@ fn links_that_were_written_once_are_read_for_ever() {
 }
 
 #[test]
-fn what_is_written_is_read() {
+fn links_round_trip() {
     let long = "at 5s#100 $ kubectl get pods\n".repeat(20_000);
     for script in ["", "x", "한글 \0\r\n", "cluster teaching\nseed 7\n", &long] {
         let link = write(script);
-        assert_eq!(read(&link), Ok(Read { text: script.to_owned(), is_whole: true }));
+        assert_eq!(read(&link), Ok(DecodedLink { text: script.to_owned(), is_whole: true }));
         assert_eq!(read(&format!("#{link}==\n")).unwrap().text, script);
     }
     assert!(write(&long).len() < 5000);
 }
 
 #[test]
-fn of_a_link_that_was_cut_the_beginning_is_read() {
+fn truncated_link_decodes_to_a_prefix() {
     for (link, script) in samples() {
         let mut before = 0;
-        for length in (FORM.len()..link.len()).step_by(7) {
+        for length in (FORMAT_PREFIX.len()..link.len()).step_by(7) {
             // Some applications append an ellipsis when they truncate a link.
             let Ok(found) = read(&format!("{}…", &link[..length])) else { continue };
             assert!(!found.is_whole && script.starts_with(&found.text), "{found:?}");
@@ -56,11 +56,12 @@ fn of_a_link_that_was_cut_the_beginning_is_read() {
 }
 
 #[test]
-fn no_hash_does_harm() {
+fn malformed_and_oversized_links_are_handled_safely() {
     assert_eq!(read("s2.abc"), Err(Unreadable::Newer("s2".to_owned())));
-    for odd in ["", "#", "s1", "s1.", "s1.%%%", "sx.abc", "s1234.a", "section-2", "🦀.🦀", "s.a"]
+    for malformed in
+        ["", "#", "s1", "s1.", "s1.%%%", "sx.abc", "s1234.a", "section-2", "🦀.🦀", "s.a"]
     {
-        assert_eq!(read(odd), Err(Unreadable::Damaged), "{odd}");
+        assert_eq!(read(malformed), Err(Unreadable::Damaged), "{malformed}");
     }
     let bomb = vec![b'a'; TEXT_MAX + 1];
     let bomb = write(std::str::from_utf8(&bomb).unwrap());
@@ -68,7 +69,7 @@ fn no_hash_does_harm() {
     assert_eq!(read(&bomb), Err(Unreadable::TooLong));
     for seed in 0..2000_u32 {
         let noise = Sha256::digest(seed.to_be_bytes());
-        let found = read(&format!("{FORM}{}", base64::encode_url(&noise)));
+        let found = read(&format!("{FORMAT_PREFIX}{}", base64::encode_url(&noise)));
         // Random data must decode promptly to valid text, or be rejected as damaged.
         assert!(found.is_ok() || found == Err(Unreadable::Damaged), "{found:?}");
     }

@@ -7,7 +7,7 @@ use orrery_api::labels::Selector;
 use orrery_api::types::Service;
 use orrery_api::{Collection, Object, Resource, Value};
 use orrery_controllers as controllers;
-use orrery_dns::{Answer, Corefile, KUBEADM, Kind, Question, Resolver, Server, View, tools};
+use orrery_dns::{Corefile, DnsResponse, KUBEADM, Kind, Question, Resolver, Server, View, tools};
 use orrery_sim::SharedSort;
 
 /// The result of comparing a DNS recording with the simulation.
@@ -26,14 +26,14 @@ pub struct Lookups {
 /// Compares recorded lookups and commands with simulated ones.
 pub fn lookups(files: Files) -> Result<Lookups, String> {
     let recorded = files("answers.txt").ok_or("there is no answers.txt")?;
-    let cluster = Cluster::new(files)?;
+    let cluster = DnsFixture::new(files)?;
     let mut score = Lookups::default();
     for block in recorded.split("## ").filter(|block| !block.trim().is_empty()) {
         let (head, text) = block.split_once('\n').unwrap_or((block, ""));
         let (name, kind) = head.trim().rsplit_once(' ').unwrap_or((head, "A"));
         let kind = Kind::parse(kind).ok_or_else(|| format!("answers.txt: {head}"))?;
         let question = Question::new(name, kind);
-        let found = tools::shown(&question, &cluster.answer(&question));
+        let found = tools::format_dig_response(&question, &cluster.resolve(&question));
         score.lookups += 1;
         score.wrong_lookups.extend(compare(head, &sections(text), &sections(&found)));
     }
@@ -47,23 +47,23 @@ pub fn lookups(files: Files) -> Result<Lookups, String> {
     Ok(score)
 }
 
-struct Cluster {
+struct DnsFixture {
     server: Server,
     services: Collection,
     slices: Collection,
     namespaces: Collection,
     /// The address of the DNS server's pod.
-    own: Ipv4Addr,
+    server_ip: Ipv4Addr,
     resolver: Resolver,
 }
 
-impl Cluster {
+impl DnsFixture {
     fn new(files: Files) -> Result<Self, String> {
         let text = |name: &str| files(name).unwrap_or_default();
         let corefile = files("Corefile").unwrap_or_else(|| KUBEADM.to_owned());
         let table = text("pods.txt");
         let rows: Vec<Vec<&str>> = table.lines().map(|line| line.split(' ').collect()).collect();
-        let own = rows.last().and_then(|row| row.get(1)?.parse().ok());
+        let server_ip = rows.last().and_then(|row| row.get(1)?.parse().ok());
         let all = [objects(&text("cluster.yaml")), objects(&text("objects.yaml"))].concat();
         let of = |resource| all.iter().filter(move |object| object.resource() == resource);
         let pods: Vec<Object> = of(Resource::PODS).map(|pod| run(pod, &rows)).collect();
@@ -73,34 +73,35 @@ impl Cluster {
             services: of(Resource::SERVICES).cloned().collect(),
             slices: slices.collect(),
             namespaces: of(Resource::NAMESPACES).cloned().collect(),
-            own: own.unwrap_or(Ipv4Addr::UNSPECIFIED),
+            server_ip: server_ip.unwrap_or(Ipv4Addr::UNSPECIFIED),
             resolver: Resolver::parse(&text("resolv.conf")),
         })
     }
 
-    fn answer(&self, question: &Question) -> Answer {
-        let own = self.own;
+    fn resolve(&self, question: &Question) -> DnsResponse {
+        let server_ip = self.server_ip;
         let Self { services, slices, namespaces, .. } = self;
-        self.server.answer(question, View { services, slices, namespaces, own, serial: 0 })
+        self.server
+            .resolve(question, View { services, slices, namespaces, own: server_ip, serial: 0 })
     }
 
     /// Runs a recorded command line; `None` if it is not a DNS tool.
     fn run(&self, line: &str) -> Option<String> {
-        let mut words = line.split_whitespace();
-        let mut name = words.next()?;
+        let mut tokens = line.split_whitespace();
+        let mut name = tokens.next()?;
         let is_busybox = name == "busybox";
         if is_busybox {
-            name = words.next()?;
+            name = tokens.next()?;
         }
-        let args: Vec<&str> = words.collect();
+        let args: Vec<&str> = tokens.collect();
         let call = tools::Call { args: &args, resolver: &self.resolver };
-        let ask = &mut |question: &Question| Some(self.answer(question));
+        let query = &mut |question: &Question| Some(self.resolve(question));
         let (text, exit) = match name {
-            "nslookup" if is_busybox => tools::nslookup_of_busybox(call, ask),
-            "nslookup" => tools::nslookup_of_bind(call, ask),
-            "host" => tools::host(call, ask),
-            "getent" => tools::getent(call, ask),
-            "dig" => tools::dig(call, ask),
+            "nslookup" if is_busybox => tools::nslookup_of_busybox(call, query),
+            "nslookup" => tools::nslookup_of_bind(call, query),
+            "host" => tools::host(call, query),
+            "getent" => tools::getent(call, query),
+            "dig" => tools::dig(call, query),
             _ => return None,
         };
         Some(format!("{text}(exit {exit})\n"))
@@ -109,15 +110,15 @@ impl Cluster {
 
 /// Returns a pod with its recorded IP and readiness in its status.
 fn run(pod: &Object, rows: &[Vec<&str>]) -> Object {
-    let known = rows.iter().find(|row| row.len() == 3 && row[0] == pod.name());
+    let recorded = rows.iter().find(|row| row.len() == 3 && row[0] == pod.name());
     let mut value = pod.to_value();
     let ip = match value.at("status").at("podIP").text() {
-        "" => known.map(|row| row[1].to_owned()),
+        "" => recorded.map(|row| row[1].to_owned()),
         ip => Some(ip.to_owned()),
     };
     let ips = ip.into_iter().map(|ip| Value::map([("ip", ip.into())])).collect();
     *value.entry_path(&["status", "podIPs"]) = ips;
-    let is_ready = known.is_none_or(|row| row[2] == "true");
+    let is_ready = recorded.is_none_or(|row| row[2] == "true");
     let ready =
         [("type", "Ready".into()), ("status", if is_ready { "True" } else { "False" }.into())];
     *value.entry_path(&["status", "conditions"]) = vec![Value::map(ready)].into();
@@ -141,14 +142,14 @@ fn slices(service: &Object, pods: &[Object]) -> Vec<Object> {
 /// the query ID and the cluster zone's serial.
 fn sections(text: &str) -> Vec<String> {
     let line = |line: &str| {
-        let mut words: Vec<&str> = line.split_whitespace().collect();
-        if let Some(at) = words.iter().position(|word| *word == "id:") {
-            words.truncate(at);
+        let mut tokens: Vec<&str> = line.split_whitespace().collect();
+        if let Some(at) = tokens.iter().position(|token| *token == "id:") {
+            tokens.truncate(at);
         }
-        if words.first() == Some(&"cluster.local.") && words.get(3) == Some(&"SOA") {
-            words[6] = "SERIAL";
+        if tokens.first() == Some(&"cluster.local.") && tokens.get(3) == Some(&"SOA") {
+            tokens[6] = "SERIAL";
         }
-        words.join(" ")
+        tokens.join(" ")
     };
     let mut lines: Vec<String> = text.lines().map(line).filter(|line| !line.is_empty()).collect();
     for records in lines.chunk_by_mut(|a, b| !a.starts_with(";;") && !b.starts_with(";;")) {

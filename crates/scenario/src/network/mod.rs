@@ -30,8 +30,9 @@ pub struct Difference {
 
 impl std::fmt::Display for Difference {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let shown = |line: &Option<String>| line.clone().unwrap_or_else(|| "(nothing)".to_owned());
-        let (expected, found) = (shown(&self.expected), shown(&self.found));
+        let display =
+            |line: &Option<String>| line.clone().unwrap_or_else(|| "(nothing)".to_owned());
+        let (expected, found) = (display(&self.expected), display(&self.found));
         write!(f, "  {}\n    expected: {expected}\n    found:    {found}", self.what)
     }
 }
@@ -40,8 +41,8 @@ impl std::fmt::Display for Difference {
 fn compare(what: &str, expected: &[String], found: &[String]) -> Option<Difference> {
     let lines = expected.len().max(found.len());
     let at = (0..lines).find(|at| expected.get(*at) != found.get(*at))?;
-    let of = |lines: &[String]| lines.get(at).cloned();
-    Some(Difference { what: what.to_owned(), expected: of(expected), found: of(found) })
+    let line_in = |lines: &[String]| lines.get(at).cloned();
+    Some(Difference { what: what.to_owned(), expected: line_in(expected), found: line_in(found) })
 }
 
 /// Parses the objects of a manifest and applies the apiserver's defaults.

@@ -76,12 +76,12 @@ fn node(case: &Value) -> Result<Node, String> {
 fn portals(manifests: &str, statuses: &Value, node: &Node) -> Vec<Portal> {
     let all: Vec<Object> = objects(KUBERNETES).into_iter().chain(objects(manifests)).collect();
     let slices = |service: &Object| {
-        let is_its_own = |slice: &&Object| {
+        let belongs_to_service = |slice: &&Object| {
             let name = slice.meta().labels.get(SERVICE_NAME);
             name.is_some_and(|name| name == service.name())
                 && slice.namespace() == service.namespace()
         };
-        all.iter().filter(is_its_own).collect::<Vec<_>>()
+        all.iter().filter(belongs_to_service).collect::<Vec<_>>()
     };
     let portals = |service: &Object| {
         let status = statuses.at(service.name()).at("status");
@@ -106,16 +106,17 @@ fn sorted_chains(text: &str) -> Vec<String> {
     let mut chain = String::new();
     let mut keyed: Vec<(String, bool, String)> = Vec::new();
     for line in lines.map(line) {
-        let mut words = line.split(' ');
-        if let ("-A" | "Chain", Some(name)) = (words.next().unwrap_or_default(), words.next()) {
+        let mut tokens = line.split(' ');
+        if let ("-A" | "Chain", Some(name)) = (tokens.next().unwrap_or_default(), tokens.next()) {
             name.clone_into(&mut chain);
         }
         // The node port rule must stay last in its chain, as its comment states.
-        let is_free = (is_filter && line.starts_with('-') || UNORDERED.contains(&chain.as_str()))
+        let is_unordered = (is_filter && line.starts_with('-')
+            || UNORDERED.contains(&chain.as_str()))
             && !line.contains("this must be the last rule")
             && !line.starts_with("Chain ")
             && !line.starts_with("target ");
-        keyed.push((chain.clone(), is_free, line));
+        keyed.push((chain.clone(), is_unordered, line));
     }
     for run in keyed.chunk_by_mut(|a, b| a.1 && b.1 && a.0 == b.0) {
         run.shared_sort();

@@ -97,7 +97,7 @@ impl EventKind {
 
 impl Hint {
     /// Returns `Queue` if `condition` holds, and `Skip` otherwise.
-    pub fn queue_if(maybe: bool) -> Self {
-        if maybe { Self::Queue } else { Self::Skip }
+    pub fn queue_if(condition: bool) -> Self {
+        if condition { Self::Queue } else { Self::Skip }
     }
 }

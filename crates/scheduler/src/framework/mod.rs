@@ -67,17 +67,17 @@ pub struct Listers<'a> {
 
 impl<'a> Listers<'a> {
     /// Creates listers that all read the collection `empty`.
-    pub fn of(nothing: &'a Collection) -> Self {
+    pub fn of(empty: &'a Collection) -> Self {
         Self {
-            namespaces: nothing,
-            services: nothing,
-            replication_controllers: nothing,
-            replica_sets: nothing,
-            pods: nothing,
-            claims: nothing,
-            volumes: nothing,
-            classes: nothing,
-            drivers: nothing,
+            namespaces: empty,
+            services: empty,
+            replication_controllers: empty,
+            replica_sets: empty,
+            pods: empty,
+            claims: empty,
+            volumes: empty,
+            classes: empty,
+            drivers: empty,
             budgets: &[],
         }
     }
@@ -202,12 +202,12 @@ pub trait Filter {
 /// The extension point that runs when no node is feasible, typically to preempt.
 pub trait PostFilter {
     /// Tries to make the pod schedulable, given the status of each node.
-    fn post_filter(&self, help: &mut Help<'_>) -> PostFiltered;
+    fn post_filter(&self, input: &mut PostFilterContext<'_>) -> PostFiltered;
 }
 
 /// The input of a PostFilter plugin.
 #[derive(Debug)]
-pub struct Help<'a> {
+pub struct PostFilterContext<'a> {
     /// The context of the failed cycle.
     pub ctx: Ctx<'a>,
     /// The filter runner, for dry runs.

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use super::{
-    Ctx, Diagnosis, Event, EventKind, Filter, Help, Hint, Listers, Plugin, PostFiltered,
-    PreFiltered, Preemption, SCORE_MAX, Status,
+    Ctx, Diagnosis, Event, EventKind, Filter, Hint, Listers, Plugin, PostFilterContext,
+    PostFiltered, PreFiltered, Preemption, SCORE_MAX, Status,
 };
 use crate::node_info::NodeInfo;
 use crate::pod::PodInfo;
@@ -91,7 +91,7 @@ impl Framework {
                     });
                 }
                 PreFiltered::Refused(status) => {
-                    refuse_everywhere(diagnosis, status.by(plugin.name()));
+                    reject_all_nodes(diagnosis, status.by(plugin.name()));
                     return None;
                 }
             }
@@ -99,35 +99,35 @@ impl Framework {
         narrowing.shared_sort();
         diagnosis.plugins.extend(&narrowing);
         if filters.only.as_ref().is_some_and(BTreeSet::is_empty) {
-            let words = nothing_left(&narrowing);
-            refuse_everywhere(diagnosis, Status::unresolvable(words));
+            let message = no_common_node_message(&narrowing);
+            reject_all_nodes(diagnosis, Status::unresolvable(message));
             return None;
         }
         if !narrowing.is_empty() {
-            let words = format!("node(s) didn't satisfy plugin(s) [{}]", narrowing.join(" "));
-            diagnosis.absent = Some(Status::unresolvable(words));
+            let message = format!("node(s) didn't satisfy plugin(s) [{}]", narrowing.join(" "));
+            diagnosis.absent = Some(Status::unresolvable(message));
         }
         Some(filters)
     }
 
     /// Runs the PostFilter plugins until one nominates a node. If none does, returns their messages
     /// and whether the pod keeps its nominated node. Models RunPostFilterPlugins.
-    pub fn post_filter(&self, mut help: Help<'_>) -> Result<Preemption, (Str, bool)> {
-        let mut words: Vec<Str> = Vec::new();
+    pub fn post_filter(&self, mut input: PostFilterContext<'_>) -> Result<Preemption, (Str, bool)> {
+        let mut messages: Vec<Str> = Vec::new();
         let mut keeps_nomination = true;
         for plugin in self.plugins() {
             let Some(point) = plugin.as_post_filter() else { continue };
-            match point.post_filter(&mut help) {
-                PostFiltered::Refused(why) => words.push(why),
-                PostFiltered::Hopeless(why) => {
-                    words.push(why);
+            match point.post_filter(&mut input) {
+                PostFiltered::Refused(reason) => messages.push(reason),
+                PostFiltered::Hopeless(reason) => {
+                    messages.push(reason);
                     keeps_nomination = false;
                 }
-                PostFiltered::Failed(why) => return Err((why, true)),
+                PostFiltered::Failed(reason) => return Err((reason, true)),
                 PostFiltered::Nominated(preemption) => return Ok(preemption),
             }
         }
-        Err((words.join(", ").into(), keeps_nomination))
+        Err((messages.join(", ").into(), keeps_nomination))
     }
 
     /// Runs PreScore, Score and normalization on `nodes`.
@@ -191,9 +191,9 @@ impl Framework {
         pod: &PodInfo,
         event: &Event<'_>,
     ) -> bool {
-        let mut asked = rejectors.iter().map(|at| self.plugins[usize::from(at)].0);
-        asked.any(|plugin| {
-            is_as_new(plugin, event)
+        let mut plugins = rejectors.iter().map(|at| self.plugins[usize::from(at)].0);
+        plugins.any(|plugin| {
+            counts_as_node_add(plugin, event)
                 || (plugin.listens_to().contains(&event.kind())
                     && plugin.hint(pod, event) == Hint::Queue)
         })
@@ -202,23 +202,23 @@ impl Framework {
     /// Returns the plugins registered for `event`.
     pub fn listeners(&self, event: &Event<'_>) -> PluginSet {
         let listens = |plugin: &dyn Plugin| {
-            is_as_new(plugin, event) || plugin.listens_to().contains(&event.kind())
+            counts_as_node_add(plugin, event) || plugin.listens_to().contains(&event.kind())
         };
-        let places = self.plugins().enumerate();
-        let listening = places.filter(|(_, plugin)| listens(*plugin));
+        let indexed = self.plugins().enumerate();
+        let listening = indexed.filter(|(_, plugin)| listens(*plugin));
         PluginSet(listening.fold(0, |set, (at, _)| set | 1 << at))
     }
 
     /// Returns the set of the plugins with these names.
     pub fn set_of(&self, names: &BTreeSet<&'static str>) -> PluginSet {
-        let places = self.plugins().enumerate();
-        let named = places.filter(|(_, plugin)| names.contains(plugin.name()));
+        let indexed = self.plugins().enumerate();
+        let named = indexed.filter(|(_, plugin)| names.contains(plugin.name()));
         PluginSet(named.fold(0, |set, (at, _)| set | 1 << at))
     }
 }
 
 /// Returns whether a node update counts as NodeAdd for `plugin`.
-fn is_as_new(plugin: &dyn Plugin, event: &Event<'_>) -> bool {
+fn counts_as_node_add(plugin: &dyn Plugin, event: &Event<'_>) -> bool {
     event.changes_taints()
         && !plugin.judges_taints()
         && plugin.listens_to().contains(&EventKind::NodeAdded)
@@ -253,7 +253,7 @@ impl Filters<'_> {
 
 /// Records a PreFilter rejection of all nodes. Models Scheduler.findNodesThatFitPod after
 /// RunPreFilterPlugins.
-fn refuse_everywhere(diagnosis: &mut Diagnosis, status: Status) {
+fn reject_all_nodes(diagnosis: &mut Diagnosis, status: Status) {
     diagnosis.pre_filter = Some(status.message());
     if !status.plugin.is_empty() {
         diagnosis.plugins.insert(status.plugin);
@@ -262,7 +262,7 @@ fn refuse_everywhere(diagnosis: &mut Diagnosis, status: Status) {
 }
 
 /// Returns the message for PreFilter node sets with an empty intersection.
-fn nothing_left(plugins: &[&'static str]) -> String {
+fn no_common_node_message(plugins: &[&'static str]) -> String {
     match plugins {
         [plugin] => format!("node(s) didn't satisfy plugin {plugin}"),
         _ => format!("node(s) didn't satisfy plugin(s) [{}] simultaneously", plugins.join(" ")),
@@ -278,7 +278,7 @@ mod tests {
     /// A plugin that allows only node `a`, and scores it.
     struct OnlyA;
     struct OnlyB;
-    struct Nothing;
+    struct Noop;
 
     struct Pass;
 
@@ -356,13 +356,13 @@ mod tests {
         }
     }
 
-    impl Plugin for Nothing {
+    impl Plugin for Noop {
         fn name(&self) -> &'static str {
             "Nothing"
         }
     }
 
-    static BOTH: [(&dyn Plugin, i64); 3] = [(&Nothing, 0), (&OnlyB, 0), (&OnlyA, 3)];
+    static BOTH: [(&dyn Plugin, i64); 3] = [(&Noop, 0), (&OnlyB, 0), (&OnlyA, 3)];
 
     #[test]
     fn plugins_that_narrow_to_different_nodes_leave_none() {
@@ -384,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn totals_are_weighted_and_refusals_carry_the_name() {
+    fn totals_are_weighted_and_rejections_name_the_plugin() {
         let framework = Framework::new(&BOTH);
         let cache = cache(&[plain_node("a", ""), plain_node("b", "")], &[]);
         with_ctx(&pod("{metadata: {name: p}}"), &cache, |ctx| {
@@ -392,14 +392,14 @@ mod tests {
             let scores = framework.score(ctx, &nodes);
             assert_eq!((scores.plugins, scores.raw), (vec![("OnlyA", 3)], vec![10, 0]));
             assert_eq!(scores.totals, [30, 0]);
-            let refusal = framework.reserve_and_permit(ctx, nodes[0]).unwrap_err();
-            assert_eq!((refusal.plugin, refusal.message().as_str()), ("OnlyB", "not b"));
+            let rejection = framework.reserve_and_permit(ctx, nodes[0]).unwrap_err();
+            assert_eq!((rejection.plugin, rejection.message().as_str()), ("OnlyB", "not b"));
             assert!(framework.reserve_and_permit(ctx, nodes[1]).is_ok());
         });
     }
 
     #[test]
-    fn only_those_who_refused_are_asked_for_hints() {
+    fn only_rejecting_plugins_give_hints() {
         let framework = Framework::new(&BOTH);
         let pod = PodInfo::new(pod("{metadata: {name: p}}"));
         let check = |name, event: &Event<'_>, expected| {

@@ -134,9 +134,9 @@ impl Diagnosis {
         for reason in self.refused.iter().flat_map(|(_, status)| status.reasons()) {
             *counts.entry(reason.as_str()).or_default() += 1;
         }
-        let unnamed = self.nodes - self.refused.len();
-        for reason in self.absent.iter().flat_map(Status::reasons).filter(|_| unnamed > 0) {
-            *counts.entry(reason.as_str()).or_default() += unnamed;
+        let absent_count = self.nodes - self.refused.len();
+        for reason in self.absent.iter().flat_map(Status::reasons).filter(|_| absent_count > 0) {
+            *counts.entry(reason.as_str()).or_default() += absent_count;
         }
         counts
     }
@@ -145,12 +145,13 @@ impl Diagnosis {
     /// pkg/scheduler/framework/types.go FitError.Error.
     pub fn message(&self) -> String {
         let mut text = format!("0/{} nodes are available:", self.nodes);
-        if let Some(words) = &self.pre_filter {
-            text.push_str(&format!(" {words}."));
+        if let Some(message) = &self.pre_filter {
+            text.push_str(&format!(" {message}."));
         } else {
             // Upstream sorts the formatted strings, so 10 comes before 2.
             let counts = self.histogram();
-            let mut parts: Vec<_> = counts.iter().map(|(why, n)| format!("{n} {why}")).collect();
+            let mut parts: Vec<_> =
+                counts.iter().map(|(reason, n)| format!("{n} {reason}")).collect();
             parts.shared_sort();
             if !parts.is_empty() {
                 text.push_str(&format!(" {}.", parts.join(", ")));
@@ -188,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn words_of_pre_filter_replace_the_counts() {
+    fn pre_filter_message_replaces_the_counts() {
         let mut diagnosis = Diagnosis::of(3);
         diagnosis.absent = Some(Status::unresolvable("pod affinity terms conflict"));
         diagnosis.pre_filter = Some("pod affinity terms conflict".into());

@@ -10,7 +10,7 @@ use crate::resources::{CpuMemory, Resources};
 
 pub struct BalancedAllocation;
 
-struct PreferEven(CpuMemory);
+struct BalanceScorer(CpuMemory);
 
 impl Plugin for BalancedAllocation {
     fn name(&self) -> &'static str {
@@ -26,16 +26,16 @@ impl PreScore for BalancedAllocation {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, _: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
         // Pods without requests skip this score, or many of them would land on one node.
         let pod = ctx.pod.needs.requests.cpu_memory();
-        (pod != CpuMemory::default()).then(|| Box::new(PreferEven(pod)) as Box<dyn Score + 'a>)
+        (pod != CpuMemory::default()).then(|| Box::new(BalanceScorer(pod)) as Box<dyn Score + 'a>)
     }
 }
 
-impl Score for PreferEven {
+impl Score for BalanceScorer {
     fn score(&self, node: &NodeInfo) -> i64 {
         let without = node.requested.cpu_memory();
         let mut with = without;
         with.add(self.0);
-        let gain = evenness(with, &node.allocatable) - evenness(without, &node.allocatable);
+        let gain = balance(with, &node.allocatable) - balance(without, &node.allocatable);
         SCORE_MAX / 2 + (SCORE_MAX / 2 + gain) / 2
     }
 }
@@ -44,12 +44,16 @@ impl Score for PreferEven {
 ///
 /// Uses floating point like upstream, because the last digit depends on its rounding. Addition,
 /// division and comparison are deterministic across machines.
-fn evenness(taken: CpuMemory, has: &Resources) -> i64 {
-    let part = |taken: i64, has: i64| (taken as f64 / has as f64).min(1.0);
-    let deviation = if has.milli_cpu == 0 || has.memory == 0 {
+fn balance(requested: CpuMemory, allocatable: &Resources) -> i64 {
+    let fraction =
+        |requested: i64, allocatable: i64| (requested as f64 / allocatable as f64).min(1.0);
+    let deviation = if allocatable.milli_cpu == 0 || allocatable.memory == 0 {
         0.0
     } else {
-        let (cpu, memory) = (part(taken.milli_cpu, has.milli_cpu), part(taken.memory, has.memory));
+        let (cpu, memory) = (
+            fraction(requested.milli_cpu, allocatable.milli_cpu),
+            fraction(requested.memory, allocatable.memory),
+        );
         ((cpu - memory) / 2.0).abs()
     };
     ((1.0 - deviation) * SCORE_MAX as f64) as i64
@@ -61,17 +65,17 @@ mod tests {
     use crate::plugins::testing::{bound, score_among};
 
     #[test]
-    fn evening_out_is_better_than_tilting() {
-        let asks =
+    fn prefers_nodes_whose_balance_improves() {
+        let requesting =
             |requests: &str| format!("containers: [{{resources: {{requests: {{{requests}}}}}}}]");
-        let old = [bound("old", "a", &asks("memory: 4Gi"))];
+        let old = [bound("old", "a", &requesting("memory: 4Gi"))];
         let check = |pod: &str, expected: Option<&[i64]>| {
             let scores = expected.map(|scores| (scores, scores));
             score_among(&BalancedAllocation, pod, &["a", "b"], &old, scores);
         };
         // On the empty node b the balance falls from 100 to 93; on a it rises from 75 to 81.
-        check(&asks("cpu: '1', memory: 1Gi"), Some(&[78, 71]));
-        check(&asks("cpu: '2'"), Some(&[87, 62]));
+        check(&requesting("cpu: '1', memory: 1Gi"), Some(&[78, 71]));
+        check(&requesting("cpu: '2'"), Some(&[87, 62]));
         check("", None);
     }
 }

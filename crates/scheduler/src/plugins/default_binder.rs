@@ -31,7 +31,7 @@ mod tests {
     use crate::testing::pod;
 
     #[test]
-    fn names_the_very_pod() {
+    fn binding_carries_the_pod_uid() {
         let pod = PodInfo::new(pod("{metadata: {name: p}}"));
         let call = DefaultBinder.bind(&pod, &"n".into());
         let Call::Bind { key, uid, node } = call else { panic!("{call:?}") };

@@ -9,7 +9,8 @@ use std::cmp::Reverse;
 use crate::cache::Cache;
 use crate::cycle::Search;
 use crate::framework::{
-    Budget, Code, Ctx, Diagnosis, Help, Plugin, PostFilter, PostFiltered, Preemption, Status,
+    Budget, Code, Ctx, Diagnosis, Plugin, PostFilter, PostFilterContext, PostFiltered, Preemption,
+    Status,
 };
 use crate::pod::Placed;
 use orrery_api::labels::Selector;
@@ -52,33 +53,33 @@ impl Plugin for DefaultPreemption {
 }
 
 impl PostFilter for DefaultPreemption {
-    fn post_filter(&self, help: &mut Help<'_>) -> PostFiltered {
-        if let Some(why) = not_eligible(&help.ctx, help.diagnosis) {
-            return PostFiltered::Refused(format!("preemption: {why}").into());
+    fn post_filter(&self, input: &mut PostFilterContext<'_>) -> PostFiltered {
+        if let Some(reason) = ineligible_reason(&input.ctx, input.diagnosis) {
+            return PostFiltered::Refused(format!("preemption: {reason}").into());
         }
-        let (candidates, refused) = candidates(help);
-        match pick(candidates) {
+        let (candidates, diagnosis) = find_candidates(input);
+        match pick_candidate(candidates) {
             Some(candidate) => PostFiltered::Nominated(Preemption {
                 node: candidate.node,
                 victims: candidate.victims.into_iter().map(|victim| victim.pod.key).collect(),
             }),
-            None => PostFiltered::Hopeless(format!("preemption: {}", refused.message()).into()),
+            None => PostFiltered::Hopeless(format!("preemption: {}", diagnosis.message()).into()),
         }
     }
 }
 
 /// Returns why the pod may not preempt; `None` if it may. Models PodEligibleToPreemptOthers.
-fn not_eligible(ctx: &Ctx<'_>, diagnosis: &Diagnosis) -> Option<&'static str> {
+fn ineligible_reason(ctx: &Ctx<'_>, diagnosis: &Diagnosis) -> Option<&'static str> {
     let pod = ctx.pod.pod();
     if pod.spec.preemption_policy.as_deref() == Some("Never") {
         return Some("not eligible due to preemptionPolicy=Never.");
     }
     let slot = ctx.cache.slot(&pod.status.nominated_node_name)?;
-    let hopeless = |status: &Status| status.code == Code::UnschedulableAndUnresolvable;
-    if diagnosis.status(slot).is_some_and(hopeless) {
+    let is_unresolvable = |status: &Status| status.code == Code::UnschedulableAndUnresolvable;
+    if diagnosis.status(slot).is_some_and(is_unresolvable) {
         return None;
     }
-    let leaving = |other: &&Placed| {
+    let terminating = |other: &&Placed| {
         let preempted = |pod: &Pod| {
             let target = pod.condition("DisruptionTarget");
             target.is_some_and(|c| c.status == "True" && c.reason == "PreemptionByScheduler")
@@ -86,61 +87,63 @@ fn not_eligible(ctx: &Ctx<'_>, diagnosis: &Diagnosis) -> Option<&'static str> {
         let object = ctx.listers.pods.get(&other.key).and_then(|object| object.get::<Pod>());
         other.priority < ctx.pod.priority() && other.terminating && object.is_some_and(preempted)
     };
-    let any = ctx.cache.at(slot).pods().iter().find(leaving);
+    let any = ctx.cache.at(slot).pods().iter().find(terminating);
     any.map(|_| "not eligible due to a terminating pod on the nominated node.")
 }
 
 /// Dry-runs preemption from a random offset until there are enough candidates. Also returns why the
 /// other nodes failed. Models findCandidates and DryRunPreemption.
-fn candidates(help: &mut Help<'_>) -> (Vec<Candidate>, Diagnosis) {
-    let ctx = help.ctx;
-    let mut refused = Diagnosis::of(ctx.cache.len());
-    refused.absent = Some(Status::unresolvable("Preemption is not helpful for scheduling"));
+fn find_candidates(input: &mut PostFilterContext<'_>) -> (Vec<Candidate>, Diagnosis) {
+    let ctx = input.ctx;
+    let mut diagnosis = Diagnosis::of(ctx.cache.len());
+    diagnosis.absent = Some(Status::unresolvable("Preemption is not helpful for scheduling"));
     let may_help = |slot: &u32| {
-        help.diagnosis.status(*slot).is_some_and(|status| status.code == Code::Unschedulable)
+        input.diagnosis.status(*slot).is_some_and(|status| status.code == Code::Unschedulable)
     };
     let slots: Vec<u32> = ctx.cache.order().iter().copied().filter(may_help).collect();
-    let offset = help.rng.below(slots.len() as u64) as usize;
-    let share = slots.len() * CANDIDATES_PERCENTAGE / 100;
-    let enough = share.max(CANDIDATES_MIN).min(slots.len());
-    let (mut harmless, mut harmful) = (Vec::new(), Vec::new());
+    let offset = input.rng.below(slots.len() as u64) as usize;
+    let by_percentage = slots.len() * CANDIDATES_PERCENTAGE / 100;
+    let limit = by_percentage.max(CANDIDATES_MIN).min(slots.len());
+    let (mut non_violating, mut violating) = (Vec::new(), Vec::new());
     for at in 0..slots.len() {
         let slot = slots[(offset + at) % slots.len()];
-        match select_victims(help.search, &ctx, &ctx.cache.at(slot).name) {
-            Ok(candidate) if candidate.violations == 0 => harmless.push(candidate),
-            Ok(candidate) => harmful.push(candidate),
-            Err(status) => refused.refuse(slot, status),
+        match select_victims(input.search, &ctx, &ctx.cache.at(slot).name) {
+            Ok(candidate) if candidate.violations == 0 => non_violating.push(candidate),
+            Ok(candidate) => violating.push(candidate),
+            Err(status) => diagnosis.refuse(slot, status),
         }
-        if !harmless.is_empty() && harmless.len() + harmful.len() >= enough {
+        if !non_violating.is_empty() && non_violating.len() + violating.len() >= limit {
             break;
         }
     }
-    harmless.extend(harmful);
-    (harmless, refused)
+    non_violating.extend(violating);
+    (non_violating, diagnosis)
 }
 
 /// Removes all lower-priority pods from `node`, then reprieves as many as possible, highest
 /// priority first. Models SelectVictimsOnNode.
 fn select_victims(search: &Search<'_>, ctx: &Ctx<'_>, node: &Str) -> Result<Candidate, Status> {
     let info = ctx.cache.node(node).expect("the node comes from the cache");
-    let lesser = info.pods().iter().filter(|pod| pod.priority < ctx.pod.priority());
-    let mut lesser: Vec<Victim> = lesser.map(|pod| Victim::of(ctx, pod)).collect();
-    if lesser.is_empty() {
+    let lower_priority = info.pods().iter().filter(|pod| pod.priority < ctx.pod.priority());
+    let mut lower_priority: Vec<Victim> = lower_priority.map(|pod| Victim::of(ctx, pod)).collect();
+    if lower_priority.is_empty() {
         return Err(Status::unresolvable("No preemption victims found for incoming pod"));
     }
     let mut cache = ctx.cache.clone();
-    lesser.iter().for_each(|victim| cache.take(victim.pod.uid, node));
+    lower_priority.iter().for_each(|victim| cache.take(victim.pod.uid, node));
     fits(search, ctx, &cache, node)?;
-    lesser.shared_sort_by_key(Victim::importance);
-    let (guarded, free) = by_budget(lesser, ctx.listers.budgets);
+    lower_priority.shared_sort_by_key(Victim::importance);
+    let (violating, non_violating) = split_by_pdb_violation(lower_priority, ctx.listers.budgets);
     let mut candidate = Candidate { node: node.clone(), victims: Vec::new(), violations: 0 };
-    for (is_guarded, victim) in
-        guarded.into_iter().map(|v| (true, v)).chain(free.into_iter().map(|v| (false, v)))
+    for (violates, victim) in violating
+        .into_iter()
+        .map(|v| (true, v))
+        .chain(non_violating.into_iter().map(|v| (false, v)))
     {
         cache.put(victim.pod.clone(), node.clone());
         if fits(search, ctx, &cache, node).is_err() {
             cache.take(victim.pod.uid, node);
-            candidate.violations += usize::from(is_guarded);
+            candidate.violations += usize::from(violates);
             candidate.victims.push(victim);
         }
     }
@@ -155,22 +158,22 @@ fn fits(search: &Search<'_>, ctx: &Ctx<'_>, cache: &Cache, node: &Str) -> Result
 
 /// Partitions pods, in order, into those whose eviction violates a PodDisruptionBudget and the
 /// rest. Models filterPodsWithPDBViolation.
-fn by_budget(pods: Vec<Victim>, budgets: &[Budget]) -> (Vec<Victim>, Vec<Victim>) {
-    let mut left: Vec<i64> = budgets.iter().map(|budget| budget.allowed).collect();
+fn split_by_pdb_violation(pods: Vec<Victim>, budgets: &[Budget]) -> (Vec<Victim>, Vec<Victim>) {
+    let mut allowed: Vec<i64> = budgets.iter().map(|budget| budget.allowed).collect();
     pods.into_iter().partition(|victim| {
-        let mut forbidden = false;
-        for (budget, left) in budgets.iter().zip(&mut left) {
-            if budget.counts(&victim.pod) {
-                *left -= 1;
-                forbidden |= *left < 0;
+        let mut violates = false;
+        for (budget, allowed) in budgets.iter().zip(&mut allowed) {
+            if budget.covers(&victim.pod) {
+                *allowed -= 1;
+                violates |= *allowed < 0;
             }
         }
-        forbidden
+        violates
     })
 }
 
 /// Picks the least disruptive candidate; the first wins a tie. Models pickOneNodeForPreemption.
-fn pick(candidates: Vec<Candidate>) -> Option<Candidate> {
+fn pick_candidate(candidates: Vec<Candidate>) -> Option<Candidate> {
     // `min_by_key` returns the first minimum.
     candidates.into_iter().min_by_key(|candidate| {
         let victims = &candidate.victims;
@@ -212,7 +215,7 @@ impl Budget {
         }
     }
 
-    fn counts(&self, pod: &Placed) -> bool {
+    fn covers(&self, pod: &Placed) -> bool {
         self.namespace == pod.key.namespace()
             && !self.selector.is_everything()
             && self.selector.matches(&pod.needs.label_values)
@@ -234,7 +237,7 @@ mod tests {
     use orrery_sim::Rng;
 
     /// Builds a pod that requests `cpu` CPUs; it is pending if `node` is empty.
-    fn asks(name: &str, node: &str, cpu: u32, priority: i32) -> Typed<Pod> {
+    fn pod_requesting(name: &str, node: &str, cpu: u32, priority: i32) -> Typed<Pod> {
         pod(&format!(
             "{{metadata: {{name: {name}, labels: {{app: {name}}}}}, spec: {{nodeName: {node},
                priority: {priority},
@@ -253,80 +256,84 @@ mod tests {
     /// node and its victims, or the preemption failure message.
     fn preempt(
         pod: &Typed<Pod>,
-        there: &[Typed<Pod>],
+        existing: &[Typed<Pod>],
         budgets: &[Budget],
     ) -> Result<String, String> {
-        let cache = cache(&[plain_node("a", ""), plain_node("b", "")], there);
-        let (nothing, pod) = (Collection::default(), PodInfo::new(pod.clone()));
-        let pods = there.iter().map(|pod| pod.object().clone()).collect();
-        let listers = Listers { pods: &pods, budgets, ..Listers::of(&nothing) };
+        let cache = cache(&[plain_node("a", ""), plain_node("b", "")], existing);
+        let (empty, pod) = (Collection::default(), PodInfo::new(pod.clone()));
+        let pods = existing.iter().map(|pod| pod.object().clone()).collect();
+        let listers = Listers { pods: &pods, budgets, ..Listers::of(&empty) };
         let ctx = Ctx { pod: &pod, cache: &cache, listers };
         let mut algorithm = Algorithm::new(DEFAULT, 0);
         let outcome = algorithm.schedule(ctx, &Nominations::default(), &mut Rng::new(1));
-        let words = outcome.diagnosis.message();
+        let message = outcome.diagnosis.message();
         match outcome.verdict {
             Verdict::Unfit(Some(preemption)) => {
                 let names: Vec<_> = preemption.victims.iter().map(|key| key.name()).collect();
                 Ok(format!("{}: {}", preemption.node, names.join(" ")))
             }
-            _ => Err(words.split_once("preemption: ").map_or(words.clone(), |(_, w)| w.into())),
+            _ => Err(message.split_once("preemption: ").map_or(message.clone(), |(_, w)| w.into())),
         }
     }
 
     #[test]
-    fn the_least_harm_is_done() {
-        let check = |there: &[Typed<Pod>], expected: &str| {
-            let victims = preempt(&asks("p", "''", 3, 100), there, &[]);
+    fn picks_the_least_disruptive_node() {
+        let check = |existing: &[Typed<Pod>], expected: &str| {
+            let victims = preempt(&pod_requesting("p", "''", 3, 100), existing, &[]);
             assert_eq!(victims.as_deref(), Ok(expected));
         };
         // The node with the lower-priority victim wins, whatever the victim count.
-        let (low, high) = (asks("low", "b", 4, 1), asks("high", "a", 4, 9));
+        let (low, high) = (pod_requesting("low", "b", 4, 1), pod_requesting("high", "a", 4, 9));
         check(&[high, low], "b: low");
         // Higher-priority pods are reprieved first.
-        let three = [asks("x", "a", 2, 1), asks("y", "a", 1, 5), asks("z", "a", 1, 7)];
-        check(&[&three[..], &[asks("w", "b", 4, 100)]].concat(), "a: y x");
+        let three = [
+            pod_requesting("x", "a", 2, 1),
+            pod_requesting("y", "a", 1, 5),
+            pod_requesting("z", "a", 1, 7),
+        ];
+        check(&[&three[..], &[pod_requesting("w", "b", 4, 100)]].concat(), "a: y x");
         // Fewer victims win at equal priority, because each term of the sum is offset to be
         // positive.
-        let two = [asks("m", "a", 2, 3), asks("n", "a", 2, 3)];
-        check(&[&two[..], &[asks("o", "b", 4, 3)]].concat(), "b: o");
+        let two = [pod_requesting("m", "a", 2, 3), pod_requesting("n", "a", 2, 3)];
+        check(&[&two[..], &[pod_requesting("o", "b", 4, 3)]].concat(), "b: o");
         // The pod that started last is the victim in a tie.
-        let old = started(asks("old", "a", 4, 3), 10);
-        check(&[old, started(asks("young", "b", 4, 3), 20)], "b: young");
+        let old = started(pod_requesting("old", "a", 4, 3), 10);
+        check(&[old, started(pod_requesting("young", "b", 4, 3), 20)], "b: young");
     }
 
     #[test]
-    fn budgets_are_respected_where_that_is_possible() {
+    fn respects_pdbs_when_possible() {
         let budget = |allowed| Budget {
             namespace: "default".into(),
             selector: Selector::from_map(&[("app".into(), "low".into())].into_iter().collect()),
             allowed,
             disrupted: std::collections::BTreeSet::new(),
         };
-        let there = [asks("low", "a", 4, 1), asks("mid", "b", 4, 5)];
-        let pod = asks("p", "''", 3, 100);
+        let existing = [pod_requesting("low", "a", 4, 1), pod_requesting("mid", "b", 4, 5)];
+        let pod = pod_requesting("p", "''", 3, 100);
         for (allowed, expected) in [(1, "a: low"), (0, "b: mid")] {
-            let victims = preempt(&pod, &there, &[budget(allowed)]);
+            let victims = preempt(&pod, &existing, &[budget(allowed)]);
             assert_eq!(victims.as_deref(), Ok(expected), "{allowed}");
         }
-        let only = [asks("low", "a", 4, 1), asks("top", "b", 4, 900)];
+        let only = [pod_requesting("low", "a", 4, 1), pod_requesting("top", "b", 4, 900)];
         assert_eq!(preempt(&pod, &only, &[budget(0)]).as_deref(), Ok("a: low"));
     }
 
     #[test]
-    fn says_why_nobody_can_make_room() {
-        let there = [asks("x", "a", 4, 5), asks("y", "b", 2, 5)];
+    fn reports_why_preemption_fails() {
+        let existing = [pod_requesting("x", "a", 4, 5), pod_requesting("y", "b", 2, 5)];
         let check = |pod: Typed<Pod>, expected: &str| {
-            assert_eq!(preempt(&pod, &there, &[]), Err(expected.into()));
+            assert_eq!(preempt(&pod, &existing, &[]), Err(expected.into()));
         };
         check(
-            asks("p", "''", 3, 5),
+            pod_requesting("p", "''", 3, 5),
             "0/2 nodes are available: 2 No preemption victims found for incoming pod.",
         );
         check(
-            asks("p", "''", 5, 9),
+            pod_requesting("p", "''", 5, 9),
             "0/2 nodes are available: 2 Preemption is not helpful for scheduling.",
         );
-        let never = asks("p", "''", 3, 9).with(|pod| {
+        let never = pod_requesting("p", "''", 3, 9).with(|pod| {
             let mut spec = (*pod.spec).clone();
             spec.preemption_policy = Some("Never".into());
             pod.spec = spec.into();
@@ -335,20 +342,23 @@ mod tests {
     }
 
     #[test]
-    fn waits_for_those_it_has_evicted_before() {
-        let gone = "{type: DisruptionTarget, status: 'True', reason: PreemptionByScheduler}";
-        let leaving = pod(&format!(
-            "{{metadata: {{name: x, deletionTimestamp: x}}, status: {{conditions: [{gone}]}},
+    fn waits_for_earlier_victims_to_terminate() {
+        let condition = "{type: DisruptionTarget, status: 'True', reason: PreemptionByScheduler}";
+        let terminating = pod(&format!(
+            "{{metadata: {{name: x, deletionTimestamp: x}}, status: {{conditions: [{condition}]}},
                spec: {{nodeName: a, priority: 1,
                        containers: [{{resources: {{requests: {{cpu: '4'}}}}}}]}}}}"
         ));
-        let nominated = asks("p", "''", 3, 9).with(|pod| {
+        let nominated = pod_requesting("p", "''", 3, 9).with(|pod| {
             let nominated_node_name = "a".into();
             pod.status = PodStatus { nominated_node_name, ..PodStatus::default() }.into();
         });
-        let there = [leaving, asks("y", "b", 4, 5)];
+        let existing = [terminating, pod_requesting("y", "b", 4, 5)];
         let expected = "not eligible due to a terminating pod on the nominated node.";
-        assert_eq!(preempt(&nominated, &there, &[]), Err(expected.into()));
-        assert_eq!(preempt(&asks("q", "''", 3, 9), &there, &[]).as_deref(), Ok("a: x"));
+        assert_eq!(preempt(&nominated, &existing, &[]), Err(expected.into()));
+        assert_eq!(
+            preempt(&pod_requesting("q", "''", 3, 9), &existing, &[]).as_deref(),
+            Ok("a: x")
+        );
     }
 }

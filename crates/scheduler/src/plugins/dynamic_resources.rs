@@ -3,7 +3,7 @@
 //!
 //! Models pkg/scheduler/framework/plugins/dynamicresources/dynamicresources.go.
 
-use crate::framework::{Ctx, Help, Plugin, PostFilter, PostFiltered, PreScore, Score};
+use crate::framework::{Ctx, Plugin, PostFilter, PostFilterContext, PostFiltered, PreScore, Score};
 use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
@@ -26,10 +26,10 @@ impl Plugin for DynamicResources {
 }
 
 impl PostFilter for DynamicResources {
-    fn post_filter(&self, help: &mut Help<'_>) -> PostFiltered {
+    fn post_filter(&self, input: &mut PostFilterContext<'_>) -> PostFiltered {
         // Upstream reads state written by this plugin's PreFilter, which does not run if an earlier
         // PreFilter rejected the pod.
-        if help.diagnosis.pre_filter.is_some() {
+        if input.diagnosis.pre_filter.is_some() {
             return PostFiltered::Failed(Str::new_static("not found"));
         }
         PostFiltered::Refused(Str::new_static("no new claims to deallocate"))
@@ -54,7 +54,7 @@ mod tests {
     use crate::plugins::testing::score;
 
     #[test]
-    fn has_no_preference_but_says_so() {
+    fn scores_zero_instead_of_skipping() {
         score(&DynamicResources, "", &["", ""], Some((&[0, 0], &[0, 0])));
     }
 }

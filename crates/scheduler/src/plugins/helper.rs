@@ -8,23 +8,24 @@ use orrery_api::types::{Node, Taint, Toleration};
 
 /// Returns whether `tolerations` leave a NoSchedule or NoExecute taint untolerated. Models
 /// component-helpers/scheduling/corev1/helpers.go FindMatchingUntoleratedTaint.
-pub fn keeps_away(taints: &[Taint], tolerations: &[Toleration]) -> bool {
-    let mut strict = taints.iter().filter(|t| t.effect == "NoSchedule" || t.effect == "NoExecute");
-    strict.any(|taint| !tolerations.iter().any(|toleration| toleration.tolerates(taint)))
+pub fn has_untolerated_taint(taints: &[Taint], tolerations: &[Toleration]) -> bool {
+    let mut hard_taints =
+        taints.iter().filter(|t| t.effect == "NoSchedule" || t.effect == "NoExecute");
+    hard_taints.any(|taint| !tolerations.iter().any(|toleration| toleration.tolerates(taint)))
 }
 
 /// Returns whether a node update changed the label `key`.
-pub fn moves(before: &Typed<Node>, after: &Typed<Node>, key: &str) -> bool {
+pub fn label_changed(before: &Typed<Node>, after: &Typed<Node>, key: &str) -> bool {
     before.meta().labels.get(key) != after.meta().labels.get(key)
 }
 
 /// Scales scores to 0..=100. The highest becomes 100, or 0 with `reverse`. Models
 /// pkg/scheduler/framework/plugins/helper/normalize_score.go DefaultNormalizeScore.
-pub fn normalize(scores: &mut [i64], turned_round: bool) {
-    let most = scores.iter().copied().max().unwrap_or(0);
+pub fn normalize(scores: &mut [i64], reverse: bool) {
+    let max = scores.iter().copied().max().unwrap_or(0);
     for score in scores {
-        let share = if most == 0 { 0 } else { SCORE_MAX * *score / most };
-        *score = if turned_round { SCORE_MAX - share } else { share };
+        let scaled = if max == 0 { 0 } else { SCORE_MAX * *score / max };
+        *score = if reverse { SCORE_MAX - scaled } else { scaled };
     }
 }
 
@@ -34,9 +35,9 @@ mod tests {
 
     #[test]
     fn normalizes_to_the_greatest() {
-        let check = |scores: &[i64], turned_round, expected: &[i64]| {
+        let check = |scores: &[i64], reverse, expected: &[i64]| {
             let mut normalized = scores.to_vec();
-            normalize(&mut normalized, turned_round);
+            normalize(&mut normalized, reverse);
             assert_eq!(normalized, expected, "{scores:?}");
         };
         check(&[0, 1, 3], false, &[0, 33, 100]);

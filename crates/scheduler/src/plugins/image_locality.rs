@@ -8,18 +8,18 @@ use crate::node_info::NodeInfo;
 use orrery_api::Str;
 
 /// The total scaled size, in bytes, at or below which the score is 0.
-const LEAST: i64 = 23 << 20;
+const MIN_THRESHOLD: i64 = 23 << 20;
 
 /// The scaled size per container, in bytes, at which the score saturates.
-const MOST_PER_CONTAINER: i64 = 1000 << 20;
+const MAX_CONTAINER_THRESHOLD: i64 = 1000 << 20;
 
 pub struct ImageLocality;
 
 /// The pod's images that some node has, with their scaled sizes, and the total at which the score
 /// saturates.
-struct PreferPresent {
+struct ImageScorer {
     images: Vec<(Str, i64)>,
-    most: i64,
+    max_threshold: i64,
 }
 
 impl Plugin for ImageLocality {
@@ -37,36 +37,40 @@ impl PreScore for ImageLocality {
         let spec = ctx.pod.spec();
         let containers = spec.init_containers.iter().chain(spec.containers.iter());
         let volumes = spec.volumes.iter().map(|volume| volume.at_path(&["image", "reference"]));
-        let named = containers
+        let images = containers
             .map(|container| container.image.as_str())
             .chain(volumes.filter_map(|reference| reference.as_str()));
-        let worth = |image| {
-            let name = with_tag(image);
+        let scaled_size = |image| {
+            let name = normalized_image_name(image);
             let state = ctx.cache.image(&name)?;
-            let share = f64::from(state.nodes) / ctx.cache.len() as f64;
-            Some((name, (state.size as f64 * share) as i64))
+            let spread = f64::from(state.nodes) / ctx.cache.len() as f64;
+            Some((name, (state.size as f64 * spread) as i64))
         };
         let count = spec.init_containers.len() + spec.containers.len();
-        let most = MOST_PER_CONTAINER * count.max(1) as i64;
-        Some(Box::new(PreferPresent { images: named.filter_map(worth).collect(), most }))
+        let max_threshold = MAX_CONTAINER_THRESHOLD * count.max(1) as i64;
+        Some(Box::new(ImageScorer {
+            images: images.filter_map(scaled_size).collect(),
+            max_threshold,
+        }))
     }
 }
 
-impl Score for PreferPresent {
+impl Score for ImageScorer {
     fn score(&self, node: &NodeInfo) -> i64 {
         if self.images.is_empty() {
             return 0;
         }
         let has = |name: &Str| node.images().binary_search(name).is_ok();
         let present = self.images.iter().filter(|(name, _)| has(name));
-        let sum: i64 = present.map(|(_, worth)| worth).sum();
-        SCORE_MAX * (sum.clamp(LEAST, self.most) - LEAST) / (self.most - LEAST)
+        let sum: i64 = present.map(|(_, scaled_size)| scaled_size).sum();
+        SCORE_MAX * (sum.clamp(MIN_THRESHOLD, self.max_threshold) - MIN_THRESHOLD)
+            / (self.max_threshold - MIN_THRESHOLD)
     }
 }
 
 /// Appends `:latest` to an untagged image, to match the names that nodes report. Models
 /// image_locality.go normalizedImageName.
-fn with_tag(image: &str) -> Str {
+fn normalized_image_name(image: &str) -> Str {
     if image.rfind(':') > image.rfind('/') {
         return image.into();
     }
@@ -79,7 +83,7 @@ mod tests {
     use crate::plugins::testing::score;
 
     #[test]
-    fn larger_and_rarer_images_count_more() {
+    fn scores_by_image_size_and_spread() {
         let has = |images: &str| format!("}}, status: {{images: [{images}]");
         let (big, small) = (
             "{names: [big:1], sizeBytes: 1048576000}",
@@ -106,7 +110,7 @@ mod tests {
             ("localhost:5000/nginx", "localhost:5000/nginx:latest"),
             ("localhost:5000/nginx:1", "localhost:5000/nginx:1"),
         ] {
-            assert_eq!(with_tag(image), name);
+            assert_eq!(normalized_image_name(image), name);
         }
     }
 }

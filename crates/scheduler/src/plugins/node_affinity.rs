@@ -23,13 +23,13 @@ pub struct NodeAffinity;
 
 /// A pod's `nodeSelector` and required node affinity. Models nodeaffinity.go RequiredNodeAffinity.
 #[derive(Clone, Copy)]
-pub struct Required<'a> {
+pub struct RequiredNodeAffinity<'a> {
     spec: &'a PodSpec,
     affinity: Option<&'a NodeSelector>,
 }
 
 /// A pod's preferred node affinity terms.
-struct Preferred<'a>(&'a [PreferredSchedulingTerm]);
+struct PreferredTerms<'a>(&'a [PreferredSchedulingTerm]);
 
 impl Plugin for NodeAffinity {
     fn name(&self) -> &'static str {
@@ -49,7 +49,7 @@ impl Plugin for NodeAffinity {
     }
 
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
-        let required = Required::by(pod.spec());
+        let required = RequiredNodeAffinity::of(pod.spec());
         let matches = |node: &Typed<Node>| required.matches(node.name(), &node.meta().labels);
         Hint::queue_if(match event {
             Event::NodeAdded(node) => matches(node),
@@ -61,14 +61,14 @@ impl Plugin for NodeAffinity {
 
 impl PreFilter for NodeAffinity {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
-        let required = Required::by(ctx.pod.spec());
-        if required.is_nothing() {
+        let required = RequiredNodeAffinity::of(ctx.pod.spec());
+        if required.is_empty() {
             return PreFiltered::Skip;
         }
         match required.only_names() {
             Some(names) if names.is_empty() => {
-                let words = Str::new_static("pod affinity terms conflict");
-                PreFiltered::Refused(Status::unresolvable(words))
+                let reason = Str::new_static("pod affinity terms conflict");
+                PreFiltered::Refused(Status::unresolvable(reason))
             }
             Some(names) => PreFiltered::Only(Box::new(required), names),
             None => PreFiltered::Filter(Box::new(required)),
@@ -76,25 +76,25 @@ impl PreFilter for NodeAffinity {
     }
 }
 
-impl Filter for Required<'_> {
+impl Filter for RequiredNodeAffinity<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        const REFUSED: Str = Str::new_static("node(s) didn't match Pod's node affinity/selector");
-        if self.matches_node(node) { Ok(()) } else { Err(Status::unresolvable(REFUSED)) }
+        const MISMATCH: Str = Str::new_static("node(s) didn't match Pod's node affinity/selector");
+        if self.matches_node(node) { Ok(()) } else { Err(Status::unresolvable(MISMATCH)) }
     }
 }
 
 impl PreScore for NodeAffinity {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, _: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
         let preferred = &affinity_of(ctx.pod.spec())?.preferred;
-        (!preferred.is_empty()).then(|| Box::new(Preferred(preferred)) as Box<dyn Score + 'a>)
+        (!preferred.is_empty()).then(|| Box::new(PreferredTerms(preferred)) as Box<dyn Score + 'a>)
     }
 }
 
-impl Score for Preferred<'_> {
+impl Score for PreferredTerms<'_> {
     fn score(&self, node: &NodeInfo) -> i64 {
         let Some(labels) = node.labels() else { return 0 };
-        let met = self.0.iter().filter(|wish| wish.preference.is_met(&node.name, labels));
-        met.map(|wish| i64::from(wish.weight)).sum()
+        let met = self.0.iter().filter(|term| term.preference.is_met(&node.name, labels));
+        met.map(|term| i64::from(term.weight)).sum()
     }
 
     fn normalize(&self, _nodes: &[&NodeInfo], scores: &mut [i64]) {
@@ -102,15 +102,15 @@ impl Score for Preferred<'_> {
     }
 }
 
-impl<'a> Required<'a> {
-    pub fn by(spec: &'a PodSpec) -> Self {
+impl<'a> RequiredNodeAffinity<'a> {
+    pub fn of(spec: &'a PodSpec) -> Self {
         let affinity = affinity_of(spec).and_then(|affinity| affinity.required.as_ref());
         Self { spec, affinity }
     }
 
     /// Returns whether the pod may run on `node`.
     pub fn matches_node(&self, node: &NodeInfo) -> bool {
-        self.is_nothing() || node.labels().is_some_and(|labels| self.matches(&node.name, labels))
+        self.is_empty() || node.labels().is_some_and(|labels| self.matches(&node.name, labels))
     }
 
     /// Returns whether the pod may run on a node with this name and these labels.
@@ -118,7 +118,7 @@ impl<'a> Required<'a> {
         self.spec.selects_node(name, labels)
     }
 
-    fn is_nothing(&self) -> bool {
+    fn is_empty(&self) -> bool {
         self.spec.node_selector.is_empty() && self.affinity.is_none()
     }
 
@@ -149,7 +149,7 @@ mod tests {
     use crate::plugins::testing::{filter, score};
     use crate::testing::{cache, pod, with_ctx};
 
-    const REFUSED: Option<&str> = Some("node(s) didn't match Pod's node affinity/selector");
+    const MISMATCH: Option<&str> = Some("node(s) didn't match Pod's node affinity/selector");
 
     fn required(terms: &str) -> String {
         format!(
@@ -159,21 +159,21 @@ mod tests {
     }
 
     #[test]
-    fn every_label_of_the_selector_has_to_be_there() {
+    fn node_selector_requires_every_label() {
         let check = |pod: &str, expected| {
             filter(&NodeAffinity, pod, "}, metadata: {labels: {disk: ssd, gen: '3'}", expected);
         };
         check("", None);
         check("nodeSelector: {disk: ssd}", None);
-        check("nodeSelector: {disk: ssd, gen: '4'}", REFUSED);
-        check("nodeSelector: {zone: a}", REFUSED);
+        check("nodeSelector: {disk: ssd, gen: '4'}", MISMATCH);
+        check("nodeSelector: {zone: a}", MISMATCH);
     }
 
     #[test]
-    fn one_term_has_to_be_met_in_full() {
+    fn one_term_must_match_completely() {
         let check = |terms: &str, expected: bool| {
             let node = "}, metadata: {labels: {disk: ssd, gen: '3', text: x}";
-            filter(&NodeAffinity, &required(terms), node, if expected { None } else { REFUSED });
+            filter(&NodeAffinity, &required(terms), node, if expected { None } else { MISMATCH });
         };
         let expression = |key: &str, operator: &str, values: &str| {
             format!(
@@ -234,10 +234,10 @@ mod tests {
     }
 
     #[test]
-    fn weights_of_met_wishes_add_up() {
+    fn weights_of_matching_preferred_terms_add_up() {
         let nodes =
             ["}, metadata: {labels: {x: '1', y: '1'}", "}, metadata: {labels: {x: '1'}", ""];
-        let wish = |weight: u32, key: &str| {
+        let term = |weight: u32, key: &str| {
             format!(
                 "{{weight: {weight},
                    preference: {{matchExpressions: [{{key: {key}, operator: Exists}}]}}}}"
@@ -246,8 +246,8 @@ mod tests {
         let pod = format!(
             "affinity: {{nodeAffinity: {{preferredDuringSchedulingIgnoredDuringExecution:
               [{}, {}, {{weight: 50, preference: {{}}}}]}}}}",
-            wish(10, "x"),
-            wish(20, "y"),
+            term(10, "x"),
+            term(20, "y"),
         );
         score(&NodeAffinity, &pod, &nodes, Some((&[30, 10, 0], &[100, 33, 0])));
         score(&NodeAffinity, "nodeSelector: {x: '1'}", &nodes, None);

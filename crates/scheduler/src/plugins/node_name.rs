@@ -12,7 +12,7 @@ use orrery_api::Str;
 
 pub struct NodeName;
 
-struct Named<'a>(&'a Str);
+struct NameFilter<'a>(&'a Str);
 
 impl Plugin for NodeName {
     fn name(&self) -> &'static str {
@@ -37,12 +37,12 @@ impl PreFilter for NodeName {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
         match &ctx.pod.spec().node_name {
             name if name.is_empty() => PreFiltered::Skip,
-            name => PreFiltered::Filter(Box::new(Named(name))),
+            name => PreFiltered::Filter(Box::new(NameFilter(name))),
         }
     }
 }
 
-impl Filter for Named<'_> {
+impl Filter for NameFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         if node.name == *self.0 {
             return Ok(());
@@ -57,10 +57,10 @@ mod tests {
     use crate::plugins::testing::filter;
 
     #[test]
-    fn refuses_other_names() {
-        let refused = Some("node(s) didn't match the requested node name");
+    fn rejects_other_names() {
+        let rejected = Some("node(s) didn't match the requested node name");
         filter(&NodeName, "", "", None);
         filter(&NodeName, "nodeName: n", "", None);
-        filter(&NodeName, "nodeName: m", "", refused);
+        filter(&NodeName, "nodeName: m", "", rejected);
     }
 }

@@ -11,7 +11,7 @@ use orrery_api::Str;
 
 pub struct NodePorts;
 
-struct FreePorts<'a>(&'a [HostPort]);
+struct PortFilter<'a>(&'a [HostPort]);
 
 impl Plugin for NodePorts {
     fn name(&self) -> &'static str {
@@ -29,8 +29,8 @@ impl Plugin for NodePorts {
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
         Hint::queue_if(match event {
             Event::NodeAdded(_) => true,
-            Event::AssignedPodDeleted(gone) => {
-                let freed = Needs::of(gone.meta(), gone).host_ports;
+            Event::AssignedPodDeleted(deleted) => {
+                let freed = Needs::of(deleted.meta(), deleted).host_ports;
                 let wanted = &pod.needs.host_ports;
                 freed.iter().any(|free| wanted.iter().any(|port| port.port == free.port))
             }
@@ -43,12 +43,12 @@ impl PreFilter for NodePorts {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
         match ctx.pod.needs.host_ports.as_slice() {
             [] => PreFiltered::Skip,
-            ports => PreFiltered::Filter(Box::new(FreePorts(ports))),
+            ports => PreFiltered::Filter(Box::new(PortFilter(ports))),
         }
     }
 }
 
-impl Filter for FreePorts<'_> {
+impl Filter for PortFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         const TAKEN: Str =
             Str::new_static("node(s) didn't have free ports for the requested pod ports");
@@ -66,15 +66,15 @@ mod tests {
     use crate::plugins::testing::{bound, filter_among};
 
     #[test]
-    fn refuses_nodes_where_the_port_is_taken() {
+    fn rejects_nodes_where_the_port_is_in_use() {
         let taken = [bound("old", "n", "containers: [{ports: [{hostPort: 80}]}]")];
         let check = |pod: &str, expected: Option<&str>| {
             filter_among(&NodePorts, pod, &["n"], &taken, &[expected])
         };
-        let refused = "node(s) didn't have free ports for the requested pod ports";
+        let rejected = "node(s) didn't have free ports for the requested pod ports";
         check("containers: [{ports: [{containerPort: 80}]}]", None);
         check("containers: [{ports: [{hostPort: 81}]}]", None);
-        let statuses = check("containers: [{ports: [{hostPort: 80}]}]", Some(refused));
+        let statuses = check("containers: [{ports: [{hostPort: 80}]}]", Some(rejected));
         assert_eq!(statuses[0].as_ref().map(|status| status.code), Some(Code::Unschedulable));
     }
 }

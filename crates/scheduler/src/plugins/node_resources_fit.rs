@@ -62,15 +62,16 @@ impl Plugin for NodeResourcesFit {
             Event::AssignedPodUpdated { before, after } => {
                 let (before, after) =
                     (Needs::of(before.meta(), before), Needs::of(after.meta(), after));
-                any_more(wanted, &before.requests, &after.requests)
+                any_requested_increased(wanted, &before.requests, &after.requests)
             }
-            Event::PodUpdated { before, after } => !crate::pod::asks_the_same(before, after),
-            Event::NodeAdded(node) => could_fit(wanted, node),
+            Event::PodUpdated { before, after } => !crate::pod::has_same_needs(before, after),
+            Event::NodeAdded(node) => fits_empty_node(wanted, node),
             Event::NodeUpdated { before, after } => {
                 let has = |node: &Node| Resources::of(&node.status.allocatable);
                 let pods = |node: &Node| node.status.allocatable.get("pods");
-                could_fit(wanted, after)
-                    && (any_more(wanted, &has(after), &has(before)) || pods(after) > pods(before))
+                fits_empty_node(wanted, after)
+                    && (any_requested_increased(wanted, &has(after), &has(before))
+                        || pods(after) > pods(before))
             }
             _ => false,
         })
@@ -86,9 +87,9 @@ impl PreFilter for NodeResourcesFit {
 impl Filter for Fit<'_> {
     /// Models fit.go fitsRequest. Reports every insufficient resource, not only the first.
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        let mut lacking = None;
+        let mut rejection = None;
         if node.pods().len() as i64 + 1 > node.pods_max {
-            add(&mut lacking, Str::new_static("Too many pods"), false);
+            add_reason(&mut rejection, Str::new_static("Too many pods"), false);
         }
         for Shortage { resource, wanted, has, .. } in shortages(self.0, node) {
             let reason = match resource {
@@ -96,9 +97,9 @@ impl Filter for Fit<'_> {
                 "memory" => Str::new_static("Insufficient memory"),
                 other => format!("Insufficient {other}").into(),
             };
-            add(&mut lacking, reason, wanted > has);
+            add_reason(&mut rejection, reason, wanted > has);
         }
-        lacking.map_or(Ok(()), Err)
+        rejection.map_or(Ok(()), Err)
     }
 }
 
@@ -137,8 +138,8 @@ impl Score for LeastAllocated {
     fn score(&self, node: &NodeInfo) -> i64 {
         let (pod, used, has) = (self.0, node.used, &node.allocatable);
         let parts = [
-            free_share(used.milli_cpu + pod.milli_cpu, has.milli_cpu),
-            free_share(used.memory + pod.memory, has.memory),
+            free_percentage(used.milli_cpu + pod.milli_cpu, has.milli_cpu),
+            free_percentage(used.memory + pod.memory, has.memory),
         ];
         let counted = parts.iter().flatten().count() as i64;
         if counted == 0 { 0 } else { parts.iter().flatten().sum::<i64>() / counted }
@@ -147,41 +148,41 @@ impl Score for LeastAllocated {
 
 /// Returns the free percentage; `None` if the node has none of the resource. Models
 /// least_allocated.go leastRequestedScore.
-fn free_share(used: i64, has: i64) -> Option<i64> {
-    match has {
+fn free_percentage(used: i64, allocatable: i64) -> Option<i64> {
+    match allocatable {
         0 => None,
-        has if used > has => Some(0),
-        has => Some((has - used) * SCORE_MAX / has),
+        allocatable if used > allocatable => Some(0),
+        allocatable => Some((allocatable - used) * SCORE_MAX / allocatable),
     }
 }
 
 /// Adds a reason to a rejection. It is `unresolvable` by preemption if the pod would not fit even
 /// on the empty node.
-fn add(lacking: &mut Option<Status>, reason: Str, hopeless: bool) {
-    let mut status = match lacking.take() {
+fn add_reason(rejection: &mut Option<Status>, reason: Str, unresolvable: bool) {
+    let mut status = match rejection.take() {
         Some(status) => status.and(reason),
         None => Status::unschedulable(reason),
     };
-    if hopeless {
+    if unresolvable {
         status.code = Code::UnschedulableAndUnresolvable;
     }
-    *lacking = Some(status);
+    *rejection = Some(status);
 }
 
 /// Returns whether the pod would fit on the node if it were empty. Models fit.go isFit.
-fn could_fit(wanted: &Resources, node: &Typed<Node>) -> bool {
+fn fits_empty_node(requests: &Resources, node: &Typed<Node>) -> bool {
     let mut empty = NodeInfo::new(node.meta().name.clone());
     empty.set_node(Some(node.clone()));
-    Fit(wanted).filter(&empty).is_ok()
+    Fit(requests).filter(&empty).is_ok()
 }
 
 /// Returns whether `more` exceeds `less` in any resource in `requests`. Models fit.go
 /// haveAnyRequestedResourcesIncreased.
-fn any_more(wanted: &Resources, more: &Resources, less: &Resources) -> bool {
-    (wanted.milli_cpu > 0 && more.milli_cpu > less.milli_cpu)
-        || (wanted.memory > 0 && more.memory > less.memory)
-        || (wanted.ephemeral_storage > 0 && more.ephemeral_storage > less.ephemeral_storage)
-        || wanted.scalars().iter().any(|(name, _)| more.scalar(name) > less.scalar(name))
+fn any_requested_increased(requests: &Resources, more: &Resources, less: &Resources) -> bool {
+    (requests.milli_cpu > 0 && more.milli_cpu > less.milli_cpu)
+        || (requests.memory > 0 && more.memory > less.memory)
+        || (requests.ephemeral_storage > 0 && more.ephemeral_storage > less.ephemeral_storage)
+        || requests.scalars().iter().any(|(name, _)| more.scalar(name) > less.scalar(name))
 }
 
 #[cfg(test)]
@@ -189,29 +190,33 @@ mod tests {
     use super::*;
     use crate::plugins::testing::{bound, filter_among, score_among};
 
-    fn asks(requests: &str) -> String {
+    fn requesting(requests: &str) -> String {
         format!("containers: [{{resources: {{requests: {{{requests}}}}}}}]")
     }
 
     /// Filters a node with 4 CPUs, 8 GiB and a limit of 110 pods, where 3 CPUs are requested.
     fn check(requests: &str, expected: Result<(), (&str, Code)>) {
-        let old = bound("old", "n", &asks("cpu: '3'"));
+        let old = bound("old", "n", &requesting("cpu: '3'"));
         let message = expected.err().map(|(message, _)| message);
-        let statuses = filter_among(&NodeResourcesFit, &asks(requests), &["n"], &[old], &[message]);
+        let statuses =
+            filter_among(&NodeResourcesFit, &requesting(requests), &["n"], &[old], &[message]);
         let code = statuses[0].as_ref().map(|status| status.code);
         assert_eq!(code, expected.err().map(|(_, code)| code), "{requests}");
     }
 
     #[test]
-    fn names_everything_that_is_lacking() {
-        let (maybe, hopeless) = (Code::Unschedulable, Code::UnschedulableAndUnresolvable);
+    fn reports_every_insufficient_resource() {
+        let (resolvable, unresolvable) = (Code::Unschedulable, Code::UnschedulableAndUnresolvable);
         check("", Ok(()));
         check("cpu: '1', memory: 8Gi", Ok(()));
-        check("cpu: 1001m", Err(("Insufficient cpu", maybe)));
-        check("cpu: 4001m", Err(("Insufficient cpu", hopeless)));
-        check("cpu: '2', memory: 9Gi", Err(("Insufficient cpu, Insufficient memory", hopeless)));
-        check("ephemeral-storage: '1'", Err(("Insufficient ephemeral-storage", hopeless)));
-        check("example.com/gpu: '1'", Err(("Insufficient example.com/gpu", hopeless)));
+        check("cpu: 1001m", Err(("Insufficient cpu", resolvable)));
+        check("cpu: 4001m", Err(("Insufficient cpu", unresolvable)));
+        check(
+            "cpu: '2', memory: 9Gi",
+            Err(("Insufficient cpu, Insufficient memory", unresolvable)),
+        );
+        check("ephemeral-storage: '1'", Err(("Insufficient ephemeral-storage", unresolvable)));
+        check("example.com/gpu: '1'", Err(("Insufficient example.com/gpu", unresolvable)));
         check("example.com/gpu: '0'", Ok(()));
     }
 
@@ -219,25 +224,29 @@ mod tests {
     fn counts_pods() {
         let pods: Vec<_> = (0..110).map(|i| bound(&format!("p{i}"), "n", "")).collect();
         let expected = [Some("Too many pods, Insufficient cpu")];
-        filter_among(&NodeResourcesFit, &asks("cpu: '5'"), &["n"], &pods, &expected);
+        filter_among(&NodeResourcesFit, &requesting("cpu: '5'"), &["n"], &pods, &expected);
         filter_among(&NodeResourcesFit, "", &["n"], &pods[1..], &[None]);
     }
 
     #[test]
-    fn most_room_left_is_best() {
+    fn prefers_the_least_allocated_node() {
         // (4 − 1)/4 of the CPU and (8192 − 200)/8192 of the memory stay free.
         let check = |pod: &str, taken: &str, expected: &[i64]| {
             let old = bound("old", "a", taken);
             let scores = Some((expected, expected));
             score_among(&NodeResourcesFit, pod, &["a", "b"], &[old], scores);
         };
-        check(&asks("cpu: '1'"), &asks("cpu: '1', memory: 4Gi"), &[(50 + 47) / 2, (75 + 97) / 2]);
-        check(&asks("cpu: '2'"), &asks("cpu: '3', memory: 8Gi"), &[0, (50 + 97) / 2]);
+        check(
+            &requesting("cpu: '1'"),
+            &requesting("cpu: '1', memory: 4Gi"),
+            &[(50 + 47) / 2, (75 + 97) / 2],
+        );
+        check(&requesting("cpu: '2'"), &requesting("cpu: '3', memory: 8Gi"), &[0, (50 + 97) / 2]);
     }
 
     #[test]
     fn resources_a_node_does_not_have_are_not_scored() {
-        assert_eq!(free_share(5, 0), None);
+        assert_eq!(free_percentage(5, 0), None);
         let node = NodeInfo::new("n".into());
         assert_eq!(LeastAllocated(CpuMemory::default()).score(&node), 0);
     }

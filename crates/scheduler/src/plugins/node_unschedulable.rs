@@ -12,7 +12,7 @@ use orrery_api::types::Taint;
 
 pub struct NodeUnschedulable;
 
-struct RefuseCordoned;
+struct CordonFilter;
 
 impl Plugin for NodeUnschedulable {
     fn name(&self) -> &'static str {
@@ -48,11 +48,11 @@ impl PreFilter for NodeUnschedulable {
         if tolerates_cordon(ctx.pod) {
             return PreFiltered::Skip;
         }
-        PreFiltered::Filter(Box::new(RefuseCordoned))
+        PreFiltered::Filter(Box::new(CordonFilter))
     }
 }
 
-impl Filter for RefuseCordoned {
+impl Filter for CordonFilter {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
         if node.is_unschedulable() {
             return Err(Status::unresolvable(Str::new_static("node(s) were unschedulable")));
@@ -76,7 +76,7 @@ mod tests {
     use crate::plugins::testing::filter;
 
     #[test]
-    fn refuses_cordoned_nodes_unless_tolerated() {
+    fn rejects_cordoned_nodes_unless_tolerated() {
         let check = |pod: &str, node: &str, expected: Option<&str>| {
             filter(&NodeUnschedulable, pod, node, expected);
         };

@@ -2,7 +2,7 @@
 //!
 //! Models pkg/scheduler/framework/plugins/nodevolumelimits/csi.go.
 
-use super::volume_binding::claims;
+use super::volume_binding::uses_claim;
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Listers, Plugin, PreFilter, PreFiltered, Status,
 };
@@ -18,7 +18,7 @@ pub struct NodeVolumeLimits;
 type Disks = VecMap<Str, VecSet<Str>>;
 
 /// The filter for the volumes of one pod.
-struct Needs<'a> {
+struct VolumeLimitFilter<'a> {
     listers: Listers<'a>,
     disks: Disks,
 }
@@ -39,7 +39,7 @@ impl Plugin for NodeVolumeLimits {
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
         Hint::queue_if(match event {
             Event::StorageChanged(object) => {
-                object.resource() != Resource::PERSISTENTVOLUMECLAIMS || claims(pod, object)
+                object.resource() != Resource::PERSISTENTVOLUMECLAIMS || uses_claim(pod, object)
             }
             _ => true,
         })
@@ -56,16 +56,18 @@ impl PreFilter for NodeVolumeLimits {
         );
         match disks.is_empty() {
             true => PreFiltered::Skip,
-            false => PreFiltered::Filter(Box::new(Needs { listers: ctx.listers, disks })),
+            false => {
+                PreFiltered::Filter(Box::new(VolumeLimitFilter { listers: ctx.listers, disks }))
+            }
         }
     }
 }
 
 /// Returns the CSI volumes of a pod's claims. An unbound claim counts as one volume of its
 /// provisioner.
-fn disks_of(pod: &str, namespace: &str, all: &[Value], listers: Listers<'_>) -> Disks {
+fn disks_of(pod: &str, namespace: &str, pod_volumes: &[Value], listers: Listers<'_>) -> Disks {
     let mut disks = Disks::new();
-    for volume in all {
+    for volume in pod_volumes {
         let Some(claim) = volumes::claim_of(pod, volume) else { continue };
         let key = Key::new(namespace, &claim);
         let Some(claim) = listers.claims.get(&key).map(Object::to_value) else { continue };
@@ -89,11 +91,11 @@ fn disks_of(pod: &str, namespace: &str, all: &[Value], listers: Listers<'_>) -> 
     disks
 }
 
-impl Filter for Needs<'_> {
+impl Filter for VolumeLimitFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        let known = self.listers.drivers.get(&Key::new("", &node.name)).map(Object::to_value);
-        let Some(known) = known else { return Ok(()) };
-        let drivers = known.at_path(&["spec", "drivers"]).items().iter();
+        let csi_node = self.listers.drivers.get(&Key::new("", &node.name)).map(Object::to_value);
+        let Some(csi_node) = csi_node else { return Ok(()) };
+        let drivers = csi_node.at_path(&["spec", "drivers"]).items().iter();
         let limits = drivers.filter_map(|driver| {
             let limit = driver.at_path(&["allocatable", "count"]).as_int()?;
             Some((driver.at("name").text(), usize::try_from(limit).ok()?))
@@ -103,16 +105,17 @@ impl Filter for Needs<'_> {
         if limits.is_empty() {
             return Ok(());
         }
-        let mut there = self.disks.clone();
+        let mut attached = self.disks.clone();
         for placed in node.pods() {
             let Some(pod) = self.listers.pods.get(&placed.key) else { continue };
             let Some(body) = pod.get::<Pod>() else { continue };
-            let own = disks_of(pod.name(), pod.namespace(), &body.spec.volumes, self.listers);
-            own.into_iter()
-                .for_each(|(driver, disks)| there.entry(driver).or_default().extend(disks));
+            let pod_disks = disks_of(pod.name(), pod.namespace(), &body.spec.volumes, self.listers);
+            pod_disks
+                .into_iter()
+                .for_each(|(driver, disks)| attached.entry(driver).or_default().extend(disks));
         }
         let is_over = |(driver, limit): &(&str, usize)| {
-            there.get(*driver).is_some_and(|disks| disks.len() > *limit)
+            attached.get(*driver).is_some_and(|disks| disks.len() > *limit)
         };
         match limits.iter().any(is_over) {
             true => Err(Status::unschedulable(Str::new_static("node(s) exceed max volume count"))),

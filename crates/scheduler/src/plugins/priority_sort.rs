@@ -30,7 +30,7 @@ mod tests {
     use crate::testing::pod;
 
     #[test]
-    fn importance_goes_before_age() {
+    fn sorts_by_priority_before_age() {
         let rank = |priority: i32, secs| {
             let text = format!("{{metadata: {{name: p}}, spec: {{priority: {priority}}}}}");
             PrioritySort.rank(&PodInfo::new(pod(&text)), Time::from_secs(secs))

@@ -34,8 +34,8 @@ impl PreEnqueue for SchedulingGates {
         if names.is_empty() {
             return Ok(());
         }
-        let words = format!("waiting for scheduling gates: [{}]", names.join(" "));
-        Err(Status::unresolvable(words))
+        let reason = format!("waiting for scheduling gates: [{}]", names.join(" "));
+        Err(Status::unresolvable(reason))
     }
 }
 
@@ -45,11 +45,11 @@ mod tests {
     use crate::testing::pod;
 
     #[test]
-    fn names_the_gates_it_waits_for() {
+    fn reason_lists_the_gates() {
         let check = |gates: &str, expected: Option<&str>| {
             let spec = format!("{{metadata: {{name: p}}, spec: {{schedulingGates: [{gates}]}}}}");
-            let refusal = SchedulingGates.pre_enqueue(&PodInfo::new(pod(&spec))).err();
-            assert_eq!(refusal.map(|status| status.message()).as_deref(), expected);
+            let rejection = SchedulingGates.pre_enqueue(&PodInfo::new(pod(&spec))).err();
+            assert_eq!(rejection.map(|status| status.message()).as_deref(), expected);
         };
         check("", None);
         check("{name: a/x}, {name: b}", Some("waiting for scheduling gates: [a/x b]"));

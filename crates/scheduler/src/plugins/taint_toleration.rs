@@ -3,7 +3,7 @@
 //!
 //! Models pkg/scheduler/framework/plugins/tainttoleration/taint_toleration.go.
 
-use super::helper::{keeps_away, normalize};
+use super::helper::{has_untolerated_taint, normalize};
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score, Status,
 };
@@ -14,10 +14,10 @@ use orrery_api::types::{Node, Toleration};
 
 pub struct TaintToleration;
 
-struct Tolerate<'a>(&'a [Toleration]);
+struct TaintFilter<'a>(&'a [Toleration]);
 
 /// The pod's tolerations that can match PreferNoSchedule taints.
-struct PreferTolerated<'a>(Vec<&'a Toleration>);
+struct TaintScorer<'a>(Vec<&'a Toleration>);
 
 impl Plugin for TaintToleration {
     fn name(&self) -> &'static str {
@@ -41,10 +41,11 @@ impl Plugin for TaintToleration {
     }
 
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
-        let refuses = |node: &Node| keeps_away(&node.spec.taints, &pod.spec().tolerations);
+        let rejects =
+            |node: &Node| has_untolerated_taint(&node.spec.taints, &pod.spec().tolerations);
         Hint::queue_if(match event {
-            Event::NodeAdded(node) => !refuses(node),
-            Event::NodeUpdated { before, after } => refuses(before) && !refuses(after),
+            Event::NodeAdded(node) => !rejects(node),
+            Event::NodeUpdated { before, after } => rejects(before) && !rejects(after),
             Event::PodUpdated { before, after } => {
                 before.spec.tolerations != after.spec.tolerations
             }
@@ -55,13 +56,13 @@ impl Plugin for TaintToleration {
 
 impl PreFilter for TaintToleration {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
-        PreFiltered::Filter(Box::new(Tolerate(&ctx.pod.spec().tolerations)))
+        PreFiltered::Filter(Box::new(TaintFilter(&ctx.pod.spec().tolerations)))
     }
 }
 
-impl Filter for Tolerate<'_> {
+impl Filter for TaintFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        if keeps_away(node.taints(), self.0) {
+        if has_untolerated_taint(node.taints(), self.0) {
             return Err(Status::unresolvable(Str::new_static("node(s) had untolerated taint(s)")));
         }
         Ok(())
@@ -71,15 +72,16 @@ impl Filter for Tolerate<'_> {
 impl PreScore for TaintToleration {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, _: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
         let tolerations = ctx.pod.spec().tolerations.iter();
-        let about_wishes = |t: &&Toleration| t.effect.is_empty() || t.effect == "PreferNoSchedule";
-        Some(Box::new(PreferTolerated(tolerations.filter(about_wishes).collect())))
+        let covers_soft_taints =
+            |t: &&Toleration| t.effect.is_empty() || t.effect == "PreferNoSchedule";
+        Some(Box::new(TaintScorer(tolerations.filter(covers_soft_taints).collect())))
     }
 }
 
-impl Score for PreferTolerated<'_> {
+impl Score for TaintScorer<'_> {
     fn score(&self, node: &NodeInfo) -> i64 {
-        let wishes = node.taints().iter().filter(|taint| taint.effect == "PreferNoSchedule");
-        wishes.filter(|taint| !self.0.iter().any(|t| t.tolerates(taint))).count() as i64
+        let soft_taints = node.taints().iter().filter(|taint| taint.effect == "PreferNoSchedule");
+        soft_taints.filter(|taint| !self.0.iter().any(|t| t.tolerates(taint))).count() as i64
     }
 
     fn normalize(&self, _nodes: &[&NodeInfo], scores: &mut [i64]) {
@@ -96,19 +98,19 @@ mod tests {
                                    {key: b, effect: PreferNoSchedule}]";
 
     #[test]
-    fn refuses_what_is_not_tolerated() {
-        let refused = Some("node(s) had untolerated taint(s)");
+    fn rejects_untolerated_taints() {
+        let rejected = Some("node(s) had untolerated taint(s)");
         let check = |pod: &str, expected| filter(&TaintToleration, pod, TAINTS, expected);
-        check("", refused);
+        check("", rejected);
         check("tolerations: [{key: a, value: x, effect: NoSchedule}]", None);
-        check("tolerations: [{key: a, value: y}]", refused);
+        check("tolerations: [{key: a, value: y}]", rejected);
         check("tolerations: [{operator: Exists}]", None);
-        filter(&TaintToleration, "", "taints: [{key: a, effect: NoExecute}]", refused);
+        filter(&TaintToleration, "", "taints: [{key: a, effect: NoExecute}]", rejected);
         filter(&TaintToleration, "", "taints: [{key: a, effect: PreferNoSchedule}]", None);
     }
 
     #[test]
-    fn fewer_unwanted_taints_are_better() {
+    fn prefers_fewer_untolerated_soft_taints() {
         let nodes = [
             "",
             "taints: [{key: a, effect: PreferNoSchedule}]",

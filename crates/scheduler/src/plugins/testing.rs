@@ -8,7 +8,7 @@ use orrery_api::Typed;
 use orrery_api::types::{Node, Pod};
 
 /// The expected raw and normalized scores; `None` if the plugin is skipped.
-pub type Expected<'a> = Option<(&'a [i64], &'a [i64])>;
+pub type ExpectedScores<'a> = Option<(&'a [i64], &'a [i64])>;
 
 /// Builds a pod assigned to `node`, with extra `spec` fields.
 pub fn bound(name: &str, node: &str, spec: &str) -> Typed<Pod> {
@@ -55,7 +55,7 @@ pub fn check_filter(
 }
 
 /// Checks the scores on nodes `n0`, `n1` and so on. `pod` and `nodes` are spec fields.
-pub fn score(plugin: &dyn Plugin, pod: &str, nodes: &[&str], expected: Expected<'_>) {
+pub fn score(plugin: &dyn Plugin, pod: &str, nodes: &[&str], expected: ExpectedScores<'_>) {
     let named = nodes.iter().enumerate();
     let nodes: Vec<_> = named.map(|(at, node)| spec_node(&format!("n{at}"), node)).collect();
     check_score(plugin, &pending(pod), &cache(&nodes, &[]), expected);
@@ -67,14 +67,19 @@ pub fn score_among(
     pod: &str,
     nodes: &[&str],
     pods: &[Typed<Pod>],
-    expected: Expected<'_>,
+    expected: ExpectedScores<'_>,
 ) {
     let nodes: Vec<_> = nodes.iter().map(|name| plain_node(name, "")).collect();
     check_score(plugin, &pending(pod), &cache(&nodes, pods), expected);
 }
 
 /// Checks the scores for `pod` on the nodes of `cache`, in order.
-pub fn check_score(plugin: &dyn Plugin, pod: &Typed<Pod>, cache: &Cache, expected: Expected<'_>) {
+pub fn check_score(
+    plugin: &dyn Plugin,
+    pod: &Typed<Pod>,
+    cache: &Cache,
+    expected: ExpectedScores<'_>,
+) {
     let nodes: Vec<&NodeInfo> = cache.iter().collect();
     let scores = with_ctx(pod, cache, |ctx| {
         let score = plugin.as_pre_score().expect("a PreScore plugin").pre_score(ctx, &nodes)?;

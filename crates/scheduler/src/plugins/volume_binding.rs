@@ -17,12 +17,12 @@ use orrery_sim::SharedSort;
 pub struct VolumeBinding;
 
 /// The PVCs of a pod, split into bound and delayed-binding ones.
-struct Claims<'a> {
+struct PodClaims<'a> {
     listers: Listers<'a>,
     /// The volumes of the bound claims; `None` for a missing volume.
     bound: Vec<Option<Value>>,
     /// The unbound WaitForFirstConsumer claims.
-    late: Vec<&'a Object>,
+    delayed: Vec<&'a Object>,
 }
 
 impl Plugin for VolumeBinding {
@@ -46,7 +46,7 @@ impl Plugin for VolumeBinding {
         Hint::queue_if(match event {
             Event::NodeUpdated { before, after } => before.meta().labels != after.meta().labels,
             Event::StorageChanged(object) => {
-                object.resource() != Resource::PERSISTENTVOLUMECLAIMS || claims(pod, object)
+                object.resource() != Resource::PERSISTENTVOLUMECLAIMS || uses_claim(pod, object)
             }
             _ => true,
         })
@@ -54,29 +54,29 @@ impl Plugin for VolumeBinding {
 }
 
 /// Returns whether one of the pod's volumes refers to `claim`.
-pub(super) fn claims(pod: &PodInfo, claim: &Object) -> bool {
+pub(super) fn uses_claim(pod: &PodInfo, claim: &Object) -> bool {
     let names = || pod.spec().volumes.iter().filter_map(|v| volumes::claim_of(pod.key.name(), v));
     claim.namespace() == pod.key.namespace() && names().any(|name| name == claim.name())
 }
 
 impl PreFilter for VolumeBinding {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
-        match Claims::of(ctx.pod, ctx.listers) {
-            Ok(claims) if claims.bound.is_empty() && claims.late.is_empty() => PreFiltered::Skip,
+        match PodClaims::of(ctx.pod, ctx.listers) {
+            Ok(claims) if claims.bound.is_empty() && claims.delayed.is_empty() => PreFiltered::Skip,
             Ok(claims) => PreFiltered::Filter(Box::new(claims)),
-            Err(why) => PreFiltered::Refused(Status::unresolvable(why)),
+            Err(reason) => PreFiltered::Refused(Status::unresolvable(reason)),
         }
     }
 }
 
 impl PreBind for VolumeBinding {
     fn pre_bind(&self, ctx: &Ctx<'_>, node: &NodeInfo) -> Vec<Call> {
-        let Ok(claims) = Claims::of(ctx.pod, ctx.listers) else { return Vec::new() };
-        let found = claims.found(node).unwrap_or_default();
-        let late = claims.late.iter().zip(found).map(|(claim, volume)| {
+        let Ok(claims) = PodClaims::of(ctx.pod, ctx.listers) else { return Vec::new() };
+        let matched = claims.find_volumes(node).unwrap_or_default();
+        let delayed = claims.delayed.iter().zip(matched).map(|(claim, volume)| {
             let (object, value) = match volume {
                 Some(volume) => {
-                    let value = volumes::set_aside(claim, &volume.to_value());
+                    let value = volumes::bind_volume_to_claim(claim, &volume.to_value());
                     (volume, value)
                 }
                 None => {
@@ -90,42 +90,43 @@ impl PreBind for VolumeBinding {
             let body = Payload::Object(Object::load(resource, &value).at_revision(object.revision));
             Call::Update { resource, key, part: Part::Main, body }
         });
-        late.collect()
+        delayed.collect()
     }
 
     fn waits(&self, pod: &PodInfo, listers: Listers<'_>) -> bool {
-        Claims::of(pod, listers).is_ok_and(|claims| !claims.late.is_empty())
+        PodClaims::of(pod, listers).is_ok_and(|claims| !claims.delayed.is_empty())
     }
 }
 
-impl<'a> Claims<'a> {
+impl<'a> PodClaims<'a> {
     /// Classifies the claims of a pod, or returns why the pod is unschedulable on all nodes.
     fn of(pod: &PodInfo, listers: Listers<'a>) -> Result<Self, Str> {
-        let mut claims = Self { listers, bound: Vec::new(), late: Vec::new() };
-        let mut is_early = false;
+        let mut claims = Self { listers, bound: Vec::new(), delayed: Vec::new() };
+        let mut has_unbound_immediate = false;
         for volume in pod.spec().volumes.iter() {
             let Some(name) = volumes::claim_of(pod.key.name(), volume) else { continue };
-            let is_made = !volume.at("ephemeral").is_null();
-            let refused = |why: &str| Err(format!("persistentvolumeclaim \"{name}\" {why}").into());
+            let is_ephemeral = !volume.at("ephemeral").is_null();
+            let reject =
+                |reason: &str| Err(format!("persistentvolumeclaim \"{name}\" {reason}").into());
             let Some(claim) = listers.claims.get(&Key::new(pod.key.namespace(), &name)) else {
-                let made = "waiting for ephemeral volume controller to create the";
-                return match is_made {
-                    true => Err(format!("{made} persistentvolumeclaim \"{name}\"").into()),
-                    false => refused("not found"),
+                let prefix = "waiting for ephemeral volume controller to create the";
+                return match is_ephemeral {
+                    true => Err(format!("{prefix} persistentvolumeclaim \"{name}\"").into()),
+                    false => reject("not found"),
                 };
             };
             let value = claim.to_value();
             let volume = value.at_path(&["spec", "volumeName"]).text();
             if value.at_path(&["status", "phase"]).text() == "Lost" {
-                return refused(&format!("bound to non-existent persistentvolume \"{volume}\""));
+                return reject(&format!("bound to non-existent persistentvolume \"{volume}\""));
             }
             if claim.meta().is_deleting() {
-                return refused("is being deleted");
+                return reject("is being deleted");
             }
-            let stranger =
-                is_made.then(|| volumes::not_made_for(pod.object().object(), claim)).flatten();
-            if let Some(why) = stranger {
-                return Err(why.into());
+            let not_owner =
+                is_ephemeral.then(|| volumes::not_made_for(pod.object().object(), claim)).flatten();
+            if let Some(reason) = not_owner {
+                return Err(reason.into());
             }
             if !volume.is_empty() && claim.meta().annotation(BIND_COMPLETED).is_some() {
                 let volume = listers.volumes.get(&Key::new("", volume));
@@ -133,16 +134,16 @@ impl<'a> Claims<'a> {
             } else if volume.is_empty()
                 && volumes::waits_for_consumer(claims.class(&value).as_ref())
             {
-                claims.late.push(claim);
+                claims.delayed.push(claim);
             } else {
-                is_early = true;
+                has_unbound_immediate = true;
             }
         }
-        if is_early {
+        if has_unbound_immediate {
             return Err(Str::new_static("pod has unbound immediate PersistentVolumeClaims"));
         }
         // The smallest request is matched first.
-        claims.late.shared_sort_by_cached_key(|claim| volumes::request(claim));
+        claims.delayed.shared_sort_by_cached_key(|claim| volumes::request(claim));
         Ok(claims)
     }
 
@@ -153,10 +154,10 @@ impl<'a> Claims<'a> {
 
     /// Matches each delayed claim on `node` to an existing volume, or to `None` for dynamic
     /// provisioning. Returns `None` if a claim can get neither.
-    fn found(&self, node: &NodeInfo) -> Option<Vec<Option<Object>>> {
+    fn find_volumes(&self, node: &NodeInfo) -> Option<Vec<Option<Object>>> {
         let labels = node.labels()?;
         let mut taken: Vec<Option<Object>> = Vec::new();
-        for claim in &self.late {
+        for claim in &self.delayed {
             let is_taken =
                 |volume: &Object| taken.iter().flatten().any(|other| other.uid() == volume.uid());
             let volume = match claim.meta().annotation(SELECTED_NODE) {
@@ -168,7 +169,7 @@ impl<'a> Claims<'a> {
                     volumes::best_for(claim, free.cloned(), Some((&node.name, labels)), false)
                 }
             };
-            if volume.is_none() && !self.is_provisioned(claim, labels) {
+            if volume.is_none() && !self.can_provision(claim, labels) {
                 return None;
             }
             taken.push(volume);
@@ -177,15 +178,15 @@ impl<'a> Claims<'a> {
     }
 
     /// Returns whether a volume can be provisioned for `claim` on a node with these labels.
-    fn is_provisioned(&self, claim: &Object, labels: &StrMap) -> bool {
+    fn can_provision(&self, claim: &Object, labels: &StrMap) -> bool {
         self.class(&claim.to_value()).is_some_and(|class| {
             class.at("provisioner").text() != "kubernetes.io/no-provisioner"
-                && volumes::is_made_for(&class, labels)
+                && volumes::matches_allowed_topologies(&class, labels)
         })
     }
 
     /// Returns why the bound volumes cannot be used on `node`, if so. Models checkBoundClaims.
-    fn conflict(&self, node: &NodeInfo) -> Option<&'static str> {
+    fn bound_volume_conflict(&self, node: &NodeInfo) -> Option<&'static str> {
         let labels = node.labels().cloned().unwrap_or_default();
         self.bound.iter().find_map(|volume| match volume {
             None => {
@@ -197,16 +198,16 @@ impl<'a> Claims<'a> {
     }
 }
 
-impl Filter for Claims<'_> {
+impl Filter for PodClaims<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        const NONE: &str = "node(s) didn't find available persistent volumes to bind";
-        let is_found = self.late.is_empty() || self.found(node).is_some();
-        match (self.conflict(node), is_found) {
+        const NO_VOLUME: &str = "node(s) didn't find available persistent volumes to bind";
+        let is_found = self.delayed.is_empty() || self.find_volumes(node).is_some();
+        match (self.bound_volume_conflict(node), is_found) {
             (None, true) => Ok(()),
-            (None, false) => Err(Status::unresolvable(Str::new_static(NONE))),
-            (Some(why), true) => Err(Status::unresolvable(Str::new_static(why))),
-            (Some(why), false) => {
-                Err(Status::unresolvable(Str::new_static(why)).and(Str::new_static(NONE)))
+            (None, false) => Err(Status::unresolvable(Str::new_static(NO_VOLUME))),
+            (Some(reason), true) => Err(Status::unresolvable(Str::new_static(reason))),
+            (Some(reason), false) => {
+                Err(Status::unresolvable(Str::new_static(reason)).and(Str::new_static(NO_VOLUME)))
             }
         }
     }
@@ -268,13 +269,13 @@ mod tests {
             objects.iter().for_each(|object| _ = all.insert(object.clone()));
             all
         };
-        let nothing = Collection::default();
-        let (volumes, classes, there) = (collect(&volumes), collect(&classes), collect(claims));
+        let empty = Collection::default();
+        let (volumes, classes, stored) = (collect(&volumes), collect(&classes), collect(claims));
         let listers = Listers {
-            claims: &there,
+            claims: &stored,
             volumes: &volumes,
             classes: &classes,
-            ..Listers::of(&nothing)
+            ..Listers::of(&empty)
         };
         let mounts: Vec<String> = claims
             .iter()
@@ -287,20 +288,24 @@ mod tests {
         let PreFiltered::Filter(filter) = VolumeBinding.pre_filter(&ctx) else {
             panic!("expected a filter")
         };
-        let told = |node| filter.filter(node).err().map(|status: Status| status.message());
-        let told: Vec<Option<Str>> = cache.iter().map(told).collect();
-        assert_eq!(told.iter().map(|text| text.as_deref()).collect::<Vec<_>>(), expected);
+        let messages = |node| filter.filter(node).err().map(|status: Status| status.message());
+        let messages: Vec<Option<Str>> = cache.iter().map(messages).collect();
+        assert_eq!(messages.iter().map(|text| text.as_deref()).collect::<Vec<_>>(), expected);
     }
 
     #[test]
-    fn claims_that_wait_for_a_pod_decide_where_it_can_be() {
-        const NONE: Option<&str> = Some("node(s) didn't find available persistent volumes to bind");
-        check(&[claim("one", "late", "5", "")], [None, NONE]);
-        check(&[claim("big", "late", "20", ""), claim("one", "late", "5", "")], [None, NONE]);
-        check(&[claim("big", "late", "20", ""), claim("one", "late", "20", "")], [NONE, NONE]);
+    fn delayed_claims_restrict_feasible_nodes() {
+        const NO_VOLUME: Option<&str> =
+            Some("node(s) didn't find available persistent volumes to bind");
+        check(&[claim("one", "late", "5", "")], [None, NO_VOLUME]);
+        check(&[claim("big", "late", "20", ""), claim("one", "late", "5", "")], [None, NO_VOLUME]);
+        check(
+            &[claim("big", "late", "20", ""), claim("one", "late", "20", "")],
+            [NO_VOLUME, NO_VOLUME],
+        );
         check(&[claim("one", "made", "5", "")], [None, None]);
-        check(&[claim("one", "made-on-b", "5", "")], [NONE, None]);
+        check(&[claim("one", "made-on-b", "5", "")], [NO_VOLUME, None]);
         let selected = "annotations: {volume.kubernetes.io/selected-node: b}";
-        check(&[claim("one", "made", "5", selected)], [NONE, None]);
+        check(&[claim("one", "made", "5", selected)], [NO_VOLUME, None]);
     }
 }

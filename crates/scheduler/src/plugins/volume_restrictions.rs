@@ -3,7 +3,7 @@
 //!
 //! Models pkg/scheduler/framework/plugins/volumerestrictions.
 
-use super::volume_binding::claims;
+use super::volume_binding::uses_claim;
 use crate::framework::{
     Ctx, Event, EventKind, Filter, Hint, Plugin, PreFilter, PreFiltered, Status,
 };
@@ -30,7 +30,7 @@ impl Plugin for VolumeRestrictions {
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
         Hint::queue_if(match event {
             Event::StorageChanged(object) => {
-                object.resource() == Resource::PERSISTENTVOLUMECLAIMS && claims(pod, object)
+                object.resource() == Resource::PERSISTENTVOLUMECLAIMS && uses_claim(pod, object)
             }
             _ => true,
         })
@@ -47,47 +47,47 @@ impl PreFilter for VolumeRestrictions {
         };
         match named.find(is_missing) {
             Some(name) => {
-                let why = format!("persistentvolumeclaim \"{name}\" not found");
-                PreFiltered::Refused(Status::unresolvable(why))
+                let reason = format!("persistentvolumeclaim \"{name}\" not found");
+                PreFiltered::Refused(Status::unresolvable(reason))
             }
-            None if is_taken(ctx) => PreFiltered::Filter(Box::new(Taken)),
+            None if has_rwop_conflict(ctx) => PreFiltered::Filter(Box::new(ClaimInUse)),
             None => PreFiltered::Skip,
         }
     }
 }
 
 /// The filter that rejects every node because another pod uses a ReadWriteOncePod claim.
-struct Taken;
+struct ClaimInUse;
 
-impl Filter for Taken {
+impl Filter for ClaimInUse {
     fn filter(&self, _: &NodeInfo) -> Result<(), Status> {
-        const WHY: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod \
+        const REASON: &str = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod \
              access mode already in-use by another pod";
-        Err(Status::unschedulable(Str::new_static(WHY)))
+        Err(Status::unschedulable(Str::new_static(REASON)))
     }
 }
 
 /// Returns whether an assigned or assumed pod uses one of this pod's ReadWriteOncePod claims.
-fn is_taken(ctx: &Ctx<'_>) -> bool {
+fn has_rwop_conflict(ctx: &Ctx<'_>) -> bool {
     let namespace = ctx.pod.key.namespace();
     let claims = |name: &str, volumes: &[Value]| -> Vec<Str> {
         volumes.iter().filter_map(|volume| volumes::claim_of(name, volume)).collect()
     };
-    let own = claims(ctx.pod.key.name(), &ctx.pod.spec().volumes);
-    let is_single = |name: &&Str| {
+    let pod_claims = claims(ctx.pod.key.name(), &ctx.pod.spec().volumes);
+    let is_rwop = |name: &&Str| {
         let claim = ctx.listers.claims.get(&Key::new(namespace, name)).map(Object::to_value);
         let claim = claim.unwrap_or_default();
         let modes = claim.at_path(&["spec", "accessModes"]).items();
         modes.iter().any(|mode| mode.text() == "ReadWriteOncePod")
     };
-    let single: Vec<&Str> = own.iter().filter(is_single).collect();
-    !single.is_empty()
+    let rwop_claims: Vec<&Str> = pod_claims.iter().filter(is_rwop).collect();
+    !rwop_claims.is_empty()
         && ctx.listers.pods.in_namespace(namespace).any(|pod| {
-            let is_placed =
+            let has_node =
                 |body: &&Pod| body.is_assigned() || ctx.cache.assumed(pod.uid()).is_some();
-            let body = pod.get::<Pod>().filter(is_placed).filter(|body| !body.is_terminal());
-            let theirs =
+            let body = pod.get::<Pod>().filter(has_node).filter(|body| !body.is_terminal());
+            let other_claims =
                 body.map(|body| claims(pod.name(), &body.spec.volumes)).unwrap_or_default();
-            theirs.iter().any(|name| single.contains(&name))
+            other_claims.iter().any(|name| rwop_claims.contains(&name))
         })
 }

@@ -6,37 +6,37 @@ use super::*;
 use crate::Rng;
 
 #[test]
-fn random_operations_give_the_results_of_a_btree_map() {
+fn random_operations_match_btree_map() {
     for keys in [3, 40, 600] {
-        let (mut rng, mut ours, mut theirs) = (Rng::new(keys), VecMap::new(), BTreeMap::new());
+        let (mut rng, mut map, mut model) = (Rng::new(keys), VecMap::new(), BTreeMap::new());
         for step in 0..6000_u64 {
             let key = rng.below(keys);
             // The map alternately grows and shrinks, so chunks are split and emptied.
             match rng.below(8) + if step / 1000 % 2 == 0 { 0 } else { 5 } {
-                0..=3 => assert_eq!(ours.insert(key, step), theirs.insert(key, step)),
+                0..=3 => assert_eq!(map.insert(key, step), model.insert(key, step)),
                 4..=5 => {
-                    *ours.entry(key).or_default() += step;
-                    *theirs.entry(key).or_default() += step;
+                    *map.entry(key).or_default() += step;
+                    *model.entry(key).or_default() += step;
                 }
                 6 if step % 50 == 0 => {
-                    ours.retain(|other, _| other / 50 != key / 50);
-                    theirs.retain(|other, _| other / 50 != key / 50);
+                    map.retain(|other, _| other / 50 != key / 50);
+                    model.retain(|other, _| other / 50 != key / 50);
                 }
-                6..=9 => assert_eq!(ours.remove(&key), theirs.remove(&key)),
-                _ => assert_eq!(ours.pop_first(), theirs.pop_first()),
+                6..=9 => assert_eq!(map.remove(&key), model.remove(&key)),
+                _ => assert_eq!(map.pop_first(), model.pop_first()),
             }
-            assert_eq!((ours.len(), ours.get(&key)), (theirs.len(), theirs.get(&key)));
-            assert!(ours.iter().eq(&theirs) && ours.iter().rev().eq(theirs.iter().rev()));
+            assert_eq!((map.len(), map.get(&key)), (model.len(), model.get(&key)));
+            assert!(map.iter().eq(&model) && map.iter().rev().eq(model.iter().rev()));
             let mut bound = |key| {
                 [Bound::Included(key), Bound::Excluded(key), Bound::Unbounded]
                     [rng.below(3) as usize]
             };
             let range = (bound(key), bound(key + 1 + step % keys));
-            assert!(ours.range(range).eq(theirs.range(range)), "{range:?}");
-            assert!(ours.range(range).rev().eq(theirs.range(range).rev()), "{range:?}");
+            assert!(map.range(range).eq(model.range(range)), "{range:?}");
+            assert!(map.range(range).rev().eq(model.range(range).rev()), "{range:?}");
         }
-        assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
-        assert!(ours.into_iter().eq(theirs));
+        assert_eq!(format!("{map:?}"), format!("{model:?}"));
+        assert!(map.into_iter().eq(model));
     }
 }
 

@@ -1,19 +1,19 @@
 //! Defaults for admission webhooks and admission policies. Models
 //! pkg/apis/admissionregistration/v1/defaults.go.
 
-use super::{Value, each, unset, within};
+use super::{Value, each, set_if_unset, within};
 
 /// Models SetDefaults_ValidatingWebhook and SetDefaults_MutatingWebhook.
 pub(super) fn webhooks(configuration: &mut Value) {
     let mutating = configuration.at("kind").text() == "MutatingWebhookConfiguration";
     each(configuration, "webhooks", |webhook| {
-        unset(webhook, "failurePolicy", "Fail");
-        matching(webhook);
-        unset(webhook, "timeoutSeconds", 10);
+        set_if_unset(webhook, "failurePolicy", "Fail");
+        match_policy_and_selectors(webhook);
+        set_if_unset(webhook, "timeoutSeconds", 10);
         if mutating {
-            unset(webhook, "reinvocationPolicy", "Never");
+            set_if_unset(webhook, "reinvocationPolicy", "Never");
         }
-        each(webhook, "rules", |rule| unset(rule, "scope", "*"));
+        each(webhook, "rules", |rule| set_if_unset(rule, "scope", "*"));
         within(webhook, "clientConfig", service_port);
     });
 }
@@ -21,7 +21,7 @@ pub(super) fn webhooks(configuration: &mut Value) {
 /// Models SetDefaults_ValidatingAdmissionPolicySpec.
 pub(super) fn policy(policy: &mut Value) {
     let spec = policy.entry("spec");
-    unset(spec, "failurePolicy", "Fail");
+    set_if_unset(spec, "failurePolicy", "Fail");
     within(spec, "matchConstraints", resources);
 }
 
@@ -32,20 +32,20 @@ pub(super) fn binding(binding: &mut Value) {
 
 /// Defaults the service port of a webhook or APIService to 443. Models
 /// SetDefaults_ServiceReference.
-pub(super) fn service_port(holder: &mut Value) {
-    within(holder, "service", |service| unset(service, "port", 443));
+pub(super) fn service_port(parent: &mut Value) {
+    within(parent, "service", |service| set_if_unset(service, "port", 443));
 }
 
 /// Models SetDefaults_MatchResources.
 fn resources(resources: &mut Value) {
-    matching(resources);
+    match_policy_and_selectors(resources);
     for rules in ["resourceRules", "excludeResourceRules"] {
-        each(resources, rules, |rule| unset(rule, "scope", "*"));
+        each(resources, rules, |rule| set_if_unset(rule, "scope", "*"));
     }
 }
 
-fn matching(holder: &mut Value) {
-    unset(holder, "matchPolicy", "Equivalent");
-    unset(holder, "namespaceSelector", Value::map::<&str, 0>([]));
-    unset(holder, "objectSelector", Value::map::<&str, 0>([]));
+fn match_policy_and_selectors(parent: &mut Value) {
+    set_if_unset(parent, "matchPolicy", "Equivalent");
+    set_if_unset(parent, "namespaceSelector", Value::map::<&str, 0>([]));
+    set_if_unset(parent, "objectSelector", Value::map::<&str, 0>([]));
 }

@@ -1,6 +1,6 @@
 //! Job and CronJob defaults. Models pkg/apis/batch/v1/defaults.go.
 
-use super::{Value, each, empty, pod_spec, unset, within};
+use super::{Value, each, pod_spec, set_if_empty, set_if_unset, within};
 
 /// Applies SetDefaults_Job.
 pub(super) fn apply(job: &mut Value) {
@@ -13,34 +13,34 @@ pub(super) fn apply(job: &mut Value) {
     if spec.at("completions").is_null() && spec.at("parallelism").is_null() {
         *spec.entry("completions") = 1.into();
     }
-    unset(spec, "parallelism", 1);
+    set_if_unset(spec, "parallelism", 1);
     let per_index = !spec.at("backoffLimitPerIndex").is_null();
-    unset(spec, "backoffLimit", if per_index { i32::MAX } else { 6 });
-    unset(spec, "completionMode", "NonIndexed");
-    unset(spec, "suspend", false);
+    set_if_unset(spec, "backoffLimit", if per_index { i32::MAX } else { 6 });
+    set_if_unset(spec, "completionMode", "NonIndexed");
+    set_if_unset(spec, "suspend", false);
     let with_policy = !spec.at("podFailurePolicy").is_null();
-    let replaced = if with_policy { "Failed" } else { "TerminatingOrFailed" };
-    unset(spec, "podReplacementPolicy", replaced);
-    unset(spec, "manualSelector", false);
-    of_template(spec);
+    let replacement_policy = if with_policy { "Failed" } else { "TerminatingOrFailed" };
+    set_if_unset(spec, "podReplacementPolicy", replacement_policy);
+    set_if_unset(spec, "manualSelector", false);
+    apply_common(spec);
 }
 
 /// Copies the pod template's labels to a Job that has none.
 fn labels(job: &mut Value) {
     let labels = job.at_path(&["spec", "template", "metadata", "labels"]).clone();
     if !labels.is_empty() {
-        empty(job.entry("metadata"), "labels", labels);
+        set_if_empty(job.entry("metadata"), "labels", labels);
     }
 }
 
 /// Applies SetDefaults_CronJob. Job defaults are applied only when each Job is created.
 pub(super) fn cron(cron: &mut Value) {
     let spec = cron.entry("spec");
-    empty(spec, "concurrencyPolicy", "Allow");
-    unset(spec, "suspend", false);
-    unset(spec, "successfulJobsHistoryLimit", 3);
-    unset(spec, "failedJobsHistoryLimit", 1);
-    of_template(spec.entry_path(&["jobTemplate", "spec"]));
+    set_if_empty(spec, "concurrencyPolicy", "Allow");
+    set_if_unset(spec, "suspend", false);
+    set_if_unset(spec, "successfulJobsHistoryLimit", 3);
+    set_if_unset(spec, "failedJobsHistoryLimit", 1);
+    apply_common(spec.entry_path(&["jobTemplate", "spec"]));
 }
 
 /// Labels that a Job adds to its pods, each with the metadata field that supplies the value. The
@@ -54,13 +54,13 @@ pub const LABELS: [(&str, &str); 4] = [
 
 /// Generates the selector and the pod template labels of a new Job. Models
 /// pkg/registry/batch/job/strategy.go generateSelector.
-pub(super) fn select(job: &mut Value) {
+pub(super) fn generate_selector(job: &mut Value) {
     let metadata = job.at("metadata").clone();
     let spec = job.entry("spec");
     if spec.at("manualSelector").as_bool() == Some(true) {
         return;
     }
-    let is_labelled = !spec.at_path(&["template", "metadata", "labels"]).is_empty();
+    let has_labels = !spec.at_path(&["template", "metadata", "labels"]).is_empty();
     for (label, source) in LABELS {
         let labels = spec.entry_path(&["template", "metadata", "labels"]);
         *labels.entry(label) = metadata.at(source).clone();
@@ -69,16 +69,16 @@ pub(super) fn select(job: &mut Value) {
     *spec.entry_path(&["selector", "matchLabels", label]) = metadata.at(source).clone();
     // Upstream, the Job and its template share one label map, unless the map was only just
     // allocated for the template.
-    if is_labelled {
+    if has_labels {
         labels(job);
     }
 }
 
 /// Applies the defaults shared by Jobs and job templates.
-fn of_template(spec: &mut Value) {
+fn apply_common(spec: &mut Value) {
     within(spec, "podFailurePolicy", |policy| {
         each(policy, "rules", |rule| {
-            each(rule, "onPodConditions", |pattern| empty(pattern, "status", "True"));
+            each(rule, "onPodConditions", |pattern| set_if_empty(pattern, "status", "True"));
         });
     });
     pod_spec::template(spec.entry("template"));

@@ -11,15 +11,15 @@ pub(super) fn apply(range: &mut Value) {
         if item.at("type").text() == "Container" {
             // The default limit falls back to `max`; the default request falls back to the default
             // limit, then to `min`.
-            fill(item, "default", "max");
-            fill(item, "defaultRequest", "default");
-            fill(item, "defaultRequest", "min");
+            copy_missing(item, "default", "max");
+            copy_missing(item, "defaultRequest", "default");
+            copy_missing(item, "defaultRequest", "min");
         }
     });
 }
 
 /// Copies the entries that the resource list `into` lacks from the list `from`.
-fn fill(item: &mut Value, into: &str, from: &str) {
+fn copy_missing(item: &mut Value, into: &str, from: &str) {
     let source = item.at(from).clone();
     for (name, amount) in source.as_map().into_iter().flat_map(Fields::iter) {
         if item.at(into).at(name).is_null() {

@@ -57,7 +57,7 @@ pub fn apply(resource: Resource, object: &mut Value) {
         Resource::DEPLOYMENTS => deployment::apply,
         Resource::ENDPOINTS => |endpoints| {
             each(endpoints, "subsets", |subset| {
-                each(subset, "ports", |port| empty(port, "protocol", "TCP"));
+                each(subset, "ports", |port| set_if_empty(port, "protocol", "TCP"));
             });
         },
         Resource::ENDPOINTSLICES => endpointslice::apply,
@@ -83,7 +83,7 @@ pub fn apply(resource: Resource, object: &mut Value) {
         Resource::PODS => pod::apply,
         Resource::PODTEMPLATES => |template| pod_spec::template(template.entry("template")),
         Resource::PRIORITYCLASSES => {
-            |class| unset(class, "preemptionPolicy", "PreemptLowerPriority")
+            |class| set_if_unset(class, "preemptionPolicy", "PreemptLowerPriority")
         }
         Resource::PRIORITYLEVELCONFIGURATIONS => flowcontrol::level,
         Resource::REPLICASETS => replicaset::apply,
@@ -102,14 +102,14 @@ pub fn apply(resource: Resource, object: &mut Value) {
 }
 
 /// Sets `key` to `default` if it is absent, like defaulting a Go pointer field.
-fn unset(value: &mut Value, key: &'static str, default: impl Into<Value>) {
+fn set_if_unset(value: &mut Value, key: &'static str, default: impl Into<Value>) {
     if value.at(key).is_null() {
         *value.entry(key) = default.into();
     }
 }
 
 /// Sets `key` to `default` if it is absent or zero, like defaulting a Go non-pointer field.
-fn empty(value: &mut Value, key: &'static str, default: impl Into<Value>) {
+fn set_if_empty(value: &mut Value, key: &'static str, default: impl Into<Value>) {
     if value.at(key).is_empty() {
         *value.entry(key) = default.into();
     }
@@ -132,17 +132,22 @@ fn each(value: &mut Value, key: &str, change: impl Fn(&mut Value)) {
 /// Syncs a legacy `singular` field with the newer `list` field; if they disagree, the legacy field
 /// wins. Each list item holds the value at `key`, or is the value if `key` is `None`. Models
 /// pkg/apis/core/v1/conversion.go, whose internal type has only the list.
-fn in_step(value: &mut Value, one: &'static str, list: &'static str, key: Option<&'static str>) {
+fn sync_singular_with_list(
+    value: &mut Value,
+    singular: &'static str,
+    list: &'static str,
+    key: Option<&'static str>,
+) {
     let first = value.at(list).items().first();
     let first = first.map(|item| key.map_or(item, |key| item.at(key)).clone());
-    match (value.at(one), first) {
-        (one, Some(first)) if *one == first => {}
-        (none, Some(first)) if none.is_empty() => *value.entry(one) = first,
-        (none, None) if none.is_empty() => {}
-        (only, _) => {
+    match (value.at(singular), first) {
+        (singular, Some(first)) if *singular == first => {}
+        (unset, Some(first)) if unset.is_empty() => *value.entry(singular) = first,
+        (unset, None) if unset.is_empty() => {}
+        (legacy, _) => {
             let item = match key {
-                Some(key) => Value::map([(key, only.clone())]),
-                None => only.clone(),
+                Some(key) => Value::map([(key, legacy.clone())]),
+                None => legacy.clone(),
             };
             *value.entry(list) = vec![item].into();
         }
@@ -154,8 +159,8 @@ fn in_step(value: &mut Value, one: &'static str, list: &'static str, key: Option
 fn round_up(value: &mut Value, key: &str) {
     let rounded = |amount: &Value| {
         let quantity = Quantity::parse(amount.text())?;
-        let whole = quantity.round_up_to_milli();
-        (whole != quantity).then(|| Value::from(whole.to_string()))
+        let milli = quantity.round_up_to_milli();
+        (milli != quantity).then(|| Value::from(milli.to_string()))
     };
     let list = value.at(key).as_map();
     if list.is_none_or(|list| list.iter().all(|(_, amount)| rounded(amount).is_none())) {

@@ -1,6 +1,6 @@
 //! Namespace defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Namespace.
 
-use super::{Value, empty};
+use super::{Value, set_if_empty};
 
 /// Label set on every namespace, with the namespace's name as its value.
 const NAME_LABEL: &str = "kubernetes.io/metadata.name";
@@ -11,5 +11,5 @@ pub(super) fn apply(namespace: &mut Value) {
     if !name.is_empty() && *label != name {
         *namespace.entry_path(&["metadata", "labels", NAME_LABEL]) = name;
     }
-    empty(namespace.entry("status"), "phase", "Active");
+    set_if_empty(namespace.entry("status"), "phase", "Active");
 }

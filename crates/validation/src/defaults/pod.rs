@@ -1,21 +1,21 @@
 //! Pod defaults that apply to pods but not to pod templates. Models pkg/apis/core/v1/defaults.go
 //! SetDefaults_Pod.
 
-use super::{Value, each, empty, in_step, pod_spec, unset, within};
+use super::{Value, each, pod_spec, set_if_empty, set_if_unset, sync_singular_with_list, within};
 use orrery_api::resources::aggregate_container_requests;
 use orrery_api::{Fields, Quantity};
 
 pub(super) fn apply(pod: &mut Value) {
-    within(pod, "status", |status| in_step(status, "podIP", "podIPs", Some("ip")));
+    within(pod, "status", |status| sync_singular_with_list(status, "podIP", "podIPs", Some("ip")));
     let spec = pod.entry("spec");
     pod_spec::apply(spec);
     for containers in ["containers", "initContainers"] {
-        each_that(spec, containers, lacks_requests, requests_from_limits);
+        each_matching(spec, containers, lacks_requests, requests_from_limits);
     }
     if !spec.at("resources").is_null() {
         pod_level_resources(spec);
     }
-    unset(spec, "enableServiceLinks", true);
+    set_if_unset(spec, "enableServiceLinks", true);
     if spec.at("hostNetwork").as_bool() == Some(true) {
         for containers in ["containers", "initContainers"] {
             each(spec, containers, |container| each(container, "ports", host_port));
@@ -25,15 +25,15 @@ pub(super) fn apply(pod: &mut Value) {
 
 /// Applies `change` like [`each`], but only to items that match `predicate`. Most pods come from
 /// fully defaulted templates, so checking first avoids copying shared values.
-fn each_that(
+fn each_matching(
     value: &mut Value,
     key: &str,
-    needs: impl Fn(&Value) -> bool,
+    predicate: impl Fn(&Value) -> bool,
     change: impl Fn(&mut Value),
 ) {
-    if value.at(key).items().iter().any(&needs) {
+    if value.at(key).items().iter().any(&predicate) {
         each(value, key, |item| {
-            if needs(item) {
+            if predicate(item) {
                 change(item)
             }
         });
@@ -82,8 +82,8 @@ fn pod_level_resources(spec: &mut Value) {
 
 /// Defaults `hostPort` to `containerPort`, for pods on the host network.
 fn host_port(port: &mut Value) {
-    let same = port.at("containerPort").clone();
-    if !same.is_null() {
-        empty(port, "hostPort", same);
+    let container_port = port.at("containerPort").clone();
+    if !container_port.is_null() {
+        set_if_empty(port, "hostPort", container_port);
     }
 }

@@ -5,7 +5,7 @@ use std::sync::LazyLock;
 
 use regex_lite::Regex;
 
-use super::{Value, each, empty, round_up, unset, volume, within};
+use super::{Value, each, round_up, set_if_empty, set_if_unset, volume, within};
 
 /// Applies the defaults of a pod template.
 pub(super) fn template(template: &mut Value) {
@@ -14,11 +14,11 @@ pub(super) fn template(template: &mut Value) {
 
 /// Applies the defaults of a pod spec.
 pub(super) fn apply(spec: &mut Value) {
-    empty(spec, "dnsPolicy", "ClusterFirst");
-    empty(spec, "restartPolicy", "Always");
-    unset(spec, "securityContext", Value::map::<&str, 0>([]));
-    unset(spec, "terminationGracePeriodSeconds", 30);
-    empty(spec, "schedulerName", "default-scheduler");
+    set_if_empty(spec, "dnsPolicy", "ClusterFirst");
+    set_if_empty(spec, "restartPolicy", "Always");
+    set_if_unset(spec, "securityContext", Value::map::<&str, 0>([]));
+    set_if_unset(spec, "terminationGracePeriodSeconds", 30);
+    set_if_empty(spec, "schedulerName", "default-scheduler");
     service_account(spec);
     each(spec, "volumes", volume::apply);
     for containers in ["containers", "initContainers", "ephemeralContainers"] {
@@ -57,23 +57,24 @@ pub fn image_tag(image: &str) -> Option<&str> {
 /// distribution/reference/regexp.go ReferenceRegexp.
 static REPOSITORY: LazyLock<Regex> = LazyLock::new(|| {
     let label = "[a-zA-Z0-9](?:[a-zA-Z0-9-]*[a-zA-Z0-9])?";
-    let word = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
+    let component = "[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*";
     let host = format!(r"{label}(?:\.{label})*(?::[0-9]+)?");
-    Regex::new(&format!("^(?:{host}/)?{word}(?:/{word})*$")).expect("valid regex")
+    Regex::new(&format!("^(?:{host}/)?{component}(?:/{component})*$")).expect("valid regex")
 });
 
 /// Returns whether `name` is a valid repository name. Models ParseNormalizedNamed.
 fn is_repository(name: &str) -> bool {
     const CHARS_MAX: usize = 255;
     // A string of 64 hex digits is an image ID, not a name.
-    let is_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
-    let is_identity = name.len() == 64 && name.bytes().all(is_digit);
+    let is_hex_digit = |b: u8| matches!(b, b'0'..=b'9' | b'a'..=b'f');
+    let is_image_id = name.len() == 64 && name.bytes().all(is_hex_digit);
     // Most names take this fast path and skip the regex.
-    let is_plain = |word: &str| {
-        !word.is_empty() && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
+    let is_plain = |component: &str| {
+        !component.is_empty()
+            && component.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit())
     };
     let is_name = || name.split(['/', '.', '-']).all(is_plain) || REPOSITORY.is_match(name);
-    !is_identity && name.len() <= CHARS_MAX && is_name()
+    !is_image_id && name.len() <= CHARS_MAX && is_name()
 }
 
 /// Syncs the deprecated `serviceAccount` field with `serviceAccountName`, which takes precedence.
@@ -94,11 +95,11 @@ fn container(container: &mut Value) {
         let policy = if latest { "Always" } else { "IfNotPresent" };
         *container.entry("imagePullPolicy") = policy.into();
     }
-    empty(container, "terminationMessagePath", "/dev/termination-log");
-    empty(container, "terminationMessagePolicy", "File");
-    each(container, "ports", |port| empty(port, "protocol", "TCP"));
+    set_if_empty(container, "terminationMessagePath", "/dev/termination-log");
+    set_if_empty(container, "terminationMessagePolicy", "File");
+    each(container, "ports", |port| set_if_empty(port, "protocol", "TCP"));
     each(container, "env", variable);
-    unset(container, "resources", Value::map::<&str, 0>([]));
+    set_if_unset(container, "resources", Value::map::<&str, 0>([]));
     within(container, "resources", |resources| {
         round_up(resources, "limits");
         round_up(resources, "requests");
@@ -107,32 +108,32 @@ fn container(container: &mut Value) {
         within(container, name, probe);
     }
     within(container, "lifecycle", |lifecycle| {
-        for moment in ["postStart", "preStop"] {
-            within(lifecycle, moment, |handler| within(handler, "httpGet", http_get));
+        for hook in ["postStart", "preStop"] {
+            within(lifecycle, hook, |handler| within(handler, "httpGet", http_get));
         }
     });
 }
 
 fn variable(variable: &mut Value) {
     within(variable, "valueFrom", |source| {
-        within(source, "fieldRef", |field| empty(field, "apiVersion", "v1"));
-        within(source, "resourceFieldRef", |field| unset(field, "divisor", "0"));
-        within(source, "fileKeyRef", |file| unset(file, "optional", false));
+        within(source, "fieldRef", |field| set_if_empty(field, "apiVersion", "v1"));
+        within(source, "resourceFieldRef", |field| set_if_unset(field, "divisor", "0"));
+        within(source, "fileKeyRef", |file| set_if_unset(file, "optional", false));
     });
 }
 
 fn probe(probe: &mut Value) {
-    empty(probe, "timeoutSeconds", 1);
-    empty(probe, "periodSeconds", 10);
-    empty(probe, "successThreshold", 1);
-    empty(probe, "failureThreshold", 3);
+    set_if_empty(probe, "timeoutSeconds", 1);
+    set_if_empty(probe, "periodSeconds", 10);
+    set_if_empty(probe, "successThreshold", 1);
+    set_if_empty(probe, "failureThreshold", 3);
     within(probe, "httpGet", http_get);
-    within(probe, "grpc", |grpc| unset(grpc, "service", ""));
+    within(probe, "grpc", |grpc| set_if_unset(grpc, "service", ""));
 }
 
 fn http_get(action: &mut Value) {
-    empty(action, "path", "/");
-    empty(action, "scheme", "HTTP");
+    set_if_empty(action, "path", "/");
+    set_if_empty(action, "scheme", "HTTP");
 }
 
 #[cfg(test)]
@@ -140,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tags_of_images() {
+    fn parses_image_tags() {
         let check = |image, tag| assert_eq!(image_tag(image), tag, "{image}");
         check("nginx", Some("latest"));
         check("nginx:1.25", Some("1.25"));

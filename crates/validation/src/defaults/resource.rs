@@ -1,6 +1,6 @@
 //! ResourceClaim and ResourceClaimTemplate defaults. Models pkg/apis/resource/v1/defaults.go.
 
-use super::{Value, each, empty, within};
+use super::{Value, each, set_if_empty, within};
 
 /// Applies the defaults of a ResourceClaim, or of the claim embedded in a template.
 pub(super) fn claim(claim: &mut Value) {
@@ -15,11 +15,11 @@ pub(super) fn template(template: &mut Value) {
 /// Applies SetDefaults_ExactDeviceRequest and SetDefaults_DeviceSubRequest.
 fn spec(spec: &mut Value) {
     let request = |request: &mut Value| {
-        empty(request, "allocationMode", "ExactCount");
+        set_if_empty(request, "allocationMode", "ExactCount");
         if request.at("allocationMode").text() == "ExactCount" {
-            empty(request, "count", 1);
+            set_if_empty(request, "count", 1);
         }
-        each(request, "tolerations", |toleration| empty(toleration, "operator", "Equal"));
+        each(request, "tolerations", |toleration| set_if_empty(toleration, "operator", "Equal"));
     };
     within(spec, "devices", |devices| {
         each(devices, "requests", |it| {

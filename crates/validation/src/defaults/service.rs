@@ -1,6 +1,6 @@
 //! Service defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Service.
 
-use super::{Value, each, empty, unset, within};
+use super::{Value, each, set_if_empty, set_if_unset, within};
 
 /// Default timeout of `ClientIP` session affinity, in seconds.
 const AFFINITY_SECONDS: i64 = 10_800;
@@ -8,18 +8,18 @@ const AFFINITY_SECONDS: i64 = 10_800;
 pub(super) fn apply(service: &mut Value) {
     let spec = service.entry("spec");
     affinity(spec);
-    empty(spec, "type", "ClusterIP");
+    set_if_empty(spec, "type", "ClusterIP");
     each(spec, "ports", port);
     if is_externally_accessible(spec) {
-        empty(spec, "externalTrafficPolicy", "Cluster");
+        set_if_empty(spec, "externalTrafficPolicy", "Cluster");
     }
     let kind = spec.at("type").text();
-    let balanced = kind == "LoadBalancer";
-    if balanced || kind == "NodePort" || kind == "ClusterIP" {
-        unset(spec, "internalTrafficPolicy", "Cluster");
+    let is_load_balancer = kind == "LoadBalancer";
+    if is_load_balancer || kind == "NodePort" || kind == "ClusterIP" {
+        set_if_unset(spec, "internalTrafficPolicy", "Cluster");
     }
-    if balanced {
-        unset(spec, "allocateLoadBalancerNodePorts", true);
+    if is_load_balancer {
+        set_if_unset(spec, "allocateLoadBalancerNodePorts", true);
         within(service, "status", |status| within(status, "loadBalancer", ingress));
     }
 }
@@ -35,7 +35,7 @@ pub(crate) fn is_externally_accessible(spec: &Value) -> bool {
 }
 
 fn affinity(spec: &mut Value) {
-    empty(spec, "sessionAffinity", "None");
+    set_if_empty(spec, "sessionAffinity", "None");
     const TIMEOUT: [&str; 3] = ["sessionAffinityConfig", "clientIP", "timeoutSeconds"];
     match spec.at("sessionAffinity").text() {
         "None" if !spec.at(TIMEOUT[0]).is_null() => _ = spec.make_map().remove(TIMEOUT[0]),
@@ -47,15 +47,19 @@ fn affinity(spec: &mut Value) {
 }
 
 fn port(port: &mut Value) {
-    empty(port, "protocol", "TCP");
-    let same = port.at("port").clone();
-    empty(port, "targetPort", if same.is_null() { Value::Int(0) } else { same });
+    set_if_empty(port, "protocol", "TCP");
+    let service_port = port.at("port").clone();
+    set_if_empty(
+        port,
+        "targetPort",
+        if service_port.is_null() { Value::Int(0) } else { service_port },
+    );
 }
 
 fn ingress(status: &mut Value) {
     each(status, "ingress", |ingress| {
         if !ingress.at("ip").is_empty() {
-            unset(ingress, "ipMode", "VIP");
+            set_if_unset(ingress, "ipMode", "VIP");
         }
     });
 }

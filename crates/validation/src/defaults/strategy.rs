@@ -12,7 +12,7 @@ use orrery_api::qos::QosClass;
 use orrery_api::{Fields, Resource, Value, decode};
 
 /// Resources whose `metadata.generation` is incremented on spec changes.
-const COUNTED: &[Resource] = &[
+const TRACKS_GENERATION: &[Resource] = &[
     Resource::CRONJOBS,
     Resource::CUSTOMRESOURCEDEFINITIONS,
     Resource::DAEMONSETS,
@@ -46,19 +46,19 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
     if !resource.info().namespaced && !object.at_path(&["metadata", "namespace"]).is_null() {
         object.entry("metadata").make_map().remove("namespace");
     }
-    if COUNTED.contains(&resource) {
+    if TRACKS_GENERATION.contains(&resource) {
         *object.entry_path(&["metadata", "generation"]) = 1.into();
     }
     // The client's status is discarded; claims and volumes start in phase Pending.
-    if has_status(resource) && !KEEPS_STATUS.contains(&resource) {
+    if has_status(resource) && !ALLOWS_STATUS_ON_CREATE.contains(&resource) {
         *object.entry("status") = zero_status(resource);
     }
     match resource {
         Resource::APISERVICES => api_service(object),
         Resource::PODS => pod(object),
-        Resource::CUSTOMRESOURCEDEFINITIONS => stored_versions(object),
-        Resource::DAEMONSETS => count_templates(object, 1),
-        Resource::JOBS => job::select(object),
+        Resource::CUSTOMRESOURCEDEFINITIONS => record_stored_version(object),
+        Resource::DAEMONSETS => set_template_generation(object, 1),
+        Resource::JOBS => job::generate_selector(object),
         Resource::LIMITRANGES if object.at_path(&["metadata", "name"]).is_empty() => {
             // LimitRange is the only kind that may be created without a name.
             let name = object.at_path(&["metadata", "uid"]).clone();
@@ -66,13 +66,13 @@ pub fn prepare_create(resource: Resource, object: &mut Value) {
         }
         Resource::NAMESPACES => namespace(object),
         Resource::PERSISTENTVOLUMECLAIMS => {
-            persistentvolume::data_source(object.entry("spec"), &Value::Null);
+            persistentvolume::normalize_data_sources(object.entry("spec"), &Value::Null);
         }
         Resource::PERSISTENTVOLUMES => {
             let now = object.at_path(&["metadata", "creationTimestamp"]).clone();
             *object.entry_path(&["status", "lastPhaseTransitionTime"]) = now;
         }
-        Resource::SERVICES => service_addresses(object.entry("spec"), &Value::Null),
+        Resource::SERVICES => normalize_cluster_ips(object.entry("spec"), &Value::Null),
         _ => {}
     }
 }
@@ -84,23 +84,23 @@ pub fn prepare_update(resource: Resource, object: &mut Value, old: &Value) {
         keep(object, old, &["status"]);
     }
     match resource {
-        Resource::CUSTOMRESOURCEDEFINITIONS => stored_versions(object),
+        Resource::CUSTOMRESOURCEDEFINITIONS => record_stored_version(object),
         Resource::CERTIFICATESIGNINGREQUESTS => keep(object, old, &["spec"]),
-        Resource::DAEMONSETS => daemon_set(object, old),
+        Resource::DAEMONSETS => daemon_set_update(object, old),
         Resource::NAMESPACES => keep(object, old, &["spec", "finalizers"]),
         Resource::PERSISTENTVOLUMECLAIMS => {
-            persistentvolume::data_source(object.entry("spec"), old.at("spec"));
+            persistentvolume::normalize_data_sources(object.entry("spec"), old.at("spec"));
         }
         Resource::SERVICES => service_update(object.entry("spec"), old.at("spec")),
         _ => {}
     }
-    if COUNTED.contains(&resource) && says_more(resource, object, old) {
-        next_generation(object);
+    if TRACKS_GENERATION.contains(&resource) && changes_generation(resource, object, old) {
+        increment_generation(object);
     }
 }
 
 /// Returns whether an update changes a field that increments the generation.
-fn says_more(resource: Resource, object: &Value, old: &Value) -> bool {
+fn changes_generation(resource: Resource, object: &Value, old: &Value) -> bool {
     let differs = |path: &[&str]| !semantically_equal(object.at_path(path), old.at_path(path));
     match resource {
         Resource::DEPLOYMENTS => differs(&["spec"]) || differs(&["metadata", "annotations"]),
@@ -125,8 +125,8 @@ pub fn prepare_ephemeral_update(pod: &mut Value, old: &Value) {
         Value::Null => _ = pod.entry("spec").make_map().remove("ephemeralContainers"),
         containers => *pod.entry_path(&["spec", "ephemeralContainers"]) = containers,
     }
-    if says_more(Resource::PODS, pod, old) {
-        next_generation(pod);
+    if changes_generation(Resource::PODS, pod, old) {
+        increment_generation(pod);
     }
 }
 
@@ -140,26 +140,26 @@ pub fn prepare_resize_update(pod: &mut Value, old: &Value) {
         all.map(|container| container.at("name").text().to_owned()).collect()
     };
     if LISTS.iter().all(|list| names(pod, list) == names(old, list)) {
-        let asked = std::mem::replace(pod, old.clone());
-        let take = |own: &mut Value, new: &Value, name: &str| match new.at(name) {
-            Value::Null => _ = own.make_map().remove(name),
-            new => *own.entry(name) = new.clone(),
+        let requested = std::mem::replace(pod, old.clone());
+        let copy_field = |target: &mut Value, new: &Value, name: &str| match new.at(name) {
+            Value::Null => _ = target.make_map().remove(name),
+            new => *target.entry(name) = new.clone(),
         };
-        take(pod.entry("spec"), asked.at("spec"), "resources");
+        copy_field(pod.entry("spec"), requested.at("spec"), "resources");
         for list in LISTS {
-            let new = asked.at_path(&["spec", list]).items();
+            let new = requested.at_path(&["spec", list]).items();
             if new.is_empty() {
                 continue;
             }
-            let own = pod.entry_path(&["spec", list]).make_list().iter_mut();
-            for (own, new) in own.zip(new) {
-                take(own, new, "resources");
-                take(own, new, "resizePolicy");
+            let target = pod.entry_path(&["spec", list]).make_list().iter_mut();
+            for (target, new) in target.zip(new) {
+                copy_field(target, new, "resources");
+                copy_field(target, new, "resizePolicy");
             }
         }
     }
-    if says_more(Resource::PODS, pod, old) {
-        next_generation(pod);
+    if changes_generation(Resource::PODS, pod, old) {
+        increment_generation(pod);
     }
 }
 
@@ -181,7 +181,7 @@ pub fn prepare_status_update(resource: Resource, object: &mut Value, old: &Value
 }
 
 /// Resources whose status a client may set on create.
-const KEEPS_STATUS: &[Resource] = &[Resource::NODES];
+const ALLOWS_STATUS_ON_CREATE: &[Resource] = &[Resource::NODES];
 
 fn has_status(resource: Resource) -> bool {
     resource.info().subresources.contains(&"status")
@@ -189,31 +189,31 @@ fn has_status(resource: Resource) -> bool {
 
 /// Returns the zero-value status of a resource, with defaults applied.
 fn zero_status(resource: Resource) -> Value {
-    let mut nothing = decode::examine(resource.ty(), &Value::Null).value;
+    let mut zero = decode::examine(resource.ty(), &Value::Null).value;
     match resource {
         Resource::PERSISTENTVOLUMECLAIMS | Resource::PERSISTENTVOLUMES => {
-            *nothing.entry_path(&["status", "phase"]) = "Pending".into();
+            *zero.entry_path(&["status", "phase"]) = "Pending".into();
         }
         _ => {}
     }
-    nothing.at("status").clone()
+    zero.at("status").clone()
 }
 
 /// Restores the value of `old` at `path` in `object`, removing the field if `old` lacks it.
 fn keep(object: &mut Value, old: &Value, path: &[&str]) {
-    let (last, above) = path.split_last().expect("path is not empty");
-    let (kept, now) = (old.at_path(path), object.at_path(path));
-    if kept == now {
+    let (last, parent) = path.split_last().expect("path is not empty");
+    let (kept, current) = (old.at_path(path), object.at_path(path));
+    if kept == current {
         return;
     }
     if kept.is_null() {
-        object.entry_path(above).make_map().remove(last);
+        object.entry_path(parent).make_map().remove(last);
     } else {
         *object.entry_path(path) = kept.clone();
     }
 }
 
-fn next_generation(object: &mut Value) {
+fn increment_generation(object: &mut Value) {
     let generation = object.entry_path(&["metadata", "generation"]);
     *generation = (generation.as_int().unwrap_or(0) + 1).into();
 }
@@ -252,15 +252,15 @@ fn pod(pod: &mut Value) {
     if spec.at("terminationGracePeriodSeconds").as_int().is_some_and(|seconds| seconds < 0) {
         *spec.entry("terminationGracePeriodSeconds") = 1.into();
     }
-    each(spec, "topologySpreadConstraints", |constraint| follow_labels(constraint, &labels));
+    each(spec, "topologySpreadConstraints", |constraint| apply_label_keys(constraint, &labels));
     within(spec, "affinity", |affinity| {
         for kind in ["podAffinity", "podAntiAffinity"] {
             within(affinity, kind, |rules| {
                 each(rules, "requiredDuringSchedulingIgnoredDuringExecution", |term| {
-                    follow_labels(term, &labels);
+                    apply_label_keys(term, &labels);
                 });
                 each(rules, "preferredDuringSchedulingIgnoredDuringExecution", |weighted| {
-                    within(weighted, "podAffinityTerm", |term| follow_labels(term, &labels));
+                    within(weighted, "podAffinityTerm", |term| apply_label_keys(term, &labels));
                 });
             });
         }
@@ -269,7 +269,7 @@ fn pod(pod: &mut Value) {
 
 /// Merges `matchLabelKeys` and `mismatchLabelKeys` into the label selector, using the pod's label
 /// values. Models applyMatchLabelKeysAndMismatchLabelKeys and related functions.
-fn follow_labels(term: &mut Value, labels: &Value) {
+fn apply_label_keys(term: &mut Value, labels: &Value) {
     if term.at("labelSelector").is_null() {
         return;
     }
@@ -303,7 +303,7 @@ fn namespace(namespace: &mut Value) {
 /// be persisted in. Models
 /// apiextensions-apiserver/pkg/registry/customresourcedefinition/strategy.go PrepareForCreate and
 /// PrepareForUpdate.
-fn stored_versions(definition: &mut Value) {
+fn record_stored_version(definition: &mut Value) {
     let mut versions = definition.at_path(&["spec", "versions"]).items().iter();
     let stored = versions.find(|version| version.at("storage").as_bool() == Some(true));
     let Some(name) = stored.map(|version| version.at("name").clone()) else { return };
@@ -318,54 +318,54 @@ fn stored_versions(definition: &mut Value) {
 const TEMPLATE_GENERATION: [&str; 3] =
     ["metadata", "annotations", "deprecated.daemonset.template.generation"];
 
-fn count_templates(set: &mut Value, generation: i64) {
+fn set_template_generation(set: &mut Value, generation: i64) {
     *set.entry_path(&TEMPLATE_GENERATION) = generation.to_string().into();
 }
 
 /// Increments the template generation if the pod template changed. Models
 /// pkg/registry/apps/daemonset/strategy.go PrepareForUpdate.
-fn daemon_set(set: &mut Value, old: &Value) {
+fn daemon_set_update(set: &mut Value, old: &Value) {
     const TEMPLATE: [&str; 2] = ["spec", "template"];
     let same = semantically_equal(set.at_path(&TEMPLATE), old.at_path(&TEMPLATE));
     let before: i64 = old.at_path(&TEMPLATE_GENERATION).text().parse().unwrap_or(0);
-    count_templates(set, before + i64::from(!same));
+    set_template_generation(set, before + i64::from(!same));
 }
 
 /// Preserves allocated values that the client omitted, and drops those that the new Service type
 /// does not use. Models pkg/registry/core/service/strategy.go PrepareForUpdate.
 fn service_update(spec: &mut Value, old: &Value) {
-    service_addresses(spec, old);
-    patch_allocated(spec, old);
-    drop_type_dependent(spec, old);
+    normalize_cluster_ips(spec, old);
+    patch_allocated_values(spec, old);
+    drop_type_dependent_fields(spec, old);
 }
 
 /// Derives `clusterIPs` from `clusterIP` when a create sets, or an update changes, only the latter.
 /// Models pkg/registry/core/service/storage/alloc.go NormalizeClusterIPs.
-fn service_addresses(spec: &mut Value, old: &Value) {
-    let (one, list) = (spec.at("clusterIP").clone(), spec.at("clusterIPs").clone());
+fn normalize_cluster_ips(spec: &mut Value, old: &Value) {
+    let (cluster_ip, list) = (spec.at("clusterIP").clone(), spec.at("clusterIPs").clone());
     if old.is_null() {
-        if !one.is_empty() && list.is_empty() {
-            *spec.entry("clusterIPs") = vec![one].into();
+        if !cluster_ip.is_empty() && list.is_empty() {
+            *spec.entry("clusterIPs") = vec![cluster_ip].into();
         }
         return;
     }
-    let one_changed = one != *old.at("clusterIP");
+    let cluster_ip_changed = cluster_ip != *old.at("clusterIP");
     let list_changed = !semantically_equal(&list, old.at("clusterIPs"));
-    if one_changed && !list_changed {
-        if one.is_empty() {
+    if cluster_ip_changed && !list_changed {
+        if cluster_ip.is_empty() {
             spec.make_map().remove("clusterIPs");
         } else {
-            *spec.entry("clusterIPs") = vec![one].into();
+            *spec.entry("clusterIPs") = vec![cluster_ip].into();
         }
     }
 }
 
 /// Carries allocated cluster IPs and node ports over from the old spec. Models
 /// patchAllocatedValues.
-fn patch_allocated(spec: &mut Value, old: &Value) {
-    let needs_address =
+fn patch_allocated_values(spec: &mut Value, old: &Value) {
+    let needs_cluster_ip =
         |spec: &Value| matches!(spec.at("type").text(), "ClusterIP" | "NodePort" | "LoadBalancer");
-    if needs_address(spec) && needs_address(old) {
+    if needs_cluster_ip(spec) && needs_cluster_ip(old) {
         if spec.at("clusterIP").is_empty() && !old.at("clusterIP").is_empty() {
             *spec.entry("clusterIP") = old.at("clusterIP").clone();
         }
@@ -386,7 +386,7 @@ fn patch_allocated(spec: &mut Value, old: &Value) {
 fn keep_node_ports(spec: &mut Value, old: &Value) {
     let used: Vec<Value> =
         spec.at("ports").items().iter().map(|port| port.at("nodePort").clone()).collect();
-    let had = |port: &Value| {
+    let old_node_port = |port: &Value| {
         let same = |other: &&Value| other.at("name") == port.at("name");
         let number = old.at("ports").items().iter().find(same)?.at("nodePort").clone();
         (!number.is_empty() && !used.contains(&number)).then_some(number)
@@ -396,7 +396,7 @@ fn keep_node_ports(spec: &mut Value, old: &Value) {
         return;
     }
     for port in spec.entry("ports").make_list() {
-        if let Some(number) = missing(port).then(|| had(port)).flatten() {
+        if let Some(number) = missing(port).then(|| old_node_port(port)).flatten() {
             *port.entry("nodePort") = number;
         }
     }
@@ -404,7 +404,7 @@ fn keep_node_ports(spec: &mut Value, old: &Value) {
 
 /// Drops fields that the new Service type does not use, unless the update also changed them. Models
 /// dropTypeDependentFields.
-fn drop_type_dependent(spec: &mut Value, old: &Value) {
+fn drop_type_dependent_fields(spec: &mut Value, old: &Value) {
     if spec.at("type") == old.at("type") {
         return;
     }

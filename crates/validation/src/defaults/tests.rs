@@ -4,7 +4,7 @@
 use super::*;
 use crate::testkit::decode;
 use orrery_api::Fields;
-use orrery_testkit::{document, documents, outside, resource_of};
+use orrery_testkit::{document, documents, resource_of, third_party_data};
 
 /// Replaces each `List` object with its items.
 fn flatten(objects: Vec<Value>) -> Vec<Value> {
@@ -16,9 +16,9 @@ fn flatten(objects: Vec<Value>) -> Vec<Value> {
 }
 
 #[test]
-fn applying_twice_is_applying_once() {
-    let Some(folder) = outside("manifests") else { return };
-    for entry in std::fs::read_dir(folder).unwrap() {
+fn defaulting_is_idempotent() {
+    let Some(dir) = third_party_data("manifests") else { return };
+    for entry in std::fs::read_dir(dir).unwrap() {
         let path = entry.unwrap().path();
         if path.extension().is_none_or(|extension| extension != "yaml") {
             continue;
@@ -37,20 +37,20 @@ fn applying_twice_is_applying_once() {
 }
 
 #[test]
-fn amounts_are_rounded_up_to_thousandths() {
+fn quantities_are_rounded_up_to_milli() {
     let mut pod = document(
         "{apiVersion: v1, kind: Pod, spec: {containers: [{name: a, image: b, resources: {limits: \
          {cpu: 100u, memory: 1Gi}}}]}}",
     );
     apply(Resource::PODS, &mut pod);
     let resources = pod.at_path(&["spec", "containers"]).items()[0].at("resources");
-    let amounts = |list: &str| -> Fields { resources.at(list).as_map().unwrap().clone() };
-    assert_eq!(amounts("limits"), amounts("requests"));
+    let quantities = |list: &str| -> Fields { resources.at(list).as_map().unwrap().clone() };
+    assert_eq!(quantities("limits"), quantities("requests"));
     assert_eq!(resources.at_path(&["limits", "cpu"]).text(), "1m");
 }
 
 #[test]
-fn a_service_keeps_what_it_was_allotted_until_its_type_changes() {
+fn service_keeps_allocated_values_until_its_type_changes() {
     let old = document(
         "{spec: {type: NodePort, clusterIP: 10.96.0.9, clusterIPs: [10.96.0.9], ports: [{port: 80, \
          protocol: TCP, nodePort: 30080}]}, status: {loadBalancer: {}}}",

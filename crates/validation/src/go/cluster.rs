@@ -2,7 +2,7 @@
 //! pkg/apis/flowcontrol/types.go and apiextensions-apiserver/pkg/apis/apiextensions/types.go and
 //! types_jsonschema.go.
 
-use super::Holds::{
+use super::FieldType::{
     Bool as B, Each, IfMap, Many, Maybe, NotFalse, Number as N, Of, Plain as P, Text as T,
 };
 use super::{Part, Struct, structs};

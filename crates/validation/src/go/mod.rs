@@ -28,11 +28,11 @@ pub use storage::{ATTACHMENT_SPEC, CLAIM_SPEC, NODE_DRIVER, VOLUME_NODE_AFFINITY
 pub struct Struct(&'static [Part]);
 
 /// A struct field: Go name, wire name and type.
-struct Part(&'static str, &'static str, Holds);
+struct Part(&'static str, &'static str, FieldType);
 
 /// The Go type of a field, which determines how it prints when unset.
 #[derive(Clone, Copy)]
-enum Holds {
+enum FieldType {
     /// A pointer, map or list of plain values: `null`.
     Plain,
     /// A string: `""`.
@@ -64,29 +64,29 @@ enum Holds {
     OmitMany(&'static Struct),
 }
 
-use Holds::{
+use FieldType::{
     Each, IfMap, Many, Maybe, NotFalse, Number as N, Of, OmitMany, OmitPlain as O, Open,
     Plain as P, Text as T,
 };
 
 /// Renders a struct on one line.
-pub fn compact(form: &'static Struct, value: &Value) -> String {
+pub fn compact(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
-    write(&mut out, &structure(form, value), None);
+    write(&mut out, &struct_node(layout, value), None);
     out
 }
 
 /// Renders a slice of structs on one line.
-pub fn list(form: &'static Struct, value: &Value) -> String {
+pub fn list(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
-    write(&mut out, &many(form, value), None);
+    write(&mut out, &slice_node(layout, value), None);
     out
 }
 
 /// Renders a struct on multiple lines, indented by one space per level.
-pub fn indented(form: &'static Struct, value: &Value) -> String {
+pub fn indented(layout: &'static Struct, value: &Value) -> String {
     let mut out = String::new();
-    write(&mut out, &structure(form, value), Some(0));
+    write(&mut out, &struct_node(layout, value), Some(0));
     out
 }
 
@@ -134,53 +134,54 @@ enum Node {
     Map(Vec<(String, Node)>),
 }
 
-fn structure(form: &'static Struct, value: &Value) -> Node {
-    let mut fields = Vec::with_capacity(form.0.len());
-    collect(form, value, &mut fields);
+fn struct_node(layout: &'static Struct, value: &Value) -> Node {
+    let mut fields = Vec::with_capacity(layout.0.len());
+    collect_fields(layout, value, &mut fields);
     Node::Map(fields)
 }
 
-fn collect(form: &'static Struct, value: &Value, fields: &mut Vec<(String, Node)>) {
-    for Part(name, wire, holds) in form.0 {
+fn collect_fields(layout: &'static Struct, value: &Value, fields: &mut Vec<(String, Node)>) {
+    for Part(name, wire, field_type) in layout.0 {
         let inner = if wire.is_empty() { value } else { value.at(wire) };
-        let node = match *holds {
-            Open(form) => {
-                collect(form, inner, fields);
+        let node = match *field_type {
+            Open(layout) => {
+                collect_fields(layout, inner, fields);
                 continue;
             }
-            Holds::OmitPlain | OmitMany(_) if inner.is_empty() => continue,
-            Of(form) => structure(form, inner),
-            Maybe(form) if !inner.is_null() => structure(form, inner),
-            Many(form) | OmitMany(form) if !inner.is_null() => many(form, inner),
-            Each(form) if inner.as_map().is_some() => {
+            FieldType::OmitPlain | OmitMany(_) if inner.is_empty() => continue,
+            Of(layout) => struct_node(layout, inner),
+            Maybe(layout) if !inner.is_null() => struct_node(layout, inner),
+            Many(layout) | OmitMany(layout) if !inner.is_null() => slice_node(layout, inner),
+            Each(layout) if inner.as_map().is_some() => {
                 let entries = inner.as_map().into_iter().flat_map(Fields::iter);
-                Node::Map(entries.map(|(k, v)| (k.to_string(), structure(form, v))).collect())
+                Node::Map(entries.map(|(k, v)| (k.to_string(), struct_node(layout, v))).collect())
             }
-            IfMap(form) if inner.as_map().is_some() => structure(form, inner),
+            IfMap(layout) if inner.as_map().is_some() => struct_node(layout, inner),
             IfMap(_) => Node::Raw("null".into()),
             NotFalse => Node::Raw((inner.as_bool() != Some(false)).to_string()),
-            Holds::Text if inner.is_null() => Node::Raw("\"\"".into()),
-            Holds::Number if inner.is_null() => Node::Raw("0".into()),
-            Holds::Bool if inner.is_null() => Node::Raw("false".into()),
-            Holds::Amount if inner.is_null() => Node::Raw("\"0\"".into()),
-            _ => plain(inner),
+            FieldType::Text if inner.is_null() => Node::Raw("\"\"".into()),
+            FieldType::Number if inner.is_null() => Node::Raw("0".into()),
+            FieldType::Bool if inner.is_null() => Node::Raw("false".into()),
+            FieldType::Amount if inner.is_null() => Node::Raw("\"0\"".into()),
+            _ => plain_node(inner),
         };
         fields.push(((*name).to_owned(), node));
     }
 }
 
-fn many(form: &'static Struct, value: &Value) -> Node {
+fn slice_node(layout: &'static Struct, value: &Value) -> Node {
     if value.is_null() {
         return Node::Raw("null".into());
     }
-    Node::List(value.items().iter().map(|item| structure(form, item)).collect())
+    Node::List(value.items().iter().map(|item| struct_node(layout, item)).collect())
 }
 
-fn plain(value: &Value) -> Node {
+fn plain_node(value: &Value) -> Node {
     match value {
-        Value::List(items) => Node::List(items.iter().map(plain).collect()),
+        Value::List(items) => Node::List(items.iter().map(plain_node).collect()),
         Value::Map(fields) => {
-            let entry = |(key, value): (&orrery_api::Str, &Value)| (key.to_string(), plain(value));
+            let entry =
+                |(key, value): (&orrery_api::Str, &Value)| (key.to_string(), plain_node(value));
             Node::Map(Fields::iter(fields).map(entry).collect())
         }
         scalar => Node::Raw(scalar.to_json()),
@@ -316,7 +317,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn prints_what_is_unset_too() {
+    fn prints_unset_fields() {
         let port = Value::map([("port", Value::Int(80)), ("protocol", "TCP".into())]);
         assert_eq!(
             compact(&SERVICE_PORT, &port),
@@ -330,7 +331,7 @@ mod tests {
     }
 
     #[test]
-    fn moves_the_host_into_the_security_context() {
+    fn moves_host_network_into_the_security_context() {
         let spec = Value::map([("hostNetwork", Value::Bool(true))]);
         let text = indented_pod_spec(&spec);
         assert!(text.contains("\n \"SecurityContext\": {\n  \"HostNetwork\": true,\n"), "{text}");

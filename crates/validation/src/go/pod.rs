@@ -1,6 +1,6 @@
 //! Internal Go types of a pod. Models pkg/apis/core/types.go.
 
-use super::Holds::{
+use super::FieldType::{
     Amount as A, Bool as B, Many, Maybe, Number as N, Of, Open, Plain as P, Text as T,
 };
 use super::{LABEL_SELECTOR, Part, Struct, structs};

@@ -1,7 +1,7 @@
 //! Internal Go types of PersistentVolumes, claims, VolumeAttachments and CSINodes, from
 //! pkg/apis/core/types.go and pkg/apis/storage/types.go.
 
-use super::Holds::{Bool as B, Maybe, Number as N, Of, Open, Plain as P, Text as T};
+use super::FieldType::{Bool as B, Maybe, Number as N, Of, Open, Plain as P, Text as T};
 use super::pod::{
     AWS_DISK, AZURE_DISK, FC, FLOCKER, GCE_DISK, HOST_PATH, NFS, PHOTON, PORTWORX, QUOBYTE, VSPHERE,
 };

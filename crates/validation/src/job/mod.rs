@@ -3,7 +3,9 @@
 
 mod policy;
 
-use super::common::{domain_prefixed_path, fixed, fixed_struct, one_of_if_set};
+use super::common::{
+    domain_prefixed_path, one_of_if_set, require_immutable, require_immutable_struct,
+};
 use super::errors::Json;
 use super::meta::not_negative;
 use super::{Errors, Field, Rules, go, meta, pod, selector, semantically_equal};
@@ -17,28 +19,28 @@ use orrery_api::types::LabelSelector;
 pub(super) const RULES: Rules = Rules { create, update, status };
 
 /// Maximum `parallelism` of an Indexed Job.
-const INDEXED_MAX: i64 = 100_000;
+const INDEXED_PARALLELISM_MAX: i64 = 100_000;
 /// Upper limit of `maxFailedIndexes`.
-const FAILED_MAX: i64 = 100_000;
+const FAILED_INDEXES_MAX: i64 = 100_000;
 /// Number of completions above which [`HIGH_COMPLETIONS_LIMIT`] applies.
-const MANY_COMPLETIONS: i64 = 100_000;
+const HIGH_COMPLETIONS: i64 = 100_000;
 /// Upper limit of `parallelism` and `maxFailedIndexes` for a Job with `backoffLimitPerIndex` and
 /// more than [`HIGH_COMPLETIONS`] completions.
-const OF_MANY_MAX: i64 = 10_000;
+const HIGH_COMPLETIONS_LIMIT: i64 = 10_000;
 /// Maximum length of `managedBy`.
-const MANAGER_BYTES_MAX: usize = 63;
+const MANAGED_BY_BYTES_MAX: usize = 63;
 
 fn create(job: &Field, errors: &mut Errors) {
     let metadata = job.at("metadata");
     meta::create(&metadata, true, text::name_is_subdomain, errors);
     generated_selector(job, errors);
-    whole(&job.at("spec"), errors);
-    hostnames(job, errors);
+    job_spec(&job.at("spec"), errors);
+    name_allows_completions(job, errors);
 }
 
 /// Checks that the pod hostname of the highest index is a DNS label. Models
 /// validateNameAllowsCompletions.
-fn hostnames(job: &Field, errors: &mut Errors) {
+fn name_allows_completions(job: &Field, errors: &mut Errors) {
     let (metadata, spec) = (job.at("metadata"), job.at("spec"));
     let completions = spec.at("completions").int().unwrap_or(0);
     if spec.at("completionMode").text() == "Indexed" && completions > 0 {
@@ -55,29 +57,34 @@ fn hostnames(job: &Field, errors: &mut Errors) {
 fn update(job: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&job.at("metadata"), &old.at("metadata"), errors);
     let (spec, old_spec) = (job.at("spec"), old.at("spec"));
-    whole(&spec, errors);
+    job_spec(&spec, errors);
     completions_update(&spec, &old_spec, errors);
     let selector = spec.at("selector");
     if !semantically_equal(selector.value, old_spec.value.at("selector")) {
-        errors.invalid(&selector, selector::shown(&selector), meta::IMMUTABLE);
+        errors.invalid(&selector, selector::to_json(&selector), meta::IMMUTABLE);
     }
     template_update(&spec.at("template"), old, errors);
-    fixed(&spec, &old_spec, &["completionMode"], errors);
-    fixed_struct(&spec, &old_spec, ("podFailurePolicy", &go::POD_FAILURE_POLICY), errors);
-    fixed(&spec, &old_spec, &["backoffLimitPerIndex", "managedBy"], errors);
-    fixed_struct(&spec, &old_spec, ("successPolicy", &go::SUCCESS_POLICY), errors);
-    hostnames(job, errors);
+    require_immutable(&spec, &old_spec, &["completionMode"], errors);
+    require_immutable_struct(
+        &spec,
+        &old_spec,
+        ("podFailurePolicy", &go::POD_FAILURE_POLICY),
+        errors,
+    );
+    require_immutable(&spec, &old_spec, &["backoffLimitPerIndex", "managedBy"], errors);
+    require_immutable_struct(&spec, &old_spec, ("successPolicy", &go::SUCCESS_POLICY), errors);
+    name_allows_completions(job, errors);
 }
 
 /// Allows `completions` to change only on an Indexed Job, in tandem with `parallelism`. Models
 /// validateCompletions.
 fn completions_update(spec: &Field, old: &Field, errors: &mut Errors) {
     if spec.at("completionMode").text() != "Indexed" {
-        return fixed(spec, old, &["completions"], errors);
+        return require_immutable(spec, old, &["completions"], errors);
     }
     let completions = spec.at("completions");
-    let (now, before) = (completions.int(), old.at("completions").int());
-    if now.is_some() && now != before && now != spec.at("parallelism").int() {
+    let (new_count, old_count) = (completions.int(), old.at("completions").int());
+    if new_count.is_some() && new_count != old_count && new_count != spec.at("parallelism").int() {
         let detail = "can only be modified in tandem with spec.parallelism";
         errors.invalid(&completions, &completions, detail);
     }
@@ -87,20 +94,23 @@ fn completions_update(spec: &Field, old: &Field, errors: &mut Errors) {
 /// suspended and has no active pods. Models validatePodTemplateUpdate.
 fn template_update(template: &Field, old: &Field, errors: &mut Errors) {
     let old_template = old.value.at_path(&["spec", "template"]);
-    if !may_change_template(old) {
+    if !is_template_mutable(old) {
         if !semantically_equal(template.value, old_template) {
             errors.invalid(template, Json(go::compact_template(template.value)), meta::IMMUTABLE);
         }
         return;
     }
     let spec = template.at("spec");
-    if !semantically_equal(&unchangeable(spec.value), &unchangeable(old_template.at("spec"))) {
+    if !semantically_equal(
+        &without_mutable_fields(spec.value),
+        &without_mutable_fields(old_template.at("spec")),
+    ) {
         errors.invalid(&spec, Json(go::compact_pod_spec(spec.value)), meta::IMMUTABLE);
     }
 }
 
 /// Models pkg/registry/batch/job/strategy.go shouldAllowMutablePodTemplate.
-fn may_change_template(old: &Field) -> bool {
+fn is_template_mutable(old: &Field) -> bool {
     let status = old.at("status");
     let conditions = status.value.at("conditions").items();
     let is_suspended = |condition: &Value| {
@@ -112,7 +122,7 @@ fn may_change_template(old: &Field) -> bool {
 }
 
 /// Returns a pod spec without the fields that are mutable on a suspended Job.
-fn unchangeable(spec: &Value) -> Value {
+fn without_mutable_fields(spec: &Value) -> Value {
     let mut spec = spec.clone();
     let fields = spec.make_map();
     for name in ["nodeSelector", "tolerations", "schedulingGates"] {
@@ -141,11 +151,11 @@ fn status(job: &Field, old: &Field, errors: &mut Errors) {
 /// Validates the job template of a CronJob. Models ValidateJobTemplateSpec.
 pub(super) fn template(template: &Field, errors: &mut Errors) {
     let spec = template.at("spec");
-    parts(&spec, errors);
+    common_spec(&spec, errors);
     let selector = spec.at("selector");
     if selector.is_set() {
-        let shown = selector::shown(&selector);
-        errors.invalid(&selector, shown, "`selector` will be auto-generated");
+        let bad_value = selector::to_json(&selector);
+        errors.invalid(&selector, bad_value, "`selector` will be auto-generated");
     }
     let manual = spec.at("manualSelector");
     if manual.is_true() {
@@ -161,9 +171,9 @@ fn generated_selector(job: &Field, errors: &mut Errors) {
     if spec.at("manualSelector").is_true() || !selector.is_set() {
         return;
     }
-    let mut wrong = Errors::default();
-    selector::label_selector(&selector, &mut wrong);
-    if !wrong.is_empty() {
+    let mut selector_errors = Errors::default();
+    selector::label_selector(&selector, &mut selector_errors);
+    if !selector_errors.is_empty() {
         return;
     }
     let metadata = job.value.at("metadata");
@@ -172,23 +182,23 @@ fn generated_selector(job: &Field, errors: &mut Errors) {
         expected = expected.with(label, metadata.at(source).text());
     }
     if !Selector::from(&LabelSelector::load(selector.value)).matches(&expected) {
-        errors.invalid(&selector, selector::shown(&selector), "`selector` not auto-generated");
+        errors.invalid(&selector, selector::to_json(&selector), "`selector` not auto-generated");
     }
 }
 
 /// Validates a Job spec, including its selector. Models ValidateJobSpec.
-fn whole(spec: &Field, errors: &mut Errors) {
-    parts(spec, errors);
+fn job_spec(spec: &Field, errors: &mut Errors) {
+    common_spec(spec, errors);
     let selector = spec.at("selector");
     if !selector.is_set() {
         errors.required(&selector, "");
     }
     selector::label_selector(&selector, errors);
-    selector::selects(&selector, &spec.at("template"), errors);
+    selector::matches_template(&selector, &spec.at("template"), errors);
 }
 
 /// Validates the spec fields shared by Jobs and job templates. Models validateJobSpec.
-fn parts(spec: &Field, errors: &mut Errors) {
+fn common_spec(spec: &Field, errors: &mut Errors) {
     const COUNTS: [&str; 6] = [
         "parallelism",
         "completions",
@@ -204,14 +214,14 @@ fn parts(spec: &Field, errors: &mut Errors) {
         let missing = spec.at("backoffLimitPerIndex");
         errors.required(&missing, "when maxFailedIndexes is specified");
     }
-    let manager = spec.at("managedBy");
-    if manager.is_set() {
-        domain_prefixed_path(&manager, errors);
-        if manager.text().len() > MANAGER_BYTES_MAX {
-            errors.too_long(&manager, MANAGER_BYTES_MAX);
+    let managed_by = spec.at("managedBy");
+    if managed_by.is_set() {
+        domain_prefixed_path(&managed_by, errors);
+        if managed_by.text().len() > MANAGED_BY_BYTES_MAX {
+            errors.too_long(&managed_by, MANAGED_BY_BYTES_MAX);
         }
     }
-    completion(spec, errors);
+    completion_mode(spec, errors);
     policy::failure(spec, errors);
     policy::success(spec, errors);
     let replacement = spec.at("podReplacementPolicy");
@@ -236,7 +246,7 @@ fn parts(spec: &Field, errors: &mut Errors) {
 }
 
 /// Validates `completionMode` and the fields that depend on it.
-fn completion(spec: &Field, errors: &mut Errors) {
+fn completion_mode(spec: &Field, errors: &mut Errors) {
     let mode = spec.at("completionMode");
     one_of_if_set(&mode, &["NonIndexed", "Indexed"], errors);
     if mode.text() == "Indexed" {
@@ -257,30 +267,30 @@ fn indexed(spec: &Field, errors: &mut Errors) {
         errors.required(&completions, "when completion mode is Indexed");
     }
     let parallelism = spec.at("parallelism");
-    at_most(&parallelism, INDEXED_MAX, " when completion mode is Indexed", errors);
+    at_most(&parallelism, INDEXED_PARALLELISM_MAX, " when completion mode is Indexed", errors);
     if let (Some(count), Some(number)) = (completions.int(), failed.int())
         && number > count
     {
         errors.invalid(&failed, number, "must be less than or equal to completions");
     }
-    at_most(&failed, FAILED_MAX, "", errors);
-    let are_many = completions.int().is_some_and(|count| count > MANY_COMPLETIONS);
-    if are_many && spec.at("backoffLimitPerIndex").is_set() {
+    at_most(&failed, FAILED_INDEXES_MAX, "", errors);
+    let has_high_completions = completions.int().is_some_and(|count| count > HIGH_COMPLETIONS);
+    if has_high_completions && spec.at("backoffLimitPerIndex").is_set() {
         if !failed.is_set() {
-            let detail = format!("must be specified when completions is above {MANY_COMPLETIONS}");
+            let detail = format!("must be specified when completions is above {HIGH_COMPLETIONS}");
             errors.required(&failed, &detail);
         }
-        let and = format!(
-            " when completions are above {MANY_COMPLETIONS} and used with backoff limit per index"
+        let suffix = format!(
+            " when completions are above {HIGH_COMPLETIONS} and used with backoff limit per index"
         );
-        at_most(&parallelism, OF_MANY_MAX, &and, errors);
-        at_most(&failed, OF_MANY_MAX, &and, errors);
+        at_most(&parallelism, HIGH_COMPLETIONS_LIMIT, &suffix, errors);
+        at_most(&failed, HIGH_COMPLETIONS_LIMIT, &suffix, errors);
     }
 }
 
 /// Rejects a number above `max`. `suffix` ends the message and states when the limit applies.
-fn at_most(field: &Field, max: i64, and: &str, errors: &mut Errors) {
+fn at_most(field: &Field, max: i64, suffix: &str, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| *number > max) {
-        errors.invalid(field, number, format!("must be less than or equal to {max}{and}"));
+        errors.invalid(field, number, format!("must be less than or equal to {max}{suffix}"));
     }
 }

@@ -12,7 +12,7 @@ use orrery_sim::VecSet;
 /// Maximum number of rules per policy, and of pod conditions per rule.
 const RULES_MAX: usize = 20;
 /// Maximum number of exit codes per rule.
-const CODES_MAX: usize = 255;
+const EXIT_CODES_MAX: usize = 255;
 /// Maximum length of `succeededIndexes`.
 const INDEXES_BYTES_MAX: usize = 64 * 1024;
 
@@ -34,7 +34,7 @@ fn failure_rule(rule: &Field, spec: &Field, errors: &mut Errors) {
         "FailIndex" if !spec.at("backoffLimitPerIndex").is_set() => {
             errors.invalid(&action, "FailIndex", "requires the backoffLimitPerIndex to be set");
         }
-        _ => named_one_of(&action, &["Count", "FailIndex", "FailJob", "Ignore"], errors),
+        _ => required_one_of(&action, &["Count", "FailIndex", "FailJob", "Ignore"], errors),
     }
     let (codes, conditions) = (rule.at("onExitCodes"), rule.at("onPodConditions"));
     if codes.is_set() {
@@ -46,7 +46,7 @@ fn failure_rule(rule: &Field, spec: &Field, errors: &mut Errors) {
     for pattern in conditions.items() {
         let kind = pattern.at("type");
         errors.each(&kind, text::qualified_name(kind.text()));
-        named_one_of(&pattern.at("status"), &["False", "True", "Unknown"], errors);
+        required_one_of(&pattern.at("status"), &["False", "True", "Unknown"], errors);
     }
     let detail = match (codes.is_set(), !conditions.is_empty()) {
         (true, true) => "specifying both OnExitCodes and OnPodConditions is not supported",
@@ -57,7 +57,7 @@ fn failure_rule(rule: &Field, spec: &Field, errors: &mut Errors) {
 }
 
 /// Requires one of `values`. The error for a missing value lists them too.
-fn named_one_of(field: &Field, values: &[&str], errors: &mut Errors) {
+fn required_one_of(field: &Field, values: &[&str], errors: &mut Errors) {
     if field.is_empty() {
         let quoted: Vec<String> = values.iter().map(|value| quote(value)).collect();
         return errors.required(field, &format!("valid values: [{}]", quoted.join(" ")));
@@ -67,7 +67,7 @@ fn named_one_of(field: &Field, values: &[&str], errors: &mut Errors) {
 
 fn exit_codes(codes: &Field, spec: &Field, errors: &mut Errors) {
     let operator = codes.at("operator");
-    named_one_of(&operator, &["In", "NotIn"], errors);
+    required_one_of(&operator, &["In", "NotIn"], errors);
     let container = codes.at("containerName");
     if container.is_set() {
         let template = spec.value.at_path(&["template", "spec"]);
@@ -81,8 +81,8 @@ fn exit_codes(codes: &Field, spec: &Field, errors: &mut Errors) {
     let values = codes.at("values");
     if values.is_empty() {
         errors.invalid(&values, &values, "at least one value is required");
-    } else if values.len() > CODES_MAX {
-        errors.too_many(&values, values.len(), CODES_MAX);
+    } else if values.len() > EXIT_CODES_MAX {
+        errors.too_many(&values, values.len(), EXIT_CODES_MAX);
     }
     let mut seen = VecSet::new();
     for value in values.items() {
@@ -106,8 +106,8 @@ pub fn success(spec: &Field, errors: &mut Errors) {
         return;
     }
     if spec.at("completionMode").text() != "Indexed" {
-        let shown = Json(go::compact(&go::SUCCESS_POLICY, policy.value));
-        return errors.invalid(&policy, shown, "requires indexed completion mode");
+        let bad_value = Json(go::compact(&go::SUCCESS_POLICY, policy.value));
+        return errors.invalid(&policy, bad_value, "requires indexed completion mode");
     }
     let rules = policy.at("rules");
     if rules.is_empty() {
@@ -132,8 +132,8 @@ fn success_rule(rule: &Field, completions: i64, errors: &mut Errors) {
     if indexes.text().len() > INDEXES_BYTES_MAX {
         errors.too_long(&indexes, INDEXES_BYTES_MAX);
     }
-    let total = count_indexes(indexes.text(), completions).unwrap_or_else(|why| {
-        let detail = format!("error parsing succeededIndexes: {why}");
+    let total = count_indexes(indexes.text(), completions).unwrap_or_else(|error| {
+        let detail = format!("error parsing succeededIndexes: {error}");
         errors.invalid(&indexes, indexes.text(), detail);
         0
     });
@@ -158,8 +158,8 @@ fn success_rule(rule: &Field, completions: i64, errors: &mut Errors) {
 fn count_indexes(text: &str, completions: i64) -> Result<i64, String> {
     let (mut total, mut last) = (0, None);
     for interval in text.split(',').filter(|_| !text.is_empty()) {
-        let (first, end) = index_interval(interval, completions)?;
-        in_order(last, first)?;
+        let (first, end) = parse_index_interval(interval, completions)?;
+        check_increasing(last, first)?;
         total += end - first + 1;
         last = Some(end);
     }
@@ -167,9 +167,9 @@ fn count_indexes(text: &str, completions: i64) -> Result<i64, String> {
 }
 
 /// Parses `3` or `3-5` into an inclusive range. Models parseIndexInterval.
-fn index_interval(text: &str, completions: i64) -> Result<(i64, i64), String> {
-    let limits: Vec<&str> = text.split('-').collect();
-    if limits.len() > 2 {
+fn parse_index_interval(text: &str, completions: i64) -> Result<(i64, i64), String> {
+    let bounds: Vec<&str> = text.split('-').collect();
+    if bounds.len() > 2 {
         return Err(format!(
             "the fragment {} violates the requirement that an index interval can have at most two \
              parts separated by '-'",
@@ -181,14 +181,14 @@ fn index_interval(text: &str, completions: i64) -> Result<(i64, i64), String> {
         Ok(index) if index >= completions => Err(format!("too large index: {}", quote(text))),
         Ok(index) => Ok(index),
     };
-    let first = index(limits[0])?;
-    let Some(end) = limits.get(1) else { return Ok((first, first)) };
+    let first = index(bounds[0])?;
+    let Some(end) = bounds.get(1) else { return Ok((first, first)) };
     let end = index(end)?;
-    in_order(Some(first), end)?;
+    check_increasing(Some(first), end)?;
     Ok((first, end))
 }
 
-fn in_order(before: Option<i64>, index: i64) -> Result<(), String> {
+fn check_increasing(before: Option<i64>, index: i64) -> Result<(), String> {
     match before {
         Some(before) if before >= index => {
             Err(format!("non-increasing order, previous: {before}, current: {index}"))

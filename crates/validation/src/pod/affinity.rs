@@ -11,21 +11,21 @@ const REQUIRED: &str = "requiredDuringSchedulingIgnoredDuringExecution";
 const PREFERRED: &str = "preferredDuringSchedulingIgnoredDuringExecution";
 
 /// Validates `spec.affinity`.
-pub fn all(affinity: &Field, errors: &mut Errors) {
+pub fn validate(affinity: &Field, errors: &mut Errors) {
     if affinity.is_empty() {
         return;
     }
-    node(&affinity.at("nodeAffinity"), errors);
-    pods(&affinity.at("podAffinity"), errors);
-    pods(&affinity.at("podAntiAffinity"), errors);
+    node_affinity(&affinity.at("nodeAffinity"), errors);
+    pod_affinity(&affinity.at("podAffinity"), errors);
+    pod_affinity(&affinity.at("podAntiAffinity"), errors);
 }
 
 /// Checks that `matchLabelKeys` and `mismatchLabelKeys` are well-formed and disjoint, and that the
 /// selector does not repeat a `matchLabelKeys` entry.
 fn label_keys(term: &Field, errors: &mut Errors) {
-    let (same, different) = (term.at("matchLabelKeys"), term.at("mismatchLabelKeys"));
+    let (match_keys, mismatch_keys) = (term.at("matchLabelKeys"), term.at("mismatchLabelKeys"));
     let selector = term.at("labelSelector");
-    for keys in [&same, &different] {
+    for keys in [&match_keys, &mismatch_keys] {
         if !keys.is_empty() && !selector.is_set() {
             errors.forbidden(keys, "must not be specified when labelSelector is not set");
             continue;
@@ -35,10 +35,10 @@ fn label_keys(term: &Field, errors: &mut Errors) {
         }
     }
     // Upstream omits the list's name from this field path.
-    keys_said_twice(&same, selector.value, term, errors);
-    let different: VecSet<_> = different.value.items().iter().map(Value::text).collect();
-    for key in same.items() {
-        if different.contains(key.text()) {
+    keys_repeated_in_selector(&match_keys, selector.value, term, errors);
+    let mismatch_keys: VecSet<_> = mismatch_keys.value.items().iter().map(Value::text).collect();
+    for key in match_keys.items() {
+        if mismatch_keys.contains(key.text()) {
             let detail = "exists in both matchLabelKeys and mismatchLabelKeys";
             errors.invalid(&key, key.text(), detail);
         }
@@ -47,16 +47,21 @@ fn label_keys(term: &Field, errors: &mut Errors) {
 
 /// Rejects `matchLabelKeys` entries that the user's selector also names. The strategy has already
 /// added one expression per key, so a second occurrence is the user's.
-pub fn keys_said_twice(keys: &Field, selector: &Value, path: &Field, errors: &mut Errors) {
+pub fn keys_repeated_in_selector(
+    keys: &Field,
+    selector: &Value,
+    path: &Field,
+    errors: &mut Errors,
+) {
     let labels = selector.at("matchLabels").as_map();
     let mut seen: VecSet<&str> =
         labels.into_iter().flat_map(|labels| labels.iter()).map(|(key, _)| key.as_str()).collect();
     // For a key listed twice, the error reports the last index.
-    let places: VecMap<_, usize> = keys.value.items().iter().map(Value::text).zip(0..).collect();
+    let indexes: VecMap<_, usize> = keys.value.items().iter().map(Value::text).zip(0..).collect();
     for expression in selector.at("matchExpressions").items() {
         let key = expression.at("key").text();
         let is_new = seen.insert(key);
-        if let Some(index) = places.get(key).filter(|_| !is_new) {
+        if let Some(index) = indexes.get(key).filter(|_| !is_new) {
             let detail = "exists in both matchLabelKeys and labelSelector";
             errors.invalid(&path.index(*index), key, detail);
         }
@@ -64,7 +69,7 @@ pub fn keys_said_twice(keys: &Field, selector: &Value, path: &Field, errors: &mu
 }
 
 /// Models validateNodeAffinity.
-fn node(affinity: &Field, errors: &mut Errors) {
+fn node_affinity(affinity: &Field, errors: &mut Errors) {
     let required = affinity.at(REQUIRED);
     if required.is_set() {
         node_selector(&required, errors);
@@ -152,7 +157,7 @@ fn node_field_requirement(requirement: &Field, errors: &mut Errors) {
 }
 
 /// Models validatePodAffinity and validatePodAntiAffinity.
-fn pods(affinity: &Field, errors: &mut Errors) {
+fn pod_affinity(affinity: &Field, errors: &mut Errors) {
     for term in affinity.at(REQUIRED).items() {
         pod_term(&term, errors);
     }

@@ -2,7 +2,7 @@
 //! pkg/apis/core/validation/validation.go validateContainerCommon.
 
 use super::volume::{descending_path, has_backsteps};
-use super::{Context, Errors, Field, dns_label, env, resources, security};
+use super::{Errors, Field, PodContext, dns_label, env, resources, security};
 use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
@@ -10,7 +10,7 @@ use orrery_sim::VecSet;
 const PROTOCOLS: [&str; 3] = ["SCTP", "TCP", "UDP"];
 
 /// Validates the fields common to regular, init and ephemeral containers.
-pub fn common(container: &Field, context: &Context, errors: &mut Errors) {
+pub fn common(container: &Field, context: &PodContext, errors: &mut Errors) {
     let name = container.at("name");
     if name.is_empty() {
         errors.required(&name, "");
@@ -35,7 +35,7 @@ pub fn common(container: &Field, context: &Context, errors: &mut Errors) {
     pull_policy(&container.at("imagePullPolicy"), errors);
     resources::requirements(&container.at("resources"), context, errors);
     resize_policy(&container.at("resizePolicy"), context, errors);
-    security::of_container(&container.at("securityContext"), context.host_users, errors);
+    security::container_context(&container.at("securityContext"), context.host_users, errors);
 }
 
 /// Validates an image pull policy. Models validatePullPolicy.
@@ -67,14 +67,14 @@ pub fn host_ports(containers: &Field, only: Option<usize>, errors: &mut Errors) 
                 continue;
             };
             let (protocol, ip) = (port.at("protocol").text(), port.at("hostIP").text());
-            let place = format!("{protocol}/{ip}/{number}");
-            if taken.contains(&place) {
+            let key = format!("{protocol}/{ip}/{number}");
+            if taken.contains(&key) {
                 // Upstream checks each init container as a list of one, so the path has index 0.
                 let container = containers.index(if only.is_some() { 0 } else { index });
                 let ports = container.at("ports");
-                errors.duplicate(&ports.index(at).at("hostPort"), &place, "");
+                errors.duplicate(&ports.index(at).at("hostPort"), &key, "");
             } else {
-                taken.insert(place);
+                taken.insert(key);
             }
         }
     }
@@ -155,10 +155,10 @@ fn port_number(field: &Field, errors: &mut Errors) {
 }
 
 /// Models ValidateVolumeMounts.
-fn mounts(container: &Field, context: &Context, errors: &mut Errors) {
+fn mounts(container: &Field, context: &PodContext, errors: &mut Errors) {
     let mounts = container.at("volumeMounts");
-    let device_names = texts(container, "volumeDevices", "name");
-    let device_paths = texts(container, "volumeDevices", "devicePath");
+    let device_names = field_values(container, "volumeDevices", "name");
+    let device_paths = field_values(container, "volumeDevices", "devicePath");
     let mut paths = VecSet::new();
     for (index, value) in mounts.value.items().iter().enumerate() {
         let mount = mounts.index(index);
@@ -182,18 +182,18 @@ fn mounts(container: &Field, context: &Context, errors: &mut Errors) {
             let detail = "must not already exist as a path in volumeDevices";
             errors.invalid(&path, path.text(), detail);
         }
-        mount_details(&mounts, &mount, value, container, errors);
+        mount_options(&mounts, &mount, value, container, errors);
     }
 }
 
 /// Collects the field `name` of each item in the container's `list`.
-fn texts<'a>(container: &Field<'a>, list: &str, name: &str) -> VecSet<&'a str> {
+fn field_values<'a>(container: &Field<'a>, list: &str, name: &str) -> VecSet<&'a str> {
     container.value.at(list).items().iter().map(|item| item.at(name).text()).collect()
 }
 
 /// Validates the sub-path, propagation and recursive read-only settings of a mount. Most of these
 /// errors have the path of the list, without an index.
-fn mount_details(
+fn mount_options(
     mounts: &Field,
     mount: &Field,
     value: &Value,
@@ -248,10 +248,10 @@ fn mount_details(
 }
 
 /// Models ValidateVolumeDevices.
-fn devices(container: &Field, context: &Context, errors: &mut Errors) {
+fn devices(container: &Field, context: &PodContext, errors: &mut Errors) {
     let devices = container.at("volumeDevices");
-    let mount_names = texts(container, "volumeMounts", "name");
-    let mount_paths = texts(container, "volumeMounts", "mountPath");
+    let mount_names = field_values(container, "volumeMounts", "name");
+    let mount_paths = field_values(container, "volumeMounts", "mountPath");
     let (mut paths, mut names) = (VecSet::new(), VecSet::new());
     for (index, value) in devices.value.items().iter().enumerate() {
         let device = devices.index(index);
@@ -299,7 +299,7 @@ fn devices(container: &Field, context: &Context, errors: &mut Errors) {
 }
 
 /// Models validateResizePolicy.
-fn resize_policy(policies: &Field, context: &Context, errors: &mut Errors) {
+fn resize_policy(policies: &Field, context: &PodContext, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for (index, value) in policies.value.items().iter().enumerate() {
         let (resource, policy) =

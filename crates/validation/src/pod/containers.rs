@@ -1,11 +1,11 @@
 //! Validation of a pod's three container lists. Models pkg/apis/core/validation/validation.go
 //! validateContainers, validateInitContainers and validateEphemeralContainers.
 
-use super::{Context, Errors, Field, container, probe};
+use super::{Errors, Field, PodContext, container, probe};
 use orrery_sim::VecSet;
 
 /// Models validateContainers.
-pub fn regular(spec: &Field, context: &Context, errors: &mut Errors) {
+pub fn regular(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let containers = spec.at("containers");
     if containers.is_empty() {
         return errors.required(&containers, "");
@@ -18,14 +18,14 @@ pub fn regular(spec: &Field, context: &Context, errors: &mut Errors) {
         if !names.insert(name) {
             errors.duplicate(&container.at("name"), name, "");
         }
-        probe::all(&container, context, errors);
+        probe::validate(&container, context, errors);
         container::restart_policy(&container, errors);
     }
     container::host_ports(&containers, None, errors);
 }
 
 /// Models validateInitContainers.
-pub fn init(spec: &Field, context: &Context, errors: &mut Errors) {
+pub fn init(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let containers = spec.at("initContainers");
     if containers.is_empty() {
         return;
@@ -43,7 +43,7 @@ pub fn init(spec: &Field, context: &Context, errors: &mut Errors) {
         }
         container::host_ports(&containers, Some(index), errors);
         if value.at("restartPolicy").text() == "Always" {
-            probe::all(&container, context, errors);
+            probe::validate(&container, context, errors);
             continue;
         }
         for name in ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] {
@@ -64,7 +64,7 @@ pub fn init(spec: &Field, context: &Context, errors: &mut Errors) {
 }
 
 /// Models validateEphemeralContainers.
-pub fn ephemeral(spec: &Field, context: &Context, errors: &mut Errors) {
+pub fn ephemeral(spec: &Field, context: &PodContext, errors: &mut Errors) {
     const NOT_ALLOWED: [&str; 9] = [
         "ports",
         "resources",
@@ -84,7 +84,7 @@ pub fn ephemeral(spec: &Field, context: &Context, errors: &mut Errors) {
     for (index, value) in containers.value.items().iter().enumerate() {
         let container = containers.index(index);
         container::common(&container, context, errors);
-        super::trimmed_image(&container, errors);
+        super::image_whitespace(&container, errors);
         let name = value.at("name").text();
         if !names.insert(name) {
             errors.duplicate(&container.at("name"), name, "");

@@ -19,7 +19,7 @@ const VARIABLE_FIELDS: [&str; 9] = [
 ];
 
 /// All pod fields that the downward API recognizes.
-const KNOWN_FIELDS: [&str; 15] = [
+const DOWNWARD_API_FIELDS: [&str; 15] = [
     "metadata.annotations",
     "metadata.labels",
     "metadata.name",
@@ -105,14 +105,14 @@ pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
             return errors.required(needed, "");
         }
     }
-    let label = match known_field(version.text(), path.text()) {
+    let label = match convert_field_label(version.text(), path.text()) {
         Ok(label) => label,
-        Err(why) => {
-            let detail = format!("error converting fieldPath: {why}");
+        Err(error) => {
+            let detail = format!("error converting fieldPath: {error}");
             return errors.invalid(&path, path.text(), detail);
         }
     };
-    match subscript(label) {
+    match split_subscript(label) {
         Some(("metadata.annotations", key)) => {
             errors.each_of(
                 reference,
@@ -133,24 +133,25 @@ pub fn field_ref(reference: &Field, allowed: &[&str], errors: &mut Errors) {
 pub fn resource_ref(reference: &Field, in_volume: bool, errors: &mut Errors) {
     let (container, resource) = (reference.at("containerName"), reference.at("resource"));
     let name = resource.text();
-    let huge = name.starts_with("requests.hugepages-") || name.starts_with("limits.hugepages-");
+    let is_huge_pages =
+        name.starts_with("requests.hugepages-") || name.starts_with("limits.hugepages-");
     if in_volume && container.is_empty() {
         errors.required(&container, "");
     } else if name.is_empty() {
         errors.required(&resource, "");
-    } else if !RESOURCES.contains(&name) && !huge {
+    } else if !RESOURCES.contains(&name) && !is_huge_pages {
         errors.not_supported(&resource, name, &RESOURCES);
     }
-    divisor(&reference.at("divisor"), name, huge, errors);
+    divisor(&reference.at("divisor"), name, is_huge_pages, errors);
 }
 
 /// Models validateContainerResourceDivisor.
-fn divisor(divisor: &Field, resource: &str, huge: bool, errors: &mut Errors) {
+fn divisor(divisor: &Field, resource: &str, is_huge_pages: bool, errors: &mut Errors) {
     let Some(unit) = Quantity::parse(divisor.text()).filter(|unit| !unit.is_zero()) else {
         return;
     };
     let unit = unit.to_string();
-    let bytes_of = match resource {
+    let kind = match resource {
         "limits.cpu" | "requests.cpu" => {
             if unit != "1m" && unit != "1" {
                 let detail = "only divisor's values 1m and 1 are supported with the cpu resource";
@@ -160,13 +161,13 @@ fn divisor(divisor: &Field, resource: &str, huge: bool, errors: &mut Errors) {
         }
         "limits.memory" | "requests.memory" => "memory",
         "limits.ephemeral-storage" | "requests.ephemeral-storage" => "local ephemeral storage",
-        _ if huge => "hugepages",
+        _ if is_huge_pages => "hugepages",
         _ => return,
     };
     if !BYTE_DIVISORS.contains(&unit.as_str()) {
         let units = BYTE_DIVISORS.join(", ");
         let detail =
-            format!("only divisor's values {units} are supported with the {bytes_of} resource");
+            format!("only divisor's values {units} are supported with the {kind} resource");
         errors.invalid(divisor, resource, detail);
     }
 }
@@ -174,23 +175,23 @@ fn divisor(divisor: &Field, resource: &str, huge: bool, errors: &mut Errors) {
 /// Models validateEnvVarValueFrom.
 fn value_from(source: &Field, has_value: bool, errors: &mut Errors) {
     let mut count = 0;
-    let mut given = |name| {
-        let field: bool = !source.value.at(name).is_null();
-        count += usize::from(field);
-        field
+    let mut count_if_set = |name| {
+        let is_set: bool = !source.value.at(name).is_null();
+        count += usize::from(is_set);
+        is_set
     };
-    if given("fieldRef") {
+    if count_if_set("fieldRef") {
         field_ref(&source.at("fieldRef"), &VARIABLE_FIELDS, errors);
     }
-    if given("resourceFieldRef") {
+    if count_if_set("resourceFieldRef") {
         resource_ref(&source.at("resourceFieldRef"), false, errors);
     }
     for name in ["configMapKeyRef", "secretKeyRef"] {
-        if given(name) {
+        if count_if_set(name) {
             key_ref(&source.at(name), errors);
         }
     }
-    if given("fileKeyRef") {
+    if count_if_set("fileKeyRef") {
         file_key_ref(&source.at("fileKeyRef"), errors);
     }
     if count == 0 {
@@ -239,22 +240,22 @@ fn file_key_ref(reference: &Field, errors: &mut Errors) {
 
 /// Converts a field path to its internal label, or returns upstream's error message. Models
 /// pkg/apis/core/pods/helpers.go ConvertDownwardAPIFieldLabel.
-fn known_field<'a>(version: &str, path: &'a str) -> Result<&'a str, String> {
+fn convert_field_label<'a>(version: &str, path: &'a str) -> Result<&'a str, String> {
     if version != "v1" {
         return Err(format!("unsupported pod version: {version}"));
     }
-    match subscript(path) {
+    match split_subscript(path) {
         Some(("metadata.annotations" | "metadata.labels", _)) => Ok(path),
         Some(_) => Err(format!("field label does not support subscript: {path}")),
         None if path == "spec.host" => Ok("spec.nodeName"),
-        None if KNOWN_FIELDS.contains(&path) => Ok(path),
+        None if DOWNWARD_API_FIELDS.contains(&path) => Ok(path),
         None => Err(format!("field label not supported: {path}")),
     }
 }
 
 /// Splits `metadata.labels['app']` into field and key. Models pkg/fieldpath
 /// SplitMaybeSubscriptedPath.
-fn subscript(path: &str) -> Option<(&str, &str)> {
+fn split_subscript(path: &str) -> Option<(&str, &str)> {
     let (field, key) = path.strip_suffix("']")?.split_once("['")?;
     (!field.is_empty()).then_some((field, key))
 }

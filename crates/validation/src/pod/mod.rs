@@ -40,20 +40,20 @@ pub(super) const RULES: Rules = Rules { create, update: update::update, status: 
 const CONTAINER_LISTS: [&str; 3] = ["initContainers", "containers", "ephemeralContainers"];
 
 /// Pod-level settings that container validation depends on.
-struct Context<'a> {
+struct PodContext<'a> {
     /// The volumes that passed validation, by name.
     volumes: VecMap<&'a str, &'a Value>,
     /// The names of the pod's resource claims, sorted.
     claims: Vec<&'a str>,
     /// The termination grace period in seconds, if set.
-    grace: Option<i64>,
+    grace_period: Option<i64>,
     /// True if the pod runs in the host's user namespace.
     host_users: bool,
     /// The pod-level restart policy.
     restart_policy: &'a str,
 }
 
-impl Context<'_> {
+impl PodContext<'_> {
     fn volume(&self, name: &str) -> Option<&Value> {
         self.volumes.get(name).copied()
     }
@@ -80,11 +80,11 @@ fn metadata_and_spec(pod: &Field, errors: &mut Errors) {
     let name = metadata.at("name");
     pod_spec(&spec, Some(name.text()).filter(|name| !name.is_empty()), true, errors);
     if spec.at("serviceAccountName").is_empty() {
-        tokens_of_nobody(&spec, errors);
+        forbid_token_projections(&spec, errors);
     }
     for list in ["containers", "initContainers"] {
         for container in spec.at(list).items() {
-            trimmed_image(&container, errors);
+            image_whitespace(&container, errors);
         }
     }
 }
@@ -118,10 +118,10 @@ fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Err
     }
     let volumes = spec.at("volumes");
     let claims = spec.at("resourceClaims");
-    let mut context = Context {
-        volumes: volume::all(&volumes, pod_name, errors),
+    let mut context = PodContext {
+        volumes: volume::validate(&volumes, pod_name, errors),
         claims: claims.value.items().iter().map(|claim| claim.at("name").text()).collect(),
-        grace: grace.int(),
+        grace_period: grace.int(),
         host_users: spec.at("hostUsers").value.as_bool() != Some(false),
         restart_policy: spec.at("restartPolicy").text(),
     };
@@ -131,22 +131,22 @@ fn pod_spec(spec: &Field, pod_name: Option<&str>, is_pod: bool, errors: &mut Err
     containers::regular(spec, &context, errors);
     containers::init(spec, &context, errors);
     containers::ephemeral(spec, &context, errors);
-    resources::of_pod(spec, &context, errors);
+    resources::pod_level(spec, &context, errors);
     spec::host_network_ports(spec, is_pod, errors);
     spec::policies(spec, errors);
     meta::labels(&spec.at("nodeSelector"), errors);
-    security::of_pod(&spec.at("securityContext"), spec, errors);
-    affinity::all(&spec.at("affinity"), errors);
+    security::pod_context(&spec.at("securityContext"), spec, errors);
+    affinity::validate(&spec.at("affinity"), errors);
     spec::dns_config(spec, errors);
     for gate in spec.at("readinessGates").items() {
         let kind = gate.at("conditionType");
         errors.each(&kind, text::qualified_name(kind.text()));
     }
     scheduling::gates(&spec.at("schedulingGates"), errors);
-    scheduling::spread(&spec.at("topologySpreadConstraints"), errors);
+    scheduling::topology_spread(&spec.at("topologySpreadConstraints"), errors);
     windows::host_processes(spec, errors);
     spec::host_users(spec, &context, errors);
-    spec::names(spec, errors);
+    spec::remaining_fields(spec, errors);
     windows::operating_system(spec, errors);
 }
 
@@ -177,8 +177,8 @@ fn annotations(annotations: &Field, spec: &Field, errors: &mut Errors) {
 
 /// Models helper.GetDeletionCostFromPodAnnotations.
 fn is_deletion_cost(text: &str) -> bool {
-    let plain = !text.starts_with('+') && (text == "0" || !text.starts_with('0'));
-    plain && text.parse::<i32>().is_ok()
+    let is_canonical = !text.starts_with('+') && (text == "0" || !text.starts_with('0'));
+    is_canonical && text.parse::<i32>().is_ok()
 }
 
 /// Models ValidateAppArmorPodAnnotations.
@@ -192,15 +192,15 @@ fn app_armor_annotation(annotations: &Field, key: &str, spec: &Field, errors: &m
         errors.invalid(&field, container, "container not found");
     }
     let profile = field.text();
-    let known = matches!(profile, "" | "runtime/default" | "unconfined");
-    if !known && !profile.starts_with("localhost/") {
+    let is_builtin = matches!(profile, "" | "runtime/default" | "unconfined");
+    if !is_builtin && !profile.starts_with("localhost/") {
         let detail = format!("invalid AppArmor profile name: {}", orrery_api::quote(profile));
         errors.invalid(&field, profile, detail);
     }
 }
 
 /// Forbids projected service account tokens, for a pod without a service account.
-fn tokens_of_nobody(spec: &Field, errors: &mut Errors) {
+fn forbid_token_projections(spec: &Field, errors: &mut Errors) {
     for volume in spec.at("volumes").items() {
         let projected = volume.at("projected");
         for source in projected.at("sources").items() {
@@ -214,7 +214,7 @@ fn tokens_of_nobody(spec: &Field, errors: &mut Errors) {
 }
 
 /// Rejects whitespace around the image name. Models validateContainerOnlyForPod.
-fn trimmed_image(container: &Field, errors: &mut Errors) {
+fn image_whitespace(container: &Field, errors: &mut Errors) {
     let image = container.at("image");
     if image.text().trim() != image.text() {
         let detail = "must not have leading or trailing whitespace";

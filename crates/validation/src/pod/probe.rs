@@ -2,15 +2,15 @@
 //! validateProbe, validateHandler and validateLifecycle.
 
 use super::super::meta::not_negative;
-use super::{Context, Errors, Field};
+use super::{Errors, Field, PodContext};
 use orrery_api::Value;
 use orrery_api::formats as text;
 
 /// Validates the lifecycle hooks and the three probes of a regular or sidecar container.
-pub fn all(container: &Field, context: &Context, errors: &mut Errors) {
+pub fn validate(container: &Field, context: &PodContext, errors: &mut Errors) {
     let lifecycle = container.at("lifecycle");
-    for moment in ["postStart", "preStop"] {
-        let hook = lifecycle.at(moment);
+    for hook_name in ["postStart", "preStop"] {
+        let hook = lifecycle.at(hook_name);
         if hook.is_set() {
             const HANDLERS: [&str; 4] = ["exec", "httpGet", "tcpSocket", "sleep"];
             handler(&hook, &HANDLERS, context, errors);
@@ -50,7 +50,7 @@ pub fn port_number_or_name(port: &Field, errors: &mut Errors) {
     }
 }
 
-fn probe(probe: &Field, context: &Context, errors: &mut Errors) {
+fn probe(probe: &Field, context: &PodContext, errors: &mut Errors) {
     handler(probe, &["exec", "httpGet", "tcpSocket", "grpc"], context, errors);
     const COUNTS: [&str; 5] = [
         "initialDelaySeconds",
@@ -68,18 +68,18 @@ fn probe(probe: &Field, context: &Context, errors: &mut Errors) {
     }
 }
 
-fn handler(holder: &Field, kinds: &[&str], context: &Context, errors: &mut Errors) {
-    let mut given = false;
+fn handler(parent: &Field, kinds: &[&str], context: &PodContext, errors: &mut Errors) {
+    let mut has_handler = false;
     for kind in kinds {
-        let action = holder.at(kind);
+        let action = parent.at(kind);
         if !action.is_set() {
             continue;
         }
-        if given {
+        if has_handler {
             errors.forbidden(&action, "may not specify more than 1 handler type");
             continue;
         }
-        given = true;
+        has_handler = true;
         match *kind {
             "exec" if action.at("command").is_empty() => {
                 errors.required(&action.at("command"), "");
@@ -90,8 +90,8 @@ fn handler(holder: &Field, kinds: &[&str], context: &Context, errors: &mut Error
             _ => port_number_or_name(&action.at("port"), errors),
         }
     }
-    if !given {
-        errors.required(holder, "must specify a handler type");
+    if !has_handler {
+        errors.required(parent, "must specify a handler type");
     }
 }
 
@@ -111,9 +111,9 @@ fn http_get(action: &Field, errors: &mut Errors) {
     }
 }
 
-fn sleep(action: &Field, context: &Context, errors: &mut Errors) {
+fn sleep(action: &Field, context: &PodContext, errors: &mut Errors) {
     let seconds = action.at("seconds").int().unwrap_or(0);
-    if let Some(grace) = context.grace.filter(|grace| seconds < 0 || seconds > *grace) {
+    if let Some(grace) = context.grace_period.filter(|grace| seconds < 0 || seconds > *grace) {
         let detail =
             format!("must be non-negative and less than terminationGracePeriodSeconds ({grace})");
         errors.invalid(action, seconds, detail);

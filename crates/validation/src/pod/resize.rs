@@ -2,7 +2,7 @@
 //! ValidatePodResize.
 
 use super::super::{meta, semantically_equal};
-use super::update::MIRROR;
+use super::update::MIRROR_ANNOTATION;
 use super::{Errors, Field};
 use orrery_api::qos::QosClass;
 use orrery_api::{Fields, Value};
@@ -15,9 +15,9 @@ const RESIZABLE: [&str; 2] = ["cpu", "memory"];
 pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&pod.at("metadata"), &old.at("metadata"), errors);
     super::metadata_and_spec(pod, errors);
-    if let Some(why) = never(old.value) {
+    if let Some(reason) = unresizable_reason(old.value) {
         *errors = Errors::default();
-        return errors.forbidden(pod, why);
+        return errors.forbidden(pod, reason);
     }
     let (spec, old_spec) = (pod.at("spec"), old.at("spec"));
     let class = old.value.at_path(&["status", "qosClass"]).text();
@@ -27,18 +27,18 @@ pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
     if !is_supported(old.value) {
         errors.forbidden(&spec, "Pod running on node without support for resize");
     }
-    of_pod(&spec, &old_spec, errors);
-    if !same_containers(&spec, &old_spec, errors) {
+    pod_level_resources(&spec, &old_spec, errors);
+    if !container_ordering(&spec, &old_spec, errors) {
         return;
     }
     for list in ["initContainers", "containers"] {
         for (new, old) in spec.at(list).items().zip(old_spec.at(list).items()) {
             let (new, old) = (new.at("resources"), old.value.at("resources"));
-            kept(&new, old, "resource", errors);
+            forbid_removal(&new, old, "resource", errors);
         }
     }
     for (new, old) in spec.at("containers").items().zip(old_spec.at("containers").items()) {
-        if !is_same_but_for_amounts(new.value, old.value) {
+        if !equal_ignoring_resizable(new.value, old.value) {
             errors.forbidden(&spec, "only cpu and memory resources are mutable");
         }
     }
@@ -48,8 +48,8 @@ pub fn resize(pod: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Returns the reason why a pod can never be resized, if any.
-fn never(old: &Value) -> Option<&'static str> {
-    if !old.at_path(&["metadata", "annotations", MIRROR]).is_null() {
+fn unresizable_reason(old: &Value) -> Option<&'static str> {
+    if !old.at_path(&["metadata", "annotations", MIRROR_ANNOTATION]).is_null() {
         return Some("static pods cannot be resized");
     }
     let is_windows = old.at_path(&["spec", "os", "name"]).text() == "windows";
@@ -65,32 +65,32 @@ fn is_supported(old: &Value) -> bool {
 }
 
 /// Models validatePodLevelResourcesResize.
-fn of_pod(spec: &Field, old_spec: &Field, errors: &mut Errors) {
+fn pod_level_resources(spec: &Field, old_spec: &Field, errors: &mut Errors) {
     let (new, old) = (spec.at("resources"), old_spec.value.at("resources"));
     if !old.is_null() {
         if new.value.is_null() {
             return errors.forbidden(&new, "pod-level resources cannot be removed");
         }
-        kept(&new, old, "pod-level resource", errors);
+        forbid_removal(&new, old, "pod-level resource", errors);
     }
-    if !semantically_equal(&others(new.value), &others(old)) {
+    if !semantically_equal(&non_resizable(new.value), &non_resizable(old)) {
         errors.forbidden(spec, "only cpu and memory resources are mutable at pod-level");
     }
 }
 
 /// Rejects the removal of a request or limit. Models validateContainerResize.
-fn kept(new: &Field, old: &Value, what: &str, errors: &mut Errors) {
+fn forbid_removal(new: &Field, old: &Value, subject: &str, errors: &mut Errors) {
     for list in ["requests", "limits"] {
         let mut names = old.at(list).as_map().into_iter().flat_map(Fields::iter);
         if names.any(|(name, _)| new.value.at_path(&[list, name]).is_null()) {
-            errors.forbidden(&new.at(list), &format!("{what} {list} cannot be removed"));
+            errors.forbidden(&new.at(list), &format!("{subject} {list} cannot be removed"));
         }
     }
 }
 
 /// Rejects added, removed, renamed or reordered containers, and returns true if there are none.
 /// Models validatePodResizeContainerOrdering.
-fn same_containers(spec: &Field, old_spec: &Field, errors: &mut Errors) -> bool {
+fn container_ordering(spec: &Field, old_spec: &Field, errors: &mut Errors) -> bool {
     let mut all_same = true;
     for list in ["containers", "initContainers"] {
         let (new, old) = (spec.at(list), old_spec.at(list));
@@ -111,7 +111,7 @@ fn same_containers(spec: &Field, old_spec: &Field, errors: &mut Errors) -> bool 
 }
 
 fn init_container(new: &Field, old: &Value, errors: &mut Errors) {
-    if !is_same_but_for_amounts(new.value, old) {
+    if !equal_ignoring_resizable(new.value, old) {
         let detail = "only cpu and memory resources for init or sidecar containers are mutable";
         errors.forbidden(new, detail);
     }
@@ -127,29 +127,29 @@ fn init_container(new: &Field, old: &Value, errors: &mut Errors) {
 }
 
 /// Returns whether two containers are equal apart from their CPU and memory requests and limits.
-fn is_same_but_for_amounts(new: &Value, old: &Value) -> bool {
+fn equal_ignoring_resizable(new: &Value, old: &Value) -> bool {
     let masked = |container: &Value| {
         let mut masked = container.clone();
-        *masked.entry("resources") = others(container.at("resources"));
+        *masked.entry("resources") = non_resizable(container.at("resources"));
         masked
     };
     semantically_equal(&masked(new), &masked(old))
 }
 
 /// Returns `resources` without CPU and memory.
-fn others(resources: &Value) -> Value {
-    let mut others = resources.clone();
+fn non_resizable(resources: &Value) -> Value {
+    let mut non_resizable = resources.clone();
     for list in ["requests", "limits"] {
         if resources.at(list).is_null() {
             continue;
         }
-        let amounts = others.entry(list).make_map();
+        let quantities = non_resizable.entry(list).make_map();
         for name in RESIZABLE {
-            amounts.remove(name);
+            quantities.remove(name);
         }
-        if others.at(list).is_empty() {
-            others.make_map().remove(list);
+        if non_resizable.at(list).is_empty() {
+            non_resizable.make_map().remove(list);
         }
     }
-    if others.is_empty() { Value::Null } else { others }
+    if non_resizable.is_empty() { Value::Null } else { non_resizable }
 }

@@ -2,15 +2,15 @@
 //! validateResourceRequirements.
 
 use super::super::quantity::{
-    self, ResourceNameCheck, amount, container_resource_name, is_huge_page, is_overcommit_allowed,
+    self, ResourceNameCheck, container_resource_name, is_huge_page, is_overcommit_allowed, parse,
 };
-use super::{Context, Errors, Field, dns_label};
+use super::{Errors, Field, PodContext, dns_label};
 use orrery_api::resources::aggregate_container_requests;
 use orrery_api::{Quantity, Value};
 use orrery_sim::VecSet;
 
 /// Validates a container's requests and limits. Models ValidateContainerResourceRequirements.
-pub fn requirements(resources: &Field, context: &Context, errors: &mut Errors) {
+pub fn requirements(resources: &Field, context: &PodContext, errors: &mut Errors) {
     if !resources.is_empty() {
         check(resources, container_resource_name, context, errors);
     }
@@ -25,7 +25,7 @@ pub fn overhead(overhead: &Field, errors: &mut Errors) {
 }
 
 /// Validates pod-level resources. Models validatePodResources.
-pub fn of_pod(spec: &Field, context: &Context, errors: &mut Errors) {
+pub fn pod_level(spec: &Field, context: &PodContext, errors: &mut Errors) {
     let resources = spec.at("resources");
     if !resources.is_set() {
         return;
@@ -37,12 +37,12 @@ pub fn of_pod(spec: &Field, context: &Context, errors: &mut Errors) {
     check(&resources, quantity::pod_resource_name, context, errors);
     let requests = resources.at("requests");
     for (name, sum) in aggregate_container_requests(spec.value).iter() {
-        let own = requests.key(name);
-        let asked = amount(&own).unwrap_or_default();
-        if sum > asked {
+        let request_field = requests.key(name);
+        let requested = parse(&request_field).unwrap_or_default();
+        if sum > requested {
             let detail =
                 format!("must be greater than or equal to aggregate container requests of {sum}");
-            errors.invalid(&own, asked, detail);
+            errors.invalid(&request_field, requested, detail);
         }
     }
     let containers = spec.at("containers");
@@ -57,17 +57,22 @@ fn container_limits(resources: &Field, index: usize, container: &Value, errors: 
     let list = container.at_path(&["resources", "limits"]);
     for (name, limit) in list.as_map().into_iter().flat_map(|fields| fields.iter()) {
         let pod_limit = Quantity::parse(resources.value.at_path(&["limits", name]).text());
-        let own = Quantity::parse(limit.text()).unwrap_or_default();
-        if let Some(pod_limit) = pod_limit.filter(|pod_limit| own > *pod_limit) {
+        let container_limit = Quantity::parse(limit.text()).unwrap_or_default();
+        if let Some(pod_limit) = pod_limit.filter(|pod_limit| container_limit > *pod_limit) {
             let item = containers.index(index);
             let path = item.key(name);
             let detail = format!("must be less than or equal to pod limits of {pod_limit}");
-            errors.invalid(&path.at("limits"), own, detail);
+            errors.invalid(&path.at("limits"), container_limit, detail);
         }
     }
 }
 
-fn check(resources: &Field, name_check: ResourceNameCheck, context: &Context, errors: &mut Errors) {
+fn check(
+    resources: &Field,
+    name_check: ResourceNameCheck,
+    context: &PodContext,
+    errors: &mut Errors,
+) {
     let (limits, requests) = (resources.at("limits"), resources.at("requests"));
     for (name, field) in limits.entries() {
         limit(&field, name, name_check, errors);
@@ -76,9 +81,11 @@ fn check(resources: &Field, name_check: ResourceNameCheck, context: &Context, er
         limit(&field, name, name_check, errors);
         request(&requests, &limits, name, errors);
     }
-    let named = |list: &Field, test: fn(&str) -> bool| list.entries().any(|(name, _)| test(name));
-    let either = |test: fn(&str) -> bool| named(&limits, test) || named(&requests, test);
-    if either(is_huge_page) && !either(|name| matches!(name, "cpu" | "memory")) {
+    let any_name =
+        |list: &Field, test: fn(&str) -> bool| list.entries().any(|(name, _)| test(name));
+    let any_in_either =
+        |test: fn(&str) -> bool| any_name(&limits, test) || any_name(&requests, test);
+    if any_in_either(is_huge_page) && !any_in_either(|name| matches!(name, "cpu" | "memory")) {
         errors.forbidden(resources, "HugePages require cpu or memory");
     }
     claims(&resources.at("claims"), context, errors);
@@ -86,9 +93,9 @@ fn check(resources: &Field, name_check: ResourceNameCheck, context: &Context, er
 
 fn limit(field: &Field, name: &str, name_check: ResourceNameCheck, errors: &mut Errors) {
     name_check(field, name, errors);
-    quantity::resource_amount(field, name, errors);
-    let amount = amount(field).unwrap_or_default();
-    if is_huge_page(name) && !quantity::is_whole_pages(name, amount) {
+    quantity::resource_quantity(field, name, errors);
+    let amount = parse(field).unwrap_or_default();
+    if is_huge_page(name) && !quantity::is_page_size_multiple(name, amount) {
         let detail = format!("{amount} is not positive integer multiple of {name}");
         errors.invalid(field, amount, detail);
     }
@@ -96,14 +103,18 @@ fn limit(field: &Field, name: &str, name_check: ResourceNameCheck, errors: &mut 
 
 /// Validates a request against its limit.
 fn request(requests: &Field, limits: &Field, name: &str, errors: &mut Errors) {
-    let asked = amount(&requests.key(name)).unwrap_or_default();
-    match amount(&limits.key(name)) {
-        Some(limit) if asked != limit && !is_overcommit_allowed(name) => {
-            errors.invalid(requests, asked, format!("must be equal to {name} limit of {limit}"));
+    let requested = parse(&requests.key(name)).unwrap_or_default();
+    match parse(&limits.key(name)) {
+        Some(limit) if requested != limit && !is_overcommit_allowed(name) => {
+            errors.invalid(
+                requests,
+                requested,
+                format!("must be equal to {name} limit of {limit}"),
+            );
         }
-        Some(limit) if asked > limit => {
+        Some(limit) if requested > limit => {
             let detail = format!("must be less than or equal to {name} limit of {limit}");
-            errors.invalid(requests, asked, detail);
+            errors.invalid(requests, requested, detail);
         }
         None if !is_overcommit_allowed(name) => {
             errors.required(limits, "Limit must be set for non overcommitable resources");
@@ -113,7 +124,7 @@ fn request(requests: &Field, limits: &Field, name: &str, errors: &mut Errors) {
 }
 
 /// Models validateResourceClaimNames.
-fn claims(claims: &Field, context: &Context, errors: &mut Errors) {
+fn claims(claims: &Field, context: &PodContext, errors: &mut Errors) {
     let mut seen = VecSet::new();
     for claim in claims.items() {
         let (name, request) = (claim.at("name").text(), claim.at("request"));
@@ -124,14 +135,14 @@ fn claims(claims: &Field, context: &Context, errors: &mut Errors) {
         if seen.contains(name) {
             errors.duplicate(&claim, name, "");
         } else {
-            one_claim(&claim, name, &request, &mut seen, errors);
+            claim_reference(&claim, name, &request, &mut seen, errors);
         }
         if context.claims.binary_search(&name).is_err() && !errors.is_full() {
-            let known = match context.claims.is_empty() {
+            let suffix = match context.claims.is_empty() {
                 true => " which is empty".to_owned(),
                 false => format!(": {}", context.claims.join(", ")),
             };
-            let detail = format!("must be one of the names in pod.spec.resourceClaims{known}");
+            let detail = format!("must be one of the names in pod.spec.resourceClaims{suffix}");
             errors.not_found(&claim, name, &detail);
         }
     }
@@ -139,23 +150,23 @@ fn claims(claims: &Field, context: &Context, errors: &mut Errors) {
 
 /// Validates a reference to a claim that no earlier entry uses in full. `seen` holds the earlier
 /// entries, as `claim` or `claim/request`.
-fn one_claim(
+fn claim_reference(
     claim: &Field,
     name: &str,
     request: &Field,
     seen: &mut VecSet<String>,
     errors: &mut Errors,
 ) {
-    let within = format!("{name}/");
+    let prefix = format!("{name}/");
     if request.is_empty() {
-        if seen.range(within.clone()..).next().is_some_and(|other| other.starts_with(&within)) {
+        if seen.range(prefix.clone()..).next().is_some_and(|other| other.starts_with(&prefix)) {
             errors.duplicate(claim, name, "");
         }
         seen.insert(name.to_owned());
         return;
     }
     dns_label(request, errors);
-    let key = within + request.text();
+    let key = prefix + request.text();
     if seen.contains(&key) {
         errors.duplicate(claim, &key, "");
     }

@@ -27,7 +27,7 @@ pub fn taint_effect(effect: &Field, errors: &mut Errors) {
 }
 
 /// Validates `topologySpreadConstraints`.
-pub fn spread(constraints: &Field, errors: &mut Errors) {
+pub fn topology_spread(constraints: &Field, errors: &mut Errors) {
     fn pair(constraint: &Value) -> (&str, &str) {
         (constraint.at("topologyKey").text(), constraint.at("whenUnsatisfiable").text())
     }
@@ -50,7 +50,7 @@ pub fn spread(constraints: &Field, errors: &mut Errors) {
             let field = constraint.at("{topologyKey, whenUnsatisfiable}");
             errors.duplicate(&field, &pair, "");
         }
-        spread_details(&constraint, errors);
+        topology_spread_options(&constraint, errors);
     }
 }
 
@@ -103,7 +103,7 @@ fn toleration(toleration: &Field, errors: &mut Errors) {
     }
 }
 
-fn spread_details(constraint: &Field, errors: &mut Errors) {
+fn topology_spread_options(constraint: &Field, errors: &mut Errors) {
     let domains = constraint.at("minDomains");
     if let Some(number) = domains.int() {
         if number <= 0 {
@@ -129,6 +129,6 @@ fn spread_details(constraint: &Field, errors: &mut Errors) {
     for key in keys.items() {
         errors.each(&key, text::qualified_name(key.text()));
     }
-    affinity::keys_said_twice(&keys, labels.value, &keys, errors);
+    affinity::keys_repeated_in_selector(&keys, labels.value, &keys, errors);
     selector::label_selector(&labels, errors);
 }

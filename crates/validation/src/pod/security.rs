@@ -8,17 +8,18 @@ use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
 /// Validates a pod's security context.
-pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {
+pub fn pod_context(context: &Field, spec: &Field, errors: &mut Errors) {
     for name in ["fsGroup", "runAsUser", "runAsGroup"] {
         id(&context.at(name), errors);
     }
     for group in context.at("supplementalGroups").items() {
         id(&group, errors);
     }
-    let shared = context.called("shareProcessNamespace", spec.value.at("shareProcessNamespace"));
-    if shared.is_true() && spec.at("hostPID").is_true() {
+    let share_process_namespace =
+        context.called("shareProcessNamespace", spec.value.at("shareProcessNamespace"));
+    if share_process_namespace.is_true() && spec.at("hostPID").is_true() {
         let detail = "ShareProcessNamespace and HostPID cannot both be enabled";
-        errors.invalid(&shared, true, detail);
+        errors.invalid(&share_process_namespace, true, detail);
     }
     sysctls(&context.at("sysctls"), spec, errors);
     one_of(&context.at("fsGroupChangePolicy"), &["Always", "OnRootMismatch"], errors);
@@ -30,7 +31,7 @@ pub fn of_pod(context: &Field, spec: &Field, errors: &mut Errors) {
 }
 
 /// Validates a container's security context.
-pub fn of_container(context: &Field, host_users: bool, errors: &mut Errors) {
+pub fn container_context(context: &Field, host_users: bool, errors: &mut Errors) {
     if context.is_empty() {
         return;
     }
@@ -44,24 +45,24 @@ pub fn of_container(context: &Field, host_users: bool, errors: &mut Errors) {
     }
     seccomp(&context.at("seccompProfile"), errors);
     if context.at("allowPrivilegeEscalation").value.as_bool() == Some(false) {
-        no_escalation(context, errors);
+        escalation_conflicts(context, errors);
     }
     windows::options(&context.at("windowsOptions"), errors);
     app_armor(&context.at("appArmorProfile"), errors);
 }
 
 /// Rejects settings that conflict with `allowPrivilegeEscalation: false`.
-fn no_escalation(context: &Field, errors: &mut Errors) {
-    let shown = || Json(go::compact(&go::SECURITY_CONTEXT, context.value));
+fn escalation_conflicts(context: &Field, errors: &mut Errors) {
+    let bad_value = || Json(go::compact(&go::SECURITY_CONTEXT, context.value));
     if context.at("privileged").is_true() {
         let detail = "cannot set `allowPrivilegeEscalation` to false and `privileged` to true";
-        errors.invalid(context, shown(), detail);
+        errors.invalid(context, bad_value(), detail);
     }
     let added = context.value.at_path(&["capabilities", "add"]).items().iter();
     for _ in added.filter(|capability| capability.text() == "CAP_SYS_ADMIN") {
         let detail = "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` \
                       CAP_SYS_ADMIN";
-        errors.invalid(context, shown(), detail);
+        errors.invalid(context, bad_value(), detail);
     }
 }
 
@@ -97,8 +98,8 @@ fn seccomp(profile: &Field, errors: &mut Errors) {
         (true, false) => errors.required(&local, "must be set when seccomp type is Localhost"),
         (true, true) => volume::descending_path(&local, local.text(), errors),
         (false, true) => {
-            let shown = Json(go::compact(&go::SECCOMP_PROFILE, profile.value));
-            errors.invalid(&local, shown, "can only be set when seccomp type is Localhost");
+            let bad_value = Json(go::compact(&go::SECCOMP_PROFILE, profile.value));
+            errors.invalid(&local, bad_value, "can only be set when seccomp type is Localhost");
         }
         (false, false) => {}
     }
@@ -150,13 +151,14 @@ fn sysctls(sysctls: &Field, spec: &Field, errors: &mut Errors) {
             errors.duplicate(&name, text, "");
         }
         // A pod may not set the sysctls of a namespace that it shares with the host.
-        for (shared, sort) in [("hostNetwork", is_network as fn(&str) -> bool), ("hostIPC", is_ipc)]
+        for (host_field, in_namespace) in
+            [("hostNetwork", is_network as fn(&str) -> bool), ("hostIPC", is_ipc)]
         {
-            if spec.at(shared).is_true() && sort(text) {
+            if spec.at(host_field).is_true() && in_namespace(text) {
                 errors.invalid(
                     &name,
                     text,
-                    format!("may not be specified when '{shared}' is true"),
+                    format!("may not be specified when '{host_field}' is true"),
                 );
             }
         }
@@ -177,10 +179,10 @@ fn is_ipc(sysctl: &str) -> bool {
 
 fn is_sysctl(name: &str) -> bool {
     let is_segment = |segment: &str| {
-        let edge =
+        let is_alphanumeric =
             |c: Option<char>| c.is_some_and(|c| c.is_ascii_lowercase() || c.is_ascii_digit());
-        edge(segment.chars().next())
-            && edge(segment.chars().last())
+        is_alphanumeric(segment.chars().next())
+            && is_alphanumeric(segment.chars().last())
             && segment
                 .bytes()
                 .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || matches!(b, b'-' | b'_'))

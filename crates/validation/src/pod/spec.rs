@@ -3,13 +3,13 @@
 
 use super::super::errors::Json;
 use super::super::{go, ip};
-use super::{Context, Errors, Field, dns_label, resources, scheduling};
+use super::{Errors, Field, PodContext, dns_label, resources, scheduling};
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
 /// Validates the fields checked in the second half of ValidatePodSpec: names, deadline,
 /// tolerations, host aliases, preemption policy and overhead.
-pub fn names(spec: &Field, errors: &mut Errors) {
+pub fn remaining_fields(spec: &Field, errors: &mut Errors) {
     for name in ["serviceAccountName", "nodeName"] {
         let field = spec.at(name);
         if !field.is_empty() {
@@ -59,20 +59,20 @@ pub fn names(spec: &Field, errors: &mut Errors) {
 
 /// Models validatePodResourceClaims.
 pub fn resource_claims(claims: &Field, errors: &mut Errors) {
-    let mut names = VecSet::new();
+    let mut remaining_fields = VecSet::new();
     for (index, value) in claims.value.items().iter().enumerate() {
         let claim = claims.index(index);
         let name = value.at("name").text();
         if name.is_empty() {
             errors.required(&claim.at("name"), "");
-        } else if !names.insert(name) {
+        } else if !remaining_fields.insert(name) {
             errors.duplicate(&claim.at("name"), name, "");
         } else {
             dns_label(&claim.at("name"), errors);
         }
         let sources = ["resourceClaimName", "resourceClaimTemplateName"];
-        let given = sources.iter().filter(|source| !value.at(source).is_null()).count();
-        let detail = match given {
+        let source_count = sources.iter().filter(|source| !value.at(source).is_null()).count();
+        let detail = match source_count {
             0 => "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
             1 => "",
             _ => {
@@ -80,8 +80,8 @@ pub fn resource_claims(claims: &Field, errors: &mut Errors) {
             }
         };
         if !detail.is_empty() {
-            let shown = Json(go::compact(&go::POD_RESOURCE_CLAIM, value));
-            errors.invalid(&claim, shown, detail);
+            let bad_value = Json(go::compact(&go::POD_RESOURCE_CLAIM, value));
+            errors.invalid(&claim, bad_value, detail);
         }
         for source in sources {
             let field = claim.at(source);
@@ -100,10 +100,10 @@ pub fn host_network_ports(spec: &Field, is_pod: bool, errors: &mut Errors) {
     for container in spec.at("containers").items() {
         for port in container.at("ports").items() {
             let number = |name| port.at(name).int().unwrap_or(0);
-            let (host, own) = (number("hostPort"), number("containerPort"));
-            if (is_pod || host != 0) && host != own {
+            let (host_port, container_port) = (number("hostPort"), number("containerPort"));
+            if (is_pod || host_port != 0) && host_port != container_port {
                 let detail = "must match `containerPort` when `hostNetwork` is true";
-                errors.invalid(&port.at("hostPort"), host, detail);
+                errors.invalid(&port.at("hostPort"), host_port, detail);
             }
         }
     }
@@ -165,7 +165,7 @@ pub fn dns_config(spec: &Field, errors: &mut Errors) {
 }
 
 /// Forbids host namespaces in a pod that has its own user namespace. Models validateHostUsers.
-pub fn host_users(spec: &Field, context: &Context, errors: &mut Errors) {
+pub fn host_users(spec: &Field, context: &PodContext, errors: &mut Errors) {
     if context.host_users {
         return;
     }

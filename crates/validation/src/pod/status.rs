@@ -31,7 +31,7 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     }
     let spec = PodSpec::load(old.value.at("spec"));
     for list in ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"] {
-        container_states(&status.at(list), old_status.value.at(list), &spec, errors);
+        container_state_transitions(&status.at(list), old_status.value.at(list), &spec, errors);
     }
     let ips = status.at("podIPs");
     addresses(&ips, errors);
@@ -60,22 +60,22 @@ fn conditions(metadata: &Field, conditions: &Value, errors: &mut Errors) {
 
 /// Forbids a container to leave the terminated state unless its restart policy allows it. Models
 /// ValidateContainerStateTransition and ValidateInitContainerStateTransition.
-fn container_states(new: &Field, old: &Value, spec: &PodSpec, errors: &mut Errors) {
+fn container_state_transitions(new: &Field, old: &Value, spec: &PodSpec, errors: &mut Errors) {
     let path = new.to_string();
     let ephemeral = path.contains("ephemeral");
     if !ephemeral && (old.items().is_empty() || could_restart_all(spec)) {
         return;
     }
-    let own = if path.contains("init") { &spec.init_containers } else { &spec.containers };
+    let containers = if path.contains("init") { &spec.init_containers } else { &spec.containers };
     let restarts = |name: &str, code: i32| {
-        let container = own.iter().find(|container| container.name == name);
+        let container = containers.iter().find(|container| container.name == name);
         !ephemeral && container.is_some_and(|container| restarts_after(spec, container, code))
     };
     for (index, before) in old.items().iter().enumerate() {
-        let ended = before.at_path(&["state", "terminated"]);
+        let terminated = before.at_path(&["state", "terminated"]);
         let name = before.at("name").text();
-        let code = ended.at("exitCode").as_int().unwrap_or(0) as i32;
-        if ended.is_null() || restarts(name, code) {
+        let code = terminated.at("exitCode").as_int().unwrap_or(0) as i32;
+        if terminated.is_null() || restarts(name, code) {
             continue;
         }
         let runs_again = |status: &&Value| {
@@ -91,7 +91,7 @@ fn container_states(new: &Field, old: &Value, spec: &PodSpec, errors: &mut Error
 
 /// Validates pod or host IPs: at most one per IP family. Models validatePodIPs and validateHostIPs.
 fn addresses(list: &Field, errors: &mut Errors) {
-    let texts = list.value.items().iter().map(|address| address.at("ip").text());
+    let ips = list.value.items().iter().map(|address| address.at("ip").text());
     for (index, address) in list.value.items().iter().enumerate() {
         let item = list.index(index);
         if ip::parse(address.at("ip").text()).is_none() {
@@ -102,15 +102,15 @@ fn addresses(list: &Field, errors: &mut Errors) {
     if list.len() <= 1 {
         return;
     }
-    if !ip::is_dual_stack(texts.clone()) || list.len() > 2 {
-        let shown = Json(go::list(&go::IP, list.value));
-        errors.invalid(list, shown, "may specify no more than one IP for each IP family");
+    if !ip::is_dual_stack(ips.clone()) || list.len() > 2 {
+        let bad_value = Json(go::list(&go::IP, list.value));
+        errors.invalid(list, bad_value, "may specify no more than one IP for each IP family");
     }
     let mut seen = VecSet::new();
-    for (index, text) in texts.enumerate() {
+    for (index, text) in ips.enumerate() {
         if !seen.insert(text) {
-            let shown = Json(go::compact(&go::IP, &list.value.items()[index]));
-            errors.duplicate(&list.index(index), shown, "");
+            let bad_value = Json(go::compact(&go::IP, &list.value.items()[index]));
+            errors.duplicate(&list.index(index), bad_value, "");
         }
     }
 }

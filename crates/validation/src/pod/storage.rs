@@ -1,32 +1,32 @@
 //! Validation of volume sources backed by storage systems. Models the validate…VolumeSource
 //! functions of pkg/apis/core/validation/validation.go.
 
-use super::super::common::{csi_driver_name, needs};
+use super::super::common::{csi_driver_name, require_fields};
 use super::{Errors, Field, dns_label};
 use orrery_api::formats as text;
 
 /// Validates a `gcePersistentDisk` source.
 pub fn gce_disk(source: &Field, errors: &mut Errors) {
-    needs(source, &["pdName"], errors);
-    within_a_byte(&source.at("partition"), 1, errors);
+    require_fields(source, &["pdName"], errors);
+    byte_range(&source.at("partition"), 1, errors);
 }
 
 /// Validates an `awsElasticBlockStore` source.
 pub fn aws_disk(source: &Field, errors: &mut Errors) {
-    needs(source, &["volumeID"], errors);
-    within_a_byte(&source.at("partition"), 1, errors);
+    require_fields(source, &["volumeID"], errors);
+    byte_range(&source.at("partition"), 1, errors);
 }
 
 /// Validates an `iscsi` source.
 pub fn iscsi(source: &Field, errors: &mut Errors) {
-    needs(source, &["targetPortal"], errors);
+    require_fields(source, &["targetPortal"], errors);
     let iqn = source.at("iqn");
     if iqn.is_empty() {
         errors.required(&iqn, "");
     } else {
         iscsi_qualified_name(&iqn, errors);
     }
-    within_a_byte(&source.at("lun"), 0, errors);
+    byte_range(&source.at("lun"), 0, errors);
     let chap = ["chapAuthDiscovery", "chapAuthSession"];
     if chap.iter().any(|name| source.at(name).is_true()) && !source.at("secretRef").is_set() {
         errors.required(&source.at("secretRef"), "");
@@ -64,14 +64,14 @@ fn is_iqn(text: &str) -> bool {
     else {
         return false;
     };
-    let dated = is_digits(authority.get(..4), 4)
+    let has_date = is_digits(authority.get(..4), 4)
         && authority.get(4..5) == Some("-")
         && is_digits(authority.get(5..7), 2)
         && authority.get(7..8) == Some(".");
     let host = authority.get(8..).unwrap_or("");
     let is_host = |b: u8| b.is_ascii_alphanumeric() || b == b'-' || b == b'.';
     let is_target = |c: char| !",;*&$|".contains(c) && !c.is_whitespace();
-    dated
+    has_date
         && !host.is_empty()
         && host.bytes().all(is_host)
         && !target.is_empty()
@@ -80,7 +80,7 @@ fn is_iqn(text: &str) -> bool {
 
 /// Validates a `glusterfs` source.
 pub fn glusterfs(source: &Field, errors: &mut Errors) {
-    needs(source, &["endpoints", "path"], errors);
+    require_fields(source, &["endpoints", "path"], errors);
 }
 
 /// Validates a `flocker` source.
@@ -101,10 +101,10 @@ pub fn flocker(source: &Field, errors: &mut Errors) {
 
 /// Validates a `cinder` (OpenStack) source.
 pub fn cinder(source: &Field, errors: &mut Errors) {
-    needs(source, &["volumeID"], errors);
+    require_fields(source, &["volumeID"], errors);
     let secret = source.at("secretRef");
     if secret.is_set() {
-        needs(&secret, &["name"], errors);
+        require_fields(&secret, &["name"], errors);
     }
 }
 
@@ -123,7 +123,7 @@ pub fn quobyte(source: &Field, errors: &mut Errors) {
             errors.invalid(&registry, registry.text(), PAIRS);
         }
     }
-    needs(source, &["volume"], errors);
+    require_fields(source, &["volume"], errors);
 }
 
 /// Validates an `fc` source.
@@ -142,7 +142,7 @@ pub fn fibre_channel(source: &Field, errors: &mut Errors) {
     }
     if !names.is_empty() {
         if lun.is_set() {
-            within_a_byte(&lun, 0, errors);
+            byte_range(&lun, 0, errors);
         } else {
             errors.required(&lun, "lun is required if targetWWNs is specified");
         }
@@ -151,7 +151,7 @@ pub fn fibre_channel(source: &Field, errors: &mut Errors) {
 
 /// Validates a `flexVolume` source, the predecessor of CSI.
 pub fn flex(source: &Field, errors: &mut Errors) {
-    needs(source, &["driver"], errors);
+    require_fields(source, &["driver"], errors);
     for (key, option) in source.at("options").entries() {
         let namespace = key.split_once('/').map_or(key.as_str(), |(namespace, _)| namespace);
         let normalized = format!(".{}", namespace.to_lowercase());
@@ -168,7 +168,7 @@ pub fn azure_disk(source: &Field, errors: &mut Errors) {
                            microsoft.compute/disks/{disk-id}";
     const BLOB: &str =
         "https://{account-name}.blob.core.windows.net/{container-name}/{disk-name}.vhd";
-    needs(source, &["diskName", "diskURI"], errors);
+    require_fields(source, &["diskName", "diskURI"], errors);
     for (name, values) in [
         ("cachingMode", ["None", "ReadOnly", "ReadWrite"]),
         ("kind", ["Dedicated", "Managed", "Shared"]),
@@ -180,19 +180,19 @@ pub fn azure_disk(source: &Field, errors: &mut Errors) {
     }
     let (kind, uri) = (source.at("kind"), source.at("diskURI"));
     if kind.is_set() {
-        let (start, form) = match kind.text() {
+        let (prefix, pattern) = match kind.text() {
             "Managed" => ("/subscriptions/", MANAGED),
             _ => ("https://", BLOB),
         };
-        if !uri.text().starts_with(start) {
-            errors.not_supported(&uri, uri.text(), &[form]);
+        if !uri.text().starts_with(prefix) {
+            errors.not_supported(&uri, uri.text(), &[pattern]);
         }
     }
 }
 
 /// Validates a `storageos` source.
 pub fn storage_os(source: &Field, errors: &mut Errors) {
-    needs(source, &["volumeName"], errors);
+    require_fields(source, &["volumeName"], errors);
     for name in ["volumeName", "volumeNamespace"] {
         let field = source.at(name);
         if !field.is_empty() {
@@ -201,7 +201,7 @@ pub fn storage_os(source: &Field, errors: &mut Errors) {
     }
     let secret = source.at("secretRef");
     if secret.is_set() {
-        needs(&secret, &["name"], errors);
+        require_fields(&secret, &["name"], errors);
     }
 }
 
@@ -220,8 +220,8 @@ pub fn csi(source: &Field, errors: &mut Errors) {
 }
 
 /// Requires a number in `0..=255`. `reported_min` only changes the lower bound in the message.
-fn within_a_byte(field: &Field, named_min: i64, errors: &mut Errors) {
+fn byte_range(field: &Field, reported_min: i64, errors: &mut Errors) {
     if let Some(number) = field.int().filter(|number| !(0..=255).contains(number)) {
-        errors.invalid(field, number, format!("must be between {named_min} and 255, inclusive"));
+        errors.invalid(field, number, format!("must be between {reported_min} and 255, inclusive"));
     }
 }

@@ -9,10 +9,10 @@ use orrery_api::{diff, formats as text};
 use orrery_sim::{VecMap, VecSet};
 
 /// Annotation that marks the mirror pod of a static pod.
-pub const MIRROR: &str = "kubernetes.io/config.mirror";
+pub const MIRROR_ANNOTATION: &str = "kubernetes.io/config.mirror";
 
 /// Error detail for a forbidden spec change; the diff follows it.
-const REFUSED: &str = "pod updates may not change fields other than \
+const FORBIDDEN_UPDATE: &str = "pod updates may not change fields other than \
     `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,\
     `spec.tolerations` (only additions to existing tolerations),\
     `spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
@@ -36,11 +36,11 @@ pub(super) fn update(pod: &Field, old: &Field, errors: &mut Errors) {
     if semantically_equal(spec.value, old_spec.value) {
         return;
     }
-    let masked = mask(&spec, &old_spec, errors);
+    let masked = mask_mutable_fields(&spec, &old_spec, errors);
     if !semantically_equal(&masked, old_spec.value) {
         let old = go::indented_pod_spec(old_spec.value);
         let difference = diff::unified(&old, &go::indented_pod_spec(&masked));
-        errors.forbidden(&spec, &format!("{REFUSED}\n{difference}"));
+        errors.forbidden(&spec, &format!("{FORBIDDEN_UPDATE}\n{difference}"));
     }
 }
 
@@ -51,7 +51,7 @@ pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&metadata, &old_metadata, errors);
     super::metadata_and_spec(pod, errors);
     annotations(&metadata.at("annotations"), &old_metadata.at("annotations"), errors);
-    if !old_metadata.value.at_path(&["annotations", MIRROR]).is_null() {
+    if !old_metadata.value.at_path(&["annotations", MIRROR_ANNOTATION]).is_null() {
         *errors = Errors::default();
         return errors.forbidden(pod, "static pods do not support ephemeral containers");
     }
@@ -61,17 +61,18 @@ pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
         field.value.items().iter().map(|new| (new.at("name").text(), new)).collect();
     for container in old.value.at_path(&["spec", "ephemeralContainers"]).items() {
         let name = container.at("name").text();
-        let shown = quote(name);
+        let quoted_name = quote(name);
         match by_name.get(name).copied() {
             None => {
-                let detail = format!("existing ephemeral containers {shown} may not be removed\n");
+                let detail =
+                    format!("existing ephemeral containers {quoted_name} may not be removed\n");
                 errors.forbidden(&field, &detail);
             }
             Some(new) if !semantically_equal(new, container) => {
                 let [old, new] = [container, new].map(go::indented_ephemeral_container);
                 let difference = diff::unified(&old, &new);
                 let detail = format!(
-                    "existing ephemeral containers {shown} may not be changed\n{difference}"
+                    "existing ephemeral containers {quoted_name} may not be changed\n{difference}"
                 );
                 errors.forbidden(&field, &detail);
             }
@@ -83,12 +84,12 @@ pub fn ephemeral(pod: &Field, old: &Field, errors: &mut Errors) {
 /// Forbids changes to the AppArmor and mirror pod annotations. Models
 /// ValidatePodSpecificAnnotationUpdates.
 pub(super) fn annotations(new: &Field, old: &Field, errors: &mut Errors) {
-    let armor = "container.apparmor.security.beta.kubernetes.io/";
+    let app_armor_prefix = "container.apparmor.security.beta.kubernetes.io/";
     let mut check = |key: &str, verb: &str| {
-        if key.starts_with(armor) {
+        if key.starts_with(app_armor_prefix) {
             errors.forbidden(&new.key(key), &format!("may not {verb} AppArmor annotations"));
         }
-        if key == MIRROR {
+        if key == MIRROR_ANNOTATION {
             errors.forbidden(&new.key(key), &format!("may not {verb} mirror pod annotation"));
         }
     };
@@ -119,7 +120,7 @@ fn images(new: &Field, old: &Field, errors: &mut Errors) -> Result<(), Stop> {
         if image.is_empty() {
             errors.required(&image, "");
         }
-        super::trimmed_image(&container, errors);
+        super::image_whitespace(&container, errors);
     }
     Ok(())
 }
@@ -150,11 +151,11 @@ fn deadline(spec: &Field, old: &Field, errors: &mut Errors) -> Result<(), Stop> 
 
 /// Models validateOnlyAddedTolerations.
 fn added_tolerations(new: &Field, old: &Field, errors: &mut Errors) {
-    fn lasting(toleration: &Value) -> [&str; 4] {
+    fn immutable_fields(toleration: &Value) -> [&str; 4] {
         ["key", "operator", "value", "effect"].map(|name| toleration.at(name).text())
     }
-    let kept: VecSet<_> = new.value.items().iter().map(lasting).collect();
-    if !old.value.items().iter().all(|toleration| kept.contains(&lasting(toleration))) {
+    let kept: VecSet<_> = new.value.items().iter().map(immutable_fields).collect();
+    if !old.value.items().iter().all(|toleration| kept.contains(&immutable_fields(toleration))) {
         let detail = "existing toleration can not be modified except its tolerationSeconds";
         return errors.forbidden(new, detail);
     }
@@ -163,10 +164,11 @@ fn added_tolerations(new: &Field, old: &Field, errors: &mut Errors) {
 
 /// Models validateOnlyDeletedSchedulingGates.
 fn deleted_gates(new: &Field, old: &Field, errors: &mut Errors) {
-    let known: VecSet<_> = old.value.items().iter().map(|gate| gate.at("name").text()).collect();
+    let old_names: VecSet<_> =
+        old.value.items().iter().map(|gate| gate.at("name").text()).collect();
     for gate in new.items() {
         let name = gate.at("name");
-        if !known.contains(name.text()) {
+        if !old_names.contains(name.text()) {
             let detail = format!(
                 "only deletion is allowed, but found new scheduling gate '{}'",
                 name.text()
@@ -177,7 +179,7 @@ fn deleted_gates(new: &Field, old: &Field, errors: &mut Errors) {
 }
 
 /// Returns the new spec with all mutable fields reset to their old values.
-fn mask(spec: &Field, old_spec: &Field, errors: &mut Errors) -> Value {
+fn mask_mutable_fields(spec: &Field, old_spec: &Field, errors: &mut Errors) -> Value {
     let old = old_spec.value;
     let mut masked = spec.value.clone();
     for list in ["containers", "initContainers"] {
@@ -214,8 +216,9 @@ fn restore(value: &mut Value, old: &Value, name: &str) {
 fn mask_gated(masked: &mut Value, spec: &Field, old_spec: &Field, errors: &mut Errors) {
     let old = old_spec.value;
     let (selector, old_selector) = (spec.at("nodeSelector"), old_spec.at("nodeSelector"));
-    let kept = |(key, value): (&orrery_api::Str, Field)| selector.value.at(key) == value.value;
-    if !old_selector.entries().all(kept) {
+    let is_unchanged =
+        |(key, value): (&orrery_api::Str, Field)| selector.value.at(key) == value.value;
+    if !old_selector.entries().all(is_unchanged) {
         let detail = "only additions to spec.nodeSelector are allowed (no mutations or deletions)";
         errors.invalid(&selector, &selector, detail);
     }
@@ -227,8 +230,8 @@ fn mask_gated(masked: &mut Value, spec: &Field, old_spec: &Field, errors: &mut E
     }
     node_affinity(&affinity.at("nodeAffinity"), old_affinity, errors);
     let others = ["podAffinity", "podAntiAffinity"];
-    let bare = others.iter().all(|name| masked.at_path(&["affinity", name]).is_null());
-    if old.at("affinity").is_null() && bare {
+    let no_pod_affinity = others.iter().all(|name| masked.at_path(&["affinity", name]).is_null());
+    if old.at("affinity").is_null() && no_pod_affinity {
         restore(masked, old, "affinity");
     } else {
         restore(masked.entry("affinity"), old.at("affinity"), "nodeAffinity");
@@ -246,24 +249,28 @@ fn node_affinity(new: &Field, old: &Value, errors: &mut Errors) {
     }
     if old_terms.len() != terms.len() {
         let detail = "no additions/deletions to non-empty NodeSelectorTerms list are allowed";
-        let shown = Json(go::list(&go::NODE_SELECTOR_TERM, terms.value));
-        return errors.invalid(&terms, shown, detail);
+        let bad_value = Json(go::list(&go::NODE_SELECTOR_TERM, terms.value));
+        return errors.invalid(&terms, bad_value, detail);
     }
     for (term, old) in terms.items().zip(old_terms) {
-        if !only_adds(term.value, old) {
-            let shown = Json(go::compact(&go::NODE_SELECTOR_TERM, term.value));
-            errors.invalid(&term, shown, "only additions are allowed (no mutations or deletions)");
+        if !has_only_additions(term.value, old) {
+            let bad_value = Json(go::compact(&go::NODE_SELECTOR_TERM, term.value));
+            errors.invalid(
+                &term,
+                bad_value,
+                "only additions are allowed (no mutations or deletions)",
+            );
         }
     }
 }
 
 /// Models validateNodeSelectorTermHasOnlyAdditions.
-fn only_adds(new: &Value, old: &Value) -> bool {
+fn has_only_additions(new: &Value, old: &Value) -> bool {
     const PARTS: [&str; 2] = ["matchExpressions", "matchFields"];
     let empty = |term: &Value| PARTS.iter().all(|part| term.at(part).items().is_empty());
-    let begins_alike = |part: &&str| {
+    let has_old_prefix = |part: &&str| {
         let (new, old) = (new.at(part).items(), old.at(part).items());
         new.len() >= old.len() && new.iter().zip(old).all(|(new, old)| semantically_equal(new, old))
     };
-    if empty(old) { empty(new) } else { PARTS.iter().all(begins_alike) }
+    if empty(old) { empty(new) } else { PARTS.iter().all(has_old_prefix) }
 }

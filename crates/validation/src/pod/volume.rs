@@ -7,16 +7,16 @@ use orrery_api::Value;
 use orrery_sim::{VecMap, VecSet};
 
 /// Error detail for an invalid file mode.
-const MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
+const INVALID_MODE: &str = "must be a number between 0 and 0777 (octal), both inclusive";
 
 /// Validates a pod's volumes and returns the valid ones by name.
-pub fn all<'a>(
+pub fn validate<'a>(
     volumes: &'a Field,
     pod_name: Option<&str>,
     errors: &mut Errors,
 ) -> VecMap<&'a str, &'a Value> {
     let mut valid = VecMap::new();
-    let created: VecSet<&str> = (volumes.value.items().iter())
+    let ephemeral_volumes: VecSet<&str> = (volumes.value.items().iter())
         .filter(|volume| !volume.at("ephemeral").is_null())
         .map(|volume| volume.at("name").text())
         .collect();
@@ -36,7 +36,7 @@ pub fn all<'a>(
         if errors.len() == before {
             valid.insert(name, volume.1);
         }
-        created_claim(&field, &created, pod_name, errors);
+        forbid_ephemeral_claim_ref(&field, &ephemeral_volumes, pod_name, errors);
     }
     valid
 }
@@ -73,23 +73,23 @@ pub fn has_backsteps(path: &str) -> bool {
 /// Validates a file mode, if set.
 pub fn mode(field: &Field, errors: &mut Errors) {
     if let Some(mode) = field.int().filter(|mode| !(0..=0o777).contains(mode)) {
-        errors.invalid(field, mode, MODE);
+        errors.invalid(field, mode, INVALID_MODE);
     }
 }
 
 /// Requires exactly one volume source and validates it. Models validateVolumeSource.
 fn source(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
-    let mut given = false;
+    let mut has_source = false;
     for source in &SOURCES {
         let field = volume.at(source.name);
         if !field.is_set() {
             continue;
         }
-        if given {
+        if has_source {
             let field = volume.called(source.forbidden_as, field.value);
             errors.forbidden(&field, "may not specify more than 1 volume type");
         } else {
-            given = true;
+            has_source = true;
             (source.check)(&volume.called(source.checked_as, field.value), errors);
         }
         if source.name == "iscsi" {
@@ -99,15 +99,15 @@ fn source(volume: &Field, pod_name: Option<&str>, errors: &mut Errors) {
             volume_source::ephemeral_name(volume, pod_name, errors);
         }
     }
-    if !given {
+    if !has_source {
         errors.required(volume, "must specify a volume type");
     }
 }
 
 /// Rejects a reference to the claim generated for one of the pod's `ephemeral_volumes`.
-fn created_claim(
+fn forbid_ephemeral_claim_ref(
     volume: &Field,
-    created: &VecSet<&str>,
+    ephemeral_volumes: &VecSet<&str>,
     pod_name: Option<&str>,
     errors: &mut Errors,
 ) {
@@ -117,7 +117,7 @@ fn created_claim(
         return;
     };
     let volume_name = name.text().strip_prefix(pod).and_then(|rest| rest.strip_prefix('-'));
-    if volume_name.is_some_and(|name| created.contains(name)) {
+    if volume_name.is_some_and(|name| ephemeral_volumes.contains(name)) {
         let detail = "must not reference a PVC that gets created for an ephemeral volume";
         errors.invalid(&name, name.text(), detail);
     }

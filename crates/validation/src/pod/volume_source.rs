@@ -1,7 +1,7 @@
 //! Validation of each volume source type. Models the validate…VolumeSource functions of
 //! pkg/apis/core/validation/validation.go.
 
-use super::super::common::needs;
+use super::super::common::require_fields;
 use super::super::errors::Json;
 use super::super::{go, persistentvolume, selector};
 use super::env::{field_ref, resource_ref};
@@ -12,7 +12,7 @@ use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
 /// A volume source type, with its validation function and its names in error paths.
-pub struct Source {
+pub struct VolumeSourceType {
     /// The field name in the volume.
     pub name: &'static str,
     /// The path segment in the "more than 1 volume type" error.
@@ -22,42 +22,47 @@ pub struct Source {
     pub check: fn(&Field, &mut Errors),
 }
 
-const fn source(name: &'static str, check: fn(&Field, &mut Errors)) -> Source {
-    Source { name, forbidden_as: name, checked_as: name, check }
+const fn source(name: &'static str, check: fn(&Field, &mut Errors)) -> VolumeSourceType {
+    VolumeSourceType { name, forbidden_as: name, checked_as: name, check }
 }
 
 /// All volume source types, in the order in which upstream checks them.
-pub static SOURCES: [Source; 30] = [
+pub static SOURCES: [VolumeSourceType; 30] = [
     source("emptyDir", empty_dir),
     source("hostPath", host_path),
     source("gitRepo", git_repo),
-    Source { checked_as: "persistentDisk", ..source("gcePersistentDisk", storage::gce_disk) },
+    VolumeSourceType {
+        checked_as: "persistentDisk",
+        ..source("gcePersistentDisk", storage::gce_disk)
+    },
     source("awsElasticBlockStore", storage::aws_disk),
     source("secret", secret),
     source("nfs", nfs),
     source("iscsi", storage::iscsi),
     source("glusterfs", storage::glusterfs),
     source("flocker", storage::flocker),
-    source("persistentVolumeClaim", |claim, errors| needs(claim, &["claimName"], errors)),
-    source("rbd", |rbd, errors| needs(rbd, &["monitors", "image"], errors)),
+    source("persistentVolumeClaim", |claim, errors| require_fields(claim, &["claimName"], errors)),
+    source("rbd", |rbd, errors| require_fields(rbd, &["monitors", "image"], errors)),
     source("cinder", storage::cinder),
-    Source {
+    VolumeSourceType {
         forbidden_as: "cephFS",
-        ..source("cephfs", |cephfs, errors| needs(cephfs, &["monitors"], errors))
+        ..source("cephfs", |cephfs, errors| require_fields(cephfs, &["monitors"], errors))
     },
     source("quobyte", storage::quobyte),
-    Source { forbidden_as: "downwarAPI", ..source("downwardAPI", downward_api) },
+    VolumeSourceType { forbidden_as: "downwarAPI", ..source("downwardAPI", downward_api) },
     source("fc", storage::fibre_channel),
     source("flexVolume", storage::flex),
     source("configMap", config_map),
-    source("azureFile", |file, errors| needs(file, &["secretName", "shareName"], errors)),
-    source("vsphereVolume", |disk, errors| needs(disk, &["volumePath"], errors)),
-    source("photonPersistentDisk", |disk, errors| needs(disk, &["pdID"], errors)),
-    source("portworxVolume", |disk, errors| needs(disk, &["volumeID"], errors)),
+    source("azureFile", |file, errors| require_fields(file, &["secretName", "shareName"], errors)),
+    source("vsphereVolume", |disk, errors| require_fields(disk, &["volumePath"], errors)),
+    source("photonPersistentDisk", |disk, errors| require_fields(disk, &["pdID"], errors)),
+    source("portworxVolume", |disk, errors| require_fields(disk, &["volumeID"], errors)),
     source("azureDisk", storage::azure_disk),
     source("storageos", storage::storage_os),
     source("projected", projected),
-    source("scaleIO", |io, errors| needs(io, &["gateway", "system", "volumeName"], errors)),
+    source("scaleIO", |io, errors| {
+        require_fields(io, &["gateway", "system", "volumeName"], errors)
+    }),
     source("csi", storage::csi),
     source("ephemeral", ephemeral),
     source("image", image),
@@ -65,8 +70,8 @@ pub static SOURCES: [Source; 30] = [
 
 /// Validates `source` as the pod volume source type `name`. Unknown types are ignored.
 pub fn check(name: &str, source: &Field, errors: &mut Errors) {
-    if let Some(known) = SOURCES.iter().find(|known| known.name == name) {
-        (known.check)(source, errors);
+    if let Some(source_type) = SOURCES.iter().find(|source_type| source_type.name == name) {
+        (source_type.check)(source, errors);
     }
 }
 
@@ -74,8 +79,8 @@ pub fn check(name: &str, source: &Field, errors: &mut Errors) {
 pub fn iscsi_name(volume: &Field, errors: &mut Errors) {
     let iscsi = volume.value.at("iscsi");
     let name = volume.at("name");
-    let together = name.text().len() + 1 + iscsi.at("targetPortal").text().len();
-    if !iscsi.at("initiatorName").is_null() && together > 64 {
+    let total_length = name.text().len() + 1 + iscsi.at("targetPortal").text().len();
+    if !iscsi.at("initiatorName").is_null() && total_length > 64 {
         let detail = "Total length of <volume name>:<iscsi.targetPortal> must be under 64 \
                       characters if iscsi.initiatorName is specified.";
         errors.invalid(&name, name.text(), detail);
@@ -124,19 +129,19 @@ fn host_path(source: &Field, errors: &mut Errors) {
 }
 
 fn git_repo(source: &Field, errors: &mut Errors) {
-    needs(source, &["repository"], errors);
+    require_fields(source, &["repository"], errors);
     let directory = source.at("directory");
     descending_path(&directory, directory.text(), errors);
 }
 
 fn secret(source: &Field, errors: &mut Errors) {
-    needs(source, &["secretName"], errors);
+    require_fields(source, &["secretName"], errors);
     mode(&source.at("defaultMode"), errors);
     keys_to_paths(&source.at("items"), errors);
 }
 
 fn config_map(source: &Field, errors: &mut Errors) {
-    needs(source, &["name"], errors);
+    require_fields(source, &["name"], errors);
     mode(&source.at("defaultMode"), errors);
     keys_to_paths(&source.at("items"), errors);
 }
@@ -144,14 +149,14 @@ fn config_map(source: &Field, errors: &mut Errors) {
 /// Models validateKeyToPath.
 fn keys_to_paths(items: &Field, errors: &mut Errors) {
     for item in items.items() {
-        needs(&item, &["key", "path"], errors);
+        require_fields(&item, &["key", "path"], errors);
         local_path(&item.at("path"), errors);
         mode(&item.at("mode"), errors);
     }
 }
 
 fn nfs(source: &Field, errors: &mut Errors) {
-    needs(source, &["server", "path"], errors);
+    require_fields(source, &["server", "path"], errors);
     let path = source.at("path");
     if !path.text().starts_with('/') {
         errors.invalid(&path, path.text(), "must be an absolute path");
@@ -220,30 +225,30 @@ fn projection(
     errors: &mut Errors,
 ) {
     let source = item.at(kind);
-    let mut claim = |path: &str, shown: &str, errors: &mut Errors| {
+    let mut reserve_path = |path: &str, bad_value: &str, errors: &mut Errors| {
         if !path.is_empty() && !paths.insert(path.to_owned()) {
-            errors.invalid(volume, shown, "conflicting duplicate paths");
+            errors.invalid(volume, bad_value, "conflicting duplicate paths");
         }
     };
     match kind {
         "secret" | "configMap" => {
-            needs(&source, &["name"], errors);
+            require_fields(&source, &["name"], errors);
             keys_to_paths(&source.at("items"), errors);
             for key in source.value.at("items").items() {
-                claim(key.at("path").text(), source.value.at("name").text(), errors);
+                reserve_path(key.at("path").text(), source.value.at("name").text(), errors);
             }
         }
         "downwardAPI" => {
             for file in source.value.at("items").items() {
                 downward_api_file(&source, file, errors);
-                claim(file.at("path").text(), file.at("path").text(), errors);
+                reserve_path(file.at("path").text(), file.at("path").text(), errors);
             }
         }
         "serviceAccountToken" => token(volume, &source, errors),
         "clusterTrustBundle" => {
             trust_bundle(&source, errors);
             let path = source.value.at("path").text();
-            claim(path, path, errors);
+            reserve_path(path, path, errors);
         }
         _ => {}
     }
@@ -271,8 +276,8 @@ fn trust_bundle(source: &Field, errors: &mut Errors) {
     let (name, signer) = (source.at("name"), source.at("signerName"));
     match (name.is_set(), signer.is_set()) {
         (true, true) => {
-            let shown = Json(go::compact(&go::CLUSTER_TRUST_BUNDLE, source.value));
-            errors.invalid(source, shown, "only one of name and signerName may be used");
+            let bad_value = Json(go::compact(&go::CLUSTER_TRUST_BUNDLE, source.value));
+            errors.invalid(source, bad_value, "only one of name and signerName may be used");
         }
         (true, false) => {
             if name.is_empty() {
@@ -281,7 +286,7 @@ fn trust_bundle(source: &Field, errors: &mut Errors) {
             let labels = source.at("labelSelector");
             if labels.is_set() {
                 let detail = "labelSelector must be unset if name is specified";
-                errors.invalid(&labels, selector::shown(&labels), detail);
+                errors.invalid(&labels, selector::to_json(&labels), detail);
             }
         }
         (false, true) => {
@@ -292,7 +297,7 @@ fn trust_bundle(source: &Field, errors: &mut Errors) {
         }
         (false, false) => errors.required(source, "either name or signerName must be specified"),
     }
-    needs(source, &["path"], errors);
+    require_fields(source, &["path"], errors);
     local_path(&source.at("path"), errors);
 }
 

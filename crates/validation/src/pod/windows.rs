@@ -5,7 +5,7 @@ use super::{CONTAINER_LISTS, Errors, Field};
 use orrery_api::formats as text;
 
 /// Pod fields forbidden on Windows, as (parent, name). An empty parent means the pod spec.
-const POD_LINUX: [(&str, &str); 15] = [
+const LINUX_ONLY_POD_FIELDS: [(&str, &str); 15] = [
     ("securityContext", "appArmorProfile"),
     ("securityContext", "seLinuxOptions"),
     ("", "hostUsers"),
@@ -24,7 +24,7 @@ const POD_LINUX: [(&str, &str); 15] = [
 ];
 
 /// Container security context fields forbidden on Windows.
-const CONTAINER_LINUX: [&str; 10] = [
+const LINUX_ONLY_CONTAINER_FIELDS: [&str; 10] = [
     "appArmorProfile",
     "seLinuxOptions",
     "seccompProfile",
@@ -74,22 +74,22 @@ pub fn options(options: &Field, errors: &mut Errors) {
 /// Validates HostProcess containers. Models validateWindowsHostProcessPod.
 pub fn host_processes(spec: &Field, errors: &mut Errors) {
     const PATH: [&str; 3] = ["securityContext", "windowsOptions", "hostProcess"];
-    let of_pod = spec.value.at_path(&PATH).as_bool();
+    let pod_value = spec.value.at_path(&PATH).as_bool();
     let (mut containers, mut processes) = (0, 0);
     for list in CONTAINER_LISTS {
         for container in spec.at(list).items() {
-            let own = container.value.at_path(&PATH).as_bool();
-            if let (Some(of_pod), Some(own)) = (of_pod, own)
-                && of_pod != own
+            let container_value = container.value.at_path(&PATH).as_bool();
+            if let (Some(pod_value), Some(container_value)) = (pod_value, container_value)
+                && pod_value != container_value
             {
                 let detail = format!(
-                    "pod hostProcess value must be identical if both are specified, was {of_pod}"
+                    "pod hostProcess value must be identical if both are specified, was {pod_value}"
                 );
                 let options = container.at(PATH[0]);
-                errors.invalid(&options.at(PATH[1]).at(PATH[2]), own, detail);
+                errors.invalid(&options.at(PATH[1]).at(PATH[2]), container_value, detail);
             }
             containers += 1;
-            processes += usize::from(own.or(of_pod) == Some(true));
+            processes += usize::from(container_value.or(pod_value) == Some(true));
         }
     }
     if processes == 0 {
@@ -107,8 +107,8 @@ pub fn host_processes(spec: &Field, errors: &mut Errors) {
 }
 
 fn linux(spec: &Field, errors: &mut Errors) {
-    let mut check = |holder: &Field| {
-        let context = holder.at("securityContext");
+    let mut check = |parent: &Field| {
+        let context = parent.at("securityContext");
         let options = context.at("windowsOptions");
         if options.is_set() {
             errors.forbidden(&options, "windows options cannot be set for a linux pod");
@@ -123,17 +123,17 @@ fn linux(spec: &Field, errors: &mut Errors) {
 fn windows(spec: &Field, errors: &mut Errors) {
     const DETAIL: &str = "cannot be set for a windows pod";
     let context = spec.at("securityContext");
-    for (holder, name) in POD_LINUX {
-        let field = if holder.is_empty() { spec.at(name) } else { context.at(name) };
-        let is_plain = matches!(name, "hostPID" | "hostIPC" | "sysctls");
-        if if is_plain { !field.is_empty() } else { field.is_set() } {
+    for (parent, name) in LINUX_ONLY_POD_FIELDS {
+        let field = if parent.is_empty() { spec.at(name) } else { context.at(name) };
+        let is_non_pointer = matches!(name, "hostPID" | "hostIPC" | "sysctls");
+        if if is_non_pointer { !field.is_empty() } else { field.is_set() } {
             errors.forbidden(&field, DETAIL);
         }
     }
     for list in CONTAINER_LISTS {
         for container in spec.at(list).items() {
             let context = container.at("securityContext");
-            for name in CONTAINER_LINUX {
+            for name in LINUX_ONLY_CONTAINER_FIELDS {
                 let field = context.at(name);
                 if field.is_set() {
                     errors.forbidden(&field, DETAIL);
@@ -146,15 +146,15 @@ fn windows(spec: &Field, errors: &mut Errors) {
 fn user_name(field: &Field, errors: &mut Errors) {
     const FORBIDDEN: &str = "\"/\\:;|=,+*?<>@[]";
     let name = field.text();
-    let mut complain = |detail: &str| errors.invalid(field, name, detail);
+    let mut reject = |detail: &str| errors.invalid(field, name, detail);
     if name.is_empty() {
-        return complain("runAsUserName cannot be an empty string");
+        return reject("runAsUserName cannot be an empty string");
     }
     if name.chars().any(|c| c.is_ascii_control()) {
-        return complain("runAsUserName cannot contain control characters");
+        return reject("runAsUserName cannot contain control characters");
     }
     if name.matches('\\').count() > 1 {
-        return complain("runAsUserName cannot contain more than one backslash");
+        return reject("runAsUserName cannot contain more than one backslash");
     }
     let (domain, user) = match name.split_once('\\') {
         Some((domain, user)) => (Some(domain), user),
@@ -162,24 +162,24 @@ fn user_name(field: &Field, errors: &mut Errors) {
     };
     if let Some(domain) = domain {
         if domain.len() >= 256 {
-            complain("runAsUserName's Domain length must be under 256 characters");
+            reject("runAsUserName's Domain length must be under 256 characters");
         }
         if !is_net_bios(domain) && !is_domain(domain) {
-            complain("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
+            reject("runAsUserName's Domain doesn't match the NetBios nor the DNS format");
         }
     }
     if user.is_empty() {
-        complain("runAsUserName's User cannot be empty");
+        reject("runAsUserName's User cannot be empty");
     } else if user.len() > 104 {
-        complain("runAsUserName's User length must not be longer than 104 characters");
+        reject("runAsUserName's User length must not be longer than 104 characters");
     }
     if !user.is_empty() && user.chars().all(|c| c == '.' || c == ' ') {
-        complain("runAsUserName's User cannot contain only periods or spaces");
+        reject("runAsUserName's User cannot contain only periods or spaces");
     }
     if user.contains(|c| FORBIDDEN.contains(c)) {
         let detail = "runAsUserName's User cannot contain the following characters: \
                       \"/\\:;|=,+*?<>@[]";
-        complain(detail);
+        reject(detail);
     }
 }
 
@@ -192,10 +192,10 @@ fn is_net_bios(domain: &str) -> bool {
 
 fn is_domain(domain: &str) -> bool {
     domain.split('.').all(|label| {
-        let edge = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
+        let is_alphanumeric = |c: Option<char>| c.is_some_and(|c| c.is_ascii_alphanumeric());
         label.len() <= 63
-            && edge(label.chars().next())
-            && edge(label.chars().last())
+            && is_alphanumeric(label.chars().next())
+            && is_alphanumeric(label.chars().last())
             && label.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-')
     })
 }

@@ -1,7 +1,7 @@
 //! Service validation. Models pkg/apis/core/validation/validation.go ValidateService.
 
-mod addresses;
-mod balancer;
+mod cluster_ips;
+mod load_balancer;
 
 use super::errors::Json;
 use super::{Errors, Field, Rules, go, ip, meta, pod};
@@ -9,14 +9,14 @@ use orrery_api::Value;
 use orrery_api::formats as text;
 use orrery_sim::VecSet;
 
-pub(super) const RULES: Rules = Rules { create, update, status: balancer::status };
+pub(super) const RULES: Rules = Rules { create, update, status: load_balancer::status };
 
 const TYPES: [&str; 4] = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
 
 fn create(service: &Field, errors: &mut Errors) {
     let metadata = service.at("metadata");
     meta::create(&metadata, true, text::name_is_label, errors);
-    topology(&metadata.at("annotations"), errors);
+    topology_annotations(&metadata.at("annotations"), errors);
     let spec = service.at("spec");
     let headless = is_headless(spec.value);
     let (kind, list) = (spec.at("type"), spec.at("ports"));
@@ -35,7 +35,7 @@ fn create(service: &Field, errors: &mut Errors) {
     ports(&list, errors);
     meta::labels(&spec.at("selector"), errors);
     affinity(&spec, errors);
-    addresses::check(&spec, errors);
+    cluster_ips::check(&spec, errors);
     for address in spec.at("externalIPs").items() {
         match ip::parse(address.text()) {
             Some(_) => ip::check_not_special(&address, errors),
@@ -48,9 +48,9 @@ fn create(service: &Field, errors: &mut Errors) {
         errors.not_supported(&kind, kind.text(), &TYPES);
     }
     node_ports(&list, kind.text(), errors);
-    balancer::source_ranges(&spec, &metadata.at("annotations"), errors);
-    balancer::allocation(service, &spec, errors);
-    balancer::class(&spec, errors);
+    load_balancer::source_ranges(&spec, &metadata.at("annotations"), errors);
+    load_balancer::node_port_allocation(service, &spec, errors);
+    load_balancer::class(&spec, errors);
     traffic(&spec, errors);
 }
 
@@ -58,8 +58,8 @@ fn create(service: &Field, errors: &mut Errors) {
 fn update(service: &Field, old: &Field, errors: &mut Errors) {
     meta::update(&service.at("metadata"), &old.at("metadata"), errors);
     let (spec, old_spec) = (service.at("spec"), old.at("spec"));
-    addresses::check_change(&spec, &old_spec, errors);
-    balancer::class_change(&spec, &old_spec, errors);
+    cluster_ips::check_update(&spec, &old_spec, errors);
+    load_balancer::check_update(&spec, &old_spec, errors);
     create(service, errors);
 }
 
@@ -68,7 +68,7 @@ fn is_headless(spec: &Value) -> bool {
     matches!(spec.at("clusterIPs").items(), [one] if one.text() == "None")
 }
 
-fn topology(annotations: &Field, errors: &mut Errors) {
+fn topology_annotations(annotations: &Field, errors: &mut Errors) {
     let mode = annotations.key("service.kubernetes.io/topology-mode");
     let hints = "service.kubernetes.io/topology-aware-hints";
     let other = annotations.value.at(hints);
@@ -114,43 +114,46 @@ fn ports(ports: &Field, errors: &mut Errors) {
         }
         pod::protocol(&port.at("protocol"), errors);
         pod::port_number_or_name(&port.at("targetPort"), errors);
-        let application = port.at("appProtocol");
-        if application.is_set() {
-            errors.each(&application, text::qualified_name(application.text()));
+        let app_protocol = port.at("appProtocol");
+        if app_protocol.is_set() {
+            errors.each(&app_protocol, text::qualified_name(app_protocol.text()));
         }
     }
 }
 
 /// Forbids node ports on a ClusterIP Service, and rejects duplicate node ports and service ports.
 fn node_ports(ports: &Field, kind: &str, errors: &mut Errors) {
-    let given = |value: &Value| value.at("nodePort").as_int().filter(|number| *number != 0);
+    let node_port = |value: &Value| value.at("nodePort").as_int().filter(|number| *number != 0);
     let items = ports.value.items();
     for (index, value) in items.iter().enumerate() {
-        if kind == "ClusterIP" && given(value).is_some() {
+        if kind == "ClusterIP" && node_port(value).is_some() {
             let detail = "may not be used when `type` is 'ClusterIP'";
             errors.forbidden(&ports.index(index).at("nodePort"), detail);
         }
     }
-    for (index, value) in repeated(items, "nodePort") {
-        if let Some(number) = given(value) {
+    for (index, value) in duplicate_ports(items, "nodePort") {
+        if let Some(number) = node_port(value) {
             errors.duplicate(&ports.index(index).at("nodePort"), number, "");
         }
     }
-    for (index, value) in repeated(items, "port") {
+    for (index, value) in duplicate_ports(items, "port") {
         let mut key = Value::map::<&str, 0>([]);
         for part in ["protocol", "port"] {
             *key.entry(part) = value.at(part).clone();
         }
-        let shown = Json(go::compact(&go::SERVICE_PORT, &key));
-        errors.duplicate(&ports.index(index), shown, "");
+        let bad_value = Json(go::compact(&go::SERVICE_PORT, &key));
+        errors.duplicate(&ports.index(index), bad_value, "");
     }
 }
 
 /// Returns the ports that repeat an earlier port's protocol and `field`, such as `nodePort`.
-fn repeated<'a>(ports: &'a [Value], number: &'a str) -> impl Iterator<Item = (usize, &'a Value)> {
+fn duplicate_ports<'a>(
+    ports: &'a [Value],
+    field: &'a str,
+) -> impl Iterator<Item = (usize, &'a Value)> {
     let mut seen = VecSet::new();
     let mut is_new =
-        move |port: &'a Value| seen.insert((port.at(number).as_int(), port.at("protocol").text()));
+        move |port: &'a Value| seen.insert((port.at(field).as_int(), port.at("protocol").text()));
     ports.iter().enumerate().filter(move |(_, port)| !is_new(port))
 }
 
@@ -187,7 +190,7 @@ fn affinity(spec: &Field, errors: &mut Errors) {
 /// validateServiceExternalTrafficPolicy, validateServiceInternalTrafficFieldsValue and
 /// validateServiceTrafficDistribution.
 fn traffic(spec: &Field, errors: &mut Errors) {
-    balancer::external_traffic(spec, errors);
+    load_balancer::external_traffic(spec, errors);
     let internal = spec.at("internalTrafficPolicy");
     let kind = spec.at("type").text();
     match internal.text() {

@@ -1,12 +1,12 @@
 //! Table-driven tests of validation errors and their messages. The tables are in `refused/`.
 //!
-//! A file starts with `good` and a valid manifest, which ends at an empty line; more may follow. An
+//! A file starts with `base` and a valid manifest, which ends at an empty line; more may follow. An
 //! entry is a YAML merge patch to the valid object, followed by the expected errors on `|` lines.
 //! `$` creates the patched object, `>` updates the valid object to it, and `%` updates its status.
 //! `at PATH` sets the path at which the following patches apply.
 
 use crate::defaults;
-use crate::testkit::{decode, receive};
+use crate::testkit::{decode, prepare_for_create};
 use crate::{validate_create, validate_status_update, validate_update};
 use orrery_api::patch::apply_merge;
 use orrery_api::{Cause, Value};
@@ -15,7 +15,7 @@ use orrery_testkit::{document, resource_of};
 /// A test case, with its base manifest and patch path.
 #[derive(Clone, Default)]
 struct Entry {
-    good: String,
+    base: String,
     at: String,
     verb: char,
     change: String,
@@ -31,7 +31,7 @@ fn entries(text: &str) -> Vec<Entry> {
         match verb {
             'g' => {
                 let manifest: Vec<_> = lines.by_ref().take_while(|line| !line.is_empty()).collect();
-                current = Entry { good: manifest.join("\n"), ..Entry::default() };
+                current = Entry { base: manifest.join("\n"), ..Entry::default() };
             }
             'a' => current.at = line.strip_prefix("at").unwrap().trim().to_owned(),
             '$' | '>' | '%' => {
@@ -52,37 +52,37 @@ fn entries(text: &str) -> Vec<Entry> {
 }
 
 /// Returns the value at a path such as `spec.containers[0]`.
-fn place<'a>(object: &'a mut Value, path: &str) -> &'a mut Value {
-    let mut place = object;
+fn value_at<'a>(object: &'a mut Value, path: &str) -> &'a mut Value {
+    let mut target = object;
     for part in path.split('.').filter(|part| !part.is_empty()) {
         let (key, index) = part.split_once('[').unwrap_or((part, ""));
-        place = place.entry(key);
+        target = target.entry(key);
         if let Some(index) = index.strip_suffix(']') {
-            place = &mut place.make_list()[index.parse::<usize>().unwrap()];
+            target = &mut target.make_list()[index.parse::<usize>().unwrap()];
         }
     }
-    place
+    target
 }
 
 /// Returns the validation errors of the patched object, line by line.
-fn answer(entry: &Entry) -> Vec<String> {
+fn error_lines(entry: &Entry) -> Vec<String> {
     let causes: Vec<_> = causes(entry).iter().map(ToString::to_string).collect();
     causes.join("\n").lines().map(str::to_owned).collect()
 }
 
 fn causes(entry: &Entry) -> Vec<Cause> {
-    let good = document(&entry.good);
-    let resource = resource_of(&good).expect("a known kind");
+    let base = document(&entry.base);
+    let resource = resource_of(&base).expect("a known kind");
     let changed = |object: &Value| {
         let mut object = object.clone();
-        let place = place(&mut object, &entry.at);
-        *place = apply_merge(place, &document(&entry.change));
+        let target = value_at(&mut object, &entry.at);
+        *target = apply_merge(target, &document(&entry.change));
         object
     };
     if entry.verb == '$' {
-        return validate_create(resource, &receive(resource, &changed(&good)));
+        return validate_create(resource, &prepare_for_create(resource, &changed(&base)));
     }
-    let mut old = receive(resource, &good);
+    let mut old = prepare_for_create(resource, &base);
     *old.entry_path(&["metadata", "uid"]) = "1f5e9a60-0000-4000-8000-000000000000".into();
     *old.entry_path(&["metadata", "resourceVersion"]) = "7".into();
     let mut new = decode(resource, &changed(&old));
@@ -102,7 +102,7 @@ fn check(file: &str, text: &str) {
     assert!(!entries.is_empty(), "{file} has entries");
     for entry in &entries {
         let Entry { at, verb, change, expected, .. } = entry;
-        assert_eq!(answer(entry), *expected, "{file}: at {at} {verb} {change}");
+        assert_eq!(error_lines(entry), *expected, "{file}: at {at} {verb} {change}");
     }
 }
 

@@ -14,10 +14,10 @@ pub fn of(resource: Resource, object: &Value) -> Vec<String> {
     let root = Field::root(object);
     match resource {
         Resource::PODS => {
-            not_a_label(&root, "the Pod's hostname", &mut warnings);
-            pod::of(&root, &mut warnings);
+            name_not_dns_label(&root, "the Pod's hostname", &mut warnings);
+            pod::collect(&root, &mut warnings);
         }
-        Resource::PODTEMPLATES => pod::of(&root.at("template"), &mut warnings),
+        Resource::PODTEMPLATES => pod::collect(&root.at("template"), &mut warnings),
         Resource::DAEMONSETS
         | Resource::DEPLOYMENTS
         | Resource::JOBS
@@ -29,7 +29,7 @@ pub fn of(resource: Resource, object: &Value) -> Vec<String> {
             let kind = root.called("spec", object);
             warnings.add(&kind.at("addressType"), "FQDN endpoints are deprecated");
         }
-        Resource::INGRESSES => annotation(
+        Resource::INGRESSES => deprecated_annotation(
             &root,
             "kubernetes.io/ingress.class",
             "is deprecated, please use 'spec.ingressClassName' instead",
@@ -58,12 +58,12 @@ impl Warnings {
 fn workload(resource: Resource, root: &Field, warnings: &mut Warnings) {
     let spec = root.at("spec");
     if !matches!(resource, Resource::DAEMONSETS | Resource::STATEFULSETS) {
-        not_a_label(root, POD_NAMES, warnings);
+        name_not_dns_label(root, POD_NAMES, warnings);
     }
     if resource == Resource::JOBS {
         job(&spec, warnings);
     }
-    pod::of(&spec.at("template"), warnings);
+    pod::collect(&spec.at("template"), warnings);
     for (at, claim) in spec.value.at("volumeClaimTemplates").items().iter().enumerate() {
         let templates = spec.at("volumeClaimTemplates");
         let template = templates.index(at);
@@ -86,7 +86,7 @@ fn job(spec: &Field, warnings: &mut Warnings) {
 }
 
 fn cron_job(root: &Field, warnings: &mut Warnings) {
-    not_a_label(root, POD_NAMES, warnings);
+    name_not_dns_label(root, POD_NAMES, warnings);
     if root.value.at_path(&["spec", "schedule"]).text().contains("TZ") {
         let text = "CRON_TZ or TZ used in spec.schedule is not officially supported, see \
                     https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more \
@@ -96,27 +96,27 @@ fn cron_job(root: &Field, warnings: &mut Warnings) {
     let spec = root.at("spec");
     let template = spec.at("jobTemplate");
     let job = template.at("spec");
-    pod::of(&job.at("template"), warnings);
+    pod::collect(&job.at("template"), warnings);
 }
 
 /// The `used_in` text for workload names.
 const POD_NAMES: &str = "Pod names and hostnames";
 
 /// Warns if the name is not a DNS label, since it is used in hostnames.
-fn not_a_label(root: &Field, used_in: &str, warnings: &mut Warnings) {
+fn name_not_dns_label(root: &Field, used_in: &str, warnings: &mut Warnings) {
     let metadata = root.at("metadata");
     let name = metadata.at("name");
     let messages = crate::dns1123_label(name.text());
     if !name.is_empty() && !messages.is_empty() {
-        let why = messages.join(" ");
+        let reasons = messages.join(" ");
         warnings.0.push(format!(
             "metadata.name: this is used in {used_in}, which can result in surprising behavior; a \
-             DNS label is recommended: [{why}]"
+             DNS label is recommended: [{reasons}]"
         ));
     }
 }
 
-fn annotation(root: &Field, key: &str, text: &str, warnings: &mut Warnings) {
+fn deprecated_annotation(root: &Field, key: &str, text: &str, warnings: &mut Warnings) {
     if !root.value.at_path(&["metadata", "annotations", key]).is_null() {
         warnings.0.push(format!("annotation {} {text}", orrery_api::quote(key)));
     }
@@ -137,8 +137,8 @@ fn claim(root: &Field, warnings: &mut Warnings) {
 fn claim_spec(spec: &Field, warnings: &mut Warnings) {
     let resources = spec.at("resources");
     for list in ["requests", "limits"] {
-        let amounts = resources.at(list);
-        fraction(&amounts.key("storage"), warnings);
+        let quantities = resources.at(list);
+        fractional_bytes(&quantities.key("storage"), warnings);
     }
 }
 
@@ -184,10 +184,10 @@ fn secret(root: &Field, warnings: &mut Warnings) {
     if root.at("type").text() != "kubernetes.io/tls" {
         return;
     }
-    for (key, called) in [("tls.crt", "certificate"), ("tls.key", "key")] {
+    for (key, input_name) in [("tls.crt", "certificate"), ("tls.key", "key")] {
         let bytes = base64::decode(root.at("data").at(key).text()).unwrap_or_default();
         if !String::from_utf8_lossy(&bytes).contains("-----BEGIN ") {
-            let text = format!("tls: failed to find any PEM data in {called} input");
+            let text = format!("tls: failed to find any PEM data in {input_name} input");
             return warnings.0.push(text);
         }
     }
@@ -198,33 +198,33 @@ fn service(root: &Field, warnings: &mut Warnings) {
     const HINTS: &str = "service.kubernetes.io/topology-aware-hints";
     const MODE: &str = "service.kubernetes.io/topology-mode";
     let spec = root.at("spec");
-    let mut warn = |is_so: bool, text: String| warnings.0.extend(is_so.then_some(text));
+    let mut warn = |condition: bool, text: String| warnings.0.extend(condition.then_some(text));
     let has_hints = root.at("metadata").at("annotations").key(HINTS).is_set();
     warn(has_hints, format!("annotation {HINTS} is deprecated, please use {MODE} instead"));
     let kind = spec.at("type").text();
     let has = |field: &str| !spec.at(field).is_empty();
     let headless = matches!(kind, "" | "ClusterIP") && spec.at("clusterIP").text() == "None";
-    let sticky = !matches!(spec.at("sessionAffinity").text(), "" | "None");
-    for (is_so, field) in [
+    let has_affinity = !matches!(spec.at("sessionAffinity").text(), "" | "None");
+    for (condition, field) in [
         (has("loadBalancerIP"), "loadBalancerIP"),
         (has("externalIPs"), "externalIPs"),
-        (sticky, "SessionAffinity"),
+        (has_affinity, "SessionAffinity"),
     ] {
-        warn(headless && is_so, format!("spec.{field} is ignored for headless services"));
+        warn(headless && condition, format!("spec.{field} is ignored for headless services"));
     }
-    const OLD: &str =
+    const EXTERNAL_IPS_DEPRECATED: &str =
         "spec.externalIPs is deprecated and may no longer be implemented in some clusters";
-    warn(has("externalIPs"), OLD.to_owned());
-    let is_name = kind == "ExternalName";
+    warn(has("externalIPs"), EXTERNAL_IPS_DEPRECATED.to_owned());
+    let is_external_name = kind == "ExternalName";
     let ignored = |field: &str, when: &str| {
         format!("spec.{field} is ignored when spec.type is {when}\"ExternalName\"")
     };
-    warn(is_name && has("externalIPs"), ignored("externalIPs", ""));
-    warn(!is_name && has("externalName"), ignored("externalName", "not "));
-    let close = spec.at("trafficDistribution").text() == "PreferClose";
-    const CLOSE: &str =
+    warn(is_external_name && has("externalIPs"), ignored("externalIPs", ""));
+    warn(!is_external_name && has("externalName"), ignored("externalName", "not "));
+    let prefers_close = spec.at("trafficDistribution").text() == "PreferClose";
+    const PREFER_CLOSE_DEPRECATED: &str =
         "spec.trafficDistribution: \"PreferClose\" is deprecated; use \"PreferSameZone\"";
-    warn(close, CLOSE.to_owned());
+    warn(prefers_close, PREFER_CLOSE_DEPRECATED.to_owned());
 }
 
 /// Warns about deprecated node labels in `allowedTopologies`. Models the StorageClass strategy's
@@ -242,12 +242,12 @@ fn storage_class(root: &Field, warnings: &mut Warnings) {
 }
 
 /// Warns about a fractional byte quantity.
-fn fraction(amount: &Field, warnings: &mut Warnings) {
+fn fractional_bytes(amount: &Field, warnings: &mut Warnings) {
     let quantity = orrery_api::Quantity::parse(amount.text());
     if quantity.is_some_and(|quantity| !quantity.is_whole()) {
-        let shown = orrery_api::quote(amount.text());
+        let quoted = orrery_api::quote(amount.text());
         warnings
-            .add(amount, &format!("fractional byte value {shown} is invalid, must be an integer"));
+            .add(amount, &format!("fractional byte value {quoted} is invalid, must be an integer"));
     }
 }
 

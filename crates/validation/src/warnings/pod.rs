@@ -1,7 +1,7 @@
 //! API warnings for pods and pod templates. Models pkg/api/pod/warnings.go
 //! warningsForPodSpecAndMeta.
 
-use super::{Field, Warnings, claim_spec, fraction};
+use super::{Field, Warnings, claim_spec, fractional_bytes};
 use crate::label_value;
 use orrery_api::{Value, quote};
 
@@ -54,7 +54,7 @@ const DEPRECATED_ANNOTATIONS: [(&str, &str); 3] = [
 const NO_SELECTOR: &str = "a null labelSelector results in matching no pod";
 
 /// Adds the warnings for a pod or pod template.
-pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
+pub(super) fn collect(pod: &Field, warnings: &mut Warnings) {
     let (metadata, spec) = (pod.at("metadata"), pod.at("spec"));
     placement(&spec, warnings);
     let annotations = metadata.at("annotations");
@@ -65,8 +65,8 @@ pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
         }
     }
     spec.at("volumes").items().for_each(|volume| self::volume(&volume, warnings));
-    twice(&spec.at("hostAliases"), "ip", warnings);
-    twice(&spec.at("imagePullSecrets"), "name", warnings);
+    duplicates(&spec.at("hostAliases"), "ip", warnings);
+    duplicates(&spec.at("imagePullSecrets"), "name", warnings);
     for secret in spec.at("imagePullSecrets").items() {
         if secret.at("name").is_empty() {
             warnings.add(&secret.at("name"), "invalid empty name \"\"");
@@ -74,7 +74,7 @@ pub(super) fn of(pod: &Field, warnings: &mut Warnings) {
     }
     let overhead = spec.at("overhead");
     for name in ["memory", "ephemeral-storage"] {
-        fraction(&overhead.key(name), warnings);
+        fractional_bytes(&overhead.key(name), warnings);
     }
     let lists = ["initContainers", "containers"].map(|list| spec.at(list));
     let containers: Vec<Field> = lists.iter().flat_map(Field::items).collect();
@@ -107,13 +107,13 @@ pub(super) fn node_term(term: &Field, warnings: &mut Warnings) {
 }
 
 /// Warns about invalid label values, which validation allows in preferred terms.
-fn values_of_term(term: &Field, warnings: &mut Warnings) {
+fn invalid_label_values(term: &Field, warnings: &mut Warnings) {
     for expression in term.at("matchExpressions").items() {
         for value in expression.at("values").items() {
-            let wrong = label_value(value.text());
-            if !wrong.is_empty() {
+            let messages = label_value(value.text());
+            if !messages.is_empty() {
                 let text = value.text();
-                warnings.0.push(format!("{value}: {text} is invalid, {}", wrong.join(", ")));
+                warnings.0.push(format!("{value}: {text} is invalid, {}", messages.join(", ")));
             }
         }
     }
@@ -132,10 +132,10 @@ fn placement(spec: &Field, warnings: &mut Warnings) {
     for term in required.at("nodeSelectorTerms").items() {
         node_term(&term, warnings);
     }
-    for wish in nodes.at("preferredDuringSchedulingIgnoredDuringExecution").items() {
-        let term = wish.at("preference");
+    for preferred in nodes.at("preferredDuringSchedulingIgnoredDuringExecution").items() {
+        let term = preferred.at("preference");
         node_term(&term, warnings);
-        values_of_term(&term, warnings);
+        invalid_label_values(&term, warnings);
     }
     for constraint in spec.at("topologySpreadConstraints").items() {
         let (key, selector) = (constraint.at("topologyKey"), constraint.at("labelSelector"));
@@ -162,7 +162,7 @@ fn volume(volume: &Field, warnings: &mut Warnings) {
 }
 
 /// Warns about list items that repeat an earlier item's value at `key`.
-fn twice(list: &Field, key: &str, warnings: &mut Warnings) {
+fn duplicates(list: &Field, key: &str, warnings: &mut Warnings) {
     let all = list.value.items();
     for (at, item) in all.iter().enumerate() {
         if all[..at].iter().any(|other| other.at(key) == item.at(key)) {
@@ -176,7 +176,7 @@ fn container(container: &Field, warnings: &mut Warnings) {
     let resources = container.at("resources");
     for name in ["memory", "ephemeral-storage"] {
         for list in ["limits", "requests"] {
-            fraction(&resources.at(list).key(name), warnings);
+            fractional_bytes(&resources.at(list).key(name), warnings);
         }
     }
     let variables = container.at("env");
@@ -201,7 +201,7 @@ fn container(container: &Field, warnings: &mut Warnings) {
 fn port_names(containers: &[Field], warnings: &mut Warnings) {
     let mut seen: Vec<(String, String)> = Vec::new();
     for container in containers {
-        let mut own = Vec::new();
+        let mut container_ports = Vec::new();
         for port in container.at("ports").items() {
             let name = port.at("name").text().to_owned();
             if name.is_empty() {
@@ -216,10 +216,10 @@ fn port_names(containers: &[Field], warnings: &mut Warnings) {
                     );
                     warnings.add(&port, &text);
                 }
-                None => own.push((name, port.to_string())),
+                None => container_ports.push((name, port.to_string())),
             }
         }
-        seen.extend(own);
+        seen.extend(container_ports);
     }
 }
 
@@ -230,22 +230,22 @@ fn ports(containers: &[Field], warnings: &mut Warnings) {
         for port in container.at("ports").items() {
             let same = |key: &str, other: &Value| port.value.at(key) == other.at(key);
             let number = |value: &Value| value.at("hostPort").as_int().unwrap_or(0);
-            let bare = |value: &Value| value.at("hostIP").text().is_empty();
-            for (place, other) in &seen {
+            let no_host_ip = |value: &Value| value.at("hostIP").text().is_empty();
+            for (path, other) in &seen {
                 if !same("containerPort", other) || !same("protocol", other) {
                     continue;
                 }
                 let (a, b) = (number(port.value), number(other));
-                let what = if a == b && same("hostIP", other) {
+                let problem = if a == b && same("hostIP", other) {
                     "duplicate"
                 } else if a == 0 || b == 0 {
                     "overlapping"
-                } else if a == b && bare(port.value) != bare(other) {
+                } else if a == b && no_host_ip(port.value) != no_host_ip(other) {
                     "dangerously ambiguous"
                 } else {
                     continue;
                 };
-                warnings.add(&port, &format!("{what} port definition with {place}"));
+                warnings.add(&port, &format!("{problem} port definition with {path}"));
             }
             seen.push((port.to_string(), port.value.clone()));
         }
@@ -261,8 +261,8 @@ fn affinity(affinity: &Field, warnings: &mut Warnings) {
                 warnings.add(&selector, NO_SELECTOR);
             }
         }
-        for wish in rules.at("preferredDuringSchedulingIgnoredDuringExecution").items() {
-            let term = wish.at("podAffinityTerm");
+        for preferred in rules.at("preferredDuringSchedulingIgnoredDuringExecution").items() {
+            let term = preferred.at("podAffinityTerm");
             if !term.at("labelSelector").is_set() {
                 warnings.add(&term.at("labelSelector"), NO_SELECTOR);
             }

@@ -6,7 +6,8 @@ use std::fmt::Write as _;
 
 use smol_str::SmolStr;
 
-use crate::compare::{Comparison, Sign, State, part_state};
+use crate::compare::{Comparison, DiffMark, SubjectState, part_state};
+use crate::i18n::Lang;
 use crate::node::{Bar, Duty, MasterView, NodeCondition, Power, Segment, WorkerView};
 use crate::order::{natural, sort_by};
 use crate::picture::Picture;
@@ -18,10 +19,9 @@ use crate::stage::layout::{
 };
 use crate::stage::route;
 use crate::stage::tiles::TileSize;
-use crate::subject::{Part, Place, Subject};
-use crate::words::Lang;
+use crate::subject::{Location, Part, Subject};
 
-use super::{Ink, SIZE, escape, finish};
+use super::{DrawStyle, SIZE, escape, finish};
 
 /// The corner radius of wires.
 const RADIUS: f64 = 7.0;
@@ -29,34 +29,34 @@ const RADIUS: f64 = 7.0;
 const LANE_TILE: f64 = 96.0;
 
 /// The context for drawing one map.
-pub struct Sheet<'a> {
+pub struct Canvas<'a> {
     pub layout: StageLayout,
-    pub ink: &'a Ink<'a>,
+    pub style: &'a DrawStyle<'a>,
     /// The difference markers to draw.
-    pub signs: BTreeMap<&'a Subject, Sign>,
+    pub marks: BTreeMap<&'a Subject, DiffMark>,
 }
 
 /// Renders one picture as a static SVG.
-pub fn still(picture: &Picture, ink: &Ink<'_>) -> String {
+pub fn still(picture: &Picture, style: &DrawStyle<'_>) -> String {
     let layout = layout([picture].into_iter(), SIZE);
-    draw(picture, &Sheet { layout, ink, signs: BTreeMap::new() })
+    draw(picture, &Canvas { layout, style, marks: BTreeMap::new() })
 }
 
 /// Renders both branches of a comparison at `size`, with one shared layout and their differences
 /// marked.
-pub fn pair(compared: &Comparison, size: (f64, f64), ink: &Ink<'_>) -> Option<[String; 2]> {
+pub fn pair(compared: &Comparison, size: (f64, f64), style: &DrawStyle<'_>) -> Option<[String; 2]> {
     let pictures = compared.pictures.as_ref()?;
     let layout = layout(pictures.iter(), size);
     Some([0, 1].map(|side| {
-        let signs = compared.signs(side);
-        draw(&pictures[side], &Sheet { layout: layout.clone(), ink, signs })
+        let marks = compared.marks(side);
+        draw(&pictures[side], &Canvas { layout: layout.clone(), style, marks })
     }))
 }
 
-fn draw(picture: &Picture, sheet: &Sheet<'_>) -> String {
+fn draw(picture: &Picture, canvas: &Canvas<'_>) -> String {
     let (masters, workers) = (picture.masters.len(), picture.workers.len());
-    let title = sheet.ink.lang.map_title(masters, workers, picture.pods.len());
-    finish(&sheet.layout, &title, &shapes(picture, sheet).concat(), sheet.ink)
+    let title = canvas.style.lang.map_title(masters, workers, picture.pods.len());
+    finish(&canvas.layout, &title, &shapes(picture, canvas).concat(), canvas.style)
 }
 
 /// Computes a layout of this size that fits each of `pictures`.
@@ -66,11 +66,12 @@ pub fn layout<'a>(
 ) -> StageLayout {
     let mut input = StageInput { width, height, ..StageInput::default() };
     for picture in pictures {
-        let on = |name: &SmolStr| pods_on(picture, Some(name)).len();
+        let pod_count = |name: &SmolStr| pods_on(picture, Some(name)).len();
         input.masters = input.masters.max(picture.masters.len());
         input.workers = input.workers.max(picture.workers.len());
         input.unscheduled = input.unscheduled.max(pods_on(picture, None).len());
-        input.pods_most = input.pods_most.max(picture.workers.keys().map(on).max().unwrap_or(0));
+        input.pods_most =
+            input.pods_most.max(picture.workers.keys().map(pod_count).max().unwrap_or(0));
     }
     input.owners_most = 4;
     StageLayout::new(&input)
@@ -78,56 +79,56 @@ pub fn layout<'a>(
 
 /// Returns a picture's shapes, back to front. An element that is unchanged between two pictures
 /// yields the same string.
-pub fn shapes(picture: &Picture, sheet: &Sheet<'_>) -> Vec<String> {
-    let Sheet { layout, ink, .. } = sheet;
+pub fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
+    let Canvas { layout, style, .. } = canvas;
     let mut out = vec![wires(layout)];
-    if !sheet.is_bare() {
-        let title = |at: Rect, words| text(at.x, at.y + 13.0, "opacity=\".75\"", words);
-        out.push(title(layout.masters_title, ink.lang.control_plane()));
-        out.push(title(layout.workers_title, ink.lang.workers()));
+    if !canvas.is_bare() {
+        let title = |at: Rect, content| text(at.x, at.y + 13.0, "opacity=\".75\"", content);
+        out.push(title(layout.masters_title, style.lang.control_plane()));
+        out.push(title(layout.workers_title, style.lang.workers()));
     }
     let mut masters: Vec<&MasterView> = picture.masters.values().collect();
     sort_by(&mut masters, |a, b| natural(&a.name, &b.name));
-    out.extend(masters.iter().zip(&layout.masters).map(|(view, at)| master(view, at, sheet)));
-    out.push(balancer(layout.balancer, ink));
-    lane(picture, sheet, &mut out);
+    out.extend(masters.iter().zip(&layout.masters).map(|(view, at)| master(view, at, canvas)));
+    out.push(balancer(layout.balancer, style));
+    lane(picture, canvas, &mut out);
     let mut workers: Vec<&WorkerView> = picture.workers.values().collect();
     sort_by(&mut workers, |a, b| natural(&a.name, &b.name));
     for (view, card) in workers.into_iter().zip(&layout.workers) {
         let pods = pods_on(picture, Some(&view.name));
         match layout.worker_form {
             WorkerForm::Card => {
-                out.push(worker(view, *card, sheet));
-                tiles(&pods, *card, sheet, &mut out);
+                out.push(worker(view, *card, canvas));
+                tiles(&pods, *card, canvas, &mut out);
             }
             form => out.push(cell(view, pods.len(), form, *card)),
         }
-        out.push(sheet.sign(&Subject::node(&view.name), *card, 10.0));
+        out.push(canvas.mark(&Subject::node(&view.name), *card, 10.0));
     }
     out
 }
 
-impl Sheet<'_> {
+impl Canvas<'_> {
     /// Returns whether hosts are drawn without their details.
     fn is_bare(&self) -> bool {
         self.layout.master_form == MasterForm::Bare
     }
 
     /// Draws the outline and badge of `subject`, if it is marked.
-    fn sign(&self, what: &Subject, at: Rect, radius: f64) -> String {
-        let Some(sign) = self.signs.get(what) else { return String::new() };
+    fn mark(&self, subject: &Subject, at: Rect, radius: f64) -> String {
+        let Some(mark) = self.marks.get(subject) else { return String::new() };
         let (x, y) = (at.right() - 15.0, at.y - 7.0);
         let ring = "fill=\"none\" stroke=\"var(--accent)\" stroke-width=\"2\"";
         frame(at, radius, ring)
-            + &format!("<g transform=\"translate({x:.1} {y:.1})\">{}</g>", badge(*sign))
+            + &format!("<g transform=\"translate({x:.1} {y:.1})\">{}</g>", badge(*mark))
     }
 }
 
 /// Draws the badge of a difference marker on a 16-pixel grid.
-pub fn badge(sign: Sign) -> String {
-    let d = match sign {
-        Sign::Only => "M8 4.5v7M4.5 8h7",
-        Sign::Differs => "M4.8 6.5h6.4M4.8 9.5h6.4M9.8 4l-3.6 8",
+pub fn badge(mark: DiffMark) -> String {
+    let d = match mark {
+        DiffMark::OnlyHere => "M8 4.5v7M4.5 8h7",
+        DiffMark::Differs => "M4.8 6.5h6.4M4.8 9.5h6.4M9.8 4l-3.6 8",
     };
     format!(
         "<circle cx=\"8\" cy=\"8\" r=\"7.5\" fill=\"var(--accent)\" stroke=\"var(--surface)\"/>\
@@ -137,7 +138,7 @@ pub fn badge(sign: Sign) -> String {
 }
 
 fn pods_on<'a>(picture: &'a Picture, node: Option<&SmolStr>) -> Vec<&'a PodView> {
-    let is_here = |pod: &&PodView| pod.node.as_ref() == node && !pod.is_of_system();
+    let is_here = |pod: &&PodView| pod.node.as_ref() == node && !pod.is_system();
     let mut pods: Vec<&PodView> = picture.pods.values().filter(is_here).collect();
     sort_by(&mut pods, |a, b| (&a.owner.id, &a.name).cmp(&(&b.owner.id, &b.name)));
     pods
@@ -164,33 +165,36 @@ fn wires(layout: &StageLayout) -> String {
 }
 
 /// Draws a rounded rectangle with extra `attrs`.
-fn frame(at: Rect, radius: f64, more: &str) -> String {
+fn frame(at: Rect, radius: f64, attrs: &str) -> String {
     let Rect { x, y, w, h } = at;
     format!(
-        "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{w:.1}\" height=\"{h:.1}\" rx=\"{radius}\" {more}/>"
+        "<rect x=\"{x:.1}\" y=\"{y:.1}\" width=\"{w:.1}\" height=\"{h:.1}\" rx=\"{radius}\" {attrs}/>"
     )
 }
 
 /// Draws a line of text with extra `attrs`.
-fn text(x: f64, y: f64, more: &str, words: &str) -> String {
-    format!("<text x=\"{x:.1}\" y=\"{y:.1}\" fill=\"var(--ink)\" {more}>{}</text>", escape(words))
+fn text(x: f64, y: f64, attrs: &str, content: &str) -> String {
+    format!(
+        "<text x=\"{x:.1}\" y=\"{y:.1}\" fill=\"var(--ink)\" {attrs}>{}</text>",
+        escape(content)
+    )
 }
 
 const NAME: &str = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" font-weight=\"600\"";
-const QUIET: &str = "text-anchor=\"end\" opacity=\".75\"";
+const SECONDARY: &str = "text-anchor=\"end\" opacity=\".75\"";
 
 /// Returns the attributes of a host's frame.
-const fn host(power: Power, leads: bool) -> &'static str {
-    match (power, leads) {
+const fn host_attrs(power: Power, is_leader: bool) -> &'static str {
+    match (power, is_leader) {
         (Power::On, true) => "fill=\"var(--surface)\" stroke=\"var(--accent)\" stroke-width=\"2\"",
         (Power::On, false) => "fill=\"var(--surface)\" stroke=\"var(--line-strong)\"",
         _ => "fill=\"var(--sunken)\" stroke=\"var(--line-strong)\" stroke-dasharray=\"4 3\"",
     }
 }
 
-fn master(view: &MasterView, at: &MasterBox, sheet: &Sheet<'_>) -> String {
-    let (card, lang) = (at.card, sheet.ink.lang);
-    let y = if sheet.is_bare() { card.centre().y + 4.5 } else { card.y + 22.0 };
+fn master(view: &MasterView, at: &MasterBox, canvas: &Canvas<'_>) -> String {
+    let (card, lang) = (at.card, canvas.style.lang);
+    let y = if canvas.is_bare() { card.centre().y + 4.5 } else { card.y + 22.0 };
     let role = match view.power {
         Power::On if view.leads() => lang.role_leader(),
         Power::On => "",
@@ -198,42 +202,47 @@ fn master(view: &MasterView, at: &MasterBox, sheet: &Sheet<'_>) -> String {
     };
     let taken = if role.is_empty() { 20.0 } else { 70.0 };
     let name = host_name(&view.name, card.w - taken, HEAD_LETTER_PX);
-    let mut out = frame(card, 10.0, host(view.power, view.leads()))
+    let mut out = frame(card, 10.0, host_attrs(view.power, view.leads()))
         + &text(card.x + 11.0, y, NAME, &name)
-        + &text(card.right() - 11.0, y, QUIET, role);
-    if !sheet.is_bare() {
+        + &text(card.right() - 11.0, y, SECONDARY, role);
+    if !canvas.is_bare() {
         for (part, at) in Part::MASTER.into_iter().zip(at.parts) {
             out += &component(part, &part_state(view, part), at, lang);
-            out += &sheet.sign(&Place::part(&view.name, part).into(), at, 5.0);
+            out += &canvas.mark(&Location::part(&view.name, part).into(), at, 5.0);
         }
     }
     out
 }
 
 /// Draws a component. The active replica of a leader-elected one is bold.
-fn component(part: Part, state: &State, at: Rect, lang: Lang) -> String {
-    let (look, letters) = match state {
-        State::Down => ("fill=\"none\" stroke-dasharray=\"4 3\"", "opacity=\".6\""),
-        State::Duty(Duty::Active) => ("fill=\"var(--sunken)\"", "font-weight=\"600\""),
+fn component(part: Part, state: &SubjectState, at: Rect, lang: Lang) -> String {
+    let (frame_attrs, text_attrs) = match state {
+        SubjectState::Down => ("fill=\"none\" stroke-dasharray=\"4 3\"", "opacity=\".6\""),
+        SubjectState::Duty(Duty::Active) => ("fill=\"var(--sunken)\"", "font-weight=\"600\""),
         _ => ("fill=\"var(--sunken)\"", "opacity=\".75\""),
     };
     let title = format!("{}: {}", part.program(), lang.state(state));
     format!(
         "<g>{}{}<title>{}</title></g>",
-        frame(at, 5.0, &format!("stroke=\"var(--line-strong)\" {look}")),
-        text(at.x + 8.0, at.centre().y + 4.0, &format!("font-size=\"11\" {letters}"), part.short()),
+        frame(at, 5.0, &format!("stroke=\"var(--line-strong)\" {frame_attrs}")),
+        text(
+            at.x + 8.0,
+            at.centre().y + 4.0,
+            &format!("font-size=\"11\" {text_attrs}"),
+            part.short()
+        ),
         escape(&title)
     )
 }
 
-fn balancer(at: Rect, ink: &Ink<'_>) -> String {
+fn balancer(at: Rect, style: &DrawStyle<'_>) -> String {
     let middle = at.centre();
-    frame(at, at.h / 2.0, host(Power::On, false))
-        + &text(middle.x, middle.y + 4.5, "text-anchor=\"middle\"", ink.lang.balancer())
+    frame(at, at.h / 2.0, host_attrs(Power::On, false))
+        + &text(middle.x, middle.y + 4.5, "text-anchor=\"middle\"", style.lang.balancer())
 }
 
-fn lane(picture: &Picture, sheet: &Sheet<'_>, out: &mut Vec<String>) {
-    let (at, lang) = (sheet.layout.lane.rect, sheet.ink.lang);
+fn lane(picture: &Picture, canvas: &Canvas<'_>, out: &mut Vec<String>) {
+    let (at, lang) = (canvas.layout.lane.rect, canvas.style.lang);
     let y = at.centre().y + 4.5;
     let dashed = "fill=\"var(--bg)\" stroke=\"var(--line-strong)\" stroke-dasharray=\"4 3\"";
     let title = text(at.x + 12.0, y, "opacity=\".75\"", lang.unscheduled());
@@ -244,44 +253,44 @@ fn lane(picture: &Picture, sheet: &Sheet<'_>, out: &mut Vec<String>) {
     for (index, view) in pods.iter().take(fitting).enumerate() {
         let x = start + index as f64 * (LANE_TILE + 6.0);
         let at = Rect::new(x, at.centre().y - 21.0, LANE_TILE, 42.0);
-        out.push(tile(view, TileSize::Full, at, sheet));
+        out.push(tile(view, TileSize::Full, at, canvas));
     }
     if pods.len() > fitting {
         let more = lang.pods_more(pods.len() - fitting);
-        out.push(text(at.right() - 10.0, y, QUIET, &more));
+        out.push(text(at.right() - 10.0, y, SECONDARY, &more));
     }
 }
 
-fn worker(view: &WorkerView, card: Rect, sheet: &Sheet<'_>) -> String {
-    let lang = sheet.ink.lang;
+fn worker(view: &WorkerView, card: Rect, canvas: &Canvas<'_>) -> String {
+    let lang = canvas.style.lang;
     let state = match (view.power, view.condition) {
         (Power::On, NodeCondition::Ready) if view.cordoned => lang.cordoned(),
         (Power::On, NodeCondition::Ready) => "",
-        (Power::On, condition) => condition.word(),
+        (Power::On, condition) => condition.label(),
         (Power::Off | Power::Starting, _) => lang.power_off_short(),
     };
     let name = host_name(&view.name, card.w - 80.0, HEAD_LETTER_PX);
-    let mut out = frame(card, 10.0, host(view.power, false))
+    let mut out = frame(card, 10.0, host_attrs(view.power, false))
         + &text(card.x + 11.0, card.y + 22.0, NAME, &name)
-        + &text(card.right() - 11.0, card.y + 22.0, QUIET, state);
-    if !sheet.is_bare() {
-        out += &load("cpu", &view.cpu, card, card.y + 46.0);
-        out += &load("mem", &view.memory, card, card.y + 64.0);
+        + &text(card.right() - 11.0, card.y + 22.0, SECONDARY, state);
+    if !canvas.is_bare() {
+        out += &request_bar("cpu", &view.cpu, card, card.y + 46.0);
+        out += &request_bar("mem", &view.memory, card, card.y + 64.0);
     }
     out
 }
 
 /// Draws a worker's requests as a bar, colored by workload.
-fn load(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
-    let room = Rect::new(card.x + 42.0, y - 3.0, card.w - 53.0, 6.0);
+fn request_bar(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
+    let area = Rect::new(card.x + 42.0, y - 3.0, card.w - 53.0, 6.0);
     let mut out = text(card.x + 11.0, y + 4.0, "font-size=\"11\" opacity=\".75\"", name)
-        + &frame(room, 3.0, "fill=\"var(--sunken)\" stroke=\"var(--line)\"");
+        + &frame(area, 3.0, "fill=\"var(--sunken)\" stroke=\"var(--line)\"");
     for Segment { slot, from_percent, width_percent } in bar.segments() {
         let piece = Rect::new(
-            room.x + room.w * from_percent / 100.0,
-            room.y,
-            room.w * width_percent / 100.0,
-            room.h,
+            area.x + area.w * from_percent / 100.0,
+            area.y,
+            area.w * width_percent / 100.0,
+            area.h,
         );
         out += &frame(piece, 1.0, &format!("fill=\"var(--owner-{slot})\""));
     }
@@ -290,7 +299,7 @@ fn load(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
 
 /// Draws a worker in the dense grid.
 fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String {
-    let mut out = frame(card, 5.0, host(view.power, false));
+    let mut out = frame(card, 5.0, host_attrs(view.power, false));
     let full = card.w * (view.cpu.percent().min(100) as f64) / 100.0;
     let bar = Rect::new(card.x, card.bottom() - 4.0, full, 4.0);
     out += &frame(bar, 2.0, "fill=\"var(--owner-0)\"");
@@ -302,34 +311,34 @@ fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String 
     out
 }
 
-fn tiles(pods: &[&PodView], card: Rect, sheet: &Sheet<'_>, out: &mut Vec<String>) {
+fn tiles(pods: &[&PodView], card: Rect, canvas: &Canvas<'_>, out: &mut Vec<String>) {
     // Where the page would show counts, the drawing still has a dot per pod.
-    let size = match sheet.layout.tile {
+    let size = match canvas.layout.tile {
         TileSize::Count => TileSize::Dot,
         size => size,
     };
-    let head = if sheet.is_bare() { 36.0 } else { WORKER_HEAD };
-    let room = Rect::new(card.x + 10.0, card.y + head, card.w - 20.0, card.h - head - 10.0);
-    let (cell, columns) = (size.cell(), size.columns(room.w));
-    let w = (room.w - (columns - 1) as f64 * cell.gap) / columns as f64;
-    let rows = (((room.h + cell.gap) / (cell.h + cell.gap)) as usize).max(1);
+    let head = if canvas.is_bare() { 36.0 } else { WORKER_HEAD };
+    let area = Rect::new(card.x + 10.0, card.y + head, card.w - 20.0, card.h - head - 10.0);
+    let (cell, columns) = (size.cell(), size.columns(area.w));
+    let w = (area.w - (columns - 1) as f64 * cell.gap) / columns as f64;
+    let rows = (((area.h + cell.gap) / (cell.h + cell.gap)) as usize).max(1);
     for (index, view) in pods.iter().take(rows * columns).enumerate() {
         let (column, row) = ((index % columns) as f64, (index / columns) as f64);
-        let (x, y) = (room.x + column * (w + cell.gap), room.y + row * (cell.h + cell.gap));
-        out.push(tile(view, size, Rect::new(x, y, w, cell.h), sheet));
+        let (x, y) = (area.x + column * (w + cell.gap), area.y + row * (cell.h + cell.gap));
+        out.push(tile(view, size, Rect::new(x, y, w, cell.h), canvas));
     }
 }
 
-fn tile(view: &PodView, size: TileSize, at: Rect, sheet: &Sheet<'_>) -> String {
+fn tile(view: &PodView, size: TileSize, at: Rect, canvas: &Canvas<'_>) -> String {
     let mut out = String::from("<g>");
     let owner = format!("fill=\"var(--owner-{})\"", view.owner.slot);
-    let look = |x: f64, y: f64| {
-        let symbol = (sheet.ink.symbol)(&format!("look-{}", view.look.slug()));
+    let icon = |x: f64, y: f64| {
+        let symbol = (canvas.style.symbol)(&format!("look-{}", view.look.slug()));
         format!("<g transform=\"translate({x:.1} {y:.1})\">{symbol}</g>")
     };
     let name = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" font-size=\"11\"";
     if size == TileSize::Dot {
-        out += &look(at.x + 7.0, at.y + 5.0);
+        out += &icon(at.x + 7.0, at.y + 5.0);
         out += &frame(Rect::new(at.x + 4.0, at.y + 18.0, 16.0, 3.0), 1.0, &owner);
     } else {
         out += &frame(at, 6.0, "fill=\"var(--surface)\" stroke=\"var(--line)\"");
@@ -338,14 +347,14 @@ fn tile(view: &PodView, size: TileSize, at: Rect, sheet: &Sheet<'_>) -> String {
     if size == TileSize::Full {
         let short = short_name(&view.name, letters(at.w - 14.0));
         out += &text(at.x + 9.0, at.y + 17.0, name, &short);
-        out += &look(at.x + 9.0, at.y + 25.0);
-        out += &text(at.x + 23.0, at.y + 34.0, "font-size=\"11\"", &view.word());
+        out += &icon(at.x + 9.0, at.y + 25.0);
+        out += &text(at.x + 23.0, at.y + 34.0, "font-size=\"11\"", &view.short_status());
     } else if size != TileSize::Dot {
         let short = short_name(&view.name, letters(at.w - 26.0));
-        out += &look(at.x + 8.0, at.y + 7.0);
+        out += &icon(at.x + 8.0, at.y + 7.0);
         out += &text(at.x + 22.0, at.y + 16.0, name, &short);
     }
-    out += &sheet.sign(&view.subject(), at, 6.0);
+    out += &canvas.mark(&view.subject(), at, 6.0);
     let _ = write!(out, "<title>{}: {}</title></g>", escape(&view.name), escape(&view.status));
     out
 }

@@ -4,19 +4,19 @@
 //! Invariant: shapes refer to the page's color variables (`var(--ok)`), but none remains in the
 //! finished SVG, and cluster data is always escaped as text, never markup.
 
-mod film;
+mod animation;
 mod map;
 
+use crate::i18n::Lang;
 use crate::stage::layout::StageLayout;
-use crate::words::Lang;
 
-pub use film::{Frame, film};
+pub use animation::{Frame, animate};
 pub use map::{badge, pair, still};
 
 /// The colors, icons and language that a drawing takes from the page.
-pub struct Ink<'a> {
+pub struct DrawStyle<'a> {
     /// Resolves a color variable such as `--ok`.
-    pub colour: &'a dyn Fn(&str) -> String,
+    pub color: &'a dyn Fn(&str) -> String,
     /// Returns the markup of an icon such as `look-ready`.
     pub symbol: &'a dyn Fn(&str) -> String,
     pub lang: Lang,
@@ -26,21 +26,21 @@ pub struct Ink<'a> {
 const SIZE: (f64, f64) = (760.0, 390.0);
 
 /// Wraps `shapes` in an SVG document and resolves its color variables.
-fn finish(layout: &StageLayout, title: &str, shapes: &str, ink: &Ink<'_>) -> String {
+fn finish(layout: &StageLayout, title: &str, shapes: &str, style: &DrawStyle<'_>) -> String {
     let (width, height) = (layout.width, layout.height);
-    let whole = format!(
+    let svg = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" \
          width=\"{width}\" height=\"{height}\" role=\"img\" \
          font-family=\"system-ui, 'Segoe UI', 'Noto Sans KR', sans-serif\" font-size=\"12\">\
          <title>{}</title><rect width=\"100%\" height=\"100%\" fill=\"var(--bg)\"/>{shapes}</svg>\n",
         escape(title)
     );
-    let mut out = String::with_capacity(whole.len());
-    let mut parts = whole.split("var(");
+    let mut out = String::with_capacity(svg.len());
+    let mut parts = svg.split("var(");
     out.push_str(parts.next().unwrap_or_default());
     for part in parts {
         let (name, rest) = part.split_once(')').unwrap_or((part, ""));
-        out.push_str(&escape((ink.colour)(name).trim()));
+        out.push_str(&escape((style.color)(name).trim()));
         out.push_str(rest);
     }
     out
@@ -49,14 +49,14 @@ fn finish(layout: &StageLayout, title: &str, shapes: &str, ink: &Ink<'_>) -> Str
 /// Escapes text for markup. Also escapes `(`, so that text is never taken for a color variable.
 fn escape(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
-    for letter in text.chars() {
-        match letter {
+    for c in text.chars() {
+        match c {
             '&' => out.push_str("&amp;"),
             '<' => out.push_str("&lt;"),
             '>' => out.push_str("&gt;"),
             '"' => out.push_str("&quot;"),
             '(' => out.push_str("&#40;"),
-            _ => out.push(letter),
+            _ => out.push(c),
         }
     }
     out
@@ -70,21 +70,22 @@ mod tests {
     use crate::sample;
 
     fn draw(picture: &Picture) -> String {
-        let ink = Ink {
-            colour: &|name| format!("[{name}]"),
+        let style = DrawStyle {
+            color: &|name| format!("[{name}]"),
             symbol: &|name| format!("<path id=\"{name}\" fill=\"var(--ok)\"/>"),
             lang: Lang::En,
         };
-        still(picture, &ink)
+        still(picture, &style)
     }
 
     #[test]
-    fn two_branches_are_drawn_alike_and_what_differs_is_marked() {
+    fn branches_share_a_layout_and_differences_are_marked() {
         let (here, mut there) = (sample::teaching(), sample::teaching());
         there.pods.pop_first();
         let compared = Comparison::default().with([&here, &there]);
-        let ink = Ink { colour: &|_| "c".into(), symbol: &|_| String::new(), lang: Lang::En };
-        let [one, other] = pair(&compared, (560.0, 520.0), &ink).expect("both pictures are set");
+        let style =
+            DrawStyle { color: &|_| "c".into(), symbol: &|_| String::new(), lang: Lang::En };
+        let [one, other] = pair(&compared, (560.0, 520.0), &style).expect("both pictures are set");
         let marks = |svg: &str| svg.matches("stroke-linecap").count();
         assert_eq!((marks(&one), marks(&other)), (1, 0), "{one}");
         assert!(one.contains("kube-scheduler: standby"), "components show their state: {one}");
@@ -92,11 +93,11 @@ mod tests {
             one.split("viewBox").nth(1).map(|it| &it[..20]),
             other.split("viewBox").nth(1).map(|it| &it[..20])
         );
-        assert!(pair(&Comparison::default(), (560.0, 520.0), &ink).is_none());
+        assert!(pair(&Comparison::default(), (560.0, 520.0), &style).is_none());
     }
 
     #[test]
-    fn a_drawing_says_who_is_there_and_where_the_pods_are() {
+    fn drawing_shows_hosts_and_pods() {
         let svg = draw(&sample::teaching());
         for part in
             ["master-2", "leader", "node-3", "…-2xk7p", "Creating", "look-waiting", "[--ok]"]
@@ -107,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_cluster_says_is_text() {
+    fn cluster_data_is_escaped() {
         let mut picture = sample::teaching();
         let mut worker = picture.workers["node-1"].clone();
         worker.name = "<b>&var(--x)".into();
@@ -118,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crowd_has_room_as_well() {
+    fn large_and_empty_clusters_are_drawn() {
         let mut picture = sample::crowded();
         for n in 0..300 {
             let mut worker = picture.workers.values().next().expect("a worker").clone();

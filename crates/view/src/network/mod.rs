@@ -5,32 +5,32 @@
 //! is drawn at a time. It passes through the rules of the sender's node, never "through the
 //! Service", because a Service is not a machine.
 
+mod command;
 mod grid;
-mod line;
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
-use super::pod::{OwnerSlot, PodLook};
+use super::pod::{OwnerSlot, PodDisplayState};
 use super::subject::ObjectId;
 
-pub use grid::{Direction, Place, columns, moved, settled};
-pub use line::{SENT, sending};
+pub use command::{REQUEST_COUNT, send_command};
+pub use grid::{Direction, GridPosition, adjacent, columns, tab_stop};
 
 /// The content of the Network view.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct NetworkView {
     pub columns: Vec<Column>,
     /// The client pods, by column.
-    pub callers: Vec<Cell>,
+    pub clients: Vec<Cell>,
     /// The Services that users created.
     pub services: Vec<ServiceRow>,
     /// Recent requests, newest first.
     pub requests: Vec<RequestRow>,
     /// The path of the selected request.
-    pub way: Option<Way>,
+    pub path: Option<RequestPath>,
     /// The rules to show: those that the selected request passed through, and those of the node
     /// that the user chose.
     pub rules: Vec<NodeRules>,
@@ -45,16 +45,16 @@ pub struct Column {
     pub nodes: usize,
     /// Whether the nodes are ready.
     pub is_ready: bool,
-    pub rules: Freshness,
+    pub rules: RulesSync,
 }
 
 /// The sync state of a node's kube-proxy rules, best first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-pub enum Freshness {
+pub enum RulesSync {
     /// The rules match the cluster.
-    Same,
+    UpToDate,
     /// The rules are stale by this long.
-    Behind(Duration),
+    Stale(Duration),
     /// The node has no rules.
     Missing,
 }
@@ -62,26 +62,26 @@ pub enum Freshness {
 /// The pods of one Service, or the clients, on one node.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Cell {
-    pub pods: Vec<Spot>,
+    pub pods: Vec<GridPod>,
     /// The number of pods not drawn.
     pub more: usize,
 }
 
 /// A pod in the grid.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Spot {
+pub struct GridPod {
     pub pod: ObjectId,
     /// The abbreviated name: `web-…-m8d2q`.
-    pub short: SmolStr,
+    pub short_name: SmolStr,
     pub node: SmolStr,
     pub ip: SmolStr,
-    pub look: PodLook,
+    pub state: PodDisplayState,
     /// The color of the pod's workload.
     pub slot: OwnerSlot,
     /// The number of the Service's recent requests that this pod received.
-    pub got: u32,
+    pub received: u32,
     /// The client that a NetworkPolicy blocked from reaching this pod.
-    pub refused: Option<SmolStr>,
+    pub blocked_client: Option<SmolStr>,
 }
 
 /// A Service's row.
@@ -95,35 +95,35 @@ pub struct ServiceRow {
     /// The Service's pods, by column.
     pub cells: Vec<Cell>,
     /// The reason that the Service has no endpoints, if it has none.
-    pub deserted: Option<Deserted>,
+    pub no_endpoints: Option<NoEndpoints>,
     /// The NetworkPolicies that restrict ingress to the pods; empty allows all clients.
-    pub guards: Vec<Guard>,
+    pub policies: Vec<IngressPolicy>,
     /// The number of recent requests to the Service.
     pub sent: u32,
     /// The command line that sends the Service test requests.
-    pub line: String,
+    pub send_command: String,
 }
 
 /// The reason that a Service has no endpoints.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Deserted {
+pub enum NoEndpoints {
     /// No pod matches this selector.
-    NoPods(SmolStr),
+    NoMatchingPods(SmolStr),
     /// The matching pods are not running yet.
-    Waits,
+    PodsNotRunning,
     /// The Service has no selector.
-    SelectsNothing,
+    NoSelector,
 }
 
 /// A NetworkPolicy that restricts ingress to pods.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Guard {
+pub struct IngressPolicy {
     pub policy: ObjectId,
     /// The allowed peers: labels, namespaces, addresses. Empty denies all, unless `allows_all` is
     /// set.
-    pub lets_in: Vec<SmolStr>,
+    pub allowed_peers: Vec<SmolStr>,
     /// Whether the policy allows every peer.
-    pub is_open: bool,
+    pub allows_all: bool,
 }
 
 /// Consecutive requests from one program to the same destination.
@@ -139,38 +139,38 @@ pub struct RequestRow {
     /// The number of requests with no response or an error response.
     pub failed: usize,
     /// The outcome of the representative request.
-    pub outcome: Outcome,
+    pub outcome: RequestOutcome,
     /// The start time of the representative request.
     pub at: Duration,
     /// Whether that is after the time shown.
-    pub is_later: bool,
+    pub is_future: bool,
     /// Whether this row's request is the one drawn.
-    pub is_chosen: bool,
+    pub is_selected: bool,
 }
 
 /// The outcome of a request.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Outcome {
-    UnderWay,
+pub enum RequestOutcome {
+    InFlight,
     /// Succeeded after this long.
-    Answered(Duration),
+    Succeeded(Duration),
     /// Received this error status code.
-    Refused(u16),
+    ErrorStatus(u16),
     /// Received no response; holds the reason in English and Korean.
     Failed([SmolStr; 2]),
 }
 
 /// The path of a request, with the indices of its trace steps.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub struct Way {
+pub struct RequestPath {
     /// The column of the sending node; `None` for the user's own machine.
     pub from: Option<usize>,
     /// The client pod: its column and its index in the cell.
-    pub caller: Option<(usize, usize)>,
+    pub client: Option<(usize, usize)>,
     /// The destination, if known.
-    pub goal: Option<Goal>,
+    pub target: Option<TargetPod>,
     /// The address that the rules chose.
-    pub picks: SmolStr,
+    pub chosen_address: SmolStr,
     /// The step of the DNS lookup.
     pub lookup: Option<usize>,
     /// The step in which the rules choose an endpoint.
@@ -180,28 +180,28 @@ pub struct Way {
     /// The last step, if the request has finished.
     pub end: Option<usize>,
     /// The hop at which the request was stopped, if any.
-    pub stopped: Option<Station>,
+    pub stopped_at: Option<PathHop>,
 }
 
 /// A hop on a request's path.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum Station {
-    Caller,
+pub enum PathHop {
+    Client,
     /// The rules of the client's node.
     Rules,
     /// The destination pod.
-    Goal,
+    Target,
 }
 
 /// A Service's pod, by its indices in the view.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Goal {
+pub struct TargetPod {
     /// The Service's row.
     pub row: usize,
     /// The node's column.
     pub column: usize,
     /// The pod's index in the cell.
-    pub place: usize,
+    pub index: usize,
 }
 
 /// A node's kube-proxy rules for the Services shown.
@@ -221,18 +221,18 @@ pub struct Chain {
 /// A summary of one rule.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Rule {
-    pub when: When,
+    pub condition: RuleMatch,
     /// The target: a Service or an endpoint address.
     pub to: SmolStr,
     /// Whether the selected request matched this rule.
-    pub is_hit: bool,
+    pub is_matched: bool,
     /// The rule's verbatim text.
-    pub printed: SmolStr,
+    pub text: SmolStr,
 }
 
 /// The packets that a rule matches.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum When {
+pub enum RuleMatch {
     /// Packets to this address and port.
     To(SmolStr, u16),
     /// One in N packets, at random.
@@ -247,25 +247,25 @@ pub enum When {
 
 impl RequestRow {
     /// Returns whether the representative request succeeded.
-    pub const fn is_answered(&self) -> bool {
-        matches!(self.outcome, Outcome::Answered(_))
+    pub const fn is_success(&self) -> bool {
+        matches!(self.outcome, RequestOutcome::Succeeded(_))
     }
 
     /// Returns the icon for the outcome.
-    pub const fn look(&self) -> PodLook {
+    pub const fn display_state(&self) -> PodDisplayState {
         match self.outcome {
-            Outcome::UnderWay => PodLook::Waiting,
-            Outcome::Answered(_) => PodLook::Ready,
-            Outcome::Refused(_) | Outcome::Failed(_) => PodLook::Failed,
+            RequestOutcome::InFlight => PodDisplayState::Waiting,
+            RequestOutcome::Succeeded(_) => PodDisplayState::Ready,
+            RequestOutcome::ErrorStatus(_) | RequestOutcome::Failed(_) => PodDisplayState::Failed,
         }
     }
 }
 
-impl Way {
+impl RequestPath {
     /// Returns whether the destination pod is directly below the rules that chose it.
     pub fn is_straight(&self) -> bool {
-        let below = |column| Some(Goal { row: 0, column, place: 0 });
-        self.from.is_some_and(|from| self.goal == below(from))
+        let below = |column| Some(TargetPod { row: 0, column, index: 0 });
+        self.from.is_some_and(|from| self.target == below(from))
     }
 }
 

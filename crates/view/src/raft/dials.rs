@@ -52,7 +52,7 @@ impl Timing {
 
 /// A reason that the settings may prevent a stable leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Unrest {
+pub enum StabilityWarning {
     /// A round trip takes over half the election timeout; holds both, in milliseconds.
     TooSlow(u64, u32),
     /// A round trip takes longer than the heartbeat interval; holds both, in milliseconds.
@@ -81,22 +81,28 @@ impl Cables {
     pub const LOSS_STOPS: [u64; 8] = [0, 1, 2, 5, 10, 20, 40, 80];
 
     /// Returns the most serious warning for these links with `timing`, if any.
-    pub fn unrest(&self, timing: Timing) -> Option<Unrest> {
-        let round_ms = 2 * (self.delay_ms + self.jitter_ms);
+    pub fn stability_warning(&self, timing: Timing) -> Option<StabilityWarning> {
+        let round_trip_ms = 2 * (self.delay_ms + self.jitter_ms);
         let Timing { heartbeat_ms, election_ms, spread_ms } = timing;
         // A follower can miss this many heartbeats before it times out.
-        let beats = election_ms / heartbeat_ms.max(1);
-        if 2 * round_ms > election_ms.into() {
-            Some(Unrest::TooSlow(round_ms, election_ms))
-        } else if self.loss_percent >= 40 || self.loss_percent >= 10 && beats <= 5 {
-            Some(Unrest::Lossy(self.loss_percent))
+        let heartbeats = election_ms / heartbeat_ms.max(1);
+        if 2 * round_trip_ms > election_ms.into() {
+            Some(StabilityWarning::TooSlow(round_trip_ms, election_ms))
+        } else if self.loss_percent >= 40 || self.loss_percent >= 10 && heartbeats <= 5 {
+            Some(StabilityWarning::Lossy(self.loss_percent))
         } else if spread_ms < 2 * heartbeat_ms {
-            Some(Unrest::Alike)
-        } else if round_ms > heartbeat_ms.into() {
-            Some(Unrest::SlowerThanBeats(round_ms, heartbeat_ms))
+            Some(StabilityWarning::Alike)
+        } else if round_trip_ms > heartbeat_ms.into() {
+            Some(StabilityWarning::SlowerThanBeats(round_trip_ms, heartbeat_ms))
         } else {
             None
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `stability_warning`")]
+    pub fn unrest(&self, timing: Timing) -> Option<StabilityWarning> {
+        self.stability_warning(timing)
     }
 }
 
@@ -105,17 +111,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cables_and_timeouts_may_be_too_bad_for_a_leader() {
+    fn unstable_settings_produce_a_warning() {
         let check = |delay_ms, loss_percent, timing, expected| {
-            let cables = Cables { delay_ms, jitter_ms: 0, loss_percent };
-            assert_eq!(cables.unrest(timing), expected);
+            let links = Cables { delay_ms, jitter_ms: 0, loss_percent };
+            assert_eq!(links.stability_warning(timing), expected);
         };
         let timing = Timing::default();
         check(0, 0, timing, None);
-        check(100, 0, timing, Some(Unrest::SlowerThanBeats(200, 100)));
-        check(300, 0, timing, Some(Unrest::TooSlow(600, 1000)));
-        check(0, 40, timing, Some(Unrest::Lossy(40)));
-        check(0, 0, Timing { spread_ms: 100, ..timing }, Some(Unrest::Alike));
-        check(0, 10, Timing { heartbeat_ms: 200, ..timing }, Some(Unrest::Lossy(10)));
+        check(100, 0, timing, Some(StabilityWarning::SlowerThanBeats(200, 100)));
+        check(300, 0, timing, Some(StabilityWarning::TooSlow(600, 1000)));
+        check(0, 40, timing, Some(StabilityWarning::Lossy(40)));
+        check(0, 0, Timing { spread_ms: 100, ..timing }, Some(StabilityWarning::Alike));
+        check(0, 10, Timing { heartbeat_ms: 200, ..timing }, Some(StabilityWarning::Lossy(10)));
     }
 }

@@ -4,9 +4,9 @@
 //! when the leader changes, so they are easy to follow.
 
 mod dials;
+mod log_line;
 mod message;
 mod ring;
-mod saying;
 
 use std::sync::Arc;
 
@@ -17,10 +17,10 @@ use super::flight::FlightKind;
 use super::node::RaftRole;
 use super::subject::MessageId;
 
-pub use dials::{Cables, Timing, Unrest};
+pub use dials::{Cables, StabilityWarning, Timing};
+pub use log_line::{Meaning, RaftLogLine};
 pub use message::{MessageField, MessageView};
 pub use ring::{RING, member_radius, on_way, seat};
-pub use saying::{Meaning, Saying};
 
 /// The Raft sandbox at one point in time.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -33,7 +33,7 @@ pub struct RaftView {
     /// The blocked directions, as the member indices of sender and receiver.
     pub cuts: Vec<(usize, usize)>,
     /// The set of members that the sandbox shows.
-    pub troupe: Troupe,
+    pub troupe: SandboxMembers,
     /// The number of voting members.
     pub voters: usize,
     /// Whether stepping by message skips heartbeats and ticks.
@@ -43,9 +43,9 @@ pub struct RaftView {
     /// The members' timeouts.
     pub timing: Timing,
     /// Each safety invariant, and whether it holds.
-    pub lamps: Vec<(Lamp, bool)>,
+    pub lamps: Vec<(SafetyInvariant, bool)>,
     /// The members' latest log lines, newest first.
-    pub said: Vec<Saying>,
+    pub said: Vec<RaftLogLine>,
 }
 
 /// An etcd member.
@@ -74,7 +74,7 @@ pub struct RaftMember {
     pub busy: (bool, bool),
     pub log: LogEdges,
     /// The leader's replication progress for this member.
-    pub known: Option<Known>,
+    pub known: Option<FollowerProgress>,
     /// The log entries within the window.
     pub cells: Arc<[LogCell]>,
 }
@@ -94,7 +94,7 @@ pub struct LogEdges {
 
 /// The leader's `Progress` for a follower.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Known {
+pub struct FollowerProgress {
     /// The last entry that the follower is known to have.
     pub matched: u64,
     /// The next entry to send.
@@ -114,7 +114,7 @@ pub struct LogCell {
 
 /// The state of an entry in one member's log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Standing {
+pub enum EntryState {
     /// Only in memory.
     Volatile,
     /// On disk.
@@ -155,7 +155,7 @@ pub enum Pose {
 
 /// A Raft safety invariant, or a group of related ones.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-pub enum Lamp {
+pub enum SafetyInvariant {
     /// Election Safety: at most one leader per term.
     OneLeader,
     /// Log Matching: logs that share an entry agree on all earlier ones.
@@ -170,7 +170,7 @@ pub enum Lamp {
     OneVote,
 }
 
-impl Lamp {
+impl SafetyInvariant {
     /// All invariants, in display order.
     pub const ALL: [Self; 6] = [
         Self::OneLeader,
@@ -184,11 +184,11 @@ impl Lamp {
 
 /// A user action in the Raft sandbox.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum RaftDeed {
+pub enum RaftAction {
     /// Acts on an in-flight or held message, by its number.
-    Message(u64, MessageDeed),
+    Message(u64, MessageAction),
     /// Acts on a member, by its host name.
-    Member(SmolStr, MemberDeed),
+    Member(SmolStr, MemberAction),
     /// Sets all election timers to expire together or one after another.
     Timers {
         /// Whether the timers expire together.
@@ -210,7 +210,7 @@ pub enum RaftDeed {
 
 /// A user action on a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum MessageDeed {
+pub enum MessageAction {
     /// Delivers the message now.
     Deliver,
     /// Holds the message until the user delivers or drops it.
@@ -222,7 +222,7 @@ pub enum MessageDeed {
     Delay,
 }
 
-impl MessageDeed {
+impl MessageAction {
     /// All actions, in menu order.
     pub const ALL: [Self; 5] =
         [Self::Deliver, Self::Hold, Self::Drop, Self::Duplicate, Self::Delay];
@@ -230,7 +230,7 @@ impl MessageDeed {
 
 /// A user action on a member.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum MemberDeed {
+pub enum MemberAction {
     /// Expires the election timer.
     TimeOut,
     /// Pauses the process.
@@ -249,7 +249,7 @@ pub enum MemberDeed {
     Wipe,
 }
 
-impl MemberDeed {
+impl MemberAction {
     /// The actions on the process, in menu order.
     pub const PROCESS: [Self; 4] = [Self::TimeOut, Self::Pause, Self::Resume, Self::Crash];
     /// The actions on the disk, in menu order.
@@ -265,7 +265,7 @@ impl MemberDeed {
 
 /// The set of members that the Raft sandbox shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub enum Troupe {
+pub enum SandboxMembers {
     /// The etcd members of the Kubernetes cluster.
     #[default]
     Cluster,
@@ -273,7 +273,7 @@ pub enum Troupe {
     Alone(u8),
 }
 
-impl Troupe {
+impl SandboxMembers {
     /// All choices, in menu order.
     pub const ALL: [Self; 5] =
         [Self::Cluster, Self::Alone(3), Self::Alone(5), Self::Alone(7), Self::Alone(9)];
@@ -283,20 +283,26 @@ impl Troupe {
 
 impl LogEdges {
     /// Returns the state of the entry at `index`.
-    pub const fn standing(self, index: u64) -> Standing {
+    pub const fn entry_state(self, index: u64) -> EntryState {
         if index <= self.applied {
-            Standing::Applied
+            EntryState::Applied
         } else if index <= self.committed {
-            Standing::Committed
+            EntryState::Committed
         } else if index <= self.durable {
-            Standing::Durable
+            EntryState::Durable
         } else {
-            Standing::Volatile
+            EntryState::Volatile
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `entry_state`")]
+    pub const fn standing(self, index: u64) -> EntryState {
+        self.entry_state(index)
     }
 }
 
-impl Standing {
+impl EntryState {
     /// Returns the CSS modifier.
     pub const fn slug(self) -> &'static str {
         match self {
@@ -332,9 +338,10 @@ impl RaftView {
             let mut reached = vec![first];
             while let Some(at) = reached.pop() {
                 groups[at] = next;
-                let whole = |other: &usize| !self.is_cut(at, *other) && !self.is_cut(*other, at);
+                let is_connected =
+                    |other: &usize| !self.is_cut(at, *other) && !self.is_cut(*other, at);
                 let others = (0..count).filter(|other| groups[*other] == usize::MAX);
-                reached.extend(others.filter(whole));
+                reached.extend(others.filter(is_connected));
             }
             next += 1;
         }
@@ -360,14 +367,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn entries_stand_as_the_edges_say() {
+    fn entry_state_follows_the_log_indexes() {
         let log = LogEdges { last: 9, durable: 8, committed: 6, applied: 5 };
-        let slugs = [5, 6, 7, 8, 9].map(|index| log.standing(index).slug());
+        let slugs = [5, 6, 7, 8, 9].map(|index| log.entry_state(index).slug());
         assert_eq!(slugs, ["applied", "committed", "durable", "durable", "volatile"]);
     }
 
     #[test]
-    fn those_who_reach_one_another_are_a_group() {
+    fn connected_members_form_a_group() {
         let member = |name: &str| RaftMember { name: name.into(), ..RaftMember::default() };
         let mut raft =
             RaftView { members: ["m1", "m2", "m3"].map(member).to_vec(), ..RaftView::default() };

@@ -53,10 +53,10 @@ pub fn seat(at: usize, count: usize) -> Point {
     let (x, y) = (f64::from(x) / 1000.0, f64::from(y) / 1000.0);
     let (width, height) = RING;
     let radius = member_radius(count);
-    let room = radius + 22.0;
+    let margin = radius + 22.0;
     Point {
-        x: width / 2.0 + x * (width * 0.36 - room / 2.0),
-        y: height / 2.0 + y * (height / 2.0 - room),
+        x: width / 2.0 + x * (width * 0.36 - margin / 2.0),
+        y: height / 2.0 + y * (height / 2.0 - margin),
     }
 }
 
@@ -72,13 +72,13 @@ pub const fn member_radius(count: usize) -> f64 {
 /// Returns the position of a message at `fraction` of the way from one member's edge to the
 /// other's. Messages keep to the right, so that a request and its response do not overlap.
 pub fn on_way((from, to): (Point, Point), radius: f64, fraction: f64) -> Point {
-    const ASIDE: f64 = 12.0;
+    const OFFSET: f64 = 12.0;
     let (dx, dy) = (to.x - from.x, to.y - from.y);
     let length = (dx * dx + dy * dy).sqrt().max(1.0);
     let gap = ((radius + 32.0) / length).min(0.45);
     let along = gap + fraction.clamp(0.0, 1.0) * (1.0 - 2.0 * gap);
-    let (aside_x, aside_y) = (-dy / length * ASIDE, dx / length * ASIDE);
-    Point { x: from.x + dx * along + aside_x, y: from.y + dy * along + aside_y }
+    let (offset_x, offset_y) = (-dy / length * OFFSET, dx / length * OFFSET);
+    Point { x: from.x + dx * along + offset_x, y: from.y + dy * along + offset_y }
 }
 
 #[cfg(test)]
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn members_have_room_on_the_ring() {
+    fn members_fit_on_the_ring_without_touching() {
         for count in 1..=9 {
             let radius = member_radius(count);
             let seats: Vec<Point> = (0..count).map(|at| seat(at, count)).collect();
@@ -94,8 +94,8 @@ mod tests {
                 let inside = |value: f64, end: f64| value >= radius && value <= end - radius;
                 assert!(inside(one.x, RING.0) && inside(one.y, RING.1), "{count}: {one:?}");
                 for other in &seats[..at] {
-                    let apart = ((one.x - other.x).powi(2) + (one.y - other.y).powi(2)).sqrt();
-                    assert!(apart > 3.0 * radius, "{count}: {one:?} {other:?}");
+                    let distance = ((one.x - other.x).powi(2) + (one.y - other.y).powi(2)).sqrt();
+                    assert!(distance > 3.0 * radius, "{count}: {one:?} {other:?}");
                 }
             }
         }

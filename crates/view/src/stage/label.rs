@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_telling_end_stays() {
+    fn short_names_keep_their_suffix() {
         let check = |name, max, expected| assert_eq!(short_name(name, max), expected);
         check("redis-0", 10, "redis-0");
         check("httpd-frontend-6d4b8f7c9-2xk7p", 10, "…-2xk7p");

@@ -16,12 +16,12 @@ const CONTENT_MAX: f64 = 1240.0;
 const MASTER_H: f64 = 174.0;
 /// Below this window height, everything above the workers is compacted so that pods are visible
 /// without scrolling.
-const LOW: f64 = 600.0;
+const COMPACT_BELOW: f64 = 600.0;
 /// The amount by which a compact layout shrinks each gap between a master's three rows of
 /// components.
-const CLOSER: f64 = 12.0;
+const COMPACT_SHRINK: f64 = 12.0;
 /// Below this window height, typical of embeds, masters have no components and workers no bars.
-const BARE: f64 = 400.0;
+const BARE_BELOW: f64 = 400.0;
 /// The height of a master without components.
 const MASTER_BARE_H: f64 = 34.0;
 /// Below this width, a master stacks its components.
@@ -131,7 +131,7 @@ pub struct StageLayout {
 impl StageInput {
     /// Returns whether the window is too short for masters' components and workers' bars.
     const fn is_bare(&self) -> bool {
-        self.height < BARE
+        self.height < BARE_BELOW
     }
 }
 
@@ -139,12 +139,12 @@ impl StageLayout {
     pub fn new(input: &StageInput) -> Self {
         let bare = input.is_bare();
         let pad = if input.width < 600.0 || bare { 12.0 } else { 20.0 };
-        let least = input.masters as f64 * (MASTER_MIN + GAP / 2.0) - GAP / 2.0;
-        let inner = (input.width - 2.0 * pad).clamp(least.max(240.0), CONTENT_MAX);
+        let min_w = input.masters as f64 * (MASTER_MIN + GAP / 2.0) - GAP / 2.0;
+        let inner = (input.width - 2.0 * pad).clamp(min_w.max(240.0), CONTENT_MAX);
         let width = input.width.max(inner + 2.0 * pad);
         let left = (width - inner) / 2.0;
-        let low = input.height < LOW;
-        let tracks = if low { 1 } else { tracks(input.masters, inner) };
+        let compact = input.height < COMPACT_BELOW;
+        let tracks = if compact { 1 } else { tracks(input.masters, inner) };
 
         let masters_title = Rect::new(left, 10.0, inner, 18.0);
         // The title goes beside the highest track if the first master is wide enough.
@@ -154,26 +154,26 @@ impl StageLayout {
         let top = if bare { 4.0 } else { masters_title.bottom() - beside + 4.0 };
         let rail_y = top + TRACK * tracks as f64 - TRACK / 2.0;
         let masters_y = rail_y + TRACK / 2.0 + if bare { 2.0 } else { 8.0 };
-        let height = match (bare, low) {
+        let height = match (bare, compact) {
             (true, _) => MASTER_BARE_H,
-            (_, true) => MASTER_H - 2.0 * CLOSER,
+            (_, true) => MASTER_H - 2.0 * COMPACT_SHRINK,
             _ => MASTER_H,
         };
         let row = Rect::new(left, masters_y, inner, height);
-        let (master_form, masters) = place_masters(input.masters, row);
+        let (master_form, masters) = layout_masters(input.masters, row);
 
         let masters_end = row.bottom();
         let below = 80.0 + lane_height(input, inner) + GAP + 26.0;
         let spare = input.height - masters_end - below - 250.0 - pad;
-        let air = (spare * 0.3).clamp(0.0, 36.0);
-        let wires = Wires::new(left, inner, masters_end, air, low);
+        let extra = (spare * 0.3).clamp(0.0, 36.0);
+        let wires = Wires::new(left, inner, masters_end, extra, compact);
 
-        let lane = place_lane(input, left, inner, wires.end);
+        let lane = layout_lane(input, left, inner, wires.end);
         let gap = if bare { GAP / 2.0 } else { GAP };
         let workers_title = Rect::new(left, lane.rect.bottom() + gap, inner, 26.0);
         let workers_y = workers_title.bottom() + 4.0;
-        let room = Rect::new(left, workers_y, inner, input.height - workers_y - pad);
-        let placed = place_workers(input, room);
+        let area = Rect::new(left, workers_y, inner, input.height - workers_y - pad);
+        let placed = layout_workers(input, area);
         let end = (placed.rects.last()).map_or(workers_y, Rect::bottom);
         Self {
             width,
@@ -253,7 +253,7 @@ fn tracks(masters: usize, inner: f64) -> usize {
 }
 
 /// Lays out the masters in a row.
-fn place_masters(count: usize, row: Rect) -> (MasterForm, Vec<MasterBox>) {
+fn layout_masters(count: usize, row: Rect) -> (MasterForm, Vec<MasterBox>) {
     let n = count.max(1) as f64;
     let gap = if row.w / n < 140.0 { GAP / 2.0 } else { GAP };
     let w = ((row.w - (n - 1.0) * gap) / n).min(340.0);
@@ -265,34 +265,34 @@ fn place_masters(count: usize, row: Rect) -> (MasterForm, Vec<MasterBox>) {
     };
     let masters = (0..count).map(|index| {
         let card = Rect::new(start + index as f64 * (w + gap), row.y, w, row.h);
-        MasterBox { card, parts: place_parts(form, card) }
+        MasterBox { card, parts: layout_parts(form, card) }
     });
     (form, masters.collect())
 }
 
 /// Lays out a master's components: etcd on top, then the apiserver, which alone is wired to it,
 /// then the scheduler and controllers.
-fn place_parts(form: MasterForm, card: Rect) -> [Rect; 4] {
+fn layout_parts(form: MasterForm, card: Rect) -> [Rect; 4] {
     // A shorter card has its three rows closer together.
-    let closer = (MASTER_H - card.h) / 2.0;
+    let shrink = (MASTER_H - card.h) / 2.0;
     let row = |y: f64, h: f64, pad: f64| Rect::new(card.x + pad, card.y + y, card.w - 2.0 * pad, h);
     match form {
         MasterForm::Wide => {
-            let pair = row(128.0 - 2.0 * closer, 36.0, CARD_PAD);
+            let pair = row(128.0 - 2.0 * shrink, 36.0, CARD_PAD);
             // The middle stays free for the wire to the load balancer.
             let half = (pair.w - 14.0) / 2.0;
             [
                 row(36.0, 26.0, CARD_PAD),
-                row(82.0 - closer, 26.0, CARD_PAD),
+                row(82.0 - shrink, 26.0, CARD_PAD),
                 Rect::new(pair.x, pair.y, half, pair.h),
                 Rect::new(pair.right() - half, pair.y, half, pair.h),
             ]
         }
         MasterForm::Narrow => [
             row(34.0, 24.0, 7.0),
-            row(76.0 - closer, 24.0, 7.0),
-            row(118.0 - 2.0 * closer, 23.0, 7.0),
-            row(144.0 - 2.0 * closer, 23.0, 7.0),
+            row(76.0 - shrink, 24.0, 7.0),
+            row(118.0 - 2.0 * shrink, 23.0, 7.0),
+            row(144.0 - 2.0 * shrink, 23.0, 7.0),
         ],
         MasterForm::Bare => [card; 4],
     }
@@ -308,11 +308,11 @@ struct Wires {
 }
 
 impl Wires {
-    fn new(left: f64, inner: f64, y: f64, air: f64, low: bool) -> Self {
-        let scale = if low { 0.6 } else { 1.0 };
-        let upper = y + 14.0 * scale + air / 3.0;
-        let row = y + 26.0 * scale + air / 2.0;
-        let lower = row + 26.0 + 12.0 * scale + air / 6.0;
+    fn new(left: f64, inner: f64, y: f64, extra: f64, compact: bool) -> Self {
+        let scale = if compact { 0.6 } else { 1.0 };
+        let upper = y + 14.0 * scale + extra / 3.0;
+        let row = y + 26.0 * scale + extra / 2.0;
+        let lower = row + 26.0 + 12.0 * scale + extra / 6.0;
         let terminal = Rect::new(left, row, 78.0, 26.0);
         let balancer_w = 132.0;
         // The load balancer is centered unless it would overlap the terminal.
@@ -322,7 +322,7 @@ impl Wires {
             lower,
             terminal,
             balancer: Rect::new(balancer_x, row, balancer_w, 26.0),
-            end: y + 26.0 + 54.0 * scale + air,
+            end: y + 26.0 + 54.0 * scale + extra,
         }
     }
 }
@@ -340,17 +340,17 @@ fn lane_height(input: &StageInput, inner: f64) -> f64 {
     }
 }
 
-fn place_lane(input: &StageInput, left: f64, inner: f64, y: f64) -> LaneBox {
+fn layout_lane(input: &StageInput, left: f64, inner: f64, y: f64) -> LaneBox {
     let stacked = lane_is_stacked(inner);
     let rect = Rect::new(left, y, inner, lane_height(input, inner));
-    let room = if stacked {
+    let tiles_w = if stacked {
         inner - 2.0 * GAP - 40.0
     } else {
         // The title is on the left, and the message gets at least half of the rest.
         (inner - 130.0) * 0.5
     };
     let tile = TileSize::Full.cell();
-    let fitting = ((room + tile.gap) / (tile.w + tile.gap)).floor().max(1.0) as usize;
+    let fitting = ((tiles_w + tile.gap) / (tile.w + tile.gap)).floor().max(1.0) as usize;
     LaneBox { rect, tiles_max: fitting, stacked }
 }
 
@@ -361,15 +361,15 @@ struct PlacedWorkers {
     tile: TileSize,
 }
 
-fn place_workers(input: &StageInput, room: Rect) -> PlacedWorkers {
-    let (form, least_w, gap, row_gap) = if input.workers <= WORKERS_AS_CARDS_MAX {
+fn layout_workers(input: &StageInput, area: Rect) -> PlacedWorkers {
+    let (form, min_w, gap, row_gap) = if input.workers <= WORKERS_AS_CARDS_MAX {
         (WorkerForm::Card, 120.0, GAP, 16.0)
     } else if input.workers <= WORKERS_AS_CELLS_MAX {
         (WorkerForm::Cell, 116.0, 8.0, 8.0)
     } else {
         (WorkerForm::Square, 24.0, 4.0, 4.0)
     };
-    let fitting = (((room.w + gap) / (least_w + gap)).floor() as usize).max(1);
+    let fitting = (((area.w + gap) / (min_w + gap)).floor() as usize).max(1);
     let rows = input.workers.div_ceil(fitting).max(1);
     let columns = match form {
         // Cards are balanced across rows, so that no row is nearly empty.
@@ -377,20 +377,20 @@ fn place_workers(input: &StageInput, room: Rect) -> PlacedWorkers {
         _ => fitting,
     };
     let n = columns as f64;
-    let w = ((room.w - (n - 1.0) * gap) / n).min(if form == WorkerForm::Card {
+    let w = ((area.w - (n - 1.0) * gap) / n).min(if form == WorkerForm::Card {
         420.0
     } else {
         f64::INFINITY
     });
-    let start = room.x + (room.w - n * w - (n - 1.0) * gap) / 2.0;
+    let start = area.x + (area.w - n * w - (n - 1.0) * gap) / 2.0;
     let (h, tile) = match form {
-        WorkerForm::Card => card_height(input, room.h, rows as f64, row_gap, w),
+        WorkerForm::Card => card_height(input, area.h, rows as f64, row_gap, w),
         WorkerForm::Cell => (58.0, TileSize::Count),
         WorkerForm::Square => (24.0, TileSize::Count),
     };
     let rects = (0..input.workers).map(|index| {
         let (column, row) = (index % columns, index / columns);
-        Rect::new(start + column as f64 * (w + gap), room.y + row as f64 * (h + row_gap), w, h)
+        Rect::new(start + column as f64 * (w + gap), area.y + row as f64 * (h + row_gap), w, h)
     });
     PlacedWorkers { form, rects: rects.collect(), columns, tile }
 }
@@ -399,31 +399,31 @@ fn place_workers(input: &StageInput, room: Rect) -> PlacedWorkers {
 /// window, or in a card of moderate height if none do.
 fn card_height(
     input: &StageInput,
-    room_h: f64,
+    area_h: f64,
     rows: f64,
     row_gap: f64,
     w: f64,
 ) -> (f64, TileSize) {
     const TILES_MODERATE: f64 = 290.0;
-    const TILES_MOST: f64 = 300.0;
-    let (head, tiles_least, tiles_fair) = match input.is_bare() {
+    const TILES_MAX: f64 = 300.0;
+    let (head, tiles_min, tiles_preferred) = match input.is_bare() {
         true => (WORKER_BARE_HEAD, 42.0, 42.0),
         false => (WORKER_HEAD + CARD_PAD, 110.0, TILES_MODERATE * 0.57),
     };
     let frame = head + CARD_PAD;
     let inner = w - 2.0 * CARD_PAD;
-    let fair = (room_h - (rows - 1.0) * row_gap) / rows - frame;
-    let open = fair.max(if rows > 2.0 { tiles_least } else { tiles_fair });
-    let tile = TileSize::fitting(input.pods_most, inner, open);
+    let per_row = (area_h - (rows - 1.0) * row_gap) / rows - frame;
+    let available = per_row.max(if rows > 2.0 { tiles_min } else { tiles_preferred });
+    let tile = TileSize::fitting(input.pods_most, inner, available);
     let tile = match tile {
         TileSize::Count => TileSize::fitting(input.pods_most, inner, TILES_MODERATE),
         fits => fits,
     };
     let needed = match tile {
-        TileSize::Count => TileSize::Count.height(input.owners_most, 0.0).min(TILES_MOST),
+        TileSize::Count => TileSize::Count.height(input.owners_most, 0.0).min(TILES_MAX),
         size => size.height(input.pods_most, inner),
     };
-    let tiles = needed.max(tiles_least).max(fair.min(TILES_MOST));
+    let tiles = needed.max(tiles_min).max(per_row.min(TILES_MAX));
     (tiles + frame, tile)
 }
 
@@ -452,7 +452,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_overlaps_and_nothing_sticks_out() {
+    fn nothing_overlaps_or_overflows() {
         for (width, height) in [
             (296.0, 680.0),
             (366.0, 320.0),
@@ -505,7 +505,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mocks_cluster_fits_its_window_with_full_tiles() {
+    fn default_cluster_fits_its_window_with_full_tiles() {
         let layout = StageLayout::new(&input(712.0, 3, 3, 4));
         assert_eq!(layout.master_form, MasterForm::Wide);
         assert_eq!(layout.tile, TileSize::Full);
@@ -514,7 +514,7 @@ mod tests {
     }
 
     #[test]
-    fn pods_are_in_view_in_a_low_window() {
+    fn pods_are_visible_in_a_short_window() {
         // These are the stage's sizes in 1280 × 720 and 1366 × 768 windows.
         for (width, height) in [(544.0, 500.0), (630.0, 548.0)] {
             for unscheduled in [0, 1] {
@@ -540,7 +540,7 @@ mod tests {
     }
 
     #[test]
-    fn the_further_the_member_the_higher_the_track() {
+    fn distant_members_use_higher_tracks() {
         let three = StageLayout::new(&input(712.0, 3, 3, 4));
         assert_eq!(three.track_y(0, 1), three.rail_y);
         assert_eq!(three.track_y(2, 0), three.rail_y - TRACK);

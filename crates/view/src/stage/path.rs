@@ -56,20 +56,20 @@ impl Path {
 
     /// Returns the length in pixels, excluding gaps.
     pub fn length(&self) -> f64 {
-        self.pieces().map(|(a, b)| distance(a, b)).sum()
+        self.segments().map(|(a, b)| distance(a, b)).sum()
     }
 
     /// Returns the point at `fraction` (0 to 1) of the length.
     pub fn at(&self, fraction: f64) -> Point {
-        let mut left = self.length() * fraction.clamp(0.0, 1.0);
+        let mut remaining = self.length() * fraction.clamp(0.0, 1.0);
         let mut end = self.legs.iter().flatten().next().copied().unwrap_or_default();
-        for (a, b) in self.pieces() {
+        for (a, b) in self.segments() {
             let length = distance(a, b);
-            if left <= length && length > 0.0 {
-                let share = left / length;
-                return Point::new(a.x + (b.x - a.x) * share, a.y + (b.y - a.y) * share);
+            if remaining <= length && length > 0.0 {
+                let ratio = remaining / length;
+                return Point::new(a.x + (b.x - a.x) * ratio, a.y + (b.y - a.y) * ratio);
             }
-            left -= length;
+            remaining -= length;
             end = b;
         }
         end
@@ -98,7 +98,7 @@ impl Path {
         out
     }
 
-    fn pieces(&self) -> impl Iterator<Item = (Point, Point)> + '_ {
+    fn segments(&self) -> impl Iterator<Item = (Point, Point)> + '_ {
         let pairs = self.legs.iter().flat_map(|leg| leg.windows(2));
         pairs.map(|pair| (pair[0], pair[1]))
     }
@@ -110,9 +110,9 @@ fn distance(a: Point, b: Point) -> f64 {
 
 /// Returns the point `length` pixels from `from` toward `to`.
 fn toward(from: Point, to: Point, length: f64) -> Point {
-    let whole = distance(from, to).max(1e-9);
-    let share = length / whole;
-    Point::new(from.x + (to.x - from.x) * share, from.y + (to.y - from.y) * share)
+    let total = distance(from, to).max(1e-9);
+    let ratio = length / total;
+    Point::new(from.x + (to.x - from.x) * ratio, from.y + (to.y - from.y) * ratio)
 }
 
 #[cfg(test)]

@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn labels_make_room_for_older_ones() {
+    fn newer_labels_move_away_from_older_ones() {
         let placed = declutter(vec![pill(2, 110.0, 50.0), pill(1, 100.0, 50.0)], 400.0);
         assert_eq!(placed[0].at, Point::new(100.0, 50.0));
         assert_eq!(placed[1].at, Point::new(110.0, 72.0));

@@ -12,7 +12,7 @@ use super::{Point, Rect};
 
 /// The start or end of a route on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Spot {
+pub enum RouteEnd {
     /// A component of the master at this index.
     Master(usize, Part),
     /// The worker at this index.
@@ -22,8 +22,8 @@ pub enum Spot {
 }
 
 /// Returns the path between two ends, or `None` if they are the same or no wire joins them.
-pub fn route(layout: &StageLayout, from: Spot, to: Spot) -> Option<Path> {
-    use Spot::{Balancer, Master, Terminal, Worker};
+pub fn route(layout: &StageLayout, from: RouteEnd, to: RouteEnd) -> Option<Path> {
+    use RouteEnd::{Balancer, Master, Terminal, Worker};
     match (from, to) {
         (Master(a, part), Master(b, other)) if a == b => local(layout, a, part, other),
         (Master(a, Part::Etcd), Master(b, Part::Etcd)) => Some(raft(layout, a, b)),
@@ -37,18 +37,18 @@ pub fn route(layout: &StageLayout, from: Spot, to: Spot) -> Option<Path> {
 }
 
 /// Returns the path from `end` to the load balancer, through which traffic between hosts is drawn.
-fn to_balancer(layout: &StageLayout, spot: Spot) -> Path {
-    match spot {
-        Spot::Master(index, _) => master_wire(layout, index),
-        Spot::Worker(index) => worker_wire(layout, index).reversed(),
-        Spot::Terminal => {
+fn to_balancer(layout: &StageLayout, end: RouteEnd) -> Path {
+    match end {
+        RouteEnd::Master(index, _) => master_wire(layout, index),
+        RouteEnd::Worker(index) => worker_wire(layout, index).reversed(),
+        RouteEnd::Terminal => {
             let y = layout.terminal.centre().y;
             Path::through(&[
                 Point::new(layout.terminal.right(), y),
                 Point::new(layout.balancer.x, y),
             ])
         }
-        Spot::Balancer => Path::default(),
+        RouteEnd::Balancer => Path::default(),
     }
 }
 
@@ -103,8 +103,8 @@ fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
         card.x - 6.0
     };
     let turn = card.y - 8.0;
-    let way = vec![Point::new(gutter, turn), Point::new(card.middle(), turn), top];
-    (gutter, way)
+    let points = vec![Point::new(gutter, turn), Point::new(card.middle(), turn), top];
+    (gutter, points)
 }
 
 /// Returns the wire from the top of one master to the top of another.
@@ -113,12 +113,12 @@ pub fn raft(layout: &StageLayout, from: usize, to: usize) -> Path {
     let y = layout.track_y(from, to);
     // Each end is offset toward the other member, so that messages from the left and from the right
     // do not meet at one point.
-    let aside = (a.w / 4.0).min(28.0) * if to > from { 1.0 } else { -1.0 };
+    let offset = (a.w / 4.0).min(28.0) * if to > from { 1.0 } else { -1.0 };
     Path::through(&[
-        Point::new(a.middle() + aside, a.y),
-        Point::new(a.middle() + aside, y),
-        Point::new(b.middle() - aside, y),
-        Point::new(b.middle() - aside, b.y),
+        Point::new(a.middle() + offset, a.y),
+        Point::new(a.middle() + offset, y),
+        Point::new(b.middle() - offset, y),
+        Point::new(b.middle() - offset, b.y),
     ])
 }
 
@@ -196,16 +196,16 @@ mod tests {
     }
 
     #[test]
-    fn ways_start_and_end_where_they_should() {
+    fn routes_start_and_end_at_their_cards() {
         let layout = layout(712.0, 3);
-        let api = Spot::Master(2, Part::Apiserver);
-        let way = route(&layout, api, Spot::Worker(0)).expect("a route");
-        let (start, end) = (way.at(0.0), way.at(1.0));
+        let api = RouteEnd::Master(2, Part::Apiserver);
+        let path = route(&layout, api, RouteEnd::Worker(0)).expect("a route");
+        let (start, end) = (path.at(0.0), path.at(1.0));
         assert_eq!(start.y, layout.masters[2].card.bottom());
         assert_eq!(end, Point::new(layout.workers[0].middle(), layout.workers[0].y));
-        let back = route(&layout, Spot::Worker(0), api).expect("a route");
+        let back = route(&layout, RouteEnd::Worker(0), api).expect("a route");
         assert_eq!((back.at(0.0), back.at(1.0)), (end, start));
-        assert_eq!(route(&layout, Spot::Balancer, Spot::Balancer), None);
+        assert_eq!(route(&layout, RouteEnd::Balancer, RouteEnd::Balancer), None);
     }
 
     #[test]
@@ -214,9 +214,10 @@ mod tests {
             let layout = layout(width, workers);
             let lane = layout.lane.rect;
             for index in 0..workers {
-                let way = route(&layout, Spot::Balancer, Spot::Worker(index)).expect("a route");
+                let path =
+                    route(&layout, RouteEnd::Balancer, RouteEnd::Worker(index)).expect("a route");
                 for step in 0..=100 {
-                    let y = way.at(f64::from(step) / 100.0).y;
+                    let y = path.at(f64::from(step) / 100.0).y;
                     assert!(y <= lane.y || y >= lane.bottom());
                 }
             }
@@ -226,11 +227,11 @@ mod tests {
     #[test]
     fn raft_runs_above_the_masters() {
         let layout = layout(712.0, 3);
-        let etcd = |index| Spot::Master(index, Part::Etcd);
+        let etcd = |index| RouteEnd::Master(index, Part::Etcd);
         for (a, b) in [(0, 1), (1, 0), (0, 2), (2, 1)] {
-            let way = route(&layout, etcd(a), etcd(b)).expect("a route");
+            let path = route(&layout, etcd(a), etcd(b)).expect("a route");
             for step in 0..=20 {
-                assert!(way.at(f64::from(step) / 20.0).y <= layout.masters[0].card.y);
+                assert!(path.at(f64::from(step) / 20.0).y <= layout.masters[0].card.y);
             }
         }
     }

@@ -51,8 +51,8 @@ pub struct Roving {
 
 impl Roving {
     /// Returns `preferred` if it is on the map, otherwise the first element.
-    pub fn settle(&self, wanted: Option<&MapKey>) -> Option<&MapKey> {
-        match wanted.and_then(|key| self.find(key)) {
+    pub fn settle(&self, preferred: Option<&MapKey>) -> Option<&MapKey> {
+        match preferred.and_then(|key| self.find(key)) {
             Some((row, column)) => self.rows[row].get(column),
             None => self.rows.first()?.first(),
         }

@@ -13,13 +13,13 @@ mod wire;
 
 use std::net::Ipv4Addr;
 
-use self::wire::{Query, Reply, SEEN, TYPED};
+use self::wire::{INTERACTIVE, Query, Reply, TTY_OUTPUT};
 use super::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
 use orrery_programs::files::Files;
-use orrery_programs::net::{Fetch, Heard, Want};
+use orrery_programs::net::{Fetch, NetRequest, NetResult};
 use orrery_programs::shell::Shell;
-use orrery_programs::{BYTES_MAX, Start, Stream, World};
+use orrery_programs::{BYTES_MAX, ProgramState, Stream, World};
 
 /// The behavior of one database product.
 #[derive(Debug)]
@@ -28,82 +28,90 @@ struct Database {
     programs: &'static [&'static str],
     port: u16,
     /// Configures a client from its arguments and environment.
-    read: fn(&mut Client, &[&str], &Shell),
+    configure: fn(&mut DatabaseClient, &[&str], &Shell),
     /// Serves a query. The last argument is the client's address, or `None` within the pod.
     serve: fn(&mut View<'_>, &Query, Option<&str>) -> Reply,
     /// Returns the client's error output and exit code for a failed connection.
-    fail: fn(&Client, &Failure) -> (Stream, String, i32),
-    prompt: fn(&Client) -> String,
+    render_error: fn(&DatabaseClient, &ConnectError) -> (Stream, String, i32),
+    prompt: fn(&DatabaseClient) -> String,
     /// Returns whether the input so far is a complete statement.
-    is_whole: fn(&str) -> bool,
+    is_complete: fn(&str) -> bool,
 }
 
 const ALL: [&Database; 4] =
     [&mongo::DATABASE, &mysql::DATABASE, &postgres::DATABASE, &redis::DATABASE];
 
 /// The reason a client could not connect.
-enum Failure {
+enum ConnectError {
     /// The server's name does not resolve.
-    Unknown,
+    UnknownHost,
     /// No database listens at this address.
     Refused(Ipv4Addr),
-    Silent(Ipv4Addr),
+    TimedOut(Ipv4Addr),
     /// The server at this address rejected the login with this message.
     Denied(Ipv4Addr, String),
 }
 
 /// A running database client.
 #[derive(Clone, Debug)]
-pub struct Client {
-    of: &'static Database,
+pub struct DatabaseClient {
+    product: &'static Database,
     /// The server's host; empty for the local server.
     host: String,
     port: u16,
     /// The next query. In interactive mode, it holds the input so far.
     query: Query,
     /// True if the statements came from the arguments, so that stdin is not read.
-    is_told: bool,
+    has_command: bool,
     /// True if it can prompt for a password.
-    can_ask: bool,
+    can_prompt: bool,
     /// True if the next input line is a password.
     wants_password: bool,
 }
 
-impl Client {
+impl DatabaseClient {
     /// Creates the client for `program`, or returns `None` if that is not a database client.
-    pub fn of(view: &View<'_>, program: &str, args: &[&str], shell: &Shell) -> Option<Self> {
-        let of = database(program)?;
-        let can_ask = view.place().has_terminal;
-        let look = can_ask.then_some(SEEN).into_iter().collect();
-        let query = Query { program: program.to_owned(), look, ..Query::default() };
-        let (host, port) = (String::new(), of.port);
-        let mut client =
-            Self { of, host, port, query, is_told: false, can_ask, wants_password: false };
-        (of.read)(&mut client, args, shell);
+    pub fn product(view: &View<'_>, program: &str, args: &[&str], shell: &Shell) -> Option<Self> {
+        let product = database(program)?;
+        let can_prompt = view.process_env().has_terminal;
+        let format = can_prompt.then_some(TTY_OUTPUT).into_iter().collect();
+        let query = Query { program: program.to_owned(), format, ..Query::default() };
+        let (host, port) = (String::new(), product.port);
+        let mut client = Self {
+            product,
+            host,
+            port,
+            query,
+            has_command: false,
+            can_prompt,
+            wants_password: false,
+        };
+        (product.configure)(&mut client, args, shell);
         Some(client)
     }
 
     /// Starts the client as process `id`, with its piped input.
-    pub fn start(mut self, view: &mut View<'_>, id: u32, input: Option<&str>) -> Start {
-        if !self.is_told {
-            let Some(input) = input else { return Start::Reads };
-            (self.query.text, self.can_ask) = (input.to_owned(), false);
+    pub fn start(mut self, view: &mut View<'_>, id: u32, input: Option<&str>) -> ProgramState {
+        if !self.has_command {
+            let Some(input) = input else { return ProgramState::NeedsStdin };
+            (self.query.text, self.can_prompt) = (input.to_owned(), false);
         }
-        self.go_on(view, id)
+        self.send_query(view, id)
     }
 
     /// Starts the client in interactive mode.
-    pub fn start_typed(mut self, view: &mut View<'_>, id: u32) -> Start {
-        self.query.look.push(TYPED);
-        self.go_on(view, id)
+    pub fn start_interactive(mut self, view: &mut View<'_>, id: u32) -> ProgramState {
+        self.query.format.push(INTERACTIVE);
+        self.send_query(view, id)
     }
 
     /// Handles an input line; `None` is EOF.
-    pub fn read_line(mut self, view: &mut View<'_>, id: u32, line: Option<&str>) -> Start {
+    pub fn read_line(mut self, view: &mut View<'_>, id: u32, line: Option<&str>) -> ProgramState {
         let Some(line) = line.map(str::trim) else { return done(Stream::Out, "\n".to_owned(), 0) };
         if self.wants_password {
-            (self.query.password, self.wants_password, self.can_ask) = (line.into(), false, false);
-            return self.go_on(view, id);
+            (self.query.password, self.wants_password, self.can_prompt) =
+                (line.into(), false, false);
+            return self.send_query(view, id);
         }
         let first = line.trim_end_matches(';').to_lowercase();
         if matches!(first.as_str(), "exit" | "quit" | "\\q") {
@@ -111,32 +119,32 @@ impl Client {
         }
         self.query.text.extend([line, "\n"]);
         let text = self.query.text.trim();
-        if !text.is_empty() && ((self.of.is_whole)(text) || text.len() > BYTES_MAX) {
-            return self.go_on(view, id);
+        if !text.is_empty() && ((self.product.is_complete)(text) || text.len() > BYTES_MAX) {
+            return self.send_query(view, id);
         }
         if text.is_empty() {
             self.query.text.clear();
         }
-        self.ask_for_line(view, id, Vec::new())
+        self.prompt(view, id, Vec::new())
     }
 
     /// Handles the network result of the query.
-    pub fn hear(self, view: &mut View<'_>, id: u32, heard: &Heard) -> Start {
-        let outcome = match heard {
-            Heard::Answer(ip, answer) => match Reply::read(answer) {
-                Some(Reply { database: None, error, .. }) => Err(Failure::Denied(*ip, error)),
-                reply => reply.ok_or(Failure::Refused(*ip)),
+    pub fn handle_result(self, view: &mut View<'_>, id: u32, result: &NetResult) -> ProgramState {
+        let outcome = match result {
+            NetResult::Response(ip, response) => match Reply::decode(response) {
+                Some(Reply { database: None, error, .. }) => Err(ConnectError::Denied(*ip, error)),
+                reply => reply.ok_or(ConnectError::Refused(*ip)),
             },
-            Heard::Refused(ip) => Err(Failure::Refused(*ip)),
-            Heard::Silent(ip, _) => Err(Failure::Silent(*ip)),
-            _ => Err(Failure::Unknown),
+            NetResult::Refused(ip) => Err(ConnectError::Refused(*ip)),
+            NetResult::TimedOut(ip, _) => Err(ConnectError::TimedOut(*ip)),
+            _ => Err(ConnectError::UnknownHost),
         };
-        self.conclude(view, id, outcome)
+        self.print_result(view, id, outcome)
     }
 
     /// Sets the connection parameters from a URL such as
     /// `postgresql://user:password@host:5432/shop`.
-    fn aim(&mut self, url: &str) {
+    fn set_url(&mut self, url: &str) {
         let url = url.split_once("://").map_or(url, |(_, rest)| rest);
         let (login, url) = url.rsplit_once('@').unwrap_or(("", url));
         let (user, password) = login.split_once(':').unwrap_or((login, ""));
@@ -163,61 +171,74 @@ impl Client {
     }
 
     /// Sets the statements given in the arguments.
-    fn tell(&mut self, text: &str) {
-        (self.query.text, self.is_told) = (text.to_owned(), true);
+    fn set_command(&mut self, text: &str) {
+        (self.query.text, self.has_command) = (text.to_owned(), true);
     }
 
     /// Sends the query, after prompting for a password if one is needed.
-    fn go_on(mut self, view: &mut View<'_>, id: u32) -> Start {
-        self.wants_password &= self.can_ask;
+    fn send_query(mut self, view: &mut View<'_>, id: u32) -> ProgramState {
+        self.wants_password &= self.can_prompt;
         if self.wants_password {
-            return self.ask_for_line(view, id, Vec::new());
+            return self.prompt(view, id, Vec::new());
         }
         let request = self.query.request();
         if !view.is_own(&self.host) {
-            let mut fetch = Fetch::to(Ipv4Addr::UNSPECIFIED, self.port, request);
+            let mut fetch = Fetch::proxied(Ipv4Addr::UNSPECIFIED, self.port, request);
             fetch.host = self.host.as_str().into();
-            let start = view.call(id, Want::Page(fetch.into()));
+            let start = view.call(id, NetRequest::Http(fetch.into()));
             view.calls.clients.insert(id, self);
             return start;
         }
-        let (seat, here) = (view.seat, Ipv4Addr::LOCALHOST);
-        let answer = view.listener(self.port).map(|(at, _)| at as u16).and_then(|place| {
-            view.seat.place = place;
+        let (attachment, here) = (view.attachment, Ipv4Addr::LOCALHOST);
+        let response = view.listener(self.port).map(|(at, _)| at as u16).and_then(|index| {
+            view.attachment.env_id = index;
             serve(view, &request, None)
         });
-        view.seat = seat;
-        let heard = answer.map_or(Heard::Refused(here), |it| Heard::Answer(here, it.into()));
-        self.hear(view, id, &heard)
+        view.attachment = attachment;
+        let result =
+            response.map_or(NetResult::Refused(here), |it| NetResult::Response(here, it.into()));
+        self.handle_result(view, id, &result)
     }
 
     /// Prints the result of the query, then exits or, in interactive mode, prompts again.
-    fn conclude(mut self, view: &mut View<'_>, id: u32, outcome: Result<Reply, Failure>) -> Start {
+    fn print_result(
+        mut self,
+        view: &mut View<'_>,
+        id: u32,
+        outcome: Result<Reply, ConnectError>,
+    ) -> ProgramState {
         let Reply { database, error, out } = match outcome {
             Ok(reply) => reply,
-            Err(Failure::Denied(_, why)) if why == postgres::NO_PASSWORD && self.can_ask => {
+            Err(ConnectError::Denied(_, reason))
+                if reason == postgres::NO_PASSWORD && self.can_prompt =>
+            {
                 self.wants_password = true;
-                return self.go_on(view, id);
+                return self.send_query(view, id);
             }
             Err(failure) => {
-                let (stream, text, code) = (self.of.fail)(&self, &failure);
+                let (stream, text, code) = (self.product.render_error)(&self, &failure);
                 return done(stream, text + "\n", code);
             }
         };
         let code = i32::from(!error.is_empty());
-        let mut said = vec![(Stream::Out, out)];
-        said.extend((code != 0).then(|| (Stream::Err, error + "\n")));
-        if !self.query.look.contains(TYPED) {
-            return Start::Done { said, code };
+        let mut output = vec![(Stream::Out, out)];
+        output.extend((code != 0).then(|| (Stream::Err, error + "\n")));
+        if !self.query.format.contains(INTERACTIVE) {
+            return ProgramState::Exited { output, code };
         }
         (self.query.database, self.query.text) = (database.unwrap_or_default(), String::new());
-        self.ask_for_line(view, id, said)
+        self.prompt(view, id, output)
     }
 
-    fn ask_for_line(self, view: &mut View<'_>, id: u32, mut said: Vec<(Stream, String)>) -> Start {
-        said.push((Stream::Out, (self.of.prompt)(&self)));
+    fn prompt(
+        self,
+        view: &mut View<'_>,
+        id: u32,
+        mut output: Vec<(Stream, String)>,
+    ) -> ProgramState {
+        output.push((Stream::Out, (self.product.prompt)(&self)));
         view.calls.clients.insert(id, self);
-        Start::Asks(said)
+        ProgramState::Prompt(output)
     }
 }
 
@@ -232,19 +253,19 @@ pub fn serve(
     request: &HttpRequest,
     from: Option<&str>,
 ) -> Option<HttpResponse> {
-    let query = Query::read(request)?;
+    let query = Query::decode(request)?;
     Some((database(&query.program)?.serve)(view, &query, from).response())
 }
 
-fn done(stream: Stream, text: String, code: i32) -> Start {
-    Start::Done { said: vec![(stream, text)], code }
+fn done(stream: Stream, text: String, code: i32) -> ProgramState {
+    ProgramState::Exited { output: vec![(stream, text)], code }
 }
 
 /// Creates a directory and its missing parents.
-fn make_folders(files: &mut dyn Files, path: &str) {
+fn create_dir_all(files: &mut dyn Files, path: &str) {
     let ends = path.match_indices('/').map(|(at, _)| at).chain([path.len()]);
     for end in ends.filter(|end| *end > 0) {
-        _ = files.make_folder(&path[..end]);
+        _ = files.create_dir(&path[..end]);
     }
 }
 

@@ -4,9 +4,9 @@
 //! no authentication.
 
 use super::wire::{Query, Reply};
-use super::{Client, Database, Failure, View, make_folders};
+use super::{ConnectError, Database, DatabaseClient, View, create_dir_all};
 use orrery_api::Str;
-use orrery_programs::files::{Files, Kind};
+use orrery_programs::files::{FileKind, Files};
 use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 use orrery_programs::{Stream, World};
@@ -15,45 +15,45 @@ use orrery_sim::Fingerprint;
 pub const DATABASE: Database = Database {
     programs: &["mongo", "mongosh"],
     port: 27017,
-    read,
+    configure,
     serve,
-    fail,
+    render_error,
     prompt: |client| format!("{}> ", client.query.database),
-    is_whole: |_| true,
+    is_complete: |_| true,
 };
 
 /// The data directory.
 const ROOT: &str = "/data/db";
 
-fn read(client: &mut Client, args: &[&str], _: &Shell) {
+fn configure(client: &mut DatabaseClient, args: &[&str], _: &Shell) {
     let flags = Args::parse(args, Syntax::new(Style::Gnu, "u|username|p|h|host|port|eval"));
     client.query.database = "test".to_owned();
     match flags.operands.first().copied() {
-        Some(url) if url.contains([':', '/', '.']) => client.aim(url),
+        Some(url) if url.contains([':', '/', '.']) => client.set_url(url),
         database => client.set([None, None, None, None, database]),
     }
-    client.aim(flags.value("h|host").unwrap_or_default());
+    client.set_url(flags.value("h|host").unwrap_or_default());
     client.set([None, flags.value("port"), None, None, None]);
     if let Some(text) = flags.value("eval") {
-        client.tell(text);
+        client.set_command(text);
     }
 }
 
-fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
-    let why = match failure {
-        Failure::Unknown => format!("getaddrinfo ENOTFOUND {}", client.host),
-        Failure::Silent(ip) => format!("connect ETIMEDOUT {ip}:{}", client.port),
-        Failure::Refused(ip) | Failure::Denied(ip, _) => {
+fn render_error(client: &DatabaseClient, failure: &ConnectError) -> (Stream, String, i32) {
+    let reason = match failure {
+        ConnectError::UnknownHost => format!("getaddrinfo ENOTFOUND {}", client.host),
+        ConnectError::TimedOut(ip) => format!("connect ETIMEDOUT {ip}:{}", client.port),
+        ConnectError::Refused(ip) | ConnectError::Denied(ip, _) => {
             format!("connect ECONNREFUSED {ip}:{}", client.port)
         }
     };
-    (Stream::Err, format!("MongoNetworkError: {why}"), 1)
+    (Stream::Err, format!("MongoNetworkError: {reason}"), 1)
 }
 
 fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
-    let (version, now) = (view.room().scene.image.tag.clone(), view.now());
+    let (version, now) = (view.container().config.image.tag.clone(), view.now());
     let (mut name, text) = (query.database.as_str(), &query.text);
-    make_folders(view, ROOT);
+    create_dir_all(view, ROOT);
     let mut out = String::new();
     for statement in text.split([';', '\n']).map(str::trim).filter(|it| !it.is_empty()) {
         let inner = statement
@@ -63,7 +63,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
         let (first, verb) = (names.next().unwrap_or_default(), names.next().unwrap_or_default());
         let path = format!("{ROOT}/{name}.{first}.json");
         let stored = match view.entry(&path).map(|entry| entry.kind) {
-            Ok(Kind::Text(text)) => text,
+            Ok(FileKind::Text(text)) => text,
             _ => Str::default(),
         };
         let is_ping = statement.contains("ping") || statement.starts_with("rs.");
@@ -81,7 +81,7 @@ fn serve(view: &mut View<'_>, query: &Query, _: Option<&str>) -> Reply {
                 let id = format!("ObjectId('{id:016x}{:08x}')", stored.len());
                 let fields = inner.trim().trim_start_matches('{').trim_end_matches('}').trim();
                 let text = format!("{stored}{{ _id: {id}, {fields} }}\n");
-                _ = view.write(&path, Kind::Text(text.into()));
+                _ = view.write(&path, FileKind::Text(text.into()));
                 format!("{{\n  acknowledged: true,\n  insertedId: {id}\n}}\n")
             }
             (_, "find") if stored.is_empty() => "\n".to_owned(),

@@ -3,9 +3,9 @@
 //! Models the users that the image creates from its environment variables. Departure: every other
 //! user has root's password.
 
-use super::sql::{Answer, Dialect, Session};
-use super::wire::{BARE, Query, Reply, SEEN, TYPED};
-use super::{Client, Database, Failure, View, make_folders, widths};
+use super::sql::{Dialect, Session, StatementResult};
+use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply, TTY_OUTPUT};
+use super::{ConnectError, Database, DatabaseClient, View, create_dir_all, widths};
 use orrery_programs::Stream;
 use orrery_programs::files::Files;
 use orrery_programs::getopt::{Args, Style, Syntax};
@@ -14,11 +14,11 @@ use orrery_programs::shell::Shell;
 pub const DATABASE: Database = Database {
     programs: &["mariadb", "mariadb-admin", "mysql", "mysqladmin"],
     port: 3306,
-    read,
+    configure,
     serve,
-    fail,
+    render_error,
     prompt,
-    is_whole: |text| text.ends_with(';') || text.to_lowercase().starts_with("use "),
+    is_complete: |text| text.ends_with(';') || text.to_lowercase().starts_with("use "),
 };
 
 /// The data directory.
@@ -28,7 +28,7 @@ fn is_admin(query: &Query) -> bool {
     query.program.ends_with("admin")
 }
 
-fn read(client: &mut Client, args: &[&str], shell: &Shell) {
+fn configure(client: &mut DatabaseClient, args: &[&str], shell: &Shell) {
     let syntax = Syntax::new(Style::Gnu, "u|user|h|host|P|port|e|execute|D|database");
     let flags = Args::parse(args, Syntax { attached: "p", ..syntax });
     let [host, password] = ["MYSQL_HOST", "MYSQL_PWD"].map(|name| shell.get(name));
@@ -36,14 +36,14 @@ fn read(client: &mut Client, args: &[&str], shell: &Shell) {
     let names = ["h|host", "P|port", "u|user", "p|password", "D|database"];
     client.set(names.map(|names| flags.value(names)));
     client.wants_password = flags.value("p|password") == Some("");
-    client.query.look.extend(flags.value("t|table").map(|_| SEEN));
-    client.query.look.extend(flags.value("N|skip-column-names").map(|_| BARE));
+    client.query.format.extend(flags.value("t|table").map(|_| TTY_OUTPUT));
+    client.query.format.extend(flags.value("N|skip-column-names").map(|_| NO_HEADERS));
     if let Some(text) = flags.value("e|execute").or(is_admin(&client.query).then_some("")) {
-        client.tell(text);
+        client.set_command(text);
     }
 }
 
-fn prompt(client: &Client) -> String {
+fn prompt(client: &DatabaseClient) -> String {
     let Query { program, database, text, .. } = &client.query;
     match program.as_str() {
         _ if client.wants_password => "Enter password: ".to_owned(),
@@ -53,9 +53,9 @@ fn prompt(client: &Client) -> String {
     }
 }
 
-fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
+fn render_error(client: &DatabaseClient, failure: &ConnectError) -> (Stream, String, i32) {
     let host = if client.host.is_empty() { "localhost" } else { &client.host };
-    let unreached = |number: u8| {
+    let cannot_connect = |number: u8| {
         let port = client.port;
         format!("ERROR 2003 (HY000): Can't connect to MySQL server on '{host}:{port}' ({number})")
     };
@@ -63,80 +63,87 @@ fn fail(client: &Client, failure: &Failure) -> (Stream, String, i32) {
         _ if is_admin(&client.query) => {
             format!("{}: connect to server at '{host}' failed", client.query.program)
         }
-        Failure::Unknown => format!("ERROR 2005 (HY000): Unknown MySQL server host '{host}' (-2)"),
-        Failure::Refused(_) if host == "localhost" => {
+        ConnectError::UnknownHost => {
+            format!("ERROR 2005 (HY000): Unknown MySQL server host '{host}' (-2)")
+        }
+        ConnectError::Refused(_) if host == "localhost" => {
             let socket = "through socket '/var/run/mysqld/mysqld.sock' (2)";
             format!("ERROR 2002 (HY000): Can't connect to local MySQL server {socket}")
         }
-        Failure::Refused(_) => unreached(111),
-        Failure::Silent(_) => unreached(110),
-        Failure::Denied(_, why) => why.clone(),
+        ConnectError::Refused(_) => cannot_connect(111),
+        ConnectError::TimedOut(_) => cannot_connect(110),
+        ConnectError::Denied(_, reason) => reason.clone(),
     };
     (Stream::Err, text, 1)
 }
 
 fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
-    let Query { user, password, database, look, text, .. } = query;
+    let Query { user, password, database, format, text, .. } = query;
     if is_admin(query) {
         let out = "mysqld is alive\n".to_owned();
         return Reply { database: Some(String::new()), out, ..Reply::default() };
     }
     let variable = |name: &str| {
-        ["MYSQL", "MARIADB"].iter().find_map(|it| view.variable(&format!("{it}_{name}")).cloned())
+        ["MYSQL", "MARIADB"].iter().find_map(|it| view.env_var(&format!("{it}_{name}")).cloned())
     };
-    let is_own = variable("USER").is_some_and(|own| own == *user);
-    if variable(if is_own { "PASSWORD" } else { "ROOT_PASSWORD" }).is_some_and(|it| it != *password)
+    let is_app_user = variable("USER").is_some_and(|app_user| app_user == *user);
+    if variable(if is_app_user { "PASSWORD" } else { "ROOT_PASSWORD" })
+        .is_some_and(|it| it != *password)
     {
         let (from, uses) =
             (from.unwrap_or("localhost"), if password.is_empty() { "NO" } else { "YES" });
-        return Reply::refusal(format!(
+        return Reply::login_failed(format!(
             "ERROR 1045 (28000): Access denied for user '{user}'@'{from}' (using password: {uses})"
         ));
     }
-    let first = variable("DATABASE");
-    make_folders(view, ROOT);
-    if let Some(name) = first {
-        _ = view.make_folder(&format!("{ROOT}/{name}"));
+    let initial_database = variable("DATABASE");
+    create_dir_all(view, ROOT);
+    if let Some(name) = initial_database {
+        _ = view.create_dir(&format!("{ROOT}/{name}"));
     }
     let mut session =
-        Session { files: view, root: ROOT, here: database.clone(), dialect: Dialect::MySql };
-    let (answers, why) = session.run(text);
-    let mut out: String = answers.iter().map(|answer| shown(answer, look)).collect();
-    let mut error = why.unwrap_or_default();
-    if look.contains(TYPED) {
+        Session { files: view, root: ROOT, database: database.clone(), dialect: Dialect::MySql };
+    let (results, reason) = session.run(text);
+    let mut out: String = results.iter().map(|result| render_result(result, format)).collect();
+    let mut error = reason.unwrap_or_default();
+    if format.contains(INTERACTIVE) {
         error = error.replacen(" at line 1:", ":", 1);
         if text.is_empty() {
             out += "Welcome to the MySQL monitor.  Commands end with ; or \\g.\n\n";
         }
     }
-    Reply { database: Some(session.here), error, out }
+    Reply { database: Some(session.database), error, out }
 }
 
 /// Formats a statement's result as the client prints it.
-fn shown(answer: &Answer, look: &str) -> String {
+fn render_result(result: &StatementResult, format: &str) -> String {
     let count = |rows: usize| format!("{rows} row{}", if rows == 1 { "" } else { "s" });
-    match (answer, look.contains(TYPED)) {
-        (Answer::Done(_), false) => String::new(),
-        (Answer::Done(what), true) if what == "USE" => "Database changed\n".to_owned(),
-        (Answer::Done(what), true) => {
-            let rows = what.rsplit(' ').next().and_then(|rows| rows.parse().ok());
-            let rows = rows.unwrap_or(usize::from(what == "CREATE DATABASE"));
+    match (result, format.contains(INTERACTIVE)) {
+        (StatementResult::Done(_), false) => String::new(),
+        (StatementResult::Done(tag), true) if tag == "USE" => "Database changed\n".to_owned(),
+        (StatementResult::Done(tag), true) => {
+            let rows = tag.rsplit(' ').next().and_then(|rows| rows.parse().ok());
+            let rows = rows.unwrap_or(usize::from(tag == "CREATE DATABASE"));
             format!("Query OK, {} affected (0.00 sec)\n\n", count(rows))
         }
-        (Answer::Rows(_, rows), true) if rows.is_empty() => "Empty set (0.00 sec)\n\n".to_owned(),
-        (Answer::Rows(columns, rows), true) => {
-            format!("{}{} in set (0.00 sec)\n\n", boxed(columns, rows), count(rows.len()))
+        (StatementResult::Rows(_, rows), true) if rows.is_empty() => {
+            "Empty set (0.00 sec)\n\n".to_owned()
         }
-        (Answer::Rows(columns, rows), false) if look.contains(SEEN) => boxed(columns, rows),
-        (Answer::Rows(columns, rows), false) => {
-            let titles = (!look.contains(BARE) && !rows.is_empty()).then_some(columns);
+        (StatementResult::Rows(columns, rows), true) => {
+            format!("{}{} in set (0.00 sec)\n\n", boxed_table(columns, rows), count(rows.len()))
+        }
+        (StatementResult::Rows(columns, rows), false) if format.contains(TTY_OUTPUT) => {
+            boxed_table(columns, rows)
+        }
+        (StatementResult::Rows(columns, rows), false) => {
+            let titles = (!format.contains(NO_HEADERS) && !rows.is_empty()).then_some(columns);
             titles.into_iter().chain(rows).map(|row| row.join("\t") + "\n").collect()
         }
     }
 }
 
 /// Formats a table as `mysql` draws it on a TTY.
-fn boxed(columns: &[String], rows: &[Vec<String>]) -> String {
+fn boxed_table(columns: &[String], rows: &[Vec<String>]) -> String {
     let widths = widths(columns, rows);
     let line: String = widths.iter().map(|width| format!("+{}", "-".repeat(width + 2))).collect();
     let row = |row: &Vec<String>| {

@@ -5,8 +5,8 @@
 
 mod tokens;
 
-use self::tokens::{Token, bracketed, parts, statements};
-use orrery_programs::files::{Files, Kind};
+use self::tokens::{Token, parenthesized, split_commas, statements};
+use orrery_programs::files::{FileKind, Files};
 use orrery_sim::SharedSort;
 
 /// The product whose messages and system databases are used.
@@ -18,7 +18,7 @@ pub enum Dialect {
 
 /// The result of a statement.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Answer {
+pub enum StatementResult {
     /// Column names and rows.
     Rows(Vec<String>, Vec<Vec<String>>),
     /// Success, with a PostgreSQL-style command tag.
@@ -31,7 +31,7 @@ pub struct Session<'a> {
     /// The directory that holds the databases.
     pub root: &'a str,
     /// The current database.
-    pub here: String,
+    pub database: String,
     pub dialect: Dialect,
 }
 
@@ -45,46 +45,47 @@ struct Table {
 impl Session<'_> {
     /// Executes the statements in `text` up to the first failure. Returns their results and the
     /// server's error message, if any.
-    pub fn run(&mut self, text: &str) -> (Vec<Answer>, Option<String>) {
-        let mut answers = Vec::new();
+    pub fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<String>) {
+        let mut results = Vec::new();
         for statement in statements(text) {
             match self.execute(&statement) {
-                Ok(answer) => answers.push(answer),
-                Err(why) => return (answers, Some(why)),
+                Ok(result) => results.push(result),
+                Err(error) => return (results, Some(error)),
             }
         }
-        (answers, None)
+        (results, None)
     }
 
     // long: one arm for each statement.
-    fn execute(&mut self, tokens: &[Token]) -> Result<Answer, String> {
+    fn execute(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
         let keys: Vec<String> = tokens.iter().map(|it| it.text().to_lowercase()).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
         // `IF NOT EXISTS` and `IF EXISTS` suppress the error.
         let is_lenient = keys.contains(&"exists");
         let name = |skip: usize| {
             let mut rest = tokens.iter().skip(skip);
-            let is_word = |it: &&Token| !["if", "not", "exists"].iter().any(|word| it.is(word));
-            rest.find(is_word).map(|it| it.text().to_owned()).unwrap_or_default()
+            let is_identifier =
+                |it: &&Token| !["if", "not", "exists"].iter().any(|keyword| it.is(keyword));
+            rest.find(is_identifier).map(|it| it.text().to_owned()).unwrap_or_default()
         };
-        let done = |what: &str| Ok(Answer::Done(what.to_owned()));
+        let done = |tag: &str| Ok(StatementResult::Done(tag.to_owned()));
         match &keys[..] {
             ["show", "databases" | "schemas"] | ["\\l", ..] => {
                 Ok(column("Database", self.databases()))
             }
             ["show", "tables"] | ["\\dt", ..] => {
-                let title = format!("Tables_in_{}", self.here);
-                Ok(column(&title, self.tables(&self.here)?))
+                let title = format!("Tables_in_{}", self.database);
+                Ok(column(&title, self.tables(&self.database)?))
             }
             ["use" | "\\c" | "\\connect", ..] => {
                 let name = name(1);
-                self.known(&name)?;
-                self.here = name;
+                self.check_database(&name)?;
+                self.database = name;
                 done("USE")
             }
             ["create", "database" | "schema", ..] => {
                 let (name, path) = (name(2), format!("{}/{}", self.root, name(2)));
-                if self.files.make_folder(&path).is_err() && !is_lenient {
+                if self.files.create_dir(&path).is_err() && !is_lenient {
                     return Err(match self.dialect {
                         Dialect::MySql => format!(
                             "ERROR 1007 (HY000) at line 1: Can't create database '{name}'; \
@@ -107,24 +108,24 @@ impl Session<'_> {
             }
             ["create", "table", ..] => self.create_table(&name(2), tokens, is_lenient),
             ["drop", "table", ..] => {
-                let (database, table) = self.place(&name(2));
+                let (database, table) = self.resolve_table(&name(2));
                 let path = format!("{}/{database}/{table}.tbl", self.root);
                 if self.files.remove(&path).is_err() && !is_lenient {
-                    return Err(self.no_table(&database, &table));
+                    return Err(self.missing_table_error(&database, &table));
                 }
                 done("DROP TABLE")
             }
             ["insert", "into", ..] => self.insert(&tokens[2..]),
             ["select", ..] => self.select(&tokens[1..]),
-            ["update", table, ..] => self.change(table, &tokens[2..]),
+            ["update", table, ..] => self.update(table, &tokens[2..]),
             ["delete", "from", table, ..] => {
                 let mut table = self.table(table)?;
                 let before = table.rows.len();
-                let fits = table.condition(&tokens[3..]);
-                table.rows.retain(|row| !fits(row));
-                let gone = before - table.rows.len();
+                let is_match = table.condition(&tokens[3..]);
+                table.rows.retain(|row| !is_match(row));
+                let deleted = before - table.rows.len();
                 self.store(&table);
-                done(&format!("DELETE {gone}"))
+                done(&format!("DELETE {deleted}"))
             }
             ["describe" | "desc" | "\\d", table, ..] => {
                 Ok(column("Field", self.table(table)?.columns))
@@ -132,31 +133,31 @@ impl Session<'_> {
             ["alter" | "begin" | "commit" | "create" | "flush" | "grant" | "set" | "\\q", ..] => {
                 done(&keys[0].to_uppercase())
             }
-            _ => Err(self.no_sense(tokens[0].text())),
+            _ => Err(self.syntax_error(tokens[0].text())),
         }
     }
 
     /// Returns the names of all databases.
     fn databases(&self) -> Vec<String> {
-        let inside = self.files.list(self.root).unwrap_or_default();
-        let folders = inside.iter().filter(|(_, entry)| entry.is_folder());
-        let mut all: Vec<String> = folders.map(|(name, _)| name.to_string()).collect();
-        all.extend(self.own().iter().map(|name| (*name).to_owned()));
+        let children = self.files.list(self.root).unwrap_or_default();
+        let dirs = children.iter().filter(|(_, entry)| entry.is_dir());
+        let mut all: Vec<String> = dirs.map(|(name, _)| name.to_string()).collect();
+        all.extend(self.system_databases().iter().map(|name| (*name).to_owned()));
         all.shared_sort();
         all.dedup();
         all
     }
 
     /// Returns the databases that a server always has.
-    fn own(&self) -> &'static [&'static str] {
+    fn system_databases(&self) -> &'static [&'static str] {
         match self.dialect {
             Dialect::MySql => &["information_schema", "mysql", "performance_schema", "sys"],
             Dialect::Postgres => &["postgres", "template0", "template1"],
         }
     }
 
-    fn known(&self, name: &str) -> Result<(), String> {
-        if self.databases().iter().any(|known| known == name) {
+    fn check_database(&self, name: &str) -> Result<(), String> {
+        if self.databases().iter().any(|existing| existing == name) {
             return Ok(());
         }
         Err(match self.dialect {
@@ -169,22 +170,22 @@ impl Session<'_> {
     }
 
     fn tables(&self, database: &str) -> Result<Vec<String>, String> {
-        self.known(database)?;
-        let inside = self.files.list(&format!("{}/{database}", self.root)).unwrap_or_default();
-        let names = inside.iter().filter_map(|(name, _)| name.strip_suffix(".tbl"));
+        self.check_database(database)?;
+        let children = self.files.list(&format!("{}/{database}", self.root)).unwrap_or_default();
+        let names = children.iter().filter_map(|(name, _)| name.strip_suffix(".tbl"));
         Ok(names.map(str::to_owned).collect())
     }
 
     /// Resolves a table name to its database and table.
-    fn place(&self, name: &str) -> (String, String) {
+    fn resolve_table(&self, name: &str) -> (String, String) {
         match name.split_once('.') {
-            Some(("public", table)) => (self.here.clone(), table.to_owned()),
+            Some(("public", table)) => (self.database.clone(), table.to_owned()),
             Some((database, table)) => (database.to_owned(), table.to_owned()),
-            None => (self.here.clone(), name.to_owned()),
+            None => (self.database.clone(), name.to_owned()),
         }
     }
 
-    fn no_table(&self, database: &str, table: &str) -> String {
+    fn missing_table_error(&self, database: &str, table: &str) -> String {
         match self.dialect {
             Dialect::MySql => {
                 format!("ERROR 1146 (42S02) at line 1: Table '{database}.{table}' doesn't exist")
@@ -193,7 +194,7 @@ impl Session<'_> {
         }
     }
 
-    fn no_sense(&self, near: &str) -> String {
+    fn syntax_error(&self, near: &str) -> String {
         match self.dialect {
             Dialect::MySql => format!(
                 "ERROR 1064 (42000) at line 1: You have an error in your SQL syntax; check the \
@@ -205,11 +206,11 @@ impl Session<'_> {
     }
 
     fn table(&self, name: &str) -> Result<Table, String> {
-        let (database, table) = self.place(name);
-        self.known(&database)?;
+        let (database, table) = self.resolve_table(name);
+        self.check_database(&database)?;
         let path = format!("{}/{database}/{table}.tbl", self.root);
-        let Ok(Kind::Text(text)) = self.files.entry(&path).map(|entry| entry.kind) else {
-            return Err(self.no_table(&database, &table));
+        let Ok(FileKind::Text(text)) = self.files.entry(&path).map(|entry| entry.kind) else {
+            return Err(self.missing_table_error(&database, &table));
         };
         let row = |line: &str| line.split('\t').map(str::to_owned).collect::<Vec<_>>();
         let mut lines = text.lines();
@@ -228,7 +229,7 @@ impl Session<'_> {
         let lines = std::iter::once(&table.columns).chain(&table.rows);
         let text: String = lines.map(|row| row.join("\t") + "\n").collect();
         // Data that does not fit is lost, as on a full disk.
-        _ = self.files.write(&table.path, Kind::Text(text.into()));
+        _ = self.files.write(&table.path, FileKind::Text(text.into()));
     }
 
     fn create_table(
@@ -236,14 +237,14 @@ impl Session<'_> {
         name: &str,
         tokens: &[Token],
         is_lenient: bool,
-    ) -> Result<Answer, String> {
-        const RULES: [&str; 7] =
+    ) -> Result<StatementResult, String> {
+        const CONSTRAINT_KEYWORDS: [&str; 7] =
             ["primary", "key", "unique", "index", "constraint", "foreign", "check"];
-        let (database, table) = self.place(name);
-        self.known(&database)?;
+        let (database, table) = self.resolve_table(name);
+        self.check_database(&database)?;
         if self.table(name).is_ok() {
             return match (is_lenient, self.dialect) {
-                (true, _) => Ok(Answer::Done("CREATE TABLE".to_owned())),
+                (true, _) => Ok(StatementResult::Done("CREATE TABLE".to_owned())),
                 (_, Dialect::MySql) => {
                     Err(format!("ERROR 1050 (42S01) at line 1: Table '{table}' already exists"))
                 }
@@ -252,82 +253,84 @@ impl Session<'_> {
                 }
             };
         }
-        let open = tokens.iter().position(|token| *token == Token::Mark('('));
-        let inner = open.and_then(|at| bracketed(&tokens[at..])).map(|(inner, _)| inner);
-        let Some(inner) = inner else { return Err(self.no_sense(name)) };
-        let columns =
-            parts(inner).into_iter().filter(|it| !RULES.iter().any(|rule| it[0].is(rule)));
+        let open = tokens.iter().position(|token| *token == Token::Punct('('));
+        let inner = open.and_then(|at| parenthesized(&tokens[at..])).map(|(inner, _)| inner);
+        let Some(inner) = inner else { return Err(self.syntax_error(name)) };
+        let columns = split_commas(inner)
+            .into_iter()
+            .filter(|it| !CONSTRAINT_KEYWORDS.iter().any(|rule| it[0].is(rule)));
         let columns = columns.map(|part| part[0].text().to_owned()).collect();
         // The directory of a system database is created on demand.
-        _ = self.files.make_folder(&format!("{}/{database}", self.root));
+        _ = self.files.create_dir(&format!("{}/{database}", self.root));
         let path = format!("{}/{database}/{table}.tbl", self.root);
         self.store(&Table { path, columns, rows: Vec::new() });
-        Ok(Answer::Done("CREATE TABLE".to_owned()))
+        Ok(StatementResult::Done("CREATE TABLE".to_owned()))
     }
 
-    fn insert(&mut self, tokens: &[Token]) -> Result<Answer, String> {
+    fn insert(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
         let mut table = self.table(tokens.first().map_or("", Token::text))?;
         let values = tokens.iter().position(|token| token.is("values"));
-        let Some(values) = values else { return Err(self.no_sense("")) };
-        let named = bracketed(&tokens[1..values]).map_or(Vec::new(), |(inner, _)| parts(inner));
+        let Some(values) = values else { return Err(self.syntax_error("")) };
+        let named =
+            parenthesized(&tokens[1..values]).map_or(Vec::new(), |(inner, _)| split_commas(inner));
         let named: Vec<&str> = named.iter().map(|part| part[0].text()).collect();
         let mut added = 0;
-        for row in parts(&tokens[values + 1..]) {
-            let Some((inner, _)) = bracketed(row) else { return Err(self.no_sense("")) };
-            let given: Vec<String> = parts(inner).into_iter().map(literal).collect();
+        for row in split_commas(&tokens[values + 1..]) {
+            let Some((inner, _)) = parenthesized(row) else { return Err(self.syntax_error("")) };
+            let given: Vec<String> = split_commas(inner).into_iter().map(literal).collect();
             // An omitted first column auto-increments, like a primary key.
             let next = (table.rows.len() + 1).to_string();
             let value = |(at, column): (usize, &String)| {
-                let known = match named.is_empty() {
+                let index = match named.is_empty() {
                     true => Some(at),
                     false => named.iter().position(|name| name.eq_ignore_ascii_case(column)),
                 };
                 let missing = if at == 0 { next.clone() } else { "NULL".to_owned() };
-                known.and_then(|at| given.get(at).cloned()).unwrap_or(missing)
+                index.and_then(|at| given.get(at).cloned()).unwrap_or(missing)
             };
             let row = table.columns.iter().enumerate().map(value).collect();
             table.rows.push(row);
             added += 1;
         }
         self.store(&table);
-        Ok(Answer::Done(format!("INSERT 0 {added}")))
+        Ok(StatementResult::Done(format!("INSERT 0 {added}")))
     }
 
     /// Executes `UPDATE table SET column = value [, …] [WHERE …]`.
-    fn change(&mut self, name: &str, tokens: &[Token]) -> Result<Answer, String> {
+    fn update(&mut self, name: &str, tokens: &[Token]) -> Result<StatementResult, String> {
         let mut table = self.table(name)?;
         let end = tokens.iter().position(|token| token.is("where")).unwrap_or(tokens.len());
-        let fits = table.condition(&tokens[end..]);
+        let is_match = table.condition(&tokens[end..]);
         let mut changed = 0;
-        let sets = parts(tokens.get(1..end).unwrap_or_default());
+        let sets = split_commas(tokens.get(1..end).unwrap_or_default());
         let at = |set: &&[Token]| {
             let column = table.column(set[0].text())?;
             Some((column, literal(set.get(2..)?)))
         };
         let sets: Vec<(usize, String)> = sets.iter().filter_map(at).collect();
-        for row in table.rows.iter_mut().filter(|row| fits(row)) {
+        for row in table.rows.iter_mut().filter(|row| is_match(row)) {
             for (column, value) in &sets {
                 row[*column].clone_from(value);
             }
             changed += 1;
         }
         self.store(&table);
-        Ok(Answer::Done(format!("UPDATE {changed}")))
+        Ok(StatementResult::Done(format!("UPDATE {changed}")))
     }
 
-    fn select(&self, tokens: &[Token]) -> Result<Answer, String> {
+    fn select(&self, tokens: &[Token]) -> Result<StatementResult, String> {
         let from = tokens.iter().position(|token| token.is("from"));
-        let asked = parts(&tokens[..from.unwrap_or(tokens.len())]);
+        let select_list = split_commas(&tokens[..from.unwrap_or(tokens.len())]);
         let Some(from) = from else {
-            let title = |part: &&[Token]| part.iter().map(shown).collect::<String>();
-            let titles = asked.iter().map(title).collect();
-            let row = asked.into_iter().map(|part| self.computed(part)).collect();
-            return Ok(Answer::Rows(titles, vec![row]));
+            let title = |part: &&[Token]| part.iter().map(token_text).collect::<String>();
+            let titles = select_list.iter().map(title).collect();
+            let row = select_list.into_iter().map(|part| self.evaluate(part)).collect();
+            return Ok(StatementResult::Rows(titles, vec![row]));
         };
         let mut table = self.table(tokens.get(from + 1).map_or("", Token::text))?;
         let rest = tokens.get(from + 2..).unwrap_or_default();
-        let fits = table.condition(rest);
-        table.rows.retain(|row| fits(row));
+        let is_match = table.condition(rest);
+        table.rows.retain(|row| is_match(row));
         if let Some(at) = rest.iter().position(|token| token.is("order"))
             && let Some(column) = rest.get(at + 2).and_then(|it| table.column(it.text()))
         {
@@ -340,14 +343,14 @@ impl Session<'_> {
         let limit = rest.iter().position(|token| token.is("limit"));
         let limit = limit.and_then(|at| rest.get(at + 1)?.text().parse().ok());
         table.rows.truncate(limit.unwrap_or(usize::MAX));
-        if asked.first().is_some_and(|part| part[0].is("count")) {
+        if select_list.first().is_some_and(|part| part[0].is("count")) {
             let title = if self.dialect == Dialect::MySql { "count(*)" } else { "count" };
             return Ok(column(title, vec![table.rows.len().to_string()]));
         }
         let mut columns = Vec::new();
-        for part in asked {
+        for part in select_list {
             match table.column(part[0].text()) {
-                _ if part[0] == Token::Mark('*') => columns.extend(0..table.columns.len()),
+                _ if part[0] == Token::Punct('*') => columns.extend(0..table.columns.len()),
                 Some(column) => columns.push(column),
                 None => {
                     let name = part[0].text();
@@ -361,13 +364,13 @@ impl Session<'_> {
             }
         }
         let pick = |row: &Vec<String>| columns.iter().map(|at| row[*at].clone()).collect();
-        Ok(Answer::Rows(pick(&table.columns), table.rows.iter().map(pick).collect()))
+        Ok(StatementResult::Rows(pick(&table.columns), table.rows.iter().map(pick).collect()))
     }
 
     /// Evaluates an expression in a `SELECT` without `FROM`.
-    fn computed(&self, part: &[Token]) -> String {
+    fn evaluate(&self, part: &[Token]) -> String {
         match part[0].text().to_lowercase().as_str() {
-            "database" | "current_database" => self.here.clone(),
+            "database" | "current_database" => self.database.clone(),
             "user" | "current_user" => match self.dialect {
                 Dialect::MySql => "root@localhost".to_owned(),
                 Dialect::Postgres => "postgres".to_owned(),
@@ -386,13 +389,14 @@ impl Table {
     fn condition(&self, tokens: &[Token]) -> impl Fn(&Vec<String>) -> bool + use<> {
         let from =
             tokens.iter().position(|token| token.is("where")).map_or(tokens.len(), |at| at + 1);
-        let ends = |token: &Token| ["order", "limit", "group"].iter().any(|word| token.is(word));
+        let ends =
+            |token: &Token| ["order", "limit", "group"].iter().any(|keyword| token.is(keyword));
         let rest = &tokens[from..];
         let end = rest.iter().position(ends).unwrap_or(rest.len());
         let one = |part: &[Token]| {
-            let [left, marks @ .., right] = part else { return None };
-            let marks: String = marks.iter().map(shown).collect();
-            Some((self.column(left.text())?, marks, right.text().to_owned()))
+            let [left, operator @ .., right] = part else { return None };
+            let operator: String = operator.iter().map(token_text).collect();
+            Some((self.column(left.text())?, operator, right.text().to_owned()))
         };
         let all: Vec<_> = rest[..end].split(|token| token.is("and")).filter_map(one).collect();
         move |row| {
@@ -414,17 +418,20 @@ impl Table {
     }
 }
 
-fn column(title: &str, values: Vec<String>) -> Answer {
-    Answer::Rows(vec![title.to_owned()], values.into_iter().map(|value| vec![value]).collect())
+fn column(title: &str, values: Vec<String>) -> StatementResult {
+    StatementResult::Rows(
+        vec![title.to_owned()],
+        values.into_iter().map(|value| vec![value]).collect(),
+    )
 }
 
 fn literal(part: &[Token]) -> String {
     part.first().map_or(String::new(), |token| token.text().replace(['\t', '\n'], " "))
 }
 
-fn shown(token: &Token) -> String {
+fn token_text(token: &Token) -> String {
     match token {
-        Token::Mark(mark) => mark.to_string(),
+        Token::Punct(mark) => mark.to_string(),
         token => token.text().to_owned(),
     }
 }

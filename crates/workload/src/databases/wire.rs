@@ -20,17 +20,17 @@ pub struct Query {
     pub password: String,
     pub database: String,
     /// Output options: any of [`INTERACTIVE`], [`TTY_OUTPUT`] and [`NO_HEADERS`].
-    pub look: String,
+    pub format: String,
     /// The statements; empty to log in only.
     pub text: String,
 }
 
 /// The user types the statements at a prompt.
-pub const TYPED: char = 'i';
+pub const INTERACTIVE: char = 'i';
 /// The results go to a terminal.
-pub const SEEN: char = 't';
+pub const TTY_OUTPUT: char = 't';
 /// Column names are omitted.
-pub const BARE: char = 'n';
+pub const NO_HEADERS: char = 'n';
 
 /// A server's response.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -44,23 +44,23 @@ pub struct Reply {
 
 impl Query {
     pub fn request(&self) -> HttpRequest {
-        let Self { program, user, password, database, look, text } = self;
-        let body = format!("{program}\0{user}\0{password}\0{database}\0{look}\0{text}");
+        let Self { program, user, password, database, format, text } = self;
+        let body = format!("{program}\0{user}\0{password}\0{database}\0{format}\0{text}");
         HttpRequest { method: METHOD.into(), body: body.into(), ..HttpRequest::get("/") }
     }
 
     /// Decodes the query in a request, if it holds one.
-    pub fn read(request: &HttpRequest) -> Option<Self> {
+    pub fn decode(request: &HttpRequest) -> Option<Self> {
         let mut parts = request.body.splitn(6, '\0').filter(|_| request.method == METHOD);
         let mut next = || parts.next().map(str::to_owned);
         let (program, user, password) = (next()?, next()?, next()?);
-        Some(Self { program, user, password, database: next()?, look: next()?, text: next()? })
+        Some(Self { program, user, password, database: next()?, format: next()?, text: next()? })
     }
 }
 
 impl Reply {
     /// Returns a reply that rejects the login.
-    pub fn refusal(error: String) -> Self {
+    pub fn login_failed(error: String) -> Self {
         Self { error, ..Self::default() }
     }
 
@@ -71,8 +71,8 @@ impl Reply {
     }
 
     /// Decodes the reply in a response, if it holds one.
-    pub fn read(answer: &HttpResponse) -> Option<Self> {
-        let mut parts = answer.body.splitn(3, '\0').filter(|_| answer.media_type == REPLY);
+    pub fn decode(response: &HttpResponse) -> Option<Self> {
+        let mut parts = response.body.splitn(3, '\0').filter(|_| response.media_type == REPLY);
         let database = parts.next()?.strip_prefix('/').map(str::to_owned);
         Some(Self { database, error: parts.next()?.to_owned(), out: parts.next()?.to_owned() })
     }

@@ -2,17 +2,17 @@
 
 use std::cmp::Ordering;
 
-use super::order::{Places, sorted};
+use super::order::{ItemPositions, sorted};
 use super::{
-    DELETE, DELETE_FROM_LIST, PATCH, PatchError, RETAIN_KEYS, SET_ORDER, Shape, Strategy, identity,
-    item_kind, same_kind,
+    DELETE, DELETE_FROM_LIST, PATCH, PatchError, PatchSchema, PatchStrategy, RETAIN_KEYS,
+    SET_ORDER, item_kind, merge_key_value, same_kind,
 };
 use crate::{Fields, Value};
 use orrery_sim::SharedSort;
 
 /// The kinds of difference to include in the patch.
 #[derive(Clone, Copy)]
-pub struct Options {
+pub struct DiffOptions {
     /// Whether to include additions and changes.
     pub additions: bool,
     /// Whether to include deletions.
@@ -21,68 +21,73 @@ pub struct Options {
     pub order: bool,
 }
 
-impl Options {
+impl DiffOptions {
     /// The options that include everything.
-    pub const ORDERED: Self = Self { additions: true, deletions: true, order: true };
+    pub const ALL: Self = Self { additions: true, deletions: true, order: true };
 }
 
 /// Returns the patch that turns `original` into `modified`.
 pub fn maps(
     original: &Fields,
     modified: &Fields,
-    shape: Shape,
-    options: Options,
+    schema: PatchSchema,
+    options: DiffOptions,
 ) -> Result<Fields, PatchError> {
-    retaining(original, modified, shape, options, false)
+    diff_maps(original, modified, schema, options, false)
 }
 
 /// Returns whether two patches set the same field to different values. Models
 /// MergingMapsHaveConflicts.
-pub fn conflict(left: &Fields, right: &Fields, shape: Shape) -> bool {
+pub fn has_conflicts(left: &Fields, right: &Fields, schema: PatchSchema) -> bool {
     left.iter().any(|(key, left)| {
         let directive = key == PATCH || key == RETAIN_KEYS;
         let right = right.get(key).filter(|_| !directive);
         right.is_some_and(|right| {
-            let (inner, strategy, _) = shape.field(key);
+            let (inner, strategy, _) = schema.field(key);
             values_conflict(left, right, inner, strategy)
         })
     })
 }
 
-fn values_conflict(left: &Value, right: &Value, shape: Shape, strategy: Strategy) -> bool {
+fn values_conflict(
+    left: &Value,
+    right: &Value,
+    schema: PatchSchema,
+    strategy: PatchStrategy,
+) -> bool {
     match (left, right) {
         (Value::Map(left), Value::Map(right)) => {
-            left.get(PATCH) != right.get(PATCH) || conflict(left, right, shape)
+            left.get(PATCH) != right.get(PATCH) || has_conflicts(left, right, schema)
         }
         (Value::List(left), Value::List(right)) => match strategy {
-            Strategy::Merge("") => false,
-            Strategy::Merge(key) => {
-                let Ok(places) = Places::of(right, key) else {
+            PatchStrategy::Merge("") => false,
+            PatchStrategy::Merge(key) => {
+                let Ok(positions) = ItemPositions::of(right, key) else {
                     return true;
                 };
                 left.iter().any(|item| {
-                    let other = places.get(item, key).and_then(|at| right.get(at));
-                    other
-                        .is_some_and(|other| values_conflict(item, other, shape, Strategy::Replace))
+                    let other = positions.get(item, key).and_then(|at| right.get(at));
+                    other.is_some_and(|other| {
+                        values_conflict(item, other, schema, PatchStrategy::Replace)
+                    })
                 })
             }
-            Strategy::Replace => {
+            PatchStrategy::Replace => {
                 left.len() != right.len()
-                    || left
-                        .iter()
-                        .zip(right.iter())
-                        .any(|(left, right)| values_conflict(left, right, shape, Strategy::Replace))
+                    || left.iter().zip(right.iter()).any(|(left, right)| {
+                        values_conflict(left, right, schema, PatchStrategy::Replace)
+                    })
             }
         },
         _ => left != right,
     }
 }
 
-fn retaining(
+fn diff_maps(
     original: &Fields,
     modified: &Fields,
-    shape: Shape,
-    options: Options,
+    schema: PatchSchema,
+    options: DiffOptions,
     retain_keys: bool,
 ) -> Result<Fields, PatchError> {
     let mut patch = Fields::new();
@@ -94,7 +99,7 @@ fn retaining(
                 patch.insert(key.clone(), value.clone());
             }
             Some(old) if !same_kind(old, value) => {}
-            Some(old) => field(key, old, value, shape, options, &mut patch)?,
+            Some(old) => diff_field(key, old, value, schema, options, &mut patch)?,
         }
     }
     if options.deletions {
@@ -112,31 +117,31 @@ fn retaining(
 }
 
 /// Adds to `patch` the diff of a field that has the same JSON kind in both documents.
-fn field(
+fn diff_field(
     key: &str,
     old: &Value,
     new: &Value,
-    shape: Shape,
-    options: Options,
+    schema: PatchSchema,
+    options: DiffOptions,
     patch: &mut Fields,
 ) -> Result<(), PatchError> {
-    let (inner, strategy, retain_keys) = shape.field(key);
+    let (inner, strategy, retain_keys) = schema.field(key);
     match (old, new) {
         (Value::Map(old), Value::Map(new)) => {
-            let change = retaining(old, new, inner, options, retain_keys)?;
+            let change = diff_maps(old, new, inner, options, retain_keys)?;
             if !change.is_empty() {
                 patch.insert(key, change.into());
             }
         }
         (Value::List(old), Value::List(new)) => match strategy {
-            Strategy::Merge(merge_key) => {
-                let change = lists(old, new, inner, merge_key, options, retain_keys)?;
-                change.put(key, patch);
+            PatchStrategy::Merge(merge_key) => {
+                let change = diff_lists(old, new, inner, merge_key, options, retain_keys)?;
+                change.write_to(key, patch);
             }
-            Strategy::Replace if options.additions && old != new => {
+            PatchStrategy::Replace if options.additions && old != new => {
                 patch.insert(key, Value::List(new.clone()));
             }
-            Strategy::Replace => {}
+            PatchStrategy::Replace => {}
         },
         _ if options.additions && old != new => _ = patch.insert(key, new.clone()),
         _ => {}
@@ -146,14 +151,14 @@ fn field(
 
 /// The diff of a merged list.
 #[derive(Default)]
-struct Change {
+struct ListDiff {
     items: Vec<Value>,
     deleted: Vec<Value>,
     order: Vec<Value>,
 }
 
-impl Change {
-    fn put(self, key: &str, patch: &mut Fields) {
+impl ListDiff {
+    fn write_to(self, key: &str, patch: &mut Fields) {
         let parts = [
             (key.to_owned(), self.items),
             (format!("{DELETE_FROM_LIST}/{key}"), self.deleted),
@@ -167,22 +172,22 @@ impl Change {
     }
 }
 
-fn lists(
+fn diff_lists(
     old: &[Value],
     new: &[Value],
-    shape: Shape,
+    schema: PatchSchema,
     key: &str,
-    options: Options,
+    options: DiffOptions,
     retain_keys: bool,
-) -> Result<Change, PatchError> {
+) -> Result<ListDiff, PatchError> {
     if old.is_empty() {
         let items = if options.additions { new.to_vec() } else { Vec::new() };
-        return Ok(Change { items, ..Change::default() });
+        return Ok(ListDiff { items, ..ListDiff::default() });
     }
     if item_kind(&[old, new])? == Some("object") {
-        lists_of_maps(old, new, shape, key, options, retain_keys)
+        diff_lists_of_maps(old, new, schema, key, options, retain_keys)
     } else {
-        lists_of_scalars(old, new, options)
+        diff_lists_of_scalars(old, new, options)
     }
 }
 
@@ -191,9 +196,14 @@ type Pair<'v> = (Option<&'v Value>, Option<&'v Value>);
 
 /// Pairs the items of both lists, sorted by merge key. Items with duplicate keys, such as one port
 /// with two protocols, are paired in list order.
-fn paired<'v>(old: &'v [Value], new: &'v [Value], key: &str) -> Result<Vec<Pair<'v>>, PatchError> {
+fn pair_items<'v>(
+    old: &'v [Value],
+    new: &'v [Value],
+    key: &str,
+) -> Result<Vec<Pair<'v>>, PatchError> {
     let by_key = |list: &'v [Value]| -> Result<Vec<(String, &'v Value)>, PatchError> {
-        let named = list.iter().map(|item| Ok((super::super::printed(identity(item, key)?), item)));
+        let named =
+            list.iter().map(|item| Ok((super::super::printed(merge_key_value(item, key)?), item)));
         let mut named = named.collect::<Result<Vec<_>, PatchError>>()?;
         named.shared_sort_by(|(a, _), (b, _)| a.cmp(b));
         Ok(named)
@@ -215,37 +225,37 @@ fn paired<'v>(old: &'v [Value], new: &'v [Value], key: &str) -> Result<Vec<Pair<
 }
 
 /// Models diffListsOfMaps.
-fn lists_of_maps(
+fn diff_lists_of_maps(
     old: &[Value],
     new: &[Value],
-    shape: Shape,
+    schema: PatchSchema,
     key: &str,
-    options: Options,
+    options: DiffOptions,
     retain_keys: bool,
-) -> Result<Change, PatchError> {
-    let (mut items, mut gone) = (Vec::new(), Vec::new());
-    for pair in paired(old, new, key)? {
+) -> Result<ListDiff, PatchError> {
+    let (mut items, mut deletions) = (Vec::new(), Vec::new());
+    for pair in pair_items(old, new, key)? {
         match pair {
             (Some(before), Some(after)) => {
                 let (Some(before), Some(fields)) = (before.as_map(), after.as_map()) else {
                     continue;
                 };
-                let mut change = retaining(before, fields, shape, options, retain_keys)?;
+                let mut change = diff_maps(before, fields, schema, options, retain_keys)?;
                 if !change.is_empty() {
-                    change.insert(key, identity(after, key)?.clone());
+                    change.insert(key, merge_key_value(after, key)?.clone());
                     items.push(change.into());
                 }
             }
             (None, Some(item)) if options.additions => items.push(item.clone()),
             (Some(item), None) if options.deletions => {
                 let delete = [(PATCH, Value::from(DELETE)), (key, item.at(key).clone())];
-                gone.push(Value::map(delete));
+                deletions.push(Value::map(delete));
             }
             _ => {}
         }
     }
     let mut items = sorted(items, new, key)?;
-    items.extend(gone);
+    items.extend(deletions);
     let same_order =
         old.len() == new.len() && old.iter().zip(new).all(|(old, new)| old.at(key) == new.at(key));
     let reordered = options.additions && (!items.is_empty() || !same_order)
@@ -254,13 +264,17 @@ fn lists_of_maps(
         true => new.iter().map(|item| Value::map([(key, item.at(key).clone())])).collect(),
         false => Vec::new(),
     };
-    Ok(Change { items, deleted: Vec::new(), order })
+    Ok(ListDiff { items, deleted: Vec::new(), order })
 }
 
 /// Models diffListsOfScalars.
-fn lists_of_scalars(old: &[Value], new: &[Value], options: Options) -> Result<Change, PatchError> {
-    let mut change = Change::default();
-    for pair in paired(old, new, "")? {
+fn diff_lists_of_scalars(
+    old: &[Value],
+    new: &[Value],
+    options: DiffOptions,
+) -> Result<ListDiff, PatchError> {
+    let mut change = ListDiff::default();
+    for pair in pair_items(old, new, "")? {
         match pair {
             (None, Some(value)) if options.additions => change.items.push(value.clone()),
             (Some(value), None) if options.deletions => change.deleted.push(value.clone()),

@@ -22,7 +22,8 @@ const REPLACE: &str = "replace";
 /// Applies a strategic merge patch to `object`.
 pub fn apply(resource: Resource, object: &Value, patch: &Value) -> Result<Value, PatchError> {
     let (object, patch) = (fields(object)?, fields(patch)?);
-    merge::maps(object, patch, Shape::of(resource), merge::How::Object).map(Value::from)
+    merge::maps(object, patch, PatchSchema::of(resource), merge::MergeTarget::Object)
+        .map(Value::from)
 }
 
 /// Creates the patch that turns `original` into `modified`.
@@ -32,7 +33,8 @@ pub fn two_way(
     modified: &Value,
 ) -> Result<Value, PatchError> {
     let (original, modified) = (fields(original)?, fields(modified)?);
-    diff::maps(&original, &modified, Shape::of(resource), diff::Options::ORDERED).map(Value::from)
+    diff::maps(&original, &modified, PatchSchema::of(resource), diff::DiffOptions::ALL)
+        .map(Value::from)
 }
 
 /// Creates a three-way patch from the last applied (`original`), desired (`modified`) and live
@@ -46,18 +48,18 @@ pub fn three_way(
     current: &Value,
     overwrite: bool,
 ) -> Result<Value, PatchError> {
-    let shape = Shape::of(resource);
+    let schema = PatchSchema::of(resource);
     let (original, modified) = (fields(original)?, fields(modified)?);
     let current = fields(current)?;
-    let additions = diff::Options { deletions: false, ..diff::Options::ORDERED };
-    let deletions = diff::Options { additions: false, ..diff::Options::ORDERED };
-    let delta = diff::maps(&current, &modified, shape, additions)?;
-    let deleted = diff::maps(&original, &modified, shape, deletions)?;
-    let patch = merge::maps(deleted, delta, shape, merge::How::Patch)?;
+    let additions = diff::DiffOptions { deletions: false, ..diff::DiffOptions::ALL };
+    let deletions = diff::DiffOptions { additions: false, ..diff::DiffOptions::ALL };
+    let delta = diff::maps(&current, &modified, schema, additions)?;
+    let deleted = diff::maps(&original, &modified, schema, deletions)?;
+    let patch = merge::maps(deleted, delta, schema, merge::MergeTarget::Patch)?;
     if !overwrite {
-        let plain = diff::Options { order: false, ..diff::Options::ORDERED };
-        let changed = diff::maps(&original, &current, shape, plain)?;
-        if diff::conflict(&patch, &changed, shape) {
+        let plain = diff::DiffOptions { order: false, ..diff::DiffOptions::ALL };
+        let changed = diff::maps(&original, &current, schema, plain)?;
+        if diff::has_conflicts(&patch, &changed, schema) {
             let (patch, changed) = (patch.into(), changed.into());
             return Err(PatchError::Conflict { patch, changed });
         }
@@ -67,7 +69,7 @@ pub fn three_way(
 
 /// The schema used to look up a value's patch metadata.
 #[derive(Clone, Copy)]
-enum Shape {
+enum PatchSchema {
     Struct(&'static Type),
     /// A map with values of this type.
     Map(&'static Ty),
@@ -77,28 +79,28 @@ enum Shape {
 
 /// The patch strategy of a list.
 #[derive(Clone, Copy, PartialEq)]
-enum Strategy {
+enum PatchStrategy {
     /// The patch's list replaces the original.
     Replace,
     /// Items merge by this merge key; an empty key merges scalars by value.
     Merge(&'static str),
 }
 
-impl Shape {
+impl PatchSchema {
     fn of(resource: Resource) -> Self {
         Self::Struct(resource.ty())
     }
 
     /// Returns the schema of the field `name` (of its items, for a list), its patch strategy and
     /// its `retainKeys` flag. Models LookupPatchMetadataForStruct and LookupPatchMetadataForSlice.
-    fn field(self, name: &str) -> (Self, Strategy, bool) {
+    fn field(self, name: &str) -> (Self, PatchStrategy, bool) {
         match self {
             Self::Struct(ty) => ty.field(name).map_or(Self::unknown(), |field| {
                 let Merge { patch_key, retain_keys, .. } = &field.merge;
-                let strategy = patch_key.map_or(Strategy::Replace, Strategy::Merge);
+                let strategy = patch_key.map_or(PatchStrategy::Replace, PatchStrategy::Merge);
                 (Self::of_type(&field.ty), strategy, *retain_keys)
             }),
-            Self::Map(of) => (Self::of_type(of), Strategy::Replace, false),
+            Self::Map(of) => (Self::of_type(of), PatchStrategy::Replace, false),
             Self::Unknown => Self::unknown(),
         }
     }
@@ -112,8 +114,8 @@ impl Shape {
         }
     }
 
-    fn unknown() -> (Self, Strategy, bool) {
-        (Self::Unknown, Strategy::Replace, false)
+    fn unknown() -> (Self, PatchStrategy, bool) {
+        (Self::Unknown, PatchStrategy::Replace, false)
     }
 }
 
@@ -148,7 +150,7 @@ fn item_kind(lists: &[&[Value]]) -> Result<Option<&'static str>, PatchError> {
 }
 
 /// Returns the value of the item's merge key, or the item itself if `key` is empty.
-fn identity<'a>(item: &'a Value, key: &str) -> Result<&'a Value, PatchError> {
+fn merge_key_value<'a>(item: &'a Value, key: &str) -> Result<&'a Value, PatchError> {
     if key.is_empty() {
         return Ok(item);
     }

@@ -2,7 +2,10 @@
 //!
 //! Models pod-security-admission/policy: the baseline checks, ordered by name.
 
-use super::{Level, Violation, bad_containers, containers, context, named, quoted, setters};
+use super::{
+    LevelVersion, Violation, bad_containers, containers, pluralized, quoted, security_context,
+    setters,
+};
 use orrery_api::{Str, Value, quote};
 use orrery_sim::SharedSort;
 
@@ -36,13 +39,13 @@ const SAFE_SYSCTLS: [(&str, u32); 10] = [
     ("net.ipv4.tcp_syncookies", 0),
 ];
 /// The hosts that probes and lifecycle handlers may target: the pod itself.
-const OWN_HOSTS: [&str; 3] = ["", "127.0.0.1", "::1"];
+const LOCAL_HOSTS: [&str; 3] = ["", "127.0.0.1", "::1"];
 const SELINUX_TYPES: [&str; 5] =
     ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"];
 
 /// Returns the baseline violations of a pod spec, skipping checks that the restricted level
 /// overrides.
-pub fn violations(spec: &Value, level: &Level) -> Vec<Violation> {
+pub fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
     let is_restricted = level.is_restricted();
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
@@ -51,81 +54,87 @@ pub fn violations(spec: &Value, level: &Level) -> Vec<Violation> {
     let (profiles, detail) = app_armor(spec);
     let plural = "forbidden AppArmor profiles";
     add(if profiles == 1 { "forbidden AppArmor profile" } else { plural }, detail);
-    if !(is_restricted && level.since(22)) {
+    if !(is_restricted && level.is_at_least(22)) {
         add("non-default capabilities", added_capabilities(spec, &DEFAULT_CAPABILITIES));
     }
     add("host namespaces", host_namespaces(spec));
     if !is_restricted {
-        let of = |volume: &&Value| !volume.at("hostPath").is_null();
-        let volumes = spec.at("volumes").items().iter().filter(of);
+        let item = |volume: &&Value| !volume.at("hostPath").is_null();
+        let volumes = spec.at("volumes").items().iter().filter(item);
         let names: Vec<String> = volumes.map(|v| v.at("name").text().to_owned()).collect();
-        add("hostPath volumes", (!names.is_empty()).then(|| named("volume", "volumes", &names)));
+        add(
+            "hostPath volumes",
+            (!names.is_empty()).then(|| pluralized("volume", "volumes", &names)),
+        );
     }
     add("hostPort", host_ports(spec));
-    if level.since(34) {
+    if level.is_at_least(34) {
         add("probe or lifecycle host", probed_hosts(spec));
     }
-    let is_privileged = |c: &Value| context(c, &["privileged"]).as_bool() == Some(true);
+    let is_privileged = |c: &Value| security_context(c, &["privileged"]).as_bool() == Some(true);
     add("privileged", {
         let setters = setters(false, &bad_containers(spec, is_privileged));
-        setters.map(|who| format!("{who} must not set securityContext.privileged=true"))
+        setters.map(|offenders| format!("{offenders} must not set securityContext.privileged=true"))
     });
     add("procMount", proc_mount(spec));
     add("seLinuxOptions", selinux(spec));
-    if !is_restricted && level.since(19) {
+    if !is_restricted && level.is_at_least(19) {
         add("seccompProfile", unconfined(spec));
     }
-    let sysctls = context(spec, &["sysctls"]).items().iter();
+    let sysctls = security_context(spec, &["sysctls"]).items().iter();
     let sysctls = sysctls.map(|sysctl| sysctl.at("name").text());
-    let is_safe =
-        |name: &str| SAFE_SYSCTLS.iter().any(|(safe, since)| *safe == name && level.since(*since));
+    let is_safe = |name: &str| {
+        SAFE_SYSCTLS.iter().any(|(safe, since)| *safe == name && level.is_at_least(*since))
+    };
     let sysctls: Vec<&str> = sysctls.filter(|name| !is_safe(name)).collect();
     add("forbidden sysctls", (!sysctls.is_empty()).then(|| sysctls.join(", ")));
     let path = ["windowsOptions", "hostProcess"];
-    let is_host = |of: &Value| context(of, &path).as_bool() == Some(true);
+    let is_host = |item: &Value| security_context(item, &path).as_bool() == Some(true);
     add("hostProcess", {
         let setters = setters(is_host(spec), &bad_containers(spec, is_host));
-        setters.map(|who| {
-            format!("{who} must not set securityContext.windowsOptions.hostProcess=true")
+        setters.map(|offenders| {
+            format!("{offenders} must not set securityContext.windowsOptions.hostProcess=true")
         })
     });
     found
 }
 
 fn app_armor(spec: &Value) -> (usize, Option<String>) {
-    let kind = |of: &Value| Str::from(context(of, &["appArmorProfile", "type"]).text());
-    let is_bad = |of: &Value| kind(of) == "Unconfined";
+    let kind =
+        |item: &Value| Str::from(security_context(item, &["appArmorProfile", "type"]).text());
+    let is_bad = |item: &Value| kind(item) == "Unconfined";
     let bad = bad_containers(spec, is_bad);
     let setters = setters(is_bad(spec), &bad);
-    let detail =
-        setters.map(|who| format!("{who} must not set AppArmor profile type to \"Unconfined\""));
+    let detail = setters.map(|offenders| {
+        format!("{offenders} must not set AppArmor profile type to \"Unconfined\"")
+    });
     (usize::from(is_bad(spec)) + bad.len(), detail)
 }
 
 /// Collects the forbidden values that `forbidden` finds in each container. Returns the formatted
 /// containers, the verb (`use` or `uses`) and the sorted values.
-fn offences(
+fn collect_forbidden(
     spec: &Value,
-    of: impl Fn(&Value) -> Vec<String>,
+    forbidden: impl Fn(&Value) -> Vec<String>,
 ) -> Option<(String, &'static str, Vec<String>)> {
-    let bad = bad_containers(spec, |container| !of(container).is_empty());
-    let mut all: Vec<String> = containers(spec).flat_map(of).collect();
+    let bad = bad_containers(spec, |container| !forbidden(container).is_empty());
+    let mut all: Vec<String> = containers(spec).flat_map(forbidden).collect();
     all.shared_sort();
     all.dedup();
     let verb = if bad.len() == 1 { "uses" } else { "use" };
-    setters(false, &bad).map(|who| (who, verb, all))
+    setters(false, &bad).map(|offenders| (offenders, verb, all))
 }
 
 /// Describes the containers that add capabilities outside `allowed`.
 pub fn added_capabilities(spec: &Value, allowed: &[&str]) -> Option<String> {
     let added = |container: &Value| -> Vec<String> {
-        let added = context(container, &["capabilities", "add"]).items().iter();
+        let added = security_context(container, &["capabilities", "add"]).items().iter();
         let added = added.map(|capability| capability.text().to_owned());
         added.filter(|capability| !allowed.contains(&capability.as_str())).collect()
     };
-    offences(spec, added).map(|(who, _, capabilities)| {
+    collect_forbidden(spec, added).map(|(offenders, _, capabilities)| {
         let capabilities = quoted(&capabilities);
-        format!("{who} must not include {capabilities} in securityContext.capabilities.add")
+        format!("{offenders} must not include {capabilities} in securityContext.capabilities.add")
     })
 }
 
@@ -142,9 +151,9 @@ fn host_ports(spec: &Value) -> Option<String> {
         let ports = ports.filter_map(|port| port.at("hostPort").as_int());
         ports.filter(|port| *port != 0).map(|port| port.to_string()).collect()
     };
-    offences(spec, ports).map(|(who, verb, used)| {
+    collect_forbidden(spec, ports).map(|(offenders, verb, used)| {
         let noun = if used.len() == 1 { "hostPort" } else { "hostPorts" };
-        format!("{who} {verb} {noun} {}", used.join(", "))
+        format!("{offenders} {verb} {noun} {}", used.join(", "))
     })
 }
 
@@ -160,13 +169,13 @@ fn probed_hosts(spec: &Value) -> Option<String> {
     let hosts = |container: &Value| -> Vec<String> {
         let handlers = HANDLERS.iter().map(|path| container.at_path(path));
         let hosts = handlers.flat_map(|handler| {
-            ["httpGet", "tcpSocket"].map(|way| handler.at(way).at("host").text().to_owned())
+            ["httpGet", "tcpSocket"].map(|action| handler.at(action).at("host").text().to_owned())
         });
-        hosts.filter(|host| !OWN_HOSTS.contains(&host.as_str())).collect()
+        hosts.filter(|host| !LOCAL_HOSTS.contains(&host.as_str())).collect()
     };
-    offences(spec, hosts).map(|(who, verb, used)| {
+    collect_forbidden(spec, hosts).map(|(offenders, verb, used)| {
         let noun = if used.len() == 1 { "host" } else { "hosts" };
-        format!("{who} {verb} probe or lifecycle {noun} {}", quoted(&used))
+        format!("{offenders} {verb} probe or lifecycle {noun} {}", quoted(&used))
     })
 }
 
@@ -175,57 +184,64 @@ fn proc_mount(spec: &Value) -> Option<String> {
     if spec.at("hostUsers").as_bool() == Some(false) {
         return None;
     }
-    let mount = |container: &Value| match context(container, &["procMount"]).text() {
+    let mount = |container: &Value| match security_context(container, &["procMount"]).text() {
         "" | "Default" => Vec::new(),
         other => vec![other.to_owned()],
     };
-    offences(spec, mount).map(|(who, _, mounts)| {
-        format!("{who} must not set securityContext.procMount to {}", quoted(&mounts))
+    collect_forbidden(spec, mount).map(|(offenders, _, mounts)| {
+        format!("{offenders} must not set securityContext.procMount to {}", quoted(&mounts))
     })
 }
 
 fn selinux(spec: &Value) -> Option<String> {
-    let options = |of: &Value| context(of, &["seLinuxOptions"]).clone();
-    let is_bad = |of: &Value| {
-        let options = options(of);
+    let options = |item: &Value| security_context(item, &["seLinuxOptions"]).clone();
+    let is_bad = |item: &Value| {
+        let options = options(item);
         !SELINUX_TYPES.contains(&options.at("type").text())
             || !options.at("user").text().is_empty()
             || !options.at("role").text().is_empty()
     };
-    let who = setters(is_bad(spec), &bad_containers(spec, is_bad))?;
+    let offenders = setters(is_bad(spec), &bad_containers(spec, is_bad))?;
     let all = std::iter::once(spec).chain(containers(spec)).map(options);
     let all: Vec<Value> = all.collect();
     let types = all.iter().map(|options| options.at("type").text());
-    let mut types: Vec<&str> = types.filter(|own| !SELINUX_TYPES.contains(own)).collect();
+    let mut types: Vec<&str> = types.filter(|kind| !SELINUX_TYPES.contains(kind)).collect();
     types.shared_sort();
     types.dedup();
-    let mut what = Vec::new();
+    let mut details = Vec::new();
     if !types.is_empty() {
         let noun = if types.len() == 1 { "type" } else { "types" };
         let types: Vec<String> = types.into_iter().map(quote).collect();
-        what.push(format!("{noun} {}", types.join(", ")));
+        details.push(format!("{noun} {}", types.join(", ")));
     }
     for field in ["user", "role"] {
         if all.iter().any(|options| !options.at(field).text().is_empty()) {
-            what.push(format!("{field} may not be set"));
+            details.push(format!("{field} may not be set"));
         }
     }
-    Some(format!("{who} set forbidden securityContext.seLinuxOptions: {}", what.join("; ")))
+    Some(format!(
+        "{offenders} set forbidden securityContext.seLinuxOptions: {}",
+        details.join("; ")
+    ))
 }
 
 /// Describes the pod or containers that set a forbidden seccomp profile type.
 pub fn unconfined(spec: &Value) -> Option<String> {
-    let is_bad = |of: &Value| {
+    let is_bad = |item: &Value| {
         !matches!(
-            context(of, &["seccompProfile", "type"]).text(),
+            security_context(item, &["seccompProfile", "type"]).text(),
             "" | "RuntimeDefault" | "Localhost"
         )
     };
-    let who = setters(is_bad(spec), &bad_containers(spec, is_bad))?;
-    let all = std::iter::once(spec).chain(containers(spec)).filter(|of| is_bad(of));
-    let mut kinds: Vec<String> =
-        all.map(|of| context(of, &["seccompProfile", "type"]).text().to_owned()).collect();
+    let offenders = setters(is_bad(spec), &bad_containers(spec, is_bad))?;
+    let all = std::iter::once(spec).chain(containers(spec)).filter(|item| is_bad(item));
+    let mut kinds: Vec<String> = all
+        .map(|item| security_context(item, &["seccompProfile", "type"]).text().to_owned())
+        .collect();
     kinds.shared_sort();
     kinds.dedup();
-    Some(format!("{who} must not set securityContext.seccompProfile.type to {}", quoted(&kinds)))
+    Some(format!(
+        "{offenders} must not set securityContext.seccompProfile.type to {}",
+        quoted(&kinds)
+    ))
 }

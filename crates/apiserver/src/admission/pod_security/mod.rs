@@ -6,17 +6,17 @@
 mod baseline;
 mod restricted;
 
-use crate::plan::{Ctx, Refusal};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::types::Pod;
 use orrery_api::{Codec, Key, List, Object, Resource, Status, Str, StrMap, Value, quote};
 use orrery_sim::{SharedSort, VecMap};
 use orrery_validation::{Errors, Field};
 
-const LABEL: &str = "pod-security.kubernetes.io/";
+const LABEL_PREFIX: &str = "pod-security.kubernetes.io/";
 const LEVELS: [&str; 3] = ["privileged", "baseline", "restricted"];
 
 /// A Pod Security level and version, such as `restricted:latest`.
-struct Level {
+struct LevelVersion {
     level: Str,
     version: Str,
 }
@@ -31,16 +31,21 @@ pub struct Violation {
 
 /// Rejects a pod that violates the `enforce` level, and warns about pods and templates that violate
 /// the `warn` level.
-pub fn validate(object: &Object, value: &Value, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
+pub fn validate(
+    object: &Object,
+    value: &Value,
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let Some(spec) = spec_of(object.resource(), value) else { return Ok(()) };
     let Some(labels) = labels_of(object.namespace(), ctx) else { return Ok(()) };
     if object.get::<Pod>().is_some()
-        && let Some(level) = Level::of(&labels, "enforce")
+        && let Some(level) = LevelVersion::of(&labels, "enforce")
     {
         let violations = level.violations(spec);
         if !violations.is_empty() {
-            let why = format!("violates PodSecurity \"{level}\": {}", told(&violations));
-            return Err(Status::forbidden(object.resource(), object.name(), &why).into());
+            let reason =
+                format!("violates PodSecurity \"{level}\": {}", format_violations(&violations));
+            return Err(Status::forbidden(object.resource(), object.name(), &reason).into());
         }
     }
     warn(spec, &labels, ctx);
@@ -53,8 +58,8 @@ pub fn validate_update(
     object: &Object,
     value: &Value,
     old: &Value,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let images = |pod: &Value| -> Vec<Value> {
         containers(pod.at("spec")).map(|container| container.at("image").clone()).collect()
     };
@@ -64,11 +69,14 @@ pub fn validate_update(
     validate(object, value, ctx)
 }
 
-fn warn(spec: &Value, labels: &StrMap, ctx: &mut Ctx<'_>) {
-    if let Some(level) = Level::of(labels, "warn") {
+fn warn(spec: &Value, labels: &StrMap, ctx: &mut WriteContext<'_>) {
+    if let Some(level) = LevelVersion::of(labels, "warn") {
         let violations = level.violations(spec);
         if !violations.is_empty() {
-            let text = format!("would violate PodSecurity \"{level}\": {}", told(&violations));
+            let text = format!(
+                "would violate PodSecurity \"{level}\": {}",
+                format_violations(&violations)
+            );
             ctx.warnings.push(text.into());
         }
     }
@@ -79,22 +87,23 @@ fn warn(spec: &Value, labels: &StrMap, ctx: &mut Ctx<'_>) {
 pub fn validate_namespace(
     namespace: &Value,
     old: Option<&Value>,
-    ctx: &mut Ctx<'_>,
-) -> Result<(), Refusal> {
+    ctx: &mut WriteContext<'_>,
+) -> Result<(), PlanError> {
     let labels = StrMap::load(namespace.at_path(&["metadata", "labels"]));
     let name = namespace.at_path(&["metadata", "name"]).text();
     let mut errors = Errors::default();
     let root = Field::root(namespace);
-    let (metadata, own) = (root.at("metadata"), root.at("metadata").value.at("labels"));
-    let field = metadata.called("labels", own);
+    let (metadata, label_values) = (root.at("metadata"), root.at("metadata").value.at("labels"));
+    let field = metadata.called("labels", label_values);
     for mode in ["enforce", "audit", "warn"] {
-        let (level, version) = (format!("{LABEL}{mode}"), format!("{LABEL}{mode}-version"));
-        if let Some(given) = labels.get(&level).filter(|given| !LEVELS.contains(&given.as_str())) {
+        let (level, version) =
+            (format!("{LABEL_PREFIX}{mode}"), format!("{LABEL_PREFIX}{mode}-version"));
+        if let Some(value) = labels.get(&level).filter(|value| !LEVELS.contains(&value.as_str())) {
             let detail = format!("must be one of {}", LEVELS.join(", "));
-            errors.invalid(&field.key(&level), given.as_str(), detail);
+            errors.invalid(&field.key(&level), value.as_str(), detail);
         }
-        if let Some(given) = labels.get(&version).filter(|given| !is_version(given)) {
-            errors.invalid(&field.key(&version), given.as_str(), "must be \"latest\" or \"v1.x\"");
+        if let Some(value) = labels.get(&version).filter(|value| !is_version(value)) {
+            errors.invalid(&field.key(&version), value.as_str(), "must be \"latest\" or \"v1.x\"");
         }
     }
     if !errors.is_empty() {
@@ -102,24 +111,24 @@ pub fn validate_namespace(
         return Err(Status::invalid(Resource::NAMESPACES, name, causes).into());
     }
     let before = old.map(|old| StrMap::load(old.at_path(&["metadata", "labels"])));
-    let before = before.as_ref().and_then(|labels| Level::of(labels, "enforce"));
-    let Some(level) = Level::of(&labels, "enforce").filter(|_| old.is_some()) else {
+    let before = before.as_ref().and_then(|labels| LevelVersion::of(labels, "enforce"));
+    let Some(level) = LevelVersion::of(&labels, "enforce").filter(|_| old.is_some()) else {
         return Ok(());
     };
     // The pods were already held to a level at least as strict, in the same version.
-    let is_relaxed = |before: Level| {
+    let is_relaxed = |before: LevelVersion| {
         before.version == level.version && (before.is_restricted() || !level.is_restricted())
     };
     if !before.is_some_and(is_relaxed) {
-        warn_of_pods(name, &level, ctx);
+        warn_about_existing_pods(name, &level, ctx);
     }
     Ok(())
 }
 
 /// Warns about existing pods that violate `level`, naming one pod per set of reasons. Models
 /// EvaluatePodsInNamespace.
-fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
-    let mut kinds: VecMap<String, (Str, usize)> = VecMap::new();
+fn warn_about_existing_pods(namespace: &str, level: &LevelVersion, ctx: &mut WriteContext<'_>) {
+    let mut by_reasons: VecMap<String, (Str, usize)> = VecMap::new();
     let pods = ctx.cache.collection(Resource::PODS).into_iter();
     for pod in pods.flat_map(|pods| pods.in_namespace(namespace)) {
         let violations = level.violations(pod.to_value().at("spec"));
@@ -128,9 +137,9 @@ fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
         }
         let reasons: Vec<&str> = violations.iter().map(|violation| violation.reason).collect();
         let first = (pod.meta().name.clone(), 0);
-        kinds.entry(reasons.join(", ")).or_insert(first).1 += 1;
+        by_reasons.entry(reasons.join(", ")).or_insert(first).1 += 1;
     }
-    if kinds.is_empty() {
+    if by_reasons.is_empty() {
         return;
     }
     let namespace = quote(namespace);
@@ -141,7 +150,7 @@ fn warn_of_pods(namespace: &str, level: &Level, ctx: &mut Ctx<'_>) {
         )
         .into(),
     );
-    let mut lines: Vec<String> = kinds
+    let mut lines: Vec<String> = by_reasons
         .into_iter()
         .map(|(reasons, (name, count))| match count {
             1 => format!("{name}: {reasons}"),
@@ -169,7 +178,7 @@ fn spec_of(resource: Resource, value: &Value) -> Option<&Value> {
     })
 }
 
-fn labels_of(namespace: &str, ctx: &Ctx<'_>) -> Option<StrMap> {
+fn labels_of(namespace: &str, ctx: &WriteContext<'_>) -> Option<StrMap> {
     let namespace = ctx.cache.get(Resource::NAMESPACES, &Key::new("", namespace))?;
     Some(namespace.meta().labels.clone())
 }
@@ -180,27 +189,27 @@ fn is_version(text: &str) -> bool {
 }
 
 /// Formats violations for an error or warning.
-fn told(violations: &[Violation]) -> String {
-    let one = |violation: &Violation| match violation.detail.as_str() {
+fn format_violations(violations: &[Violation]) -> String {
+    let describe = |violation: &Violation| match violation.detail.as_str() {
         "" => violation.reason.to_owned(),
         detail => format!("{} ({detail})", violation.reason),
     };
-    violations.iter().map(one).collect::<Vec<_>>().join(", ")
+    violations.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
-impl Level {
+impl LevelVersion {
     /// Returns a namespace's level for `mode`, or `None` if it is privileged. An unset mode falls
     /// back to `enforce`. Models PolicyToEvaluate.
     fn of(labels: &StrMap, mode: &str) -> Option<Self> {
-        let label = |mode: &str, what: &str| labels.get(&format!("{LABEL}{mode}{what}"));
-        let follows = label(mode, "").is_none();
-        let level = label(if follows { "enforce" } else { mode }, "")?;
-        let enforced = || label("enforce", "-version").filter(|_| follows);
+        let label = |mode: &str, suffix: &str| labels.get(&format!("{LABEL_PREFIX}{mode}{suffix}"));
+        let is_unset = label(mode, "").is_none();
+        let level = label(if is_unset { "enforce" } else { mode }, "")?;
+        let enforced = || label("enforce", "-version").filter(|_| is_unset);
         let version = label(mode, "-version").or_else(enforced);
         let version = version.filter(|version| is_version(version)).cloned();
-        let known = matches!(level.as_str(), "baseline" | "restricted");
+        let is_restrictive = matches!(level.as_str(), "baseline" | "restricted");
         let version = version.unwrap_or(Str::new_static("latest"));
-        known.then(|| Self { level: level.clone(), version })
+        is_restrictive.then(|| Self { level: level.clone(), version })
     }
 
     /// Returns the checks of this level that a pod spec fails.
@@ -217,13 +226,14 @@ impl Level {
     }
 
     /// Returns whether the policy version is v1.`minor` or later.
-    fn since(&self, minor: u32) -> bool {
-        let own = self.version.strip_prefix("v1.").and_then(|own| own.parse::<u32>().ok());
-        own.is_none_or(|own| own >= minor)
+    fn is_at_least(&self, minor: u32) -> bool {
+        let version =
+            self.version.strip_prefix("v1.").and_then(|version| version.parse::<u32>().ok());
+        version.is_none_or(|version| version >= minor)
     }
 }
 
-impl std::fmt::Display for Level {
+impl std::fmt::Display for LevelVersion {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "{}:{}", self.level, self.version)
     }
@@ -241,8 +251,8 @@ fn bad_containers(spec: &Value, is_bad: impl Fn(&Value) -> bool) -> Vec<String> 
 }
 
 /// Formats `container "a"` or `containers "a", "b"`.
-fn named(one: &str, many: &str, names: &[String]) -> String {
-    format!("{} {}", if names.len() == 1 { one } else { many }, quoted(names))
+fn pluralized(singular: &str, plural: &str, names: &[String]) -> String {
+    format!("{} {}", if names.len() == 1 { singular } else { plural }, quoted(names))
 }
 
 fn quoted(names: &[String]) -> String {
@@ -253,12 +263,14 @@ fn quoted(names: &[String]) -> String {
 fn setters(pod: bool, containers: &[String]) -> Option<String> {
     let mut setters: Vec<String> = Vec::new();
     setters.extend(pod.then(|| "pod".to_owned()));
-    setters.extend((!containers.is_empty()).then(|| named("container", "containers", containers)));
+    setters.extend(
+        (!containers.is_empty()).then(|| pluralized("container", "containers", containers)),
+    );
     (!setters.is_empty()).then(|| setters.join(" and "))
 }
 
-fn context<'a>(of: &'a Value, path: &[&str]) -> &'a Value {
-    of.at("securityContext").at_path(path)
+fn security_context<'a>(owner: &'a Value, path: &[&str]) -> &'a Value {
+    owner.at("securityContext").at_path(path)
 }
 
 #[cfg(test)]

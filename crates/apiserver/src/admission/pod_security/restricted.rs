@@ -3,7 +3,9 @@
 //! Models pod-security-admission/policy: the restricted checks, ordered by name.
 
 use super::baseline::{added_capabilities, unconfined};
-use super::{Level, Violation, bad_containers, context, named, quoted, setters};
+use super::{
+    LevelVersion, Violation, bad_containers, pluralized, quoted, security_context, setters,
+};
 use orrery_api::Value;
 use orrery_sim::SharedSort;
 
@@ -21,50 +23,56 @@ const VOLUMES: [&str; 9] = [
 ];
 
 /// Returns the restricted violations of a pod spec.
-pub fn violations(spec: &Value, level: &Level) -> Vec<Violation> {
-    let is_windows = spec.at_path(&["os", "name"]).text() == "windows" && level.since(25);
+pub fn violations(spec: &Value, level: &LevelVersion) -> Vec<Violation> {
+    let is_windows = spec.at_path(&["os", "name"]).text() == "windows" && level.is_at_least(25);
     // Root in a user namespace is unprivileged on the host.
-    let is_user = spec.at("hostUsers").as_bool() == Some(false);
+    let has_user_namespace = spec.at("hostUsers").as_bool() == Some(false);
     let mut found = Vec::new();
     let mut add = |reason, detail: Option<String>| {
         found.extend(detail.map(|detail| Violation { reason, detail }));
     };
-    if !is_windows && level.since(8) {
+    if !is_windows && level.is_at_least(8) {
         add("allowPrivilegeEscalation != false", escalation(spec));
     }
-    if !is_windows && level.since(22) {
+    if !is_windows && level.is_at_least(22) {
         add("unrestricted capabilities", capabilities(spec));
     }
     add("restricted volume types", volumes(spec));
-    if !is_user {
+    if !has_user_namespace {
         add("runAsNonRoot != true", non_root(spec));
     }
-    if !is_user && level.since(23) {
-        let is_root = |of: &Value| context(of, &["runAsUser"]).as_int() == Some(0);
-        let who = setters(is_root(spec), &bad_containers(spec, is_root));
-        add("runAsUser=0", who.map(|who| format!("{who} must not set runAsUser=0")));
+    if !has_user_namespace && level.is_at_least(23) {
+        let is_root = |item: &Value| security_context(item, &["runAsUser"]).as_int() == Some(0);
+        let offenders = setters(is_root(spec), &bad_containers(spec, is_root));
+        add(
+            "runAsUser=0",
+            offenders.map(|offenders| format!("{offenders} must not set runAsUser=0")),
+        );
     }
-    if !is_windows && level.since(19) {
-        add("seccompProfile", unconfined(spec).or_else(|| unfiltered(spec)));
+    if !is_windows && level.is_at_least(19) {
+        add("seccompProfile", unconfined(spec).or_else(|| missing_seccomp(spec)));
     }
     found
 }
 
 fn escalation(spec: &Value) -> Option<String> {
-    let may = |c: &Value| context(c, &["allowPrivilegeEscalation"]).as_bool() != Some(false);
-    setters(false, &bad_containers(spec, may))
-        .map(|who| format!("{who} must set securityContext.allowPrivilegeEscalation=false"))
+    let allows_escalation =
+        |c: &Value| security_context(c, &["allowPrivilegeEscalation"]).as_bool() != Some(false);
+    setters(false, &bad_containers(spec, allows_escalation)).map(|offenders| {
+        format!("{offenders} must set securityContext.allowPrivilegeEscalation=false")
+    })
 }
 
 fn capabilities(spec: &Value) -> Option<String> {
-    let keeps = |container: &Value| {
-        let dropped = context(container, &["capabilities", "drop"]).items();
+    let lacks_drop_all = |container: &Value| {
+        let dropped = security_context(container, &["capabilities", "drop"]).items();
         !dropped.iter().any(|capability| capability.text() == "ALL")
     };
-    let keep = setters(false, &bad_containers(spec, keeps))
-        .map(|who| format!("{who} must set securityContext.capabilities.drop=[\"ALL\"]"));
+    let drop_error = setters(false, &bad_containers(spec, lacks_drop_all)).map(|offenders| {
+        format!("{offenders} must set securityContext.capabilities.drop=[\"ALL\"]")
+    });
     let add = added_capabilities(spec, &["NET_BIND_SERVICE"]);
-    let both: Vec<String> = keep.into_iter().chain(add).collect();
+    let both: Vec<String> = drop_error.into_iter().chain(add).collect();
     (!both.is_empty()).then(|| both.join("; "))
 }
 
@@ -83,36 +91,37 @@ fn volumes(spec: &Value) -> Option<String> {
     (!names.is_empty()).then(|| {
         let verb = if names.len() == 1 { "uses" } else { "use" };
         let noun = if kinds.len() == 1 { "type" } else { "types" };
-        let volumes = named("volume", "volumes", &names);
+        let volumes = pluralized("volume", "volumes", &names);
         format!("{volumes} {verb} restricted volume {noun} {}", quoted(&kinds))
     })
 }
 
 fn non_root(spec: &Value) -> Option<String> {
-    let says = |of: &Value| context(of, &["runAsNonRoot"]).as_bool();
-    let denies = |of: &Value| says(of) == Some(false);
-    if let Some(who) = setters(denies(spec), &bad_containers(spec, denies)) {
-        return Some(format!("{who} must not set securityContext.runAsNonRoot=false"));
+    let run_as_non_root = |item: &Value| security_context(item, &["runAsNonRoot"]).as_bool();
+    let is_false = |item: &Value| run_as_non_root(item) == Some(false);
+    if let Some(offenders) = setters(is_false(spec), &bad_containers(spec, is_false)) {
+        return Some(format!("{offenders} must not set securityContext.runAsNonRoot=false"));
     }
-    if says(spec) == Some(true) {
+    if run_as_non_root(spec) == Some(true) {
         return None;
     }
-    let silent = bad_containers(spec, |container| says(container).is_none());
-    (!silent.is_empty()).then(|| {
-        let containers = named("container", "containers", &silent);
+    let unset = bad_containers(spec, |container| run_as_non_root(container).is_none());
+    (!unset.is_empty()).then(|| {
+        let containers = pluralized("container", "containers", &unset);
         format!("pod or {containers} must set securityContext.runAsNonRoot=true")
     })
 }
 
 /// Describes the containers that have no seccomp profile, neither their own nor the pod's.
-fn unfiltered(spec: &Value) -> Option<String> {
-    let is_silent = |of: &Value| context(of, &["seccompProfile", "type"]).text().is_empty();
-    if !is_silent(spec) {
+fn missing_seccomp(spec: &Value) -> Option<String> {
+    let is_unset =
+        |item: &Value| security_context(item, &["seccompProfile", "type"]).text().is_empty();
+    if !is_unset(spec) {
         return None;
     }
-    let silent = bad_containers(spec, is_silent);
-    (!silent.is_empty()).then(|| {
-        let containers = named("container", "containers", &silent);
+    let unset = bad_containers(spec, is_unset);
+    (!unset.is_empty()).then(|| {
+        let containers = pluralized("container", "containers", &unset);
         format!(
             "pod or {containers} must set securityContext.seccompProfile.type to \
              \"RuntimeDefault\" or \"Localhost\""

@@ -6,8 +6,8 @@ use orrery_testkit::document;
 /// Asserts the violations of `spec` at `level`, such as `baseline` or `baseline:v1.20`.
 fn check(level: &str, spec: &str, expected: &str) {
     let (level, version) = level.split_once(':').unwrap_or((level, "latest"));
-    let level = Level { level: level.into(), version: version.into() };
-    let text = told(&level.violations(&document(spec)));
+    let level = LevelVersion { level: level.into(), version: version.into() };
+    let text = format_violations(&level.violations(&document(spec)));
     assert_eq!(text, expected, "{level} {spec}");
 }
 
@@ -15,7 +15,7 @@ const SAFE: &str = "allowPrivilegeEscalation: false, runAsNonRoot: true, capabil
                     [ALL]}, seccompProfile: {type: RuntimeDefault}";
 
 #[test]
-fn a_plain_pod_is_not_restricted() {
+fn default_pod_passes_baseline_but_not_restricted() {
     check("baseline", "{containers: [{name: c}]}", "");
     check(
         "restricted",
@@ -31,7 +31,7 @@ fn a_plain_pod_is_not_restricted() {
 }
 
 #[test]
-fn ways_out_are_forbidden_everywhere() {
+fn baseline_forbids_privilege_escalations() {
     let baseline = |spec: &str, expected: &str| check("baseline", spec, expected);
     baseline(
         "{hostNetwork: true, hostPID: true, containers: [{name: c}]}",
@@ -82,7 +82,7 @@ fn ways_out_are_forbidden_everywhere() {
 }
 
 #[test]
-fn old_versions_know_fewer_rules() {
+fn older_versions_skip_newer_checks() {
     let pod = "{containers: [{name: c, securityContext: {capabilities: {add: [SYS_TIME]}}}]}";
     check(
         "restricted:v1.18",
@@ -97,7 +97,7 @@ fn old_versions_know_fewer_rules() {
 }
 
 #[test]
-fn what_a_pod_can_do_without_is_forbidden_where_restricted() {
+fn restricted_forbids_host_volumes_root_and_capabilities() {
     let with = |pod: &str, container: &str, expected: &str| {
         let container = format!("{{name: c, securityContext: {{{SAFE}{container}}}}}");
         check("restricted", &format!("{{{pod}containers: [{container}]}}"), expected);

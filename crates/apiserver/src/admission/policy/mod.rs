@@ -3,17 +3,17 @@
 //! Models apiserver/pkg/admission/plugin/policy. A policy defines what to match and what to
 //! validate or mutate; a binding activates it.
 
-mod mistakes;
+mod compile;
 mod mutating;
 mod validating;
 
-pub use mistakes::{mistakes, webhook_mistakes};
+pub use compile::{check_policy_expressions, check_webhook_expressions};
 pub use mutating::mutate;
 pub use validating::validate;
 
-use super::matching::{Attributes, matched};
+use super::matching::{Attributes, match_resources};
 use crate::custom;
-use crate::plan::Ctx;
+use crate::plan::WriteContext;
 use orrery_api::labels::Selector;
 use orrery_api::types::LabelSelector;
 use orrery_api::{Codec, Key, Object, Resource, Str, Value, convert, quote};
@@ -24,7 +24,7 @@ const VARIABLES: [&str; 6] =
     ["object", "oldObject", "request", "params", "namespaceObject", "variables"];
 
 /// A policy and one of its bindings, both matching a request.
-struct Use {
+struct BoundPolicy {
     /// (policy name, binding name).
     names: (Str, Str),
     /// The policy's spec.
@@ -38,51 +38,51 @@ struct Use {
 }
 
 /// Returns whether any admission policy exists.
-pub fn are_any(ctx: &Ctx<'_>) -> bool {
+pub fn any_configured(ctx: &WriteContext<'_>) -> bool {
     [Resource::MUTATINGADMISSIONPOLICIES, Resource::VALIDATINGADMISSIONPOLICIES]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
 }
 
 /// Returns the policy and binding pairs that match a request, ordered by name.
-fn uses(
+fn matching_policies(
     (policies, bindings): (Resource, Resource),
     attributes: Attributes<'_>,
-    ctx: &Ctx<'_>,
-) -> Vec<Use> {
+    ctx: &WriteContext<'_>,
+) -> Vec<BoundPolicy> {
     let all = |resource| ctx.cache.collection(resource).filter(|all| !all.is_empty());
     let (Some(policies), false) = (all(policies), attributes.is_exempt()) else {
         return Vec::new();
     };
     let bindings = all(bindings).into_iter().flat_map(|all| all.iter().map(Object::to_value));
     let bindings: Vec<Value> = bindings.collect();
-    let mut uses = Vec::new();
+    let mut policies_found = Vec::new();
     for policy in policies.iter() {
         let spec = policy.to_value().at("spec").clone();
-        let Some(resource) = matched(spec.at("matchConstraints"), attributes, ctx) else {
+        let Some(resource) = match_resources(spec.at("matchConstraints"), attributes, ctx) else {
             continue;
         };
         for binding in &bindings {
-            let own = binding.at("spec");
-            if own.at("policyName").text() != policy.name()
-                || matched(own.at("matchResources"), attributes, ctx).is_none()
+            let binding_spec = binding.at("spec");
+            if binding_spec.at("policyName").text() != policy.name()
+                || match_resources(binding_spec.at("matchResources"), attributes, ctx).is_none()
             {
                 continue;
             }
             let names =
                 (policy.name().into(), binding.at_path(&["metadata", "name"]).text().into());
-            let params = params(spec.at("paramKind"), own.at("paramRef"), attributes, ctx);
-            let (spec, binding) = (spec.clone(), own.clone());
-            uses.push(Use { names, spec, binding, resource, params });
+            let params = params(spec.at("paramKind"), binding_spec.at("paramRef"), attributes, ctx);
+            let (spec, binding) = (spec.clone(), binding_spec.clone());
+            policies_found.push(BoundPolicy { names, spec, binding, resource, params });
         }
     }
-    uses
+    policies_found
 }
 
 /// Evaluates an expression, quoting it in the error.
-fn evaluated(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
+fn evaluate(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
     run(expression, scope)
-        .map_err(|why| format!("expression '{expression}' resulted in error: {why}"))
+        .map_err(|error| format!("expression '{expression}' resulted in error: {error}"))
 }
 
 fn run(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
@@ -91,16 +91,16 @@ fn run(expression: &str, scope: &mut Scope<'_>) -> Result<Val, String> {
 
 /// Returns whether all `matchConditions` hold. A false condition takes precedence over errors in
 /// the others. Models plugin/webhook/matchconditions.
-pub fn conditions_hold(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool, String> {
-    let mut mistakes = Vec::new();
+pub fn match_conditions(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool, String> {
+    let mut errors = Vec::new();
     for condition in conditions.items() {
-        match evaluated(condition.at("expression").text(), scope) {
+        match evaluate(condition.at("expression").text(), scope) {
             Ok(Val::Bool(false)) => return Ok(false),
             Ok(_) => {}
-            Err(why) => mistakes.push(why),
+            Err(error) => errors.push(error),
         }
     }
-    match &mistakes[..] {
+    match &errors[..] {
         [] => Ok(true),
         [one] => Err(one.clone()),
         many => Err(format!("[{}]", many.join(", "))),
@@ -109,16 +109,16 @@ pub fn conditions_hold(conditions: &Value, scope: &mut Scope<'_>) -> Result<bool
 
 /// Evaluates a policy's `variables` in order; each may use the earlier ones. A variable that fails
 /// to evaluate is an error only when referenced.
-fn compose(variables: &Value, scope: &mut Scope<'_>) {
-    let mut made = Vec::new();
+fn evaluate_variables(variables: &Value, scope: &mut Scope<'_>) {
+    let mut values = Vec::new();
     for variable in variables.items() {
         let name = variable.at("name").text();
-        let value = run(variable.at("expression").text(), scope).unwrap_or_else(|why| {
-            let head = format!("composited variable {}", quote(name));
-            Val::Failed(format!("{head} fails to evaluate: {why}").into())
+        let value = run(variable.at("expression").text(), scope).unwrap_or_else(|error| {
+            let prefix = format!("composited variable {}", quote(name));
+            Val::Error(format!("{prefix} fails to evaluate: {error}").into())
         });
-        made.push((Val::text(name), value));
-        scope.set("variables", Val::Made(made.clone().into()));
+        values.push((Val::text(name), value));
+        scope.set("variables", Val::Entries(values.clone().into()));
     }
 }
 
@@ -127,27 +127,27 @@ pub fn scope<'a>(
     attributes: Attributes<'_>,
     resource: Resource,
     params: Val,
-    ctx: &Ctx<'_>,
+    ctx: &WriteContext<'_>,
 ) -> Scope<'a> {
-    let seen = |object: Option<&Value>| {
-        object.map_or(Val::Null, |object| Val::of(&in_form_of(resource, object)))
+    let to_val = |object: Option<&Value>| {
+        object.map_or(Val::Null, |object| Val::of(&convert_to(resource, object)))
     };
-    let is_inside = attributes.resource.info().namespaced;
-    let namespace = is_inside.then(|| Key::new("", &attributes.namespace()));
+    let is_namespaced = attributes.resource.info().namespaced;
+    let namespace = is_namespaced.then(|| Key::new("", &attributes.namespace()));
     let namespace = namespace.and_then(|key| ctx.cache.get(Resource::NAMESPACES, &key));
     let namespace = namespace.map_or(Val::Null, |namespace| Val::of(&namespace.to_value()));
     Scope::new([
-        ("object", seen(attributes.object)),
-        ("oldObject", seen(attributes.old)),
+        ("object", to_val(attributes.object)),
+        ("oldObject", to_val(attributes.old)),
         ("request", Val::of(&request_of(attributes, resource))),
         ("params", params),
         ("namespaceObject", namespace),
-        ("variables", Val::Made(Vec::new().into())),
+        ("variables", Val::Entries(Vec::new().into())),
     ])
 }
 
 /// Converts an object to the API version of `resource`.
-fn in_form_of(resource: Resource, object: &Value) -> Value {
+fn convert_to(resource: Resource, object: &Value) -> Value {
     let version = resource.api_version();
     if object.at("apiVersion").text() == version || object.at("apiVersion").is_null() {
         return object.clone();
@@ -160,7 +160,7 @@ fn in_form_of(resource: Resource, object: &Value) -> Value {
 /// Builds the `request` variable. Models admission/v1 AdmissionRequest.
 fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     let request = attributes.request;
-    let of = |resource: Resource, key: &'static str| {
+    let identifier = |resource: Resource, key: &'static str| {
         let info = resource.info();
         let name = if key == "kind" { info.kind } else { info.plural };
         Value::map([
@@ -171,11 +171,11 @@ fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     };
     let groups: Value = request.groups.iter().map(|group| Value::Str(group.clone())).collect();
     Value::map([
-        ("kind", of(matched, "kind")),
-        ("resource", of(matched, "resource")),
+        ("kind", identifier(matched, "kind")),
+        ("resource", identifier(matched, "resource")),
         ("subResource", attributes.subresource.into()),
-        ("requestKind", of(attributes.resource, "kind")),
-        ("requestResource", of(attributes.resource, "resource")),
+        ("requestKind", identifier(attributes.resource, "kind")),
+        ("requestResource", identifier(attributes.resource, "resource")),
         ("requestSubResource", attributes.subresource.into()),
         ("name", attributes.name().into()),
         ("namespace", attributes.namespace().into()),
@@ -188,11 +188,11 @@ fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
 /// Resolves a binding's `paramRef`; returns a single `null` if the policy takes no parameters.
 fn params(
     kind: &Value,
-    wanted: &Value,
+    param_ref: &Value,
     attributes: Attributes<'_>,
-    ctx: &Ctx<'_>,
+    ctx: &WriteContext<'_>,
 ) -> Result<Vec<Val>, String> {
-    if kind.is_null() || wanted.is_null() {
+    if kind.is_null() || param_ref.is_null() {
         return Ok(vec![Val::Null]);
     }
     let (version, name) = (kind.at("apiVersion").text(), kind.at("kind").text());
@@ -206,20 +206,21 @@ fn params(
             "failed to find resource referenced by paramKind: '{version}, Kind={name}'"
         ));
     };
-    let namespace = match wanted.at("namespace").text() {
+    let namespace = match param_ref.at("namespace").text() {
         _ if !resource.info().namespaced => Str::default(),
         "" => attributes.namespace(),
-        own => own.into(),
+        explicit => explicit.into(),
     };
     let all = ctx.cache.collection(resource);
     let all = all.into_iter().flat_map(|all| all.in_namespace(&namespace));
-    let selector = Selector::from(&LabelSelector::load(wanted.at("selector")));
-    let is_meant = |object: &&Object| match wanted.at("name").text() {
+    let selector = Selector::from(&LabelSelector::load(param_ref.at("selector")));
+    let is_selected = |object: &&Object| match param_ref.at("name").text() {
         "" => selector.matches(&object.meta().labels),
         name => object.name() == name,
     };
-    let found: Vec<Val> = all.filter(is_meant).map(|object| Val::of(&object.to_value())).collect();
-    if found.is_empty() && wanted.at("parameterNotFoundAction").text() != "Allow" {
+    let found: Vec<Val> =
+        all.filter(is_selected).map(|object| Val::of(&object.to_value())).collect();
+    if found.is_empty() && param_ref.at("parameterNotFoundAction").text() != "Allow" {
         return Err("no params found for policy binding with `Deny` parameterNotFoundAction".into());
     }
     Ok(found)

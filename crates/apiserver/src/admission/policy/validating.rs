@@ -3,9 +3,11 @@
 //! Models apiserver/pkg/admission/plugin/policy/validating. Invariant: an expression that fails to
 //! evaluate denies the request, unless `failurePolicy` is `Ignore`.
 
-use super::{Use, compose, conditions_hold, evaluated, scope, uses};
+use super::{
+    BoundPolicy, evaluate, evaluate_variables, match_conditions, matching_policies, scope,
+};
 use crate::admission::matching::Attributes;
-use crate::plan::{Ctx, Refusal};
+use crate::plan::{PlanError, WriteContext};
 use orrery_api::{Cause, Reason, Resource, Status, Str, Value};
 use orrery_cel::{Scope, Val};
 
@@ -21,50 +23,50 @@ struct Denial {
 }
 
 /// Evaluates all matching policies, which may reject the request or add warnings.
-pub fn validate(attributes: Attributes<'_>, ctx: &mut Ctx<'_>) -> Result<(), Refusal> {
-    let mut refusal = None;
-    for one in uses(KINDS, attributes, ctx) {
-        let fails = one.spec.at("failurePolicy").text() != "Ignore";
-        let params = match &one.params {
+pub fn validate(attributes: Attributes<'_>, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+    let mut rejection = None;
+    for bound in matching_policies(KINDS, attributes, ctx) {
+        let fails_closed = bound.spec.at("failurePolicy").text() != "Ignore";
+        let params = match &bound.params {
             Ok(params) => params.clone(),
             // A misconfigured binding rejects the request regardless of its `validationActions`.
-            Err(why) if fails => {
-                let why = format!("failed to configure binding: {why}");
-                refusal = refusal.or_else(|| Some(denied(&one, &why, "", attributes)));
+            Err(error) if fails_closed => {
+                let error = format!("failed to configure binding: {error}");
+                rejection = rejection.or_else(|| Some(denied(&bound, &error, "", attributes)));
                 continue;
             }
             Err(_) => continue,
         };
         for params in params {
-            for denial in denials(&one, params, attributes, ctx) {
-                refusal = refusal.or(act(&one, &denial, attributes, ctx));
+            for denial in denials(&bound, params, attributes, ctx) {
+                rejection = rejection.or(apply_actions(&bound, &denial, attributes, ctx));
             }
         }
     }
-    refusal.map_or(Ok(()), |status| Err(status.into()))
+    rejection.map_or(Ok(()), |status| Err(status.into()))
 }
 
 /// Applies a binding's `validationActions` to a denial. Returns the error if they include `Deny`.
-fn act(
-    one: &Use,
+fn apply_actions(
+    bound: &BoundPolicy,
     Denial { message, reason }: &Denial,
     attributes: Attributes<'_>,
-    ctx: &mut Ctx<'_>,
+    ctx: &mut WriteContext<'_>,
 ) -> Option<Status> {
-    let actions = one.binding.at("validationActions").items();
-    let wants = |action: &str| actions.iter().any(|own| own.text() == action);
-    if wants("Warn") {
-        let (policy, binding) = &one.names;
-        let head = format!("Validation failed for ValidatingAdmissionPolicy '{policy}'");
-        ctx.warnings.push(format!("{head} with binding '{binding}': {message}").into());
+    let actions = bound.binding.at("validationActions").items();
+    let has_action = |action: &str| actions.iter().any(|item| item.text() == action);
+    if has_action("Warn") {
+        let (policy, binding) = &bound.names;
+        let prefix = format!("Validation failed for ValidatingAdmissionPolicy '{policy}'");
+        ctx.warnings.push(format!("{prefix} with binding '{binding}': {message}").into());
     }
-    wants("Deny").then(|| denied(one, message, reason, attributes))
+    has_action("Deny").then(|| denied(bound, message, reason, attributes))
 }
 
-fn denied(one: &Use, why: &str, reason: &str, attributes: Attributes<'_>) -> Status {
-    let (policy, binding) = &one.names;
-    let head = format!("ValidatingAdmissionPolicy '{policy}' with binding '{binding}'");
-    let message = format!("{head} denied request: {why}");
+fn denied(bound: &BoundPolicy, detail: &str, reason: &str, attributes: Attributes<'_>) -> Status {
+    let (policy, binding) = &bound.names;
+    let prefix = format!("ValidatingAdmissionPolicy '{policy}' with binding '{binding}'");
+    let message = format!("{prefix} denied request: {detail}");
     let status = Status::forbidden(attributes.resource, &attributes.name(), &message);
     let (code, reason) = match reason {
         "Unauthorized" => (401, Reason::Unauthorized),
@@ -77,50 +79,60 @@ fn denied(one: &Use, why: &str, reason: &str, attributes: Attributes<'_>) -> Sta
 }
 
 /// Evaluates a policy with one parameter object and returns its denials. Models validator.Validate.
-fn denials(one: &Use, params: Val, attributes: Attributes<'_>, ctx: &Ctx<'_>) -> Vec<Denial> {
-    let spec = &one.spec;
-    let fails = spec.at("failurePolicy").text() != "Ignore";
-    let failed = |message: String| fails.then(|| Denial { message, reason: Str::default() });
-    let mut scope = scope(attributes, one.resource, params, ctx);
-    match conditions_hold(spec.at("matchConditions"), &mut scope) {
+fn denials(
+    bound: &BoundPolicy,
+    params: Val,
+    attributes: Attributes<'_>,
+    ctx: &WriteContext<'_>,
+) -> Vec<Denial> {
+    let spec = &bound.spec;
+    let fails_closed = spec.at("failurePolicy").text() != "Ignore";
+    let failed = |message: String| fails_closed.then(|| Denial { message, reason: Str::default() });
+    let mut scope = scope(attributes, bound.resource, params, ctx);
+    match match_conditions(spec.at("matchConditions"), &mut scope) {
         Ok(true) => {}
         Ok(false) => return Vec::new(),
-        Err(why) => return failed(why).into_iter().collect(),
+        Err(error) => return failed(error).into_iter().collect(),
     }
-    compose(spec.at("variables"), &mut scope);
+    evaluate_variables(spec.at("variables"), &mut scope);
     let mut denials = Vec::new();
     for validation in spec.at("validations").items() {
-        match outcome(validation, &mut scope) {
+        match evaluate_validation(validation, &mut scope) {
             Ok(denial) => denials.extend(denial),
-            Err(why) => denials.extend(failed(why)),
+            Err(error) => denials.extend(failed(error)),
         }
     }
     for annotation in spec.at("auditAnnotations").items() {
-        let note = evaluated(annotation.at("valueExpression").text(), &mut scope);
+        let note = evaluate(annotation.at("valueExpression").text(), &mut scope);
         denials.extend(note.err().and_then(failed));
     }
     denials
 }
 
 /// Evaluates one validation and returns its denial, if any.
-fn outcome(validation: &Value, scope: &mut Scope<'_>) -> Result<Option<Denial>, String> {
+fn evaluate_validation(
+    validation: &Value,
+    scope: &mut Scope<'_>,
+) -> Result<Option<Denial>, String> {
     let expression = validation.at("expression").text();
-    if evaluated(expression, scope)? == Val::Bool(true) {
+    if evaluate(expression, scope)? == Val::Bool(true) {
         return Ok(None);
     }
-    let told = match validation.at("messageExpression").text() {
+    let computed = match validation.at("messageExpression").text() {
         "" => None,
-        text => match evaluated(text, scope) {
+        text => match evaluate(text, scope) {
             Ok(Val::Text(message)) => Some(message.trim().to_owned()),
             _ => None,
         },
     };
-    let is_fit =
-        |told: &String| !told.is_empty() && told.len() <= MESSAGE_MAX && !told.contains('\n');
-    let message =
-        told.filter(is_fit).unwrap_or_else(|| match validation.at("message").text().trim() {
+    let is_usable = |computed: &String| {
+        !computed.is_empty() && computed.len() <= MESSAGE_MAX && !computed.contains('\n')
+    };
+    let message = computed.filter(is_usable).unwrap_or_else(|| {
+        match validation.at("message").text().trim() {
             "" => format!("failed expression: {}", expression.trim()),
             message => message.to_owned(),
-        });
+        }
+    });
     Ok(Some(Denial { message, reason: validation.at("reason").text().into() }))
 }

@@ -14,25 +14,27 @@ use super::discovery;
 use orrery_api::discovery::Entry;
 use orrery_api::{Resource, Value, discovery as served};
 use orrery_sim::{SharedSort, VecMap};
-use schemas::Dialect;
+use schemas::OpenApiVersion;
 
 /// A custom resource with its schema.
-pub type Custom = (Resource, Value);
+pub type CustomSchema = (Resource, Value);
 
 /// The built-in v3 documents, by path: `api/v1`, `apis/apps/v1`.
-static DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
+static V3_DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
     discovery::group_versions()
         .into_iter()
-        .map(|version| (path(&version), third(&version, &[])))
+        .map(|version| (path(&version), build_v3(&version, &[])))
         .collect()
 });
 
 /// The `/openapi/v2` document.
-static SECOND: LazyLock<String> = LazyLock::new(|| {
+static V2_DOCUMENT: LazyLock<String> = LazyLock::new(|| {
     let versions = discovery::group_versions();
-    let paths: Vec<String> =
-        versions.iter().flat_map(|version| paths::of(&entries(version), Dialect::Second)).collect();
-    let definitions = schemas::of(versions.iter().map(String::as_str), &[], Dialect::Second);
+    let paths: Vec<String> = versions
+        .iter()
+        .flat_map(|version| paths::build(&entries(version), OpenApiVersion::V2))
+        .collect();
+    let definitions = schemas::build(versions.iter().map(String::as_str), &[], OpenApiVersion::V2);
     format!(
         "{{\"swagger\":\"2.0\",{INFO},\"paths\":{{{}}},\"definitions\":{{{}}}}}",
         paths.join(","),
@@ -44,17 +46,17 @@ const INFO: &str = "\"info\":{\"title\":\"Kubernetes\",\"version\":\"v1.36.2\"}"
 
 /// Returns the v2 document, which covers all built-in groups.
 pub fn v2() -> &'static str {
-    &SECOND
+    &V2_DOCUMENT
 }
 
 /// Returns the `/openapi/v3` index of documents.
-pub fn index(custom: &[Custom]) -> String {
-    let mut own = VecMap::new();
+pub fn index(custom: &[CustomSchema]) -> String {
+    let mut custom_documents = VecMap::new();
     for (resource, _) in custom {
         let version = resource.api_version();
-        own.entry(path(&version)).or_insert_with(|| third(&version, custom));
+        custom_documents.entry(path(&version)).or_insert_with(|| build_v3(&version, custom));
     }
-    let mut all: Vec<(&String, &String)> = DOCUMENTS.iter().chain(&own).collect();
+    let mut all: Vec<(&String, &String)> = V3_DOCUMENTS.iter().chain(&custom_documents).collect();
     all.shared_sort();
     let line = |(path, document): (&String, &String)| {
         let hash = discovery::hash(document);
@@ -65,12 +67,13 @@ pub fn index(custom: &[Custom]) -> String {
 }
 
 /// Returns the v3 document of a group version by its path, such as `apis/apps/v1`.
-pub fn v3(path: &str, custom: &[Custom]) -> Option<String> {
-    if let Some(document) = DOCUMENTS.get(path) {
+pub fn v3(path: &str, custom: &[CustomSchema]) -> Option<String> {
+    if let Some(document) = V3_DOCUMENTS.get(path) {
         return Some(document.clone());
     }
-    let (resource, _) = custom.iter().find(|(own, _)| self::path(&own.api_version()) == path)?;
-    Some(third(&resource.api_version(), custom))
+    let (resource, _) =
+        custom.iter().find(|(candidate, _)| self::path(&candidate.api_version()) == path)?;
+    Some(build_v3(&resource.api_version(), custom))
 }
 
 fn path(group_version: &str) -> String {
@@ -87,13 +90,13 @@ fn entries(group_version: &str) -> Vec<(Entry, Option<Resource>)> {
     all.map(|entry| (entry.clone(), stored(&entry))).collect()
 }
 
-fn third(group_version: &str, custom: &[Custom]) -> String {
-    let own = custom.iter().filter(|(resource, _)| resource.api_version() == group_version);
-    let own: Vec<Custom> = own.cloned().collect();
+fn build_v3(group_version: &str, custom: &[CustomSchema]) -> String {
+    let matching = custom.iter().filter(|(resource, _)| resource.api_version() == group_version);
+    let matching: Vec<CustomSchema> = matching.cloned().collect();
     let mut entries = entries(group_version);
-    entries.extend(own.iter().map(|(resource, _)| (Entry::of(*resource), Some(*resource))));
-    let paths = paths::of(&entries, Dialect::Third);
-    let schemas = schemas::of([group_version].into_iter(), &own, Dialect::Third);
+    entries.extend(matching.iter().map(|(resource, _)| (Entry::of(*resource), Some(*resource))));
+    let paths = paths::build(&entries, OpenApiVersion::V3);
+    let schemas = schemas::build([group_version].into_iter(), &matching, OpenApiVersion::V3);
     format!(
         "{{\"openapi\":\"3.0.0\",{INFO},\"paths\":{{{}}},\"components\":{{\"schemas\":{{{}}}}}}}",
         paths.join(","),
@@ -107,7 +110,7 @@ mod tests {
     use orrery_manifest::parse_json;
 
     #[test]
-    fn documents_say_what_the_table_says() {
+    fn documents_match_the_field_table() {
         let document = parse_json(&v3("apis/apps/v1", &[]).unwrap()).unwrap();
         let schemas = document.at_path(&["components", "schemas"]);
         let field = |ty: &str, field: &str| schemas.at(ty).at("properties").at(field).clone();
@@ -119,14 +122,14 @@ mod tests {
         let kind = schemas.at("io.k8s.api.apps.v1.Deployment");
         let kinds = kind.at("x-kubernetes-group-version-kind").to_json();
         assert_eq!(kinds, r#"[{"group":"apps","kind":"Deployment","version":"v1"}]"#);
-        let second = parse_json(v2()).unwrap();
-        assert!(second.at("definitions").as_map().unwrap().len() > 500);
+        let v2_document = parse_json(v2()).unwrap();
+        assert!(v2_document.at("definitions").as_map().unwrap().len() > 500);
         assert!(v3("apis/nope/v1", &[]).is_none());
     }
 
     #[test]
-    fn every_reference_leads_somewhere() {
-        for (path, text) in DOCUMENTS.iter() {
+    fn every_reference_resolves() {
+        for (path, text) in V3_DOCUMENTS.iter() {
             let document = parse_json(text).unwrap();
             let schemas = document.at_path(&["components", "schemas"]).as_map().unwrap();
             for part in text.split("\"#/components/schemas/").skip(1) {
@@ -136,7 +139,7 @@ mod tests {
         }
     }
     #[test]
-    fn custom_resources_are_among_them() {
+    fn custom_resources_are_published() {
         let resource = Resource::custom(("example.com", "v1"), ("Tab", "tabs"), true);
         let schema = r#"{"type":"object","properties":{"spec":{"type":"string"}}}"#;
         let custom = [(resource, parse_json(schema).unwrap())];

@@ -3,7 +3,7 @@
 //! Models the parts of apiserver/pkg/endpoints/installer.go that clients use: each path's
 //! operations, kinds and parameters. kubectl detects server-side field validation from these.
 
-use super::schemas::{self, Dialect, reference};
+use super::schemas::{self, OpenApiVersion, reference};
 use orrery_api::Resource;
 use orrery_api::discovery::Entry;
 
@@ -20,41 +20,43 @@ const VERBS: [(&str, &str, &str, bool); 7] = [
 ];
 
 /// Returns the collection and object path items of each entry.
-pub fn of(entries: &[(Entry, Option<Resource>)], dialect: Dialect) -> Vec<String> {
-    let both = |served| [false, true].map(|named| path(served, named, dialect));
+pub fn build(entries: &[(Entry, Option<Resource>)], spec: OpenApiVersion) -> Vec<String> {
+    let both = |served| [false, true].map(|named| path(served, named, spec));
     entries.iter().flat_map(both).collect()
 }
 
-fn path(served: &(Entry, Option<Resource>), named: bool, dialect: Dialect) -> String {
+fn path(served: &(Entry, Option<Resource>), named: bool, spec: OpenApiVersion) -> String {
     let (entry, _) = served;
     let root = if entry.group.is_empty() { "/api" } else { "/apis" };
     let mut path = format!("{root}/{}", entry.group_version());
     let mut parameters: Vec<String> = Vec::new();
-    let mut place = |name: &str| {
-        let ty = ty("string", dialect);
+    let mut add_path_parameter = |name: &str| {
+        let ty = ty("string", spec);
         parameters.push(format!("{{\"name\":\"{name}\",\"in\":\"path\",\"required\":true,{ty}}}"));
     };
     if named {
-        place("name");
+        add_path_parameter("name");
     }
     if entry.namespaced {
         path += "/namespaces/{namespace}";
-        place("namespace");
+        add_path_parameter("namespace");
     }
     path += &format!("/{}", entry.plural);
     if named {
         path += "/{name}";
     }
-    let verbs = VERBS.iter().filter(|(verb, .., one)| *one == named && entry.verbs.contains(verb));
-    let mut members: Vec<String> = verbs.map(|verb| operation(served, verb, dialect)).collect();
+    let verbs = VERBS
+        .iter()
+        .filter(|(verb, .., is_named)| *is_named == named && entry.verbs.contains(verb));
+    let mut members: Vec<String> = verbs.map(|verb| operation(served, verb, spec)).collect();
     members.push(format!("\"parameters\":[{}]", parameters.join(",")));
     format!("\"{path}\":{{{}}}", members.join(","))
 }
 
 fn operation(
     (entry, resource): &(Entry, Option<Resource>),
-    (verb, method, action, one): &(&str, &str, &str, bool),
-    dialect: Dialect,
+    (verb, method, action, is_named): &(&str, &str, &str, bool),
+    spec: OpenApiVersion,
 ) -> String {
     let names: &[&str] = match *verb {
         "create" | "update" => &["dryRun", "fieldManager", "fieldValidation"],
@@ -80,26 +82,26 @@ fn operation(
             "gracePeriodSeconds" | "limit" | "timeoutSeconds" => "integer",
             _ => "string",
         };
-        format!("{{\"name\":\"{name}\",\"in\":\"query\",{}}}", ty(kind, dialect))
+        format!("{{\"name\":\"{name}\",\"in\":\"query\",{}}}", ty(kind, spec))
     };
     let parameters: Vec<String> = names.iter().map(parameter).collect();
-    let answered = match (resource, *verb, *one) {
+    let response_type = match (resource, *verb, *is_named) {
         (Some(resource), "list", _) => format!("{}List", schemas::name_of(*resource)),
         (Some(resource), "get" | "create" | "update" | "patch", _) => schemas::name_of(*resource),
         _ => String::new(),
     };
-    let shown = match (answered.as_str(), dialect) {
+    let content = match (response_type.as_str(), spec) {
         ("", _) => String::new(),
-        (name, Dialect::Second) => format!(",\"schema\":{{{}}}", reference(name, dialect)),
-        (name, Dialect::Third) => format!(
+        (name, OpenApiVersion::V2) => format!(",\"schema\":{{{}}}", reference(name, spec)),
+        (name, OpenApiVersion::V3) => format!(
             ",\"content\":{{\"application/json\":{{\"schema\":{{{}}}}}}}",
-            reference(name, dialect)
+            reference(name, spec)
         ),
     };
     let group = entry.group.split('.').next().unwrap_or_default();
     format!(
         "\"{method}\":{{\"operationId\":\"{verb}{group}{}{}\",\"parameters\":[{}],\"responses\":\
-         {{\"200\":{{\"description\":\"OK\"{shown}}}}},\"x-kubernetes-action\":\"{action}\",\
+         {{\"200\":{{\"description\":\"OK\"{content}}}}},\"x-kubernetes-action\":\"{action}\",\
          \"x-kubernetes-group-version-kind\":{}}}",
         entry.version,
         entry.kind,
@@ -109,9 +111,9 @@ fn operation(
 }
 
 /// Returns a parameter's type, which v3 nests in a `schema`.
-fn ty(kind: &str, dialect: Dialect) -> String {
-    match dialect {
-        Dialect::Second => format!("\"type\":\"{kind}\",\"uniqueItems\":true"),
-        Dialect::Third => format!("\"schema\":{{\"type\":\"{kind}\",\"uniqueItems\":true}}"),
+fn ty(kind: &str, spec: OpenApiVersion) -> String {
+    match spec {
+        OpenApiVersion::V2 => format!("\"type\":\"{kind}\",\"uniqueItems\":true"),
+        OpenApiVersion::V3 => format!("\"schema\":{{\"type\":\"{kind}\",\"uniqueItems\":true}}"),
     }
 }

@@ -3,24 +3,24 @@
 //! Models kube-openapi/pkg/builder, the Kubernetes extensions for list merging, and
 //! apiextensions-apiserver/pkg/controller/openapi/builder.
 
-use super::Custom;
+use super::CustomSchema;
 use orrery_api::schema::{Field, ListType, Ty, Type, TypeId};
 use orrery_api::{Resource, Value};
 use orrery_manifest::parse_json;
 use orrery_sim::{SharedSort, VecSet};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Dialect {
+pub enum OpenApiVersion {
     /// Swagger 2.0.
-    Second,
+    V2,
     /// OpenAPI 3.0.
-    Third,
+    V3,
 }
 
 const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
 /// Types that the field table treats as primitives, with their v2 and v3 schemas.
-const PLAIN: [(&str, &str, &str); 11] = [
+const PRIMITIVES: [(&str, &str, &str); 11] = [
     (
         "io.k8s.apimachinery.pkg.api.resource.Quantity",
         "{\"type\":\"string\"}",
@@ -72,32 +72,33 @@ const PLAIN: [(&str, &str, &str); 11] = [
 
 /// Returns `"name":schema` entries for the kinds in `group_versions`, the types they reference, and
 /// everything in `custom`.
-pub fn of<'a>(
+pub fn build<'a>(
     group_versions: impl Iterator<Item = &'a str>,
-    custom: &[Custom],
-    dialect: Dialect,
+    custom: &[CustomSchema],
+    spec: OpenApiVersion,
 ) -> Vec<String> {
     let group_versions: Vec<&str> = group_versions.collect();
-    let is_meant = |resource: &Resource| group_versions.contains(&resource.api_version().as_str());
-    let resources: Vec<Resource> = Resource::served().filter(is_meant).collect();
-    let mut open: Vec<&'static Type> = resources.iter().map(|resource| resource.ty()).collect();
+    let is_included =
+        |resource: &Resource| group_versions.contains(&resource.api_version().as_str());
+    let resources: Vec<Resource> = Resource::served().filter(is_included).collect();
+    let mut pending: Vec<&'static Type> = resources.iter().map(|resource| resource.ty()).collect();
     if !custom.is_empty() {
-        open.extend(TypeId::CUSTOM.get().fields.iter().filter_map(|field| inner(field.ty)));
+        pending
+            .extend(TypeId::CUSTOM.get().fields.iter().filter_map(|field| struct_type(field.ty)));
     }
     let mut seen = VecSet::new();
-    let mut lines: Vec<String> =
-        custom.iter().map(|custom| custom_schema(custom, dialect)).collect();
-    lines.extend(custom.iter().map(|(resource, _)| list(*resource, dialect)));
-    while let Some(ty) = open.pop() {
+    let mut lines: Vec<String> = custom.iter().map(|custom| custom_schema(custom, spec)).collect();
+    lines.extend(custom.iter().map(|(resource, _)| list(*resource, spec)));
+    while let Some(ty) = pending.pop() {
         if !seen.insert(name(ty)) {
             continue;
         }
-        open.extend(ty.fields.iter().filter_map(|field| inner(field.ty)));
-        lines.push(format!("\"{}\":{}", name(ty), schema(ty, &resources, dialect)));
+        pending.extend(ty.fields.iter().filter_map(|field| struct_type(field.ty)));
+        lines.push(format!("\"{}\":{}", name(ty), schema(ty, &resources, spec)));
     }
-    lines.extend(resources.iter().map(|resource| list(*resource, dialect)));
-    lines.extend(PLAIN.iter().map(|(name, second, third)| {
-        format!("\"{name}\":{}", if dialect == Dialect::Second { second } else { third })
+    lines.extend(resources.iter().map(|resource| list(*resource, spec)));
+    lines.extend(PRIMITIVES.iter().map(|(name, v2, v3)| {
+        format!("\"{name}\":{}", if spec == OpenApiVersion::V2 { v2 } else { v3 })
     }));
     lines.shared_sort();
     lines.dedup();
@@ -105,10 +106,10 @@ pub fn of<'a>(
 }
 
 /// Returns the `$ref` member for a type, without braces, so that callers can add siblings.
-pub fn reference(name: &str, dialect: Dialect) -> String {
-    match dialect {
-        Dialect::Second => format!("\"$ref\":\"#/definitions/{name}\""),
-        Dialect::Third => format!("\"$ref\":\"#/components/schemas/{name}\""),
+pub fn reference(name: &str, spec: OpenApiVersion) -> String {
+    match spec {
+        OpenApiVersion::V2 => format!("\"$ref\":\"#/definitions/{name}\""),
+        OpenApiVersion::V3 => format!("\"$ref\":\"#/components/schemas/{name}\""),
     }
 }
 
@@ -132,15 +133,15 @@ fn name(ty: &Type) -> String {
 }
 
 /// Returns the struct type that a field holds, directly or in a list or map.
-fn inner(ty: Ty) -> Option<&'static Type> {
+fn struct_type(ty: Ty) -> Option<&'static Type> {
     match ty {
         Ty::Object(id) => Some(id.get()),
-        Ty::List(item) | Ty::Map(item) => inner(*item),
+        Ty::List(item) | Ty::Map(item) => struct_type(*item),
         _ => None,
     }
 }
 
-fn schema(ty: &'static Type, resources: &[Resource], dialect: Dialect) -> String {
+fn schema(ty: &'static Type, resources: &[Resource], spec: OpenApiVersion) -> String {
     let mut out = "{\"type\":\"object\"".to_owned();
     let required: Value =
         ty.fields.iter().filter(|field| field.required).map(|field| field.name.into()).collect();
@@ -150,7 +151,7 @@ fn schema(ty: &'static Type, resources: &[Resource], dialect: Dialect) -> String
     let properties: Vec<String> = ty
         .fields
         .iter()
-        .map(|field| format!("\"{}\":{}", field.name, property(field, dialect)))
+        .map(|field| format!("\"{}\":{}", field.name, property(field, spec)))
         .collect();
     if !properties.is_empty() {
         out += &format!(",\"properties\":{{{}}}", properties.join(","));
@@ -169,11 +170,11 @@ fn schema(ty: &'static Type, resources: &[Resource], dialect: Dialect) -> String
 }
 
 /// Returns a CRD's schema with the fields common to all objects added.
-fn custom_schema((resource, schema): &Custom, dialect: Dialect) -> String {
+fn custom_schema((resource, schema): &CustomSchema, spec: OpenApiVersion) -> String {
     let mut schema = schema.clone();
     let common = TypeId::CUSTOM.get().fields.iter();
     for field in common {
-        let property = parse_json(&property(field, dialect)).expect("generated JSON is valid");
+        let property = parse_json(&property(field, spec)).expect("generated JSON is valid");
         *schema.entry_path(&["properties", field.name]) = property;
     }
     let info = resource.info();
@@ -184,12 +185,12 @@ fn custom_schema((resource, schema): &Custom, dialect: Dialect) -> String {
 }
 
 /// Returns the schema of a resource's list kind.
-fn list(resource: Resource, dialect: Dialect) -> String {
+fn list(resource: Resource, spec: OpenApiVersion) -> String {
     let info = resource.info();
     let name = name_of(resource);
     let kinds = kind(info.group, info.version, &format!("{}List", info.kind));
-    let item = reference(&name, dialect);
-    let metadata = reference(&format!("{META}.ListMeta"), dialect);
+    let item = reference(&name, spec);
+    let metadata = reference(&format!("{META}.ListMeta"), spec);
     format!(
         "\"{name}List\":{{\"type\":\"object\",\"required\":[\"items\"],\"properties\":{{\
          \"apiVersion\":{{\"type\":\"string\"}},\"items\":{{\"type\":\"array\",\"items\":{{{item}}}}},\
@@ -199,8 +200,8 @@ fn list(resource: Resource, dialect: Dialect) -> String {
 }
 
 /// Returns a field's schema, with its merge extensions.
-fn property(field: &Field, dialect: Dialect) -> String {
-    let mut out = ty(field.ty, field.go_type, dialect);
+fn property(field: &Field, spec: OpenApiVersion) -> String {
+    let mut out = ty(field.ty, field.go_type, spec);
     if !field.values.is_empty() {
         let values: Value = field.values.iter().map(|value| Value::from(*value)).collect();
         out += &format!(",\"enum\":{}", values.to_json());
@@ -237,41 +238,38 @@ fn property(field: &Field, dialect: Dialect) -> String {
 }
 
 /// Returns a type's schema without the braces. `go_type` is the Go name of a non-primitive type.
-fn ty(of: Ty, go_type: Option<&str>, dialect: Dialect) -> String {
-    let named = |name: &str| match dialect {
-        Dialect::Second => reference(name, dialect),
+fn ty(build: Ty, go_type: Option<&str>, spec: OpenApiVersion) -> String {
+    let named = |name: &str| match spec {
+        OpenApiVersion::V2 => reference(name, spec),
         // In v3, siblings of `$ref` are ignored unless it is wrapped in `allOf`.
-        Dialect::Third => format!("\"allOf\":[{{{}}}]", reference(name, dialect)),
+        OpenApiVersion::V3 => format!("\"allOf\":[{{{}}}]", reference(name, spec)),
     };
     let scalar = |name: &str, format: &str| match format {
         "" => format!("\"type\":\"{name}\""),
         format => format!("\"type\":\"{name}\",\"format\":\"{format}\""),
     };
-    match of {
+    match build {
         Ty::Bool => scalar("boolean", ""),
         Ty::Int32 => scalar("integer", "int32"),
         Ty::Int64 => scalar("integer", "int64"),
         Ty::Double => scalar("number", "double"),
         Ty::Text => scalar("string", ""),
         Ty::Bytes => scalar("string", "byte"),
-        Ty::Quantity => named(PLAIN[0].0),
-        Ty::IntOrString => named(PLAIN[1].0),
-        Ty::Time => named(PLAIN[2].0),
-        Ty::MicroTime => named(PLAIN[3].0),
+        Ty::Quantity => named(PRIMITIVES[0].0),
+        Ty::IntOrString => named(PRIMITIVES[1].0),
+        Ty::Time => named(PRIMITIVES[2].0),
+        Ty::MicroTime => named(PRIMITIVES[3].0),
         Ty::Any => {
             let name = go_type.and_then(|name| name.rsplit('.').next());
-            let is_it = |known: &str| known.rsplit('.').next() == name;
-            named(PLAIN.iter().find(|(known, ..)| is_it(known)).unwrap_or(&PLAIN[4]).0)
+            let has_name = |known: &str| known.rsplit('.').next() == name;
+            named(PRIMITIVES.iter().find(|(known, ..)| has_name(known)).unwrap_or(&PRIMITIVES[4]).0)
         }
         Ty::Object(id) => named(&name(id.get())),
         Ty::List(item) => {
-            format!("\"type\":\"array\",\"items\":{{{}}}", ty(*item, go_type, dialect))
+            format!("\"type\":\"array\",\"items\":{{{}}}", ty(*item, go_type, spec))
         }
         Ty::Map(item) => {
-            format!(
-                "\"type\":\"object\",\"additionalProperties\":{{{}}}",
-                ty(*item, go_type, dialect)
-            )
+            format!("\"type\":\"object\",\"additionalProperties\":{{{}}}", ty(*item, go_type, spec))
         }
     }
 }

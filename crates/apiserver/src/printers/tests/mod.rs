@@ -3,7 +3,7 @@
 mod pods;
 mod recorded;
 
-use super::{columns, row, table, unlisted};
+use super::{columns, default_table, row, table};
 use orrery_api::{Object, Resource, parse_rfc3339};
 use orrery_sim::Time;
 use orrery_testkit::{document, resource_of};
@@ -110,7 +110,7 @@ fn services_show_their_addresses() {
 }
 
 #[test]
-fn endpointslices_show_the_first_few() {
+fn endpointslices_truncate_long_lists() {
     let check = |fields: &str, expected: &str| {
         let manifest = "{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, addressType: IPv4, ";
         check(&[manifest, fields, "}"].concat(), expected);
@@ -129,7 +129,7 @@ fn endpointslices_show_the_first_few() {
 }
 
 #[test]
-fn nodes_show_whether_they_work() {
+fn nodes_show_status_roles_and_system_info() {
     check(
         "
 apiVersion: v1
@@ -163,7 +163,7 @@ status:
 }
 
 #[test]
-fn events_show_what_happened_to_what() {
+fn events_show_object_source_and_times() {
     check(
         "
 apiVersion: v1
@@ -203,7 +203,7 @@ reportingInstance: i",
 }
 
 #[test]
-fn small_kinds_show_what_matters() {
+fn simple_kinds_show_their_columns() {
     check(
         "{apiVersion: v1, kind: ConfigMap, data: {a: b, c: d}, binaryData: {e: AA==}}",
         "x | 3 | 5m",
@@ -228,9 +228,9 @@ fn small_kinds_show_what_matters() {
 }
 
 #[test]
-fn kinds_without_columns_show_when_they_were_made() {
+fn default_printer_shows_creation_time() {
     let object = object("{apiVersion: v1, kind: ServiceAccount}");
-    let row = unlisted::PRINTER.row(&object, now());
+    let row = default_table::PRINTER.row(&object, now());
     assert_eq!(row.cells, ["x", "2026-01-01T11:55:00Z"]);
 }
 

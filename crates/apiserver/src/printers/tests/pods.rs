@@ -13,7 +13,7 @@ fn check_pod(spec: &str, status: &str, expected: &str) {
 }
 
 #[test]
-fn the_phase_is_the_status_of_a_pod_without_containers_states() {
+fn status_is_the_phase_without_container_statuses() {
     check_status("phase: Pending", "0/2 | Pending | 0");
     check_status("phase: Failed, reason: Evicted", "0/2 | Evicted | 0");
     check_status(
@@ -24,7 +24,7 @@ fn the_phase_is_the_status_of_a_pod_without_containers_states() {
 }
 
 #[test]
-fn the_first_container_in_trouble_gives_the_status() {
+fn first_failing_container_sets_the_status() {
     let check = |a: &str, b: &str, expected: &str| {
         let ready = "conditions: [{type: Ready, status: 'True'}]";
         let statuses = format!("[{{name: a, {a}}}, {{name: b, {b}}}]");
@@ -59,7 +59,7 @@ fn a_completed_container_beside_a_running_one_is_not_ready_when_the_pod_is_not()
 }
 
 #[test]
-fn restarts_say_how_long_ago_the_last_one_was() {
+fn restarts_show_time_since_the_last_one() {
     check_status(
         "phase: Running, containerStatuses: [
            {name: a, ready: true, restartCount: 3, state: {running: {}},
@@ -147,7 +147,7 @@ fn pods_that_are_being_deleted_are_terminating() {
 }
 
 #[test]
-fn wide_cells_say_where_a_pod_is() {
+fn wide_cells_show_ip_node_and_readiness_gates() {
     check(
         "
 apiVersion: v1

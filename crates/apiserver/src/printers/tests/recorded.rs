@@ -2,30 +2,30 @@
 //! too.
 
 use super::now;
-use crate::printers::{PRINTERS, columns, row, sheet};
+use crate::printers::{PRINTERS, columns, layout, row};
 use orrery_api::{Object, Resource};
 use orrery_sim::SharedSort;
-use orrery_testkit::{Step, document, recordings, resource_of, steps};
+use orrery_testkit::{RecordedStep, document, recordings, resource_of, steps};
 
 /// Splits a table line into cells.
-fn words(line: &str) -> Vec<String> {
-    let words = line.split("  ").map(str::trim).filter(|word| !word.is_empty());
-    words.map(str::to_owned).collect()
+fn split_cells(line: &str) -> Vec<String> {
+    let line_cells = line.split("  ").map(str::trim).filter(|cell| !cell.is_empty());
+    line_cells.map(str::to_owned).collect()
 }
 
 /// Returns the resource of a command that prints a table of one kind, and whether the table is
 /// wide.
-fn shown(step: &Step) -> Option<(Resource, bool)> {
+fn printed_table(step: &RecordedStep) -> Option<(Resource, bool)> {
     let mut arguments = step.command.strip_prefix("kubectl get ")?.split(' ');
     let resource = Resource::named(arguments.next()?)?;
-    let (wide, lists) = (step.command.contains("-o wide"), step.command.contains("-o "));
+    let (wide, has_output_flag) = (step.command.contains("-o wide"), step.command.contains("-o "));
     let has_printer =
-        PRINTERS.iter().any(|(of, _)| *of == resource) || sheet::of(resource).is_some();
-    (has_printer && (wide || !lists)).then_some((resource, wide))
+        PRINTERS.iter().any(|(of, _)| *of == resource) || layout::of(resource).is_some();
+    (has_printer && (wide || !has_output_flag)).then_some((resource, wide))
 }
 
 /// Returns all recorded cases with their names.
-fn cases() -> Vec<(String, Vec<Step>)> {
+fn cases() -> Vec<(String, Vec<RecordedStep>)> {
     let mut cases: Vec<_> = std::fs::read_dir(recordings("kubectl"))
         .expect("a directory")
         .map(|entry| entry.expect("an entry").path())
@@ -39,15 +39,15 @@ fn cases() -> Vec<(String, Vec<Step>)> {
 }
 
 #[test]
-fn columns_are_those_recorded() {
+fn columns_match_recordings() {
     let mut compared = 0;
     for (name, steps) in cases() {
         for step in &steps {
-            let Some((resource, wide)) = shown(step) else { continue };
+            let Some((resource, wide)) = printed_table(step) else { continue };
             let heading = step.output.as_deref().and_then(|output| output.lines().next());
             let Some(heading) = heading.filter(|it| it.starts_with("NAME")) else { continue };
-            let mut actual = words(heading);
-            actual.retain(|word| word != "NAMESPACE");
+            let mut actual = split_cells(heading);
+            actual.retain(|cell| cell != "NAMESPACE");
             let expected: Vec<String> = columns(resource)
                 .iter()
                 .filter(|column| wide || column.priority == 0)
@@ -62,7 +62,7 @@ fn columns_are_those_recorded() {
 }
 
 /// Returns the objects that the steps printed with `kubectl get -o yaml`.
-fn given(steps: &[Step]) -> Vec<Object> {
+fn recorded_objects(steps: &[RecordedStep]) -> Vec<Object> {
     let full = steps.iter().filter(|step| step.command.starts_with("kubectl get "));
     let full = full.filter(|step| step.command.ends_with("-o yaml"));
     let values = full.filter_map(|step| Some(document(step.output.as_deref()?)));
@@ -71,7 +71,7 @@ fn given(steps: &[Step]) -> Vec<Object> {
 }
 
 /// Returns an object's non-empty cells, with the age masked as in the recordings.
-fn normalised(object: &Object, wide: bool) -> Vec<String> {
+fn normalized(object: &Object, wide: bool) -> Vec<String> {
     let columns = columns(object.resource()).iter();
     let cells = row(object, now()).cells;
     let cells = cells.iter().zip(columns).filter(|(_, column)| wide || column.priority == 0);
@@ -83,27 +83,29 @@ fn normalised(object: &Object, wide: bool) -> Vec<String> {
 }
 
 #[test]
-fn rows_are_those_recorded() {
+fn rows_match_recordings() {
     let (mut found, mut all) = (0, 0);
     for (name, steps) in cases() {
-        for object in given(&steps) {
+        for object in recorded_objects(&steps) {
             let Some(_) = PRINTERS.iter().find(|(of, _)| *of == object.resource()) else {
                 continue;
             };
             let tables =
-                steps.iter().filter_map(|step| Some((shown(step)?, step.output.as_ref()?)));
+                steps.iter().filter_map(|step| Some((printed_table(step)?, step.output.as_ref()?)));
             let tables = tables.filter(|((of, _), _)| *of == object.resource());
             let rows: Vec<(bool, Vec<String>)> = tables
-                .flat_map(|((_, wide), output)| output.lines().map(move |line| (wide, words(line))))
-                .filter(|(_, words)| words.first().is_some_and(|first| object.name() == first))
+                .flat_map(|((_, wide), output)| {
+                    output.lines().map(move |line| (wide, split_cells(line)))
+                })
+                .filter(|(_, cells)| cells.first().is_some_and(|first| object.name() == first))
                 .collect();
             if rows.is_empty() {
                 continue;
             }
             all += 1;
-            let ours = |wide: bool| normalised(&object, wide);
-            let is_ours = rows.iter().any(|(wide, row)| *row == ours(*wide));
-            assert!(is_ours, "{name}: {:?} is not among {rows:#?}", ours(true));
+            let ours = |wide: bool| normalized(&object, wide);
+            let is_match = rows.iter().any(|(wide, row)| *row == ours(*wide));
+            assert!(is_match, "{name}: {:?} is not among {rows:#?}", ours(true));
             found += 1;
         }
     }

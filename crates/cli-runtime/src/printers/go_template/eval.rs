@@ -2,23 +2,23 @@
 
 use std::fmt::Display;
 
-use super::tree::{Command, Node, Operand, Pipeline, Word};
+use super::tree::{Arg, Command, Node, Operand, Pipeline};
 use super::{GoTemplate, format, functions};
 use orrery_api::{Value, quote};
 
 /// Maximum output size of one execution, in bytes.
-const PRINTED_MAX: usize = 1 << 20;
+const OUTPUT_MAX: usize = 1 << 20;
 
 /// Maximum number of execution steps: far more than any listing needs, far fewer than nested ranges
 /// could take.
-const WORK_MAX: usize = 4_000_000;
+const STEPS_MAX: usize = 4_000_000;
 
 /// Maximum nesting depth during execution, including invoked templates. Models maxExecDepth.
 const DEPTH_MAX: usize = 100;
 
 /// A runtime value, with the type distinctions Go makes.
 #[derive(Clone, PartialEq, Debug)]
-pub enum Item {
+pub enum TemplateValue {
     /// No value, as for a missing key.
     Missing,
     /// An `int` produced by the template itself; integers from the object are `int64`.
@@ -27,7 +27,7 @@ pub enum Item {
     Data(Value),
 }
 
-impl Item {
+impl TemplateValue {
     /// Returns the value, or null if it is missing.
     pub fn value(&self) -> Value {
         match self {
@@ -52,7 +52,7 @@ impl Item {
     }
 
     /// Returns the cost in steps of reading or producing this value.
-    fn weight(&self) -> usize {
+    fn cost(&self) -> usize {
         match self {
             Self::Data(Value::Str(text)) => text.len() / 64,
             Self::Data(Value::List(items)) => items.len() / 64,
@@ -78,97 +78,99 @@ enum Flow {
 
 /// Executes `template` against `value`. Returns the output even if execution fails partway.
 pub fn run(template: &GoTemplate, value: &Value) -> (String, Result<()>) {
-    let whole = Item::Data(value.clone());
-    let mut run = Run {
+    let root = TemplateValue::Data(value.clone());
+    let mut run = ExecState {
         template,
         name: "output",
-        spot: (0, &""),
-        variables: vec![("$", whole.clone())],
+        location: (0, &""),
+        variables: vec![("$", root.clone())],
         depth: 0,
-        work_left: WORK_MAX,
+        steps_left: STEPS_MAX,
         out: String::new(),
     };
-    let outcome = run.nodes(&template.nodes, &whole);
-    (run.out, outcome.map(drop))
+    let result = run.walk(&template.nodes, &root);
+    (run.out, result.map(drop))
 }
 
-struct Run<'a> {
+struct ExecState<'a> {
     template: &'a GoTemplate,
     /// The name of the template being executed: the root or a defined one.
     name: &'a str,
     /// The byte offset and node being evaluated, for error messages.
-    spot: (usize, &'a dyn Display),
-    variables: Vec<(&'a str, Item)>,
+    location: (usize, &'a dyn Display),
+    variables: Vec<(&'a str, TemplateValue)>,
     depth: usize,
-    work_left: usize,
+    steps_left: usize,
     out: String,
 }
 
-impl<'a> Run<'a> {
-    fn fail<T>(&self, why: impl Display) -> Result<T> {
-        let (at, context) = self.spot;
+impl<'a> ExecState<'a> {
+    fn fail<T>(&self, reason: impl Display) -> Result<T> {
+        let (at, context) = self.location;
         let before = &self.template.source[..at];
         let line = 1 + before.matches('\n').count();
         let byte = at - before.rfind('\n').map_or(0, |end| end + 1);
         let name = quote(self.name);
-        Err(format!("template: output:{line}:{byte}: executing {name} at <{context}>: {why}"))
+        Err(format!("template: output:{line}:{byte}: executing {name} at <{context}>: {reason}"))
     }
 
-    fn work(&mut self, amount: usize) -> Result<()> {
-        match self.work_left.checked_sub(amount) {
-            Some(left) if self.out.len() <= PRINTED_MAX => self.work_left = left,
+    fn spend_steps(&mut self, amount: usize) -> Result<()> {
+        match self.steps_left.checked_sub(amount) {
+            Some(left) if self.out.len() <= OUTPUT_MAX => self.steps_left = left,
             _ => return self.fail("template exceeds the execution limit"),
         }
         Ok(())
     }
 
-    fn nodes(&mut self, nodes: &'a [Node], dot: &Item) -> Result<Flow> {
+    fn walk(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
         if self.depth == DEPTH_MAX {
             return self.fail(format!("exceeded maximum template depth ({DEPTH_MAX})"));
         }
         self.depth += 1;
-        let flow = self.each(nodes, dot)?;
+        let flow = self.walk_nodes(walk, dot)?;
         self.depth -= 1;
         Ok(flow)
     }
 
-    fn each(&mut self, nodes: &'a [Node], dot: &Item) -> Result<Flow> {
-        for node in nodes {
-            self.work(1)?;
-            let known = self.variables.len();
+    fn walk_nodes(&mut self, walk: &'a [Node], dot: &TemplateValue) -> Result<Flow> {
+        for node in walk {
+            self.spend_steps(1)?;
+            let scope_start = self.variables.len();
             let flow = match node {
                 Node::Text(text) => {
                     self.out.push_str(text);
                     continue;
                 }
-                Node::Print(pipeline) => {
-                    let value = self.pipeline(pipeline, dot)?;
-                    if pipeline.variables.is_empty() {
+                Node::Print(eval_pipeline) => {
+                    let value = self.eval_pipeline(eval_pipeline, dot)?;
+                    if eval_pipeline.variables.is_empty() {
                         self.out.push_str(&format::printable(&value));
                     }
                     continue;
                 }
                 Node::If(condition, body, otherwise) => {
-                    let chosen = self.pipeline(condition, dot)?.is_true();
-                    self.nodes(if chosen { body } else { otherwise }, dot)?
+                    let chosen = self.eval_pipeline(condition, dot)?.is_true();
+                    self.walk(if chosen { body } else { otherwise }, dot)?
                 }
                 Node::With(condition, body, otherwise) => {
-                    let value = self.pipeline(condition, dot)?;
+                    let value = self.eval_pipeline(condition, dot)?;
                     match value.is_true() {
-                        true => self.nodes(body, &value)?,
-                        false => self.nodes(otherwise, dot)?,
+                        true => self.walk(body, &value)?,
+                        false => self.walk(otherwise, dot)?,
                     }
                 }
-                Node::Range(over, body, otherwise) => self.range(over, body, otherwise, dot)?,
-                Node::Template(call) => {
-                    self.spot = (call.at, call);
-                    self.template(&call.name, call.dot.as_ref(), dot)?;
+                Node::Range(over, body, otherwise) => {
+                    self.walk_range(over, body, otherwise, dot)?
+                }
+                Node::Template(eval_call) => {
+                    self.location = (eval_call.at, eval_call);
+                    self.template(&eval_call.name, eval_call.dot.as_ref(), dot)?;
                     continue;
                 }
                 Node::Break => Flow::Break,
                 Node::Continue => Flow::Continue,
             };
-            self.variables.truncate(known);
+            self.variables.truncate(scope_start);
             if flow != Flow::Next {
                 return Ok(flow);
             }
@@ -176,64 +178,75 @@ impl<'a> Run<'a> {
         Ok(Flow::Next)
     }
 
-    fn template(&mut self, name: &'a str, given: Option<&'a Pipeline>, dot: &Item) -> Result<()> {
-        let Some(nodes) = self.template.defined.get(name) else {
+    fn template(
+        &mut self,
+        name: &'a str,
+        argument: Option<&'a Pipeline>,
+        dot: &TemplateValue,
+    ) -> Result<()> {
+        let Some(walk) = self.template.defined.get(name) else {
             return self.fail(format!("template {} not defined", quote(name)));
         };
-        let dot = given.map_or(Ok(Item::Missing), |given| self.pipeline(given, dot))?;
+        let dot = argument
+            .map_or(Ok(TemplateValue::Missing), |argument| self.eval_pipeline(argument, dot))?;
         let variables = std::mem::replace(&mut self.variables, vec![("$", dot.clone())]);
         let outer = std::mem::replace(&mut self.name, name);
-        self.nodes(nodes, &dot)?;
+        self.walk(walk, &dot)?;
         (self.variables, self.name) = (variables, outer);
         Ok(())
     }
 
-    fn range(
+    fn walk_range(
         &mut self,
         over: &'a Pipeline,
         body: &'a [Node],
         otherwise: &'a [Node],
-        dot: &Item,
+        dot: &TemplateValue,
     ) -> Result<Flow> {
-        let found = self.pipeline(over, dot)?;
-        let several = over.variables.len() > 1;
-        let counts = |length: i64| (0..length).map(|at| (Item::Int(at), Item::Int(at)));
-        let mut items: Box<dyn Iterator<Item = (Item, Item)>> =
-            match &found {
-                Item::Missing => Box::new(std::iter::empty()),
-                Item::Data(Value::List(items)) => {
-                    let items = items.iter().map(|item| Item::Data(item.clone()));
-                    Box::new(counts(i64::MAX).map(|(at, _)| at).zip(items))
-                }
-                Item::Data(Value::Map(fields)) => Box::new(fields.iter().map(|(key, value)| {
-                    (Item::Data(key.clone().into()), Item::Data(value.clone()))
-                })),
-                Item::Int(number) | Item::Data(Value::Int(number)) if !several => {
-                    Box::new(counts(*number))
-                }
-                other => {
-                    let shown = format::printable(other);
-                    return self.fail(match other {
-                        Item::Int(_) | Item::Data(Value::Int(_)) => {
-                            format!("can't use {shown} to iterate over more than one variable")
-                        }
-                        _ => format!("range can't iterate over {shown}"),
-                    });
-                }
-            };
+        let found = self.eval_pipeline(over, dot)?;
+        let has_key_variable = over.variables.len() > 1;
+        let counts =
+            |length: i64| (0..length).map(|at| (TemplateValue::Int(at), TemplateValue::Int(at)));
+        let mut items: Box<dyn Iterator<Item = (TemplateValue, TemplateValue)>> = match &found {
+            TemplateValue::Missing => Box::new(std::iter::empty()),
+            TemplateValue::Data(Value::List(items)) => {
+                let items = items.iter().map(|item| TemplateValue::Data(item.clone()));
+                Box::new(counts(i64::MAX).map(|(at, _)| at).zip(items))
+            }
+            TemplateValue::Data(Value::Map(eval_field_chain)) => {
+                Box::new(eval_field_chain.iter().map(|(key, value)| {
+                    (TemplateValue::Data(key.clone().into()), TemplateValue::Data(value.clone()))
+                }))
+            }
+            TemplateValue::Int(number) | TemplateValue::Data(Value::Int(number))
+                if !has_key_variable =>
+            {
+                Box::new(counts(*number))
+            }
+            other => {
+                let text = format::printable(other);
+                return self.fail(match other {
+                    TemplateValue::Int(_) | TemplateValue::Data(Value::Int(_)) => {
+                        format!("can't use {text} to iterate over more than one variable")
+                    }
+                    _ => format!("range can't iterate over {text}"),
+                });
+            }
+        };
         let mut next = items.next();
         if next.is_none() {
-            return self.nodes(otherwise, dot);
+            return self.walk(otherwise, dot);
         }
-        let known = self.variables.len();
+        let scope_start = self.variables.len();
         while let Some((key, item)) = next {
-            self.work(1)?;
-            let values = if several { vec![key, item.clone()] } else { vec![item.clone()] };
+            self.spend_steps(1)?;
+            let values =
+                if has_key_variable { vec![key, item.clone()] } else { vec![item.clone()] };
             for (name, value) in over.variables.iter().zip(values) {
                 self.assign(name, value)?;
             }
-            let flow = self.nodes(body, &item)?;
-            self.variables.truncate(known);
+            let flow = self.walk(body, &item)?;
+            self.variables.truncate(scope_start);
             if flow == Flow::Break {
                 break;
             }
@@ -243,26 +256,30 @@ impl<'a> Run<'a> {
     }
 
     /// Assigns to the innermost variable with this name.
-    fn assign(&mut self, name: &str, value: Item) -> Result<()> {
-        match self.variables.iter_mut().rev().find(|(known, _)| *known == name) {
+    fn assign(&mut self, name: &str, value: TemplateValue) -> Result<()> {
+        match self.variables.iter_mut().rev().find(|(declared, _)| *declared == name) {
             Some(variable) => variable.1 = value,
             None => return self.fail(format!("undefined variable: {name}")),
         }
         Ok(())
     }
 
-    fn pipeline(&mut self, pipeline: &'a Pipeline, dot: &Item) -> Result<Item> {
-        self.spot = (pipeline.at, pipeline);
+    fn eval_pipeline(
+        &mut self,
+        eval_pipeline: &'a Pipeline,
+        dot: &TemplateValue,
+    ) -> Result<TemplateValue> {
+        self.location = (eval_pipeline.at, eval_pipeline);
         let mut last = None;
-        for command in &pipeline.commands {
-            last = Some(match self.command(command, dot, last)? {
-                Item::Data(Value::Null) => Item::Missing,
+        for eval_command in &eval_pipeline.commands {
+            last = Some(match self.eval_command(eval_command, dot, last)? {
+                TemplateValue::Data(Value::Null) => TemplateValue::Missing,
                 found => found,
             });
         }
-        let value = last.unwrap_or(Item::Missing);
-        for name in &pipeline.variables {
-            match pipeline.assigns {
+        let value = last.unwrap_or(TemplateValue::Missing);
+        for name in &eval_pipeline.variables {
+            match eval_pipeline.is_assign {
                 true => self.assign(name, value.clone())?,
                 false => self.variables.push((name, value.clone())),
             }
@@ -270,13 +287,20 @@ impl<'a> Run<'a> {
         Ok(value)
     }
 
-    fn command(&mut self, command: &'a Command, dot: &Item, piped: Option<Item>) -> Result<Item> {
-        let Some((first, rest)) = command.words.split_first() else { return Ok(Item::Missing) };
-        self.spot = (first.at, first);
+    fn eval_command(
+        &mut self,
+        eval_command: &'a Command,
+        dot: &TemplateValue,
+        piped: Option<TemplateValue>,
+    ) -> Result<TemplateValue> {
+        let Some((first, rest)) = eval_command.args.split_first() else {
+            return Ok(TemplateValue::Missing);
+        };
+        self.location = (first.at, first);
         let has_arguments = !rest.is_empty() || piped.is_some();
-        let path = match &first.means {
+        let path = match &first.operand {
             Operand::Function(name) => {
-                return self.call(name, rest, piped, dot, (command.at, command));
+                return self.eval_call(name, rest, piped, dot, (eval_command.at, eval_command));
             }
             Operand::Nil => return self.fail("nil is not a command"),
             Operand::Fields(path) | Operand::Variable(_, path) | Operand::Chain(_, path) => path,
@@ -289,57 +313,65 @@ impl<'a> Run<'a> {
             Some(last) if has_arguments => {
                 self.fail(format!("{last} is not a method but has arguments"))
             }
-            _ => self.word(first, dot),
+            _ => self.eval_arg(first, dot),
         }
     }
 
-    fn word(&mut self, word: &'a Word, dot: &Item) -> Result<Item> {
-        self.spot = (word.at, word);
-        match &word.means {
+    fn eval_arg(&mut self, arg: &'a Arg, dot: &TemplateValue) -> Result<TemplateValue> {
+        self.location = (arg.at, arg);
+        match &arg.operand {
             Operand::Dot => Ok(dot.clone()),
-            Operand::Nil => Ok(Item::Missing),
-            Operand::Fields(path) => self.fields(dot.clone(), path, false),
+            Operand::Nil => Ok(TemplateValue::Missing),
+            Operand::Fields(path) => self.eval_field_chain(dot.clone(), path, false),
             Operand::Variable(name, path) => {
-                let found = self.variables.iter().rev().find(|(known, _)| known == name);
+                let found = self.variables.iter().rev().find(|(declared, _)| declared == name);
                 let Some((_, value)) = found else {
                     return self.fail(format!("undefined variable: {name}"));
                 };
-                self.fields(value.clone(), path, false)
+                self.eval_field_chain(value.clone(), path, false)
             }
-            Operand::Function(name) => self.call(name, &[], None, dot, (word.at, word)),
-            Operand::Literal(Value::Int(number), _) => Ok(Item::Int(*number)),
-            Operand::Literal(value, _) => Ok(Item::Data(value.clone())),
-            Operand::Inner(pipeline) => self.pipeline(pipeline, dot),
+            Operand::Function(name) => self.eval_call(name, &[], None, dot, (arg.at, arg)),
+            Operand::Literal(Value::Int(number), _) => Ok(TemplateValue::Int(*number)),
+            Operand::Literal(value, _) => Ok(TemplateValue::Data(value.clone())),
+            Operand::Parenthesized(eval_pipeline) => self.eval_pipeline(eval_pipeline, dot),
             Operand::Chain(inner, path) => {
-                let value = self.word(inner, dot)?;
-                self.fields(value, path, true)
+                let value = self.eval_arg(inner, dot)?;
+                self.eval_field_chain(value, path, true)
             }
         }
     }
 
     /// Evaluates a field chain. Errors name the receiver's concrete type only if a pipeline
     /// produced it, as in Go.
-    fn fields(&mut self, value: Item, path: &[String], is_made: bool) -> Result<Item> {
+    fn eval_field_chain(
+        &mut self,
+        value: TemplateValue,
+        path: &[String],
+        is_from_pipeline: bool,
+    ) -> Result<TemplateValue> {
         let mut found = value;
         for (at, name) in path.iter().enumerate() {
             let is_strict = self.template.is_strict;
             found = match found {
-                Item::Missing if is_strict => {
+                TemplateValue::Missing if is_strict => {
                     return self.fail(format!("nil data; no entry for key {}", quote(name)));
                 }
-                Item::Missing => Item::Missing,
-                Item::Data(Value::Map(fields)) => match fields.get(name) {
-                    Some(value) => Item::Data(value.clone()),
-                    None if is_strict => {
-                        return self.fail(format!("map has no entry for key {}", quote(name)));
+                TemplateValue::Missing => TemplateValue::Missing,
+                TemplateValue::Data(Value::Map(eval_field_chain)) => {
+                    match eval_field_chain.get(name) {
+                        Some(value) => TemplateValue::Data(value.clone()),
+                        None if is_strict => {
+                            return self.fail(format!("map has no entry for key {}", quote(name)));
+                        }
+                        None => TemplateValue::Missing,
                     }
-                    None => Item::Missing,
-                },
-                Item::Data(Value::Null) => {
+                }
+                TemplateValue::Data(Value::Null) => {
                     return self.fail(format!("nil pointer evaluating interface {{}}.{name}"));
                 }
                 other => {
-                    let kind = if is_made && at == 0 { other.go_type() } else { "interface {}" };
+                    let kind =
+                        if is_from_pipeline && at == 0 { other.go_type() } else { "interface {}" };
                     return self.fail(format!("can't evaluate field {name} in type {kind}"));
                 }
             };
@@ -348,65 +380,68 @@ impl<'a> Run<'a> {
     }
 
     /// Calls a function. Models evalCall.
-    fn call(
+    fn eval_call(
         &mut self,
         name: &'a str,
-        words: &'a [Word],
-        piped: Option<Item>,
-        dot: &Item,
-        whole: (usize, &'a dyn Display),
-    ) -> Result<Item> {
-        let (least, is_variadic) = functions::arity(name);
-        let count = words.len() + usize::from(piped.is_some());
-        if is_variadic && count < least {
-            let got = words.len();
-            let text = format!("wrong number of args for {name}: want at least {least} got {got}");
+        arg_nodes: &'a [Arg],
+        piped: Option<TemplateValue>,
+        dot: &TemplateValue,
+        call_site: (usize, &'a dyn Display),
+    ) -> Result<TemplateValue> {
+        let (min_args, is_variadic) = functions::arity(name);
+        let count = arg_nodes.len() + usize::from(piped.is_some());
+        if is_variadic && count < min_args {
+            let got = arg_nodes.len();
+            let text =
+                format!("wrong number of args for {name}: want at least {min_args} got {got}");
             return self.fail(text);
         }
-        if !is_variadic && count != least {
-            let text = format!("wrong number of args for {name}: want {least} got {count}");
+        if !is_variadic && count != min_args {
+            let text = format!("wrong number of args for {name}: want {min_args} got {count}");
             return self.fail(text);
         }
         let mut args = Vec::with_capacity(count);
-        for word in words {
-            let value = self.word(word, dot)?;
+        for arg in arg_nodes {
+            let value = self.eval_arg(arg, dot)?;
             if matches!(name, "and" | "or") && value.is_true() == (name == "or") {
                 return Ok(value);
             }
-            if args.is_empty() && functions::takes_text(name) {
-                match &word.means {
+            if args.is_empty() && functions::takes_string(name) {
+                match &arg.operand {
                     Operand::Literal(Value::Str(_), _) => {}
                     Operand::Literal(..) => {
-                        return self.fail(format!("expected string; found {word}"));
+                        return self.fail(format!("expected string; found {arg}"));
                     }
-                    _ => self.check_text(&value)?,
+                    _ => self.check_string(&value)?,
                 }
             }
             args.push(value);
         }
         if let Some(value) = piped {
-            if args.is_empty() && functions::takes_text(name) {
-                self.check_text(&value)?;
+            if args.is_empty() && functions::takes_string(name) {
+                self.check_string(&value)?;
             }
             args.push(value);
         }
-        self.work(args.iter().map(Item::weight).sum())?;
+        self.spend_steps(args.iter().map(TemplateValue::cost).sum())?;
         match functions::call(name, &args) {
             Ok(value) => {
-                self.work(value.weight())?;
+                self.spend_steps(value.cost())?;
                 Ok(value)
             }
-            Err(why) => {
-                self.spot = whole;
-                self.fail(format!("error calling {name}: {why}"))
+            Err(reason) => {
+                self.location = call_site;
+                self.fail(format!("error calling {name}: {reason}"))
             }
         }
     }
 
-    fn check_text(&self, value: &Item) -> Result<()> {
+    fn check_string(&self, value: &TemplateValue) -> Result<()> {
         match value {
-            Item::Data(Value::Str(_)) => Ok(()),
-            Item::Missing | Item::Data(Value::Null) => self.fail("invalid value; expected string"),
+            TemplateValue::Data(Value::Str(_)) => Ok(()),
+            TemplateValue::Missing | TemplateValue::Data(Value::Null) => {
+                self.fail("invalid value; expected string")
+            }
             other => {
                 let kind = other.go_type();
                 self.fail(format!("wrong type for value; expected string; got {kind}"))

@@ -1,7 +1,7 @@
 //! Go's `fmt` formatting. Models fmt.Sprint, Sprintln and Sprintf for the values a template can
 //! pass.
 
-use super::eval::Item;
+use super::eval::TemplateValue;
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
 
@@ -9,31 +9,31 @@ use orrery_api::{Value, quote};
 const WIDTH_MAX: usize = 1000;
 
 /// Formats a value as the output of an action.
-pub fn printable(item: &Item) -> String {
+pub fn printable(item: &TemplateValue) -> String {
     match item {
-        Item::Missing => "<no value>".to_owned(),
+        TemplateValue::Missing => "<no value>".to_owned(),
         other => printed(&other.value()),
     }
 }
 
 /// Concatenates the values, with a space between two that are both non-strings.
-pub fn print(items: &[Item]) -> String {
+pub fn sprint(items: &[TemplateValue]) -> String {
     let mut out = String::new();
-    let mut after_text = true;
+    let mut after_string = true;
     for item in items {
         let value = item.value();
-        let is_text = matches!(value, Value::Str(_));
-        if !after_text && !is_text {
+        let is_string = matches!(value, Value::Str(_));
+        if !after_string && !is_string {
             out.push(' ');
         }
         out += &printed(&value);
-        after_text = is_text;
+        after_string = is_string;
     }
     out
 }
 
 /// Joins the values with spaces and appends a newline.
-pub fn print_line(items: &[Item]) -> String {
+pub fn sprintln(items: &[TemplateValue]) -> String {
     let all: Vec<String> = items.iter().map(|item| printed(&item.value())).collect();
     all.join(" ") + "\n"
 }
@@ -52,7 +52,7 @@ struct Verb {
 }
 
 /// Formats the values according to `format`.
-pub fn print_as(format: &str, items: &[Item]) -> String {
+pub fn sprintf(format: &str, items: &[TemplateValue]) -> String {
     let mut out = String::new();
     let mut next = 0;
     let mut rest = format;
@@ -71,7 +71,7 @@ pub fn print_as(format: &str, items: &[Item]) -> String {
                 next += 1;
                 out += &match letter {
                     'T' => padded(item.go_type().to_owned(), verb),
-                    _ => written(&item.value(), item.go_type(), verb),
+                    _ => format_value(&item.value(), item.go_type(), verb),
                 };
             }
         }
@@ -89,7 +89,7 @@ pub fn print_as(format: &str, items: &[Item]) -> String {
 
 /// Parses the flags, width, precision and verb after a `%`, and returns the remaining text too. A
 /// `*` consumes the next value.
-fn verb<'a>(text: &'a str, items: &[Item], next: &mut usize) -> (Verb, &'a str) {
+fn verb<'a>(text: &'a str, items: &[TemplateValue], next: &mut usize) -> (Verb, &'a str) {
     let mut verb = Verb::default();
     let mut rest = text;
     while let Some(c) = rest.chars().next() {
@@ -106,9 +106,9 @@ fn verb<'a>(text: &'a str, items: &[Item], next: &mut usize) -> (Verb, &'a str) 
     let mut number = |rest: &mut &'a str| {
         if let Some(after) = rest.strip_prefix('*') {
             *rest = after;
-            let given = items.get(*next).map(Item::value).unwrap_or_default();
+            let arg = items.get(*next).map(TemplateValue::value).unwrap_or_default();
             *next += 1;
-            return usize::try_from(given.as_int().unwrap_or(0)).unwrap_or(0).min(WIDTH_MAX);
+            return usize::try_from(arg.as_int().unwrap_or(0)).unwrap_or(0).min(WIDTH_MAX);
         }
         let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
         let digits = &rest[..rest.len() - after.len()];
@@ -125,8 +125,9 @@ fn verb<'a>(text: &'a str, items: &[Item], next: &mut usize) -> (Verb, &'a str) 
     (verb, chars.as_str())
 }
 
-fn written(value: &Value, kind: &str, verb: Verb) -> String {
-    let inner = |value: &Value| written(value, Item::Data(value.clone()).go_type(), verb);
+fn format_value(value: &Value, kind: &str, verb: Verb) -> String {
+    let inner =
+        |value: &Value| format_value(value, TemplateValue::Data(value.clone()).go_type(), verb);
     let letter = verb.letter;
     let text = match (value, letter) {
         (Value::List(items), _) => {
@@ -148,17 +149,19 @@ fn written(value: &Value, kind: &str, verb: Verb) -> String {
         }
         (Value::Str(text), 'x') => text.bytes().map(|byte| format!("{byte:02x}")).collect(),
         (Value::Str(text), 'X') => text.bytes().map(|byte| format!("{byte:02X}")).collect(),
-        (Value::Bool(truth), 't' | 'v') => truth.to_string(),
-        (Value::Int(number), _) if "vdboxXcqU".contains(letter) => return whole(*number, verb),
+        (Value::Bool(flag), 't' | 'v') => flag.to_string(),
+        (Value::Int(number), _) if "vdboxXcqU".contains(letter) => {
+            return format_int(*number, verb);
+        }
         (Value::Float(number), _) if "vgGeEfF".contains(letter) => {
-            return signed(*number < 0.0, fraction(number.abs(), verb), verb);
+            return sign_and_pad(*number < 0.0, format_float(number.abs(), verb), verb);
         }
         _ => return format!("%!{letter}({kind}={})", printed(value)),
     };
     padded(text, verb)
 }
 
-fn whole(number: i64, verb: Verb) -> String {
+fn format_int(number: i64, verb: Verb) -> String {
     let amount = number.unsigned_abs();
     let character = || u32::try_from(number).ok().and_then(char::from_u32).unwrap_or('\u{fffd}');
     let (prefix, digits) = match verb.letter {
@@ -171,12 +174,12 @@ fn whole(number: i64, verb: Verb) -> String {
         'U' => return padded(format!("U+{amount:04X}"), verb),
         _ => ("", amount.to_string()),
     };
-    let least = verb.precision.unwrap_or(0);
-    let digits = format!("{digits:0>least$}");
-    signed(number < 0, if verb.sharp { prefix.to_owned() + &digits } else { digits }, verb)
+    let min_digits = verb.precision.unwrap_or(0);
+    let digits = format!("{digits:0>min_digits$}");
+    sign_and_pad(number < 0, if verb.sharp { prefix.to_owned() + &digits } else { digits }, verb)
 }
 
-fn fraction(number: f64, verb: Verb) -> String {
+fn format_float(number: f64, verb: Verb) -> String {
     let digits = verb.precision.unwrap_or(6);
     match verb.letter {
         'f' | 'F' => format!("{number:.digits$}"),
@@ -193,7 +196,7 @@ fn fraction(number: f64, verb: Verb) -> String {
 }
 
 /// Adds the sign to a number and pads it, with zeros if the `0` flag is set.
-fn signed(is_negative: bool, digits: String, verb: Verb) -> String {
+fn sign_and_pad(is_negative: bool, digits: String, verb: Verb) -> String {
     let sign = match is_negative {
         true => "-",
         false if verb.plus => "+",

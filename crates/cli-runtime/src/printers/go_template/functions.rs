@@ -1,6 +1,6 @@
 //! Built-in template functions. Models text/template/funcs.go and kubectl's additions.
 
-use super::eval::Item;
+use super::eval::TemplateValue;
 use super::format;
 use orrery_api::{Value, base64};
 
@@ -29,32 +29,32 @@ const FUNCTIONS: [(&str, usize, bool); 20] = [
 ];
 
 /// Maximum length of a string returned by a function, in bytes.
-const TEXT_MAX: usize = 1 << 20;
+const STRING_MAX: usize = 1 << 20;
 
 type Result<T> = std::result::Result<T, String>;
 
 /// Returns whether a function with this name exists.
 pub fn exists(name: &str) -> bool {
-    FUNCTIONS.iter().any(|(known, ..)| *known == name)
+    FUNCTIONS.iter().any(|(candidate, ..)| *candidate == name)
 }
 
 /// Returns a function's minimum argument count and whether it is variadic.
 pub fn arity(name: &str) -> (usize, bool) {
-    let found = FUNCTIONS.iter().find(|(known, ..)| *known == name);
-    found.map_or((0, true), |&(_, least, is_variadic)| (least, is_variadic))
+    let found = FUNCTIONS.iter().find(|(candidate, ..)| *candidate == name);
+    found.map_or((0, true), |&(_, min_args, is_variadic)| (min_args, is_variadic))
 }
 
 /// Returns whether the function's first argument must be a string.
-pub fn takes_text(name: &str) -> bool {
+pub fn takes_string(name: &str) -> bool {
     matches!(name, "printf" | "base64decode")
 }
 
 /// Calls a function. The caller has checked the argument count.
-pub fn call(name: &str, args: &[Item]) -> Result<Item> {
-    let truth = |truth: bool| Ok(Item::Data(truth.into()));
-    let text = |text: String| match text.len() > TEXT_MAX {
+pub fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
+    let boolean = |boolean: bool| Ok(TemplateValue::Data(boolean.into()));
+    let text = |text: String| match text.len() > STRING_MAX {
         true => Err("the text is too long".to_owned()),
-        false => Ok(Item::Data(text.into())),
+        false => Ok(TemplateValue::Data(text.into())),
     };
     let Some((first, rest)) = args.split_first() else {
         return text(if name == "println" { "\n".into() } else { String::new() });
@@ -62,20 +62,20 @@ pub fn call(name: &str, args: &[Item]) -> Result<Item> {
     match name {
         // The evaluator short-circuits on earlier arguments, so the last one is the result.
         "and" | "or" => Ok(args[args.len() - 1].clone()),
-        "not" => truth(!first.is_true()),
-        "eq" => truth(equal(first, rest)?),
-        "ne" => truth(!equal(first, rest)?),
-        "lt" => truth(less(first, &rest[0])?),
-        "le" => truth(less(first, &rest[0])? || equal(first, rest)?),
-        "gt" => truth(!(less(first, &rest[0])? || equal(first, rest)?)),
-        "ge" => truth(!less(first, &rest[0])?),
+        "not" => boolean(!first.is_true()),
+        "eq" => boolean(equal(first, rest)?),
+        "ne" => boolean(!equal(first, rest)?),
+        "lt" => boolean(less(first, &rest[0])?),
+        "le" => boolean(less(first, &rest[0])? || equal(first, rest)?),
+        "gt" => boolean(!(less(first, &rest[0])? || equal(first, rest)?)),
+        "ge" => boolean(!less(first, &rest[0])?),
         "len" => length(first),
         "index" => index(first, rest),
         "slice" => slice(first, rest),
-        "exists" => truth(holds(first, rest)),
-        "print" => text(format::print(args)),
-        "println" => text(format::print_line(args)),
-        "printf" => text(format::print_as(first.value().text(), rest)),
+        "exists" => boolean(index_exists(first, rest)),
+        "print" => text(format::sprint(args)),
+        "println" => text(format::sprintln(args)),
+        "printf" => text(format::sprintf(first.value().text(), rest)),
         "html" => text(escaped(args, html)),
         "js" => text(escaped(args, js)),
         "urlquery" => text(escaped(args, url_query)),
@@ -91,7 +91,7 @@ pub fn call(name: &str, args: &[Item]) -> Result<Item> {
 }
 
 /// Returns the kind a value is compared as, or `None` if it is not a basic type.
-fn basic_kind(item: &Item) -> Option<&'static str> {
+fn basic_kind(item: &TemplateValue) -> Option<&'static str> {
     match item.go_type() {
         "int" | "int64" => Some("int"),
         kind @ ("bool" | "float64" | "string") => Some(kind),
@@ -99,28 +99,28 @@ fn basic_kind(item: &Item) -> Option<&'static str> {
     }
 }
 
-fn incompatible(a: &Item, b: &Item) -> String {
+fn incompatible(a: &TemplateValue, b: &TemplateValue) -> String {
     format!("incompatible types for comparison: {} and {}", a.go_type(), b.go_type())
 }
 
-fn equal(first: &Item, rest: &[Item]) -> Result<bool> {
+fn equal(first: &TemplateValue, rest: &[TemplateValue]) -> Result<bool> {
     if rest.is_empty() {
         return Err("missing argument for comparison".into());
     }
     for other in rest {
         let (a, b) = (first.value(), other.value());
         let either_is_nil = a.is_null() || b.is_null();
-        let shown = |value: &Value| format::print_as("%s", &[Item::Data(value.clone())]);
+        let to_text = |value: &Value| format::sprintf("%s", &[TemplateValue::Data(value.clone())]);
         if basic_kind(first) != basic_kind(other) && !either_is_nil {
             return Err(incompatible(first, other));
         }
         if basic_kind(first).is_none() && !either_is_nil {
             let (kind, other_kind) = (first.go_type(), other.go_type());
             return Err(match kind == other_kind {
-                true => format!("non-comparable type {}: {other_kind}", shown(&b)),
+                true => format!("non-comparable type {}: {other_kind}", to_text(&b)),
                 false => format!(
                     "non-comparable types {}: {kind}, {other_kind}: {}",
-                    shown(&a),
+                    to_text(&a),
                     format::printable(other)
                 ),
             });
@@ -132,7 +132,7 @@ fn equal(first: &Item, rest: &[Item]) -> Result<bool> {
     Ok(false)
 }
 
-fn less(a: &Item, b: &Item) -> Result<bool> {
+fn less(a: &TemplateValue, b: &TemplateValue) -> Result<bool> {
     const BAD: &str = "invalid type for comparison";
     if basic_kind(a).ok_or(BAD)? != basic_kind(b).ok_or(BAD)? {
         return Err(incompatible(a, b));
@@ -145,7 +145,7 @@ fn less(a: &Item, b: &Item) -> Result<bool> {
     }
 }
 
-fn length(item: &Item) -> Result<Item> {
+fn length(item: &TemplateValue) -> Result<TemplateValue> {
     let length = match item.value() {
         Value::Str(text) => text.len(),
         Value::List(items) => items.len(),
@@ -153,11 +153,11 @@ fn length(item: &Item) -> Result<Item> {
         Value::Null => return Err("reflect: call of reflect.Value.Type on zero Value".into()),
         _ => return Err(format!("len of type {}", item.go_type())),
     };
-    Ok(Item::Int(length as i64))
+    Ok(TemplateValue::Int(length as i64))
 }
 
 /// Validates an index against `length`. Models indexArg.
-fn position(index: &Item, length: usize) -> Result<usize> {
+fn index_arg(index: &TemplateValue, length: usize) -> Result<usize> {
     match index.value() {
         Value::Int(at) => usize::try_from(at)
             .ok()
@@ -168,7 +168,7 @@ fn position(index: &Item, length: usize) -> Result<usize> {
     }
 }
 
-fn index(first: &Item, keys: &[Item]) -> Result<Item> {
+fn index(first: &TemplateValue, keys: &[TemplateValue]) -> Result<TemplateValue> {
     if first.value().is_null() {
         return Err("index of untyped nil".into());
     }
@@ -177,17 +177,19 @@ fn index(first: &Item, keys: &[Item]) -> Result<Item> {
         found = match found.value() {
             Value::Null => return Err("index of nil pointer".into()),
             Value::List(items) => {
-                let at = position(key, items.len())?;
+                let at = index_arg(key, items.len())?;
                 let item = items.get(at).ok_or("reflect: slice index out of range")?;
-                Item::Data(item.clone())
+                TemplateValue::Data(item.clone())
             }
             Value::Str(text) => {
-                let at = position(key, text.len())?;
+                let at = index_arg(key, text.len())?;
                 let byte = text.as_bytes().get(at).ok_or("reflect: string index out of range")?;
-                Item::Int(i64::from(*byte))
+                TemplateValue::Int(i64::from(*byte))
             }
             Value::Map(fields) => match key.value() {
-                Value::Str(key) => Item::Data(fields.get(&key).cloned().unwrap_or_default()),
+                Value::Str(key) => {
+                    TemplateValue::Data(fields.get(&key).cloned().unwrap_or_default())
+                }
                 Value::Null => return Err("value is nil; should be of type string".into()),
                 _ => return Err(format!("value has type {}; should be string", key.go_type())),
             },
@@ -197,7 +199,7 @@ fn index(first: &Item, keys: &[Item]) -> Result<Item> {
     Ok(found)
 }
 
-fn slice(first: &Item, bounds: &[Item]) -> Result<Item> {
+fn slice(first: &TemplateValue, bounds: &[TemplateValue]) -> Result<TemplateValue> {
     let value = first.value();
     let length = match &value {
         Value::Null => return Err("slice of untyped nil".into()),
@@ -211,12 +213,12 @@ fn slice(first: &Item, bounds: &[Item]) -> Result<Item> {
     };
     let mut ends = [0, length, length];
     for (end, bound) in ends.iter_mut().zip(bounds) {
-        *end = position(bound, length)?;
+        *end = index_arg(bound, length)?;
     }
     if let Some(pair) = ends.windows(2).find(|pair| pair[0] > pair[1]) {
         return Err(format!("invalid slice index: {} > {}", pair[0], pair[1]));
     }
-    Ok(Item::Data(match &value {
+    Ok(TemplateValue::Data(match &value {
         Value::List(items) => items[ends[0]..ends[1]].to_vec().into(),
         other => {
             let bytes = &other.text().as_bytes()[ends[0]..ends[1]];
@@ -226,8 +228,8 @@ fn slice(first: &Item, bounds: &[Item]) -> Result<Item> {
 }
 
 /// Implements `exists`: returns whether `index` would yield a non-nil value.
-fn holds(first: &Item, keys: &[Item]) -> bool {
-    let in_range = |item: &Item, key: &Item| match (item.value(), key.value()) {
+fn index_exists(first: &TemplateValue, keys: &[TemplateValue]) -> bool {
+    let in_range = |item: &TemplateValue, key: &TemplateValue| match (item.value(), key.value()) {
         (Value::List(items), Value::Int(at)) => (0..items.len() as i64).contains(&at),
         (Value::Str(text), Value::Int(at)) => (0..text.len() as i64).contains(&at),
         (Value::Map(_), Value::Str(_)) => true,
@@ -244,9 +246,9 @@ fn holds(first: &Item, keys: &[Item]) -> bool {
 }
 
 /// Concatenates the arguments and escapes each character with `escape`.
-fn escaped(args: &[Item], escape: fn(char, &mut String)) -> String {
+fn escaped(args: &[TemplateValue], escape: fn(char, &mut String)) -> String {
     let mut out = String::new();
-    for c in format::print(args).chars() {
+    for c in format::sprint(args).chars() {
         escape(c, &mut out);
     }
     out

@@ -4,23 +4,23 @@ use crate::printers::code_point;
 use orrery_api::quote;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Kind {
+pub enum TokenKind {
     /// A lexing error; ends the token stream.
     Error,
     /// End of input.
-    End,
+    Eof,
     /// Text outside actions.
     Text,
     /// `{{`.
-    Left,
+    LeftDelim,
     /// `}}`.
-    Right,
+    RightDelim,
     /// Whitespace inside an action.
     Space,
     /// `(`.
-    Open,
+    LeftParen,
     /// `)`.
-    Close,
+    RightParen,
     /// `|`.
     Pipe,
     /// `:=`.
@@ -28,7 +28,7 @@ pub enum Kind {
     /// `=`.
     Assign,
     /// Any other printable ASCII character.
-    Sign,
+    Char,
     /// `true` or `false`.
     Bool,
     /// A number or a character constant.
@@ -42,12 +42,12 @@ pub enum Kind {
     /// A keyword, including a lone dot.
     Keyword,
     /// A function name.
-    Name,
+    Identifier,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Token<'a> {
-    pub kind: Kind,
+    pub kind: TokenKind,
     /// The start offset, in bytes.
     pub at: usize,
     /// The source text; empty for an error.
@@ -58,8 +58,8 @@ pub struct Token<'a> {
 impl std::fmt::Display for Token<'_> {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.kind {
-            Kind::End => f.write_str("EOF"),
-            Kind::Keyword => write!(f, "<{}>", self.text),
+            TokenKind::Eof => f.write_str("EOF"),
+            TokenKind::Keyword => write!(f, "<{}>", self.text),
             _ if self.text.len() > 10 => {
                 let start: String = self.text.chars().take(10).collect();
                 write!(f, "{}...", quote(&start))
@@ -77,10 +77,10 @@ const KEYWORDS: [&str; 12] = [
 /// Tokenizes `source`. The last token is `Eof` or `Error`; the string is the error message, or
 /// empty.
 pub fn tokens(source: &str) -> (Vec<Token<'_>>, String) {
-    let mut lexer = Lexer { source, at: 0, open: 0, tokens: Vec::new() };
-    let Err(why) = lexer.run() else { return (lexer.tokens, String::new()) };
-    lexer.push(Kind::Error, 0);
-    (lexer.tokens, why)
+    let mut lexer = Lexer { source, at: 0, paren_depth: 0, tokens: Vec::new() };
+    let Err(error) = lexer.run() else { return (lexer.tokens, String::new()) };
+    lexer.push(TokenKind::Error, 0);
+    (lexer.tokens, error)
 }
 
 struct Lexer<'a> {
@@ -88,38 +88,38 @@ struct Lexer<'a> {
     /// The byte offset of the next token.
     at: usize,
     /// The number of open parentheses.
-    open: usize,
+    paren_depth: usize,
     tokens: Vec<Token<'a>>,
 }
 
-type Outcome = Result<(), String>;
+type LexResult = Result<(), String>;
 
 impl<'a> Lexer<'a> {
     fn rest(&self) -> &'a str {
         &self.source[self.at..]
     }
 
-    fn push(&mut self, kind: Kind, length: usize) {
+    fn push(&mut self, kind: TokenKind, length: usize) {
         let text = &self.rest()[..length];
         self.tokens.push(Token { kind, at: self.at, text });
         self.at += length;
     }
 
-    fn run(&mut self) -> Outcome {
+    fn run(&mut self) -> LexResult {
         loop {
             let rest = self.rest();
             let Some(length) = rest.find("{{") else {
                 if !rest.is_empty() {
-                    self.push(Kind::Text, rest.len());
+                    self.push(TokenKind::Text, rest.len());
                 }
-                self.push(Kind::End, 0);
+                self.push(TokenKind::Eof, 0);
                 return Ok(());
             };
-            let trims = trims_left(&rest[length + 2..]);
+            let trims = has_left_trim_marker(&rest[length + 2..]);
             let text = &rest[..length];
             let kept = if trims { text.trim_end_matches(is_space) } else { text }.len();
             if kept > 0 {
-                self.push(Kind::Text, kept);
+                self.push(TokenKind::Text, kept);
             }
             self.at += length - kept;
             let marker = if trims { 2 } else { 0 };
@@ -128,16 +128,16 @@ impl<'a> Lexer<'a> {
                 self.comment()?;
                 continue;
             }
-            self.push(Kind::Left, 2);
+            self.push(TokenKind::LeftDelim, 2);
             self.at += marker;
-            self.open = 0;
-            while !self.closes() {
+            self.paren_depth = 0;
+            while !self.eat_right_delim() {
                 self.action()?;
             }
         }
     }
 
-    fn comment(&mut self) -> Outcome {
+    fn comment(&mut self) -> LexResult {
         self.at += 2;
         let length = self.rest().find("*/").ok_or("unclosed comment")?;
         self.at += length + 2;
@@ -159,19 +159,19 @@ impl<'a> Lexer<'a> {
 
     /// Consumes the right delimiter if it is next and all parentheses are closed. Returns whether
     /// it did.
-    fn closes(&mut self) -> bool {
+    fn eat_right_delim(&mut self) -> bool {
         let rest = self.rest();
         let trims = rest.starts_with(is_space) && rest[1..].starts_with("-}}");
-        if self.open > 0 || !(trims || rest.starts_with("}}")) {
+        if self.paren_depth > 0 || !(trims || rest.starts_with("}}")) {
             return false;
         }
         self.at += if trims { 2 } else { 0 };
-        self.push(Kind::Right, 2);
+        self.push(TokenKind::RightDelim, 2);
         self.trim(trims);
         true
     }
 
-    fn action(&mut self) -> Outcome {
+    fn action(&mut self) -> LexResult {
         let rest = self.rest();
         let Some(first) = rest.chars().next() else {
             return Err("unclosed action".into());
@@ -183,39 +183,40 @@ impl<'a> Lexer<'a> {
             c if is_space(c) => {
                 let length = rest.len() - rest.trim_start_matches(is_space).len();
                 // The last space is part of a ` -}}` trim marker.
-                let marks = rest[length..].starts_with("-}}");
-                match length - usize::from(marks) {
+                let has_trim_marker = rest[length..].starts_with("-}}");
+                match length - usize::from(has_trim_marker) {
                     0 => return Err("unclosed left paren".into()),
-                    length => self.push(Kind::Space, length),
+                    length => self.push(TokenKind::Space, length),
                 }
             }
-            ':' if rest.starts_with(":=") => self.push(Kind::Declare, 2),
+            ':' if rest.starts_with(":=") => self.push(TokenKind::Declare, 2),
             ':' => return Err("expected :=".into()),
-            '=' => self.push(Kind::Assign, 1),
-            '|' => self.push(Kind::Pipe, 1),
+            '=' => self.push(TokenKind::Assign, 1),
+            '|' => self.push(TokenKind::Pipe, 1),
             '(' => {
-                self.open += 1;
-                self.push(Kind::Open, 1);
+                self.paren_depth += 1;
+                self.push(TokenKind::LeftParen, 1);
             }
             ')' => {
-                self.open = self.open.checked_sub(1).ok_or("unexpected right paren")?;
-                self.push(Kind::Close, 1);
+                self.paren_depth =
+                    self.paren_depth.checked_sub(1).ok_or("unexpected right paren")?;
+                self.push(TokenKind::RightParen, 1);
             }
             '"' | '`' | '\'' => self.quoted(first)?,
-            '$' => self.name(Kind::Variable, 1)?,
+            '$' => self.name(TokenKind::Variable, 1)?,
             '.' if !rest[1..].starts_with(|c: char| c.is_ascii_digit()) => {
-                self.name(Kind::Field, 1)?;
+                self.name(TokenKind::Field, 1)?;
             }
             '.' | '+' | '-' | '0'..='9' => self.number()?,
-            c if is_letter(c) => self.name(Kind::Name, 0)?,
-            ' '..='~' => self.push(Kind::Sign, 1),
+            c if is_letter(c) => self.name(TokenKind::Identifier, 0)?,
+            ' '..='~' => self.push(TokenKind::Char, 1),
             c => return Err(format!("unrecognized character in action: {}", code_point(c))),
         }
         Ok(())
     }
 
-    fn quoted(&mut self, mark: char) -> Outcome {
-        let unterminated = match mark {
+    fn quoted(&mut self, delimiter: char) -> LexResult {
+        let unterminated = match delimiter {
             '"' => "unterminated quoted string",
             '`' => "unterminated raw quoted string",
             _ => "unterminated character constant",
@@ -223,11 +224,12 @@ impl<'a> Lexer<'a> {
         let mut escaped = false;
         for (at, c) in self.rest().char_indices().skip(1) {
             match c {
-                '\n' if mark != '`' => return Err(unterminated.into()),
+                '\n' if delimiter != '`' => return Err(unterminated.into()),
                 _ if escaped => escaped = false,
-                '\\' if mark != '`' => escaped = true,
-                c if c == mark => {
-                    let kind = if mark == '\'' { Kind::Number } else { Kind::Quoted };
+                '\\' if delimiter != '`' => escaped = true,
+                c if c == delimiter => {
+                    let kind =
+                        if delimiter == '\'' { TokenKind::Number } else { TokenKind::Quoted };
                     self.push(kind, at + 1);
                     return Ok(());
                 }
@@ -238,38 +240,38 @@ impl<'a> Lexer<'a> {
     }
 
     /// Lexes an identifier after a sigil (`$` or `.`) of `prefix` bytes.
-    fn name(&mut self, kind: Kind, prefix: usize) -> Outcome {
+    fn name(&mut self, kind: TokenKind, prefix: usize) -> LexResult {
         let rest = self.rest();
         let length = rest[prefix..].find(|c| !is_letter(c)).map_or(rest.len(), |at| at + prefix);
         let ends = |c: char| is_space(c) || ".,|:)(}".contains(c);
         if let Some(c) = rest[length..].chars().next().filter(|c| !ends(*c)) {
             return Err(format!("bad character {}", code_point(c)));
         }
-        let word = &rest[..length];
-        let kind = match word {
-            _ if KEYWORDS.contains(&word) => Kind::Keyword,
-            "true" | "false" => Kind::Bool,
+        let identifier = &rest[..length];
+        let kind = match identifier {
+            _ if KEYWORDS.contains(&identifier) => TokenKind::Keyword,
+            "true" | "false" => TokenKind::Bool,
             _ => kind,
         };
         self.push(kind, length);
         Ok(())
     }
 
-    fn number(&mut self) -> Outcome {
+    fn number(&mut self) -> LexResult {
         let rest = self.rest();
         let mut last = ' ';
-        let belongs = |c: char| {
+        let is_number_char = |c: char| {
             let is_sign = matches!(c, '+' | '-') && matches!(last, ' ' | 'e' | 'E');
             last = c;
             is_sign || is_letter(c) || c == '.'
         };
-        let length = rest.len() - rest.trim_start_matches(belongs).len();
-        self.push(Kind::Number, length.max(1));
+        let length = rest.len() - rest.trim_start_matches(is_number_char).len();
+        self.push(TokenKind::Number, length.max(1));
         Ok(())
     }
 }
 
-fn trims_left(action: &str) -> bool {
+fn has_left_trim_marker(action: &str) -> bool {
     action.starts_with('-') && action[1..].starts_with(is_space)
 }
 

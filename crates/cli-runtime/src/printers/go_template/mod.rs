@@ -30,7 +30,7 @@ pub struct GoTemplate {
 
 /// A template execution error.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Failure {
+pub struct ExecError {
     /// The output so far, followed by debugging information.
     pub printed: String,
     pub message: String,
@@ -44,7 +44,7 @@ impl GoTemplate {
     /// Returns kubectl's message for a syntax error.
     pub fn parse(source: &str) -> Result<Self, String> {
         let (nodes, defined) = parse::template(source)
-            .map_err(|why| format!("error parsing template {source}, template: {why}"))?;
+            .map_err(|reason| format!("error parsing template {source}, template: {reason}"))?;
         Ok(Self { source: source.to_owned(), nodes, defined, is_strict: false })
     }
 
@@ -59,16 +59,16 @@ impl GoTemplate {
     /// # Errors
     ///
     /// Returns kubectl's output and message if execution fails.
-    pub fn print(&self, value: &Value) -> Result<String, Failure> {
-        let (mut out, outcome) = eval::run(self, value);
-        let Err(why) = outcome else { return Ok(out) };
-        let (source, raw, given) = (&self.source, value.to_json(), printed(value));
+    pub fn print(&self, value: &Value) -> Result<String, ExecError> {
+        let (mut out, result) = eval::run(self, value);
+        let Err(reason) = result else { return Ok(out) };
+        let (source, raw, object) = (&self.source, value.to_json(), printed(value));
         out += &format!(
-            "Error executing template: {why}. Printing more information for debugging the \
+            "Error executing template: {reason}. Printing more information for debugging the \
              template:\n\ttemplate was:\n\t\t{source}\n\traw data was:\n\t\t{raw}\n\tobject given \
-             to template engine was:\n\t\t{given}\n\n"
+             to template engine was:\n\t\t{object}\n\n"
         );
-        let message = format!("error executing template {}: {why}", quote(source));
-        Err(Failure { printed: out, message })
+        let message = format!("error executing template {}: {reason}", quote(source));
+        Err(ExecError { printed: out, message })
     }
 }

@@ -1,8 +1,8 @@
 //! The Go template parser. Models text/template/parse/parse.go.
 
 use super::functions;
-use super::lex::{self, Kind, Token};
-use super::tree::{Call, Command, Node, Operand, Pipeline, Word};
+use super::lex::{self, Token, TokenKind};
+use super::tree::{Arg, Command, Node, Operand, Pipeline, TemplateCall};
 use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
 
@@ -14,43 +14,43 @@ type Defined = VecMap<String, Vec<Node>>;
 
 /// Parses a template and the templates it defines. Errors include the line number.
 pub fn template(source: &str) -> Result<(Vec<Node>, Defined)> {
-    let (tokens, mistake) = lex::tokens(source);
-    let mut reader = Reader {
+    let (tokens, lex_error) = lex::tokens(source);
+    let mut parser = Parser {
         tokens,
         next: 0,
         variables: vec!["$".to_owned()],
         depth: 0,
-        ranges: 0,
+        range_depth: 0,
         defined: Defined::new(),
     };
-    let nodes = reader.whole().map_err(|why| {
-        let last = reader.tokens[reader.next.saturating_sub(1)];
-        let why = if last.kind == Kind::Error { &mistake } else { &why };
+    let nodes = parser.root().map_err(|reason| {
+        let last = parser.tokens[parser.next.saturating_sub(1)];
+        let reason = if last.kind == TokenKind::Error { &lex_error } else { &reason };
         let line = 1 + source[..last.at].matches('\n').count();
-        format!("output:{line}: {why}")
+        format!("output:{line}: {reason}")
     })?;
-    Ok((nodes, reader.defined))
+    Ok((nodes, parser.defined))
 }
 
 /// The action that ends a node list.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Ended {
-    Block,
+enum Terminator {
+    End,
     Else,
 }
 
-struct Reader<'a> {
+struct Parser<'a> {
     tokens: Vec<Token<'a>>,
     next: usize,
     /// The variables in scope.
     variables: Vec<String>,
     depth: usize,
     /// The number of enclosing `range` blocks.
-    ranges: usize,
+    range_depth: usize,
     defined: Defined,
 }
 
-impl<'a> Reader<'a> {
+impl<'a> Parser<'a> {
     fn peek(&self) -> Token<'a> {
         // The parser never moves past the last token, which is EOF or an error.
         self.tokens[self.next.min(self.tokens.len() - 1)]
@@ -63,41 +63,41 @@ impl<'a> Reader<'a> {
     }
 
     fn skip_space(&mut self) {
-        while self.peek().kind == Kind::Space {
+        while self.peek().kind == TokenKind::Space {
             self.next += 1;
         }
     }
 
-    fn take_word(&mut self) -> Token<'a> {
+    fn take_non_space(&mut self) -> Token<'a> {
         self.skip_space();
         self.take()
     }
 
-    fn takes_keyword(&mut self, word: &str) -> bool {
+    fn eat_keyword(&mut self, keyword: &str) -> bool {
         self.skip_space();
-        let found = self.peek().kind == Kind::Keyword && self.peek().text == word;
+        let found = self.peek().kind == TokenKind::Keyword && self.peek().text == keyword;
         self.next += usize::from(found);
         found
     }
 
-    fn expect(&mut self, kind: Kind, context: &str) -> Result<Token<'a>> {
-        let token = self.take_word();
+    fn expect(&mut self, kind: TokenKind, context: &str) -> Result<Token<'a>> {
+        let token = self.take_non_space();
         if token.kind == kind { Ok(token) } else { Err(unexpected(token, context)) }
     }
 
-    fn whole(&mut self) -> Result<Vec<Node>> {
+    fn root(&mut self) -> Result<Vec<Node>> {
         let mut nodes = Vec::new();
-        while self.peek().kind != Kind::End {
+        while self.peek().kind != TokenKind::Eof {
             let begin = self.next;
-            if self.take().kind == Kind::Left && self.takes_keyword("define") {
+            if self.take().kind == TokenKind::LeftDelim && self.eat_keyword("define") {
                 self.definition()?;
                 continue;
             }
             self.next = begin;
             match self.node()? {
                 Ok(node) => nodes.push(node),
-                Err(Ended::Block) => return Err("unexpected {{end}}".into()),
-                Err(Ended::Else) => return Err("unexpected {{else}}".into()),
+                Err(Terminator::End) => return Err("unexpected {{end}}".into()),
+                Err(Terminator::Else) => return Err("unexpected {{else}}".into()),
             }
         }
         Ok(nodes)
@@ -105,25 +105,25 @@ impl<'a> Reader<'a> {
 
     fn definition(&mut self) -> Result<()> {
         const CONTEXT: &str = "define clause";
-        let name = unquoted(self.expect(Kind::Quoted, CONTEXT)?.text)?;
-        self.expect(Kind::Right, CONTEXT)?;
+        let name = unquote(self.expect(TokenKind::Quoted, CONTEXT)?.text)?;
+        self.expect(TokenKind::RightDelim, CONTEXT)?;
         self.define(name, CONTEXT)
     }
 
     /// Parses the body of a named template, in a fresh variable scope.
     fn define(&mut self, name: String, context: &str) -> Result<()> {
         let outer = std::mem::replace(&mut self.variables, vec!["$".to_owned()]);
-        let ranges = std::mem::take(&mut self.ranges);
+        let range_depth = std::mem::take(&mut self.range_depth);
         let (nodes, end) = self.list()?;
-        if end != Ended::Block {
+        if end != Terminator::End {
             return Err(format!("unexpected {{{{else}}}} in {context}"));
         }
-        (self.variables, self.ranges) = (outer, ranges);
+        (self.variables, self.range_depth) = (outer, range_depth);
         let is_blank = |nodes: &[Node]| {
             nodes.iter().all(|node| matches!(node, Node::Text(text) if text.trim().is_empty()))
         };
         match self.defined.get(&name) {
-            Some(known) if !is_blank(known) => {
+            Some(existing) if !is_blank(existing) => {
                 if !is_blank(&nodes) {
                     let name = quote(&name);
                     return Err(format!("template: multiple definition of template {name}"));
@@ -134,13 +134,13 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    fn list(&mut self) -> Result<(Vec<Node>, Ended)> {
+    fn list(&mut self) -> Result<(Vec<Node>, Terminator)> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err("template nests too deep".into());
         }
         let mut nodes = Vec::new();
-        while self.peek().kind != Kind::End {
+        while self.peek().kind != TokenKind::Eof {
             match self.node()? {
                 Ok(node) => nodes.push(node),
                 Err(end) => {
@@ -154,102 +154,102 @@ impl<'a> Reader<'a> {
     }
 
     /// Parses the next node, or the `end` or `else` that terminates a list.
-    fn node(&mut self) -> Result<std::result::Result<Node, Ended>> {
+    fn node(&mut self) -> Result<std::result::Result<Node, Terminator>> {
         let token = self.take();
         match token.kind {
-            Kind::Text => return Ok(Ok(Node::Text(token.text.to_owned()))),
-            Kind::Left => self.skip_space(),
+            TokenKind::Text => return Ok(Ok(Node::Text(token.text.to_owned()))),
+            TokenKind::LeftDelim => self.skip_space(),
             _ => return Err(unexpected(token, "input")),
         }
-        let word = self.peek();
-        let control = if word.kind == Kind::Keyword { word.text } else { "" };
+        let first = self.peek();
+        let control = if first.kind == TokenKind::Keyword { first.text } else { "" };
         if !matches!(control, "" | "." | "nil" | "define") {
             self.next += 1;
         }
         Ok(Ok(match control {
             "end" => {
-                self.expect(Kind::Right, "end")?;
-                return Ok(Err(Ended::Block));
+                self.expect(TokenKind::RightDelim, "end")?;
+                return Ok(Err(Terminator::End));
             }
             "else" => {
                 self.skip_space();
                 if !matches!(self.peek().text, "if" | "with") {
-                    self.expect(Kind::Right, "else")?;
+                    self.expect(TokenKind::RightDelim, "else")?;
                 }
-                return Ok(Err(Ended::Else));
+                return Ok(Err(Terminator::Else));
             }
             "if" | "with" | "range" => self.control(control)?,
             "break" | "continue" => {
-                self.expect(Kind::Right, &format!("{{{{{control}}}}}"))?;
-                if self.ranges == 0 {
+                self.expect(TokenKind::RightDelim, &format!("{{{{{control}}}}}"))?;
+                if self.range_depth == 0 {
                     return Err(format!("{{{{{control}}}}} outside {{{{range}}}}"));
                 }
                 if control == "break" { Node::Break } else { Node::Continue }
             }
             "template" | "block" => self.call(control == "block")?,
-            _ => Node::Print(self.pipeline("command", Kind::Right)?),
+            _ => Node::Print(self.pipeline("command", TokenKind::RightDelim)?),
         }))
     }
 
     fn call(&mut self, is_block: bool) -> Result<Node> {
         let context = if is_block { "block clause" } else { "template clause" };
-        let token = self.expect(Kind::Quoted, context)?;
-        let name = unquoted(token.text)?;
+        let token = self.expect(TokenKind::Quoted, context)?;
+        let name = unquote(token.text)?;
         self.skip_space();
-        let dot = if !is_block && self.peek().kind == Kind::Right {
+        let dot = if !is_block && self.peek().kind == TokenKind::RightDelim {
             self.next += 1;
             None
         } else {
-            Some(self.pipeline(context, Kind::Right)?)
+            Some(self.pipeline(context, TokenKind::RightDelim)?)
         };
         if is_block {
             self.define(name.clone(), context)?;
         }
-        Ok(Node::Template(Call { at: token.at, name, dot }))
+        Ok(Node::Template(TemplateCall { at: token.at, name, dot }))
     }
 
-    fn control(&mut self, word: &str) -> Result<Node> {
-        let known = self.variables.len();
-        let over = self.pipeline(word, Kind::Right)?;
-        self.ranges += usize::from(word == "range");
+    fn control(&mut self, keyword: &str) -> Result<Node> {
+        let scope_start = self.variables.len();
+        let over = self.pipeline(keyword, TokenKind::RightDelim)?;
+        self.range_depth += usize::from(keyword == "range");
         let (body, end) = self.list()?;
-        self.ranges -= usize::from(word == "range");
+        self.range_depth -= usize::from(keyword == "range");
         let otherwise = match end {
-            Ended::Block => Vec::new(),
-            Ended::Else if word != "range" && self.takes_keyword(word) => {
+            Terminator::End => Vec::new(),
+            Terminator::Else if keyword != "range" && self.eat_keyword(keyword) => {
                 self.depth += 1;
-                let inner = self.control(word)?;
+                let inner = self.control(keyword)?;
                 self.depth -= 1;
                 vec![inner]
             }
-            Ended::Else => match self.list()? {
-                (otherwise, Ended::Block) => otherwise,
+            Terminator::Else => match self.list()? {
+                (otherwise, Terminator::End) => otherwise,
                 _ => return Err("expected end; found {{else}}".into()),
             },
         };
-        self.variables.truncate(known);
-        Ok(match word {
+        self.variables.truncate(scope_start);
+        Ok(match keyword {
             "if" => Node::If(over, body, otherwise),
             "with" => Node::With(over, body, otherwise),
             _ => Node::Range(over, body, otherwise),
         })
     }
 
-    fn pipeline(&mut self, context: &str, end: Kind) -> Result<Pipeline> {
+    fn pipeline(&mut self, context: &str, end: TokenKind) -> Result<Pipeline> {
         self.skip_space();
         let mut found = Pipeline { at: self.peek().at, ..Pipeline::default() };
         self.declarations(&mut found, context)?;
         loop {
             self.skip_space();
             let token = self.peek();
-            let begins = match token.kind {
+            let starts_command = match token.kind {
                 kind if kind == end => break,
-                Kind::Keyword => matches!(token.text, "." | "nil"),
-                Kind::Bool | Kind::Number | Kind::Quoted | Kind::Field => true,
-                Kind::Variable | Kind::Name | Kind::Open => true,
+                TokenKind::Keyword => matches!(token.text, "." | "nil"),
+                TokenKind::Bool | TokenKind::Number | TokenKind::Quoted | TokenKind::Field => true,
+                TokenKind::Variable | TokenKind::Identifier | TokenKind::LeftParen => true,
                 _ => false,
             };
-            if !begins {
+            if !starts_command {
                 self.take();
                 return Err(unexpected(token, context));
             }
@@ -259,10 +259,10 @@ impl<'a> Reader<'a> {
         if found.commands.is_empty() {
             return Err(format!("missing value for {context}"));
         }
-        let runs = |command: &Command| {
-            !matches!(command.words[0].means, Operand::Dot | Operand::Nil | Operand::Literal(..))
+        let is_executable = |command: &Command| {
+            !matches!(command.args[0].operand, Operand::Dot | Operand::Nil | Operand::Literal(..))
         };
-        match found.commands.iter().skip(1).position(|command| !runs(command)) {
+        match found.commands.iter().skip(1).position(|command| !is_executable(command)) {
             Some(at) => Err(format!("non executable command in pipeline stage {}", at + 2)),
             None => Ok(found),
         }
@@ -270,16 +270,16 @@ impl<'a> Reader<'a> {
 
     /// Parses the variable declarations or assignments at the start of a pipeline, if any.
     fn declarations(&mut self, found: &mut Pipeline, context: &str) -> Result<()> {
-        while self.peek().kind == Kind::Variable {
+        while self.peek().kind == TokenKind::Variable {
             let begin = self.next;
             let name = self.take().text.to_owned();
-            let sign = self.take_word();
-            let is_comma = sign.kind == Kind::Sign && sign.text == ",";
-            if !is_comma && !matches!(sign.kind, Kind::Declare | Kind::Assign) {
+            let operator = self.take_non_space();
+            let is_comma = operator.kind == TokenKind::Char && operator.text == ",";
+            if !is_comma && !matches!(operator.kind, TokenKind::Declare | TokenKind::Assign) {
                 self.next = begin;
                 return Ok(());
             }
-            found.assigns = sign.kind == Kind::Assign;
+            found.is_assign = operator.kind == TokenKind::Assign;
             found.variables.push(name.clone());
             self.variables.push(name);
             self.skip_space();
@@ -289,7 +289,10 @@ impl<'a> Reader<'a> {
             if context != "range" || found.variables.len() > 1 {
                 return Err(format!("too many declarations in {context}"));
             }
-            if !matches!(self.peek().kind, Kind::Variable | Kind::Right | Kind::Close) {
+            if !matches!(
+                self.peek().kind,
+                TokenKind::Variable | TokenKind::RightDelim | TokenKind::RightParen
+            ) {
                 return Err("range can only initialize variables".into());
             }
         }
@@ -297,87 +300,87 @@ impl<'a> Reader<'a> {
     }
 
     fn command(&mut self) -> Result<Command> {
-        let mut command = Command { at: self.peek().at, words: Vec::new() };
+        let mut command = Command { at: self.peek().at, args: Vec::new() };
         loop {
             self.skip_space();
-            if let Some(word) = self.operand()? {
-                command.words.push(word);
+            if let Some(arg) = self.operand()? {
+                command.args.push(arg);
             }
             let token = self.peek();
             match token.kind {
-                Kind::Space => continue,
-                Kind::Right | Kind::Close => {}
-                Kind::Pipe => self.next += 1,
+                TokenKind::Space => continue,
+                TokenKind::RightDelim | TokenKind::RightParen => {}
+                TokenKind::Pipe => self.next += 1,
                 _ => {
                     self.take();
                     return Err(unexpected(token, "operand"));
                 }
             }
-            let is_empty = command.words.is_empty();
+            let is_empty = command.args.is_empty();
             return if is_empty { Err("empty command".into()) } else { Ok(command) };
         }
     }
 
     /// Parses a term and the field accesses that follow it.
-    fn operand(&mut self) -> Result<Option<Word>> {
-        let Some(mut word) = self.term()? else { return Ok(None) };
+    fn operand(&mut self) -> Result<Option<Arg>> {
+        let Some(mut arg) = self.term()? else { return Ok(None) };
         let (at, mut path) = (self.peek().at, Vec::new());
-        while self.peek().kind == Kind::Field {
+        while self.peek().kind == TokenKind::Field {
             path.push(self.take().text[1..].to_owned());
         }
         if path.is_empty() {
-            return Ok(Some(word));
+            return Ok(Some(arg));
         }
-        match &mut word.means {
+        match &mut arg.operand {
             Operand::Fields(fields) | Operand::Variable(_, fields) => {
                 fields.extend(path);
-                word.at = at;
+                arg.at = at;
             }
-            Operand::Inner(_) | Operand::Function(_) => {
-                word = Word { at, means: Operand::Chain(Box::new(word), path) };
+            Operand::Parenthesized(_) | Operand::Function(_) => {
+                arg = Arg { at, operand: Operand::Chain(Box::new(arg), path) };
             }
-            _ => return Err(format!("unexpected . after term {}", quote(&word.to_string()))),
+            _ => return Err(format!("unexpected . after term {}", quote(&arg.to_string()))),
         }
-        Ok(Some(word))
+        Ok(Some(arg))
     }
 
-    fn term(&mut self) -> Result<Option<Word>> {
+    fn term(&mut self) -> Result<Option<Arg>> {
         let token = self.peek();
         let text = token.text;
         let literal = |value: Value| Operand::Literal(value, text.to_owned());
-        let means = match token.kind {
-            Kind::Name if functions::exists(text) => Operand::Function(text.to_owned()),
-            Kind::Name => {
+        let operand = match token.kind {
+            TokenKind::Identifier if functions::exists(text) => Operand::Function(text.to_owned()),
+            TokenKind::Identifier => {
                 self.take();
                 return Err(format!("function {} not defined", quote(text)));
             }
-            Kind::Keyword if text == "." => Operand::Dot,
-            Kind::Keyword if text == "nil" => Operand::Nil,
-            Kind::Variable if self.variables.iter().any(|known| known == text) => {
+            TokenKind::Keyword if text == "." => Operand::Dot,
+            TokenKind::Keyword if text == "nil" => Operand::Nil,
+            TokenKind::Variable if self.variables.iter().any(|declared| declared == text) => {
                 Operand::Variable(text.to_owned(), Vec::new())
             }
-            Kind::Variable => {
+            TokenKind::Variable => {
                 self.take();
                 return Err(format!("undefined variable {}", quote(text)));
             }
-            Kind::Field => Operand::Fields(vec![text[1..].to_owned()]),
-            Kind::Bool => literal((text == "true").into()),
-            Kind::Number => literal(number(text)?),
-            Kind::Quoted => literal(unquoted(text)?.into()),
-            Kind::Open => {
+            TokenKind::Field => Operand::Fields(vec![text[1..].to_owned()]),
+            TokenKind::Bool => literal((text == "true").into()),
+            TokenKind::Number => literal(number(text)?),
+            TokenKind::Quoted => literal(unquote(text)?.into()),
+            TokenKind::LeftParen => {
                 self.take();
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
                     return Err("template nests too deep".into());
                 }
-                let inner = self.pipeline("parenthesized pipeline", Kind::Close)?;
+                let inner = self.pipeline("parenthesized pipeline", TokenKind::RightParen)?;
                 self.depth -= 1;
-                return Ok(Some(Word { at: inner.at, means: Operand::Inner(inner) }));
+                return Ok(Some(Arg { at: inner.at, operand: Operand::Parenthesized(inner) }));
             }
             _ => return Ok(None),
         };
         self.take();
-        Ok(Some(Word { at: token.at, means }))
+        Ok(Some(Arg { at: token.at, operand }))
     }
 }
 
@@ -389,7 +392,7 @@ fn unexpected(token: Token<'_>, context: &str) -> String {
 fn number(text: &str) -> Result<Value> {
     let bad = || format!("bad number syntax: {}", quote(text));
     if text.starts_with('\'') {
-        let inner = unquoted(text)?;
+        let inner = unquote(text)?;
         let mut chars = inner.chars();
         return match (chars.next(), chars.next()) {
             (Some(c), None) => Ok(Value::Int(i64::from(u32::from(c)))),
@@ -401,23 +404,23 @@ fn number(text: &str) -> Result<Value> {
         None => (1, text.strip_prefix('+').unwrap_or(text)),
     };
     let digits = digits.replace('_', "");
-    let (base, whole) = match digits.get(..2) {
+    let (base, int_digits) = match digits.get(..2) {
         Some("0x" | "0X") => (16, &digits[2..]),
         Some("0o" | "0O") => (8, &digits[2..]),
         Some("0b" | "0B") => (2, &digits[2..]),
         _ if digits.len() > 1 && digits.starts_with('0') => (8, &digits[1..]),
         _ => (10, &digits[..]),
     };
-    if let Ok(number) = i64::from_str_radix(whole, base) {
+    if let Ok(number) = i64::from_str_radix(int_digits, base) {
         return Ok(Value::Int(sign * number));
     }
     let is_decimal = digits.starts_with(|c: char| c.is_ascii_digit() || c == '.');
-    let float = digits.parse::<f64>().ok().filter(|_| is_decimal && !whole.starts_with('+'));
+    let float = digits.parse::<f64>().ok().filter(|_| is_decimal && !int_digits.starts_with('+'));
     float.filter(|number| number.is_finite()).map(|n| Value::Float(sign as f64 * n)).ok_or_else(bad)
 }
 
 /// Unquotes a string or character literal. Models strconv.Unquote.
-fn unquoted(text: &str) -> Result<String> {
+fn unquote(text: &str) -> Result<String> {
     let inner = &text[1..text.len() - 1];
     if text.starts_with('`') {
         return Ok(inner.replace('\r', ""));
@@ -432,10 +435,10 @@ fn unquoted(text: &str) -> Result<String> {
         let escape = chars.next().unwrap_or_default();
         let mut code = |length: usize, base: u32| {
             let digits: String = chars.by_ref().take(length).collect();
-            let is_whole = digits.len() == length && !digits.starts_with('+');
-            u32::from_str_radix(&digits, base).ok().filter(|_| is_whole)
+            let is_complete = digits.len() == length && !digits.starts_with('+');
+            u32::from_str_radix(&digits, base).ok().filter(|_| is_complete)
         };
-        let meant = match escape {
+        let code_point = match escape {
             'a' => Some(7),
             'b' => Some(8),
             'f' => Some(12),
@@ -448,10 +451,10 @@ fn unquoted(text: &str) -> Result<String> {
             'U' => code(8, 16),
             '0'..='3' => code(2, 8).map(|rest| (u32::from(escape) - 48) * 64 + rest),
             '\\' => Some(92),
-            mark if text.starts_with(mark) => Some(u32::from(mark)),
+            delimiter if text.starts_with(delimiter) => Some(u32::from(delimiter)),
             _ => None,
         };
-        out.push(meant.and_then(char::from_u32).ok_or("invalid syntax")?);
+        out.push(code_point.and_then(char::from_u32).ok_or("invalid syntax")?);
     }
     Ok(out)
 }

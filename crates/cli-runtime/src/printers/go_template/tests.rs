@@ -44,7 +44,7 @@ fn functions_and_pipelines() {
 }
 
 #[test]
-fn numbers_and_texts_are_written_as_go_does() {
+fn formatting_matches_go() {
     check("{{printf \"%05.1f|%x|%t|%+d|%.2s\" 2.5 255 true 3 .kind}}", Ok("002.5|ff|true|+3|Li"));
     check("{{printf \"%d %s\" .kind 3}}", Ok("%!d(string=List) %!s(int=3)"));
     check("{{printf \"%v %s\" .none}}", Ok("<nil> %!s(MISSING)"));
@@ -54,7 +54,7 @@ fn numbers_and_texts_are_written_as_go_does() {
 }
 
 #[test]
-fn the_rest_of_the_language() {
+fn control_flow_variables_and_named_templates() {
     check(
         "{{range $i, $x := .items}}{{if $i}}{{break}}{{end}}{{$x.metadata.name}}{{end}}",
         Ok("a"),
@@ -69,9 +69,9 @@ fn the_rest_of_the_language() {
 }
 
 #[test]
-fn mistakes_are_told_with_their_place() {
-    let at = |place: &str, why: &str| format!("template: output:{place}: {why}");
-    let check = |template, place, why| check(template, Err(&at(place, why)));
+fn errors_include_their_position() {
+    let at = |position: &str, reason: &str| format!("template: output:{position}: {reason}");
+    let check = |template, position, reason| check(template, Err(&at(position, reason)));
     check(
         "{{.kind}}\n {{.kind.x}}",
         "2:8",
@@ -113,7 +113,7 @@ fn work_is_bounded() {
 }
 
 #[test]
-fn a_missing_key_may_be_a_mistake() {
+fn missing_key_is_an_error_in_strict_mode() {
     let value = manifest::parse_json(OBJECT).unwrap();
     let template = GoTemplate::parse("{{.kind}} {{.none}}").unwrap().strict(true);
     let failure = template.print(&value).unwrap_err();
@@ -122,7 +122,7 @@ fn a_missing_key_may_be_a_mistake() {
 }
 
 #[test]
-fn mistakes_are_told() {
+fn invalid_templates_report_errors() {
     check("{{.kind", Err("unclosed action"));
     check("{{.items[0].kind}}", Err("template: output:1: bad character U+005B '['"));
     check("{{.kind €}}", Err("unrecognized character in action: U+20AC '€'"));

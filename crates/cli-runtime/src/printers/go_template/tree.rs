@@ -19,14 +19,14 @@ pub enum Node {
     /// `range`: the body runs for each item, the `else` branch if there are none.
     Range(Pipeline, Vec<Node>, Vec<Node>),
     /// `template` or `block`: an invocation of a named template.
-    Template(Call),
+    Template(TemplateCall),
     Break,
     Continue,
 }
 
 /// An invocation of a named template.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Call {
+pub struct TemplateCall {
     /// The byte offset in the source.
     pub at: usize,
     pub name: String,
@@ -42,7 +42,7 @@ pub struct Pipeline {
     /// The variables that receive the value; in a `range`, the key and the item.
     pub variables: Vec<String>,
     /// Whether the variables are assigned (`=`) rather than declared (`:=`).
-    pub assigns: bool,
+    pub is_assign: bool,
     pub commands: Vec<Command>,
 }
 
@@ -52,15 +52,15 @@ pub struct Command {
     /// The byte offset in the source.
     pub at: usize,
     /// The function or value, then the arguments; never empty.
-    pub words: Vec<Word>,
+    pub args: Vec<Arg>,
 }
 
 /// An operand with its position.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Word {
+pub struct Arg {
     /// The byte offset in the source; for a field chain, that of the second element, as in Go.
     pub at: usize,
-    pub means: Operand,
+    pub operand: Operand,
 }
 
 /// An operand of a command.
@@ -79,18 +79,18 @@ pub enum Operand {
     /// A string, number or boolean, with its source text.
     Literal(Value, String),
     /// A parenthesized pipeline.
-    Inner(Pipeline),
+    Parenthesized(Pipeline),
     /// A field chain on another operand.
-    Chain(Box<Word>, Vec<String>),
+    Chain(Box<Arg>, Vec<String>),
 }
 
 fn fields(f: &mut Formatter<'_>, path: &[String]) -> Result {
     path.iter().try_for_each(|field| write!(f, ".{field}"))
 }
 
-impl Display for Word {
+impl Display for Arg {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        match &self.means {
+        match &self.operand {
             Operand::Dot => f.write_str("."),
             Operand::Nil => f.write_str("nil"),
             Operand::Fields(path) => fields(f, path),
@@ -100,9 +100,9 @@ impl Display for Word {
             }
             Operand::Function(name) => f.write_str(name),
             Operand::Literal(_, text) => f.write_str(text),
-            Operand::Inner(pipeline) => write!(f, "({pipeline})"),
-            Operand::Chain(word, path) => {
-                write!(f, "{word}")?;
+            Operand::Parenthesized(pipeline) => write!(f, "({pipeline})"),
+            Operand::Chain(arg, path) => {
+                write!(f, "{arg}")?;
                 fields(f, path)
             }
         }
@@ -111,8 +111,8 @@ impl Display for Word {
 
 impl Display for Command {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        for (at, word) in self.words.iter().enumerate() {
-            write!(f, "{}{word}", if at > 0 { " " } else { "" })?;
+        for (at, arg) in self.args.iter().enumerate() {
+            write!(f, "{}{arg}", if at > 0 { " " } else { "" })?;
         }
         Ok(())
     }
@@ -121,8 +121,8 @@ impl Display for Command {
 impl Display for Pipeline {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         if !self.variables.is_empty() {
-            let sign = if self.assigns { "=" } else { ":=" };
-            write!(f, "{} {sign} ", self.variables.join(", "))?;
+            let operator = if self.is_assign { "=" } else { ":=" };
+            write!(f, "{} {operator} ", self.variables.join(", "))?;
         }
         for (at, command) in self.commands.iter().enumerate() {
             write!(f, "{}{command}", if at > 0 { " | " } else { "" })?;
@@ -131,7 +131,7 @@ impl Display for Pipeline {
     }
 }
 
-impl Display for Call {
+impl Display for TemplateCall {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
         write!(f, "{{{{template {}", quote(&self.name))?;
         if let Some(dot) = &self.dot {

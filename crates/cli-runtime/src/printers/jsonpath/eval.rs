@@ -5,7 +5,7 @@ use orrery_api::{Value, patch};
 
 /// Maximum number of values visited: far more than any listing has, far fewer than nested ranges
 /// could visit.
-const WORK_MAX: usize = 4_000_000;
+const STEPS_MAX: usize = 4_000_000;
 
 /// Maximum nesting depth of ranges.
 const DEPTH_MAX: usize = 100;
@@ -16,20 +16,20 @@ type Values = Vec<Value>;
 /// Evaluates `nodes` against `value` and returns one group of results per evaluated node. A missing
 /// key yields no result, or an error if `is_strict`.
 pub fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values>> {
-    let mut walk = Walk {
+    let mut evaluator = Evaluator {
         nodes,
         is_strict,
         ranges_begun: 0,
         depth: 0,
         ends: 0,
         last_end: None,
-        work_left: WORK_MAX,
+        steps_left: STEPS_MAX,
     };
-    walk.find(0, value.clone())
+    evaluator.find(0, value.clone())
 }
 
 /// The state of one evaluation.
-struct Walk<'a> {
+struct Evaluator<'a> {
     nodes: &'a [Node],
     is_strict: bool,
     /// The number of `range` actions just seen and not yet entered.
@@ -40,10 +40,10 @@ struct Walk<'a> {
     ends: usize,
     /// The node index of the last `end`.
     last_end: Option<usize>,
-    work_left: usize,
+    steps_left: usize,
 }
 
-impl Walk<'_> {
+impl Evaluator<'_> {
     fn find(&mut self, start: usize, value: Value) -> Result<Vec<Values>> {
         let current = vec![value];
         let mut all = Vec::new();
@@ -61,11 +61,11 @@ impl Walk<'_> {
                 if self.depth > DEPTH_MAX {
                     return Err("template is nested too deeply".into());
                 }
-                let nothing = found.is_empty();
+                let is_empty = found.is_empty();
                 for value in found {
                     all.extend(self.find(at + 1, value)?);
                 }
-                if nothing {
+                if is_empty {
                     // The body of an empty range is still evaluated, to find its `end`.
                     self.find(at + 1, Value::Null)?;
                 }
@@ -103,15 +103,15 @@ impl Walk<'_> {
                 found
             }
             Node::Literal(value) => vec![value.clone(); input.len()],
-            Node::Word(word) => self.word(input, word)?,
+            Node::Identifier(identifier) => self.eval_identifier(input, identifier)?,
         };
-        self.work(1 + found.len())?;
+        self.spend_steps(1 + found.len())?;
         Ok(found)
     }
 
-    fn work(&mut self, amount: usize) -> Result<()> {
-        let left = self.work_left.checked_sub(amount);
-        self.work_left = left.ok_or("template exceeds the execution limit")?;
+    fn spend_steps(&mut self, amount: usize) -> Result<()> {
+        let left = self.steps_left.checked_sub(amount);
+        self.steps_left = left.ok_or("template exceeds the execution limit")?;
         Ok(())
     }
 
@@ -123,8 +123,8 @@ impl Walk<'_> {
         Ok(current)
     }
 
-    fn word(&mut self, input: &[Value], word: &str) -> Result<Values> {
-        match word {
+    fn eval_identifier(&mut self, input: &[Value], identifier: &str) -> Result<Values> {
+        match identifier {
             "range" => {
                 self.ranges_begun += 1;
                 Ok(input.to_vec())
@@ -142,7 +142,7 @@ impl Walk<'_> {
     fn descend(&mut self, input: &[Value], found: &mut Values) -> Result<()> {
         for value in input {
             let inner = children(value);
-            self.work(1 + inner.len())?;
+            self.spend_steps(1 + inner.len())?;
             if !inner.is_empty() {
                 found.push(value.clone());
                 self.descend(&inner, found)?;
@@ -155,11 +155,11 @@ impl Walk<'_> {
         let mut kept = Vec::new();
         for list in input {
             let Value::List(items) = list else {
-                let shown = patch::printed(list);
-                return Err(format!("{shown} is not array or slice and cannot be filtered"));
+                let text = patch::printed(list);
+                return Err(format!("{text} is not array or slice and cannot be filtered"));
             };
             for item in items.iter() {
-                if self.keeps(item, filter)? {
+                if self.matches_filter(item, filter)? {
                     kept.push(item.clone());
                 }
             }
@@ -167,7 +167,7 @@ impl Walk<'_> {
         Ok(kept)
     }
 
-    fn keeps(&mut self, item: &Value, filter: &Filter) -> Result<bool> {
+    fn matches_filter(&mut self, item: &Value, filter: &Filter) -> Result<bool> {
         let left = self.path(std::slice::from_ref(item), &filter.left);
         if filter.operator == "exists" {
             return Ok(left.is_ok_and(|left| !left.is_empty()));
@@ -203,14 +203,14 @@ fn items(input: &[Value], slice: Slice) -> Result<Values> {
     for value in input {
         match value {
             Value::Null => {}
-            Value::List(items) => found.extend(some(items, slice)?),
+            Value::List(items) => found.extend(slice_items(items, slice)?),
             other => return Err(format!("{} is not array or slice", go_type(other))),
         }
     }
     Ok(found)
 }
 
-fn some(items: &[Value], slice: Slice) -> Result<Values> {
+fn slice_items(items: &[Value], slice: Slice) -> Result<Values> {
     let len = items.len() as i64;
     let from = slice.from.unwrap_or(0);
     let from = if from < 0 { from + len } else { from };
@@ -219,12 +219,13 @@ fn some(items: &[Value], slice: Slice) -> Result<Values> {
     if from == to {
         return Ok(Vec::new());
     }
-    let outside = |index: i64| format!("array index out of bounds: index {index}, length {len}");
+    let out_of_bounds =
+        |index: i64| format!("array index out of bounds: index {index}, length {len}");
     if !(0..len).contains(&from) {
-        return Err(outside(from));
+        return Err(out_of_bounds(from));
     }
     if !(0..=len).contains(&to) {
-        return Err(outside(to - 1));
+        return Err(out_of_bounds(to - 1));
     }
     if from > to {
         return Err(format!("starting index {from} is greater than ending index {to}"));

@@ -11,7 +11,7 @@ use orrery_api::{Value, patch, quote};
 
 /// A parsed JSONPath template.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Template {
+pub struct JsonPathTemplate {
     text: String,
     nodes: Vec<Node>,
     /// Whether a missing key is an error.
@@ -40,7 +40,7 @@ enum Node {
     /// A number, or `true` or `false`.
     Literal(Value),
     /// `range`, `end`, or an unknown identifier, which fails on evaluation.
-    Word(String),
+    Identifier(String),
 }
 
 /// An array index or slice.
@@ -62,7 +62,7 @@ struct Filter {
     right: Vec<Node>,
 }
 
-impl Template {
+impl JsonPathTemplate {
     /// Parses a template.
     pub fn parse(text: &str) -> Result<Self, String> {
         Ok(Self { text: text.to_owned(), nodes: parse::template(text, 0)?, is_strict: false })
@@ -81,19 +81,19 @@ impl Template {
 
     /// Returns the `-o jsonpath` output for `value`.
     pub fn print(&self, value: &Value) -> Result<String, String> {
-        let groups = self.find(value).map_err(|error| self.failure(&error, value))?;
-        let group = |group: &Vec<Value>| group.iter().map(shown).collect::<Vec<_>>().join(" ");
+        let groups = self.find(value).map_err(|error| self.error_message(&error, value))?;
+        let group = |group: &Vec<Value>| group.iter().map(to_text).collect::<Vec<_>>().join(" ");
         Ok(groups.iter().map(group).collect())
     }
 
     /// Returns the `-o jsonpath-as-json` output for `value`.
     pub fn print_json(&self, value: &Value) -> Result<String, String> {
-        let groups = self.find(value).map_err(|error| self.failure(&error, value))?;
+        let groups = self.find(value).map_err(|error| self.error_message(&error, value))?;
         let found: Value = groups.into_iter().flatten().collect();
         Ok(found.to_json_pretty() + "\n")
     }
 
-    fn failure(&self, error: &str, value: &Value) -> String {
+    fn error_message(&self, error: &str, value: &Value) -> String {
         let template = &self.text;
         let object = go_syntax(value);
         format!(
@@ -106,7 +106,7 @@ impl Template {
 }
 
 /// Formats a result; lists, maps and null are printed as JSON. Models evalToText.
-fn shown(value: &Value) -> String {
+fn to_text(value: &Value) -> String {
     match value {
         Value::List(_) | Value::Map(_) | Value::Null => value.to_json(),
         scalar => patch::printed(scalar),

@@ -20,7 +20,7 @@ pub fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
         if at > 0 {
             nodes.push(Node::Text(rest[..at].to_owned()));
         }
-        let mut action = Action { rest: &rest[at + 1..], nodes: Vec::new(), depth };
+        let mut action = ActionParser { rest: &rest[at + 1..], nodes: Vec::new(), depth };
         action.read()?;
         nodes.push(Node::Path(action.nodes));
         rest = action.rest;
@@ -40,13 +40,13 @@ fn path(text: &str, depth: usize) -> Result<Vec<Node>> {
 }
 
 /// A parser for the contents of one pair of braces.
-struct Action<'a> {
+struct ActionParser<'a> {
     rest: &'a str,
     nodes: Vec<Node>,
     depth: usize,
 }
 
-impl<'a> Action<'a> {
+impl<'a> ActionParser<'a> {
     /// Parses up to and including the closing brace.
     fn read(&mut self) -> Result<()> {
         loop {
@@ -76,7 +76,7 @@ impl<'a> Action<'a> {
                     self.field();
                 }
                 '+' | '-' | '0'..='9' => self.number()?,
-                c if is_alphanumeric(c) => self.word(),
+                c if is_alphanumeric(c) => self.identifier(),
                 c => return Err(format!("unrecognized character in action: {}", code_point(c))),
             }
         }
@@ -88,12 +88,12 @@ impl<'a> Action<'a> {
         taken
     }
 
-    fn word(&mut self) {
+    fn identifier(&mut self) {
         let end = self.rest.find(is_terminator).unwrap_or(self.rest.len());
         let node = match self.take(end) {
             "true" => Node::Literal(true.into()),
             "false" => Node::Literal(false.into()),
-            word => Node::Word(word.to_owned()),
+            name => Node::Identifier(name.to_owned()),
         };
         self.nodes.push(node);
     }
@@ -129,8 +129,8 @@ impl<'a> Action<'a> {
         let digits = self.rest[sign..].find(|c: char| c != '.' && !c.is_ascii_digit());
         let end = digits.map_or(self.rest.len(), |digits| sign + digits);
         let text = self.take(end);
-        let whole = text.parse().ok().map(Value::Int);
-        let number = whole.or_else(|| text.parse().ok().map(Value::Float));
+        let integer = text.parse().ok().map(Value::Int);
+        let number = integer.or_else(|| text.parse().ok().map(Value::Float));
         let number = number.ok_or_else(|| format!("cannot parse number {text}"))?;
         self.nodes.push(Node::Literal(number));
         Ok(())
@@ -181,7 +181,7 @@ impl<'a> Action<'a> {
     }
 
     fn filter(&mut self) -> Result<()> {
-        let text = self.until_filter_ends()?;
+        let text = self.take_filter_text()?;
         let is_operator = |c: char| "!<>=~".contains(c);
         let left_end = text.find(|c| is_operator(c) && c != '~').filter(|&at| at > 0);
         let Some(left_end) = left_end else {
@@ -205,7 +205,7 @@ impl<'a> Action<'a> {
     }
 
     /// Consumes the filter text and the closing `)]`. A parenthesis inside quotes does not end it.
-    fn until_filter_ends(&mut self) -> Result<&'a str> {
+    fn take_filter_text(&mut self) -> Result<&'a str> {
         let mut quote = None;
         let mut closed = false;
         let mut before = ' ';

@@ -20,13 +20,14 @@ fn list() -> Value {
 
 #[track_caller]
 fn check(template: &str, expected: &str) {
-    let printed = Template::parse(template).and_then(|template| template.print(&list()));
+    let printed = JsonPathTemplate::parse(template).and_then(|template| template.print(&list()));
     assert_eq!(printed.as_deref(), Ok(expected), "{template}");
 }
 
 #[track_caller]
 fn check_error(template: &str, expected: &str) {
-    let error = Template::parse(template).and_then(|template| template.print(&list())).unwrap_err();
+    let error =
+        JsonPathTemplate::parse(template).and_then(|template| template.print(&list())).unwrap_err();
     let error = error.split(". Printing more").next().unwrap_or_default();
     let error = error.split_once("Error executing template: ").map_or(error, |(_, error)| error);
     assert_eq!(error, expected, "{template}");
@@ -92,7 +93,7 @@ fn filters() {
 }
 
 #[test]
-fn descends() {
+fn recursive_descent() {
     check("{..name}", "a b");
     check("{..conditions[*].type}", "Ready Odd");
     check("{.items..ports}", "[80,443] []");
@@ -100,7 +101,7 @@ fn descends() {
 }
 
 #[test]
-fn bad_templates_are_refused() {
+fn invalid_templates_are_rejected() {
     check_error("{.kind", "unclosed action");
     check_error("{.kind[0}", "unterminated array");
     check_error("{.items[?(@.a}", "unterminated filter");
@@ -109,7 +110,7 @@ fn bad_templates_are_refused() {
     check_error(&"{.items[?(".repeat(50), "unterminated filter");
     check_error(&"[?(@".repeat(3000).replacen('[', "{[", 1), "unterminated filter");
     let nested = format!("{{{}@{}}}", "[?(".repeat(3000), ")]".repeat(3000));
-    assert!(Template::parse(&nested).is_err());
+    assert!(JsonPathTemplate::parse(&nested).is_err());
 }
 
 #[test]
@@ -121,7 +122,7 @@ fn work_is_bounded() {
 #[test]
 fn errors_show_the_object() {
     let value = Value::map([("a", vec![Value::Int(1), "x".into(), Value::Null].into())]);
-    let error = Template::parse("{.a[9]}").unwrap().print(&value).unwrap_err();
+    let error = JsonPathTemplate::parse("{.a[9]}").unwrap().print(&value).unwrap_err();
     assert_eq!(
         error,
         "error executing jsonpath \"{.a[9]}\": Error executing template: array index out of \

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use super::placement;
 use super::revisions::{HASH_LABEL, Revisions, hash_of, revision_of};
-use super::{Action, Owner, Plan, Sight, body, pod_of};
+use super::{Action, Owner, OwnerView, Plan, body, pod_from_template};
 use crate::Caches;
 use crate::controller::Profile;
 use orrery_api::types::{Pod, PodTemplateSpec};
@@ -27,22 +27,22 @@ const GENERATION_LABEL: &str = "pod-template-generation";
 const BURST_MAX: usize = 250;
 
 /// The initial and maximum backoff between deletions of failed pods on one node.
-const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(15 * 60)];
+const BACKOFF_RANGE: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(15 * 60)];
 
 /// The backoff for deleting failed pods on a node, whose kubelet may reject every pod. Models
 /// client-go/util/flowcontrol Backoff.
 #[derive(Clone, Copy, Debug)]
-pub struct Failure {
+pub struct FailedPodBackoff {
     /// The DaemonSet's observed generation at the last deletion.
     generation: i64,
     at: Time,
     /// The delay before the next failed pod may be deleted.
-    pause: Duration,
+    delay: Duration,
 }
 
 impl Owner for DaemonSetKind {
     /// The failed-pod backoff by node name.
-    type Memory = Map<Str, Failure>;
+    type Memory = Map<Str, FailedPodBackoff>;
 
     const PROFILE: Profile = Profile {
         workers: 2,
@@ -51,50 +51,51 @@ impl Owner for DaemonSetKind {
         ..Profile::named("daemon-set-controller")
     };
     const RESOURCE: Resource = Resource::DAEMONSETS;
-    const LOOKS_AT: &'static [Resource] = &[Resource::NODES, Resource::CONTROLLERREVISIONS];
+    const EXTRA_WATCHES: &'static [Resource] = &[Resource::NODES, Resource::CONTROLLERREVISIONS];
 
     /// Returns true only if the node needs a pod created or deleted, or has a pod while the status
     /// counts misscheduled ones. Otherwise the status is not refreshed, even if it is now stale.
     /// Models syncNodeUpdate.
-    fn minds(owner: &Object, node: &Object, caches: &Caches) -> bool {
+    fn is_affected_by_node(owner: &Object, node: &Object, caches: &Caches) -> bool {
         let value = owner.to_value();
         let template = PodTemplateSpec::load(value.at_path(&["spec", "template"]));
-        let (should_run, may_stay) = placement::places(&placement::tolerant(&template.spec), node);
-        let is_its = |pod: &Object| pod.meta().controller().is_some_and(|o| o.uid == owner.uid());
-        let misplaced = value.at_path(&["status", "numberMisscheduled"]).as_int().unwrap_or(0);
-        match caches.of(Resource::PODS).on_node(node.name()).any(is_its) {
-            true => !may_stay || misplaced > 0,
+        let (should_run, may_stay) =
+            placement::should_run_on(&placement::with_daemon_tolerations(&template.spec), node);
+        let is_owned = |pod: &Object| pod.meta().controller().is_some_and(|o| o.uid == owner.uid());
+        let misscheduled = value.at_path(&["status", "numberMisscheduled"]).as_int().unwrap_or(0);
+        match caches.of(Resource::PODS).on_node(node.name()).any(is_owned) {
+            true => !may_stay || misscheduled > 0,
             false => should_run,
         }
     }
 
-    fn plan(sight: &Sight<'_>, failures: &mut Self::Memory) -> Plan {
+    fn plan(view: &OwnerView<'_>, failures: &mut Self::Memory) -> Plan {
         // A terminating DaemonSet's revisions may be deleted before its pods.
-        if sight.owner.meta().is_deleting() {
+        if view.owner.meta().is_deleting() {
             return Plan::default();
         }
-        let revisions = Revisions::of(sight);
-        let newest = match revisions.newest(sight) {
+        let revisions = Revisions::of(view);
+        let newest = match revisions.newest(view) {
             Ok(newest) => newest,
-            Err(first) => return Plan { first: Some(*first), ..Plan::default() },
+            Err(first) => return Plan { prerequisite: Some(*first), ..Plan::default() },
         };
-        let set = Daemons::of(sight, hash_of(newest));
+        let set = DaemonSetSync::of(view, hash_of(newest));
         let mut plan =
-            Plan { status: set.status(), again: sight.next_available(), ..Plan::default() };
-        if sight.settled {
+            Plan { status: set.status(), requeue_after: view.next_available(), ..Plan::default() };
+        if view.expectations_met {
             set.manage(failures, &mut plan);
             if plan.actions.is_empty() {
-                plan.actions = set.roll();
+                plan.actions = set.rolling_update();
             }
-            plan.calls = revisions.surplus(sight, &[newest.name()]);
+            plan.calls = revisions.truncate_history(view, &[newest.name()]);
         }
         plan
     }
 }
 
 /// A DaemonSet's nodes and pods during one sync.
-struct Daemons<'a> {
-    sight: &'a Sight<'a>,
+struct DaemonSetSync<'a> {
+    view: &'a OwnerView<'a>,
     /// The hash of the newest revision.
     hash: &'a str,
     /// Each node, whether it should run a pod, and whether an existing pod may keep running.
@@ -103,20 +104,20 @@ struct Daemons<'a> {
     pods: VecMap<Str, Vec<&'a Object>>,
 }
 
-impl<'a> Daemons<'a> {
-    fn of(sight: &'a Sight<'a>, hash: &'a str) -> Self {
-        let template = PodTemplateSpec::load(sight.value.at_path(&["spec", "template"]));
-        let spec = placement::tolerant(&template.spec);
-        let place = |node: &'a Object| {
-            let (should_run, may_stay) = placement::places(&spec, node);
+impl<'a> DaemonSetSync<'a> {
+    fn of(view: &'a OwnerView<'a>, hash: &'a str) -> Self {
+        let template = PodTemplateSpec::load(view.value.at_path(&["spec", "template"]));
+        let spec = placement::with_daemon_tolerations(&template.spec);
+        let evaluate = |node: &'a Object| {
+            let (should_run, may_stay) = placement::should_run_on(&spec, node);
             (node.name(), (node, should_run, may_stay))
         };
-        let nodes = sight.caches.of(Resource::NODES).objects().iter().map(place).collect();
+        let nodes = view.caches.of(Resource::NODES).objects().iter().map(evaluate).collect();
         let mut pods: VecMap<Str, Vec<&Object>> = VecMap::new();
         // A pod that is both terminal and terminating is ignored.
-        let is_there = |pod: &&Object| !(body(pod).is_terminal() && pod.meta().is_deleting());
-        for pod in sight.pods.iter().filter(is_there) {
-            if let Some(node) = placement::target(&body(pod).spec) {
+        let is_relevant = |pod: &&Object| !(body(pod).is_terminal() && pod.meta().is_deleting());
+        for pod in view.pods.iter().filter(is_relevant) {
+            if let Some(node) = placement::target_node_name(&body(pod).spec) {
                 pods.entry(node).or_default().push(pod);
             }
         }
@@ -125,11 +126,11 @@ impl<'a> Daemons<'a> {
                 (!body(pod).is_assigned(), pod.meta().creation_timestamp)
             });
         }
-        Self { sight, hash, nodes, pods }
+        Self { view, hash, nodes, pods }
     }
 
     fn is_available(&self, pod: &Object) -> bool {
-        body(pod).is_available(self.sight.min_ready_seconds(), Timestamp::at(self.sight.now))
+        body(pod).is_available(self.view.min_ready_seconds(), Timestamp::at(self.view.now))
     }
 
     fn is_new(&self, pod: &Object) -> bool {
@@ -137,7 +138,7 @@ impl<'a> Daemons<'a> {
     }
 
     /// Creates and deletes pods so that every eligible node runs one. Models podsShouldBeOnNode.
-    fn manage(&self, failures: &mut Map<Str, Failure>, plan: &mut Plan) {
+    fn manage(&self, failures: &mut Map<Str, FailedPodBackoff>, plan: &mut Plan) {
         let (mut missing, mut surplus) = (Vec::new(), Vec::new());
         for (name, &(node, should_run, may_stay)) in &self.nodes {
             let Some(pods) = self.pods.get(*name) else {
@@ -149,86 +150,95 @@ impl<'a> Daemons<'a> {
                 surplus.extend(staying);
                 continue;
             }
-            let (ended, running): (Vec<&Object>, Vec<&Object>) =
+            let (terminal, running): (Vec<&Object>, Vec<&Object>) =
                 staying.partition(|pod| body(pod).is_terminal());
-            surplus.extend(ended.into_iter().filter(|pod| self.may_go(pod, name, failures, plan)));
+            surplus.extend(
+                terminal.into_iter().filter(|pod| self.may_delete(pod, name, failures, plan)),
+            );
             if running.is_empty() && should_run && self.surge_max(1) > 0 {
                 missing.push(node);
             }
-            surplus.extend(self.too_many(running));
+            surplus.extend(self.excess_pods(running));
         }
         // No other controller deletes unscheduled pods that are pinned to a deleted node.
-        let lost = self.pods.iter().filter(|(name, _)| !self.nodes.contains_key(name.as_str()));
-        let waits = |pod: &&&Object| !body(pod).is_assigned() && !pod.meta().is_deleting();
-        surplus.extend(lost.flat_map(|(_, pods)| pods.iter().filter(waits)));
-        plan.actions = self.act(surplus, missing);
+        let on_deleted_nodes =
+            self.pods.iter().filter(|(name, _)| !self.nodes.contains_key(name.as_str()));
+        let is_unscheduled = |pod: &&&Object| !body(pod).is_assigned() && !pod.meta().is_deleting();
+        surplus.extend(on_deleted_nodes.flat_map(|(_, pods)| pods.iter().filter(is_unscheduled)));
+        plan.actions = self.sync_nodes(surplus, missing);
     }
 
     /// Deletes the `surplus` pods and creates a pod for each `missing` node, up to the burst limit.
     /// Models syncNodes.
-    fn act(&self, surplus: Vec<&Object>, missing: Vec<&Object>) -> Vec<Action> {
+    fn sync_nodes(&self, surplus: Vec<&Object>, missing: Vec<&Object>) -> Vec<Action> {
         let deletions = surplus.into_iter().take(BURST_MAX).map(|pod| Action::Delete(pod.clone()));
         let mut actions: Vec<Action> = deletions.collect();
         if missing.is_empty() {
             return actions;
         }
-        let template = self.sight.value.at_path(&["spec", "template"]);
-        let generation = self.sight.owner.meta().annotation(GENERATION).unwrap_or("1");
+        let template = self.view.value.at_path(&["spec", "template"]);
+        let generation = self.view.owner.meta().annotation(GENERATION).unwrap_or("1");
         let labels = [(HASH_LABEL, self.hash.into()), (GENERATION_LABEL, generation.into())];
-        let pod = pod_of(self.sight.owner, template, "", &labels);
-        let spec = placement::tolerant(&body(&pod).spec);
-        let one = |node: &Object| {
+        let pod = pod_from_template(self.view.owner, template, "", &labels);
+        let spec = placement::with_daemon_tolerations(&body(&pod).spec);
+        let create = |node: &Object| {
             let mut spec = spec.clone();
             spec.affinity = Some(placement::pinned(spec.affinity.as_deref(), node.name()).into());
             Action::Create(pod.with_body(Pod { spec: Arc::new(spec), ..Pod::default() }))
         };
-        actions.extend(missing.into_iter().take(BURST_MAX).map(one));
+        actions.extend(missing.into_iter().take(BURST_MAX).map(create));
         actions
     }
 
     /// Returns whether a terminal pod may be deleted now, and if so adds an event.
-    fn may_go(
+    fn may_delete(
         &self,
         pod: &Object,
         node: &str,
-        failures: &mut Map<Str, Failure>,
+        failures: &mut Map<Str, FailedPodBackoff>,
         plan: &mut Plan,
     ) -> bool {
         let has_failed = body(pod).status.phase == "Failed";
-        if has_failed && let Some(pause) = self.spare(node, failures) {
-            plan.again = Some(plan.again.map_or(pause, |again| again.min(pause)));
+        if has_failed && let Some(delay) = self.check_backoff(node, failures) {
+            plan.requeue_after = Some(plan.requeue_after.map_or(delay, |again| again.min(delay)));
             return false;
         }
-        let (reason, how, deed) = match has_failed {
+        let (reason, outcome, verb) = match has_failed {
             true => ("FailedDaemonPod", "failed", "kill"),
             false => ("SucceededDaemonPod", "succeeded", "delete"),
         };
         let pod = pod.key();
-        let message = format!("Found {how} daemon pod {pod} on node {node}, will try to {deed} it");
+        let message =
+            format!("Found {outcome} daemon pod {pod} on node {node}, will try to {verb} it");
         plan.events.push((has_failed, reason, message.into()));
         true
     }
 
     /// Returns the backoff duration if the node is still backing off; otherwise starts the next
     /// backoff and returns `None`.
-    fn spare(&self, node: &str, failures: &mut Map<Str, Failure>) -> Option<Duration> {
-        let (now, [first, longest]) = (self.sight.now, PAUSES);
+    fn check_backoff(
+        &self,
+        node: &str,
+        failures: &mut Map<Str, FailedPodBackoff>,
+    ) -> Option<Duration> {
+        let (now, [first, longest]) = (self.view.now, BACKOFF_RANGE);
         let generation =
-            self.sight.value.at_path(&["status", "observedGeneration"]).as_int().unwrap_or(0);
-        let is_fresh =
-            |last: &&Failure| last.generation == generation && now.since(last.at) <= 2 * longest;
+            self.view.value.at_path(&["status", "observedGeneration"]).as_int().unwrap_or(0);
+        let is_fresh = |last: &&FailedPodBackoff| {
+            last.generation == generation && now.since(last.at) <= 2 * longest
+        };
         let last = failures.get(node).filter(is_fresh).copied();
-        if let Some(last) = last.filter(|last| now.since(last.at) < last.pause) {
-            return Some(last.pause);
+        if let Some(last) = last.filter(|last| now.since(last.at) < last.delay) {
+            return Some(last.delay);
         }
-        let pause = last.map_or(first, |last| (2 * last.pause).min(longest));
-        failures.insert(node.into(), Failure { generation, at: now, pause });
+        let delay = last.map_or(first, |last| (2 * last.delay).min(longest));
+        failures.insert(node.into(), FailedPodBackoff { generation, at: now, delay });
         None
     }
 
     /// Returns a node's excess running pods: all but the oldest. With surge, one old and one new
     /// pod are kept until the new one is available or the old one is not ready.
-    fn too_many(&self, running: Vec<&'a Object>) -> Vec<&'a Object> {
+    fn excess_pods(&self, running: Vec<&'a Object>) -> Vec<&'a Object> {
         if self.surge_max(1) == 0 {
             return running.into_iter().skip(1).collect();
         }
@@ -244,12 +254,12 @@ impl<'a> Daemons<'a> {
 
     /// Computes the status. Models updateDaemonSetStatus.
     fn status(&self) -> Value {
-        let [mut desired, mut current, mut misplaced] = [0i64; 3];
+        let [mut desired, mut current, mut misscheduled] = [0i64; 3];
         let [mut ready, mut updated, mut available] = [0i64; 3];
         for (name, (_, should_run, _)) in &self.nodes {
             let pod = self.pods.get(*name).and_then(|pods| pods.first());
             if !should_run {
-                misplaced += i64::from(pod.is_some());
+                misscheduled += i64::from(pod.is_some());
                 continue;
             }
             desired += 1;
@@ -259,16 +269,16 @@ impl<'a> Daemons<'a> {
             available += i64::from(self.is_available(pod));
             updated += i64::from(self.is_new(pod));
         }
-        let mut status = self.sight.value.at("status").clone();
-        let observed = match self.sight.settled {
-            true => self.sight.owner.meta().generation,
+        let mut status = self.view.value.at("status").clone();
+        let observed = match self.view.expectations_met {
+            true => self.view.owner.meta().generation,
             // The latest spec has not been acted on yet.
             false => status.at("observedGeneration").as_int().unwrap_or(0),
         };
         let counts = [
             ("currentNumberScheduled", current, true),
             ("desiredNumberScheduled", desired, true),
-            ("numberMisscheduled", misplaced, true),
+            ("numberMisscheduled", misscheduled, true),
             ("numberReady", ready, true),
             ("numberAvailable", available, false),
             ("numberUnavailable", desired - available, false),

@@ -2,35 +2,35 @@
 //!
 //! Models pkg/controller/daemon/update.go.
 
-use super::Daemons;
+use super::DaemonSetSync;
 use crate::pod_owners::Action;
 use orrery_api::{Codec, IntOrString, Object, Value};
 
-impl<'a> Daemons<'a> {
+impl<'a> DaemonSetSync<'a> {
     /// Resolves a `rollingUpdate` limit against `desired` pods; zero if unset.
-    fn bound(&self, field: &str, wanted: i32) -> i32 {
-        let strategy = self.sight.value.at_path(&["spec", "updateStrategy"]);
+    fn bound(&self, field: &str, desired: i32) -> i32 {
+        let strategy = self.view.value.at_path(&["spec", "updateStrategy"]);
         match strategy.at_path(&["rollingUpdate", field]) {
             _ if strategy.at("type").text() == "OnDelete" => 0,
             Value::Null => 0,
-            bound => IntOrString::load(bound).scaled(wanted, true).unwrap_or(0),
+            bound => IntOrString::load(bound).scaled(desired, true).unwrap_or(0),
         }
     }
 
     /// Returns the maximum number of new pods that may run next to old ones. Models SurgeCount.
-    pub(super) fn surge_max(&self, wanted: i32) -> i32 {
-        self.bound("maxSurge", wanted)
+    pub(super) fn surge_max(&self, desired: i32) -> i32 {
+        self.bound("maxSurge", desired)
     }
 
     /// Returns the next actions of the rolling update. Models rollingUpdate.
-    pub(super) fn roll(&self) -> Vec<Action> {
-        if self.sight.value.at_path(&["spec", "updateStrategy", "type"]).text() == "OnDelete" {
+    pub(super) fn rolling_update(&self) -> Vec<Action> {
+        if self.view.value.at_path(&["spec", "updateStrategy", "type"]).text() == "OnDelete" {
             return Vec::new();
         }
-        let wanted = self.nodes.values().filter(|(_, should_run, _)| *should_run).count() as i32;
-        match self.surge_max(wanted) {
-            0 => self.replace(self.bound("maxUnavailable", wanted).max(1)),
-            surge_max => self.surge(wanted, surge_max),
+        let desired = self.nodes.values().filter(|(_, should_run, _)| *should_run).count() as i32;
+        match self.surge_max(desired) {
+            0 => self.replace(self.bound("maxUnavailable", desired).max(1)),
+            surge_max => self.surge(desired, surge_max),
         }
     }
 
@@ -39,8 +39,8 @@ impl<'a> Daemons<'a> {
     fn pair(&self, pods: &[&'a Object]) -> Option<(Option<&'a Object>, Option<&'a Object>)> {
         let staying = pods.iter().copied().filter(|pod| !pod.meta().is_deleting());
         let (new, old): (Vec<&Object>, Vec<&Object>) = staying.partition(|pod| self.is_new(pod));
-        let is_plain = new.len() <= 1 && old.len() <= 1;
-        is_plain.then(|| (new.first().copied(), old.first().copied()))
+        let is_unambiguous = new.len() <= 1 && old.len() <= 1;
+        is_unambiguous.then(|| (new.first().copied(), old.first().copied()))
     }
 
     /// Deletes all unavailable old pods, then available ones as far as `unavailable_max` allows.
@@ -58,12 +58,15 @@ impl<'a> Daemons<'a> {
             }
         }
         let free = (unavailable_max - missing).max(0) as usize;
-        self.act(broken.into_iter().chain(candidates.into_iter().take(free)).collect(), Vec::new())
+        self.sync_nodes(
+            broken.into_iter().chain(candidates.into_iter().take(free)).collect(),
+            Vec::new(),
+        )
     }
 
     /// Creates new pods next to old ones, up to `surge_max`, and deletes old pods whose replacement
     /// is available. An unavailable old pod gets its replacement regardless of the limit.
-    fn surge(&self, wanted: i32, surge_max: i32) -> Vec<Action> {
+    fn surge(&self, desired: i32, surge_max: i32) -> Vec<Action> {
         let (mut surging, mut available) = (0, 0);
         let (mut replaced, mut unwanted) = (Vec::new(), Vec::new());
         let (mut broken, mut candidates) = (Vec::new(), Vec::new());
@@ -86,10 +89,10 @@ impl<'a> Daemons<'a> {
         }
         // Available pods on nodes that are no longer eligible are deleted only while more than the
         // desired number are available.
-        let spare = (available - wanted).max(0) as usize;
+        let spare = (available - desired).max(0) as usize;
         replaced.extend(unwanted.into_iter().take(spare));
         let free = (surge_max - surging).max(0) as usize;
         broken.extend(candidates.into_iter().take(free));
-        self.act(replaced, broken)
+        self.sync_nodes(replaced, broken)
     }
 }

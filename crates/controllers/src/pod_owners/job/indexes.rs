@@ -51,7 +51,7 @@ impl Indexes {
     }
 
     /// Returns the size of the intersection with `other`.
-    pub fn shared(&self, other: &Self) -> i64 {
+    pub fn intersection_len(&self, other: &Self) -> i64 {
         let overlap = |(a, b): &(i64, i64), (c, d): &(i64, i64)| (b.min(d) - a.max(c) + 1).max(0);
         self.0.iter().map(|one| other.0.iter().map(|two| overlap(one, two)).sum::<i64>()).sum()
     }
@@ -77,14 +77,14 @@ mod tests {
     use super::Indexes;
 
     #[test]
-    fn neighbours_join_and_print_as_ranges() {
+    fn adjacent_indexes_merge_and_print_as_ranges() {
         let mut indexes = Indexes::parse("0,2-3,9-20", 10);
         assert_eq!((indexes.to_string().as_str(), indexes.total()), ("0,2,3,9", 4));
         for index in [1, 5, 1] {
             indexes.insert(index);
         }
         assert_eq!(indexes.to_string(), "0-3,5,9");
-        assert_eq!(indexes.shared(&Indexes::parse("3-5", 10)), 2);
+        assert_eq!(indexes.intersection_len(&Indexes::parse("3-5", 10)), 2);
         assert!(indexes.contains(5) && !indexes.contains(4) && !indexes.contains(10));
     }
 }

@@ -7,7 +7,7 @@ use orrery_api::{Object, Value};
 
 /// The action that the pod failure policy selects for a failed pod.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Verdict {
+pub enum FailurePolicyAction {
     /// The failure counts toward the backoff limit.
     Count,
     /// The failure does not count toward the backoff limit.
@@ -19,25 +19,25 @@ pub enum Verdict {
 }
 
 /// Returns the action of the first rule that matches the pod.
-pub fn verdict(spec: &Value, pod: &Object) -> Verdict {
+pub fn match_failure_policy(spec: &Value, pod: &Object) -> FailurePolicyAction {
     let rules = spec.at_path(&["podFailurePolicy", "rules"]).items();
     if rules.is_empty() {
-        return Verdict::Count;
+        return FailurePolicyAction::Count;
     }
     let value = pod.to_value();
     let status = value.at("status");
     for (number, rule) in rules.iter().enumerate() {
-        let Some(what) = matched(rule, status, pod) else { continue };
+        let Some(description) = matched(rule, status, pod) else { continue };
         return match rule.at("action").text() {
-            "Ignore" => Verdict::Ignore,
-            "FailIndex" => Verdict::FailIndex,
-            "FailJob" => {
-                Verdict::FailJob(format!("{what} matching FailJob rule at index {number}"))
-            }
-            _ => Verdict::Count,
+            "Ignore" => FailurePolicyAction::Ignore,
+            "FailIndex" => FailurePolicyAction::FailIndex,
+            "FailJob" => FailurePolicyAction::FailJob(format!(
+                "{description} matching FailJob rule at index {number}"
+            )),
+            _ => FailurePolicyAction::Count,
         };
     }
-    Verdict::Count
+    FailurePolicyAction::Count
 }
 
 /// Describes how the pod matches a rule; `None` if it does not.
@@ -45,11 +45,11 @@ fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
     let codes = rule.at("onExitCodes");
     if codes.is_null() {
         let patterns = rule.at("onPodConditions").items();
-        let is_meant = |condition: &&Value| {
+        let is_match = |condition: &&Value| {
             let same = |pattern: &Value, field| pattern.at(field) == condition.at(field);
             patterns.iter().any(|pattern| same(pattern, "type") && same(pattern, "status"))
         };
-        let condition = status.at("conditions").items().iter().find(is_meant)?;
+        let condition = status.at("conditions").items().iter().find(is_match)?;
         return Some(format!("Pod {} has condition {}", pod.key(), condition.at("type").text()));
     }
     let lists = ["containerStatuses", "initContainerStatuses"];
@@ -58,17 +58,17 @@ fn matched(rule: &Value, status: &Value, pod: &Object) -> Option<String> {
         let code = container.at_path(&["state", "terminated", "exitCode"]);
         let name = codes.at("containerName");
         let is_listed = codes.at("values").items().contains(code);
-        let is_meant = code.as_int().is_some_and(|code| code != 0)
+        let is_match = code.as_int().is_some_and(|code| code != 0)
             && (name.is_null() || name == container.at("name"))
             && is_listed == (codes.at("operator").text() == "In");
         let (name, code) = (container.at("name").text(), code.as_int().unwrap_or(0));
-        is_meant
+        is_match
             .then(|| format!("Container {name} for pod {} failed with exit code {code}", pod.key()))
     })
 }
 
 /// Returns a message naming the first success policy rule that is met.
-pub fn success(spec: &Value, succeeded: &Indexes) -> Option<String> {
+pub fn match_success_policy(spec: &Value, succeeded: &Indexes) -> Option<String> {
     let rules = spec.at_path(&["successPolicy", "rules"]).items();
     let end = spec.at("completions").as_int().unwrap_or(0);
     let holds = |rule: &Value| {
@@ -76,10 +76,11 @@ pub fn success(spec: &Value, succeeded: &Indexes) -> Option<String> {
         match rule.at("succeededIndexes") {
             Value::Null => count.is_some_and(|count| succeeded.total() >= count),
             text => {
-                let wanted = Indexes::parse(text.text(), end);
-                let there = wanted.shared(succeeded);
-                wanted.total() > 0
-                    && (there == wanted.total() || count.is_some_and(|count| there >= count))
+                let required = Indexes::parse(text.text(), end);
+                let matching = required.intersection_len(succeeded);
+                required.total() > 0
+                    && (matching == required.total()
+                        || count.is_some_and(|count| matching >= count))
             }
         }
     };

@@ -4,7 +4,7 @@ use super::*;
 use orrery_api::types::{Node, NodeCondition};
 
 #[test]
-fn every_node_that_will_have_one_gets_a_pod() {
+fn every_eligible_node_gets_a_pod() {
     let mut world = world(3);
     let strategy = r#""updateStrategy":{"type":"RollingUpdate"},"#;
     world.create(object(Resource::DAEMONSETS, &with_template("ds", strategy)));
@@ -38,7 +38,7 @@ fn with_daemons(nodes: usize, spec: &str) -> World {
 }
 
 #[test]
-fn a_pod_that_is_broken_counts_among_those_that_may_be_missing() {
+fn an_unready_pod_counts_toward_max_unavailable() {
     let strategy = r#""updateStrategy":{"type":"RollingUpdate","rollingUpdate":
         {"maxUnavailable":1,"maxSurge":0}},"#;
     let mut world = with_daemons(3, strategy);
@@ -48,15 +48,15 @@ fn a_pod_that_is_broken_counts_among_those_that_may_be_missing() {
     change_image(&mut world, Resource::DAEMONSETS, "ds", "two");
     world.run(5000);
     let after = names(&world);
-    let is_left = |name: &&String| after.contains(name);
-    assert_eq!(before.iter().filter(is_left).collect::<Vec<_>>(), [&before[0], &before[2]]);
+    let remains = |name: &&String| after.contains(name);
+    assert_eq!(before.iter().filter(remains).collect::<Vec<_>>(), [&before[0], &before[2]]);
     run_all(&mut world);
     run_all(&mut world);
     assert!(before.iter().all(|name| !names(&world).contains(name)));
 }
 
 #[test]
-fn a_new_pod_runs_beside_the_old_one_where_that_is_wanted() {
+fn max_surge_runs_a_new_pod_next_to_the_old_one() {
     let strategy = r#""updateStrategy":{"type":"RollingUpdate","rollingUpdate":
         {"maxUnavailable":0,"maxSurge":1}},"#;
     let mut world = with_daemons(2, strategy);
@@ -71,7 +71,7 @@ fn a_new_pod_runs_beside_the_old_one_where_that_is_wanted() {
 }
 
 #[test]
-fn a_node_whose_pods_fail_is_spared_longer_and_longer() {
+fn failed_pods_are_deleted_with_exponential_backoff() {
     let mut world = with_daemons(1, "");
     let mut deleted = Vec::new();
     for _ in 0..4 {
@@ -91,7 +91,7 @@ fn a_node_whose_pods_fail_is_spared_longer_and_longer() {
 }
 
 #[test]
-fn a_pod_is_tied_to_its_node_and_tolerates_what_it_has_to() {
+fn pods_get_node_affinity_and_default_tolerations() {
     let mut world = world(2);
     world.pods_run = false;
     // The node lifecycle controller turns this condition into a taint.

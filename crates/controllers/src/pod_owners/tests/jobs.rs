@@ -6,14 +6,14 @@ use orrery_sim::SharedSort;
 const JOBS: Resource = Resource::JOBS;
 
 /// Returns the names of pods that are not terminating; nothing here finishes terminating pods.
-fn staying(world: &World) -> Vec<String> {
+fn non_terminating(world: &World) -> Vec<String> {
     let pods = world.all::<Pod>();
-    let staying = pods.iter().filter(|pod| !pod.object().meta().is_deleting());
-    staying.map(|pod| pod.name().to_owned()).collect()
+    let non_terminating = pods.iter().filter(|pod| !pod.object().meta().is_deleting());
+    non_terminating.map(|pod| pod.name().to_owned()).collect()
 }
 
 #[test]
-fn a_job_ends_when_its_pods_have_ended_well() {
+fn a_job_completes_when_its_pods_succeed() {
     let mut world = world(1);
     let spec = r#""completions":2,"parallelism":1,"backoffLimit":1,"#;
     world.create(object(Resource::JOBS, &with_template("job", spec)));
@@ -41,7 +41,7 @@ fn a_job_ends_when_its_pods_have_ended_well() {
 }
 
 #[test]
-fn no_more_than_five_hundred_pods_are_made_at_once() {
+fn at_most_500_pods_are_created_per_sync() {
     let mut world = world(1);
     world.pods_run = false;
     world.create(object(JOBS, &with_template("job", r#""parallelism":560,"#)));
@@ -58,14 +58,16 @@ fn no_more_than_five_hundred_pods_are_made_at_once() {
 }
 
 #[test]
-fn an_indexed_job_that_is_made_smaller_loses_its_last_indexes() {
+fn scaling_down_an_indexed_job_removes_the_highest_indexes() {
     let mut world = world(1);
     let spec = r#""completions":4,"parallelism":4,"completionMode":"Indexed","#;
     world.create(object(JOBS, &with_template("job", spec)));
     world.run(3000);
     let indexes = |world: &World| {
-        let mut all: Vec<String> =
-            staying(world).iter().map(|name| name.split('-').nth(1).unwrap_or("").into()).collect();
+        let mut all: Vec<String> = non_terminating(world)
+            .iter()
+            .map(|name| name.split('-').nth(1).unwrap_or("").into())
+            .collect();
         all.shared_sort();
         all
     };
@@ -78,7 +80,7 @@ fn an_indexed_job_that_is_made_smaller_loses_its_last_indexes() {
 }
 
 #[test]
-fn a_suspended_job_has_not_started() {
+fn suspending_a_job_clears_its_start_time() {
     let mut world = world(1);
     world.create(object(JOBS, &with_template("job", r#""completions":1,"parallelism":1,"#)));
     world.run(3000);
@@ -86,14 +88,14 @@ fn a_suspended_job_has_not_started() {
     edit(&mut world, JOBS, "job", &["spec", "suspend"], true.into());
     world.run(5000);
     assert!(status(&world, JOBS, "job", "startTime").is_null());
-    assert_eq!(staying(&world).len(), 0);
+    assert_eq!(non_terminating(&world).len(), 0);
     edit(&mut world, JOBS, "job", &["spec", "suspend"], false.into());
     world.run(5000);
     assert!(!status(&world, JOBS, "job", "startTime").is_null());
 }
 
 #[test]
-fn a_failure_that_is_ignored_does_not_use_up_an_index() {
+fn an_ignored_failure_does_not_fail_the_index() {
     let mut world = world(1);
     let spec = r#""completions":1,"parallelism":1,"completionMode":"Indexed",
         "backoffLimitPerIndex":0,"podFailurePolicy":{"rules":[{"action":"Ignore",

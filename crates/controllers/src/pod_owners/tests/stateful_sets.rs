@@ -6,7 +6,7 @@ use orrery_api::rpc::DeleteOptions;
 const SETS: Resource = Resource::STATEFULSETS;
 
 #[test]
-fn stateful_pods_come_and_go_in_order() {
+fn pods_are_created_and_deleted_in_order() {
     let mut world = world(2);
     let spec = r#""replicas":3,"serviceName":"s",
         "updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":0}},"#;
@@ -29,7 +29,7 @@ fn stateful_pods_come_and_go_in_order() {
 }
 
 #[test]
-fn a_surplus_pod_that_is_not_ready_waits_for_one_below_that_is_not() {
+fn scale_down_waits_for_a_lower_unready_pod() {
     let mut world = world(2);
     world.create(object(SETS, &with_template("web", r#""replicas":4,"serviceName":"s","#)));
     world.run(10_000);
@@ -46,7 +46,7 @@ fn a_surplus_pod_that_is_not_ready_waits_for_one_below_that_is_not() {
 }
 
 #[test]
-fn a_partition_counts_from_the_first_number() {
+fn the_partition_is_relative_to_the_start_ordinal() {
     let mut world = world(2);
     let spec = r#""replicas":3,"serviceName":"s","ordinals":{"start":5},
         "updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":2}},"#;
@@ -74,7 +74,7 @@ fn an_update_of_no_pods_is_complete() {
 }
 
 #[test]
-fn more_pods_than_there_can_be_are_made_a_few_at_a_time() {
+fn a_huge_replica_count_is_created_in_batches() {
     let mut world = world(1);
     let spec = r#""replicas":2000000000,"serviceName":"s","podManagementPolicy":"Parallel","#;
     world.create(object(SETS, &with_template("web", spec)));
@@ -83,7 +83,7 @@ fn more_pods_than_there_can_be_are_made_a_few_at_a_time() {
 }
 
 #[test]
-fn a_set_that_is_made_again_at_once_gets_its_pods() {
+fn an_immediately_recreated_set_gets_its_pods() {
     let mut world = world(1);
     let set = object(SETS, &with_template("web", r#""replicas":2,"serviceName":"s","#));
     world.create(set.clone());
@@ -100,7 +100,7 @@ fn a_set_that_is_made_again_at_once_gets_its_pods() {
 }
 
 #[test]
-fn a_pod_is_not_made_while_its_claim_is_going() {
+fn a_pod_is_not_created_while_its_claim_is_terminating() {
     let mut world = world(1);
     let spec = r#""replicas":1,"serviceName":"s","volumeClaimTemplates":[{"metadata":
         {"name":"data"},"spec":{"accessModes":["ReadWriteOnce"]}}],"#;
@@ -116,8 +116,9 @@ fn a_pod_is_not_made_while_its_claim_is_going() {
     world.delete::<Pod>("web-0", &options);
     world.run(2000);
     assert_eq!(names(&world).len(), 0);
-    let why = "Create Pod web-0 in StatefulSet web failed error: pvc data-web-0 is being deleted";
-    assert_eq!(world.events("FailedCreate").first().map(|event| event.as_str()), Some(why));
+    let message =
+        "Create Pod web-0 in StatefulSet web failed error: pvc data-web-0 is being deleted";
+    assert_eq!(world.events("FailedCreate").first().map(|event| event.as_str()), Some(message));
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use super::*;
 
-impl World {
+impl TestCluster {
     /// Adds an idle host and returns its index.
     fn add_host(&mut self) -> usize {
         self.members.push(Err(Box::default()));
@@ -13,7 +13,7 @@ impl World {
     fn add_member(&mut self, at: usize, is_learner: bool) -> Result<u64, Error> {
         let MemberInfo { peer_urls, address, .. } = member_info(at as u16);
         let leader = self.leader().unwrap();
-        match self.answer(leader, Request::MemberAdd { peer_urls, address, is_learner })? {
+        match self.call(leader, Request::MemberAdd { peer_urls, address, is_learner })? {
             Reply::Members { added: Some(id), .. } => Ok(id),
             other => panic!("{other:?}"),
         }
@@ -23,7 +23,7 @@ impl World {
     fn join(&mut self, at: usize, id: u64) {
         let leader = self.leader().unwrap();
         let member = self.member(leader).clone();
-        self.founders = member.state().membership.iter().cloned().collect();
+        self.initial_members = member.state().membership.iter().cloned().collect();
         self.members[at] = Err(Box::new(Disk::joining(id, member.cluster())));
         self.start(at);
     }
@@ -35,10 +35,10 @@ impl World {
 }
 
 #[test]
-fn founders_know_each_other_and_say_where_clients_reach_them() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(3));
-    for member in (0..3).map(|at| world.member(at)) {
+fn initial_members_publish_their_client_urls() {
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(3));
+    for member in (0..3).map(|at| cluster.member(at)) {
         let urls = member.state().membership.iter().map(|member| member.client_urls[0].to_string());
         assert!(urls.eq((0..3).map(|at| format!("https://10.0.0.{at}:2379"))));
     }
@@ -46,128 +46,129 @@ fn founders_know_each_other_and_say_where_clients_reach_them() {
 
 #[test]
 fn a_learner_catches_up_and_is_promoted() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
     for n in 0..50 {
-        world.get(0, put(&format!("k{n}"), "v", 0));
+        cluster.call_ok(0, put(&format!("k{n}"), "v", 0));
     }
-    let host = world.add_host();
-    let id = world.add_member(host, true).unwrap();
+    let host = cluster.add_host();
+    let id = cluster.add_member(host, true).unwrap();
     assert_eq!(id, 4);
     let promote = Request::MemberPromote { id };
-    let early = world.answer(0, promote.clone());
+    let early = cluster.call(0, promote.clone());
     assert_eq!(early.map(drop), Err(Error::LearnerNotReady));
-    assert_eq!(world.add_member(9, true), Err(Error::TooManyLearners));
-    world.join(host, id);
-    world.run(Duration::from_secs(2));
-    let hashes = world.hashes();
+    assert_eq!(cluster.add_member(9, true), Err(Error::TooManyLearners));
+    cluster.join(host, id);
+    cluster.run(Duration::from_secs(2));
+    let hashes = cluster.hashes();
     assert_eq!(hashes.len(), 4);
     assert!(hashes.iter().all(|hash| *hash == hashes[0]));
-    assert_eq!(world.answer(host, put("k", "v", 0)).map(drop), Err(Error::LearnerUnsupported));
-    assert!(world.answer(host, range("k0", 0, true)).is_ok());
-    assert!(world.answer(host, Request::Snapshot).is_ok(), "a learner serves snapshots");
-    assert_eq!(world.answer(host, Request::Leases).map(drop), Err(Error::LearnerUnsupported));
-    world.get(0, promote.clone());
-    assert_eq!(world.answer(0, promote).map(drop), Err(Error::NotLearner));
-    world.get(host, put("k", "v", 0));
-    assert_eq!(world.names(0).last(), Some(&(4, "m3".to_owned())), "its name is published");
+    assert_eq!(cluster.call(host, put("k", "v", 0)).map(drop), Err(Error::LearnerUnsupported));
+    assert!(cluster.call(host, range("k0", 0, true)).is_ok());
+    assert!(cluster.call(host, Request::Snapshot).is_ok(), "a learner serves snapshots");
+    assert_eq!(cluster.call(host, Request::Leases).map(drop), Err(Error::LearnerUnsupported));
+    cluster.call_ok(0, promote.clone());
+    assert_eq!(cluster.call(0, promote).map(drop), Err(Error::NotLearner));
+    cluster.call_ok(host, put("k", "v", 0));
+    assert_eq!(cluster.names(0).last(), Some(&(4, "m3".to_owned())), "its name is published");
 }
 
 #[test]
 fn a_lost_member_is_replaced() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
-    let lost = (world.leader().unwrap() + 1) % 3;
-    let asked = (lost + 1) % 3;
-    world.stop(lost);
-    world.run(Duration::from_secs(2));
-    world.get(asked, Request::MemberRemove { id: lost as u64 + 1 });
-    let again = world.answer(asked, Request::MemberRemove { id: lost as u64 + 1 });
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
+    let lost = (cluster.leader().unwrap() + 1) % 3;
+    let contacted = (lost + 1) % 3;
+    cluster.stop(lost);
+    cluster.run(Duration::from_secs(2));
+    cluster.call_ok(contacted, Request::MemberRemove { id: lost as u64 + 1 });
+    let again = cluster.call(contacted, Request::MemberRemove { id: lost as u64 + 1 });
     assert_eq!(again.map(drop), Err(Error::MemberNotFound));
-    let id = world.add_member(lost, false).unwrap();
+    let id = cluster.add_member(lost, false).unwrap();
     assert_eq!(id, 4, "IDs are not reused");
-    world.join(lost, id);
-    world.run(Duration::from_secs(3));
-    world.get(lost, put("k", "v", 0));
-    let hashes = world.hashes();
+    cluster.join(lost, id);
+    cluster.run(Duration::from_secs(3));
+    cluster.call_ok(lost, put("k", "v", 0));
+    let hashes = cluster.hashes();
     assert!(hashes.len() == 3 && hashes.iter().all(|hash| *hash == hashes[0]));
 }
 
 #[test]
-fn a_member_that_is_removed_leaves() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
-    let leader = world.leader().unwrap();
-    world.get(leader, Request::MemberRemove { id: leader as u64 + 1 });
-    world.run(Duration::from_secs(2));
-    assert_eq!(world.member(leader).exit(), Some(super::super::Exit::Removed));
-    world.stop(leader);
-    world.run(Duration::from_secs(4));
-    assert!(world.leader().is_some());
-    world.get((leader + 1) % 3, put("k", "v", 0));
+fn a_removed_member_exits() {
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
+    let leader = cluster.leader().unwrap();
+    cluster.call_ok(leader, Request::MemberRemove { id: leader as u64 + 1 });
+    cluster.run(Duration::from_secs(2));
+    assert_eq!(cluster.member(leader).exit(), Some(super::super::Exit::Removed));
+    cluster.stop(leader);
+    cluster.run(Duration::from_secs(4));
+    assert!(cluster.leader().is_some());
+    cluster.call_ok((leader + 1) % 3, put("k", "v", 0));
 }
 
 #[test]
 fn no_change_may_cost_the_quorum() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
-    let leader = world.leader().unwrap();
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
+    let leader = cluster.leader().unwrap();
     let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
-    world.stop(down);
-    world.run(Duration::from_secs(2));
-    assert_eq!(world.add_member(7, false), Err(Error::Unhealthy));
+    cluster.stop(down);
+    cluster.run(Duration::from_secs(2));
+    assert_eq!(cluster.add_member(7, false), Err(Error::Unhealthy));
     let remove = Request::MemberRemove { id: up as u64 + 1 };
-    assert_eq!(world.answer(leader, remove).map(drop), Err(Error::Unhealthy));
-    world.start(down);
-    world.run(Duration::from_secs(7));
-    world.add_member(7, false).unwrap();
-    let late = world.add_member(8, false);
+    assert_eq!(cluster.call(leader, remove).map(drop), Err(Error::Unhealthy));
+    cluster.start(down);
+    cluster.run(Duration::from_secs(7));
+    cluster.add_member(7, false).unwrap();
+    let late = cluster.add_member(8, false);
     assert_eq!(late, Err(Error::Unhealthy), "an unstarted member is unhealthy");
     let message = Error::NotEnoughStarted.to_string();
     assert!(message.ends_with("re-configuration failed due to not enough started members"));
 }
 
 #[test]
-fn a_member_is_found_where_it_says_it_is() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
+fn member_update_changes_peer_urls() {
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
     let MemberInfo { peer_urls, address, .. } = member_info(1);
     let taken = Request::MemberUpdate { id: 1, peer_urls, address };
-    assert_eq!(world.answer(0, taken).map(drop), Err(Error::PeerUrlExists));
+    assert_eq!(cluster.call(0, taken).map(drop), Err(Error::PeerUrlExists));
     let peer_urls = vec!["https://elsewhere:2380".into()];
-    world.get(0, Request::MemberUpdate { id: 2, peer_urls: peer_urls.clone(), address: None });
-    let known = world.member(0).state().membership.get(2).unwrap().peer_urls.clone();
-    assert_eq!(known, peer_urls);
+    cluster
+        .call_ok(0, Request::MemberUpdate { id: 2, peer_urls: peer_urls.clone(), address: None });
+    let stored = cluster.member(0).state().membership.get(2).unwrap().peer_urls.clone();
+    assert_eq!(stored, peer_urls);
 }
 
 #[test]
-fn one_that_was_removed_while_it_was_away_is_told() {
-    let mut world = World::new(3);
-    world.run(Duration::from_secs(9));
-    let leader = world.leader().unwrap();
-    let away = (leader + 1) % 3;
-    world.stop(away);
-    world.run(Duration::from_secs(2));
-    world.get(leader, Request::MemberRemove { id: away as u64 + 1 });
-    world.start(away);
-    world.run(Duration::from_secs(4));
-    assert_eq!(world.member(away).exit(), Some(super::super::Exit::Removed));
+fn a_member_removed_while_down_exits_on_restart() {
+    let mut cluster = TestCluster::new(3);
+    cluster.run(Duration::from_secs(9));
+    let leader = cluster.leader().unwrap();
+    let offline = (leader + 1) % 3;
+    cluster.stop(offline);
+    cluster.run(Duration::from_secs(2));
+    cluster.call_ok(leader, Request::MemberRemove { id: offline as u64 + 1 });
+    cluster.start(offline);
+    cluster.run(Duration::from_secs(4));
+    assert_eq!(cluster.member(offline).exit(), Some(super::super::Exit::Removed));
 }
 
 #[test]
-fn one_that_joins_after_a_snapshot_is_sent_a_newer_one() {
-    let mut world = World::new(1);
-    world.stop(0);
-    (world.settings.snapshot_count, world.settings.catch_up_entries) = (10, 2);
-    world.start(0);
-    world.run(Duration::from_secs(9));
+fn a_member_joining_after_a_snapshot_gets_a_fresh_one() {
+    let mut cluster = TestCluster::new(1);
+    cluster.stop(0);
+    (cluster.settings.snapshot_count, cluster.settings.catch_up_entries) = (10, 2);
+    cluster.start(0);
+    cluster.run(Duration::from_secs(9));
     for n in 0..30 {
-        world.get(0, put(&format!("k{n}"), "v", 0));
+        cluster.call_ok(0, put(&format!("k{n}"), "v", 0));
     }
-    let host = world.add_host();
-    let id = world.add_member(host, true).unwrap();
-    world.join(host, id);
-    world.run(Duration::from_secs(2));
-    assert_eq!(world.hashes()[0], world.hashes()[1]);
-    assert!(world.member(host).state().membership.get(id).is_some());
+    let host = cluster.add_host();
+    let id = cluster.add_member(host, true).unwrap();
+    cluster.join(host, id);
+    cluster.run(Duration::from_secs(2));
+    assert_eq!(cluster.hashes()[0], cluster.hashes()[1]);
+    assert!(cluster.member(host).state().membership.get(id).is_some());
 }

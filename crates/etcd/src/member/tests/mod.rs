@@ -10,7 +10,7 @@ use std::sync::Arc;
 use super::{Disk, Fault, Identity, Input, Member, Message, Out, Settings};
 use crate::membership::MemberInfo;
 use crate::mvcc::{KeyRange, Op, RangeError, Txn};
-use crate::record::Told;
+use crate::record::RecordWatermark;
 use crate::rpc::{Cancelled, Error, Events, Reply, Request, Response, WatchOptions};
 use orrery_raft::Role;
 use orrery_sim::{Address, Duration, Effect, HostId, Outbox, Queue, RecordId, Rng, Time};
@@ -42,10 +42,10 @@ fn range(key: &str, revision: u64, serializable: bool) -> Request<String> {
     Request::Range { range: KeyRange::one(key), revision, limit: 0, serializable }
 }
 
-struct World {
+struct TestCluster {
     now: Time,
     members: Vec<Result<Member<String>, Box<Disk<String>>>>,
-    founders: Arc<[Arc<MemberInfo>]>,
+    initial_members: Arc<[Arc<MemberInfo>]>,
     settings: Settings,
     records: Vec<super::Record>,
     cancelled: Vec<Cancelled>,
@@ -53,19 +53,19 @@ struct World {
     incarnations: Vec<u32>,
     out: Out<String>,
     next_record: u64,
-    told: Told,
+    watermark: RecordWatermark,
     responses: Vec<(u32, Response<String>)>,
     events: Vec<Events<String>>,
-    asked: u32,
+    request_count: u32,
 }
 
-impl World {
+impl TestCluster {
     fn new(n: u16) -> Self {
-        let founders = (0..n).map(|host| Arc::new(member_info(host)));
-        let mut world = Self {
+        let initial_members = (0..n).map(|host| Arc::new(member_info(host)));
+        let mut cluster = Self {
             now: Time::from_secs(1),
             members: (0..n).map(|_| Err(Box::default())).collect(),
-            founders: founders.collect(),
+            initial_members: initial_members.collect(),
             settings: Settings::default(),
             records: Vec::new(),
             cancelled: Vec::new(),
@@ -73,13 +73,13 @@ impl World {
             incarnations: vec![0; n.into()],
             out: Outbox::new(),
             next_record: 1,
-            told: Told::default(),
+            watermark: RecordWatermark::default(),
             responses: Vec::new(),
             events: Vec::new(),
-            asked: 0,
+            request_count: 0,
         };
-        (0..n.into()).for_each(|at| world.start(at));
-        world
+        (0..n.into()).for_each(|at| cluster.start(at));
+        cluster
     }
 
     fn start(&mut self, at: usize) {
@@ -88,9 +88,9 @@ impl World {
         let rng = Rng::new(id + u64::from(self.incarnations[at]) * 100);
         let disk = (**disk).clone();
         let client_urls = vec![format!("https://10.0.0.{at}:2379").into()];
-        let own = Identity { name: format!("m{at}").into(), client_urls };
-        let (settings, known) = (self.settings.clone(), self.founders.clone());
-        self.members[at] = Ok(Member::new((id, own), settings, known, disk, rng));
+        let identity = Identity { name: format!("m{at}").into(), client_urls };
+        let (settings, initial_members) = (self.settings.clone(), self.initial_members.clone());
+        self.members[at] = Ok(Member::new((id, identity), settings, initial_members, disk, rng));
         self.push(Duration::ZERO, at, Input::Start);
     }
 
@@ -106,12 +106,12 @@ impl World {
         self.queue.push(self.now + after, (at, incarnation, input));
     }
 
-    fn ask(&mut self, at: usize, number: u32, request: Request<String>) {
+    fn send(&mut self, at: usize, number: u32, request: Request<String>) {
         self.push(LATENCY, at, Input::Request(CLIENT, number, Arc::new(request)));
     }
 
     fn put(&mut self, at: usize, number: u32, key: &str, value: &str) {
-        self.ask(at, number, put(key, value, 0));
+        self.send(at, number, put(key, value, 0));
     }
 
     fn run(&mut self, time: Duration) {
@@ -125,7 +125,7 @@ impl World {
             let Ok(member) = &mut self.members[at] else { continue };
             self.out.open(now, RecordId(self.next_record));
             self.next_record += 10;
-            member.handle(input, &mut self.told, &mut self.out);
+            member.handle(input, &mut self.watermark, &mut self.out);
             let effects: Vec<_> = self.out.drain().collect();
             for effect in effects {
                 self.deliver(at, effect);
@@ -144,8 +144,8 @@ impl World {
                 self.push(after + LATENCY, to.host.0.into(), Input::Peer(peer));
             }
             Effect::Send { to, after, message: Message::Forward(number, request), .. } => {
-                let asker = Address::new(HostId(from as u16), 2380);
-                let input = Input::Request(asker, number, request);
+                let sender = Address::new(HostId(from as u16), 2380);
+                let input = Input::Request(sender, number, request);
                 self.push(after + LATENCY, to.host.0.into(), input);
             }
             Effect::Send { to, after, message: Message::Response(number, response), .. } => {
@@ -169,10 +169,10 @@ impl World {
     }
 
     fn leader(&self) -> Option<usize> {
-        let leads = |m: &Result<Member<String>, _>| {
+        let is_leader = |m: &Result<Member<String>, _>| {
             m.as_ref().is_ok_and(|m| m.node().role() == Role::Leader)
         };
-        self.members.iter().position(leads)
+        self.members.iter().position(is_leader)
     }
 
     fn hashes(&self) -> Vec<(u64, u64)> {
@@ -181,17 +181,17 @@ impl World {
     }
 
     /// Sends a request, runs for 200 ms and returns the result.
-    fn answer(&mut self, at: usize, request: Request<String>) -> Result<Reply<String>, Error> {
-        self.asked += 1;
-        let number = 1000 + self.asked;
-        self.ask(at, number, request);
+    fn call(&mut self, at: usize, request: Request<String>) -> Result<Reply<String>, Error> {
+        self.request_count += 1;
+        let number = 1000 + self.request_count;
+        self.send(at, number, request);
         self.run(Duration::from_millis(200));
         self.result(number).expect("a response arrives").clone()
     }
 
     /// Like `call`, but panics on an error.
-    fn get(&mut self, at: usize, request: Request<String>) -> Reply<String> {
-        self.answer(at, request).expect("the request succeeds")
+    fn call_ok(&mut self, at: usize, request: Request<String>) -> Reply<String> {
+        self.call(at, request).expect("the request succeeds")
     }
 
     fn member(&self, at: usize) -> &Member<String> {

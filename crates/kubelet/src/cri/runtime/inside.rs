@@ -11,7 +11,7 @@ use orrery_api::Str;
 use orrery_api::types::Uid;
 use orrery_programs::Input;
 use orrery_sim::{Duration, Time};
-use orrery_workload::{Call, Disks, Foreseen, Inside, Program, Scene};
+use orrery_workload::{Call, ContainerConfig, Disks, Foreseen, PodProcesses, Program};
 
 impl Runtime {
     /// Returns the pods whose programs are interpreted, and can therefore use memory and fill
@@ -20,10 +20,16 @@ impl Runtime {
         self.pods.iter().filter(|(_, pod)| pod.inside().is_some()).map(|(uid, _)| *uid)
     }
     /// Sets the termination reason and message of a container's latest instance.
-    pub fn leave(&mut self, pod: Uid, name: &str, note: Note) {
+    pub fn set_note(&mut self, pod: Uid, name: &str, note: Note) {
         if let Some(container) = self.pod_mut(pod).latest_mut(name) {
             container.note = note;
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `set_note`")]
+    pub fn leave(&mut self, pod: Uid, name: &str, note: Note) {
+        self.set_note(pod, name, note)
     }
 
     /// Starts a container whose program is interpreted. Fails with the runtime's message if the
@@ -31,62 +37,63 @@ impl Runtime {
     pub fn start_inside(
         &mut self,
         pod: Uid,
-        scene: Scene,
-        words: &[Str],
+        process_env: ContainerConfig,
+        args: &[Str],
         input: &Input,
     ) -> Result<(), String> {
         let Self { pods, disks, .. } = self;
         let pod_runtime = Arc::make_mut(pods.entry_or(pod, Arc::default));
-        let (name, started) = (scene.name.clone(), scene.started);
-        pod_runtime.shares |= scene.mounts.iter().any(|mount| Disks::is_shared(&mount.disk));
+        let (name, started) = (process_env.name.clone(), process_env.started);
+        pod_runtime.has_shared_disks |=
+            process_env.mounts.iter().any(|mount| Disks::is_shared(&mount.disk));
         let attempt = pod_runtime.latest(&name).map_or(0, |container| container.attempt);
         let inside = Arc::make_mut(pod_runtime.inside.get_or_insert_with(Arc::default));
-        let begun = inside.begin(attempt, scene, words, input, disks);
+        let launch = inside.begin(attempt, process_env, args, input, disks);
         let container = pod_runtime.latest_mut(&name);
         let Some(container) = container.filter(|container| container.exited().is_none()) else {
             return Ok(());
         };
         let inside = Program::inside().into();
-        match (&begun, &mut container.run) {
+        match (&launch, &mut container.run) {
             // A container that was already running switches to being interpreted.
             (Ok(()), Run::Running { program, .. }) => *program = inside,
             (Ok(()), run) => *run = Run::Running { started, program: inside, ending: None },
-            (Err(why), run) => {
+            (Err(error), run) => {
                 let ending = Ending { at: started, code: NOT_STARTED };
                 *run = Run::Exited { started: Time::default(), ending };
-                container.note = Note { reason: "StartError", message: not_started(why) };
+                container.note = Note { reason: "StartError", message: start_error(error) };
             }
         }
-        self.within(pod, started, |_, _| ());
-        begun.map_err(|why| not_started(&why).to_string())
+        self.with_interpreter(pod, started, |_, _| ());
+        launch.map_err(|error| start_error(&error).to_string())
     }
 
     /// Advances a pod's interpreter to `now` and calls `act` on it. Returns `None` if the pod is
     /// not interpreted.
-    pub fn within<T>(
+    pub fn with_interpreter<T>(
         &mut self,
         pod: Uid,
         now: Time,
-        act: impl FnOnce(&mut Inside, &mut Disks) -> T,
+        act: impl FnOnce(&mut PodProcesses, &mut Disks) -> T,
     ) -> Option<T> {
         let Self { pods, disks, calls, .. } = self;
         let mut shares = false;
-        if pods.get(&pod)?.shares {
-            let others = pods.iter().filter(|(uid, other)| **uid != pod && other.shares);
+        if pods.get(&pod)?.has_shared_disks {
+            let others = pods.iter().filter(|(uid, other)| **uid != pod && other.has_shared_disks);
             let others: Vec<Uid> = others.map(|(uid, _)| *uid).collect();
             shares = !others.is_empty();
             for other in others {
                 if let Some(runtime) = pods.get_mut(&other) {
                     let runtime = Arc::make_mut(runtime);
-                    runtime.within(now, shares, disks, |_, _| ());
+                    runtime.with_interpreter(now, shares, disks, |_, _| ());
                     calls.add(other, runtime.take_calls());
                 }
             }
         }
         let runtime = Arc::make_mut(pods.get_mut(&pod)?);
-        let answer = runtime.within(now, shares, disks, act);
+        let result = runtime.with_interpreter(now, shares, disks, act);
         calls.add(pod, runtime.take_calls());
-        answer
+        result
     }
 
     /// Runs a command in a container, and returns its predicted outcome and exec channel. A command
@@ -96,11 +103,11 @@ impl Runtime {
         &mut self,
         pod: Uid,
         name: &str,
-        words: &[Str],
+        args: &[Str],
         (now, limit): (Time, Duration),
     ) -> Result<(Foreseen, u32), String> {
-        let run = self.within(pod, now, |inside, disks| {
-            let channel = inside.exec(name, words, (&Input::Nothing, false), disks)?;
+        let run = self.with_interpreter(pod, now, |inside, disks| {
+            let channel = inside.exec(name, args, (&Input::Null, false), disks)?;
             let outcome = inside.outcome(channel, limit, disks);
             match outcome {
                 Foreseen::Ends(_) => inside.forget(channel),
@@ -114,7 +121,7 @@ impl Runtime {
 
     /// Returns the pods that mount shared disks.
     pub fn sharing(&self) -> Vec<Uid> {
-        self.pods.iter().filter(|(_, pod)| pod.shares).map(|(uid, _)| *uid).collect()
+        self.pods.iter().filter(|(_, pod)| pod.has_shared_disks).map(|(uid, _)| *uid).collect()
     }
 
     /// Returns the next time at which a pod's programs may change a file or a response.
@@ -125,60 +132,60 @@ impl Runtime {
 
 impl PodRuntime {
     /// Returns the interpreter of the pod's programs, if it has one.
-    pub fn inside(&self) -> Option<&Inside> {
+    pub fn inside(&self) -> Option<&PodProcesses> {
         self.inside.as_deref()
     }
 
-    fn within<T>(
+    fn with_interpreter<T>(
         &mut self,
         now: Time,
         shares: bool,
         disks: &mut Disks,
-        act: impl FnOnce(&mut Inside, &mut Disks) -> T,
+        act: impl FnOnce(&mut PodProcesses, &mut Disks) -> T,
     ) -> Option<T> {
         let inside = Arc::make_mut(self.inside.as_mut()?);
         inside.advance(now, disks);
-        let answer = act(inside, disks);
+        let result = act(inside, disks);
         let ended = inside.take_ended();
-        self.foreseen = inside.foresee(disks, shares);
+        self.next_event = inside.foresee(disks, shares);
         for ended in ended {
             let Some(container) = self.latest_mut(&ended.name) else { continue };
             if let Run::Running { ending, .. } = &mut container.run {
                 *ending = Some(Ending { at: ended.at, code: ended.end.code });
-                let reason = if ended.end.is_starved { "OOMKilled" } else { "" };
+                let reason = if ended.end.is_oom_killed { "OOMKilled" } else { "" };
                 container.note = Note { reason, message: ended.message };
             }
         }
-        Some(answer)
+        Some(result)
     }
 
     fn take_calls(&mut self) -> Vec<Call> {
-        let has_some = |inside: &&mut Arc<Inside>| inside.has_calls();
+        let has_some = |inside: &&mut Arc<PodProcesses>| inside.has_calls();
         let inside = self.inside.as_mut().filter(has_some);
         inside.map(|inside| Arc::make_mut(inside).take_calls()).unwrap_or_default()
     }
 
     /// Kills all interpreted processes of a container.
-    pub(super) fn cut(&mut self, name: &str) {
+    pub(super) fn kill_processes(&mut self, name: &str) {
         if let Some(inside) = &mut self.inside {
-            Arc::make_mut(inside).cut(name);
+            Arc::make_mut(inside).kill_container(name);
         }
     }
 
-    pub(super) fn cut_all(&mut self) {
+    pub(super) fn kill_all_processes(&mut self) {
         let names: Vec<Str> = self.containers.iter().map(|it| it.name.clone()).collect();
         for name in names {
-            self.cut(&name);
+            self.kill_processes(&name);
         }
-        self.foreseen = None;
+        self.next_event = None;
     }
 }
 
 /// Formats the status message of a container that could not be started.
-fn not_started(why: &str) -> Str {
+fn start_error(error: &str) -> Str {
     format!(
         "failed to create containerd task: failed to create shim task: OCI runtime create failed: \
-         runc create failed: unable to start container process: {why}"
+         runc create failed: unable to start container process: {error}"
     )
     .into()
 }

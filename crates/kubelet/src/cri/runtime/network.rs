@@ -4,13 +4,13 @@
 
 /// A machine's pod IP range, `a.b.c.2` to `a.b.c.254`, allocated in sequence.
 #[derive(Clone, Debug)]
-pub struct Network {
+pub struct PodIpAllocator {
     pub prefix: [u8; 3],
     last: u8,
     used: [u64; 4],
 }
 
-impl Network {
+impl PodIpAllocator {
     /// Creates an empty range whose addresses begin with `prefix`.
     pub fn new(prefix: [u8; 3]) -> Self {
         // The first address belongs to the bridge.
@@ -18,7 +18,7 @@ impl Network {
     }
 
     /// Returns whether no address is allocated.
-    pub fn is_free(&self) -> bool {
+    pub fn is_unused(&self) -> bool {
         self.used == [0; 4]
     }
 
@@ -42,7 +42,7 @@ impl Network {
     }
 
     /// Returns the CNI plugin's error for an exhausted range.
-    pub fn exhausted(&self) -> String {
+    pub fn exhausted_error(&self) -> String {
         let [a, b, c] = self.prefix;
         format!(
             "type=\"bridge\" failed (add): failed to allocate for range 0: no IP addresses \

@@ -1,6 +1,6 @@
 //! Runtime readiness: the pod network, runtime outages and power loss.
 
-use super::{Ending, LOST, Network, Plugins, Runtime};
+use super::{EXIT_UNKNOWN, Ending, Plugins, PodIpAllocator, Runtime};
 use crate::sync::NETWORK_NOT_READY;
 use orrery_api::Str;
 use orrery_api::types::Uid;
@@ -9,15 +9,23 @@ use orrery_sim::{Duration, Time};
 impl Runtime {
     /// Returns the reason the node is not ready at `now`, if any. A stopped runtime counts only
     /// after 30 s.
-    pub fn trouble(&self, now: Time) -> Option<&'static str> {
-        const DOUBT: Duration = Duration::from_secs(30);
+    pub fn not_ready_reason(&self, now: Time) -> Option<&'static str> {
+        const RUNTIME_DOWN_THRESHOLD: Duration = Duration::from_secs(30);
         let has_network =
             self.plugins != Plugins::Missing && self.network_ready_at.is_some_and(|at| at <= now);
         match self.stopped_at {
-            Some(since) if since + DOUBT <= now => Some("container runtime is down"),
+            Some(since) if since + RUNTIME_DOWN_THRESHOLD <= now => {
+                Some("container runtime is down")
+            }
             _ if !has_network => Some(NETWORK_NOT_READY),
             _ => None,
         }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `not_ready_reason`")]
+    pub fn trouble(&self, now: Time) -> Option<&'static str> {
+        self.not_ready_reason(now)
     }
 
     /// Sets the time from which the pod network is ready, unless already set, and returns the
@@ -28,8 +36,8 @@ impl Runtime {
 
     /// Changes the pod IP prefix, unless addresses are already allocated.
     pub fn set_network(&mut self, prefix: [u8; 3]) {
-        if self.network.prefix != prefix && self.network.is_free() {
-            self.network = Network::new(prefix);
+        if self.network.prefix != prefix && self.network.is_unused() {
+            self.network = PodIpAllocator::new(prefix);
         }
     }
 
@@ -48,9 +56,9 @@ impl Runtime {
             self.stop_sandbox(pod);
             let pod = self.pod_mut(pod);
             for container in &mut pod.containers {
-                container.end(Ending { at: now, code: LOST });
+                container.end(Ending { at: now, code: EXIT_UNKNOWN });
             }
-            pod.cut_all();
+            pod.kill_all_processes();
         }
         self.stopped_at = None;
         self.boots += 1;

@@ -9,22 +9,22 @@ const COMMON: [&str; 6] = ["help|h", "kubeconfig=", "rootfs=", "v=", "vmodule=",
 
 /// Parsed arguments.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct Arguments<'a> {
-    pub words: Vec<&'a str>,
+pub struct KubeadmArgs<'a> {
+    pub positional: Vec<&'a str>,
     /// Long flag names with their values, in command-line order.
     flags: Vec<(&'a str, &'a str)>,
 }
 
-impl<'a> Arguments<'a> {
+impl<'a> KubeadmArgs<'a> {
     /// Parses `args` against flag specs such as `token=` (takes a value) or `force|f` (boolean,
     /// with a shorthand).
     ///
     /// # Errors
     ///
     /// Returns pflag's message for an unknown flag or a missing value.
-    pub fn read(args: &[&'a str], known: &[&'static str]) -> Result<Self, String> {
+    pub fn read(args: &[&'a str], specs: &[&'static str]) -> Result<Self, String> {
         let find = |name: &str, is_short: bool| {
-            COMMON.iter().chain(known).copied().find(|flag| {
+            COMMON.iter().chain(specs).copied().find(|flag| {
                 let (long, short) =
                     flag.trim_end_matches('=').split_once('|').unwrap_or((flag, ""));
                 if is_short {
@@ -42,7 +42,7 @@ impl<'a> Arguments<'a> {
                 Arg::Short(name) => (name, true),
                 Arg::Long(name) => (name, false),
                 Arg::Operand(operand) => {
-                    read.words.push(operand);
+                    read.positional.push(operand);
                     continue;
                 }
             };
@@ -64,19 +64,19 @@ impl<'a> Arguments<'a> {
     }
 
     /// Returns the last value of a flag.
-    pub fn text(&self, name: &str) -> Option<&'a str> {
-        self.flags.iter().rev().find(|(known, _)| *known == name).map(|(_, value)| *value)
+    pub fn value(&self, name: &str) -> Option<&'a str> {
+        self.flags.iter().rev().find(|(flag, _)| *flag == name).map(|(_, value)| *value)
     }
 
     /// Returns all values of a repeatable, comma-separated flag.
-    pub fn all(&self, name: &str) -> Vec<&'a str> {
-        let values = self.flags.iter().filter(|(known, _)| *known == name);
+    pub fn values(&self, name: &str) -> Vec<&'a str> {
+        let values = self.flags.iter().filter(|(flag, _)| *flag == name);
         values.flat_map(|(_, value)| value.split(',')).filter(|value| !value.is_empty()).collect()
     }
 
     /// Returns whether a boolean flag is set.
     pub fn has(&self, name: &str) -> bool {
-        self.text(name).is_some_and(|value| value != "false")
+        self.value(name).is_some_and(|value| value != "false")
     }
 }
 
@@ -85,18 +85,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn flags_are_read_wherever_they_stand() {
-        let known = ["token=", "hash=", "force|f"];
+    fn flags_are_parsed_in_any_position() {
+        let specs = ["token=", "hash=", "force|f"];
         let args = ["a:1", "--token", "t", "-f", "--hash=x,y", "--hash", "z", "b"];
-        let read = Arguments::read(&args, &known).unwrap();
-        assert_eq!(read.words, ["a:1", "b"]);
+        let parsed = KubeadmArgs::read(&args, &specs).unwrap();
+        assert_eq!(parsed.positional, ["a:1", "b"]);
         assert_eq!(
-            (read.text("token"), read.has("force"), read.has("token2")),
+            (parsed.value("token"), parsed.has("force"), parsed.has("token2")),
             (Some("t"), true, false)
         );
-        assert_eq!(read.all("hash"), ["x", "y", "z"]);
-        let check = |args: &[&str], why: &str| {
-            assert_eq!(Arguments::read(args, &known), Err(why.to_owned()));
+        assert_eq!(parsed.values("hash"), ["x", "y", "z"]);
+        let check = |args: &[&str], error: &str| {
+            assert_eq!(KubeadmArgs::read(args, &specs), Err(error.to_owned()));
         };
         check(&["--nope=1"], "unknown flag: --nope");
         check(&["-x"], "unknown shorthand flag: 'x' in -x");

@@ -3,15 +3,18 @@
 //! Models cmd/kubeadm/app/cmd/certs.go and phases/certs/renewal. A renewed certificate is the old
 //! one with new dates and a new signature.
 
-use super::{Deed, Look, Outcome, is_answered, reading, unknown};
+use super::{
+    Effect, MachineContext, ToolResult, is_apiserver_reachable, reading_config_notice,
+    unknown_command,
+};
 use crate::{Certificate, certificate};
 use orrery_api::{Timestamp, base64};
 use orrery_sim::{Duration, Rng, Time};
 
 /// A renewable certificate: name, path under /etc/kubernetes, CA and description.
-type Kept = (&'static str, &'static str, &'static str, &'static str);
+type CertSpec = (&'static str, &'static str, &'static str, &'static str);
 
-const CERTIFICATES: [Kept; 11] = [
+const CERTIFICATES: [CertSpec; 11] = [
     (
         "admin.conf",
         "admin.conf",
@@ -73,51 +76,51 @@ const AUTHORITIES: [(&str, &str); 3] = [
 const EMBEDDED: &str = "client-certificate-data: ";
 
 /// Runs `kubeadm certs COMMAND`.
-pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     match args {
-        ["check-expiration", ..] => Ok(check(look)),
-        ["renew", "all", ..] => Ok(renew(None, look)),
+        ["check-expiration", ..] => Ok(check_expiration(ctx)),
+        ["renew", "all", ..] => Ok(renew(None, ctx)),
         ["renew", rest @ ..] => {
             let Some(name) = rest.iter().find(|arg| !arg.starts_with('-')) else {
-                return Err(unknown(None, "kubeadm certs renew"));
+                return Err(unknown_command(None, "kubeadm certs renew"));
             };
-            let found = CERTIFICATES.iter().find(|(known, ..)| known == name);
+            let found = CERTIFICATES.iter().find(|(cert_name, ..)| cert_name == name);
             found
-                .map(|kept| renew(Some(kept), look))
-                .ok_or_else(|| unknown(Some(name), "kubeadm certs renew"))
+                .map(|spec| renew(Some(spec), ctx))
+                .ok_or_else(|| unknown_command(Some(name), "kubeadm certs renew"))
         }
-        ["certificate-key", ..] => Ok(Outcome::said(random_key(look).0 + "\n")),
-        other => Err(unknown(other.first(), "kubeadm certs")),
+        ["certificate-key", ..] => Ok(ToolResult::stdout(random_key(ctx).0 + "\n")),
+        other => Err(unknown_command(other.first(), "kubeadm certs")),
     }
 }
 
 /// Generates a `--certificate-key`, and returns it with the RNG for further use.
-pub fn random_key(look: &Look<'_>) -> (String, Rng) {
-    let mut luck = look.luck.split(&format!("certificate key of {}", look.now.as_micros()));
-    let key = (0..4).map(|_| format!("{:016x}", luck.next_u64())).collect();
-    (key, luck)
+pub fn random_key(ctx: &MachineContext<'_>) -> (String, Rng) {
+    let mut rng = ctx.rng.split(&format!("certificate key of {}", ctx.now.as_micros()));
+    let key = (0..4).map(|_| format!("{:016x}", rng.next_u64())).collect();
+    (key, rng)
 }
 
 /// Returns the opening lines, which report reading the configuration from the cluster.
-fn head(phase: &str, look: &Look<'_>) -> String {
-    let fallen = format!(
+fn preamble(phase: &str, ctx: &MachineContext<'_>) -> String {
+    let fallback = format!(
         "[{phase}] Error reading configuration from the Cluster. Falling back to default \
          configuration\n"
     );
-    let fallen = if is_answered(look) { String::new() } else { fallen };
-    format!("{}{fallen}\n", reading(phase))
+    let fallback = if is_apiserver_reachable(ctx) { String::new() } else { fallback };
+    format!("{}{fallback}\n", reading_config_notice(phase))
 }
 
 /// Returns a file's text and its certificate; the file is PEM or a kubeconfig.
-fn read(file: &str, look: &Look<'_>) -> Option<(String, Certificate)> {
-    let text = look.read(&format!("/etc/kubernetes/{file}"))?;
+fn read_cert(file: &str, ctx: &MachineContext<'_>) -> Option<(String, Certificate)> {
+    let text = ctx.read(&format!("/etc/kubernetes/{file}"))?;
     let pem = match text.split_once(EMBEDDED) {
         Some((_, rest)) => {
             String::from_utf8(base64::decode(rest.lines().next()?.trim()).ok()?).ok()?
         }
         None => text.to_string(),
     };
-    Some((text.to_string(), Certificate::read(&pem)?))
+    Some((text.to_string(), Certificate::from_pem(&pem)?))
 }
 
 /// Formats an expiry date, like `Dec 23, 2027 16:52 UTC`, and the residual time.
@@ -131,24 +134,24 @@ fn expiry(until: Time, now: Time) -> (String, String) {
     };
     let secs = until.since(now).as_secs();
     let days = secs / 86_400;
-    let left = match days {
+    let residual = match days {
         _ if until <= now => "<invalid>".to_owned(),
         0..2 => format!("{}h", secs / 3_600),
         2..730 => format!("{days}d"),
         _ => format!("{}y", days / 365),
     };
-    (date, left)
+    (date, residual)
 }
 
-fn check(look: &Look<'_>) -> Outcome {
-    let mut out = head("check-expiration", look);
+fn check_expiration(ctx: &MachineContext<'_>) -> ToolResult {
+    let mut out = preamble("check-expiration", ctx);
     out += "CERTIFICATE                EXPIRES                  RESIDUAL TIME   CERTIFICATE \
             AUTHORITY   EXTERNALLY MANAGED\n";
     for (name, file, authority, _) in CERTIFICATES {
-        out += &match read(file, look) {
+        out += &match read_cert(file, ctx) {
             Some((_, certificate)) => {
-                let (date, left) = expiry(certificate.not_after, look.now);
-                format!("{name:<27}{date:<25}{left:<16}{authority:<24}no      \n")
+                let (date, residual) = expiry(certificate.not_after, ctx.now);
+                format!("{name:<27}{date:<25}{residual:<16}{authority:<24}no      \n")
             }
             None => format!("!MISSING! {name:<57}\n"),
         };
@@ -156,56 +159,58 @@ fn check(look: &Look<'_>) -> Outcome {
     out +=
         "\nCERTIFICATE AUTHORITY   EXPIRES                  RESIDUAL TIME   EXTERNALLY MANAGED\n";
     for (name, file) in AUTHORITIES {
-        out += &match read(file, look) {
+        out += &match read_cert(file, ctx) {
             Some((_, certificate)) => {
-                let (date, left) = expiry(certificate.not_after, look.now);
-                format!("{name:<24}{date:<25}{left:<16}no      \n")
+                let (date, residual) = expiry(certificate.not_after, ctx.now);
+                format!("{name:<24}{date:<25}{residual:<16}no      \n")
             }
             None => format!("!MISSING! {name:<54}\n"),
         };
     }
-    Outcome::said(out)
+    ToolResult::stdout(out)
 }
 
 /// Renews one certificate, or all if `wanted` is `None`.
-fn renew(wanted: Option<&Kept>, look: &Look<'_>) -> Outcome {
-    let mut outcome = Outcome::said(head("renew", look));
-    let mut say = |text: String| outcome.said.push((orrery_programs::Stream::Out, text));
-    let all = CERTIFICATES.iter().filter(|kept| wanted.is_none_or(|wanted| wanted.0 == kept.0));
-    for (name, _, _, what) in all {
-        match renewed(name, look) {
-            Some(deed) => {
-                outcome.deeds.push(deed);
-                say(format!("certificate {what} renewed\n"));
+fn renew(wanted: Option<&CertSpec>, ctx: &MachineContext<'_>) -> ToolResult {
+    let mut result = ToolResult::stdout(preamble("renew", ctx));
+    let mut print = |text: String| result.output.push((orrery_programs::Stream::Out, text));
+    let all = CERTIFICATES.iter().filter(|spec| wanted.is_none_or(|wanted| wanted.0 == spec.0));
+    for (name, _, _, description) in all {
+        match renewal_effect(name, ctx) {
+            Some(effect) => {
+                result.effects.push(effect);
+                print(format!("certificate {description} renewed\n"));
             }
-            None => say(format!("MISSING! certificate {what}\n")),
+            None => print(format!("MISSING! certificate {description}\n")),
         }
     }
     if wanted.is_none() {
-        say("\nDone renewing certificates. You must restart the kube-apiserver, \
+        print(
+            "\nDone renewing certificates. You must restart the kube-apiserver, \
              kube-controller-manager, kube-scheduler and etcd, so that they can use the new \
              certificates.\n"
-            .to_owned());
+                .to_owned(),
+        );
     }
-    outcome
+    result
 }
 
 /// Returns the write that renews the named certificate, or `None` if it is missing.
-pub fn renewed(name: &str, look: &Look<'_>) -> Option<Deed> {
-    let (_, file, ..) = CERTIFICATES.iter().find(|(known, ..)| *known == name)?;
-    let (text, old) = read(file, look)?;
+pub fn renewal_effect(name: &str, ctx: &MachineContext<'_>) -> Option<Effect> {
+    let (_, file, ..) = CERTIFICATES.iter().find(|(cert_name, ..)| *cert_name == name)?;
+    let (text, old) = read_cert(file, ctx)?;
     let new = Certificate {
-        not_before: look.now - Duration::from_secs(300),
-        not_after: look.now + Duration::from_secs(365 * 86_400),
+        not_before: ctx.now - Duration::from_secs(300),
+        not_after: ctx.now + Duration::from_secs(365 * 86_400),
         ..old
     };
-    let pem = new.to_pem(look.luck, &certificate::label(name, look.hostname));
-    let whole = match text.split_once(EMBEDDED) {
+    let pem = new.to_pem(ctx.rng, &certificate::key_label(name, ctx.hostname));
+    let contents = match text.split_once(EMBEDDED) {
         Some((before, rest)) => {
             let after = rest.split_once('\n').map_or("", |(_, after)| after);
             format!("{before}{EMBEDDED}{}\n{after}", base64::encode(pem.as_bytes()))
         }
         None => pem,
     };
-    Some(Deed::Write(format!("/etc/kubernetes/{file}"), whole.into()))
+    Some(Effect::Write(format!("/etc/kubernetes/{file}"), contents.into()))
 }

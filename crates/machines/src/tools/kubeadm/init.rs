@@ -7,11 +7,14 @@
 use super::phase;
 use super::preflight::{self, Check};
 use super::script::Script;
-use super::token::authority_hash;
-use super::{Arguments, Deed, Look, Outcome, is_answered, own_version, unknown};
-use crate::About;
-use crate::kubeadm::{created, first_token};
-use crate::packages::number;
+use super::token::ca_cert_hash;
+use super::{
+    Effect, KubeadmArgs, MachineContext, ToolResult, is_apiserver_reachable, kubeadm_version,
+    unknown_command,
+};
+use crate::MachineInfo;
+use crate::kubeadm::{initial_token, master_files};
+use crate::packages::parse_version;
 use crate::tools::Unit;
 use orrery_sim::Duration;
 
@@ -34,72 +37,76 @@ const FLAGS: [&str; 15] = [
 ];
 /// The preflight checks.
 const CHECKS: [Check; 12] = [
-    Check::Free("6443"),
-    Check::Free("10259"),
-    Check::Free("10257"),
-    Check::NoFile("/etc/kubernetes/manifests/kube-apiserver.yaml"),
-    Check::NoFile("/etc/kubernetes/manifests/kube-controller-manager.yaml"),
-    Check::NoFile("/etc/kubernetes/manifests/kube-scheduler.yaml"),
-    Check::NoFile("/etc/kubernetes/manifests/etcd.yaml"),
+    Check::PortOpen("6443"),
+    Check::PortOpen("10259"),
+    Check::PortOpen("10257"),
+    Check::FileAvailable("/etc/kubernetes/manifests/kube-apiserver.yaml"),
+    Check::FileAvailable("/etc/kubernetes/manifests/kube-controller-manager.yaml"),
+    Check::FileAvailable("/etc/kubernetes/manifests/kube-scheduler.yaml"),
+    Check::FileAvailable("/etc/kubernetes/manifests/etcd.yaml"),
     Check::Runtime,
-    Check::Free("10250"),
-    Check::Free("2379"),
-    Check::Free("2380"),
-    Check::Empty("/var/lib/etcd"),
+    Check::PortOpen("10250"),
+    Check::PortOpen("2379"),
+    Check::PortOpen("2380"),
+    Check::DirAvailable("/var/lib/etcd"),
 ];
-const BEGINS: &str = include_str!("init-begins.txt");
-const ENDS: &str = include_str!("init-ends.txt");
+const OPENING_OUTPUT: &str = include_str!("init-begins.txt");
+const CLOSING_OUTPUT: &str = include_str!("init-ends.txt");
 /// The line printed without `--upload-certs`. With that flag, `JOIN_MASTERS_OUTPUT` explains how
 /// other masters join.
 const SKIPPED: &str = "[upload-certs] Skipping phase. Please see --upload-certs\n";
-const MASTERS: &str = include_str!("init-masters.txt");
+const JOIN_MASTERS_OUTPUT: &str = include_str!("init-masters.txt");
 
 /// Runs `kubeadm init`.
-pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     match args {
         ["phase", "is-ready", ..] => {
-            return Ok(Outcome { code: i32::from(!is_answered(look)), ..Outcome::default() });
+            return Ok(ToolResult {
+                code: i32::from(!is_apiserver_reachable(ctx)),
+                ..ToolResult::default()
+            });
         }
-        ["phase", "start", version] => return Ok(start(version, look)),
-        ["phase"] => return Err(unknown(None, "kubeadm init phase")),
-        ["phase", rest @ ..] => return phase::run(rest, look),
+        ["phase", "start", version] => return Ok(start(version, ctx)),
+        ["phase"] => return Err(unknown_command(None, "kubeadm init phase")),
+        ["phase", rest @ ..] => return phase::run(rest, ctx),
         _ => {}
     }
-    let given = Arguments::read(args, &FLAGS)?;
-    let own = own_version(look);
-    let version = given.text("kubernetes-version").unwrap_or(&own).trim_start_matches('v');
-    let version = if version.starts_with("stable") { &own } else { version };
-    let script = Script::default().say(&format!(
+    let parsed = KubeadmArgs::read(args, &FLAGS)?;
+    let local_version = kubeadm_version(ctx);
+    let version =
+        parsed.value("kubernetes-version").unwrap_or(&local_version).trim_start_matches('v');
+    let version = if version.starts_with("stable") { &local_version } else { version };
+    let script = Script::default().print(&format!(
         "[init] Using Kubernetes version: v{version}\n[preflight] Running pre-flight checks\n"
     ));
-    let found = preflight::run(&CHECKS, &given.all("ignore-preflight-errors"), look);
-    let script = match script.checked(found, preflight::FAILED) {
+    let found = preflight::run(&CHECKS, &parsed.values("ignore-preflight-errors"), ctx);
+    let script = match script.after_checks(found, preflight::FAILED) {
         Ok(script) => script,
-        Err(outcome) => return Ok(outcome),
+        Err(result) => return Ok(result),
     };
-    if look.about.master != Some(0) || is_answered(look) {
+    if ctx.info.master_index != Some(0) || is_apiserver_reachable(ctx) {
         return Err(
             "init is simulated only on the first master, and only if no cluster exists".to_owned()
         );
     }
-    if number(version) > number(&own) {
+    if parse_version(version) > parse_version(&local_version) {
         return Err(format!(
             "this version of kubeadm only supports deploying clusters with the control plane version up \
-             to v{own}. Current version: v{version}"
+             to v{local_version}. Current version: v{version}"
         ));
     }
-    let fill = |text: &str| filled(text, version, look);
-    let script = script.say(&preflight::pulling("preflight"))
-        .rest(Duration::from_secs(3))
-        .say(&fill(BEGINS))
-        .go_on(&["init", "phase", "start", version])
-        .rest(Duration::from_secs(1))
-        .say(
+    let fill = |text: &str| render_output(text, version, ctx);
+    let script = script.print(&preflight::pulling_images_notice("preflight"))
+        .sleep(Duration::from_secs(3))
+        .print(&fill(OPENING_OUTPUT))
+        .kubeadm(&["init", "phase", "start", version])
+        .sleep(Duration::from_secs(1))
+        .print(
             "[kubelet-check] The kubelet is healthy after 1.002614604s\n[control-plane-check] Waiting \
              for healthy control plane components. This can take up to 4m0s\n",
         )
         .run("until kubeadm init phase is-ready; do sleep 0.5; done")
-        .say(&fill(
+        .print(&fill(
             "[control-plane-check] Checking kube-apiserver at \
              https://$IP:6443/livez\n[control-plane-check] Checking kube-controller-manager at \
              https://127.0.0.1:10257/healthz\n[control-plane-check] Checking kube-scheduler at \
@@ -107,24 +114,29 @@ pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
              after 22.000614ms\n[control-plane-check] kube-scheduler is healthy after \
              24.169571ms\n[control-plane-check] kube-apiserver is healthy after 3.002466481s\n",
         ))
-        .rest(Duration::from_secs(1));
-    Ok(finish(script, given.has("upload-certs"), version, look))
+        .sleep(Duration::from_secs(1));
+    Ok(finish(script, parsed.has("upload-certs"), version, ctx))
 }
 
 /// Appends the final phases and the join instructions.
-fn finish(script: Script, uploads_certs: bool, version: &str, look: &Look<'_>) -> Outcome {
-    let fill = |text: &str| filled(text, version, look);
-    let ends = fill(ENDS);
-    let Some((before, after)) = ends.split_once(SKIPPED).filter(|_| uploads_certs) else {
-        return script.say(&ends).outcome();
+fn finish(
+    script: Script,
+    uploads_certs: bool,
+    version: &str,
+    ctx: &MachineContext<'_>,
+) -> ToolResult {
+    let fill = |text: &str| render_output(text, version, ctx);
+    let closing = fill(CLOSING_OUTPUT);
+    let Some((before, after)) = closing.split_once(SKIPPED).filter(|_| uploads_certs) else {
+        return script.print(&closing).finish();
     };
-    let key = super::certs::random_key(look).0;
-    let masters = if look.about.masters.len() > 1 {
-        fill(MASTERS).replace("$KEY", &key)
+    let key = super::certs::random_key(ctx).0;
+    let masters = if ctx.info.masters.len() > 1 {
+        fill(JOIN_MASTERS_OUTPUT).replace("$KEY", &key)
     } else {
         String::new()
     };
-    let script = script.say(before).go_on(&[
+    let script = script.print(before).kubeadm(&[
         "init",
         "phase",
         "upload-certs",
@@ -132,29 +144,29 @@ fn finish(script: Script, uploads_certs: bool, version: &str, look: &Look<'_>) -
         "--certificate-key",
         &key,
     ]);
-    script.say(&after.replace("Then you can", &(masters + "Then you can"))).outcome()
+    script.print(&after.replace("Then you can", &(masters + "Then you can"))).finish()
 }
 
-fn filled(text: &str, version: &str, look: &Look<'_>) -> String {
-    let endpoint = look.about.server.trim_start_matches("https://").trim_end_matches(":6443");
+fn render_output(text: &str, version: &str, ctx: &MachineContext<'_>) -> String {
+    let endpoint = ctx.info.server_url.trim_start_matches("https://").trim_end_matches(":6443");
     let values = [
-        ("$ENDPOINT", if endpoint == look.ip { String::new() } else { format!(" {endpoint}") }),
+        ("$ENDPOINT", if endpoint == ctx.ip { String::new() } else { format!(" {endpoint}") }),
         ("$VERSION", version.to_owned()),
-        ("$NAME", look.hostname.to_string()),
-        ("$IP", look.ip.to_string()),
-        ("$SERVER", look.about.server.trim_start_matches("https://").to_owned()),
-        ("$TOKEN", first_token(look.about).to_string()),
-        ("$HASH", authority_hash(look)),
+        ("$NAME", ctx.hostname.to_string()),
+        ("$IP", ctx.ip.to_string()),
+        ("$SERVER", ctx.info.server_url.trim_start_matches("https://").to_owned()),
+        ("$TOKEN", initial_token(ctx.info).to_string()),
+        ("$HASH", ca_cert_hash(ctx)),
     ];
     values.iter().fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
 }
 
 /// Writes the master's files and restarts the kubelet.
-fn start(version: &str, look: &Look<'_>) -> Outcome {
+fn start(version: &str, ctx: &MachineContext<'_>) -> ToolResult {
     let version = version.trim_start_matches('v').into();
-    let about = About { version, has_joined: true, ..look.about.clone() };
-    let files = created(&about, look.now).into_iter();
-    let mut deeds: Vec<Deed> = files.map(|(path, entry)| Deed::Put(path, entry)).collect();
-    deeds.extend([Deed::Stop(Unit::Kubelet), Deed::Start(Unit::Kubelet)]);
-    Outcome { deeds, ..Outcome::default() }
+    let info = MachineInfo { version, has_joined: true, ..ctx.info.clone() };
+    let files = master_files(&info, ctx.now).into_iter();
+    let mut effects: Vec<Effect> = files.map(|(path, entry)| Effect::Put(path, entry)).collect();
+    effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
+    ToolResult { effects, ..ToolResult::default() }
 }

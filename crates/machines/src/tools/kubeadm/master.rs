@@ -5,14 +5,17 @@
 //! Secret holds random bytes of the right length, seeded by the key.
 
 use super::certs;
-use super::join::HEALTH;
+use super::join::WAITING_FOR_KUBELET;
 use super::preflight::{self, Check};
-use super::script::{ADMIN, Script};
-use super::upgrade::running;
-use super::{Arguments, Deed, Look, Outcome, cluster_configuration, configured_version, object};
-use crate::kubeadm::created;
+use super::script::{ADMIN_CONF, Script};
+use super::upgrade::wait_command;
+use super::{
+    Effect, KubeadmArgs, MachineContext, ToolResult, cluster_configuration, configured_version,
+    get_object,
+};
+use crate::kubeadm::master_files;
 use crate::tools::Unit;
-use crate::{About, MANIFESTS};
+use crate::{MANIFESTS, MachineInfo};
 use orrery_api::bootstrap::{Terms, Token};
 use orrery_api::{Resource, base64, quote};
 use orrery_sim::Duration;
@@ -31,63 +34,64 @@ const SHARED: [&str; 8] = [
     "sa.pub",
 ];
 const CHECKS: [Check; 7] = [
-    Check::Free("6443"),
-    Check::Free("10259"),
-    Check::Free("10257"),
-    Check::NoFile("/etc/kubernetes/manifests/kube-apiserver.yaml"),
-    Check::Free("2379"),
-    Check::Free("2380"),
-    Check::Empty("/var/lib/etcd"),
+    Check::PortOpen("6443"),
+    Check::PortOpen("10259"),
+    Check::PortOpen("10257"),
+    Check::FileAvailable("/etc/kubernetes/manifests/kube-apiserver.yaml"),
+    Check::PortOpen("2379"),
+    Check::PortOpen("2380"),
+    Check::DirAvailable("/var/lib/etcd"),
 ];
-const BEGINS: &str = include_str!("join-master.txt");
-const ENDS: &str = include_str!("join-master-ends.txt");
+const OPENING_OUTPUT: &str = include_str!("join-master.txt");
+const CLOSING_OUTPUT: &str = include_str!("join-master-ends.txt");
 const NOT_READY: &str = "\nOne or more conditions for hosting a new control plane instance is not \
     satisfied.\n\n$WHY\n\nPlease ensure that:\n* The cluster has a stable controlPlaneEndpoint \
     address.\n* The certificates that must be shared among control plane instances are provided.\n\n";
 
 /// Returns the fake ciphertext of a shared file in the kubeadm-certs Secret, in base64.
-fn sealed(name: &str, key: &str, look: &Look<'_>) -> String {
-    let mut luck = look.luck.split(&format!("{name} sealed with {key}"));
-    let len = look.read(&format!("{PKI}/{name}")).map_or(1_100, |text| text.len()) / 3 * 3;
-    let bytes: Vec<u8> = (0..len).map(|_| luck.below(256) as u8).collect();
+fn ciphertext(name: &str, key: &str, ctx: &MachineContext<'_>) -> String {
+    let mut rng = ctx.rng.split(&format!("{name} sealed with {key}"));
+    let len = ctx.read(&format!("{PKI}/{name}")).map_or(1_100, |text| text.len()) / 3 * 3;
+    let bytes: Vec<u8> = (0..len).map(|_| rng.below(256) as u8).collect();
     base64::encode(&bytes)
 }
 
 /// Returns the start of the first file's ciphertext, which verifies a certificate key.
-fn proof(key: &str, look: &Look<'_>) -> String {
-    sealed(SHARED[0], key, look).chars().take(64).collect()
+fn ciphertext_prefix(key: &str, ctx: &MachineContext<'_>) -> String {
+    ciphertext(SHARED[0], key, ctx).chars().take(64).collect()
 }
 
 /// Runs `kubeadm init phase upload-certs --upload-certs`.
-pub fn upload(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
-    let head = Script::default();
-    if !given.has("upload-certs") {
-        return head.say("[upload-certs] Skipping phase. Please see --upload-certs\n").outcome();
+pub fn upload(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let script = Script::default();
+    if !parsed.has("upload-certs") {
+        return script.print("[upload-certs] Skipping phase. Please see --upload-certs\n").finish();
     }
-    let (random, mut luck) = certs::random_key(look);
-    let key = given.text("certificate-key").unwrap_or(&random);
-    let terms = Terms {
+    let (random, mut rng) = certs::random_key(ctx);
+    let key = parsed.value("certificate-key").unwrap_or(&random);
+    let options = Terms {
         description: "Proxy for managing TTL for the kubeadm-certs secret".to_owned(),
-        expires: Some(look.now + Duration::from_secs(2 * 3600)),
+        expires: Some(ctx.now + Duration::from_secs(2 * 3600)),
         usages: Vec::new(),
         groups: Vec::new(),
     };
-    let data =
-        SHARED.map(|name| format!("  {}: {}\n", name.replace('/', "-"), sealed(name, key, look)));
+    let data = SHARED
+        .map(|name| format!("  {}: {}\n", name.replace('/', "-"), ciphertext(name, key, ctx)));
     let secret = format!(
         "apiVersion: v1\nkind: Secret\nmetadata:\n  name: {SECRET}\n  namespace: kube-system\ntype: \
          Opaque\ndata:\n{}",
         data.concat()
     );
-    let is_there = object(Resource::SECRETS, "kube-system", SECRET, look).is_some();
-    head.say(&format!(
-        "[upload-certs] Storing the certificates in Secret \"{SECRET}\" in the \"kube-system\" \
+    let exists = get_object(Resource::SECRETS, "kube-system", SECRET, ctx).is_some();
+    script
+        .print(&format!(
+            "[upload-certs] Storing the certificates in Secret \"{SECRET}\" in the \"kube-system\" \
          Namespace\n"
-    ))
-    .manifest(ADMIN, "create", &Token::random(&mut luck).manifest(&terms))
-    .manifest(ADMIN, if is_there { "replace" } else { "create" }, &secret)
-    .say(&format!("[upload-certs] Using certificate key:\n{key}\n"))
-    .outcome()
+        ))
+        .manifest(ADMIN_CONF, "create", &Token::random(&mut rng).manifest(&options))
+        .manifest(ADMIN_CONF, if exists { "replace" } else { "create" }, &secret)
+        .print(&format!("[upload-certs] Using certificate key:\n{key}\n"))
+        .finish()
 }
 
 /// Runs the control plane preflight checks, after discovery has succeeded.
@@ -96,17 +100,17 @@ pub fn upload(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
 ///
 /// Fails if the cluster has no `controlPlaneEndpoint`, `--certificate-key` is missing, or the
 /// machine was never a master.
-pub fn check(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
-    let failed = |why: &str| format!("error execution phase preflight: {why}");
-    let not_ready = |why: &str| failed(&NOT_READY.replace("$WHY", why));
-    if !cluster_configuration(look).contains("controlPlaneEndpoint: ") {
+pub fn check(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let failed = |reason: &str| format!("error execution phase preflight: {reason}");
+    let not_ready = |reason: &str| failed(&NOT_READY.replace("$WHY", reason));
+    if !cluster_configuration(ctx).contains("controlPlaneEndpoint: ") {
         return Err(not_ready(
             "unable to add a new control plane instance to a cluster that doesn't have a stable \
              controlPlaneEndpoint address",
         ));
     }
-    let has_authorities = look.files.entry(&format!("{PKI}/ca.key")).is_ok();
-    let Some(key) = given.text("certificate-key") else {
+    let has_authorities = ctx.files.entry(&format!("{PKI}/ca.key")).is_ok();
+    let Some(key) = parsed.value("certificate-key") else {
         return match has_authorities {
             true => Err(failed("only --certificate-key is simulated")),
             false => Err(not_ready(&format!(
@@ -115,93 +119,95 @@ pub fn check(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> 
             ))),
         };
     };
-    if look.about.master.is_none() {
+    if ctx.info.master_index.is_none() {
         return Err(failed("only a machine that has been a master can become one again here"));
     }
-    let script = Script::default().say(
+    let script = Script::default().print(
         "[preflight] Running pre-flight checks before initializing the new control plane instance\n",
     );
-    let found = preflight::run(&CHECKS, &given.all("ignore-preflight-errors"), look);
-    let script = match script.checked(found, preflight::FAILED) {
-        Ok(script) => script.say(&preflight::pulling("preflight")).rest(Duration::from_secs(2)),
-        Err(outcome) => return Ok(outcome),
+    let found = preflight::run(&CHECKS, &parsed.values("ignore-preflight-errors"), ctx);
+    let script = match script.after_checks(found, preflight::FAILED) {
+        Ok(script) => script
+            .print(&preflight::pulling_images_notice("preflight"))
+            .sleep(Duration::from_secs(2)),
+        Err(result) => return Ok(result),
     };
-    let download = |why: &str| {
-        let why = format!(
-            "error execution phase control-plane-prepare/download-certs: error downloading certs: {why}"
+    let download_failure = |reason: &str| {
+        let reason = format!(
+            "error execution phase control-plane-prepare/download-certs: error downloading certs: {reason}"
         );
         script
             .clone()
-            .say(&format!(
+            .print(&format!(
                 "[download-certs] Downloading the certificates in Secret \"{SECRET}\" in the \
              \"kube-system\" Namespace\n"
             ))
-            .fail(&why)
-            .outcome()
+            .fail(&reason)
+            .finish()
     };
-    let Some(secret) = object(Resource::SECRETS, "kube-system", SECRET, look) else {
-        return Ok(download(&format!(
+    let Some(secret) = get_object(Resource::SECRETS, "kube-system", SECRET, ctx) else {
+        return Ok(download_failure(&format!(
             "error downloading the secret: Secret {} was not found in the \"kube-system\" Namespace. \
              This Secret might have expired. Please, run `kubeadm init phase upload-certs \
              --upload-certs` on a control plane to generate a new one",
             quote(SECRET)
         )));
     };
-    if !secret.at_path(&["data", SHARED[0]]).text().starts_with(&proof(key, look)) {
-        return Ok(download(
+    if !secret.at_path(&["data", SHARED[0]]).text().starts_with(&ciphertext_prefix(key, ctx)) {
+        return Ok(download_failure(
             "error decoding secret data with provided key: cipher: message authentication failed",
         ));
     }
-    Ok(script.outcome())
+    Ok(script.finish())
 }
 
 /// Returns the writes for either the static pod manifests or all other master files. The manifests
 /// are written only after the etcd member has been added.
-fn files(look: &Look<'_>, are_manifests: bool) -> Vec<Deed> {
-    let version = configured_version(&cluster_configuration(look)).into();
-    let about = About { version, has_joined: true, ..look.about.clone() };
-    let all = created(&about, look.now).into_iter();
+fn files(ctx: &MachineContext<'_>, are_manifests: bool) -> Vec<Effect> {
+    let version = configured_version(&cluster_configuration(ctx)).into();
+    let info = MachineInfo { version, has_joined: true, ..ctx.info.clone() };
+    let all = master_files(&info, ctx.now).into_iter();
     let chosen = all.filter(|(path, _)| path.starts_with(MANIFESTS) == are_manifests);
-    chosen.map(|(path, entry)| Deed::Put(path, entry)).collect()
+    chosen.map(|(path, entry)| Effect::Put(path, entry)).collect()
 }
 
-fn filled(text: &str, look: &Look<'_>) -> String {
-    let server = look.about.server.trim_start_matches("https://");
+fn render_output(text: &str, ctx: &MachineContext<'_>) -> String {
+    let server = ctx.info.server_url.trim_start_matches("https://");
     let endpoint = server.rsplit_once(':').map_or(server, |(host, _)| host);
-    text.replace("$NAME", look.hostname).replace("$IP", look.ip).replace("$ENDPOINT", endpoint)
+    text.replace("$NAME", ctx.hostname).replace("$IP", ctx.ip).replace("$ENDPOINT", endpoint)
 }
 
 /// Writes the certificates and other files, and adds the etcd member.
-pub fn prepare(look: &Look<'_>) -> Outcome {
-    let others = look.about.masters.iter().filter(|(_, ip)| ip != look.ip);
+pub fn prepare(ctx: &MachineContext<'_>) -> ToolResult {
+    let others = ctx.info.masters.iter().filter(|(_, ip)| ip != ctx.ip);
     let others: Vec<String> = others.map(|(_, ip)| format!("https://{ip}:2379")).collect();
-    let folder = format!("{PKI}/etcd");
+    let dir = format!("{PKI}/etcd");
     let add = format!(
-        "etcdctl --endpoints={} --cacert={folder}/ca.crt --cert={folder}/server.crt \
-         --key={folder}/server.key member add {} --peer-urls=https://{}:2380 >/dev/null || exit 1",
+        "etcdctl --endpoints={} --cacert={dir}/ca.crt --cert={dir}/server.crt \
+         --key={dir}/server.key member add {} --peer-urls=https://{}:2380 >/dev/null || exit 1",
         others.join(","),
-        look.hostname,
-        look.ip
+        ctx.hostname,
+        ctx.ip
     );
-    let script = Script::default().say(&filled(BEGINS, look)).run(&add).say(
+    let script = Script::default().print(&render_output(OPENING_OUTPUT, ctx)).run(&add).print(
         "[etcd] Announced new etcd member joining to the existing etcd cluster\n[etcd] Creating static \
          Pod manifest for \"etcd\"\n[etcd] Waiting for the new etcd member to join the cluster. This \
          can take up to 40s\n",
     );
-    Outcome { deeds: files(look, false), ..script.outcome() }
+    ToolResult { effects: files(ctx, false), ..script.finish() }
 }
 
 /// Writes the manifests and restarts the kubelet, which starts the control plane.
-pub fn start(look: &Look<'_>) -> Outcome {
-    let mut deeds = files(look, true);
-    deeds.extend([Deed::Stop(Unit::Kubelet), Deed::Start(Unit::Kubelet)]);
-    let version = configured_version(&cluster_configuration(look));
+pub fn start(ctx: &MachineContext<'_>) -> ToolResult {
+    let mut effects = files(ctx, true);
+    effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
+    let version = configured_version(&cluster_configuration(ctx));
     let script = Script::default()
-        .say(HEALTH)
-        .rest(Duration::from_secs(1))
-        .say("[kubelet-check] The kubelet is healthy after 1.005040974s\n")
-        .say("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n")
-        .run(&running("kube-apiserver", &version))
-        .say(&filled(ENDS, look));
-    Outcome { deeds, ..script.outcome() }
+        .print(WAITING_FOR_KUBELET)
+        .sleep(Duration::from_secs(1))
+        .print("[kubelet-check] The kubelet is healthy after 1.005040974s\n")
+        .print("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap\n")
+        .run(&wait_command("kube-apiserver", &version))
+        .print(&render_output(CLOSING_OUTPUT, ctx));
+    ToolResult { effects, ..script.finish() }
 }

@@ -19,10 +19,10 @@ mod script;
 mod token;
 mod upgrade;
 
-use super::{Deed, Look, Outcome, processes};
+use super::{Effect, MachineContext, ToolResult, processes};
 use crate::packages;
 use crate::{Certificate, VERSION, kubeadm as files};
-use arguments::Arguments;
+use arguments::KubeadmArgs;
 use orrery_api::{Key, Resource, Value, klog, quote};
 use orrery_kubelet::cri;
 use orrery_sim::Duration;
@@ -30,7 +30,8 @@ use script::Script;
 
 /// The usage text.
 const HELP: &str = include_str!("help.txt");
-const TRACE: &str = "To see the stack trace of this error execute with --v=5 or higher\n";
+const STACK_TRACE_HINT: &str =
+    "To see the stack trace of this error execute with --v=5 or higher\n";
 /// The minimum column width of kubeadm's tables.
 const WIDTH_MIN: usize = 10;
 /// The ports of the control plane components and the kubelet.
@@ -44,46 +45,46 @@ const PORTS: [(&str, &str); 6] = [
 ];
 
 /// Runs `kubeadm COMMAND`.
-pub fn kubeadm(args: &[&str], look: &Look<'_>) -> Outcome {
-    let outcome = match args {
-        [] | ["help" | "--help" | "-h", ..] => Ok(Outcome::said(HELP)),
-        ["version", rest @ ..] => version(rest, look),
-        ["certs", rest @ ..] => certs::run(rest, look),
-        ["config", rest @ ..] => config::run(rest, look),
-        ["token", rest @ ..] => token::run(rest, look),
-        ["init", rest @ ..] => init::run(rest, look),
-        ["join", rest @ ..] => join::run(rest, look),
-        ["reset", rest @ ..] => reset::run(rest, look),
-        ["upgrade", rest @ ..] => upgrade::run(rest, look),
-        ["kubeconfig", rest @ ..] => user(rest, look),
+pub fn kubeadm(args: &[&str], ctx: &MachineContext<'_>) -> ToolResult {
+    let result = match args {
+        [] | ["help" | "--help" | "-h", ..] => Ok(ToolResult::stdout(HELP)),
+        ["version", rest @ ..] => version(rest, ctx),
+        ["certs", rest @ ..] => certs::run(rest, ctx),
+        ["config", rest @ ..] => config::run(rest, ctx),
+        ["token", rest @ ..] => token::run(rest, ctx),
+        ["init", rest @ ..] => init::run(rest, ctx),
+        ["join", rest @ ..] => join::run(rest, ctx),
+        ["reset", rest @ ..] => reset::run(rest, ctx),
+        ["upgrade", rest @ ..] => upgrade::run(rest, ctx),
+        ["kubeconfig", rest @ ..] => kubeconfig_user(rest, ctx),
         ["completion" | "alpha", ..] => {
-            let called = args.iter().take(2).copied().collect::<Vec<_>>().join(" ");
-            return Outcome::failed(1, format!("kubeadm {called}: this is not simulated\n"));
+            let command = args.iter().take(2).copied().collect::<Vec<_>>().join(" ");
+            return ToolResult::failed(1, format!("kubeadm {command}: this is not simulated\n"));
         }
         [other, ..] => Err(format!("unknown command {} for \"kubeadm\"", quote(other))),
     };
-    outcome.unwrap_or_else(|why| Outcome::failed(1, error(&why)))
+    result.unwrap_or_else(|reason| ToolResult::failed(1, format_error(&reason)))
 }
 
 /// Formats a fatal error as kubeadm prints it.
-fn error(why: &str) -> String {
-    format!("error: {why}\n{TRACE}")
+fn format_error(reason: &str) -> String {
+    format!("error: {reason}\n{STACK_TRACE_HINT}")
 }
 
 /// Returns the error for an unknown or missing subcommand of `parent`.
-fn unknown(name: Option<&&str>, of: &str) -> String {
+fn unknown_command(name: Option<&&str>, parent: &str) -> String {
     match name {
-        Some(name) => format!("unknown command {} for {}", quote(name), quote(of)),
-        None => format!("missing subcommand; {} is not meant to be run on its own", quote(of)),
+        Some(name) => format!("unknown command {} for {}", quote(name), quote(parent)),
+        None => format!("missing subcommand; {} is not meant to be run on its own", quote(parent)),
     }
 }
 
 /// Runs `kubeadm version [-o short]`.
-fn version(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
-    let version = own_version(look);
+fn version(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let version = kubeadm_version(ctx);
     let minor = version.split('.').nth(1).unwrap_or_default().to_owned();
-    let args = Arguments::read(args, &["output|o="])?;
-    let text = match args.text("output") {
+    let args = KubeadmArgs::read(args, &["output|o="])?;
+    let text = match args.value("output") {
         Some("short") => format!("v{version}\n"),
         Some("yaml") => format!(
             "clientVersion:\n  buildDate: \"2026-06-01T00:00:00Z\"\n  compiler: gc\n  gitTreeState: \
@@ -99,48 +100,48 @@ fn version(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         ),
         Some(other) => return Err(format!("invalid output format: {other}")),
     };
-    Ok(Outcome::said(text))
+    Ok(ToolResult::stdout(text))
 }
 
 /// Runs `kubeadm kubeconfig user --client-name NAME [--org GROUP]`.
-fn user(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+fn kubeconfig_user(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     let ["user", args @ ..] = args else {
-        return Err(unknown(args.first(), "kubeadm kubeconfig"));
+        return Err(unknown_command(args.first(), "kubeadm kubeconfig"));
     };
-    let known = ["client-name=", "config=", "org=", "token=", "validity-period="];
-    let given = Arguments::read(args, &known)?;
-    let Some(name) = given.text("client-name") else {
+    let flag_specs = ["client-name=", "config=", "org=", "token=", "validity-period="];
+    let parsed = KubeadmArgs::read(args, &flag_specs)?;
+    let Some(name) = parsed.value("client-name") else {
         return Err("required flag(s) \"client-name\" not set".to_owned());
     };
-    if let Some(token) = given.text("token") {
-        return Ok(Outcome::said(files::with_token(look.about, name, token)));
+    if let Some(token) = parsed.value("token") {
+        return Ok(ToolResult::stdout(files::kubeconfig_with_token(ctx.info, name, token)));
     }
-    if look.files.entry("/etc/kubernetes/pki/ca.key").is_err() {
+    if ctx.files.entry("/etc/kubernetes/pki/ca.key").is_err() {
         return Err("couldn't load CA certificate ca: couldn't load the private key file \
                     /etc/kubernetes/pki/ca.key: open /etc/kubernetes/pki/ca.key: no such file or \
                     directory"
             .to_owned());
     }
-    let life =
-        given.text("validity-period").map_or(Ok(Duration::from_secs(365 * 86_400)), |text| {
-            token::life(text, "validity-period")
+    let validity =
+        parsed.value("validity-period").map_or(Ok(Duration::from_secs(365 * 86_400)), |text| {
+            token::parse_duration_flag(text, "validity-period")
         })?;
-    let group = given.all("org").first().copied().unwrap_or_default();
-    Ok(Outcome::said(files::of_user(look.about, (name, group), look.now, life)))
+    let group = parsed.values("org").first().copied().unwrap_or_default();
+    Ok(ToolResult::stdout(files::kubeconfig_for_user(ctx.info, (name, group), ctx.now, validity)))
 }
 
 /// Returns the installed kubeadm version, such as `1.36.2`.
-fn own_version(look: &Look<'_>) -> String {
-    packages::version("kubeadm", look.files)
+fn kubeadm_version(ctx: &MachineContext<'_>) -> String {
+    packages::version("kubeadm", ctx.files)
 }
 
 /// Formats a klog warning line.
-fn warning(from: &str, text: &str, look: &Look<'_>) -> String {
-    klog::line('W', look.now, cri::pid("kubeadm", look.now), from, text)
+fn warning(source: &str, text: &str, ctx: &MachineContext<'_>) -> String {
+    klog::line('W', ctx.now, cri::pid("kubeadm", ctx.now), source, text)
 }
 
 /// Returns the lines that kubeadm prints when it reads the kubeadm-config ConfigMap.
-fn reading(phase: &str) -> String {
+fn reading_config_notice(phase: &str) -> String {
     format!(
         "[{phase}] Reading configuration from the \"kubeadm-config\" ConfigMap in namespace \
          \"kube-system\"...\n[{phase}] Use 'kubeadm init phase upload-config kubeadm --config \
@@ -149,32 +150,38 @@ fn reading(phase: &str) -> String {
 }
 
 /// Returns an API object, or `None` if it is absent or no API server responds.
-fn object(resource: Resource, namespace: &str, name: &str, look: &Look<'_>) -> Option<Value> {
-    Some((look.objects)(resource)?.get(&Key::new(namespace, name))?.to_value())
+fn get_object(
+    resource: Resource,
+    namespace: &str,
+    name: &str,
+    ctx: &MachineContext<'_>,
+) -> Option<Value> {
+    Some((ctx.objects)(resource)?.get(&Key::new(namespace, name))?.to_value())
 }
 
 /// Returns whether an API server is running and, on a master, its serving certificate is currently
 /// valid.
-fn is_answered(look: &Look<'_>) -> bool {
-    let shown = look.read("/etc/kubernetes/pki/apiserver.crt");
-    let is_good = |text: orrery_api::Str| {
-        Certificate::read(&text).is_some_and(|it| (it.not_before..it.not_after).contains(&look.now))
+fn is_apiserver_reachable(ctx: &MachineContext<'_>) -> bool {
+    let serving_cert = ctx.read("/etc/kubernetes/pki/apiserver.crt");
+    let is_valid = |text: orrery_api::Str| {
+        Certificate::from_pem(&text)
+            .is_some_and(|it| (it.not_before..it.not_after).contains(&ctx.now))
     };
-    (look.objects)(Resource::NODES).is_some() && shown.is_none_or(is_good)
+    (ctx.objects)(Resource::NODES).is_some() && serving_cert.is_none_or(is_valid)
 }
 
 /// Returns the client's "connection refused" error for a GET of `path`.
-fn unanswered(path: &str, look: &Look<'_>) -> String {
-    let server = &look.about.server;
+fn connection_refused(path: &str, ctx: &MachineContext<'_>) -> String {
+    let server = &ctx.info.server_url;
     let address = server.trim_start_matches("https://");
     format!("Get \"{server}{path}\": dial tcp {address}: connect: connection refused")
 }
 
 /// Returns the ClusterConfiguration from the kubeadm-config ConfigMap, or else the initial one.
-fn cluster_configuration(look: &Look<'_>) -> String {
-    let map = object(Resource::CONFIGMAPS, "kube-system", "kubeadm-config", look);
+fn cluster_configuration(ctx: &MachineContext<'_>) -> String {
+    let map = get_object(Resource::CONFIGMAPS, "kube-system", "kubeadm-config", ctx);
     let text = map.map(|map| map.at_path(&["data", "ClusterConfiguration"]).text().to_owned());
-    text.filter(|text| !text.is_empty()).unwrap_or_else(|| files::configuration(look.about))
+    text.filter(|text| !text.is_empty()).unwrap_or_else(|| files::configuration(ctx.info))
 }
 
 /// Returns the `kubernetesVersion` of a ClusterConfiguration, such as `1.36.2`.
@@ -184,19 +191,20 @@ fn configured_version(configuration: &str) -> String {
 }
 
 /// Returns whether the machine has a kube-apiserver manifest.
-fn is_master(look: &Look<'_>) -> bool {
-    look.files.entry("/etc/kubernetes/manifests/kube-apiserver.yaml").is_ok()
+fn is_master(ctx: &MachineContext<'_>) -> bool {
+    ctx.files.entry("/etc/kubernetes/manifests/kube-apiserver.yaml").is_ok()
 }
 
 /// Returns those of `PORTS` that are in use.
-fn used_ports(look: &Look<'_>) -> Vec<&'static str> {
-    let all = processes::all(look);
-    let runs = |name: &str| all.iter().any(|process| processes::short(&process.command) == name);
+fn used_ports(ctx: &MachineContext<'_>) -> Vec<&'static str> {
+    let all = processes::all(ctx);
+    let runs =
+        |name: &str| all.iter().any(|process| processes::program_name(&process.command) == name);
     PORTS.iter().filter(|(name, _)| runs(name)).map(|(_, port)| *port).collect()
 }
 
 /// Formats a duration in a single unit. Models ShortHumanDuration.
-fn left(time: Duration) -> String {
+fn short_human_duration(time: Duration) -> String {
     let secs = time.as_secs();
     match secs {
         0..60 => format!("{secs}s"),

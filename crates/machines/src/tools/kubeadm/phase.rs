@@ -3,12 +3,14 @@
 //! Models cmd/kubeadm/app/cmd/phases/init. Existing certificates and kubeconfigs are kept;
 //! manifests and kubelet files are overwritten.
 
-use super::config::offline;
-use super::script::{ADMIN, Script, quoted};
-use super::{Arguments, Deed, Look, Outcome, master, own_version, unknown};
-use crate::About;
+use super::config::offline_warnings;
+use super::script::{ADMIN_CONF, Script, shell_quote};
+use super::{
+    Effect, KubeadmArgs, MachineContext, ToolResult, kubeadm_version, master, unknown_command,
+};
 use crate::MANIFESTS;
-use crate::kubeadm::{Kept, created};
+use crate::MachineInfo;
+use crate::kubeadm::{PhaseObjects, master_files};
 use crate::tools::Unit;
 use orrery_api::{Str, quote};
 use orrery_programs::files::Entry;
@@ -45,126 +47,139 @@ const FLAGS: [&str; 11] = [
     "upload-certs",
 ];
 
-const DISCOVERY: &str = "[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC \
+const BOOTSTRAP_TOKEN_OUTPUT: &str = "[bootstrap-token] Configuring bootstrap tokens, cluster-info ConfigMap, RBAC \
     Roles\n[bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to get \
     nodes\n[bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order \
     for nodes to get long term certificate credentials\n[bootstrap-token] Configured RBAC rules to allow \
     the csrapprover controller automatically approve CSRs from a Node Bootstrap Token\n[bootstrap-token] \
     Configured RBAC rules to allow certificate rotation for all node client certificates in the \
     cluster\n";
-const PUBLIC: &str = "[bootstrap-token] Creating the \"cluster-info\" ConfigMap in the \"kube-public\" \
+const CLUSTER_INFO_OUTPUT: &str = "[bootstrap-token] Creating the \"cluster-info\" ConfigMap in the \"kube-public\" \
                       namespace\n";
 
 /// The state of a phase that writes files: freshly generated master files, and the effects and
 /// output so far.
-struct Making<'a, 'b> {
-    look: &'a Look<'b>,
+struct PhaseRunner<'a, 'b> {
+    ctx: &'a MachineContext<'b>,
     files: Vec<(Str, Entry)>,
-    deeds: Vec<Deed>,
-    said: String,
+    effects: Vec<Effect>,
+    output: String,
 }
 
 /// Runs `kubeadm init phase PHASE [PART]`.
-pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
-    let given = Arguments::read(args, &FLAGS)?;
-    if look.about.master.is_none() {
+pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let parsed = KubeadmArgs::read(args, &FLAGS)?;
+    if ctx.info.master_index.is_none() {
         return Err("init phases run only on a master; this machine is a worker".to_owned());
     }
-    let own = own_version(look);
-    let version = given.text("kubernetes-version").map_or(&*own, |it| it.trim_start_matches('v'));
-    let about = About { version: version.into(), has_joined: true, ..look.about.clone() };
-    let mut making =
-        Making { look, files: created(&about, look.now), deeds: Vec::new(), said: String::new() };
-    match given.words[..] {
-        ["certs", part] => making.certificates(part)?,
-        ["kubeconfig", part] => making.kubeconfigs(part)?,
-        ["control-plane", part] => making.manifests(part)?,
+    let local_version = kubeadm_version(ctx);
+    let version =
+        parsed.value("kubernetes-version").map_or(&*local_version, |it| it.trim_start_matches('v'));
+    let info = MachineInfo { version: version.into(), has_joined: true, ..ctx.info.clone() };
+    let mut runner = PhaseRunner {
+        ctx,
+        files: master_files(&info, ctx.now),
+        effects: Vec::new(),
+        output: String::new(),
+    };
+    match parsed.positional[..] {
+        ["certs", part] => runner.certificates(part)?,
+        ["kubeconfig", part] => runner.kubeconfigs(part)?,
+        ["control-plane", part] => runner.manifests(part)?,
         ["etcd", "local"] => {
-            making.say(&format!(
+            runner.print(&format!(
                 "[etcd] Creating static Pod manifest for local etcd in \"{MANIFESTS}\"\n"
             ));
-            making.put(&format!("{MANIFESTS}/etcd.yaml"));
+            runner.put(&format!("{MANIFESTS}/etcd.yaml"));
         }
-        ["kubelet-start"] => making.kubelet(),
-        ["upload-certs"] => return Ok(master::upload(&given, look)),
-        ["mark-control-plane"] => return Ok(mark(look)),
+        ["kubelet-start"] => runner.kubelet(),
+        ["upload-certs"] => return Ok(master::upload(&parsed, ctx)),
+        ["mark-control-plane"] => return Ok(mark_control_plane(ctx)),
         ["upload-config", part @ ("all" | "kubeadm" | "kubelet")] => {
-            return Ok(upload(part, &about));
+            return Ok(upload(part, &info));
         }
         ["bootstrap-token"] => {
-            let script = Script::default().say(DISCOVERY);
-            return Ok(apply(script, Kept::Discovery, &about).say(PUBLIC).outcome());
+            let script = Script::default().print(BOOTSTRAP_TOKEN_OUTPUT);
+            return Ok(apply(script, PhaseObjects::Discovery, &info)
+                .print(CLUSTER_INFO_OUTPUT)
+                .finish());
         }
-        ["addon", part @ ("all" | "coredns" | "kube-proxy")] => return Ok(addons(part, &about)),
+        ["addon", part @ ("all" | "coredns" | "kube-proxy")] => return Ok(addons(part, &info)),
         ["certs" | "kubeconfig" | "control-plane" | "etcd" | "upload-config" | "addon"] => {
-            return Err(unknown(None, &format!("kubeadm init phase {}", given.words[0])));
+            return Err(unknown_command(
+                None,
+                &format!("kubeadm init phase {}", parsed.positional[0]),
+            ));
         }
         ["kubelet-finalize", ..] => {
             return Err("kubeadm init phase kubelet-finalize: this is not simulated".to_owned());
         }
-        ref other => return Err(unknown(other.first(), "kubeadm init phase")),
+        ref other => return Err(unknown_command(other.first(), "kubeadm init phase")),
     }
-    let Making { deeds, said, .. } = making;
-    let script = match given.text("kubernetes-version") {
+    let PhaseRunner { effects, output, .. } = runner;
+    let script = match parsed.value("kubernetes-version") {
         Some(_) => Script::default(),
         // Without `--kubernetes-version`, kubeadm first tries to look up the latest version online.
-        None => Script::default().rest(Duration::from_secs(5)).complain(&offline("stable-1", look)),
+        None => Script::default()
+            .sleep(Duration::from_secs(5))
+            .eprint(&offline_warnings("stable-1", ctx)),
     };
-    Ok(Outcome { deeds, ..script.say(&said).outcome() })
+    Ok(ToolResult { effects, ..script.print(&output).finish() })
 }
 
-impl Making<'_, '_> {
-    fn say(&mut self, text: &str) {
-        self.said += text;
+impl PhaseRunner<'_, '_> {
+    fn print(&mut self, text: &str) {
+        self.output += text;
     }
 
     fn has(&self, path: &str) -> bool {
-        self.look.files.entry(path).is_ok()
+        self.ctx.files.entry(path).is_ok()
     }
 
     /// Writes the freshly generated file at `path`.
     fn put(&mut self, path: &str) {
-        let made = self.files.iter().find(|(known, _)| *known == path);
-        self.deeds.extend(made.map(|(path, entry)| Deed::Put(path.clone(), entry.clone())));
+        let generated = self.files.iter().find(|(file_path, _)| *file_path == path);
+        self.effects
+            .extend(generated.map(|(path, entry)| Effect::Put(path.clone(), entry.clone())));
     }
 
     fn certificates(&mut self, part: &str) -> Result<(), String> {
         if part == "all" {
-            self.say(&format!("[certs] Using certificateDir folder \"{PKI}\"\n"));
+            self.print(&format!("[certs] Using certificateDir folder \"{PKI}\"\n"));
         }
         let chosen = CERTIFICATES.iter().filter(|(name, ..)| part == "all" || part == *name);
         for (name, file, is_authority) in chosen.clone() {
             let (certificate, key) = (format!("{PKI}/{file}.crt"), format!("{PKI}/{file}.key"));
             if self.has(&certificate) {
-                self.say(&match is_authority {
+                self.print(&match is_authority {
                     true => format!("[certs] Using existing {file} certificate authority\n"),
                     false => format!("[certs] Using existing {file} certificate and key on disk\n"),
                 });
                 continue;
             }
-            self.say(&format!("[certs] Generating \"{file}\" certificate and key\n"));
-            self.say(&self.names(name, file));
+            self.print(&format!("[certs] Generating \"{file}\" certificate and key\n"));
+            self.print(&self.names(name, file));
             self.put(&certificate);
             self.put(&key);
         }
         if matches!(part, "all" | "sa") {
             if self.has(&format!("{PKI}/sa.key")) {
-                self.say("[certs] Using the existing \"sa\" key\n");
+                self.print("[certs] Using the existing \"sa\" key\n");
             } else {
-                self.say("[certs] Generating \"sa\" key and public key\n");
+                self.print("[certs] Generating \"sa\" key and public key\n");
                 self.put(&format!("{PKI}/sa.key"));
                 self.put(&format!("{PKI}/sa.pub"));
             }
         } else if chosen.count() == 0 {
-            return Err(unknown(Some(&part), "kubeadm init phase certs"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase certs"));
         }
         Ok(())
     }
 
     /// Returns the line that lists a serving certificate's SANs; empty for other certificates.
     fn names(&self, name: &str, file: &str) -> String {
-        let (host, ip) = (self.look.hostname, self.look.ip);
-        let (names, addresses) = match name {
+        let (host, ip) = (self.ctx.hostname, self.ctx.ip);
+        let (alt_names, addresses) = match name {
             "apiserver" => (
                 format!(
                     "kubernetes kubernetes.default kubernetes.default.svc \
@@ -178,25 +193,25 @@ impl Making<'_, '_> {
             _ => return String::new(),
         };
         format!(
-            "[certs] {file} serving cert is signed for DNS names [{names}] and IPs [{addresses}]\n"
+            "[certs] {file} serving cert is signed for DNS names [{alt_names}] and IPs [{addresses}]\n"
         )
     }
 
     fn kubeconfigs(&mut self, part: &str) -> Result<(), String> {
         if part == "all" {
-            self.say("[kubeconfig] Using kubeconfig folder \"/etc/kubernetes\"\n");
+            self.print("[kubeconfig] Using kubeconfig folder \"/etc/kubernetes\"\n");
         } else if !KUBECONFIGS.contains(&part) {
-            return Err(unknown(Some(&part), "kubeadm init phase kubeconfig"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase kubeconfig"));
         }
         for name in KUBECONFIGS.into_iter().filter(|name| part == "all" || part == *name) {
             let path = format!("/etc/kubernetes/{name}.conf");
             if self.has(&path) {
-                self.say(&format!(
+                self.print(&format!(
                     "[kubeconfig] Using existing kubeconfig file: {}\n",
                     quote(&path)
                 ));
             } else {
-                self.say(&format!("[kubeconfig] Writing \"{name}.conf\" kubeconfig file\n"));
+                self.print(&format!("[kubeconfig] Writing \"{name}.conf\" kubeconfig file\n"));
                 self.put(&path);
             }
         }
@@ -205,12 +220,12 @@ impl Making<'_, '_> {
 
     fn manifests(&mut self, part: &str) -> Result<(), String> {
         if part == "all" {
-            self.say(&format!("[control-plane] Using manifest folder \"{MANIFESTS}\"\n"));
+            self.print(&format!("[control-plane] Using manifest folder \"{MANIFESTS}\"\n"));
         } else if !COMPONENTS.contains(&part) {
-            return Err(unknown(Some(&part), "kubeadm init phase control-plane"));
+            return Err(unknown_command(Some(&part), "kubeadm init phase control-plane"));
         }
         for name in COMPONENTS.into_iter().filter(|name| part == "all" || part == *name) {
-            self.say(&format!(
+            self.print(&format!(
                 "[control-plane] Creating static Pod manifest for \"kube-{name}\"\n"
             ));
             self.put(&format!("{MANIFESTS}/kube-{name}.yaml"));
@@ -223,7 +238,7 @@ impl Making<'_, '_> {
         for name in ["kubeadm-flags.env", "instance-config.yaml", "config.yaml"] {
             self.put(&format!("{HOME}/{name}"));
         }
-        self.say(&format!(
+        self.print(&format!(
             "[kubelet-start] Writing kubelet environment file with flags to file \
              \"{HOME}/kubeadm-flags.env\"\n[kubelet-start] Writing kubelet configuration to file \
              \"{HOME}/instance-config.yaml\"\n[patches] Applied patch of type \
@@ -231,67 +246,68 @@ impl Making<'_, '_> {
              \"kubeletconfiguration\"\n[kubelet-start] Writing kubelet configuration to file \
              \"{HOME}/config.yaml\"\n[kubelet-start] Starting the kubelet\n"
         ));
-        self.deeds.extend([Deed::Stop(Unit::Kubelet), Deed::Start(Unit::Kubelet)]);
+        self.effects.extend([Effect::Stop(Unit::Kubelet), Effect::Start(Unit::Kubelet)]);
     }
 }
 
 /// Appends a server-side apply of a phase's API objects.
-fn apply(script: Script, kept: Kept, about: &About) -> Script {
-    script.manifest(ADMIN, "apply --server-side --force-conflicts", &kept.manifests(about))
+fn apply(script: Script, objects: PhaseObjects, info: &MachineInfo) -> Script {
+    script.manifest(ADMIN_CONF, "apply --server-side --force-conflicts", &objects.manifests(info))
 }
 
-fn upload(part: &str, about: &About) -> Outcome {
+fn upload(part: &str, info: &MachineInfo) -> ToolResult {
     let mut script = Script::default();
     if part != "kubelet" {
-        let script_of = script.say(
+        let announced = script.print(
             "[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \
              \"kube-system\" Namespace\n",
         );
-        script = apply(script_of, Kept::Configuration, about);
+        script = apply(announced, PhaseObjects::ClusterConfig, info);
     }
     if part != "kubeadm" {
-        let script_of = script.say(
+        let announced = script.print(
             "[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the \
              configuration for the kubelets in the cluster\n",
         );
-        script = apply(script_of, Kept::Kubelets, about);
+        script = apply(announced, PhaseObjects::KubeletConfig, info);
     }
-    script.outcome()
+    script.finish()
 }
 
-fn addons(part: &str, about: &About) -> Outcome {
+fn addons(part: &str, info: &MachineInfo) -> ToolResult {
     let mut script = Script::default();
     if part != "kube-proxy" {
-        script = apply(script, Kept::Dns, about).say("[addons] Applied essential addon: CoreDNS\n");
+        script = apply(script, PhaseObjects::Dns, info)
+            .print("[addons] Applied essential addon: CoreDNS\n");
     }
     if part != "coredns" {
-        script =
-            apply(script, Kept::Proxy, about).say("[addons] Applied essential addon: kube-proxy\n");
+        script = apply(script, PhaseObjects::Proxy, info)
+            .print("[addons] Applied essential addon: kube-proxy\n");
     }
-    script.outcome()
+    script.finish()
 }
 
 /// Labels and taints the Node of a master.
-fn mark(look: &Look<'_>) -> Outcome {
+fn mark_control_plane(ctx: &MachineContext<'_>) -> ToolResult {
     const ROLE: &str = "node-role.kubernetes.io/control-plane";
     const BALANCERS: &str = "node.kubernetes.io/exclude-from-external-load-balancers";
-    let node = look.hostname;
-    let change = |verb: &str, what: &str| {
+    let node = ctx.hostname;
+    let change = |verb: &str, spec: &str| {
         format!(
-            "kubectl --kubeconfig={ADMIN} {verb} node {} {what} --overwrite >/dev/null || exit 1",
-            quoted(node)
+            "kubectl --kubeconfig={ADMIN_CONF} {verb} node {} {spec} --overwrite >/dev/null || exit 1",
+            shell_quote(node)
         )
     };
     Script::default()
-        .say(&format!(
+        .print(&format!(
             "[mark-control-plane] Marking the node {node} as control-plane by adding the labels: \
              [{ROLE} {BALANCERS}]\n"
         ))
         .run(&change("label", &format!("{ROLE}= {BALANCERS}=")))
-        .say(&format!(
+        .print(&format!(
             "[mark-control-plane] Marking the node {node} as control-plane by adding the taints \
              [{ROLE}:NoSchedule]\n"
         ))
         .run(&change("taint", &format!("{ROLE}:NoSchedule")))
-        .outcome()
+        .finish()
 }

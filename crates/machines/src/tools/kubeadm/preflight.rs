@@ -3,12 +3,12 @@
 //! Models cmd/kubeadm/app/preflight/checks.go: the checks that can fail in the simulation, in
 //! upstream's order.
 
-use super::{Look, used_ports};
+use super::{MachineContext, used_ports};
 
 /// Returns kubeadm's error if the container runtime is unavailable.
-pub fn no_runtime(look: &Look<'_>) -> Option<String> {
-    let why = look.outage(&format!("/var{}", look.about.runtime.socket()))?;
-    Some(format!("failed to create new CRI runtime service: {why}"))
+pub fn runtime_error(ctx: &MachineContext<'_>) -> Option<String> {
+    let reason = ctx.cri_error(&format!("/var{}", ctx.info.runtime.socket()))?;
+    Some(format!("failed to create new CRI runtime service: {reason}"))
 }
 const ADVICE: &str = "[preflight] If you know what you are doing, you can make a check non-fatal with \
                       `--ignore-preflight-errors=...`\n";
@@ -17,32 +17,32 @@ const ADVICE: &str = "[preflight] If you know what you are doing, you can make a
 pub const FAILED: &str = "error execution phase preflight: preflight checks failed";
 
 /// A failed check: its name and message.
-pub type Failure = (String, String);
+pub type CheckFailure = (String, String);
 
 /// A preflight check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Check {
     /// The file must not exist.
-    NoFile(&'static str),
+    FileAvailable(&'static str),
     /// The directory must be empty or absent.
-    Empty(&'static str),
+    DirAvailable(&'static str),
     /// The port must not be in use.
-    Free(&'static str),
+    PortOpen(&'static str),
     /// The container runtime must serve the CRI.
     Runtime,
 }
 
 /// The checks of `kubeadm join`.
 pub const JOIN: [Check; 5] = [
-    Check::NoFile("/etc/kubernetes/kubelet.conf"),
-    Check::NoFile("/etc/kubernetes/bootstrap-kubelet.conf"),
+    Check::FileAvailable("/etc/kubernetes/kubelet.conf"),
+    Check::FileAvailable("/etc/kubernetes/bootstrap-kubelet.conf"),
     Check::Runtime,
-    Check::Free("10250"),
-    Check::NoFile("/etc/kubernetes/pki/ca.crt"),
+    Check::PortOpen("10250"),
+    Check::FileAvailable("/etc/kubernetes/pki/ca.crt"),
 ];
 
 /// Returns the lines that a phase prints before it pulls images.
-pub fn pulling(phase: &str) -> String {
+pub fn pulling_images_notice(phase: &str) -> String {
     format!(
         "[{phase}] Pulling images required for setting up a Kubernetes cluster\n[{phase}] This might \
          take a minute or two, depending on the speed of your internet connection\n[{phase}] You can \
@@ -50,30 +50,30 @@ pub fn pulling(phase: &str) -> String {
     )
 }
 
-fn named(kind: &str, path: &str) -> String {
+fn check_name(kind: &str, path: &str) -> String {
     format!("{kind}-{}", path.replace('/', "-"))
 }
 
 impl Check {
-    fn failure(self, look: &Look<'_>) -> Option<Failure> {
+    fn failure(self, ctx: &MachineContext<'_>) -> Option<CheckFailure> {
         match self {
-            Self::NoFile(path) => look
+            Self::FileAvailable(path) => ctx
                 .files
                 .entry(path)
                 .is_ok()
-                .then(|| (named("FileAvailable", path), format!("{path} already exists"))),
-            Self::Empty(path) => look
+                .then(|| (check_name("FileAvailable", path), format!("{path} already exists"))),
+            Self::DirAvailable(path) => ctx
                 .files
                 .list(path)
                 .is_ok_and(|all| !all.is_empty())
-                .then(|| (named("DirAvailable", path), format!("{path} is not empty"))),
-            Self::Free(port) => used_ports(look)
+                .then(|| (check_name("DirAvailable", path), format!("{path} is not empty"))),
+            Self::PortOpen(port) => used_ports(ctx)
                 .contains(&port)
                 .then(|| (format!("Port-{port}"), format!("Port {port} is in use"))),
             Self::Runtime => {
-                let why =
-                    format!("could not connect to the container runtime: {}", no_runtime(look)?);
-                Some(("CRI".to_owned(), why))
+                let reason =
+                    format!("could not connect to the container runtime: {}", runtime_error(ctx)?);
+                Some(("CRI".to_owned(), reason))
             }
         }
     }
@@ -84,8 +84,8 @@ impl Check {
 /// # Errors
 ///
 /// Returns the full report if a check that is not ignored fails.
-pub fn run(checks: &[Check], ignored: &[&str], look: &Look<'_>) -> Result<String, String> {
-    judge(checks.iter().filter_map(|check| check.failure(look)), ignored)
+pub fn run(checks: &[Check], ignored: &[&str], ctx: &MachineContext<'_>) -> Result<String, String> {
+    report(checks.iter().filter_map(|check| check.failure(ctx)), ignored)
 }
 
 /// Formats failures, and returns the warnings for those that are ignored.
@@ -93,15 +93,19 @@ pub fn run(checks: &[Check], ignored: &[&str], look: &Look<'_>) -> Result<String
 /// # Errors
 ///
 /// Returns the full report if a failure is not ignored.
-pub fn judge(failures: impl Iterator<Item = Failure>, ignored: &[&str]) -> Result<String, String> {
+pub fn report(
+    failures: impl Iterator<Item = CheckFailure>,
+    ignored: &[&str],
+) -> Result<String, String> {
     let is_ignored =
         |name: &str| ignored.iter().any(|it| *it == "all" || it.eq_ignore_ascii_case(name));
-    let (minor, fatal): (Vec<Failure>, Vec<Failure>) = failures.partition(|it| is_ignored(&it.0));
-    let lines = |kind: &str, all: &[Failure]| {
-        let line = |(name, why): &Failure| format!("\t[{kind} {name}]: {why}\n");
+    let (tolerated, fatal): (Vec<CheckFailure>, Vec<CheckFailure>) =
+        failures.partition(|it| is_ignored(&it.0));
+    let lines = |kind: &str, all: &[CheckFailure]| {
+        let line = |(name, reason): &CheckFailure| format!("\t[{kind} {name}]: {reason}\n");
         all.iter().map(line).collect::<String>()
     };
-    let warnings = lines("WARNING", &minor);
+    let warnings = lines("WARNING", &tolerated);
     if fatal.is_empty() {
         return Ok(warnings);
     }
@@ -114,19 +118,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_ignored_is_only_warned_of() {
+    fn ignored_failures_become_warnings() {
         let failures = || {
-            let all =
-                [("Port-10250", "it is in use"), (&named("FileAvailable", "/a/b"), "it is there")];
-            all.map(|(name, why)| (name.to_owned(), why.to_owned())).into_iter()
+            let all = [
+                ("Port-10250", "it is in use"),
+                (&check_name("FileAvailable", "/a/b"), "it is there"),
+            ];
+            all.map(|(name, reason)| (name.to_owned(), reason.to_owned())).into_iter()
         };
-        let said = judge(failures(), &["port-10250"]);
+        let output = report(failures(), &["port-10250"]);
         let expected = format!(
             "\t[WARNING Port-10250]: it is in use\n[preflight] Some fatal errors occurred:\n\t[ERROR \
              FileAvailable--a-b]: it is there\n{ADVICE}"
         );
-        assert_eq!(said, Err(expected));
-        assert!(judge(failures(), &["all"]).is_ok_and(|said| said.lines().count() == 2));
-        assert_eq!(judge(std::iter::empty(), &[]), Ok(String::new()));
+        assert_eq!(output, Err(expected));
+        assert!(report(failures(), &["all"]).is_ok_and(|output| output.lines().count() == 2));
+        assert_eq!(report(std::iter::empty(), &[]), Ok(String::new()));
     }
 }

@@ -4,8 +4,11 @@
 //! the packet filter rules remain.
 
 use super::preflight;
-use super::script::{ADMIN, Script};
-use super::{Arguments, Deed, Look, Outcome, is_answered, reading, unanswered, unknown, warning};
+use super::script::{ADMIN_CONF, Script};
+use super::{
+    Effect, KubeadmArgs, MachineContext, ToolResult, connection_refused, is_apiserver_reachable,
+    reading_config_notice, unknown_command, warning,
+};
 use crate::MANIFESTS;
 use crate::tools::Unit;
 use orrery_sim::Duration;
@@ -19,10 +22,10 @@ const FLAGS: [&str; 7] = [
     "ignore-preflight-errors=",
     "skip-phases=",
 ];
-const STORE: &str = "/var/lib/etcd";
-const KUBELET: &str = "/var/lib/kubelet";
+const ETCD_DATA_DIR: &str = "/var/lib/etcd";
+const KUBELET_DIR: &str = "/var/lib/kubelet";
 const PKI: &str = "/etc/kubernetes/pki";
-const TEMPORARY: &str = "/etc/kubernetes/tmp";
+const TMP_DIR: &str = "/etc/kubernetes/tmp";
 const FILES: [&str; 6] = [
     "/etc/kubernetes/admin.conf",
     "/etc/kubernetes/super-admin.conf",
@@ -31,121 +34,122 @@ const FILES: [&str; 6] = [
     "/etc/kubernetes/controller-manager.conf",
     "/etc/kubernetes/scheduler.conf",
 ];
-const FAREWELL: &str = "\nThe reset process does not perform cleanup of CNI plugin \
+const CLOSING_OUTPUT: &str = "\nThe reset process does not perform cleanup of CNI plugin \
     configuration,\nnetwork filtering rules and kubeconfig files.\n\nFor information on how to perform \
     this cleanup manually, please see:\n    \
     https://k8s.io/docs/reference/setup-tools/kubeadm/kubeadm-reset/\n\n";
 
 /// Runs `kubeadm reset [-f]`.
-pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     let (phase, args) = match args {
         ["phase", name, rest @ ..] => (Some(name), rest),
-        ["phase"] => return Err(unknown(None, "kubeadm reset phase")),
+        ["phase"] => return Err(unknown_command(None, "kubeadm reset phase")),
         _ => (None, args),
     };
-    let given = Arguments::read(args, &FLAGS)?;
-    if given.has("dry-run") {
+    let parsed = KubeadmArgs::read(args, &FLAGS)?;
+    if parsed.has("dry-run") {
         return Err("--dry-run is not simulated".to_owned());
     }
     match phase.copied() {
         None => {
             let phase = |name| [&["reset", "phase", name][..], args].concat();
-            let script = confirm(Script::default().say(&known(look)), &given, look);
-            let script = script.go_on(&phase("remove-etcd-member")).go_on(&phase("cleanup-node"));
-            Ok(script.say(FAREWELL).outcome())
+            let script = confirm(Script::default().print(&config_notice(ctx)), &parsed, ctx);
+            let script =
+                script.kubeadm(&phase("remove-etcd-member")).kubeadm(&phase("cleanup-node"));
+            Ok(script.print(CLOSING_OUTPUT).finish())
         }
-        Some("preflight") => Ok(confirm(Script::default(), &given, look).outcome()),
-        Some("remove-etcd-member") => Ok(leave_store(look)),
-        Some("cleanup-node") => Ok(clean(&given, look)),
-        Some(other) => Err(unknown(Some(&other), "kubeadm reset phase")),
+        Some("preflight") => Ok(confirm(Script::default(), &parsed, ctx).finish()),
+        Some("remove-etcd-member") => Ok(remove_etcd_member(ctx)),
+        Some("cleanup-node") => Ok(cleanup_node(&parsed, ctx)),
+        Some(other) => Err(unknown_command(Some(&other), "kubeadm reset phase")),
     }
 }
 
 /// Returns the notice about reading kubeadm-config, or nothing if admin.conf is missing.
-fn known(look: &Look<'_>) -> String {
-    match look.files.entry(ADMIN) {
-        Ok(_) => reading("reset"),
+fn config_notice(ctx: &MachineContext<'_>) -> String {
+    match ctx.files.entry(ADMIN_CONF) {
+        Ok(_) => reading_config_notice("reset"),
         Err(_) => String::new(),
     }
 }
 
 /// Appends a confirmation prompt for `action`; the script fails unless the user enters yes.
-pub fn ask(script: Script, action: &str) -> Script {
-    let why = "error execution phase preflight: won't proceed; the user didn't answer (Y|y) in order to \
+pub fn prompt(script: Script, action: &str) -> Script {
+    let reason = "error execution phase preflight: won't proceed; the user didn't answer (Y|y) in order to \
                continue";
-    let asked = script.say(&format!("[{action}] Are you sure you want to proceed? [y/N]: "));
-    asked
+    let prompted = script.print(&format!("[{action}] Are you sure you want to proceed? [y/N]: "));
+    prompted
         .run("read -r answer\ncase $answer in\n[yY]|[yY][eE][sS]) ;;\n*)")
-        .fail(why)
+        .fail(reason)
         .run(";;\nesac")
 }
 
-fn confirm(script: Script, given: &Arguments<'_>, look: &Look<'_>) -> Script {
+fn confirm(script: Script, parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Script {
     let mut script = script;
-    if look.files.entry(ADMIN).is_ok() && !is_answered(look) {
+    if ctx.files.entry(ADMIN_CONF).is_ok() && !is_apiserver_reachable(ctx) {
         let path = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config?timeout=10s";
-        let why = format!(
+        let reason = format!(
             "[reset] Unable to fetch the kubeadm-config ConfigMap from cluster: failed to get config \
              map: {}",
-            unanswered(path, look)
+            connection_refused(path, ctx)
         );
-        script = script.complain(&warning("reset.go:141", &why, look));
+        script = script.eprint(&warning("reset.go:141", &reason, ctx));
     }
-    if !given.has("force") {
+    if !parsed.has("force") {
         let text = "[reset] WARNING: Changes made to this host by 'kubeadm init' or 'kubeadm join' will \
                     be reverted.";
-        script = ask(script.complain(&warning("preflight.go:55", text, look)), "reset");
+        script = prompt(script.eprint(&warning("preflight.go:55", text, ctx)), "reset");
     }
-    script.say("[preflight] Running pre-flight checks\n")
+    script.print("[preflight] Running pre-flight checks\n")
 }
 
 /// Returns the effects that delete the contents of `dir`.
-fn emptied(folder: &str, look: &Look<'_>) -> Vec<Deed> {
-    let all = look.files.list(folder).unwrap_or_default().into_iter();
-    all.map(|(name, _)| Deed::Remove(format!("{folder}/{name}"))).collect()
+fn remove_contents(dir: &str, ctx: &MachineContext<'_>) -> Vec<Effect> {
+    let all = ctx.files.list(dir).unwrap_or_default().into_iter();
+    all.map(|(name, _)| Effect::Remove(format!("{dir}/{name}"))).collect()
 }
 
 /// Removes this master's etcd member from the cluster, and deletes its data.
-fn leave_store(look: &Look<'_>) -> Outcome {
-    let is_known = look.files.entry(ADMIN).is_ok() && is_answered(look);
+fn remove_etcd_member(ctx: &MachineContext<'_>) -> ToolResult {
+    let has_config = ctx.files.entry(ADMIN_CONF).is_ok() && is_apiserver_reachable(ctx);
     let mut script = Script::default();
-    if !is_known {
+    if !has_config {
         let text = "[reset] No kubeadm config, using etcd pod spec to get data directory";
-        script = script.complain(&warning("removeetcdmember.go:105", text, look));
-    } else if look.about.masters.len() > 1 && look.about.master.is_some() {
+        script = script.eprint(&warning("removeetcdmember.go:105", text, ctx));
+    } else if ctx.info.masters.len() > 1 && ctx.info.master_index.is_some() {
         let flags = format!(
             "--cacert={PKI}/etcd/ca.crt --cert={PKI}/etcd/server.crt --key={PKI}/etcd/server.key"
         );
         script = script.run(&format!(
             "id=$(etcdctl {flags} member list | grep ', {}, ' | cut -d, -f1)\n[ -z \"$id\" ] || \
              etcdctl {flags} member remove $id >/dev/null",
-            look.hostname
+            ctx.hostname
         ));
     }
-    let said = format!("[reset] Deleted contents of the etcd data directory: {STORE}\n");
-    Outcome { deeds: emptied(STORE, look), ..script.say(&said).outcome() }
+    let message = format!("[reset] Deleted contents of the etcd data directory: {ETCD_DATA_DIR}\n");
+    ToolResult { effects: remove_contents(ETCD_DATA_DIR, ctx), ..script.print(&message).finish() }
 }
 
 /// Stops the kubelet, removes its containers and deletes the node's Kubernetes files.
-fn clean(given: &Arguments<'_>, look: &Look<'_>) -> Outcome {
-    let mut folders = vec![MANIFESTS, KUBELET, given.text("cert-dir").unwrap_or(PKI)];
-    folders.extend(given.has("cleanup-tmp-dir").then_some(TEMPORARY));
+fn cleanup_node(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let mut dirs = vec![MANIFESTS, KUBELET_DIR, parsed.value("cert-dir").unwrap_or(PKI)];
+    dirs.extend(parsed.has("cleanup-tmp-dir").then_some(TMP_DIR));
     let mut script = Script::default()
-        .say("[reset] Stopping the kubelet service\n")
-        .say(&format!("[reset] Unmounting mounted directories in \"{KUBELET}\"\n"));
-    let mut deeds = vec![Deed::Stop(Unit::Kubelet)];
-    match preflight::no_runtime(look) {
-        None => deeds.push(Deed::Clear),
-        Some(why) => {
-            let text = format!("[reset] Failed to remove containers: {why}");
-            script = script.complain(&warning("cleanupnode.go:105", &text, look));
+        .print("[reset] Stopping the kubelet service\n")
+        .print(&format!("[reset] Unmounting mounted directories in \"{KUBELET_DIR}\"\n"));
+    let mut effects = vec![Effect::Stop(Unit::Kubelet)];
+    match preflight::runtime_error(ctx) {
+        None => effects.push(Effect::ResetNode),
+        Some(reason) => {
+            let text = format!("[reset] Failed to remove containers: {reason}");
+            script = script.eprint(&warning("cleanupnode.go:105", &text, ctx));
         }
     }
-    deeds.extend(folders.iter().flat_map(|folder| emptied(folder, look)));
-    deeds.extend(FILES.map(|path| Deed::Remove(path.to_owned())));
+    effects.extend(dirs.iter().flat_map(|dir| remove_contents(dir, ctx)));
+    effects.extend(FILES.map(|path| Effect::Remove(path.to_owned())));
     let script = script
-        .rest(Duration::from_millis(500))
-        .say(&format!("[reset] Deleting contents of directories: [{}]\n", folders.join(" ")))
-        .say(&format!("[reset] Deleting files: [{}]\n", FILES.join(" ")));
-    Outcome { deeds, ..script.outcome() }
+        .sleep(Duration::from_millis(500))
+        .print(&format!("[reset] Deleting contents of directories: [{}]\n", dirs.join(" ")))
+        .print(&format!("[reset] Deleting files: [{}]\n", FILES.join(" ")));
+    ToolResult { effects, ..script.finish() }
 }

@@ -4,34 +4,34 @@
 //! time, need RBAC permissions and can fail. The rest of the simulation runs while the script
 //! waits.
 
-use super::Outcome;
+use super::ToolResult;
 use orrery_sim::Duration;
 
 /// The kubeconfig that kubeadm uses on a master.
-pub const ADMIN: &str = "/etc/kubernetes/admin.conf";
+pub const ADMIN_CONF: &str = "/etc/kubernetes/admin.conf";
 
 /// A shell script builder.
 #[derive(Clone, Default, Debug)]
 pub struct Script(String);
 
 /// Quotes `text` as a single shell word.
-pub fn quoted(text: &str) -> String {
+pub fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', "'\\''"))
 }
 
 impl Script {
     /// Prints `text` verbatim to stdout.
-    pub fn say(mut self, text: &str) -> Self {
+    pub fn print(mut self, text: &str) -> Self {
         if !text.is_empty() {
-            self.0 += &format!("printf %s {}\n", quoted(text));
+            self.0 += &format!("printf %s {}\n", shell_quote(text));
         }
         self
     }
 
     /// Prints `text` verbatim to stderr.
-    pub fn complain(mut self, text: &str) -> Self {
+    pub fn eprint(mut self, text: &str) -> Self {
         if !text.is_empty() {
-            self.0 += &format!("printf %s {} >&2\n", quoted(text));
+            self.0 += &format!("printf %s {} >&2\n", shell_quote(text));
         }
         self
     }
@@ -42,14 +42,18 @@ impl Script {
     ///
     /// If a check failed, returns the finished script, which prints the report and fails with
     /// `reason`.
-    pub fn checked(self, found: Result<String, String>, why: &str) -> Result<Self, Outcome> {
+    pub fn after_checks(
+        self,
+        found: Result<String, String>,
+        reason: &str,
+    ) -> Result<Self, ToolResult> {
         match found {
-            Ok(warnings) => Ok(self.complain(&warnings)),
-            Err(said) => Err(self.complain(&said).fail(why).outcome()),
+            Ok(warnings) => Ok(self.eprint(&warnings)),
+            Err(report) => Err(self.eprint(&report).fail(reason).finish()),
         }
     }
 
-    pub fn rest(mut self, time: Duration) -> Self {
+    pub fn sleep(mut self, time: Duration) -> Self {
         self.0 += &format!("sleep {}.{:03}\n", time.as_secs(), time.as_millis() % 1000);
         self
     }
@@ -62,27 +66,27 @@ impl Script {
     }
 
     /// Runs a kubeadm subcommand, and exits if it fails.
-    pub fn go_on(self, words: &[&str]) -> Self {
-        let words: Vec<String> = words.iter().map(|word| quoted(word)).collect();
-        self.run(&format!("kubeadm {} || exit $?", words.join(" ")))
+    pub fn kubeadm(self, args: &[&str]) -> Self {
+        let args: Vec<String> = args.iter().map(|arg| shell_quote(arg)).collect();
+        self.run(&format!("kubeadm {} || exit $?", args.join(" ")))
     }
 
     /// Pipes a manifest to `kubectl VERB -f -`, discarding stdout, and exits if it fails.
     pub fn manifest(self, config: &str, verb: &str, manifest: &str) -> Self {
-        let manifest = quoted(manifest);
+        let manifest = shell_quote(manifest);
         self.run(&format!(
             "printf %s {manifest} | kubectl --kubeconfig={config} {verb} -f - >/dev/null || exit 1"
         ))
     }
 
     /// Prints a fatal error in kubeadm's format and exits with 1.
-    pub fn fail(self, why: &str) -> Self {
-        self.complain(&super::error(why)).run("exit 1")
+    pub fn fail(self, reason: &str) -> Self {
+        self.eprint(&super::format_error(reason)).run("exit 1")
     }
 
     /// Returns a tool result that runs this script.
-    pub fn outcome(self) -> Outcome {
-        Outcome { script: Some(self.0.into()), ..Outcome::default() }
+    pub fn finish(self) -> ToolResult {
+        ToolResult { script: Some(self.0.into()), ..ToolResult::default() }
     }
 }
 
@@ -91,10 +95,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_is_said_is_one_word() {
-        assert_eq!(quoted("it's $HOME"), "'it'\\''s $HOME'");
-        let script = Script::default().say("a\n").rest(Duration::from_millis(1_050)).fail("no");
-        let text = script.outcome().script.unwrap_or_default();
+    fn printed_text_is_shell_quoted() {
+        assert_eq!(shell_quote("it's $HOME"), "'it'\\''s $HOME'");
+        let script = Script::default().print("a\n").sleep(Duration::from_millis(1_050)).fail("no");
+        let text = script.finish().script.unwrap_or_default();
         assert!(text.starts_with("printf %s 'a\n'\nsleep 1.050\nprintf %s 'error: no\n"), "{text}");
     }
 }

@@ -4,9 +4,12 @@
 
 use sha2::{Digest, Sha256};
 
-use super::script::{ADMIN, Script, quoted};
-use super::{Arguments, Look, Outcome, WIDTH_MIN, is_answered, left, object, unanswered, unknown};
-use crate::kubeadm::{Authority, usual_terms};
+use super::script::{ADMIN_CONF, Script, shell_quote};
+use super::{
+    KubeadmArgs, MachineContext, ToolResult, WIDTH_MIN, connection_refused, get_object,
+    is_apiserver_reachable, short_human_duration, unknown_command,
+};
+use crate::kubeadm::{Authority, default_token_options};
 use crate::tools::text::columns;
 use orrery_api::bootstrap::{self, Terms, Token};
 use orrery_api::der::{self, tag};
@@ -17,37 +20,37 @@ const PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\.([a-z0-9]{16})\\\\z";
 const ID_PATTERN: &str = "\\\\A([a-z0-9]{6})\\\\z";
 
 /// Runs `kubeadm token COMMAND`.
-pub fn run(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
+pub fn run(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
     match args {
-        ["generate", ..] => Ok(Outcome::said(format!("{}\n", random(look)))),
-        ["create", rest @ ..] => create(rest, look),
-        ["list", ..] => list(look),
-        ["delete", rest @ ..] => delete(rest, look),
-        other => Err(unknown(other.first(), "kubeadm token")),
+        ["generate", ..] => Ok(ToolResult::stdout(format!("{}\n", random(ctx)))),
+        ["create", rest @ ..] => create(rest, ctx),
+        ["list", ..] => list(ctx),
+        ["delete", rest @ ..] => delete(rest, ctx),
+        other => Err(unknown_command(other.first(), "kubeadm token")),
     }
 }
 
-fn random(look: &Look<'_>) -> Token {
-    let luck = look.luck.split(&format!("token of {}", look.now.as_micros()));
-    Token::random(&mut luck.split(look.hostname))
+fn random(ctx: &MachineContext<'_>) -> Token {
+    let rng = ctx.rng.split(&format!("token of {}", ctx.now.as_micros()));
+    Token::random(&mut rng.split(ctx.hostname))
 }
 
 /// Returns the error if admin.conf is missing or the API server is unreachable.
-fn trouble(look: &Look<'_>) -> Option<String> {
-    if look.files.entry(ADMIN).is_err() {
+fn client_error(ctx: &MachineContext<'_>) -> Option<String> {
+    if ctx.files.entry(ADMIN_CONF).is_err() {
         return Some(format!(
-            "failed to load admin kubeconfig: open {ADMIN}: no such file or directory"
+            "failed to load admin kubeconfig: open {ADMIN_CONF}: no such file or directory"
         ));
     }
-    (!is_answered(look)).then(|| {
+    (!is_apiserver_reachable(ctx)).then(|| {
         let path = "/api/v1/namespaces/kube-system/secrets?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken";
-        format!("failed to list bootstrap tokens: {}", unanswered(path, look))
+        format!("failed to list bootstrap tokens: {}", connection_refused(path, ctx))
     })
 }
 
 /// Parses a duration such as `24h0m0s`. As a TTL, zero means that the token never expires.
-pub fn life(text: &str, flag: &str) -> Result<Duration, String> {
-    let wrong = || {
+pub fn parse_duration_flag(text: &str, flag: &str) -> Result<Duration, String> {
+    let invalid = || {
         format!(
             "invalid argument {} for \"--{flag}\" flag: time: invalid duration {0}",
             quote(text)
@@ -56,13 +59,13 @@ pub fn life(text: &str, flag: &str) -> Result<Duration, String> {
     let (mut seconds, mut rest) = (0_u64, text);
     while !rest.is_empty() && rest != "0" {
         let digits = rest.bytes().take_while(u8::is_ascii_digit).count();
-        let number: u64 = rest[..digits].parse().map_err(|_| wrong())?;
+        let number: u64 = rest[..digits].parse().map_err(|_| invalid())?;
         let unit = rest[digits..].chars().next();
         let length = match unit {
             Some('h') => 3_600,
             Some('m') => 60,
             Some('s') => 1,
-            _ => return Err(wrong()),
+            _ => return Err(invalid()),
         };
         seconds = seconds.saturating_add(number.saturating_mul(length));
         rest = &rest[digits + 1..];
@@ -71,8 +74,8 @@ pub fn life(text: &str, flag: &str) -> Result<Duration, String> {
     Ok(Duration::from_secs(seconds.min(100 * 365 * 86_400)))
 }
 
-fn create(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
-    let known = [
+fn create(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let flag_specs = [
         "certificate-key=",
         "config=",
         "description=",
@@ -81,83 +84,85 @@ fn create(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
         "ttl=",
         "usages=",
     ];
-    let given = Arguments::read(args, &known)?;
-    let token = match given.words.first() {
+    let parsed = KubeadmArgs::read(args, &flag_specs)?;
+    let token = match parsed.positional.first() {
         Some(text) => Token::parse(text).ok_or_else(|| {
             format!("the bootstrap token {} was not of the form \"{PATTERN}\"", quote(text))
         })?,
-        None => random(look),
+        None => random(ctx),
     };
-    let mut terms = usual_terms(look.now);
-    terms.description = given.text("description").unwrap_or_default().to_owned();
-    if let Some(text) = given.text("ttl") {
-        let life = life(text, "ttl")?;
-        terms.expires = (life > Duration::ZERO).then(|| look.now + life);
+    let mut options = default_token_options(ctx.now);
+    options.description = parsed.value("description").unwrap_or_default().to_owned();
+    if let Some(text) = parsed.value("ttl") {
+        let ttl = parse_duration_flag(text, "ttl")?;
+        options.expires = (ttl > Duration::ZERO).then(|| ctx.now + ttl);
     }
-    let several =
-        |name: &str| given.all(name).iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
-    if given.text("usages").is_some() {
-        terms.usages = several("usages");
-        let odd =
-            terms.usages.iter().find(|it| !["signing", "authentication"].contains(&it.as_str()));
-        if let Some(odd) = odd {
+    let list_flag =
+        |name: &str| parsed.values(name).iter().map(|it| (*it).to_owned()).collect::<Vec<_>>();
+    if parsed.value("usages").is_some() {
+        options.usages = list_flag("usages");
+        let invalid =
+            options.usages.iter().find(|it| !["signing", "authentication"].contains(&it.as_str()));
+        if let Some(invalid) = invalid {
             return Err(format!(
                 "bootstrapTokens.usages: Invalid value: {}: the usages are signing and authentication",
-                quote(odd)
+                quote(invalid)
             ));
         }
     }
-    if given.text("groups").is_some() {
-        terms.groups = several("groups");
-        if let Some(odd) = terms.groups.iter().find(|it| !it.starts_with("system:bootstrappers:")) {
+    if parsed.value("groups").is_some() {
+        options.groups = list_flag("groups");
+        if let Some(invalid) =
+            options.groups.iter().find(|it| !it.starts_with("system:bootstrappers:"))
+        {
             return Err(format!(
                 "bootstrapTokens.groups: Invalid value: {}: bootstrap group {0} is invalid (must match \
                  \\Asystem:bootstrappers:[a-z0-9:-]{{0,255}}[a-z0-9]\\z)",
-                quote(odd)
+                quote(invalid)
             ));
         }
     }
-    if given.has("dry-run") {
-        return Ok(Outcome::said(format!("{token}\n")));
+    if parsed.has("dry-run") {
+        return Ok(ToolResult::stdout(format!("{token}\n")));
     }
-    if let Some(why) = trouble(look) {
-        return Err(why);
+    if let Some(reason) = client_error(ctx) {
+        return Err(reason);
     }
     let name = bootstrap::name_of(&token.id);
-    if object(Resource::SECRETS, "kube-system", &name, look).is_some() {
+    if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_some() {
         return Err(format!("a token with id {} already exists", quote(&token.id)));
     }
-    let said = match (given.has("print-join-command"), given.text("certificate-key")) {
+    let output = match (parsed.has("print-join-command"), parsed.value("certificate-key")) {
         (false, None) => token.to_string(),
         (false, Some(_)) => {
             return Err("cannot use --certificate-key without --print-join-command".to_owned());
         }
-        (true, None) => join_command(&token, look),
+        (true, None) => join_command(&token, ctx),
         (true, Some(key)) => {
-            format!("{}--control-plane --certificate-key {key}", join_command(&token, look))
+            format!("{}--control-plane --certificate-key {key}", join_command(&token, ctx))
         }
     };
-    let script = Script::default().manifest(ADMIN, "create", &token.manifest(&terms));
-    Ok(script.say(&format!("{said}\n")).outcome())
+    let script = Script::default().manifest(ADMIN_CONF, "create", &token.manifest(&options));
+    Ok(script.print(&format!("{output}\n")).finish())
 }
 
 /// Returns the `kubeadm join` command line, with a trailing space.
-fn join_command(token: &Token, look: &Look<'_>) -> String {
-    let server = look.about.server.trim_start_matches("https://");
+fn join_command(token: &Token, ctx: &MachineContext<'_>) -> String {
+    let server = ctx.info.server_url.trim_start_matches("https://");
     format!(
         "kubeadm join {server} --token {token} --discovery-token-ca-cert-hash {} ",
-        authority_hash(look)
+        ca_cert_hash(ctx)
     )
 }
 
 /// Returns the `--discovery-token-ca-cert-hash`: the SHA-256 of the cluster CA's public key.
-pub fn authority_hash(look: &Look<'_>) -> String {
-    let own = Authority::of_cluster(look.about).own();
+pub fn ca_cert_hash(ctx: &MachineContext<'_>) -> String {
+    let ca_pem = Authority::of_cluster(ctx.info).own();
     let key = || {
-        let bytes = der::from_pem("CERTIFICATE", &own)?;
-        let (_, whole, _) = der::split(&bytes)?;
-        let (_, inner, _) = der::split(whole)?;
-        let (_, key) = *der::all(inner).get(6)?;
+        let bytes = der::from_pem("CERTIFICATE", &ca_pem)?;
+        let (_, outer, _) = der::split(&bytes)?;
+        let (_, tbs, _) = der::split(outer)?;
+        let (_, key) = *der::all(tbs).get(6)?;
         Some(der::value(tag::SEQUENCE, key))
     };
     let hash = Sha256::digest(key().unwrap_or_default());
@@ -165,59 +170,60 @@ pub fn authority_hash(look: &Look<'_>) -> String {
     format!("sha256:{digits}")
 }
 
-fn list(look: &Look<'_>) -> Result<Outcome, String> {
-    if let Some(why) = trouble(look) {
-        return Err(why);
+fn list(ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    if let Some(reason) = client_error(ctx) {
+        return Err(reason);
     }
-    let secrets = (look.objects)(Resource::SECRETS).into_iter().flat_map(|all| all.iter());
+    let secrets = (ctx.objects)(Resource::SECRETS).into_iter().flat_map(|all| all.iter());
     let tokens = secrets.filter_map(|secret| {
         let value = secret.to_value();
-        let token = Token::kept(&value).filter(|_| value.at("type").text() == bootstrap::TYPE)?;
-        Some((token, Terms::kept(&value)))
+        let token =
+            Token::from_secret(&value).filter(|_| value.at("type").text() == bootstrap::TYPE)?;
+        Some((token, Terms::from_secret(&value)))
     });
-    let none = |text: String| if text.is_empty() { "<none>".to_owned() } else { text };
-    let row = |(token, terms): (Token, Terms)| {
-        let (ttl, expires) = match terms.expires {
+    let or_none = |text: String| if text.is_empty() { "<none>".to_owned() } else { text };
+    let row = |(token, options): (Token, Terms)| {
+        let (ttl, expires) = match options.expires {
             None => ("<forever>".to_owned(), "<never>".to_owned()),
-            Some(at) if at <= look.now => ("<invalid>".to_owned(), Timestamp::at(at).to_string()),
-            Some(at) => (left(at.since(look.now)), Timestamp::at(at).to_string()),
+            Some(at) if at <= ctx.now => ("<invalid>".to_owned(), Timestamp::at(at).to_string()),
+            Some(at) => (short_human_duration(at.since(ctx.now)), Timestamp::at(at).to_string()),
         };
         vec![
             token.to_string(),
             format!("{ttl:<9}"),
             expires,
-            format!("{:<22}", none(terms.usages.join(","))),
-            format!("{:<56}", none(terms.description)),
-            none(terms.groups.join(",")),
+            format!("{:<22}", or_none(options.usages.join(","))),
+            format!("{:<56}", or_none(options.description)),
+            or_none(options.groups.join(",")),
         ]
     };
     let mut rows: Vec<Vec<String>> = tokens.map(row).collect();
     if rows.is_empty() {
-        return Ok(Outcome::default());
+        return Ok(ToolResult::default());
     }
-    let head = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
-    rows.insert(0, head.map(str::to_owned).into());
-    Ok(Outcome::said(columns(&rows, WIDTH_MIN)))
+    let header = ["TOKEN", "TTL", "EXPIRES", "USAGES", "DESCRIPTION", "EXTRA GROUPS"];
+    rows.insert(0, header.map(str::to_owned).into());
+    Ok(ToolResult::stdout(columns(&rows, WIDTH_MIN)))
 }
 
-fn delete(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
-    let given = Arguments::read(args, &[])?;
-    if given.words.is_empty() {
+fn delete(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let parsed = KubeadmArgs::read(args, &[])?;
+    if parsed.positional.is_empty() {
         return Err(format!(
             "missing argument; 'token delete' is missing token of form \"{PATTERN}\" or \
              \"{ID_PATTERN}\""
         ));
     }
-    if let Some(why) = trouble(look) {
-        return Err(why);
+    if let Some(reason) = client_error(ctx) {
+        return Err(reason);
     }
     let mut script = Script::default();
-    for word in given.words {
+    for arg in parsed.positional {
         let is_id =
-            word.len() == 6 && word.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
-        let id = match Token::parse(word) {
+            arg.len() == 6 && arg.bytes().all(|b| b.is_ascii_lowercase() || b.is_ascii_digit());
+        let id = match Token::parse(arg) {
             Some(token) => token.id,
-            None if is_id => word.to_owned(),
+            None if is_id => arg.to_owned(),
             None => {
                 return Err(format!(
                     "given token didn't match pattern \"{PATTERN}\" or \"{ID_PATTERN}\""
@@ -225,7 +231,7 @@ fn delete(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
             }
         };
         let name = bootstrap::name_of(&id);
-        if object(Resource::SECRETS, "kube-system", &name, look).is_none() {
+        if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_none() {
             script = script.fail(&format!(
                 "failed to delete bootstrap token {}: secrets {} not found",
                 quote(&id),
@@ -234,12 +240,12 @@ fn delete(args: &[&str], look: &Look<'_>) -> Result<Outcome, String> {
             break;
         }
         let line = format!(
-            "kubectl --kubeconfig={ADMIN} -n kube-system delete secret {} >/dev/null || exit 1",
-            quoted(&name)
+            "kubectl --kubeconfig={ADMIN_CONF} -n kube-system delete secret {} >/dev/null || exit 1",
+            shell_quote(&name)
         );
-        script = script.run(&line).say(&format!("bootstrap token {} deleted\n", quote(&id)));
+        script = script.run(&line).print(&format!("bootstrap token {} deleted\n", quote(&id)));
     }
-    Ok(script.outcome())
+    Ok(script.finish())
 }
 
 #[cfg(test)]
@@ -248,8 +254,8 @@ mod tests {
     use orrery_sim::Time;
 
     #[test]
-    fn lives_are_read_as_go_writes_them() {
-        let secs = |text: &str| life(text, "ttl").map(|life| life.as_secs()).ok();
+    fn go_durations_are_parsed() {
+        let secs = |text: &str| parse_duration_flag(text, "ttl").map(|ttl| ttl.as_secs()).ok();
         assert_eq!(["24h", "1h30m0s", "0", "90s"].map(secs), {
             [Some(86_400), Some(5_400), Some(0), Some(90)]
         });
@@ -259,12 +265,17 @@ mod tests {
     }
 
     #[test]
-    fn a_token_is_read_as_it_was_written() {
+    fn token_round_trips_through_its_secret() {
         let token = Token { id: "abcdef".into(), secret: "0123456789abcdef".into() };
-        let terms =
-            Terms { description: "for tests".into(), ..usual_terms(Time::from_secs(1_000)) };
-        let (documents, _) = orrery_manifest::read(&token.manifest(&terms));
+        let options = Terms {
+            description: "for tests".into(),
+            ..default_token_options(Time::from_secs(1_000))
+        };
+        let (documents, _) = orrery_manifest::read(&token.manifest(&options));
         let secret = &documents[0].value;
-        assert_eq!((Token::kept(secret), Terms::kept(secret)), (Some(token), terms));
+        assert_eq!(
+            (Token::from_secret(secret), Terms::from_secret(secret)),
+            (Some(token), options)
+        );
     }
 }

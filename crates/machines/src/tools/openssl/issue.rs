@@ -2,24 +2,24 @@
 //!
 //! Models apps/req.c, apps/x509.c and apps/ca.c.
 
-use super::super::{Look, Outcome};
+use super::super::{MachineContext, ToolResult};
 use super::names::Subject;
 use super::{Args, keys, text};
 use crate::certificate;
-use crate::{Certificate, Usage};
+use crate::{CertUsage, Certificate};
 use orrery_api::certificate::{instant, signature};
 use orrery_api::der::{self, tag};
 use orrery_programs::Stream;
 use orrery_sim::{Duration, Fingerprint, Time};
 
 const REQUEST: &str = "CERTIFICATE REQUEST";
-const ALTERNATIVES: [u8; 3] = [0x55, 0x1d, 0x11];
+const SUBJECT_ALT_NAME: [u8; 3] = [0x55, 0x1d, 0x11];
 /// The OID of extensionRequest, the request attribute that holds extensions.
-const EXTENSIONS: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x09, 0x0e];
+const EXTENSION_REQUEST: [u8; 9] = [0x2a, 0x86, 0x48, 0x86, 0xf7, 0x0d, 0x01, 0x09, 0x0e];
 
 /// A parsed PKCS #10 certificate request.
 #[derive(Clone, Debug, Default)]
-pub struct Request {
+pub struct CertRequest {
     pub subject: Subject,
     /// The DER-encoded public key.
     key: Vec<u8>,
@@ -27,45 +27,45 @@ pub struct Request {
     extensions: Vec<Vec<u8>>,
 }
 
-impl Request {
+impl CertRequest {
     /// Parses a PEM request.
-    pub fn read(text: &str) -> Option<Self> {
+    pub fn from_pem(text: &str) -> Option<Self> {
         let bytes = der::from_pem(REQUEST, text)?;
-        let (_, whole, _) = der::split(&bytes)?;
-        let (_, inner, _) = der::split(whole)?;
-        let parts = der::all(inner);
+        let (_, outer, _) = der::split(&bytes)?;
+        let (_, tbs, _) = der::split(outer)?;
+        let parts = der::all(tbs);
         let [_, (_, subject), (_, key), extras @ ..] = &parts[..] else { return None };
         let attributes = extras.iter().flat_map(|(_, all)| der::all(all));
         let sets = attributes.filter_map(|(_, pair)| der::all(pair).get(1).copied());
         let lists = sets.flat_map(|(_, set)| der::all(set));
         let extensions = lists.flat_map(|(_, list)| der::all(list));
         Some(Self {
-            subject: Subject::read(subject),
+            subject: Subject::from_der(subject),
             key: der::value(tag::SEQUENCE, key),
             extensions: extensions.map(|(tag, body)| der::value(tag, body)).collect(),
         })
     }
 
     fn to_pem(&self) -> String {
-        let asked = der::sequence(&[
-            der::value(tag::OID, &EXTENSIONS),
+        let attribute = der::sequence(&[
+            der::value(tag::OID, &EXTENSION_REQUEST),
             der::value(tag::SET, &der::sequence(&self.extensions)),
         ]);
-        let extras = if self.extensions.is_empty() { Vec::new() } else { asked };
-        let inner = der::sequence(&[
+        let extras = if self.extensions.is_empty() { Vec::new() } else { attribute };
+        let tbs = der::sequence(&[
             der::integer(&[]),
             self.subject.to_der(),
             self.key.clone(),
             der::value(0xa0, &extras),
         ]);
-        let sealed = der::bits(&signature(&inner, &self.key));
+        let signature_bits = der::bits(&signature(&tbs, &self.key));
         let algorithm = certificate::algorithm(&certificate::SHA256_RSA);
-        der::to_pem(REQUEST, &der::sequence(&[inner, algorithm, sealed]))
+        der::to_pem(REQUEST, &der::sequence(&[tbs, algorithm, signature_bits]))
     }
 }
 
 /// Encodes a subjectAltName extension from text such as `DNS:a,IP:10.0.0.1`.
-fn alternatives(text: &str) -> Vec<u8> {
+fn san_extension(text: &str) -> Vec<u8> {
     let names = text.split(',').filter_map(|name| {
         let (kind, name) = name.trim().split_once(':')?;
         match kind {
@@ -80,103 +80,106 @@ fn alternatives(text: &str) -> Vec<u8> {
         }
     });
     let names = der::sequence(&names.collect::<Vec<_>>());
-    der::sequence(&[der::value(tag::OID, &ALTERNATIVES), der::value(tag::OCTETS, &names)])
+    der::sequence(&[der::value(tag::OID, &SUBJECT_ALT_NAME), der::value(tag::OCTETS, &names)])
 }
 
 /// Returns the value of `key` in an OpenSSL configuration file, expanding `@section` references.
-fn configured(text: &str, key: &str) -> Option<String> {
+fn config_value(text: &str, key: &str) -> Option<String> {
     let entries = || text.lines().filter_map(|line| line.split('#').next()?.split_once('='));
     let (_, value) = entries().find(|(name, _)| name.trim() == key)?;
     let Some(section) = value.trim().strip_prefix('@') else {
         return Some(value.trim().to_owned());
     };
-    let head = format!("[{section}]");
-    let is_head = |line: &&str| line.replace(' ', "") == head;
-    let inside = text.lines().skip_while(|line| !is_head(line)).skip(1);
-    let inside = inside.take_while(|line| !line.trim_start().starts_with('['));
+    let header = format!("[{section}]");
+    let is_header = |line: &&str| line.replace(' ', "") == header;
+    let section_lines = text.lines().skip_while(|line| !is_header(line)).skip(1);
+    let section_lines = section_lines.take_while(|line| !line.trim_start().starts_with('['));
     let name = |line: &str| {
         let (kind, name) = line.split_once('=')?;
         Some(format!("{}:{}", kind.split('.').next()?.trim(), name.trim()))
     };
-    Some(inside.filter_map(name).collect::<Vec<_>>().join(","))
+    Some(section_lines.filter_map(name).collect::<Vec<_>>().join(","))
 }
 
 /// Runs `openssl req`, which prints or creates a request, or creates a self-signed certificate.
-pub fn req(args: &Args<'_>, look: &Look<'_>) -> Outcome {
+pub fn req(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     if !args.has("new") && !args.has("x509") && args.value("newkey").is_none() {
-        return show(args, look);
+        return show(args, ctx);
     }
-    let config = args.value("config").and_then(|name| look.read(name));
-    let given = args.value("subj").map(Subject::parse);
-    let subject = match given {
-        Some(Err(why)) => return Outcome::failed(1, why),
+    let config = args.value("config").and_then(|name| ctx.read(name));
+    let parsed_subject = args.value("subj").map(Subject::parse);
+    let subject = match parsed_subject {
+        Some(Err(reason)) => return ToolResult::failed(1, reason),
         Some(Ok(subject)) => subject,
         // Departure: there are no prompts for the subject; OpenSSL's defaults are used.
         None => {
             Subject::parse("/C=AU/ST=Some-State/O=Internet Widgits Pty Ltd").unwrap_or_default()
         }
     };
-    let mut made = Vec::new();
+    let mut key_writes = Vec::new();
     let key = match args.value("key") {
-        Some(name) => match look.read(name) {
+        Some(name) => match ctx.read(name) {
             Some(text) => text.to_string(),
             None => {
-                let why =
+                let reason =
                     format!("Could not open file or uri for loading private key from {name}\n");
-                return Outcome::failed(1, why);
+                return ToolResult::failed(1, reason);
             }
         },
         None => {
             let name = args.value("keyout").unwrap_or("privkey.pem");
-            let text = keys::fresh(look, name);
-            let path = orrery_programs::files::whole(look.here, name);
-            made.push(super::super::Deed::Write(path, text.clone().into()));
+            let text = keys::generate(ctx, name);
+            let path = orrery_programs::files::absolute_path(ctx.cwd, name);
+            key_writes.push(super::super::Effect::Write(path, text.clone().into()));
             text
         }
     };
-    let Some(key) = keys::public(&key) else {
-        return Outcome::failed(1, "Could not read private key\n");
+    let Some(key) = keys::public_key(&key) else {
+        return ToolResult::failed(1, "Could not read private key\n");
     };
     let added = args.value("addext").and_then(|text| text.split_once('='));
     let added = added.filter(|(name, _)| *name == "subjectAltName").map(|(_, names)| names.into());
     let names: Option<String> =
-        added.or_else(|| configured(config.as_deref().unwrap_or_default(), "subjectAltName"));
-    let extensions = names.iter().map(|names| alternatives(names)).collect();
-    let request = Request { subject, key, extensions };
+        added.or_else(|| config_value(config.as_deref().unwrap_or_default(), "subjectAltName"));
+    let extensions = names.iter().map(|names| san_extension(names)).collect();
+    let request = CertRequest { subject, key, extensions };
     let text = match args.has("x509") {
         false => request.to_pem(),
         true => {
-            let issue = Issue { usage: Usage::Authority, ..Issue::of(&request, look, args) };
-            let own = request.subject.clone();
-            issue.sign(&request, &own, &request.key)
+            let template = CertTemplate {
+                usage: CertUsage::Authority,
+                ..CertTemplate::new(&request, ctx, args)
+            };
+            let issuer = request.subject.clone();
+            template.sign(&request, &issuer, &request.key)
         }
     };
-    let mut outcome = super::write_output(args, look, text);
-    outcome.deeds.splice(0..0, made);
-    outcome
+    let mut result = super::write_output(args, ctx, text);
+    result.effects.splice(0..0, key_writes);
+    result
 }
 
-fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let (file, text) = super::read_input(args, look);
-    let request = text.as_ref().and_then(|text| Request::read(text));
+fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let (file, text) = super::read_input(args, ctx);
+    let request = text.as_ref().and_then(|text| CertRequest::from_pem(text));
     let Some((text, request)) = text.zip(request) else {
-        return Outcome::failed(
+        return ToolResult::failed(
             1,
             format!(
                 "Can't open \"{file}\" for reading, No such file or directory\nUnable to load X509 request\n"
             ),
         );
     };
-    let mut outcome = Outcome::default();
+    let mut result = ToolResult::default();
     if args.has("verify") {
-        let said = "Certificate request self-signature verify OK\n".to_owned();
-        outcome.said.push((Stream::Err, said));
+        let message = "Certificate request self-signature verify OK\n".to_owned();
+        result.output.push((Stream::Err, message));
     }
     let mut out = String::new();
     if args.has("text") {
         let modulus = modulus_of(&request.key).unwrap_or_default();
-        let signature = seal_of(REQUEST, &text).unwrap_or_default();
-        out += &text::request(&request.subject, &modulus, &request.extensions, &signature);
+        let signature = signature_of(REQUEST, &text).unwrap_or_default();
+        out += &text::format_request(&request.subject, &modulus, &request.extensions, &signature);
     }
     if args.has("subject") {
         out += &format!("subject={}\n", request.subject);
@@ -184,38 +187,38 @@ fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     if !args.has("noout") {
         out += &text;
     }
-    outcome.said.push((Stream::Out, out));
-    outcome
+    result.output.push((Stream::Out, out));
+    result
 }
 
 /// The certificate fields that the issuer chooses.
-struct Issue {
+struct CertTemplate {
     serial: u64,
     not_before: Time,
     not_after: Time,
-    usage: Usage,
+    usage: CertUsage,
     extensions: Vec<Vec<u8>>,
 }
 
-impl Issue {
-    fn of(request: &Request, look: &Look<'_>, args: &Args<'_>) -> Self {
+impl CertTemplate {
+    fn new(request: &CertRequest, ctx: &MachineContext<'_>, args: &Args<'_>) -> Self {
         let days = args.value("days").and_then(|days| days.parse().ok()).unwrap_or(30_u64);
         let mut serial = Fingerprint::new();
         serial.bytes(&request.key);
-        serial.u64(look.now.as_micros());
+        serial.u64(ctx.now.as_micros());
         Self {
             serial: serial.finish() >> 1,
-            not_before: look.now,
-            not_after: look.now + Duration::from_secs(days.min(36_500) * 86_400),
-            usage: Usage::Client,
+            not_before: ctx.now,
+            not_after: ctx.now + Duration::from_secs(days.min(36_500) * 86_400),
+            usage: CertUsage::Client,
             extensions: request.extensions.clone(),
         }
     }
 
     /// Returns the PEM certificate signed by `issuer`, whose key is identified by `signer_key`.
-    fn sign(&self, request: &Request, issuer: &Subject, by: &[u8]) -> String {
+    fn sign(&self, request: &CertRequest, issuer: &Subject, signer_key: &[u8]) -> String {
         let mut extensions = self.extensions.clone();
-        if self.usage == Usage::Authority {
+        if self.usage == CertUsage::Authority {
             let basic = der::sequence(&[der::value(tag::BOOL, &[0xff])]);
             extensions.push(der::sequence(&[
                 der::value(tag::OID, &[0x55, 0x1d, 19]),
@@ -227,19 +230,22 @@ impl Issue {
             true => Vec::new(),
             false => der::value(0xa3, &der::sequence(&extensions)),
         };
-        let inner = der::sequence(&[
+        let tbs = der::sequence(&[
             der::value(0xa0, &der::integer(&[2])),
             der::integer(&self.serial.to_be_bytes()),
             certificate::algorithm(&certificate::SHA256_RSA),
             issuer.to_der(),
-            der::sequence(&[certificate::utc(self.not_before), certificate::utc(self.not_after)]),
+            der::sequence(&[
+                certificate::utc_time(self.not_before),
+                certificate::utc_time(self.not_after),
+            ]),
             request.subject.to_der(),
             request.key.clone(),
             extensions,
         ]);
-        let sealed = der::bits(&signature(&inner, by));
+        let signature_bits = der::bits(&signature(&tbs, signer_key));
         let algorithm = certificate::algorithm(&certificate::SHA256_RSA);
-        der::to_pem("CERTIFICATE", &der::sequence(&[inner, algorithm, sealed]))
+        der::to_pem("CERTIFICATE", &der::sequence(&[tbs, algorithm, signature_bits]))
     }
 }
 
@@ -252,66 +258,69 @@ pub fn modulus_of(public: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// Extracts the signature from a PEM certificate or request.
-pub fn seal_of(kind: &str, text: &str) -> Option<Vec<u8>> {
+pub fn signature_of(kind: &str, text: &str) -> Option<Vec<u8>> {
     let bytes = der::from_pem(kind, text)?;
-    let (_, whole, _) = der::split(&bytes)?;
-    der::all(whole).get(2)?.1.get(1..).map(<[u8]>::to_vec)
+    let (_, outer, _) = der::split(&bytes)?;
+    der::all(outer).get(2)?.1.get(1..).map(<[u8]>::to_vec)
 }
 
 /// Returns the bytes that identify a CA's key in simulated signatures: empty for the cluster's own
 /// CAs, and otherwise the public key.
-pub fn known_as(key: &[u8], look: &Look<'_>) -> Vec<u8> {
-    let own = ["ca", "etcd/ca", "front-proxy-ca"];
-    let is_own = own.iter().any(|label| certificate::public_of(look.luck, label) == key);
-    if is_own { Vec::new() } else { key.to_vec() }
+pub fn signer_id(key: &[u8], ctx: &MachineContext<'_>) -> Vec<u8> {
+    let labels = ["ca", "etcd/ca", "front-proxy-ca"];
+    let is_cluster_ca =
+        labels.iter().any(|label| certificate::public_key_der_for(ctx.rng, label) == key);
+    if is_cluster_ca { Vec::new() } else { key.to_vec() }
 }
 
 /// Runs `openssl x509 -req` or `openssl ca`, which sign a request with a CA key.
-pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
+pub fn sign(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let is_ca = args.has("keyfile");
     let (ca, ca_key) = if is_ca { ("cert", "keyfile") } else { ("CA", "CAkey") };
-    let (file, text) = super::read_input(args, look);
-    let Some(request) = text.and_then(|text| Request::read(&text)) else {
-        return Outcome::failed(
+    let (file, text) = super::read_input(args, ctx);
+    let Some(request) = text.and_then(|text| CertRequest::from_pem(&text)) else {
+        return ToolResult::failed(
             1,
             format!("Could not open file or uri for loading certificate request from {file}\n"),
         );
     };
-    let file = |flag: &str| args.value(flag).and_then(|name| look.read(name));
-    let own = args.value("signkey").or(args.value("key")).and_then(|name| look.read(name));
-    let (issuer, key) = match (file(ca), file(ca_key).or(own)) {
+    let file = |flag: &str| args.value(flag).and_then(|name| ctx.read(name));
+    let self_signing_key =
+        args.value("signkey").or(args.value("key")).and_then(|name| ctx.read(name));
+    let (issuer, key) = match (file(ca), file(ca_key).or(self_signing_key)) {
         (Some(authority), Some(key)) => {
             let subject = subject_of(&authority).unwrap_or_default();
-            let fits = public_in(&authority).is_some_and(|own| Some(own) == keys::public(&key));
-            if !fits {
-                let why = "CA certificate and CA private key do not match\n";
-                return Outcome::failed(1, why);
+            let key_matches = public_key_of(&authority)
+                .is_some_and(|self_signing_key| Some(self_signing_key) == keys::public_key(&key));
+            if !key_matches {
+                let reason = "CA certificate and CA private key do not match\n";
+                return ToolResult::failed(1, reason);
             }
-            (subject, keys::public(&key).unwrap_or_default())
+            (subject, keys::public_key(&key).unwrap_or_default())
         }
         (None, Some(key)) if args.value(ca).is_none() => {
-            (request.subject.clone(), keys::public(&key).unwrap_or_default())
+            (request.subject.clone(), keys::public_key(&key).unwrap_or_default())
         }
         _ => {
             let name = args.value(ca).unwrap_or_default();
-            let why =
+            let reason =
                 format!("Could not open file or uri for loading CA certificate from {name}\n");
-            return Outcome::failed(1, why);
+            return ToolResult::failed(1, reason);
         }
     };
-    let mut issue = Issue::of(&request, look, args);
+    let mut template = CertTemplate::new(&request, ctx, args);
     if !is_ca && !args.has("copy_extensions") {
-        issue.extensions.clear();
+        template.extensions.clear();
     }
     let extensions = file("extfile");
-    if let Some(names) = extensions.and_then(|text| configured(&text, "subjectAltName")) {
-        issue.extensions.push(alternatives(&names));
+    if let Some(names) = extensions.and_then(|text| config_value(&text, "subjectAltName")) {
+        template.extensions.push(san_extension(&names));
     }
     let time = |flag: &str| args.value(flag).and_then(|text| instant(text.as_bytes()));
-    issue.not_before = time("startdate").unwrap_or(issue.not_before);
-    issue.not_after = time("enddate").unwrap_or(issue.not_after);
-    let pem = issue.sign(&request, &issuer, &known_as(&key, look));
-    let said = match is_ca {
+    template.not_before = time("startdate").unwrap_or(template.not_before);
+    template.not_after = time("enddate").unwrap_or(template.not_after);
+    let pem = template.sign(&request, &issuer, &signer_id(&key, ctx));
+    let message = match is_ca {
         true => format!(
             "Using configuration from {}\nCheck that the request matches the signature\nSignature \
              ok\nThe Subject's Distinguished Name is as follows\n{}\nWrite out database with 1 new \
@@ -323,38 +332,38 @@ pub fn sign(args: &Args<'_>, look: &Look<'_>) -> Outcome {
             format!("Certificate request self-signature ok\nsubject={}\n", request.subject)
         }
     };
-    let mut outcome = super::write_output(args, look, pem);
-    outcome.said.insert(0, (Stream::Err, said));
-    outcome
+    let mut result = super::write_output(args, ctx, pem);
+    result.output.insert(0, (Stream::Err, message));
+    result
 }
 
 /// Returns the TBSCertificate field at index `at`: 5 is the subject, 6 the public key, and 7 the
 /// extensions, if any.
-pub fn part_of(text: &str, at: usize) -> Option<Vec<u8>> {
+pub fn tbs_field(text: &str, at: usize) -> Option<Vec<u8>> {
     let bytes = der::from_pem("CERTIFICATE", text)?;
-    let (_, whole, _) = der::split(&bytes)?;
-    let (_, inner, _) = der::split(whole)?;
-    der::all(inner).get(at).map(|(tag, body)| der::value(*tag, body))
+    let (_, outer, _) = der::split(&bytes)?;
+    let (_, tbs, _) = der::split(outer)?;
+    der::all(tbs).get(at).map(|(tag, body)| der::value(*tag, body))
 }
 
 /// Returns a certificate's serial number.
 pub fn serial_of(text: &str) -> Option<Vec<u8>> {
-    part_of(text, 1).and_then(|number| Some(der::split(&number)?.1.to_vec()))
+    tbs_field(text, 1).and_then(|number| Some(der::split(&number)?.1.to_vec()))
 }
 
 /// Returns a certificate's subject.
 pub fn subject_of(text: &str) -> Option<Subject> {
-    part_of(text, 5).and_then(|name| Some(Subject::read(der::split(&name)?.1)))
+    tbs_field(text, 5).and_then(|name| Some(Subject::from_der(der::split(&name)?.1)))
 }
 
 /// Returns a certificate's issuer.
 pub fn issuer_of(text: &str) -> Option<Subject> {
-    part_of(text, 3).and_then(|name| Some(Subject::read(der::split(&name)?.1)))
+    tbs_field(text, 3).and_then(|name| Some(Subject::from_der(der::split(&name)?.1)))
 }
 
 /// Returns a certificate's DER-encoded public key.
-pub fn public_in(text: &str) -> Option<Vec<u8>> {
-    part_of(text, 6)
+pub fn public_key_of(text: &str) -> Option<Vec<u8>> {
+    tbs_field(text, 6)
 }
 
 /// The error stack that OpenSSL prints for a signature by the wrong key.
@@ -367,49 +376,49 @@ const BAD_SIGNATURE: [&str; 4] = [
 ];
 
 /// Runs `openssl verify -CAfile AUTHORITY CERTIFICATE...`.
-pub fn verify(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let authority = args.value("CAfile").and_then(|name| look.read(name)).unwrap_or_default();
-    let (name, key) = (subject_of(&authority), public_in(&authority).unwrap_or_default());
-    let mut outcome = Outcome::default();
+pub fn verify(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let authority = args.value("CAfile").and_then(|name| ctx.read(name)).unwrap_or_default();
+    let (name, key) = (subject_of(&authority), public_key_of(&authority).unwrap_or_default());
+    let mut result = ToolResult::default();
     for file in &args.operands {
-        let Some(text) = look.read(file) else {
-            let why =
+        let Some(text) = ctx.read(file) else {
+            let reason =
                 format!("Could not open file or uri for loading certificate file from {file}\n");
-            return Outcome::failed(2, why);
+            return ToolResult::failed(2, reason);
         };
         let subject = subject_of(&text).unwrap_or_default();
-        let expired = Certificate::read(&text).is_some_and(|it| it.not_after < look.now);
-        let is_named = issuer_of(&text) == name;
-        let is_signed = is_named && is_signed_by(&text, &known_as(&key, look));
+        let expired = Certificate::from_pem(&text).is_some_and(|it| it.not_after < ctx.now);
+        let issuer_matches = issuer_of(&text) == name;
+        let is_signed = issuer_matches && is_signed_by(&text, &signer_id(&key, ctx));
         // Without extensions there is no authority key ID, so OpenSSL matches the issuer by name
         // alone and then fails on the signature.
-        let is_other = is_named && part_of(&text, 7).is_none();
-        let why = match (is_signed, expired) {
+        let matches_by_name_only = issuer_matches && tbs_field(&text, 7).is_none();
+        let reason = match (is_signed, expired) {
             (true, false) => {
-                outcome.said.push((Stream::Out, format!("{file}: OK\n")));
+                result.output.push((Stream::Out, format!("{file}: OK\n")));
                 continue;
             }
             (true, true) => "error 10 at 0 depth lookup: certificate has expired",
-            _ if is_other => "error 7 at 0 depth lookup: certificate signature failure",
+            _ if matches_by_name_only => "error 7 at 0 depth lookup: certificate signature failure",
             _ => "error 20 at 0 depth lookup: unable to get local issuer certificate",
         };
-        let mut text = format!("{subject}\n{why}\nerror {file}: verification failed\n");
-        if !is_signed && is_other {
+        let mut text = format!("{subject}\n{reason}\nerror {file}: verification failed\n");
+        if !is_signed && matches_by_name_only {
             text.extend(BAD_SIGNATURE.map(|line| format!("40070D43A67F0000:error:{line}:\n")));
         }
-        outcome.said.push((Stream::Err, text));
-        outcome.code = 2;
+        result.output.push((Stream::Err, text));
+        result.code = 2;
     }
-    outcome
+    result
 }
 
-fn is_signed_by(text: &str, by: &[u8]) -> bool {
+fn is_signed_by(text: &str, signer_key: &[u8]) -> bool {
     let Some(bytes) = der::from_pem("CERTIFICATE", text) else { return false };
-    let Some((_, whole, _)) = der::split(&bytes) else { return false };
-    match der::all(whole)[..] {
-        [(tag, inner), _, (_, sealed)] => {
-            let signed = der::value(tag, inner);
-            sealed.get(1..) == Some(&signature(&signed, by)[..])
+    let Some((_, outer, _)) = der::split(&bytes) else { return false };
+    match der::all(outer)[..] {
+        [(tag, tbs), _, (_, signature_bits)] => {
+            let signed = der::value(tag, tbs);
+            signature_bits.get(1..) == Some(&signature(&signed, signer_key)[..])
         }
         _ => false,
     }

@@ -1,20 +1,20 @@
 //! `openssl genrsa`, `genpkey`, `rsa` and `pkey`: generates and prints RSA keys, identified by
 //! modulus.
 
-use super::super::{Look, Outcome};
+use super::super::{MachineContext, ToolResult};
 use super::Args;
 use crate::certificate;
 use orrery_api::der::{self, tag};
 
-const OPENSSL: &str = "PRIVATE KEY";
-const TRADITIONAL: &str = "RSA PRIVATE KEY";
+const PKCS8_LABEL: &str = "PRIVATE KEY";
+const PKCS1_LABEL: &str = "RSA PRIVATE KEY";
 
 /// Extracts the modulus from a PEM private key in PKCS #1 or PKCS #8 form.
 pub fn modulus(text: &str) -> Option<Vec<u8>> {
-    let inner = match der::from_pem(TRADITIONAL, text) {
+    let inner = match der::from_pem(PKCS1_LABEL, text) {
         Some(bytes) => bytes,
         None => {
-            let bytes = der::from_pem(OPENSSL, text)?;
+            let bytes = der::from_pem(PKCS8_LABEL, text)?;
             let (_, parts, _) = der::split(&bytes)?;
             der::all(parts).get(2)?.1.to_vec()
         }
@@ -24,42 +24,42 @@ pub fn modulus(text: &str) -> Option<Vec<u8>> {
 }
 
 /// Generates a PKCS #8 private key, as OpenSSL 3 does, seeded by file name, host and time.
-pub fn fresh(look: &Look<'_>, name: &str) -> String {
-    let label = format!("{name} on {} at {}", look.hostname, look.now.as_micros());
-    let inner =
-        der::from_pem(TRADITIONAL, &certificate::key(look.luck, &label)).unwrap_or_default();
+pub fn generate(ctx: &MachineContext<'_>, name: &str) -> String {
+    let label = format!("{name} on {} at {}", ctx.hostname, ctx.now.as_micros());
+    let inner = der::from_pem(PKCS1_LABEL, &certificate::private_key_pem(ctx.rng, &label))
+        .unwrap_or_default();
     let parts = [
         der::integer(&[]),
         certificate::algorithm(&certificate::RSA),
         der::value(tag::OCTETS, &inner),
     ];
-    der::to_pem(OPENSSL, &der::sequence(&parts))
+    der::to_pem(PKCS8_LABEL, &der::sequence(&parts))
 }
 
 /// Returns the DER-encoded public key of a PEM private key.
-pub fn public(text: &str) -> Option<Vec<u8>> {
+pub fn public_key(text: &str) -> Option<Vec<u8>> {
     let number = modulus(text)?;
-    Some(certificate::public(&number))
+    Some(certificate::public_key_der(&number))
 }
 
 /// Runs `openssl genrsa [-out FILE] [BITS]` or `openssl genpkey -algorithm RSA`.
-pub fn make(args: &Args<'_>, look: &Look<'_>) -> Outcome {
+pub fn genrsa(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
     let name = args.value("out");
-    let text = fresh(look, name.unwrap_or_default());
+    let text = generate(ctx, name.unwrap_or_default());
     match name {
-        Some(_) => super::write_output(args, look, text),
-        None => Outcome::said(text),
+        Some(_) => super::write_output(args, ctx, text),
+        None => ToolResult::stdout(text),
     }
 }
 
 /// Runs `openssl rsa` or `openssl pkey`, which print a key.
-pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
-    let (file, text) = super::read_input(args, look);
+pub fn show(args: &Args<'_>, ctx: &MachineContext<'_>) -> ToolResult {
+    let (file, text) = super::read_input(args, ctx);
     let Some(text) = text else {
-        return Outcome::failed(1, format!("Could not read private key from {file}\n"));
+        return ToolResult::failed(1, format!("Could not read private key from {file}\n"));
     };
     let Some(number) = modulus(&text) else {
-        return Outcome::failed(1, format!("Could not find private key from {file}\n"));
+        return ToolResult::failed(1, format!("Could not find private key from {file}\n"));
     };
     let mut out = String::new();
     if args.has("modulus") {
@@ -70,12 +70,12 @@ pub fn show(args: &Args<'_>, look: &Look<'_>) -> Outcome {
     }
     if !args.has("noout") {
         out += &match args.has("pubout") {
-            true => der::to_pem("PUBLIC KEY", &certificate::public(&number)),
+            true => der::to_pem("PUBLIC KEY", &certificate::public_key_der(&number)),
             false => text.to_string(),
         };
     }
     match args.value("out") {
-        Some(_) => super::write_output(args, look, out),
-        None => Outcome::said(out),
+        Some(_) => super::write_output(args, ctx, out),
+        None => ToolResult::stdout(out),
     }
 }

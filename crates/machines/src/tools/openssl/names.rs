@@ -3,7 +3,7 @@
 use orrery_api::der::{self, tag};
 
 /// Common attribute names, with the last arc of their X.520 OIDs.
-const KINDS: [(&str, u8); 8] = [
+const ATTRIBUTES: [(&str, u8); 8] = [
     ("CN", 3),
     ("serialNumber", 5),
     ("C", 6),
@@ -39,7 +39,7 @@ impl Subject {
                 }
                 continue;
             };
-            match KINDS.iter().find(|(name, _)| *name == kind) {
+            match ATTRIBUTES.iter().find(|(name, _)| *name == kind) {
                 Some((_, number)) => parts.push((*number, value.to_owned())),
                 None => {
                     return Err(format!(
@@ -52,7 +52,7 @@ impl Subject {
     }
 
     /// Decodes a name from the contents of its DER SEQUENCE.
-    pub fn read(bytes: &[u8]) -> Self {
+    pub fn from_der(bytes: &[u8]) -> Self {
         let pair = |set: (u8, &[u8])| {
             let (_, pair, _) = der::split(set.1)?;
             match der::all(pair)[..] {
@@ -82,7 +82,8 @@ impl Subject {
 impl std::fmt::Display for Subject {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         for (at, (number, text)) in self.0.iter().enumerate() {
-            let kind = KINDS.iter().find(|(_, own)| own == number).map_or("?", |(name, _)| name);
+            let kind =
+                ATTRIBUTES.iter().find(|(_, arc)| arc == number).map_or("?", |(name, _)| name);
             write!(f, "{}{kind} = {text}", if at > 0 { ", " } else { "" })?;
         }
         Ok(())
@@ -99,8 +100,8 @@ mod tests {
             let subject = Subject::parse(text).expect("the name is valid");
             assert_eq!(subject.to_string(), expected);
             let bytes = subject.to_der();
-            let (_, inside, _) = der::split(&bytes).expect("the DER is complete");
-            assert_eq!(Subject::read(inside), subject);
+            let (_, contents, _) = der::split(&bytes).expect("the DER is complete");
+            assert_eq!(Subject::from_der(contents), subject);
         };
         check("/CN=ellie/O=dev", "CN = ellie, O = dev");
         check("/O=system:masters/O=a/b/CN=x", "O = system:masters, O = a/b, CN = x");

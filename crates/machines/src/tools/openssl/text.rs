@@ -20,7 +20,7 @@ struct Extension {
 }
 
 /// The key usage names, in bit order.
-const USES: [&str; 7] = [
+const KEY_USAGES: [&str; 7] = [
     "Digital Signature",
     "Non Repudiation",
     "Key Encipherment",
@@ -31,7 +31,7 @@ const USES: [&str; 7] = [
 ];
 
 /// Formats bytes as colon-separated hexadecimal.
-fn colons(bytes: &[u8]) -> String {
+fn colon_hex(bytes: &[u8]) -> String {
     let pairs: Vec<String> = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
     pairs.join(":")
 }
@@ -39,13 +39,13 @@ fn colons(bytes: &[u8]) -> String {
 /// Formats bytes as colon-separated hexadecimal, `count` per line.
 fn lines(bytes: &[u8], count: usize, indent: usize) -> String {
     let lines: Vec<String> =
-        bytes.chunks(count).map(|line| format!("{:indent$}{}", "", colons(line))).collect();
+        bytes.chunks(count).map(|line| format!("{:indent$}{}", "", colon_hex(line))).collect();
     lines.join(":\n") + "\n"
 }
 
 /// Returns a certificate's extensions in their encoded order.
 fn extensions(text: &str) -> Vec<Extension> {
-    let all = issue::part_of(text, 7).unwrap_or_default();
+    let all = issue::tbs_field(text, 7).unwrap_or_default();
     let inside = der::split(&all).and_then(|(_, list, _)| der::split(list)).map(|it| it.1);
     let all = inside.map(der::all).unwrap_or_default();
     all.into_iter().filter_map(|(_, one)| extension(one)).collect()
@@ -53,13 +53,13 @@ fn extensions(text: &str) -> Vec<Extension> {
 
 fn extension(bytes: &[u8]) -> Option<Extension> {
     let parts = der::all(bytes);
-    let ((_, id), (_, held)) = (parts.first()?, parts.last()?);
-    let (_, value, _) = der::split(held)?;
+    let ((_, id), (_, octets)) = (parts.first()?, parts.last()?);
+    let (_, value, _) = der::split(octets)?;
     let (short, long, body) = match id {
         [0x55, 0x1d, 14] => {
-            ("subjectKeyIdentifier", "Subject Key Identifier", colons(value).to_uppercase())
+            ("subjectKeyIdentifier", "Subject Key Identifier", colon_hex(value).to_uppercase())
         }
-        [0x55, 0x1d, 15] => ("keyUsage", "Key Usage", uses(value.get(1).copied()?)),
+        [0x55, 0x1d, 15] => ("keyUsage", "Key Usage", key_usages(value.get(1).copied()?)),
         [0x55, 0x1d, 17] => ("subjectAltName", "Subject Alternative Name", names(value)),
         [0x55, 0x1d, 19] => {
             let is_authority = der::all(value).first().is_some_and(|(_, it)| *it != [0]);
@@ -67,8 +67,8 @@ fn extension(bytes: &[u8]) -> Option<Extension> {
             ("basicConstraints", "Basic Constraints", body.to_owned())
         }
         [0x55, 0x1d, 35] => {
-            let identity = der::split(value)?.1;
-            ("authorityKeyIdentifier", "Authority Key Identifier", colons(identity).to_uppercase())
+            let key_id = der::split(value)?.1;
+            ("authorityKeyIdentifier", "Authority Key Identifier", colon_hex(key_id).to_uppercase())
         }
         [0x55, 0x1d, 37] => ("extendedKeyUsage", "Extended Key Usage", purposes(value)),
         _ => return None,
@@ -92,8 +92,8 @@ fn names(value: &[u8]) -> String {
     der::all(value).into_iter().map(name).collect::<Vec<_>>().join(", ")
 }
 
-fn uses(bits: u8) -> String {
-    let all = USES.iter().enumerate().filter(|(at, _)| bits & (0x80 >> at) != 0);
+fn key_usages(bits: u8) -> String {
+    let all = KEY_USAGES.iter().enumerate().filter(|(at, _)| bits & (0x80 >> at) != 0);
     all.map(|(_, name)| *name).collect::<Vec<_>>().join(", ")
 }
 
@@ -109,7 +109,7 @@ fn purposes(value: &[u8]) -> String {
 
 /// Returns the `-ext` output for the comma-separated names in `wanted`, or `None` if the
 /// certificate has no extensions.
-pub fn some(text: &str, wanted: &str) -> Option<String> {
+pub fn format_extensions(text: &str, wanted: &str) -> Option<String> {
     let all = extensions(text);
     let is_wanted = |one: &&Extension| wanted.split(',').any(|name| name == one.short);
     let line = |one: &Extension| format!("{}\n    {}\n", one.title, one.body);
@@ -117,12 +117,12 @@ pub fn some(text: &str, wanted: &str) -> Option<String> {
 }
 
 /// Returns the `-text` output for a certificate.
-pub fn whole(text: &str, certificate: &Certificate) -> String {
+pub fn format_certificate(text: &str, certificate: &Certificate) -> String {
     let serial = issue::serial_of(text).unwrap_or_default();
     let number = serial.iter().fold(0_u128, |number, byte| number << 8 | u128::from(*byte));
     let serial = match u64::try_from(number) {
         Ok(number) if serial.len() <= 8 => format!(" {number} (0x{number:x})"),
-        _ => format!("\n            {}", colons(&serial)),
+        _ => format!("\n            {}", colon_hex(&serial)),
     };
     let all = extensions(text);
     // OpenSSL issues certificates without extensions as version 1.
@@ -138,23 +138,29 @@ pub fn whole(text: &str, certificate: &Certificate) -> String {
         date(certificate.not_after),
         issue::subject_of(text).unwrap_or_default(),
     );
-    out +=
-        &key(&issue::public_in(text).and_then(|key| issue::modulus_of(&key)).unwrap_or_default());
+    out += &format_public_key(
+        &issue::public_key_of(text).and_then(|key| issue::modulus_of(&key)).unwrap_or_default(),
+    );
     if !all.is_empty() {
         out += "        X509v3 extensions:\n";
     }
     for Extension { title, body, .. } in all {
         _ = write!(out, "            {title}\n                {body}\n");
     }
-    out + &seal(&issue::seal_of("CERTIFICATE", text).unwrap_or_default())
+    out + &format_signature(&issue::signature_of("CERTIFICATE", text).unwrap_or_default())
 }
 
 /// Returns the `openssl req -text` output: subject, public key, requested extensions and signature.
-pub fn request(subject: &Subject, modulus: &[u8], wanted: &[Vec<u8>], signature: &[u8]) -> String {
+pub fn format_request(
+    subject: &Subject,
+    modulus: &[u8],
+    wanted: &[Vec<u8>],
+    signature: &[u8],
+) -> String {
     let mut out = format!(
         "Certificate Request:\n    Data:\n        Version: 1 (0x0)\n        Subject: {subject}\n{}\
          \x20       Attributes:\n",
-        key(modulus)
+        format_public_key(modulus)
     );
     if wanted.is_empty() {
         out += "            (none)\n";
@@ -164,10 +170,10 @@ pub fn request(subject: &Subject, modulus: &[u8], wanted: &[Vec<u8>], signature:
     for Extension { title, body, .. } in wanted {
         _ = write!(out, "                {title}\n                    {body}\n");
     }
-    out + &seal(signature)
+    out + &format_signature(signature)
 }
 
-fn key(modulus: &[u8]) -> String {
+fn format_public_key(modulus: &[u8]) -> String {
     let bits = modulus.iter().skip_while(|byte| **byte == 0).count() * 8;
     let mut out = "        Subject Public Key Info:\n".to_owned();
     out += "            Public Key Algorithm: rsaEncryption\n";
@@ -175,7 +181,7 @@ fn key(modulus: &[u8]) -> String {
     out + &lines(modulus, 15, 20) + "                Exponent: 65537 (0x10001)\n"
 }
 
-fn seal(signature: &[u8]) -> String {
+fn format_signature(signature: &[u8]) -> String {
     let title = "    Signature Algorithm: sha256WithRSAEncryption\n    Signature Value:\n";
     title.to_owned() + &lines(signature, 18, 8)
 }
@@ -183,20 +189,21 @@ fn seal(signature: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Usage;
-    use crate::certificate::Name;
+    use crate::CertUsage;
+    use crate::certificate::DistinguishedName;
     use orrery_sim::{Rng, Time};
 
     #[test]
-    fn extensions_are_told_by_their_names() {
+    fn extensions_are_selected_by_name() {
         let now = Time::from_secs(1_798_000_000);
-        let (own, authority) = (Name::new("kube-apiserver"), Name::new("kubernetes"));
-        let mut certificate = Certificate::new(own, authority, Usage::Server, now);
+        let (subject, authority) =
+            (DistinguishedName::new("kube-apiserver"), DistinguishedName::new("kubernetes"));
+        let mut certificate = Certificate::new(subject, authority, CertUsage::Server, now);
         certificate.names = vec!["kubernetes".into()];
         certificate.addresses = vec![[10, 96, 0, 1]];
         let text = certificate.to_pem(&Rng::new(1), "a");
         let check = |wanted: &str, expected: &str| {
-            assert_eq!(some(&text, wanted).as_deref(), Some(expected), "{wanted}");
+            assert_eq!(format_extensions(&text, wanted).as_deref(), Some(expected), "{wanted}");
         };
         check(
             "subjectAltName",
@@ -208,10 +215,10 @@ mod tests {
              X509v3 Basic Constraints: critical\n    CA:FALSE\n",
         );
         check("nothing", "");
-        let out = whole(&text, &certificate);
+        let out = format_certificate(&text, &certificate);
         assert!(out.contains("\n        Subject: CN = kube-apiserver\n"), "{out}");
         assert!(out.contains("\n                Public-Key: (2048 bit)\n"), "{out}");
-        assert_eq!(some("hello", "keyUsage"), None);
-        assert!(whole("hello", &certificate).starts_with("Certificate:\n"));
+        assert_eq!(format_extensions("hello", "keyUsage"), None);
+        assert!(format_certificate("hello", &certificate).starts_with("Certificate:\n"));
     }
 }

@@ -3,18 +3,18 @@
 //! Models the tokens of POSIX awk.
 
 /// Returns the identifier at the start of `text`, or an empty string.
-pub fn name_of(text: &str) -> &str {
+pub fn identifier(text: &str) -> &str {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len());
     if text.starts_with(|c: char| c.is_ascii_digit()) { "" } else { &text[..end] }
 }
 
 /// Parses the string literal at the start of `text`. Returns its value and its length with quotes.
-pub fn quoted(text: &str, mark: char) -> Option<(String, usize)> {
-    let (mut out, mut letters) = (String::new(), text.char_indices().skip(1));
-    while let Some((at, c)) = letters.next() {
+pub fn string_literal(text: &str, quote: char) -> Option<(String, usize)> {
+    let (mut out, mut chars) = (String::new(), text.char_indices().skip(1));
+    while let Some((at, c)) = chars.next() {
         match c {
-            c if c == mark => return Some((out, at + 1)),
-            '\\' => match letters.next()?.1 {
+            c if c == quote => return Some((out, at + 1)),
+            '\\' => match chars.next()?.1 {
                 'n' => out.push('\n'),
                 't' => out.push('\t'),
                 '/' => out.push('/'),
@@ -29,12 +29,12 @@ pub fn quoted(text: &str, mark: char) -> Option<(String, usize)> {
 }
 
 /// Returns the length of the regex literal at the start of `text`, with its slashes.
-pub fn slashed(text: &str) -> Option<usize> {
-    let mut letters = text.char_indices().skip(1);
-    while let Some((at, c)) = letters.next() {
+pub fn regex_literal_len(text: &str) -> Option<usize> {
+    let mut chars = text.char_indices().skip(1);
+    while let Some((at, c)) = chars.next() {
         match c {
             '/' => return Some(at + 1),
-            '\\' => _ = letters.next(),
+            '\\' => _ = chars.next(),
             _ => {}
         }
     }

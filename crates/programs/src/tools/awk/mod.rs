@@ -8,12 +8,12 @@ mod parse;
 mod run;
 mod value;
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 
 /// Implements `awk [-F SEPARATOR] [-v NAME=VALUE] PROGRAM [FILE]...`.
-pub fn awk(call: &mut Call<'_>) -> Outcome {
+pub fn awk(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "Fvf");
-    let mut words = args.operands.clone();
+    let mut operands = args.operands.clone();
     let file;
     let source = match args.value('f') {
         Some(name) => match call.read(name) {
@@ -21,37 +21,37 @@ pub fn awk(call: &mut Call<'_>) -> Outcome {
                 file = text;
                 file.as_str()
             }
-            Err(fault) => {
-                call.blame(name, fault);
+            Err(error) => {
+                call.print_fs_error(name, error);
                 return Ok(2);
             }
         },
-        None if words.is_empty() => {
+        None if operands.is_empty() => {
             return call.fail(2, "usage: awk [-F fs][-v var=value][prog | -f progfile][file ...]");
         }
-        None => words.remove(0),
+        None => operands.remove(0),
     };
     let program = match parse::parse(source) {
         Ok(program) => program,
         Err(near) => return call.fail(2, &format!("syntax error at or near {near}")),
     };
-    let mut run = run::Run::new(&program);
-    if let Some(border) = args.value('F') {
-        run.set("FS", &border.replace("\\t", "\t"));
+    let mut interpreter = run::AwkInterpreter::new(&program);
+    if let Some(separator) = args.value('F') {
+        interpreter.set("FS", &separator.replace("\\t", "\t"));
     }
     for value in args.values('v') {
         if let Some((name, value)) = value.split_once('=') {
-            run.set(name, value);
+            interpreter.set(name, value);
         }
     }
-    if !program.reads {
-        let code = run.whole(&[]);
-        call.say(run.out);
+    if !program.reads_input {
+        let code = interpreter.run(&[]);
+        call.print(interpreter.out);
         return Ok(code);
     }
-    let (texts, is_whole) = call.texts(&words, program.end.is_empty())?;
-    let code = run.whole(&texts.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>());
-    call.has_enough |= run.has_ended;
-    call.say(run.out);
-    Ok(if is_whole { code } else { 2 })
+    let (texts, all_read) = call.file_contents(&operands, program.end.is_empty())?;
+    let code = interpreter.run(&texts.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>());
+    call.is_done_reading |= interpreter.has_exited;
+    call.print(interpreter.out);
+    Ok(if all_read { code } else { 2 })
 }

@@ -2,7 +2,7 @@
 //!
 //! Invariant: nesting depth is bounded, so that no program can overflow the stack.
 
-use super::lex::{name_of, quoted, slashed};
+use super::lex::{identifier, regex_literal_len, string_literal};
 use crate::regex::Regex;
 
 /// Maximum nesting depth.
@@ -11,30 +11,30 @@ const DEPTH_MAX: u32 = 50;
 /// A parsed awk program.
 #[derive(Default)]
 pub struct Program {
-    pub begin: Vec<Step>,
+    pub begin: Vec<Statement>,
     /// The pattern-action rules applied to each line.
-    pub rules: Vec<(When, Vec<Step>)>,
-    pub end: Vec<Step>,
-    pub reads: bool,
+    pub rules: Vec<(Pattern, Vec<Statement>)>,
+    pub end: Vec<Statement>,
+    pub reads_input: bool,
 }
 
 /// The pattern of a rule.
-pub enum When {
+pub enum Pattern {
     Always,
     If(Expr),
     /// A range pattern.
-    Between(Expr, Expr),
+    Range(Expr, Expr),
 }
 
-pub enum Step {
+pub enum Statement {
     Print(Vec<Expr>),
     Printf(Vec<Expr>),
-    Do(Expr),
-    If(Expr, Vec<Step>, Vec<Step>),
-    While(Expr, Vec<Step>),
+    Expression(Expr),
+    If(Expr, Vec<Statement>, Vec<Statement>),
+    While(Expr, Vec<Statement>),
     /// `for (;;)`: initializer, condition, update and body.
-    For(Vec<Step>, Option<Expr>, Vec<Step>, Vec<Step>),
-    Each(String, String, Vec<Step>),
+    For(Vec<Statement>, Option<Expr>, Vec<Statement>, Vec<Statement>),
+    ForIn(String, String, Vec<Statement>),
     Delete(String, Option<Expr>),
     Next,
     Exit(Option<Expr>),
@@ -46,22 +46,22 @@ pub enum Expr {
     Number(f64),
     Text(String),
     Regex(Regex),
-    Name(String),
+    Variable(String),
     Field(Box<Expr>),
-    Item(String, Box<Expr>),
-    Set(Box<Expr>, &'static str, Box<Expr>),
+    Element(String, Box<Expr>),
+    Assign(Box<Expr>, &'static str, Box<Expr>),
     /// `++` or `--`: the target, the delta and whether it is postfix.
-    Step(Box<Expr>, f64, bool),
-    Two(&'static str, Box<Expr>, Box<Expr>),
+    Increment(Box<Expr>, f64, bool),
+    Binary(&'static str, Box<Expr>, Box<Expr>),
     Not(Box<Expr>),
-    Minus(Box<Expr>),
-    Choice(Box<Expr>, Box<Expr>, Box<Expr>),
+    Negate(Box<Expr>),
+    Ternary(Box<Expr>, Box<Expr>, Box<Expr>),
     In(Box<Expr>, String),
     Call(String, Vec<Expr>),
 }
 
 /// Binary operators by precedence, lowest first. The empty one is concatenation.
-const LEVELS: [&[&str]; 7] = [
+const PRECEDENCE: [&[&str]; 7] = [
     &["||"],
     &["&&"],
     &["!~", "~"],
@@ -71,42 +71,42 @@ const LEVELS: [&[&str]; 7] = [
     &["*", "/", "%"],
 ];
 
-type Read<T> = Result<T, String>;
+type ParseResult<T> = Result<T, String>;
 
 /// Parses a program. An error holds the text near the syntax error.
-pub fn parse(text: &str) -> Read<Program> {
+pub fn parse(text: &str) -> ParseResult<Program> {
     let mut parser = Parser { text, at: 0, depth: 0 };
     let mut program = Program::default();
     loop {
-        parser.gap();
+        parser.skip_separators();
         if parser.rest().is_empty() {
             break;
         }
-        if parser.word("BEGIN") {
+        if parser.keyword("BEGIN") {
             program.begin.extend(parser.block()?);
-        } else if parser.word("END") {
+        } else if parser.keyword("END") {
             program.end.extend(parser.block()?);
         } else {
-            let when = match parser.rest().starts_with('{') {
-                true => When::Always,
+            let pattern = match parser.rest().starts_with('{') {
+                true => Pattern::Always,
                 false => {
                     let first = parser.expr()?;
-                    if parser.takes(",") {
-                        When::Between(first, parser.expr()?)
+                    if parser.eat(",") {
+                        Pattern::Range(first, parser.expr()?)
                     } else {
-                        When::If(first)
+                        Pattern::If(first)
                     }
                 }
             };
-            parser.blanks();
-            let steps = match parser.rest().starts_with('{') {
+            parser.skip_blanks();
+            let statements = match parser.rest().starts_with('{') {
                 true => parser.block()?,
-                false => vec![Step::Print(Vec::new())],
+                false => vec![Statement::Print(Vec::new())],
             };
-            program.rules.push((when, steps));
+            program.rules.push((pattern, statements));
         }
     }
-    program.reads = !program.rules.is_empty() || !program.end.is_empty();
+    program.reads_input = !program.rules.is_empty() || !program.end.is_empty();
     Ok(program)
 }
 
@@ -121,81 +121,81 @@ impl<'a> Parser<'a> {
         &self.text[self.at..]
     }
 
-    fn blanks(&mut self) {
+    fn skip_blanks(&mut self) {
         let rest = self.rest().trim_start_matches([' ', '\t', '\r']);
         self.at = self.text.len() - rest.len();
     }
 
     /// Skips whitespace, semicolons and comments between statements.
-    fn gap(&mut self) {
+    fn skip_separators(&mut self) {
         let rest = self.rest().trim_start_matches([' ', '\t', '\r', '\n', ';']);
         self.at = self.text.len() - rest.len();
         if rest.starts_with('#') {
             self.at += rest.find('\n').unwrap_or(rest.len());
-            self.gap();
+            self.skip_separators();
         }
     }
 
-    fn takes(&mut self, mark: &str) -> bool {
-        self.blanks();
-        let is_next = self.rest().starts_with(mark);
-        self.at += if is_next { mark.len() } else { 0 };
+    fn eat(&mut self, token: &str) -> bool {
+        self.skip_blanks();
+        let is_next = self.rest().starts_with(token);
+        self.at += if is_next { token.len() } else { 0 };
         is_next
     }
 
-    fn needs(&mut self, mark: &str) -> Read<()> {
-        if self.takes(mark) { Ok(()) } else { self.wrong() }
+    fn expect(&mut self, token: &str) -> ParseResult<()> {
+        if self.eat(token) { Ok(()) } else { self.syntax_error() }
     }
 
-    fn wrong<T>(&self) -> Read<T> {
+    fn syntax_error<T>(&self) -> ParseResult<T> {
         let near: String = self.rest().chars().take(10).collect();
         Err(if near.is_empty() { "the end".to_owned() } else { near })
     }
 
-    fn word(&mut self, word: &str) -> bool {
-        self.blanks();
-        let is_next = name_of(self.rest()) == word;
-        self.at += if is_next { word.len() } else { 0 };
+    fn keyword(&mut self, keyword: &str) -> bool {
+        self.skip_blanks();
+        let is_next = identifier(self.rest()) == keyword;
+        self.at += if is_next { keyword.len() } else { 0 };
         is_next
     }
 
-    fn block(&mut self) -> Read<Vec<Step>> {
-        self.needs("{")?;
-        let mut steps = Vec::new();
+    fn block(&mut self) -> ParseResult<Vec<Statement>> {
+        self.expect("{")?;
+        let mut statements = Vec::new();
         loop {
-            self.gap();
-            if self.takes("}") {
-                return Ok(steps);
+            self.skip_separators();
+            if self.eat("}") {
+                return Ok(statements);
             }
-            steps.push(self.step()?);
+            statements.push(self.statement()?);
         }
     }
 
     /// Parses a single statement or a block.
-    fn body(&mut self) -> Read<Vec<Step>> {
+    fn body(&mut self) -> ParseResult<Vec<Statement>> {
         let rest = self.rest().trim_start_matches([' ', '\t', '\n']);
         self.at = self.text.len() - rest.len();
         match rest.starts_with('{') {
             true => self.block(),
-            false => Ok(vec![self.step()?]),
+            false => Ok(vec![self.statement()?]),
         }
     }
 
-    fn step(&mut self) -> Read<Step> {
+    fn statement(&mut self) -> ParseResult<Statement> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return self.wrong();
+            return self.syntax_error();
         }
-        let step = self.inner_step();
+        let statement = self.statement_inner();
         self.depth -= 1;
-        step
+        statement
     }
 
-    fn inner_step(&mut self) -> Read<Step> {
-        self.blanks();
-        let name = name_of(self.rest());
+    fn statement_inner(&mut self) -> ParseResult<Statement> {
+        self.skip_blanks();
+        let name = identifier(self.rest());
         let len = name.len();
-        let is_word = matches!(
+        let is_keyword = matches!(
             name,
             "print"
                 | "printf"
@@ -208,98 +208,100 @@ impl<'a> Parser<'a> {
                 | "break"
                 | "continue"
         );
-        self.at += if is_word { len } else { 0 };
+        self.at += if is_keyword { len } else { 0 };
         Ok(match name {
-            "print" => Step::Print(self.values()?),
-            "printf" => Step::Printf(self.values()?),
-            "next" => Step::Next,
-            "break" => Step::Break,
-            "continue" => Step::Continue,
-            "exit" => Step::Exit(if self.is_over() { None } else { Some(self.expr()?) }),
+            "print" => Statement::Print(self.print_args()?),
+            "printf" => Statement::Printf(self.print_args()?),
+            "next" => Statement::Next,
+            "break" => Statement::Break,
+            "continue" => Statement::Continue,
+            "exit" => {
+                Statement::Exit(if self.at_statement_end() { None } else { Some(self.expr()?) })
+            }
             "delete" => {
-                self.blanks();
-                let list = name_of(self.rest()).to_owned();
-                self.at += list.len();
-                let item = if self.takes("[") { Some(self.expr()?) } else { None };
+                self.skip_blanks();
+                let array = identifier(self.rest()).to_owned();
+                self.at += array.len();
+                let item = if self.eat("[") { Some(self.expr()?) } else { None };
                 if item.is_some() {
-                    self.needs("]")?;
+                    self.expect("]")?;
                 }
-                Step::Delete(list, item)
+                Statement::Delete(array, item)
             }
             "if" => {
-                self.needs("(")?;
+                self.expect("(")?;
                 let condition = self.expr()?;
-                self.needs(")")?;
+                self.expect(")")?;
                 let then = self.body()?;
                 let before = self.at;
-                self.gap();
-                let otherwise = if self.word("else") { self.body()? } else { Vec::new() };
+                self.skip_separators();
+                let otherwise = if self.keyword("else") { self.body()? } else { Vec::new() };
                 if otherwise.is_empty() {
                     self.at = before;
                 }
-                Step::If(condition, then, otherwise)
+                Statement::If(condition, then, otherwise)
             }
             "while" => {
-                self.needs("(")?;
+                self.expect("(")?;
                 let condition = self.expr()?;
-                self.needs(")")?;
-                Step::While(condition, self.body()?)
+                self.expect(")")?;
+                Statement::While(condition, self.body()?)
             }
-            "for" => self.each()?,
-            _ => Step::Do(self.expr()?),
+            "for" => self.for_statement()?,
+            _ => Statement::Expression(self.expr()?),
         })
     }
 
-    fn each(&mut self) -> Read<Step> {
-        self.needs("(")?;
+    fn for_statement(&mut self) -> ParseResult<Statement> {
+        self.expect("(")?;
         let before = self.at;
-        self.blanks();
-        let name = name_of(self.rest()).to_owned();
+        self.skip_blanks();
+        let name = identifier(self.rest()).to_owned();
         self.at += name.len();
-        if !name.is_empty() && self.word("in") {
-            self.blanks();
-            let list = name_of(self.rest()).to_owned();
-            self.at += list.len();
-            self.needs(")")?;
-            return Ok(Step::Each(name, list, self.body()?));
+        if !name.is_empty() && self.keyword("in") {
+            self.skip_blanks();
+            let array = identifier(self.rest()).to_owned();
+            self.at += array.len();
+            self.expect(")")?;
+            return Ok(Statement::ForIn(name, array, self.body()?));
         }
         self.at = before;
-        let first = if self.takes(";") { Vec::new() } else { vec![self.step()?] };
+        let first = if self.eat(";") { Vec::new() } else { vec![self.statement()?] };
         if !first.is_empty() {
-            self.needs(";")?;
+            self.expect(";")?;
         }
-        let condition = if self.takes(";") { None } else { Some(self.expr()?) };
+        let condition = if self.eat(";") { None } else { Some(self.expr()?) };
         if condition.is_some() {
-            self.needs(";")?;
+            self.expect(";")?;
         }
-        let after = if self.takes(")") { Vec::new() } else { vec![self.step()?] };
+        let after = if self.eat(")") { Vec::new() } else { vec![self.statement()?] };
         if !after.is_empty() {
-            self.needs(")")?;
+            self.expect(")")?;
         }
-        Ok(Step::For(first, condition, after, self.body()?))
+        Ok(Statement::For(first, condition, after, self.body()?))
     }
 
     /// Returns whether the statement ends here.
-    fn is_over(&mut self) -> bool {
-        self.blanks();
+    fn at_statement_end(&mut self) -> bool {
+        self.skip_blanks();
         self.rest().is_empty() || self.rest().starts_with([';', '\n', '}', ')', '|', '>'])
     }
 
-    fn values(&mut self) -> Read<Vec<Expr>> {
+    fn print_args(&mut self) -> ParseResult<Vec<Expr>> {
         let mut all = Vec::new();
-        if self.is_over() {
+        if self.at_statement_end() {
             return Ok(all);
         }
         // `print (a, b)` is a parenthesized argument list.
         let before = self.at;
-        if self.takes("(") {
+        if self.eat("(") {
             loop {
                 all.push(self.expr()?);
-                if !self.takes(",") {
+                if !self.eat(",") {
                     break;
                 }
             }
-            if all.len() > 1 && self.takes(")") && self.is_over() {
+            if all.len() > 1 && self.eat(")") && self.at_statement_end() {
                 return Ok(all);
             }
             self.at = before;
@@ -307,110 +309,110 @@ impl<'a> Parser<'a> {
         }
         loop {
             all.push(self.expr()?);
-            if !self.takes(",") {
+            if !self.eat(",") {
                 return Ok(all);
             }
         }
     }
 
-    fn expr(&mut self) -> Read<Expr> {
+    fn expr(&mut self) -> ParseResult<Expr> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return self.wrong();
+            return self.syntax_error();
         }
         let left = self.level(0)?;
-        self.blanks();
+        self.skip_blanks();
         let rest = self.rest();
         let operators = ["+=", "-=", "*=", "/=", "%=", "="];
         let operator =
             operators.into_iter().find(|it| rest.starts_with(it) && !rest.starts_with("=="));
-        let whole = if let Some(operator) = operator {
+        let parsed = if let Some(operator) = operator {
             self.at += operator.len();
-            Expr::Set(left.into(), operator, self.expr()?.into())
-        } else if self.takes("?") {
+            Expr::Assign(left.into(), operator, self.expr()?.into())
+        } else if self.eat("?") {
             let then = self.expr()?;
-            self.needs(":")?;
-            Expr::Choice(left.into(), then.into(), self.expr()?.into())
+            self.expect(":")?;
+            Expr::Ternary(left.into(), then.into(), self.expr()?.into())
         } else {
             left
         };
         self.depth -= 1;
-        Ok(whole)
+        Ok(parsed)
     }
 
-    fn level(&mut self, level: usize) -> Read<Expr> {
-        let Some(operators) = LEVELS.get(level) else { return self.unary() };
+    fn level(&mut self, level: usize) -> ParseResult<Expr> {
+        let Some(operators) = PRECEDENCE.get(level) else { return self.unary() };
         let mut left = self.level(level + 1)?;
         loop {
-            self.blanks();
+            self.skip_blanks();
             let rest = self.rest();
             if operators[0].is_empty() {
                 // Adjacent expressions are concatenated.
                 let begins = |c: char| c.is_alphanumeric() || "_$\"(-!".contains(c);
                 let is_other = ["!=", "!~", "-="].iter().any(|it| rest.starts_with(it));
-                if !rest.starts_with(begins) || name_of(rest) == "in" || is_other {
+                if !rest.starts_with(begins) || identifier(rest) == "in" || is_other {
                     return Ok(left);
                 }
-                left = Expr::Two("", left.into(), self.level(level + 1)?.into());
+                left = Expr::Binary("", left.into(), self.level(level + 1)?.into());
                 continue;
             }
-            if level == 2 && self.word("in") {
-                self.blanks();
-                let list = name_of(self.rest()).to_owned();
-                self.at += list.len();
-                left = Expr::In(left.into(), list);
+            if level == 2 && self.keyword("in") {
+                self.skip_blanks();
+                let array = identifier(self.rest()).to_owned();
+                self.at += array.len();
+                left = Expr::In(left.into(), array);
                 continue;
             }
             let found = operators.iter().find(|operator| {
-                let behind = rest.strip_prefix(**operator);
+                let after = rest.strip_prefix(**operator);
                 let is_arithmetic = level > 4;
-                behind.is_some_and(|behind| !(is_arithmetic && behind.starts_with('=')))
+                after.is_some_and(|after| !(is_arithmetic && after.starts_with('=')))
             });
             let Some(operator) = found else { return Ok(left) };
             self.at += operator.len();
-            left = Expr::Two(operator, left.into(), self.level(level + 1)?.into());
+            left = Expr::Binary(operator, left.into(), self.level(level + 1)?.into());
         }
     }
 
-    fn unary(&mut self) -> Read<Expr> {
+    fn unary(&mut self) -> ParseResult<Expr> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return self.wrong();
+            return self.syntax_error();
         }
-        let whole = match () {
-            () if self.takes("++") => Expr::Step(self.unary()?.into(), 1.0, false),
-            () if self.takes("--") => Expr::Step(self.unary()?.into(), -1.0, false),
-            () if self.takes("!") => Expr::Not(self.unary()?.into()),
-            () if self.takes("-") => Expr::Minus(self.unary()?.into()),
-            () if self.takes("+") => self.unary()?,
+        let parsed = match () {
+            () if self.eat("++") => Expr::Increment(self.unary()?.into(), 1.0, false),
+            () if self.eat("--") => Expr::Increment(self.unary()?.into(), -1.0, false),
+            () if self.eat("!") => Expr::Not(self.unary()?.into()),
+            () if self.eat("-") => Expr::Negate(self.unary()?.into()),
+            () if self.eat("+") => self.unary()?,
             () => {
                 let atom = self.atom()?;
                 match () {
                     () if self.rest().starts_with("++") => {
                         self.at += 2;
-                        Expr::Step(atom.into(), 1.0, true)
+                        Expr::Increment(atom.into(), 1.0, true)
                     }
                     () if self.rest().starts_with("--") => {
                         self.at += 2;
-                        Expr::Step(atom.into(), -1.0, true)
+                        Expr::Increment(atom.into(), -1.0, true)
                     }
                     () => atom,
                 }
             }
         };
         self.depth -= 1;
-        Ok(whole)
+        Ok(parsed)
     }
 
-    fn atom(&mut self) -> Read<Expr> {
-        self.blanks();
+    fn atom(&mut self) -> ParseResult<Expr> {
+        self.skip_blanks();
         let rest = self.rest();
-        let Some(c) = rest.chars().next() else { return self.wrong() };
+        let Some(c) = rest.chars().next() else { return self.syntax_error() };
         match c {
             '(' => {
                 self.at += 1;
                 let inner = self.expr()?;
-                self.needs(")")?;
+                self.expect(")")?;
                 Ok(inner)
             }
             '$' => {
@@ -418,56 +420,58 @@ impl<'a> Parser<'a> {
                 Ok(Expr::Field(self.atom()?.into()))
             }
             '"' => {
-                let (text, len) = quoted(rest, '"').map_or_else(|| self.wrong(), Ok)?;
+                let (text, len) =
+                    string_literal(rest, '"').map_or_else(|| self.syntax_error(), Ok)?;
                 self.at += len;
                 Ok(Expr::Text(text))
             }
             '/' => {
-                let len = slashed(rest).map_or_else(|| self.wrong(), Ok)?;
+                let len = regex_literal_len(rest).map_or_else(|| self.syntax_error(), Ok)?;
                 let source = rest[1..len - 1].replace("\\/", "/");
-                let regex = Regex::new(&source, true, false).map_or_else(|| self.wrong(), Ok)?;
+                let regex =
+                    Regex::new(&source, true, false).map_or_else(|| self.syntax_error(), Ok)?;
                 self.at += len;
                 Ok(Expr::Regex(regex))
             }
             '0'..='9' | '.' => {
                 let end =
                     rest.find(|c: char| !c.is_ascii_digit() && c != '.').unwrap_or(rest.len());
-                let number = rest[..end].parse().ok().map_or_else(|| self.wrong(), Ok)?;
+                let number = rest[..end].parse().ok().map_or_else(|| self.syntax_error(), Ok)?;
                 self.at += end;
                 Ok(Expr::Number(number))
             }
-            _ => self.named(),
+            _ => self.variable_or_call(),
         }
     }
 
-    fn named(&mut self) -> Read<Expr> {
-        let name = name_of(self.rest()).to_owned();
+    fn variable_or_call(&mut self) -> ParseResult<Expr> {
+        let name = identifier(self.rest()).to_owned();
         if name.is_empty() {
-            return self.wrong();
+            return self.syntax_error();
         }
         self.at += name.len();
         if self.rest().starts_with('[') {
             self.at += 1;
             let mut index = self.expr()?;
-            while self.takes(",") {
-                index = Expr::Two("", index.into(), self.expr()?.into());
+            while self.eat(",") {
+                index = Expr::Binary("", index.into(), self.expr()?.into());
             }
-            self.needs("]")?;
-            return Ok(Expr::Item(name, index.into()));
+            self.expect("]")?;
+            return Ok(Expr::Element(name, index.into()));
         }
         if self.rest().starts_with('(') || name == "length" {
             let mut args = Vec::new();
-            if self.takes("(") && !self.takes(")") {
+            if self.eat("(") && !self.eat(")") {
                 loop {
                     args.push(self.expr()?);
-                    if !self.takes(",") {
+                    if !self.eat(",") {
                         break;
                     }
                 }
-                self.needs(")")?;
+                self.expect(")")?;
             }
             return Ok(Expr::Call(name, args));
         }
-        Ok(Expr::Name(name))
+        Ok(Expr::Variable(name))
     }
 }

@@ -2,11 +2,11 @@
 //!
 //! Invariant: a program is aborted after [`STEPS_MAX`] steps.
 
-use super::parse::{Expr, Program, Step, When};
+use super::parse::{Expr, Pattern, Program, Statement};
 use super::value::Val;
 use crate::regex::Regex;
 use crate::tools::echo;
-use crate::{BYTES_MAX, replaced};
+use crate::{BYTES_MAX, replace_bounded};
 use orrery_api::Str;
 use orrery_sim::VecMap;
 
@@ -15,16 +15,16 @@ const STEPS_MAX: u32 = 300_000;
 /// Bytes of string data that cost one step.
 const BYTES_PER_STEP: usize = 1024;
 
-pub struct Run<'a> {
+pub struct AwkInterpreter<'a> {
     program: &'a Program,
-    names: VecMap<String, Val>,
-    lists: VecMap<String, VecMap<String, Val>>,
+    vars: VecMap<String, Val>,
+    arrays: VecMap<String, VecMap<String, Val>>,
     fields: Vec<String>,
     line: String,
     /// The output so far.
     pub out: String,
     /// Whether a rule ran `exit` before the end of input.
-    pub has_ended: bool,
+    pub has_exited: bool,
     steps: u32,
 }
 
@@ -38,31 +38,31 @@ enum Stop {
 
 type Flow = Result<(), Stop>;
 
-impl<'a> Run<'a> {
+impl<'a> AwkInterpreter<'a> {
     pub fn new(program: &'a Program) -> Self {
         let text = |text: &str| Val::Text(text.to_owned());
-        let names =
+        let vars =
             [("FS", text(" ")), ("OFS", text(" ")), ("ORS", text("\n")), ("NR", Val::Num(0.0))];
         Self {
             program,
-            names: names.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
-            lists: VecMap::new(),
+            vars: vars.into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
+            arrays: VecMap::new(),
             fields: Vec::new(),
             line: String::new(),
             out: String::new(),
-            has_ended: false,
+            has_exited: false,
             steps: 0,
         }
     }
 
     /// Sets a variable from the command line.
     pub fn set(&mut self, name: &str, value: &str) {
-        self.names.insert(name.to_owned(), Val::Read(value.to_owned()));
+        self.vars.insert(name.to_owned(), Val::StrNum(value.to_owned()));
     }
 
     /// Runs the program on the inputs and returns its exit code.
-    pub fn whole(&mut self, texts: &[&str]) -> i32 {
-        let flow = self.lines(texts);
+    pub fn run(&mut self, texts: &[&str]) -> i32 {
+        let flow = self.run_rules(texts);
         let code = match flow {
             Err(Stop::Exit(code)) => code,
             _ => 0,
@@ -74,31 +74,31 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn lines(&mut self, texts: &[&str]) -> Flow {
+    fn run_rules(&mut self, texts: &[&str]) -> Flow {
         let program = self.program;
         self.steps(&program.begin)?;
-        let mut within = vec![false; program.rules.len()];
+        let mut in_range = vec![false; program.rules.len()];
         for (number, line) in texts.iter().flat_map(|text| text.lines()).enumerate() {
-            self.names.insert("NR".to_owned(), Val::Num((number + 1) as f64));
-            self.names.insert("FNR".to_owned(), Val::Num((number + 1) as f64));
-            self.read(line);
-            for ((when, steps), within) in program.rules.iter().zip(&mut within) {
-                let is_meant = match when {
-                    When::Always => true,
-                    When::If(condition) => self.holds(condition),
-                    When::Between(from, to) => {
-                        let is_meant = *within || self.holds(from);
-                        *within = is_meant && !self.holds(to);
-                        is_meant
+            self.vars.insert("NR".to_owned(), Val::Num((number + 1) as f64));
+            self.vars.insert("FNR".to_owned(), Val::Num((number + 1) as f64));
+            self.set_record(line);
+            for ((pattern, statements), in_range) in program.rules.iter().zip(&mut in_range) {
+                let is_match = match pattern {
+                    Pattern::Always => true,
+                    Pattern::If(condition) => self.is_true(condition),
+                    Pattern::Range(from, to) => {
+                        let is_match = *in_range || self.is_true(from);
+                        *in_range = is_match && !self.is_true(to);
+                        is_match
                     }
                 };
-                if !is_meant {
+                if !is_match {
                     continue;
                 }
-                match self.steps(steps) {
+                match self.steps(statements) {
                     Err(Stop::Next) => break,
                     Err(Stop::Exit(code)) => {
-                        self.has_ended = true;
+                        self.has_exited = true;
                         return Err(Stop::Exit(code));
                     }
                     _ => {}
@@ -108,90 +108,91 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    fn read(&mut self, line: &str) {
-        let border = self.names.get("FS").map(Val::text).unwrap_or_default();
-        self.fields = pieces(line, &border);
+    fn set_record(&mut self, line: &str) {
+        let separator = self.vars.get("FS").map(Val::text).unwrap_or_default();
+        self.fields = split_fields(line, &separator);
         self.line = line.to_owned();
     }
 
-    fn join(&mut self) {
-        let border = self.names.get("OFS").map(Val::text).unwrap_or_default();
-        self.line = self.fields.join(&border);
-        self.count(self.line.len());
+    fn rebuild_record(&mut self) {
+        let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
+        self.line = self.fields.join(&separator);
+        self.charge(self.line.len());
     }
 
-    fn steps(&mut self, steps: &'a [Step]) -> Flow {
-        steps.iter().try_for_each(|step| self.step(step))
+    fn steps(&mut self, statements: &'a [Statement]) -> Flow {
+        statements.iter().try_for_each(|statement| self.statement(statement))
     }
 
     // long: one arm for each kind of statement.
-    fn step(&mut self, step: &'a Step) -> Flow {
+    fn statement(&mut self, statement: &'a Statement) -> Flow {
         self.steps = self.steps.saturating_add(1);
         if self.steps > STEPS_MAX || self.out.len() > BYTES_MAX {
             return Err(Stop::Exit(2));
         }
-        match step {
-            Step::Print(values) => {
+        match statement {
+            Statement::Print(values) => {
                 let texts: Vec<String> =
                     values.iter().map(|value| self.value(value).text()).collect();
-                let border = self.names.get("OFS").map(Val::text).unwrap_or_default();
-                let text = if texts.is_empty() { self.line.clone() } else { texts.join(&border) };
+                let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
+                let text =
+                    if texts.is_empty() { self.line.clone() } else { texts.join(&separator) };
                 self.out += &text;
-                self.out += &self.names.get("ORS").map(Val::text).unwrap_or_default();
+                self.out += &self.vars.get("ORS").map(Val::text).unwrap_or_default();
             }
-            Step::Printf(values) => {
+            Statement::Printf(values) => {
                 let mut texts: Vec<Str> =
                     values.iter().map(|value| self.value(value).text().into()).collect();
                 if !texts.is_empty() {
                     let format = texts.remove(0);
-                    self.out += &echo::filled(&format, &texts).unwrap_or_default();
+                    self.out += &echo::sprintf(&format, &texts).unwrap_or_default();
                 }
             }
-            Step::Do(value) => _ = self.value(value),
-            Step::If(condition, then, otherwise) => {
-                let steps = if self.holds(condition) { then } else { otherwise };
-                self.steps(steps)?;
+            Statement::Expression(value) => _ = self.value(value),
+            Statement::If(condition, then, otherwise) => {
+                let branch = if self.is_true(condition) { then } else { otherwise };
+                self.steps(branch)?;
             }
-            Step::While(condition, body) => {
-                while self.holds(condition) {
-                    if !self.round(body)? {
+            Statement::While(condition, body) => {
+                while self.is_true(condition) {
+                    if !self.exec_iteration(body)? {
                         break;
                     }
                 }
             }
-            Step::For(first, condition, after, body) => {
+            Statement::For(first, condition, after, body) => {
                 self.steps(first)?;
-                while condition.as_ref().is_none_or(|condition| self.holds(condition)) {
-                    if !self.round(body)? {
+                while condition.as_ref().is_none_or(|condition| self.is_true(condition)) {
+                    if !self.exec_iteration(body)? {
                         break;
                     }
                     self.steps(after)?;
                 }
             }
-            Step::Each(name, list, body) => {
+            Statement::ForIn(name, array, body) => {
                 let keys: Vec<String> = self
-                    .lists
-                    .get(list)
-                    .map(|list| list.keys().cloned().collect())
+                    .arrays
+                    .get(array)
+                    .map(|array| array.keys().cloned().collect())
                     .unwrap_or_default();
                 for key in keys {
-                    self.names.insert(name.clone(), Val::Read(key));
-                    if !self.round(body)? {
+                    self.vars.insert(name.clone(), Val::StrNum(key));
+                    if !self.exec_iteration(body)? {
                         break;
                     }
                 }
             }
-            Step::Delete(list, None) => _ = self.lists.remove(list),
-            Step::Delete(list, Some(item)) => {
+            Statement::Delete(array, None) => _ = self.arrays.remove(array),
+            Statement::Delete(array, Some(item)) => {
                 let key = self.value(item).text();
-                if let Some(list) = self.lists.get_mut(list) {
-                    list.remove(&key);
+                if let Some(array) = self.arrays.get_mut(array) {
+                    array.remove(&key);
                 }
             }
-            Step::Next => return Err(Stop::Next),
-            Step::Break => return Err(Stop::Break),
-            Step::Continue => return Err(Stop::Continue),
-            Step::Exit(code) => {
+            Statement::Next => return Err(Stop::Next),
+            Statement::Break => return Err(Stop::Break),
+            Statement::Continue => return Err(Stop::Continue),
+            Statement::Exit(code) => {
                 let code = code.as_ref().map_or(0.0, |code| self.value(code).number());
                 return Err(Stop::Exit(code as i32));
             }
@@ -200,7 +201,7 @@ impl<'a> Run<'a> {
     }
 
     /// Runs one loop iteration. Returns whether the loop continues.
-    fn round(&mut self, body: &'a [Step]) -> Result<bool, Stop> {
+    fn exec_iteration(&mut self, body: &'a [Statement]) -> Result<bool, Stop> {
         self.steps = self.steps.saturating_add(1);
         if self.steps > STEPS_MAX {
             return Err(Stop::Exit(2));
@@ -212,12 +213,12 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn holds(&mut self, condition: &Expr) -> bool {
+    fn is_true(&mut self, condition: &Expr) -> bool {
         self.value(condition).is_true()
     }
 
     fn field(&self, at: usize) -> Val {
-        Val::Read(match at {
+        Val::StrNum(match at {
             0 => self.line.clone(),
             at => self.fields.get(at - 1).cloned().unwrap_or_default(),
         })
@@ -226,15 +227,15 @@ impl<'a> Run<'a> {
     /// Evaluates an expression. Returns an empty value once the step budget is used up.
     fn value(&mut self, value: &Expr) -> Val {
         if self.steps > STEPS_MAX {
-            return Val::Read(String::new());
+            return Val::StrNum(String::new());
         }
         let found = self.found(value);
-        self.count(found.size());
+        self.charge(found.size());
         found
     }
 
     /// Charges the step budget for processing `bytes` of data.
-    fn count(&mut self, bytes: usize) {
+    fn charge(&mut self, bytes: usize) {
         let steps = u32::try_from(bytes / BYTES_PER_STEP).unwrap_or(u32::MAX);
         self.steps = self.steps.saturating_add(steps);
     }
@@ -244,54 +245,56 @@ impl<'a> Run<'a> {
         match value {
             Expr::Number(number) => Val::Num(*number),
             Expr::Text(text) => Val::Text(text.clone()),
-            Expr::Regex(regex) => truth(regex.is_in(&self.line)),
-            Expr::Name(name) if name == "NF" => Val::Num(self.fields.len() as f64),
-            Expr::Name(name) => self.names.get(name).cloned().unwrap_or(Val::Read(String::new())),
+            Expr::Regex(regex) => truth(regex.is_match(&self.line)),
+            Expr::Variable(name) if name == "NF" => Val::Num(self.fields.len() as f64),
+            Expr::Variable(name) => {
+                self.vars.get(name).cloned().unwrap_or(Val::StrNum(String::new()))
+            }
             Expr::Field(at) => {
                 let at = self.value(at).number().max(0.0) as usize;
                 self.field(at)
             }
-            Expr::Item(list, index) => {
+            Expr::Element(array, index) => {
                 let key = self.value(index).text();
-                let found = self.lists.get(list).and_then(|list| list.get(&key));
-                found.cloned().unwrap_or(Val::Read(String::new()))
+                let raw_value = self.arrays.get(array).and_then(|array| array.get(&key));
+                raw_value.cloned().unwrap_or(Val::StrNum(String::new()))
             }
-            Expr::In(index, list) => {
+            Expr::In(index, array) => {
                 let key = self.value(index).text();
-                truth(self.lists.get(list).is_some_and(|list| list.contains_key(&key)))
+                truth(self.arrays.get(array).is_some_and(|array| array.contains_key(&key)))
             }
-            Expr::Set(target, operator, value) => {
+            Expr::Assign(target, operator, value) => {
                 let right = self.value(value);
                 let new = match operator.trim_end_matches('=') {
                     "" => right,
                     operator => {
                         let left = self.value(target);
-                        Val::Num(sum(operator, left.number(), right.number()))
+                        Val::Num(arithmetic(operator, left.number(), right.number()))
                     }
                 };
-                self.put(target, new.clone());
+                self.assign(target, new.clone());
                 new
             }
-            Expr::Step(target, by, gives_old) => {
+            Expr::Increment(target, by, is_postfix) => {
                 let old = self.value(target).number();
-                self.put(target, Val::Num(old + by));
-                Val::Num(if *gives_old { old } else { old + by })
+                self.assign(target, Val::Num(old + by));
+                Val::Num(if *is_postfix { old } else { old + by })
             }
-            Expr::Not(inner) => truth(!self.holds(inner)),
-            Expr::Minus(inner) => Val::Num(-self.value(inner).number()),
-            Expr::Choice(condition, then, otherwise) => {
-                let chosen = if self.holds(condition) { then } else { otherwise };
+            Expr::Not(inner) => truth(!self.is_true(inner)),
+            Expr::Negate(inner) => Val::Num(-self.value(inner).number()),
+            Expr::Ternary(condition, then, otherwise) => {
+                let chosen = if self.is_true(condition) { then } else { otherwise };
                 self.value(chosen)
             }
-            Expr::Two("||", left, right) => truth(self.holds(left) || self.holds(right)),
-            Expr::Two("&&", left, right) => truth(self.holds(left) && self.holds(right)),
-            Expr::Two(operator @ ("~" | "!~"), left, right) => {
+            Expr::Binary("||", left, right) => truth(self.is_true(left) || self.is_true(right)),
+            Expr::Binary("&&", left, right) => truth(self.is_true(left) && self.is_true(right)),
+            Expr::Binary(operator @ ("~" | "!~"), left, right) => {
                 let text = self.value(left).text();
                 truth(self.matches(right, &text) == (*operator == "~"))
             }
-            Expr::Two(operator, left, right) => {
+            Expr::Binary(operator, left, right) => {
                 let (left, right) = (self.value(left), self.value(right));
-                let order = left.order(&right);
+                let order = left.compare(&right);
                 match *operator {
                     "" => Val::Text(left.text() + &right.text()),
                     "==" => truth(order.is_eq()),
@@ -300,7 +303,7 @@ impl<'a> Run<'a> {
                     "<=" => truth(order.is_le()),
                     ">" => truth(order.is_gt()),
                     ">=" => truth(order.is_ge()),
-                    operator => Val::Num(sum(operator, left.number(), right.number())),
+                    operator => Val::Num(arithmetic(operator, left.number(), right.number())),
                 }
             }
             Expr::Call(name, args) => self.call(name, args),
@@ -309,30 +312,30 @@ impl<'a> Run<'a> {
 
     fn matches(&mut self, pattern: &Expr, text: &str) -> bool {
         match pattern {
-            Expr::Regex(regex) => regex.is_in(text),
+            Expr::Regex(regex) => regex.is_match(text),
             other => {
                 let source = self.value(other).text();
-                Regex::new(&source, true, false).is_some_and(|regex| regex.is_in(text))
+                Regex::new(&source, true, false).is_some_and(|regex| regex.is_match(text))
             }
         }
     }
 
-    fn put(&mut self, target: &Expr, value: Val) {
+    fn assign(&mut self, target: &Expr, value: Val) {
         /// Maximum field index that can be assigned.
         const FIELDS_MAX: usize = 10_000;
         match target {
-            Expr::Name(name) => _ = self.names.insert(name.clone(), value),
-            Expr::Item(list, index) => {
+            Expr::Variable(name) => _ = self.vars.insert(name.clone(), value),
+            Expr::Element(array, index) => {
                 let key = self.value(index).text();
-                self.lists.entry(list.clone()).or_default().insert(key, value);
+                self.arrays.entry(array.clone()).or_default().insert(key, value);
             }
             Expr::Field(at) => match self.value(at).number().max(0.0) as usize {
-                0 => self.read(&value.text()),
+                0 => self.set_record(&value.text()),
                 at if at <= FIELDS_MAX => {
                     let len = self.fields.len().max(at);
                     self.fields.resize(len, String::new());
                     self.fields[at - 1] = value.text();
-                    self.join();
+                    self.rebuild_record();
                 }
                 _ => {}
             },
@@ -341,26 +344,30 @@ impl<'a> Run<'a> {
     }
 
     fn call(&mut self, name: &str, args: &[Expr]) -> Val {
-        let text = |run: &mut Self, at: usize| args.get(at).map(|arg| run.value(arg).text());
-        let number = |run: &mut Self, at: usize| args.get(at).map(|arg| run.value(arg).number());
+        let text = |interpreter: &mut Self, at: usize| {
+            args.get(at).map(|arg| interpreter.value(arg).text())
+        };
+        let number = |interpreter: &mut Self, at: usize| {
+            args.get(at).map(|arg| interpreter.value(arg).number())
+        };
         match name {
             "length" => {
-                let list = match args.first() {
-                    Some(Expr::Name(name)) => self.lists.get(name).map(|list| list.len()),
+                let array = match args.first() {
+                    Some(Expr::Variable(name)) => self.arrays.get(name).map(|array| array.len()),
                     _ => None,
                 };
                 let text = text(self, 0).unwrap_or_else(|| self.line.clone());
-                Val::Num(list.unwrap_or_else(|| text.chars().count()) as f64)
+                Val::Num(array.unwrap_or_else(|| text.chars().count()) as f64)
             }
             "substr" => {
                 let text = text(self, 0).unwrap_or_default();
                 let from = number(self, 1).unwrap_or(1.0).round();
                 let to = number(self, 2).map_or(f64::INFINITY, |len| from + len.round());
-                let letters = text.chars().zip(1_u32..).filter(|(_, at)| {
+                let chars = text.chars().zip(1_u32..).filter(|(_, at)| {
                     let at = f64::from(*at);
                     at >= from && at < to
                 });
-                Val::Text(letters.map(|(c, _)| c).collect())
+                Val::Text(chars.map(|(c, _)| c).collect())
             }
             "index" => {
                 let (text, part) =
@@ -369,17 +376,18 @@ impl<'a> Run<'a> {
                 Val::Num(found as f64)
             }
             "split" => {
-                let whole = text(self, 0).unwrap_or_default();
-                let border = match args.get(2) {
-                    None => self.names.get("FS").map(Val::text).unwrap_or_default(),
+                let input = text(self, 0).unwrap_or_default();
+                let separator = match args.get(2) {
+                    None => self.vars.get("FS").map(Val::text).unwrap_or_default(),
                     Some(_) => text(self, 2).unwrap_or_default(),
                 };
-                let parts = pieces(&whole, &border);
+                let parts = split_fields(&input, &separator);
                 let count = parts.len();
-                if let Some(Expr::Name(list)) = args.get(1) {
+                if let Some(Expr::Variable(array)) = args.get(1) {
                     let items = parts.into_iter().zip(1..);
-                    let items = items.map(|(part, at): (_, u32)| (at.to_string(), Val::Read(part)));
-                    self.lists.insert(list.clone(), items.collect());
+                    let items =
+                        items.map(|(part, at): (_, u32)| (at.to_string(), Val::StrNum(part)));
+                    self.arrays.insert(array.clone(), items.collect());
                 }
                 Val::Num(count as f64)
             }
@@ -395,16 +403,16 @@ impl<'a> Run<'a> {
                 let format = text(self, 0).unwrap_or_default();
                 let values = args.iter().skip(1).map(|arg| Str::from(self.value(arg).text()));
                 let values: Vec<Str> = values.collect();
-                Val::Text(echo::filled(&format, &values).unwrap_or_default())
+                Val::Text(echo::sprintf(&format, &values).unwrap_or_default())
             }
-            _ => Val::Read(String::new()),
+            _ => Val::StrNum(String::new()),
         }
     }
 
-    fn substitute(&mut self, everywhere: bool, args: &[Expr]) -> Val {
+    fn substitute(&mut self, global: bool, args: &[Expr]) -> Val {
         let [pattern, with, target @ ..] = args else { return Val::Num(0.0) };
-        let whole = Expr::Field(Expr::Number(0.0).into());
-        let target = target.first().unwrap_or(&whole);
+        let record = Expr::Field(Expr::Number(0.0).into());
+        let target = target.first().unwrap_or(&record);
         let (with, text) = (self.value(with).text(), self.value(target).text());
         let made;
         let regex = match pattern {
@@ -420,7 +428,7 @@ impl<'a> Run<'a> {
         let (mut out, mut from, mut count) = (String::new(), 0, 0);
         while let Some(range) = regex.find(&text, from).and_then(|groups| groups[0].clone()) {
             out += &text[from..range.start];
-            let made = replaced(&with, "&", &text[range.clone()]);
+            let made = replace_bounded(&with, "&", &text[range.clone()]);
             let Some(made) = made.filter(|made| out.len() + made.len() <= BYTES_MAX) else {
                 self.steps = u32::MAX;
                 return Val::Num(0.0);
@@ -432,19 +440,19 @@ impl<'a> Run<'a> {
                 out.push(c);
                 from += c.len_utf8();
             }
-            if !everywhere {
+            if !global {
                 break;
             }
         }
         out += &text[from..];
         if count > 0 {
-            self.put(target, Val::Text(out));
+            self.assign(target, Val::Text(out));
         }
         Val::Num(f64::from(count))
     }
 }
 
-fn sum(operator: &str, left: f64, right: f64) -> f64 {
+fn arithmetic(operator: &str, left: f64, right: f64) -> f64 {
     match operator {
         "+" => left + right,
         "-" => left - right,
@@ -455,21 +463,27 @@ fn sum(operator: &str, left: f64, right: f64) -> f64 {
     }
 }
 
-fn pieces(text: &str, border: &str) -> Vec<String> {
-    match border {
+fn split_fields(text: &str, separator: &str) -> Vec<String> {
+    match separator {
         " " => text.split_whitespace().map(str::to_owned).collect(),
         _ if text.is_empty() => Vec::new(),
         "" => text.chars().map(String::from).collect(),
-        border if border.chars().count() == 1 => text.split(border).map(str::to_owned).collect(),
-        border => {
-            let Some(regex) = Regex::new(border, true, false) else { return vec![text.to_owned()] };
-            let (mut all, mut from, mut look) = (Vec::new(), 0, 0);
-            while let Some(range) = regex.find(text, look).and_then(|groups| groups[0].clone()) {
+        separator if separator.chars().count() == 1 => {
+            text.split(separator).map(str::to_owned).collect()
+        }
+        separator => {
+            let Some(regex) = Regex::new(separator, true, false) else {
+                return vec![text.to_owned()];
+            };
+            let (mut all, mut from, mut search_from) = (Vec::new(), 0, 0);
+            while let Some(range) =
+                regex.find(text, search_from).and_then(|groups| groups[0].clone())
+            {
                 if range.is_empty() {
                     break;
                 }
                 all.push(text[from..range.start].to_owned());
-                (from, look) = (range.end, range.end);
+                (from, search_from) = (range.end, range.end);
             }
             all.push(text[from..].to_owned());
             all
@@ -486,9 +500,9 @@ mod tests {
     fn programs_run() {
         let check = |source: &str, text: &str, expected: &str| {
             let program = parse(source).unwrap_or_else(|near| panic!("{source}: near {near}"));
-            let mut run = Run::new(&program);
-            run.whole(&[text]);
-            assert_eq!(run.out, expected, "{source}");
+            let mut interpreter = AwkInterpreter::new(&program);
+            interpreter.run(&[text]);
+            assert_eq!(interpreter.out, expected, "{source}");
         };
         let table = "NAME READY STATUS\nweb 1/1 Running\ndb 0/1 Pending\n";
         check("{print $1}", table, "NAME\nweb\ndb\n");

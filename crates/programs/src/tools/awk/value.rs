@@ -7,21 +7,21 @@ pub enum Val {
     Num(f64),
     Text(String),
     /// A string from input ("strnum"), treated as a number if it parses as one.
-    Read(String),
+    StrNum(String),
 }
 
 impl Val {
     pub fn number(&self) -> f64 {
         match self {
             Self::Num(number) => *number,
-            Self::Text(text) | Self::Read(text) => number(text),
+            Self::Text(text) | Self::StrNum(text) => number(text),
         }
     }
 
     pub fn text(&self) -> String {
         match self {
-            Self::Num(number) => shown(*number),
-            Self::Text(text) | Self::Read(text) => text.clone(),
+            Self::Num(number) => format_number(*number),
+            Self::Text(text) | Self::StrNum(text) => text.clone(),
         }
     }
 
@@ -29,7 +29,7 @@ impl Val {
     pub fn size(&self) -> usize {
         match self {
             Self::Num(_) => 0,
-            Self::Text(text) | Self::Read(text) => text.len(),
+            Self::Text(text) | Self::StrNum(text) => text.len(),
         }
     }
 
@@ -37,8 +37,8 @@ impl Val {
         match self {
             Self::Num(number) => *number != 0.0,
             Self::Text(text) => !text.is_empty(),
-            Self::Read(text) if is_number(text) => number(text) != 0.0,
-            Self::Read(text) => !text.is_empty(),
+            Self::StrNum(text) if is_number(text) => number(text) != 0.0,
+            Self::StrNum(text) => !text.is_empty(),
         }
     }
 
@@ -46,11 +46,11 @@ impl Val {
         match self {
             Self::Num(_) => true,
             Self::Text(_) => false,
-            Self::Read(text) => is_number(text),
+            Self::StrNum(text) => is_number(text),
         }
     }
 
-    pub fn order(&self, other: &Self) -> Ordering {
+    pub fn compare(&self, other: &Self) -> Ordering {
         match self.is_number() && other.is_number() {
             true => self.number().total_cmp(&other.number()),
             false => self.text().cmp(&other.text()),
@@ -82,13 +82,13 @@ fn number(text: &str) -> f64 {
 }
 
 /// Formats a number: integers without a decimal point, others with six digits.
-fn shown(number: f64) -> String {
+fn format_number(number: f64) -> String {
     if number == number.trunc() && number.abs() < 1e16 {
         return format!("{}", number as i64);
     }
-    let whole = format!("{:.0}", number.trunc().abs()).len();
-    let places = 6_usize.saturating_sub(if number.abs() < 1.0 { 0 } else { whole });
-    let text = format!("{number:.places$}");
+    let int_digits = format!("{:.0}", number.trunc().abs()).len();
+    let precision = 6_usize.saturating_sub(if number.abs() < 1.0 { 0 } else { int_digits });
+    let text = format!("{number:.precision$}");
     if text.contains('.') {
         text.trim_end_matches('0').trim_end_matches('.').to_owned()
     } else {

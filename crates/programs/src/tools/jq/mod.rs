@@ -6,13 +6,13 @@
 mod parse;
 mod run;
 
-use super::{Args, Call, Outcome};
+use super::{Args, Call, ToolResult};
 use orrery_api::{Str, Value};
 use orrery_manifest as manifest;
 
 /// Implements `jq [-r] [-c] [-n] [-s] [-e] [--arg NAME VALUE] FILTER [FILE]...`.
-pub fn jq(call: &mut Call<'_>) -> Outcome {
-    let (mut given, mut names, mut rest) = (Vec::new(), Vec::new(), call.args.iter());
+pub fn jq(call: &mut Call<'_>) -> ToolResult {
+    let (mut given, mut vars, mut rest) = (Vec::new(), Vec::new(), call.args.iter());
     while let Some(arg) = rest.next() {
         match (arg.as_str(), rest.len()) {
             ("--arg" | "--argjson", 2..) => {
@@ -22,7 +22,7 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
                     "--arg" => Value::Str(value),
                     _ => manifest::parse_json(&value).unwrap_or_default(),
                 };
-                names.push((name.unwrap_or_default(), value));
+                vars.push((name.unwrap_or_default(), value));
             }
             ("--raw-output", _) => given.push(Str::new_static("-r")),
             ("--compact-output", _) => given.push(Str::new_static("-c")),
@@ -32,8 +32,8 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
         }
     }
     let args = Args::coreutils(&given, "");
-    let mut words = args.operands.clone();
-    let source = if words.is_empty() { "." } else { words.remove(0) };
+    let mut operands = args.operands.clone();
+    let source = if operands.is_empty() { "." } else { operands.remove(0) };
     let filter = match parse::parse(source) {
         Ok(filter) => filter,
         Err(near) => {
@@ -45,14 +45,14 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
     if args.has('n') {
         inputs.push(Value::Null);
     } else {
-        let (texts, is_whole) = call.texts(&words, false)?;
-        if !is_whole {
+        let (texts, all_read) = call.file_contents(&operands, false)?;
+        if !all_read {
             return Ok(2);
         }
         for (_, text) in texts.iter().filter(|(_, text)| !text.trim().is_empty()) {
-            match values(text) {
+            match parse_inputs(text) {
                 Ok(values) => inputs.extend(values),
-                Err(why) => return call.fail(2, &format!("parse error: {why}")),
+                Err(error) => return call.fail(2, &format!("parse error: {error}")),
             }
         }
         if args.has('s') {
@@ -61,32 +61,32 @@ pub fn jq(call: &mut Call<'_>) -> Outcome {
     }
     let mut last = Value::Null;
     for input in inputs {
-        let found = match run::Run::new(&names).all(&filter, &input) {
+        let found = match run::JqEvaluator::new(&vars).eval(&filter, &input) {
             Ok(found) => found,
-            Err(why) => return call.fail(5, &format!("error (at <stdin>:0): {why}")),
+            Err(error) => return call.fail(5, &format!("error (at <stdin>:0): {error}")),
         };
         for value in found {
-            call.say(shown(&value, args.has('r'), args.has('c')) + "\n");
+            call.print(format_value(&value, args.has('r'), args.has('c')) + "\n");
             last = value;
         }
     }
-    let is_nothing = matches!(last, Value::Null | Value::Bool(false));
-    Ok(i32::from(args.has('e') && is_nothing))
+    let is_falsy = matches!(last, Value::Null | Value::Bool(false));
+    Ok(i32::from(args.has('e') && is_falsy))
 }
 
 /// Parses the input as one JSON value, or else as one value per line.
-fn values(text: &str) -> Result<Vec<Value>, String> {
+fn parse_inputs(text: &str) -> Result<Vec<Value>, String> {
     if let Ok(value) = manifest::parse_json(text) {
         return Ok(vec![value]);
     }
     let lines = text.lines().filter(|line| !line.trim().is_empty());
-    lines.map(|line| manifest::parse_json(line).map_err(|why| format!("{why:?}"))).collect()
+    lines.map(|line| manifest::parse_json(line).map_err(|error| format!("{error:?}"))).collect()
 }
 
-fn shown(value: &Value, is_raw: bool, is_short: bool) -> String {
+fn format_value(value: &Value, is_raw: bool, is_compact: bool) -> String {
     match value {
         Value::Str(text) if is_raw => text.to_string(),
-        value if is_short => value.to_json(),
+        value if is_compact => value.to_json(),
         value => {
             let text = value.to_json_pretty();
             let lines = text.lines().map(|line| {
@@ -109,9 +109,10 @@ mod tests {
         let input = manifest::parse_json(pods).expect("valid JSON");
         let check = |source: &str, expected: &str| {
             let filter = parse::parse(source).unwrap_or_else(|near| panic!("{source}: {near}"));
-            let found = run::Run::new(&[]).all(&filter, &input);
-            let found = found.unwrap_or_else(|why| panic!("{source}: {why}"));
-            let text: Vec<String> = found.iter().map(|value| shown(value, true, true)).collect();
+            let found = run::JqEvaluator::new(&[]).eval(&filter, &input);
+            let found = found.unwrap_or_else(|error| panic!("{source}: {error}"));
+            let text: Vec<String> =
+                found.iter().map(|value| format_value(value, true, true)).collect();
             assert_eq!(text.join(" "), expected, "{source}");
         };
         check(".items[].metadata.name", "web db");
@@ -128,12 +129,12 @@ mod tests {
         check(".items[] | .metadata.labels? | select(. != null) | to_entries[] | .key", "app");
         check("[.items[].n] == [1, 3] and (.x | not)", "true");
         assert!(parse::parse(&"[".repeat(10_000)).is_err() && parse::parse(".a |").is_err());
-        let is_refused = |source: &str| {
+        let is_rejected = |source: &str| {
             let filter = parse::parse(source).expect(source);
-            run::Run::new(&[]).all(&filter, &input).is_err()
+            run::JqEvaluator::new(&[]).eval(&filter, &input).is_err()
         };
-        assert!(is_refused("[range(100000)] | map([range(100000)])"));
-        assert!(is_refused(&format!("\"abcd\" {}", "| . + .".repeat(60))));
-        assert!(is_refused(&format!("[1] {}", "| . + .".repeat(60))));
+        assert!(is_rejected("[range(100000)] | map([range(100000)])"));
+        assert!(is_rejected(&format!("\"abcd\" {}", "| . + .".repeat(60))));
+        assert!(is_rejected(&format!("[1] {}", "| . + .".repeat(60))));
     }
 }

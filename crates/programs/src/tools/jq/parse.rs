@@ -10,28 +10,28 @@ const DEPTH_MAX: u32 = 50;
 /// A filter, which maps one input to zero or more outputs.
 #[derive(Clone, Debug)]
 pub enum Filter {
-    This,
-    Every,
-    Known(Value),
-    Name(Str),
+    Identity,
+    Recurse,
+    Literal(Value),
+    Variable(Str),
     /// An interpolated string: the concatenated outputs of these filters.
-    Text(Vec<Filter>),
+    Interpolation(Vec<Filter>),
     Field(Box<Filter>, Box<Filter>),
-    Each(Box<Filter>),
+    Iterate(Box<Filter>),
     Slice(Box<Filter>, Option<Box<Filter>>, Option<Box<Filter>>),
     Try(Box<Filter>),
     Pipe(Box<Filter>, Box<Filter>),
-    Both(Box<Filter>, Box<Filter>),
-    Two(&'static str, Box<Filter>, Box<Filter>),
-    Minus(Box<Filter>),
-    List(Option<Box<Filter>>),
-    Map(Vec<(Filter, Filter)>),
+    Comma(Box<Filter>, Box<Filter>),
+    Binary(&'static str, Box<Filter>, Box<Filter>),
+    Negate(Box<Filter>),
+    Array(Option<Box<Filter>>),
+    Object(Vec<(Filter, Filter)>),
     If(Box<Filter>, Box<Filter>, Box<Filter>),
     Call(Str, Vec<Filter>),
 }
 
 /// Binary operators by precedence, lowest first.
-const LEVELS: [&[&str]; 6] = [
+const PRECEDENCE: [&[&str]; 6] = [
     &["//"],
     &["or"],
     &["and"],
@@ -40,14 +40,14 @@ const LEVELS: [&[&str]; 6] = [
     &["*", "/", "%"],
 ];
 
-type Read<T> = Result<T, String>;
+type ParseResult<T> = Result<T, String>;
 
 /// Parses a filter. An error describes the unexpected input.
-pub fn parse(text: &str) -> Read<Filter> {
+pub fn parse(text: &str) -> ParseResult<Filter> {
     let mut parser = Parser { rest: text, depth: 0 };
     let filter = parser.pipe()?;
     parser.rest = parser.rest.trim_start();
-    if parser.rest.is_empty() { Ok(filter) } else { parser.wrong() }
+    if parser.rest.is_empty() { Ok(filter) } else { parser.syntax_error() }
 }
 
 struct Parser<'a> {
@@ -56,43 +56,43 @@ struct Parser<'a> {
 }
 
 impl<'a> Parser<'a> {
-    fn wrong<T>(&self) -> Read<T> {
+    fn syntax_error<T>(&self) -> ParseResult<T> {
         let near: String = self.rest.trim_start().chars().take(10).collect();
         Err(if near.is_empty() { "end of file".to_owned() } else { format!("'{near}'") })
     }
 
-    fn takes(&mut self, mark: &str) -> bool {
+    fn eat(&mut self, token: &str) -> bool {
         let rest = self.rest.trim_start();
-        let Some(behind) = rest.strip_prefix(mark) else { return false };
-        let is_word = mark.starts_with(|c: char| c.is_ascii_alphabetic());
-        if is_word && behind.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_') {
+        let Some(after) = rest.strip_prefix(token) else { return false };
+        let is_keyword = token.starts_with(|c: char| c.is_ascii_alphabetic());
+        if is_keyword && after.starts_with(|c: char| c.is_ascii_alphanumeric() || c == '_') {
             return false;
         }
-        self.rest = behind;
+        self.rest = after;
         true
     }
 
-    fn needs(&mut self, mark: &str) -> Read<()> {
-        if self.takes(mark) { Ok(()) } else { self.wrong() }
+    fn expect(&mut self, token: &str) -> ParseResult<()> {
+        if self.eat(token) { Ok(()) } else { self.syntax_error() }
     }
 
     fn name(&mut self) -> Option<Str> {
         let end = self.rest.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let (name, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
-        let is_name = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-        is_name.then(|| {
+        let is_identifier = name.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
+        is_identifier.then(|| {
             self.rest = rest;
             name.into()
         })
     }
 
-    fn pipe(&mut self) -> Read<Filter> {
+    fn pipe(&mut self) -> ParseResult<Filter> {
         self.depth += 1;
         if self.depth > DEPTH_MAX {
             return Err("nesting depth".to_owned());
         }
         let mut all = vec![self.comma()?];
-        while !self.rest.trim_start().starts_with("|=") && self.takes("|") {
+        while !self.rest.trim_start().starts_with("|=") && self.eat("|") {
             all.push(self.comma()?);
         }
         self.depth -= 1;
@@ -100,29 +100,29 @@ impl<'a> Parser<'a> {
         Ok(all
             .into_iter()
             .rev()
-            .fold(last, |behind, filter| Filter::Pipe(filter.into(), behind.into())))
+            .fold(last, |after, filter| Filter::Pipe(filter.into(), after.into())))
     }
 
-    fn comma(&mut self) -> Read<Filter> {
+    fn comma(&mut self) -> ParseResult<Filter> {
         let mut left = self.level(0)?;
-        while self.takes(",") {
-            left = Filter::Both(left.into(), self.level(0)?.into());
+        while self.eat(",") {
+            left = Filter::Comma(left.into(), self.level(0)?.into());
         }
         Ok(left)
     }
 
-    fn level(&mut self, level: usize) -> Read<Filter> {
-        let Some(operators) = LEVELS.get(level) else { return self.postfix() };
+    fn level(&mut self, level: usize) -> ParseResult<Filter> {
+        let Some(operators) = PRECEDENCE.get(level) else { return self.postfix() };
         let mut left = self.level(level + 1)?;
         loop {
             let is_other = level == 5 && self.rest.trim_start().starts_with("//");
-            let found = operators.iter().find(|it| !is_other && self.takes(it));
+            let found = operators.iter().find(|it| !is_other && self.eat(it));
             let Some(operator) = found else { return Ok(left) };
-            left = Filter::Two(operator, left.into(), self.level(level + 1)?.into());
+            left = Filter::Binary(operator, left.into(), self.level(level + 1)?.into());
         }
     }
 
-    fn postfix(&mut self) -> Read<Filter> {
+    fn postfix(&mut self) -> ParseResult<Filter> {
         let mut filter = self.term()?;
         loop {
             if self.rest.starts_with('.') && !self.rest.starts_with("..") {
@@ -143,40 +143,40 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn key(&mut self) -> Read<Filter> {
+    fn key(&mut self) -> ParseResult<Filter> {
         match self.name() {
-            Some(name) => Ok(Filter::Known(Value::Str(name))),
+            Some(name) => Ok(Filter::Literal(Value::Str(name))),
             None if self.rest.starts_with('"') => self.text(),
-            None => self.wrong(),
+            None => self.syntax_error(),
         }
     }
 
     /// Parses an index, slice or iterator `[…]`, after the opening bracket.
-    fn index(&mut self, of: Filter) -> Read<Filter> {
-        if self.takes("]") {
-            return Ok(Filter::Each(of.into()));
+    fn index(&mut self, target: Filter) -> ParseResult<Filter> {
+        if self.eat("]") {
+            return Ok(Filter::Iterate(target.into()));
         }
         let mut from = None;
-        if !self.takes(":") {
+        if !self.eat(":") {
             let first = self.pipe()?;
-            if self.takes("]") {
-                return Ok(Filter::Field(of.into(), first.into()));
+            if self.eat("]") {
+                return Ok(Filter::Field(target.into(), first.into()));
             }
-            self.needs(":")?;
+            self.expect(":")?;
             from = Some(first);
         }
-        let to = if self.takes("]") { None } else { Some(self.pipe()?) };
+        let to = if self.eat("]") { None } else { Some(self.pipe()?) };
         if to.is_some() {
-            self.needs("]")?;
+            self.expect("]")?;
         }
-        Ok(Filter::Slice(of.into(), from.map(Box::new), to.map(Box::new)))
+        Ok(Filter::Slice(target.into(), from.map(Box::new), to.map(Box::new)))
     }
 
-    fn term(&mut self) -> Read<Filter> {
+    fn term(&mut self) -> ParseResult<Filter> {
         self.rest = self.rest.trim_start();
-        let Some(c) = self.rest.chars().next() else { return self.wrong() };
-        if self.takes("..") {
-            return Ok(Filter::Every);
+        let Some(c) = self.rest.chars().next() else { return self.syntax_error() };
+        if self.eat("..") {
+            return Ok(Filter::Recurse);
         }
         match c {
             '.' => {
@@ -184,151 +184,153 @@ impl<'a> Parser<'a> {
                 let is_key =
                     self.rest.starts_with(|c: char| c.is_ascii_alphabetic() || "_\"".contains(c));
                 match is_key {
-                    true => Ok(Filter::Field(Filter::This.into(), self.key()?.into())),
-                    false => Ok(Filter::This),
+                    true => Ok(Filter::Field(Filter::Identity.into(), self.key()?.into())),
+                    false => Ok(Filter::Identity),
                 }
             }
             '"' => self.text(),
             '(' => {
                 self.rest = &self.rest[1..];
                 let inner = self.pipe()?;
-                self.needs(")")?;
+                self.expect(")")?;
                 Ok(inner)
             }
             '[' => {
                 self.rest = &self.rest[1..];
-                if self.takes("]") {
-                    return Ok(Filter::List(None));
+                if self.eat("]") {
+                    return Ok(Filter::Array(None));
                 }
                 let inner = self.pipe()?;
-                self.needs("]")?;
-                Ok(Filter::List(Some(inner.into())))
+                self.expect("]")?;
+                Ok(Filter::Array(Some(inner.into())))
             }
-            '{' => self.map(),
+            '{' => self.object(),
             '$' => {
                 self.rest = &self.rest[1..];
-                self.name().map(Filter::Name).map_or_else(|| self.wrong(), Ok)
+                self.name().map(Filter::Variable).map_or_else(|| self.syntax_error(), Ok)
             }
             '@' => {
                 self.rest = &self.rest[1..];
-                let name = self.name().map_or_else(|| self.wrong(), Ok)?;
+                let name = self.name().map_or_else(|| self.syntax_error(), Ok)?;
                 Ok(Filter::Call(format!("@{name}").into(), Vec::new()))
             }
             '-' => {
                 self.rest = &self.rest[1..];
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
-                    return self.wrong();
+                    return self.syntax_error();
                 }
                 let inner = self.postfix()?;
                 self.depth -= 1;
-                Ok(Filter::Minus(inner.into()))
+                Ok(Filter::Negate(inner.into()))
             }
             '0'..='9' => {
                 let end = self.rest.find(|c: char| !c.is_ascii_digit() && c != '.');
                 let (digits, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
                 let number = match digits.parse::<i64>() {
                     Ok(number) => Value::Int(number),
-                    Err(_) => digits.parse().map(Value::Float).or_else(|_| self.wrong())?,
+                    Err(_) => digits.parse().map(Value::Float).or_else(|_| self.syntax_error())?,
                 };
                 self.rest = rest;
-                Ok(Filter::Known(number))
+                Ok(Filter::Literal(number))
             }
-            _ => self.named(),
+            _ => self.keyword_or_call(),
         }
     }
 
-    fn named(&mut self) -> Read<Filter> {
-        if self.takes("if") {
+    fn keyword_or_call(&mut self) -> ParseResult<Filter> {
+        if self.eat("if") {
             return self.condition();
         }
-        let Some(name) = self.name() else { return self.wrong() };
+        let Some(name) = self.name() else { return self.syntax_error() };
         Ok(match name.as_str() {
-            "true" => Filter::Known(true.into()),
-            "false" => Filter::Known(false.into()),
-            "null" => Filter::Known(Value::Null),
+            "true" => Filter::Literal(true.into()),
+            "false" => Filter::Literal(false.into()),
+            "null" => Filter::Literal(Value::Null),
             _ => {
                 let mut args = Vec::new();
                 if self.rest.starts_with('(') {
                     self.rest = &self.rest[1..];
                     args.push(self.pipe()?);
-                    while self.takes(";") {
+                    while self.eat(";") {
                         args.push(self.pipe()?);
                     }
-                    self.needs(")")?;
+                    self.expect(")")?;
                 }
                 Filter::Call(name, args)
             }
         })
     }
 
-    fn condition(&mut self) -> Read<Filter> {
+    fn condition(&mut self) -> ParseResult<Filter> {
         let condition = self.pipe()?;
-        self.needs("then")?;
+        self.expect("then")?;
         let then = self.pipe()?;
         let otherwise = match () {
-            () if self.takes("elif") => {
+            () if self.eat("elif") => {
                 self.depth += 1;
                 if self.depth > DEPTH_MAX {
-                    return self.wrong();
+                    return self.syntax_error();
                 }
                 let otherwise = self.condition()?;
                 self.depth -= 1;
                 return Ok(Filter::If(condition.into(), then.into(), otherwise.into()));
             }
-            () if self.takes("else") => self.pipe()?,
-            () => Filter::This,
+            () if self.eat("else") => self.pipe()?,
+            () => Filter::Identity,
         };
-        self.needs("end")?;
+        self.expect("end")?;
         Ok(Filter::If(condition.into(), then.into(), otherwise.into()))
     }
 
-    fn map(&mut self) -> Read<Filter> {
+    fn object(&mut self) -> ParseResult<Filter> {
         self.rest = &self.rest[1..];
         let mut entries = Vec::new();
-        while !self.takes("}") {
+        while !self.eat("}") {
             self.rest = self.rest.trim_start();
-            let is_name = self.rest.starts_with('$');
+            let is_variable = self.rest.starts_with('$');
             self.rest = self.rest.strip_prefix('$').unwrap_or(self.rest);
             let key = match self.rest.starts_with('(') {
                 true => {
                     self.rest = &self.rest[1..];
                     let key = self.pipe()?;
-                    self.needs(")")?;
+                    self.expect(")")?;
                     key
                 }
                 false => self.key()?,
             };
-            let value = match (&key, self.takes(":")) {
+            let value = match (&key, self.eat(":")) {
                 (_, true) => self.level(0)?,
-                (Filter::Known(Value::Str(name)), false) if is_name => Filter::Name(name.clone()),
-                (key, false) => Filter::Field(Filter::This.into(), key.clone().into()),
+                (Filter::Literal(Value::Str(name)), false) if is_variable => {
+                    Filter::Variable(name.clone())
+                }
+                (key, false) => Filter::Field(Filter::Identity.into(), key.clone().into()),
             };
             entries.push((key, value));
-            if !self.takes(",") && !self.rest.trim_start().starts_with('}') {
-                return self.wrong();
+            if !self.eat(",") && !self.rest.trim_start().starts_with('}') {
+                return self.syntax_error();
             }
         }
-        Ok(Filter::Map(entries))
+        Ok(Filter::Object(entries))
     }
 
-    fn text(&mut self) -> Read<Filter> {
+    fn text(&mut self) -> ParseResult<Filter> {
         let (mut parts, mut text) = (Vec::new(), String::new());
         self.rest = &self.rest[1..];
         loop {
-            let mut letters = self.rest.chars();
-            let Some(c) = letters.next() else { return self.wrong() };
-            self.rest = letters.as_str();
+            let mut chars = self.rest.chars();
+            let Some(c) = chars.next() else { return self.syntax_error() };
+            self.rest = chars.as_str();
             match c {
                 '"' => break,
                 '\\' => {
-                    let Some(c) = letters.next() else { return self.wrong() };
-                    self.rest = letters.as_str();
+                    let Some(c) = chars.next() else { return self.syntax_error() };
+                    self.rest = chars.as_str();
                     match c {
                         '(' => {
-                            parts.push(Filter::Known(std::mem::take(&mut text).as_str().into()));
+                            parts.push(Filter::Literal(std::mem::take(&mut text).as_str().into()));
                             parts.push(self.pipe()?);
-                            self.needs(")")?;
+                            self.expect(")")?;
                         }
                         'n' => text.push('\n'),
                         't' => text.push('\t'),
@@ -338,11 +340,11 @@ impl<'a> Parser<'a> {
                 c => text.push(c),
             }
         }
-        let last = Filter::Known(text.as_str().into());
+        let last = Filter::Literal(text.as_str().into());
         if parts.is_empty() {
             return Ok(last);
         }
         parts.push(last);
-        Ok(Filter::Text(parts))
+        Ok(Filter::Interpolation(parts))
     }
 }

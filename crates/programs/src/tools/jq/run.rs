@@ -13,23 +13,23 @@ use orrery_sim::SharedSort;
 /// Step budget after which a filter is treated as non-terminating.
 const STEPS_MAX: usize = 1_000_000;
 
-type Found = Result<Vec<Value>, String>;
+type EvalResult = Result<Vec<Value>, String>;
 
-pub struct Run<'a> {
-    names: &'a [(Str, Value)],
+pub struct JqEvaluator<'a> {
+    vars: &'a [(Str, Value)],
     steps: usize,
 }
 
-impl<'a> Run<'a> {
-    pub fn new(names: &'a [(Str, Value)]) -> Self {
-        Self { names, steps: 0 }
+impl<'a> JqEvaluator<'a> {
+    pub fn new(vars: &'a [(Str, Value)]) -> Self {
+        Self { vars, steps: 0 }
     }
 
     /// Evaluates a filter and returns all its outputs.
-    pub fn all(&mut self, filter: &Filter, input: &Value) -> Found {
+    pub fn eval(&mut self, filter: &Filter, input: &Value) -> EvalResult {
         let found = self.found(filter, input)?;
         // Large values cost extra steps.
-        let steps = 1 + found.iter().map(length).sum::<usize>();
+        let steps = 1 + found.iter().map(step_cost).sum::<usize>();
         self.steps = self.steps.saturating_add(steps);
         if self.steps > STEPS_MAX {
             return Err("step limit exceeded".to_owned());
@@ -37,79 +37,86 @@ impl<'a> Run<'a> {
         Ok(found)
     }
 
-    fn found(&mut self, filter: &Filter, input: &Value) -> Found {
+    fn found(&mut self, filter: &Filter, input: &Value) -> EvalResult {
         match filter {
-            Filter::This => Ok(vec![input.clone()]),
-            Filter::Every => Ok(every(input)),
-            Filter::Known(value) => Ok(vec![value.clone()]),
-            Filter::Name(name) => {
-                let found = self.names.iter().find(|(known, _)| known == name);
-                found.map(|(_, value)| vec![value.clone()]).ok_or(format!("${name} is not defined"))
+            Filter::Identity => Ok(vec![input.clone()]),
+            Filter::Recurse => Ok(recurse(input)),
+            Filter::Literal(value) => Ok(vec![value.clone()]),
+            Filter::Variable(name) => {
+                let outputs = self.vars.iter().find(|(known, _)| known == name);
+                outputs
+                    .map(|(_, value)| vec![value.clone()])
+                    .ok_or(format!("${name} is not defined"))
             }
-            Filter::Text(parts) => {
+            Filter::Interpolation(parts) => {
                 let mut text = String::new();
                 for part in parts {
-                    text.extend(self.all(part, input)?.iter().map(plain));
+                    text.extend(self.eval(part, input)?.iter().map(to_raw_string));
                 }
                 Ok(vec![text.as_str().into()])
             }
-            Filter::Field(of, key) => {
-                let (of, keys) = (self.all(of, input)?, self.all(key, input)?);
-                of.iter().flat_map(|of| keys.iter().map(move |key| field(of, key))).collect()
+            Filter::Field(target, key) => {
+                let (target, keys) = (self.eval(target, input)?, self.eval(key, input)?);
+                target
+                    .iter()
+                    .flat_map(|target| keys.iter().map(move |key| field(target, key)))
+                    .collect()
             }
-            Filter::Each(of) => {
-                let lists = self.all(of, input)?.into_iter().map(|of| items(&of));
+            Filter::Iterate(target) => {
+                let lists = self.eval(target, input)?.into_iter().map(|target| items(&target));
                 Ok(lists.collect::<Result<Vec<_>, _>>()?.concat())
             }
-            Filter::Slice(of, from, to) => {
+            Filter::Slice(target, from, to) => {
                 let mut number = |end: &Option<Box<Filter>>| -> Result<Option<i64>, String> {
                     let Some(end) = end else { return Ok(None) };
-                    Ok(self.all(end, input)?.first().and_then(Value::as_int))
+                    Ok(self.eval(end, input)?.first().and_then(Value::as_int))
                 };
                 let (from, to) = (number(from)?, number(to)?);
-                Ok(self.all(of, input)?.iter().map(|of| slice(of, from, to)).collect())
+                Ok(self.eval(target, input)?.iter().map(|target| slice(target, from, to)).collect())
             }
-            Filter::Try(inner) => Ok(self.all(inner, input).unwrap_or_default()),
+            Filter::Try(inner) => Ok(self.eval(inner, input).unwrap_or_default()),
             Filter::Pipe(first, second) => {
                 let mut all = Vec::new();
-                for value in self.all(first, input)? {
-                    all.extend(self.all(second, &value)?);
+                for value in self.eval(first, input)? {
+                    all.extend(self.eval(second, &value)?);
                 }
                 Ok(all)
             }
-            Filter::Both(first, second) => {
-                Ok([self.all(first, input)?, self.all(second, input)?].concat())
+            Filter::Comma(first, second) => {
+                Ok([self.eval(first, input)?, self.eval(second, input)?].concat())
             }
-            Filter::Minus(inner) => self
-                .all(inner, input)?
+            Filter::Negate(inner) => self
+                .eval(inner, input)?
                 .iter()
-                .map(|value| sum("-", &Value::Int(0), value))
+                .map(|value| arithmetic("-", &Value::Int(0), value))
                 .collect(),
-            Filter::List(None) => Ok(vec![Vec::new().into()]),
-            Filter::List(Some(inner)) => Ok(vec![self.all(inner, input)?.into()]),
-            Filter::Map(entries) => self.map(entries, input),
+            Filter::Array(None) => Ok(vec![Vec::new().into()]),
+            Filter::Array(Some(inner)) => Ok(vec![self.eval(inner, input)?.into()]),
+            Filter::Object(entries) => self.map(entries, input),
             Filter::If(condition, then, otherwise) => {
                 let mut all = Vec::new();
-                for found in self.all(condition, input)? {
-                    all.extend(self.all(if is_true(&found) { then } else { otherwise }, input)?);
+                for outputs in self.eval(condition, input)? {
+                    all.extend(self.eval(if is_true(&outputs) { then } else { otherwise }, input)?);
                 }
                 Ok(all)
             }
-            Filter::Two(operator, left, right) => self.two(operator, (left, right), input),
+            Filter::Binary(operator, left, right) => {
+                self.eval_binary(operator, (left, right), input)
+            }
             Filter::Call(name, args) => self.call(name, args, input),
         }
     }
 
-    fn one(&mut self, filter: Option<&Filter>, input: &Value) -> Result<Value, String> {
+    fn eval_first(&mut self, filter: Option<&Filter>, input: &Value) -> Result<Value, String> {
         let Some(filter) = filter else { return Ok(Value::Null) };
-        Ok(self.all(filter, input)?.into_iter().next().unwrap_or_default())
+        Ok(self.eval(filter, input)?.into_iter().next().unwrap_or_default())
     }
 
-    fn map(&mut self, entries: &[(Filter, Filter)], input: &Value) -> Found {
+    fn map(&mut self, entries: &[(Filter, Filter)], input: &Value) -> EvalResult {
         let mut all = vec![Value::map::<&str, 0>([])];
         for (key, value) in entries {
-            let key = plain(&self.one(Some(key), input)?);
-            let values = self.all(value, input)?;
+            let key = to_raw_string(&self.eval_first(Some(key), input)?);
+            let values = self.eval(value, input)?;
             let with = |map: &Value, value: &Value| {
                 let mut map = map.clone();
                 map.make_map().insert(key.as_str(), value.clone());
@@ -120,19 +127,24 @@ impl<'a> Run<'a> {
         Ok(all)
     }
 
-    fn two(&mut self, operator: &str, sides: (&Filter, &Filter), input: &Value) -> Found {
+    fn eval_binary(
+        &mut self,
+        operator: &str,
+        sides: (&Filter, &Filter),
+        input: &Value,
+    ) -> EvalResult {
         if operator == "//" {
-            let left = self.all(sides.0, input).unwrap_or_default();
+            let left = self.eval(sides.0, input).unwrap_or_default();
             let left: Vec<Value> = left.into_iter().filter(is_true).collect();
-            return if left.is_empty() { self.all(sides.1, input) } else { Ok(left) };
+            return if left.is_empty() { self.eval(sides.1, input) } else { Ok(left) };
         }
-        let left = self.one(Some(sides.0), input)?;
+        let left = self.eval_first(Some(sides.0), input)?;
         match operator {
             "and" if !is_true(&left) => return Ok(vec![false.into()]),
             "or" if is_true(&left) => return Ok(vec![true.into()]),
             _ => {}
         }
-        let right = self.one(Some(sides.1), input)?;
+        let right = self.eval_first(Some(sides.1), input)?;
         let order = compare(&left, &right);
         Ok(vec![match operator {
             "and" | "or" => is_true(&right).into(),
@@ -142,51 +154,55 @@ impl<'a> Run<'a> {
             "<=" => order.is_le().into(),
             ">" => order.is_gt().into(),
             ">=" => order.is_ge().into(),
-            operator => sum(operator, &left, &right)?,
+            operator => arithmetic(operator, &left, &right)?,
         }])
     }
 
     /// Returns the `(key, item)` pairs of an array, sorted by the key that `by` computes.
-    fn keyed(&mut self, by: Option<&Filter>, input: &Value) -> Result<Vec<(Value, Value)>, String> {
+    fn sort_by_key(
+        &mut self,
+        by: Option<&Filter>,
+        input: &Value,
+    ) -> Result<Vec<(Value, Value)>, String> {
         let mut all = Vec::new();
         for item in items(input)? {
-            let key = if by.is_some() { self.one(by, &item)? } else { item.clone() };
+            let key = if by.is_some() { self.eval_first(by, &item)? } else { item.clone() };
             all.push((key, item));
         }
         all.shared_sort_by(|(a, _), (b, _)| compare(a, b));
         Ok(all)
     }
 
-    fn call(&mut self, name: &str, args: &[Filter], input: &Value) -> Found {
+    fn call(&mut self, name: &str, args: &[Filter], input: &Value) -> EvalResult {
         let first = args.first();
         match name {
             "empty" => return Ok(Vec::new()),
-            "error" => return Err(plain(&self.one(first, input)?)),
+            "error" => return Err(to_raw_string(&self.eval_first(first, input)?)),
             "select" => {
-                let found = self.all(first.unwrap_or(&Filter::This), input)?;
+                let found = self.eval(first.unwrap_or(&Filter::Identity), input)?;
                 return Ok(found.iter().filter(|it| is_true(it)).map(|_| input.clone()).collect());
             }
-            "recurse" => return Ok(every(input)),
+            "recurse" => return Ok(recurse(input)),
             "range" => {
-                let count = self.one(first, input)?.as_int().unwrap_or(0).clamp(0, 100_000);
+                let count = self.eval_first(first, input)?.as_int().unwrap_or(0).clamp(0, 100_000);
                 return Ok((0..count).map(Value::Int).collect());
             }
             "first" | "last" if first.is_some() => {
-                let found = self.all(first.unwrap_or(&Filter::This), input)?;
+                let found = self.eval(first.unwrap_or(&Filter::Identity), input)?;
                 let one = if name == "first" { found.first() } else { found.last() };
                 return Ok(one.cloned().into_iter().collect());
             }
             _ => {}
         }
-        if let Some(value) = self.listed(name, first, input)? {
+        if let Some(value) = self.call_collection_builtin(name, first, input)? {
             return Ok(vec![value]);
         }
-        let arg = self.one(first, input)?;
-        simple(name, input, &arg).map(|value| vec![value])
+        let arg = self.eval_first(first, input)?;
+        call_value_builtin(name, input, &arg).map(|value| vec![value])
     }
 
     /// Evaluates a builtin over arrays and objects. Returns `None` if `name` is not one.
-    fn listed(
+    fn call_collection_builtin(
         &mut self,
         name: &str,
         by: Option<&Filter>,
@@ -196,42 +212,42 @@ impl<'a> Run<'a> {
             "map" => {
                 let mut all = Vec::new();
                 for item in items(input)? {
-                    all.extend(self.all(by.unwrap_or(&Filter::This), &item)?);
+                    all.extend(self.eval(by.unwrap_or(&Filter::Identity), &item)?);
                 }
                 all.into()
             }
             "with_entries" => {
                 let mut all = Vec::new();
-                for entry in items(&simple("to_entries", input, &Value::Null)?)? {
-                    all.extend(self.all(by.unwrap_or(&Filter::This), &entry)?);
+                for entry in items(&call_value_builtin("to_entries", input, &Value::Null)?)? {
+                    all.extend(self.eval(by.unwrap_or(&Filter::Identity), &entry)?);
                 }
-                simple("from_entries", &all.into(), &Value::Null)?
+                call_value_builtin("from_entries", &all.into(), &Value::Null)?
             }
             "any" | "all" => {
                 let mut found = Vec::new();
                 for item in items(input)? {
-                    found.push(is_true(&self.one(by.or(Some(&Filter::This)), &item)?));
+                    found.push(is_true(&self.eval_first(by.or(Some(&Filter::Identity)), &item)?));
                 }
                 (if name == "any" { found.contains(&true) } else { !found.contains(&false) }).into()
             }
             "sort" | "sort_by" => {
-                let all = self.keyed(by, input)?.into_iter().map(|(_, item)| item);
+                let all = self.sort_by_key(by, input)?.into_iter().map(|(_, item)| item);
                 all.collect::<Vec<_>>().into()
             }
             "unique" | "unique_by" => {
-                let mut all = self.keyed(by, input)?;
+                let mut all = self.sort_by_key(by, input)?;
                 all.dedup_by(|(a, _), (b, _)| compare(a, b).is_eq());
                 all.into_iter().map(|(_, item)| item).collect::<Vec<_>>().into()
             }
             "min" | "min_by" => {
-                self.keyed(by, input)?.first().map(|it| it.1.clone()).unwrap_or_default()
+                self.sort_by_key(by, input)?.first().map(|it| it.1.clone()).unwrap_or_default()
             }
             "max" | "max_by" => {
-                self.keyed(by, input)?.last().map(|it| it.1.clone()).unwrap_or_default()
+                self.sort_by_key(by, input)?.last().map(|it| it.1.clone()).unwrap_or_default()
             }
             "group_by" => {
                 let mut groups: Vec<(Value, Vec<Value>)> = Vec::new();
-                for (key, item) in self.keyed(by, input)? {
+                for (key, item) in self.sort_by_key(by, input)? {
                     match groups.last_mut() {
                         Some((last, items)) if *last == key => items.push(item),
                         _ => groups.push((key, vec![item])),
@@ -245,10 +261,10 @@ impl<'a> Run<'a> {
 }
 
 /// Returns the step cost of a value: its array length, or its string length in chunks.
-fn length(value: &Value) -> usize {
-    const PIECE: usize = 64;
+fn step_cost(value: &Value) -> usize {
+    const BYTES_PER_STEP: usize = 64;
     match value {
-        Value::Str(text) => text.len() / PIECE,
+        Value::Str(text) => text.len() / BYTES_PER_STEP,
         Value::List(items) => items.len(),
         _ => 0,
     }
@@ -259,11 +275,11 @@ fn is_true(value: &Value) -> bool {
 }
 
 /// Returns a string unquoted, and any other value as JSON.
-fn plain(value: &Value) -> String {
+fn to_raw_string(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_json(), str::to_owned)
 }
 
-fn kind(value: &Value) -> &'static str {
+fn type_name(value: &Value) -> &'static str {
     match value {
         Value::Null => "null",
         Value::Bool(_) => "boolean",
@@ -274,21 +290,21 @@ fn kind(value: &Value) -> &'static str {
     }
 }
 
-fn every(value: &Value) -> Vec<Value> {
+fn recurse(value: &Value) -> Vec<Value> {
     let inner = items(value).unwrap_or_default();
-    std::iter::once(value.clone()).chain(inner.iter().flat_map(every)).collect()
+    std::iter::once(value.clone()).chain(inner.iter().flat_map(recurse)).collect()
 }
 
 fn items(value: &Value) -> Result<Vec<Value>, String> {
     match value {
         Value::List(items) => Ok(items.to_vec()),
         Value::Map(fields) => Ok(fields.iter().map(|(_, value)| value.clone()).collect()),
-        other => Err(format!("Cannot iterate over {}", kind(other))),
+        other => Err(format!("Cannot iterate over {}", type_name(other))),
     }
 }
 
-fn field(of: &Value, key: &Value) -> Result<Value, String> {
-    match (of, key) {
+fn field(target: &Value, key: &Value) -> Result<Value, String> {
+    match (target, key) {
         (Value::Null, _) => Ok(Value::Null),
         (Value::Map(fields), Value::Str(key)) => Ok(fields.get(key).cloned().unwrap_or_default()),
         (Value::List(items), Value::Int(at)) => {
@@ -296,19 +312,21 @@ fn field(of: &Value, key: &Value) -> Result<Value, String> {
             let found = usize::try_from(at).ok().and_then(|at| items.get(at));
             Ok(found.cloned().unwrap_or_default())
         }
-        (of, Value::Str(key)) => Err(format!("Cannot index {} with \"{key}\"", kind(of))),
-        (of, key) => Err(format!("Cannot index {} with {}", kind(of), kind(key))),
+        (target, Value::Str(key)) => {
+            Err(format!("Cannot index {} with \"{key}\"", type_name(target)))
+        }
+        (target, key) => Err(format!("Cannot index {} with {}", type_name(target), type_name(key))),
     }
 }
 
-fn slice(of: &Value, from: Option<i64>, to: Option<i64>) -> Value {
+fn slice(target: &Value, from: Option<i64>, to: Option<i64>) -> Value {
     let range = |len: usize| {
         let end =
             |at: i64| if at < 0 { (len as i64 + at).max(0) } else { at.min(len as i64) } as usize;
         let (from, to) = (from.map_or(0, end), to.map_or(len, end));
         from..to.max(from)
     };
-    match of {
+    match target {
         Value::List(items) => items[range(items.len())].to_vec().into(),
         Value::Str(text) => {
             let letters: Vec<char> = text.chars().collect();
@@ -329,7 +347,7 @@ fn number(value: &Value) -> Option<f64> {
 
 fn compare(a: &Value, b: &Value) -> Ordering {
     const KINDS: [&str; 6] = ["null", "boolean", "number", "string", "array", "object"];
-    let rank = |value: &Value| KINDS.iter().position(|it| *it == kind(value));
+    let rank = |value: &Value| KINDS.iter().position(|it| *it == type_name(value));
     match (a, b) {
         (Value::Bool(a), Value::Bool(b)) => a.cmp(b),
         (Value::Str(a), Value::Str(b)) => a.cmp(b),
@@ -345,8 +363,9 @@ fn compare(a: &Value, b: &Value) -> Ordering {
     }
 }
 
-fn sum(operator: &str, left: &Value, right: &Value) -> Result<Value, String> {
-    let wrong = || format!("{} and {} cannot be combined by {operator}", kind(left), kind(right));
+fn arithmetic(operator: &str, left: &Value, right: &Value) -> Result<Value, String> {
+    let type_error =
+        || format!("{} and {} cannot be combined by {operator}", type_name(left), type_name(right));
     if let (Value::Int(left), Value::Int(right)) = (left, right) {
         let exact = match operator {
             "+" => left.checked_add(*right),
@@ -372,7 +391,9 @@ fn sum(operator: &str, left: &Value, right: &Value) -> Result<Value, String> {
             Ok(all)
         }
         _ => {
-            let (Some(a), Some(b)) = (number(left), number(right)) else { return Err(wrong()) };
+            let (Some(a), Some(b)) = (number(left), number(right)) else {
+                return Err(type_error());
+            };
             let value = match operator {
                 "+" => a + b,
                 "-" => a - b,
@@ -380,17 +401,17 @@ fn sum(operator: &str, left: &Value, right: &Value) -> Result<Value, String> {
                 "/" => a / b,
                 _ => a % b,
             };
-            if value.is_finite() { Ok(Value::Float(value)) } else { Err(wrong()) }
+            if value.is_finite() { Ok(Value::Float(value)) } else { Err(type_error()) }
         }
     }
 }
 
 /// Evaluates a builtin that takes the input and at most one value.
 // long: one arm for each function.
-fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
-    let text = || input.as_str().ok_or_else(|| format!("{} is not a string", kind(input)));
-    let made = |text: String| Value::from(text.as_str());
-    let given = arg.text();
+fn call_value_builtin(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
+    let text = || input.as_str().ok_or_else(|| format!("{} is not a string", type_name(input)));
+    let string = |text: String| Value::from(text.as_str());
+    let arg_text = arg.text();
     Ok(match name {
         "not" => (!is_true(input)).into(),
         "length" => Value::Int(match input {
@@ -409,9 +430,11 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
         "has" => match (input, arg) {
             (Value::Map(map), Value::Str(key)) => map.contains_key(key).into(),
             (Value::List(all), Value::Int(at)) => (*at >= 0 && (*at as usize) < all.len()).into(),
-            _ => return Err(format!("Cannot check whether {} has such a key", kind(input))),
+            _ => return Err(format!("Cannot check whether {} has such a key", type_name(input))),
         },
-        "add" => items(input)?.iter().try_fold(Value::Null, |all, item| sum("+", &all, item))?,
+        "add" => {
+            items(input)?.iter().try_fold(Value::Null, |all, item| arithmetic("+", &all, item))?
+        }
         "first" => items(input)?.first().cloned().unwrap_or_default(),
         "last" => items(input)?.last().cloned().unwrap_or_default(),
         "reverse" => items(input)?.into_iter().rev().collect::<Vec<_>>().into(),
@@ -423,28 +446,28 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
             items(input)?.iter().flat_map(flat).collect::<Vec<_>>().into()
         }
         "join" => {
-            let parts: Vec<String> = items(input)?.iter().map(plain).collect();
-            if parts.len().saturating_mul(given.len()) > BYTES_MAX {
+            let parts: Vec<String> = items(input)?.iter().map(to_raw_string).collect();
+            if parts.len().saturating_mul(arg_text.len()) > BYTES_MAX {
                 return Err("result is too long".to_owned());
             }
-            made(parts.join(given))
+            string(parts.join(arg_text))
         }
-        "split" => text()?.split(given).map(Value::from).collect::<Vec<_>>().into(),
-        "startswith" => text()?.starts_with(given).into(),
-        "endswith" => text()?.ends_with(given).into(),
-        "ltrimstr" => text()?.strip_prefix(given).unwrap_or(text()?).into(),
-        "rtrimstr" => text()?.strip_suffix(given).unwrap_or(text()?).into(),
-        "ascii_downcase" => made(text()?.to_ascii_lowercase()),
-        "ascii_upcase" => made(text()?.to_ascii_uppercase()),
+        "split" => text()?.split(arg_text).map(Value::from).collect::<Vec<_>>().into(),
+        "startswith" => text()?.starts_with(arg_text).into(),
+        "endswith" => text()?.ends_with(arg_text).into(),
+        "ltrimstr" => text()?.strip_prefix(arg_text).unwrap_or(text()?).into(),
+        "rtrimstr" => text()?.strip_suffix(arg_text).unwrap_or(text()?).into(),
+        "ascii_downcase" => string(text()?.to_ascii_lowercase()),
+        "ascii_upcase" => string(text()?.to_ascii_uppercase()),
         "contains" | "inside" => {
-            let (whole, part) = if name == "contains" { (input, arg) } else { (arg, input) };
-            contains(whole, part).into()
+            let (haystack, needle) = if name == "contains" { (input, arg) } else { (arg, input) };
+            contains(haystack, needle).into()
         }
         "test" => {
-            let regex = Regex::new(given, true, false).ok_or("invalid regular expression")?;
-            regex.is_in(text()?).into()
+            let regex = Regex::new(arg_text, true, false).ok_or("invalid regular expression")?;
+            regex.is_match(text()?).into()
         }
-        "tostring" => made(plain(input)),
+        "tostring" => string(to_raw_string(input)),
         "tonumber" => match input {
             Value::Str(text) => match text.parse::<i64>() {
                 Ok(number) => Value::Int(number),
@@ -453,9 +476,11 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
             other => other.clone(),
         },
         "floor" => Value::Int(number(input).unwrap_or(0.0).floor() as i64),
-        "type" => kind(input).into(),
+        "type" => type_name(input).into(),
         "to_entries" => {
-            let Value::Map(map) = input else { return Err(format!("{} has no keys", kind(input))) };
+            let Value::Map(map) = input else {
+                return Err(format!("{} has no keys", type_name(input)));
+            };
             let entry = |(key, value): (&Str, &Value)| {
                 Value::map([("key", Value::Str(key.clone())), ("value", value.clone())])
             };
@@ -465,32 +490,34 @@ fn simple(name: &str, input: &Value, arg: &Value) -> Result<Value, String> {
             let mut map = Value::map::<&str, 0>([]);
             for entry in items(input)? {
                 let key = ["key", "name", "k"].into_iter().find(|it| !entry.at(it).is_null());
-                map.make_map()
-                    .insert(plain(entry.at(key.unwrap_or("key"))), entry.at("value").clone());
+                map.make_map().insert(
+                    to_raw_string(entry.at(key.unwrap_or("key"))),
+                    entry.at("value").clone(),
+                );
             }
             map
         }
-        "@base64" => made(base64::encode(plain(input).as_bytes())),
-        "@base64d" => {
-            made(String::from_utf8_lossy(&base64::decode(text()?).unwrap_or_default()).into_owned())
-        }
-        "@json" | "tojson" => made(input.to_json()),
-        "@text" => made(plain(input)),
-        "@tsv" => made(items(input)?.iter().map(plain).collect::<Vec<_>>().join("\t")),
-        "@csv" => made(items(input)?.iter().map(Value::to_json).collect::<Vec<_>>().join(",")),
+        "@base64" => string(base64::encode(to_raw_string(input).as_bytes())),
+        "@base64d" => string(
+            String::from_utf8_lossy(&base64::decode(text()?).unwrap_or_default()).into_owned(),
+        ),
+        "@json" | "tojson" => string(input.to_json()),
+        "@text" => string(to_raw_string(input)),
+        "@tsv" => string(items(input)?.iter().map(to_raw_string).collect::<Vec<_>>().join("\t")),
+        "@csv" => string(items(input)?.iter().map(Value::to_json).collect::<Vec<_>>().join(",")),
         _ => return Err(format!("{name}/0 is not defined")),
     })
 }
 
-fn contains(whole: &Value, part: &Value) -> bool {
-    match (whole, part) {
-        (Value::Str(whole), Value::Str(part)) => whole.contains(part.as_str()),
-        (Value::List(whole), Value::List(part)) => {
-            part.iter().all(|part| whole.iter().any(|whole| contains(whole, part)))
+fn contains(haystack: &Value, needle: &Value) -> bool {
+    match (haystack, needle) {
+        (Value::Str(haystack), Value::Str(needle)) => haystack.contains(needle.as_str()),
+        (Value::List(haystack), Value::List(needle)) => {
+            needle.iter().all(|needle| haystack.iter().any(|haystack| contains(haystack, needle)))
         }
-        (Value::Map(whole), Value::Map(part)) => {
-            part.iter().all(|(key, part)| whole.get(key).is_some_and(|whole| contains(whole, part)))
-        }
-        _ => whole == part,
+        (Value::Map(haystack), Value::Map(needle)) => needle.iter().all(|(key, needle)| {
+            haystack.get(key).is_some_and(|haystack| contains(haystack, needle))
+        }),
+        _ => haystack == needle,
     }
 }

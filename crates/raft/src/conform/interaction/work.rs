@@ -6,14 +6,16 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use super::{Done, Env, Failure, Member, nonsense, number, said};
+use super::{
+    CommandError, CommandResult, InteractionEnv, Member, malformed, parse_number, print_error,
+};
 use crate::conform::script::Arg;
 use crate::{
     APPEND_THREAD, APPLY_THREAD, Bytes, Entry, HardState, Message, Snapshot, SnapshotSource,
 };
 
 /// An accessor for one of a node's storage work queues.
-type Work = fn(&Member) -> &VecDeque<Message<Bytes>>;
+type WorkQueue = fn(&Member) -> &VecDeque<Message<Bytes>>;
 
 /// A filter that selects the messages to deliver or drop.
 struct Delivery<'a> {
@@ -25,17 +27,17 @@ struct Delivery<'a> {
 
 impl Delivery<'_> {
     /// Returns whether `message` matches. Local messages are never dropped.
-    fn covers(&self, message: &Message<Bytes>) -> bool {
+    fn matches(&self, message: &Message<Bytes>) -> bool {
         message.to == self.to
             && !(self.is_dropped && message.is_local())
             && self.kind.is_none_or(|kind| message.kind.to_string() == kind)
     }
 }
 
-impl Env {
+impl InteractionEnv {
     /// Processes a node's `Ready`. With async storage writes, queues the work for its storage
     /// threads.
-    pub(super) fn process_ready(&mut self, at: usize) -> Done {
+    pub(super) fn process_ready(&mut self, at: usize) -> CommandResult {
         let ready = self.on_node(at, |node| node.ready());
         self.output.print(&ready);
         let is_async = self.members[at].node.config().async_storage_writes;
@@ -56,7 +58,7 @@ impl Env {
         Ok(())
     }
 
-    pub(super) fn process_append(&mut self, at: usize) -> Done {
+    pub(super) fn process_append(&mut self, at: usize) -> CommandResult {
         let Some(work) = self.members[at].append_work.pop_front() else {
             self.output.print("no append work to perform");
             return Ok(());
@@ -68,7 +70,7 @@ impl Env {
         })
     }
 
-    pub(super) fn process_apply(&mut self, at: usize) -> Done {
+    pub(super) fn process_apply(&mut self, at: usize) -> CommandResult {
         let Some(work) = self.members[at].apply_work.pop_front() else {
             self.output.print("no apply work to perform");
             return Ok(());
@@ -80,8 +82,8 @@ impl Env {
     fn process(
         &mut self,
         mut work: Message<Bytes>,
-        act: impl FnOnce(&mut Self, &Message<Bytes>) -> Done,
-    ) -> Done {
+        act: impl FnOnce(&mut Self, &Message<Bytes>) -> CommandResult,
+    ) -> CommandResult {
         let responses = std::mem::take(&mut work.responses);
         self.output.println(format_args!("Processing:\n{work}"));
         act(self, &work)?;
@@ -97,7 +99,7 @@ impl Env {
         state: Option<HardState>,
         entries: &[Entry<Bytes>],
         snapshot: Option<&Arc<Snapshot<Bytes>>>,
-    ) -> Done {
+    ) -> CommandResult {
         let storage = self.members[at].node.storage_mut();
         if let Some(state) = state {
             storage.set_hard_state(state);
@@ -105,20 +107,20 @@ impl Env {
         match snapshot {
             None => storage.append(entries),
             Some(_) if !entries.is_empty() => {
-                let problem = "can't apply snapshot and entries at the same time";
-                return Err(Failure::Said(problem.to_owned()));
+                let reason = "can't apply snapshot and entries at the same time";
+                return Err(CommandError::Printed(reason.to_owned()));
             }
-            Some(snapshot) => said(storage.apply_snapshot(Arc::clone(snapshot)))?,
+            Some(snapshot) => print_error(storage.apply_snapshot(Arc::clone(snapshot)))?,
         }
         Ok(())
     }
 
-    fn apply(&mut self, at: usize, entries: &[Entry<Bytes>]) -> Done {
+    fn apply(&mut self, at: usize, entries: &[Entry<Bytes>]) -> CommandResult {
         for entry in entries {
             let mut conf_state = self.members[at].applied.conf_state.clone();
             if let Some(change) = entry.payload.conf_change() {
                 let applied = self.on_node(at, |node| node.apply_conf_change(&change));
-                conf_state = said(applied)?;
+                conf_state = print_error(applied)?;
             }
             let member = &mut self.members[at];
             member.applied = Arc::new(Snapshot { last: entry.id(), conf_state, data: () });
@@ -128,7 +130,7 @@ impl Env {
         Ok(())
     }
 
-    pub(super) fn deliver_messages(&mut self, args: &[Arg]) -> Done {
+    pub(super) fn deliver_messages(&mut self, args: &[Arg]) -> CommandResult {
         let mut kind = None;
         let mut recipients = Vec::new();
         for arg in args {
@@ -138,10 +140,10 @@ impl Env {
             for value in &arg.values {
                 match arg.key.as_str() {
                     "drop" => {
-                        let id = number(value)?;
+                        let id = parse_number(value)?;
                         if recipients.contains(&(id, false)) {
-                            let problem = format!("can't both deliver and drop msgs to {id}");
-                            return Err(nonsense(problem));
+                            let reason = format!("can't both deliver and drop msgs to {id}");
+                            return Err(malformed(reason));
                         }
                         recipients.push((id, true));
                     }
@@ -163,11 +165,11 @@ impl Env {
     /// Delivers or drops the matching messages and returns their count.
     fn deliver(&mut self, delivery: &Delivery<'_>) -> usize {
         let all = std::mem::take(&mut self.messages);
-        let (covered, others) = all.into_iter().partition(|message| delivery.covers(message));
+        let (matching, others) = all.into_iter().partition(|message| delivery.matches(message));
         self.messages = others;
-        let covered: Vec<Message<Bytes>> = covered;
-        let count = covered.len();
-        for message in covered {
+        let matching: Vec<Message<Bytes>> = matching;
+        let count = matching.len();
+        for message in matching {
             if delivery.is_dropped {
                 self.output.println(format_args!("dropped: {message}"));
                 continue;
@@ -182,8 +184,8 @@ impl Env {
     }
 
     /// Runs the named nodes (by default, all) until they have no work left. Other nodes do not run.
-    pub(super) fn stabilize(&mut self, args: &[Arg]) -> Done {
-        let mut nodes = self.named(args)?;
+    pub(super) fn stabilize(&mut self, args: &[Arg]) -> CommandResult {
+        let mut nodes = self.node_indexes(args)?;
         if nodes.is_empty() {
             nodes = (0..self.members.len()).collect();
         }
@@ -191,39 +193,40 @@ impl Env {
         if let Some(arg) = args.iter().find(|arg| arg.key == "log-level") {
             arg.values.iter().try_for_each(|name| self.set_level(name))?;
         }
-        let done = self.stabilize_nodes(&nodes);
+        let result = self.stabilize_nodes(&nodes);
         self.output.level = level;
-        done
+        result
     }
 
-    fn stabilize_nodes(&mut self, nodes: &[usize]) -> Done {
+    fn stabilize_nodes(&mut self, nodes: &[usize]) -> CommandResult {
         loop {
             let mut is_done = true;
             for &at in nodes {
                 if self.members[at].node.has_ready() {
                     is_done = false;
-                    self.titled(at, "handling Ready", |env| env.process_ready(at))?;
+                    self.with_title(at, "handling Ready", |env| env.process_ready(at))?;
                 }
             }
             for &at in nodes {
                 let delivery = Delivery { to: at as u64 + 1, is_dropped: false, kind: None };
-                if self.messages.iter().any(|message| delivery.covers(message)) {
+                if self.messages.iter().any(|message| delivery.matches(message)) {
                     is_done = false;
-                    self.titled(at, "receiving messages", |env| {
+                    self.with_title(at, "receiving messages", |env| {
                         env.deliver(&delivery);
                         Ok(())
                     })?;
                 }
             }
             for &at in nodes {
-                let work: Work = |member| &member.append_work;
-                is_done &= self
-                    .work_off(at, "processing append thread", work, |env| env.process_append(at))?;
+                let work: WorkQueue = |member| &member.append_work;
+                is_done &= self.drain_work(at, "processing append thread", work, |env| {
+                    env.process_append(at)
+                })?;
             }
             for &at in nodes {
-                let work: Work = |member| &member.apply_work;
+                let work: WorkQueue = |member| &member.apply_work;
                 is_done &= self
-                    .work_off(at, "processing apply thread", work, |env| env.process_apply(at))?;
+                    .drain_work(at, "processing apply thread", work, |env| env.process_apply(at))?;
             }
             if is_done {
                 return Ok(());
@@ -232,17 +235,17 @@ impl Env {
     }
 
     /// Drains one storage work queue. Returns whether it was already empty.
-    fn work_off(
+    fn drain_work(
         &mut self,
         at: usize,
-        doing: &str,
-        work: Work,
-        act: impl Fn(&mut Self) -> Done,
-    ) -> Result<bool, Failure> {
+        title: &str,
+        work: WorkQueue,
+        act: impl Fn(&mut Self) -> CommandResult,
+    ) -> Result<bool, CommandError> {
         if work(&self.members[at]).is_empty() {
             return Ok(true);
         }
-        self.output.println(format_args!("> {} {doing}", at + 1));
+        self.output.println(format_args!("> {} {title}", at + 1));
         while !work(&self.members[at]).is_empty() {
             self.indented(&act)?;
         }

@@ -11,7 +11,7 @@ use crate::framework::{
     Ctx, Event, EventKind, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score,
 };
 use crate::node_info::NodeInfo;
-use crate::plugins::helper::moves;
+use crate::plugins::helper::label_changed;
 use crate::pod::{AffinityTerm, LabelSetId, Needs, PodInfo};
 use orrery_api::codec::StrMap;
 use orrery_api::types::{Node, Pod};
@@ -46,11 +46,11 @@ impl Plugin for InterPodAffinity {
 
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
         Hint::queue_if(match event {
-            Event::AssignedPodAdded(other) => is_drawn_to(pod, other),
-            Event::AssignedPodDeleted(other) => is_kept_away_by(pod, other),
+            Event::AssignedPodAdded(other) => has_affinity_to(pod, other),
+            Event::AssignedPodDeleted(other) => has_anti_affinity_with(pod, other),
             Event::AssignedPodUpdated { before, after } => {
-                (is_drawn_to(pod, after) && !is_drawn_to(pod, before))
-                    || (is_kept_away_by(pod, before) && !is_kept_away_by(pod, after))
+                (has_affinity_to(pod, after) && !has_affinity_to(pod, before))
+                    || (has_anti_affinity_with(pod, before) && !has_anti_affinity_with(pod, after))
             }
             Event::PodUpdated { before, after } => before.meta().labels != after.meta().labels,
             Event::NodeAdded(_) => true,
@@ -58,12 +58,13 @@ impl Plugin for InterPodAffinity {
                 let has = |node: &Typed<Node>, term: &AffinityTerm| {
                     node.meta().labels.contains_key(&term.topology_key)
                 };
-                let concerned = |term: &&AffinityTerm| moves(before, after, &term.topology_key);
+                let key_changed =
+                    |term: &&AffinityTerm| label_changed(before, after, &term.topology_key);
                 let affinity = pod.needs.affinity.iter();
-                let drawn = affinity.clone().flat_map(|affinity| &affinity.required);
-                let kept_away = affinity.flat_map(|affinity| &affinity.required_anti);
-                drawn.filter(concerned).any(|term| has(after, term))
-                    || kept_away.filter(concerned).any(|term| has(before, term))
+                let affinity_terms = affinity.clone().flat_map(|affinity| &affinity.required);
+                let anti_affinity_terms = affinity.flat_map(|affinity| &affinity.required_anti);
+                affinity_terms.filter(key_changed).any(|term| has(after, term))
+                    || anti_affinity_terms.filter(key_changed).any(|term| has(before, term))
             }
             Event::NodeDeleted(_) | Event::StorageChanged(_) => false,
         })
@@ -72,8 +73,8 @@ impl Plugin for InterPodAffinity {
 
 impl PreFilter for InterPodAffinity {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
-        match filter::Rules::new(ctx) {
-            Some(rules) => PreFiltered::Filter(Box::new(rules)),
+        match filter::AffinityFilter::new(ctx) {
+            Some(state) => PreFiltered::Filter(Box::new(state)),
             None => PreFiltered::Skip,
         }
     }
@@ -81,7 +82,7 @@ impl PreFilter for InterPodAffinity {
 
 impl PreScore for InterPodAffinity {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, _: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
-        score::Wishes::new(ctx).map(|wishes| Box::new(wishes) as Box<dyn Score + 'a>)
+        score::AffinityScorer::new(ctx).map(|scorer| Box::new(scorer) as Box<dyn Score + 'a>)
     }
 }
 
@@ -92,32 +93,32 @@ fn namespace_labels<'a>(ctx: &Ctx<'a>, namespace: &str) -> StrMap {
 }
 
 /// Returns the sorted label sets of the assigned pods that match all of `terms`.
-fn meant_by(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
-    let mut known = (orrery_api::Str::default(), StrMap::default());
+fn matching_label_sets(ctx: &Ctx<'_>, terms: &[&AffinityTerm]) -> Vec<LabelSetId> {
+    let mut cached_namespace = (orrery_api::Str::default(), StrMap::default());
     let sets = ctx.cache.label_sets().filter(|(namespace, _, labels)| {
-        if known.0 != **namespace {
-            known = ((*namespace).clone(), namespace_labels(ctx, namespace));
+        if cached_namespace.0 != **namespace {
+            cached_namespace = ((*namespace).clone(), namespace_labels(ctx, namespace));
         }
-        terms.iter().all(|term| term.matches(labels, namespace, &known.1))
+        terms.iter().all(|term| term.matches(labels, namespace, &cached_namespace.1))
     });
-    let mut meant: Vec<_> = sets.map(|(_, id, _)| id).collect();
-    meant.shared_sort();
-    meant
+    let mut matching: Vec<_> = sets.map(|(_, id, _)| id).collect();
+    matching.shared_sort();
+    matching
 }
 
 /// Counts the pods on `node`, including terminating ones, that have one of the sorted label sets.
-fn count(node: &NodeInfo, labels: &[LabelSetId]) -> i64 {
-    let meant = node.by_labels().iter().filter(|c| labels.binary_search(&c.labels).is_ok());
-    meant.map(|c| i64::from(c.pods)).sum()
+fn count_pods(node: &NodeInfo, labels: &[LabelSetId]) -> i64 {
+    let matching = node.by_labels().iter().filter(|c| labels.binary_search(&c.labels).is_ok());
+    matching.map(|c| i64::from(c.pods)).sum()
 }
 
-fn is_drawn_to(pod: &PodInfo, other: &Typed<Pod>) -> bool {
+fn has_affinity_to(pod: &PodInfo, other: &Typed<Pod>) -> bool {
     let labels = &other.meta().labels;
-    let own = pod.needs.affinity.iter().flat_map(|affinity| &affinity.required);
-    own.into_iter().any(|term| term.may_match(labels, other.namespace()))
+    let terms = pod.needs.affinity.iter().flat_map(|affinity| &affinity.required);
+    terms.into_iter().any(|term| term.may_match(labels, other.namespace()))
 }
 
-fn is_kept_away_by(pod: &PodInfo, other: &Typed<Pod>) -> bool {
+fn has_anti_affinity_with(pod: &PodInfo, other: &Typed<Pod>) -> bool {
     let any = |needs: &Needs, labels: &StrMap, namespace: &str| {
         let mut terms = needs.affinity.iter().flat_map(|affinity| &affinity.required_anti);
         terms.any(|term| term.may_match(labels, namespace))

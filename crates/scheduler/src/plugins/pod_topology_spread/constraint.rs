@@ -2,11 +2,11 @@
 //!
 //! Models pkg/scheduler/framework/plugins/podtopologyspread/common.go and plugin.go.
 
-use super::owners;
+use super::default_selector;
 use crate::framework::Ctx;
 use crate::node_info::{HOSTNAME, NodeInfo, TopologyKey, ZONE};
-use crate::plugins::helper::keeps_away;
-use crate::plugins::node_affinity::Required;
+use crate::plugins::helper::has_untolerated_taint;
+use crate::plugins::node_affinity::RequiredNodeAffinity;
 use crate::pod::{LabelSetId, PodInfo};
 use orrery_api::codec::StrMap;
 use orrery_api::labels::Selector;
@@ -15,7 +15,7 @@ use orrery_api::{Str, Typed};
 
 /// The `whenUnsatisfiable` action of a constraint.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum When {
+pub enum WhenUnsatisfiable {
     /// A hard constraint: the pod stays pending.
     DoNotSchedule,
     /// A soft constraint: nodes that reduce the skew are preferred.
@@ -27,8 +27,8 @@ pub struct Constraints<'a> {
     pub list: Vec<Constraint>,
     /// Whether only nodes with all topology keys count. False for the system defaults, so that pods
     /// still spread over nodes without zones.
-    pub all_keys_needed: bool,
-    required: Required<'a>,
+    pub require_all_topologies: bool,
+    required: RequiredNodeAffinity<'a>,
     pod: &'a PodInfo,
 }
 
@@ -36,31 +36,31 @@ pub struct Constraints<'a> {
 pub struct Constraint {
     pub key: TopologyKey,
     /// The maximum difference in matching pods between a domain and the global minimum.
-    pub skew_max: i64,
+    pub max_skew: i64,
     /// The number of domains below which the global minimum is treated as 0.
-    pub domains_min: usize,
+    pub min_domains: usize,
     /// The sorted label sets of the matching pods.
     pub counted: Vec<LabelSetId>,
     /// Whether the incoming pod matches its own selector.
-    pub counts_itself: bool,
+    pub self_match: bool,
     honors_affinity: bool,
     honors_taints: bool,
 }
 
 impl<'a> Constraints<'a> {
     /// Resolves the constraints of `ctx.pod` that have the action `when`.
-    pub fn of(ctx: &Ctx<'a>, when: When) -> Self {
-        let own = &ctx.pod.spec().topology_spread_constraints;
-        let list = if own.is_empty() {
+    pub fn of(ctx: &Ctx<'a>, when: WhenUnsatisfiable) -> Self {
+        let declared = &ctx.pod.spec().topology_spread_constraints;
+        let list = if declared.is_empty() {
             system_defaults(ctx, when)
         } else {
-            let meant = own.iter().filter(|constraint| when.is_meant(constraint));
-            meant.map(|constraint| Constraint::new(ctx, constraint)).collect()
+            let matching = declared.iter().filter(|constraint| when.applies_to(constraint));
+            matching.map(|constraint| Constraint::new(ctx, constraint)).collect()
         };
         Self {
             list,
-            all_keys_needed: !own.is_empty(),
-            required: Required::by(ctx.pod.spec()),
+            require_all_topologies: !declared.is_empty(),
+            required: RequiredNodeAffinity::of(ctx.pod.spec()),
             pod: ctx.pod,
         }
     }
@@ -79,7 +79,7 @@ impl<'a> Constraints<'a> {
     pub fn includes(&self, constraint: &Constraint, node: &NodeInfo) -> bool {
         (!constraint.honors_affinity || self.required.matches_node(node))
             && (!constraint.honors_taints
-                || !keeps_away(node.taints(), &self.pod.spec().tolerations))
+                || !has_untolerated_taint(node.taints(), &self.pod.spec().tolerations))
     }
 }
 
@@ -91,18 +91,18 @@ impl Constraint {
             |policy: &Option<Str>, default| policy.as_deref().unwrap_or(default) == "Honor";
         Self {
             key: TopologyKey::new(&constraint.topology_key),
-            skew_max: constraint.max_skew.into(),
-            domains_min: constraint.min_domains.unwrap_or(1).max(0) as usize,
-            counted: selected(ctx, &selectors),
-            counts_itself: selectors.iter().all(|selector| selector.matches(&meta.labels)),
+            max_skew: constraint.max_skew.into(),
+            min_domains: constraint.min_domains.unwrap_or(1).max(0) as usize,
+            counted: matching_label_sets(ctx, &selectors),
+            self_match: selectors.iter().all(|selector| selector.matches(&meta.labels)),
             honors_affinity: honors(&constraint.node_affinity_policy, "Honor"),
             honors_taints: honors(&constraint.node_taints_policy, "Ignore"),
         }
     }
 }
 
-impl When {
-    fn is_meant(self, constraint: &TopologySpreadConstraint) -> bool {
+impl WhenUnsatisfiable {
+    fn applies_to(self, constraint: &TopologySpreadConstraint) -> bool {
         constraint.when_unsatisfiable
             == match self {
                 Self::DoNotSchedule => "DoNotSchedule",
@@ -112,33 +112,34 @@ impl When {
 }
 
 /// Returns the DoNotSchedule constraints of `pod`.
-pub fn strict(pod: &PodInfo) -> impl Iterator<Item = &TopologySpreadConstraint> {
-    let own = pod.spec().topology_spread_constraints.iter();
-    own.filter(|constraint| When::DoNotSchedule.is_meant(constraint))
+pub fn hard_constraints(pod: &PodInfo) -> impl Iterator<Item = &TopologySpreadConstraint> {
+    let declared = pod.spec().topology_spread_constraints.iter();
+    declared.filter(|constraint| WhenUnsatisfiable::DoNotSchedule.applies_to(constraint))
 }
 
 /// Returns whether `other`, in the same namespace, matches a DoNotSchedule constraint of `pod`.
 pub fn is_counted(pod: &PodInfo, other: &Typed<Pod>) -> bool {
     let labels = &other.meta().labels;
-    strict(pod).any(|constraint| selectors(pod, constraint).iter().all(|s| s.matches(labels)))
+    hard_constraints(pod)
+        .any(|constraint| selectors(pod, constraint).iter().all(|s| s.matches(labels)))
 }
 
 /// Returns the selectors that a counted pod must match: `labelSelector`, and the incoming pod's
 /// values for `matchLabelKeys`.
 fn selectors(pod: &PodInfo, constraint: &TopologySpreadConstraint) -> Vec<Selector> {
-    let own = &pod.meta().labels;
+    let labels = &pod.meta().labels;
     let named = constraint.match_label_keys.iter();
-    let same: StrMap =
-        named.filter_map(|key| own.get(key).map(|value| (key.clone(), value.clone()))).collect();
+    let key_values: StrMap =
+        named.filter_map(|key| labels.get(key).map(|value| (key.clone(), value.clone()))).collect();
     let mut selectors = vec![Selector::from(constraint.label_selector.as_ref())];
-    if !same.is_empty() {
-        selectors.push(Selector::from_map(&same));
+    if !key_values.is_empty() {
+        selectors.push(Selector::from_map(&key_values));
     }
     selectors
 }
 
 /// Returns the label sets in the pod's namespace that match all of `selectors`.
-fn selected(ctx: &Ctx<'_>, selectors: &[Selector]) -> Vec<LabelSetId> {
+fn matching_label_sets(ctx: &Ctx<'_>, selectors: &[Selector]) -> Vec<LabelSetId> {
     let sets = ctx.cache.label_sets_in(&ctx.pod.meta().namespace);
     let matching = sets.filter(|(_, labels)| selectors.iter().all(|s| s.matches(labels)));
     matching.map(|(id, _)| id).collect()
@@ -146,21 +147,21 @@ fn selected(ctx: &Ctx<'_>, selectors: &[Selector]) -> Vec<LabelSetId> {
 
 /// Models plugin.go systemDefaultConstraints: a soft maxSkew of 3 over hosts and 5 over zones, for
 /// pods of a Service or controller.
-fn system_defaults(ctx: &Ctx<'_>, when: When) -> Vec<Constraint> {
-    if when == When::DoNotSchedule {
+fn system_defaults(ctx: &Ctx<'_>, when: WhenUnsatisfiable) -> Vec<Constraint> {
+    if when == WhenUnsatisfiable::DoNotSchedule {
         return Vec::new();
     }
-    let selectors = owners::selectors(ctx);
+    let selectors = default_selector::selectors(ctx);
     if selectors.iter().all(Selector::is_everything) {
         return Vec::new();
     }
-    let counted = selected(ctx, &selectors);
-    let constraint = |key, skew_max| Constraint {
+    let counted = matching_label_sets(ctx, &selectors);
+    let constraint = |key, max_skew| Constraint {
         key: TopologyKey::new(key),
-        skew_max,
-        domains_min: 1,
+        max_skew,
+        min_domains: 1,
         counted: counted.clone(),
-        counts_itself: true,
+        self_match: true,
         honors_affinity: true,
         honors_taints: false,
     };

@@ -9,16 +9,16 @@ use orrery_api::Str;
 use orrery_sim::VecMap;
 
 /// The hard constraints, each with its per-domain counts.
-pub struct Spread<'a>(Vec<(Constraint, Domains<'a>)>);
+pub struct SpreadFilter<'a>(Vec<(Constraint, DomainCounts<'a>)>);
 
 /// The number of matching pods in each domain.
-struct Domains<'a> {
+struct DomainCounts<'a> {
     pods: VecMap<&'a str, i64>,
     /// The global minimum; 0 if there are fewer than `minDomains` domains.
-    least: i64,
+    min: i64,
 }
 
-impl<'a> Spread<'a> {
+impl<'a> SpreadFilter<'a> {
     /// Counts matching pods by domain.
     pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>) -> Self {
         let mut pods: Vec<_> = constraints.list.iter().map(|_| VecMap::new()).collect();
@@ -31,27 +31,26 @@ impl<'a> Spread<'a> {
             }
         }
         let counted = constraints.list.into_iter().zip(pods).map(|(constraint, pods)| {
-            let enough = pods.len() >= constraint.domains_min;
-            let least = pods.values().copied().min().filter(|_| enough).unwrap_or(0);
-            (constraint, Domains { pods, least })
+            let has_min_domains = pods.len() >= constraint.min_domains;
+            let min = pods.values().copied().min().filter(|_| has_min_domains).unwrap_or(0);
+            (constraint, DomainCounts { pods, min })
         });
         Self(counted.collect())
     }
 }
 
-impl Filter for Spread<'_> {
+impl Filter for SpreadFilter<'_> {
     fn filter(&self, node: &NodeInfo) -> Result<(), Status> {
-        const REFUSED: Str =
-            Str::new_static("node(s) didn't match pod topology spread constraints");
+        const SKEWED: Str = Str::new_static("node(s) didn't match pod topology spread constraints");
         const NO_LABEL: Str = Str::new_static(
             "node(s) didn't match pod topology spread constraints (missing required label)",
         );
         for (constraint, domains) in &self.0 {
             let value = constraint.key.value(node).ok_or(Status::unresolvable(NO_LABEL))?;
-            let there = domains.pods.get(value).copied().unwrap_or(0);
-            let skew = there + i64::from(constraint.counts_itself) - domains.least;
-            if skew > constraint.skew_max {
-                return Err(Status::unschedulable(REFUSED));
+            let matching = domains.pods.get(value).copied().unwrap_or(0);
+            let skew = matching + i64::from(constraint.self_match) - domains.min;
+            if skew > constraint.max_skew {
+                return Err(Status::unschedulable(SKEWED));
             }
         }
         Ok(())
@@ -66,7 +65,7 @@ mod tests {
     use orrery_api::Typed;
     use orrery_api::types::{Node, Pod};
 
-    const REFUSED: Option<&str> = Some("node(s) didn't match pod topology spread constraints");
+    const SKEWED: Option<&str> = Some("node(s) didn't match pod topology spread constraints");
     const NO_LABEL: Option<&str> =
         Some("node(s) didn't match pod topology spread constraints (missing required label)");
 
@@ -92,7 +91,7 @@ mod tests {
     }
 
     /// Builds a DoNotSchedule constraint with a `maxSkew` of 1.
-    fn strict(rest: &str) -> String {
+    fn hard(rest: &str) -> String {
         format!("whenUnsatisfiable: DoNotSchedule, maxSkew: 1, {rest}")
     }
 
@@ -101,46 +100,46 @@ mod tests {
         let plain = node("{metadata: {name: d, labels: {kubernetes.io/hostname: d}}}");
         let taint = "taints: [{key: t, effect: NoSchedule}]";
         let nodes = [zoned("a", "x", ""), zoned("b", "x", ""), zoned("c", "y", taint), plain];
-        let gone = pod("{metadata: {name: g, labels: {app: web}, deletionTimestamp: x},
+        let terminating = pod("{metadata: {name: g, labels: {app: web}, deletionTimestamp: x},
                          spec: {nodeName: c}}");
         let elsewhere = pod("{metadata: {name: e, namespace: other, labels: {app: web}},
                               spec: {nodeName: c}}");
-        let pods = [web("p1", "a"), web("p2", "a"), web("p3", "c"), gone, elsewhere];
+        let pods = [web("p1", "a"), web("p2", "a"), web("p3", "c"), terminating, elsewhere];
         let cache = cache(&nodes, &pods);
         check_filter(&PodTopologySpread, &spread(constraint, labels, spec), &cache, &expected);
     }
 
     #[test]
-    fn refuses_what_would_tilt_too_far() {
-        let zone = strict("topologyKey: zone");
+    fn rejects_nodes_that_exceed_max_skew() {
+        let zone = hard("topologyKey: zone");
         let wider = "whenUnsatisfiable: DoNotSchedule, maxSkew: 2, topologyKey: zone";
-        let wish = "whenUnsatisfiable: ScheduleAnyway, maxSkew: 1, topologyKey: zone";
-        let host = strict("topologyKey: kubernetes.io/hostname");
-        check(&zone, "app: web", "", [REFUSED, REFUSED, None, NO_LABEL]);
+        let soft = "whenUnsatisfiable: ScheduleAnyway, maxSkew: 1, topologyKey: zone";
+        let host = hard("topologyKey: kubernetes.io/hostname");
+        check(&zone, "app: web", "", [SKEWED, SKEWED, None, NO_LABEL]);
         check(wider, "app: web", "", [None, None, None, NO_LABEL]);
-        check(wish, "app: web", "", [None; 4]);
-        check(&host, "app: web", "", [REFUSED, None, REFUSED, None]);
+        check(soft, "app: web", "", [None; 4]);
+        check(&host, "app: web", "", [SKEWED, None, SKEWED, None]);
         // A pod that does not match its own selector adds nothing to the skew.
         check(&zone, "app: db", "", [None, None, None, NO_LABEL]);
     }
 
     #[test]
-    fn counts_only_where_the_policies_say_and_enough_domains_are() {
+    fn honors_min_domains_and_inclusion_policies() {
         let few = "whenUnsatisfiable: DoNotSchedule, maxSkew: 2, topologyKey: zone, minDomains: 3";
-        check(few, "app: web", "", [REFUSED, REFUSED, None, NO_LABEL]);
+        check(few, "app: web", "", [SKEWED, SKEWED, None, NO_LABEL]);
         // Without zone y, the global minimum is the count of x.
         let only_x = "nodeSelector: {zone: x},";
-        check(&strict("topologyKey: zone"), "app: web", only_x, [None, None, None, NO_LABEL]);
-        let ignoring = strict("topologyKey: zone, nodeAffinityPolicy: Ignore");
-        check(&ignoring, "app: web", only_x, [REFUSED, REFUSED, None, NO_LABEL]);
-        let honoring = strict("topologyKey: zone, nodeTaintsPolicy: Honor");
+        check(&hard("topologyKey: zone"), "app: web", only_x, [None, None, None, NO_LABEL]);
+        let ignoring = hard("topologyKey: zone, nodeAffinityPolicy: Ignore");
+        check(&ignoring, "app: web", only_x, [SKEWED, SKEWED, None, NO_LABEL]);
+        let honoring = hard("topologyKey: zone, nodeTaintsPolicy: Honor");
         check(&honoring, "app: web", "", [None, None, None, NO_LABEL]);
     }
 
     #[test]
-    fn named_keys_narrow_what_is_counted_to_the_same_value() {
-        let by_version = strict("topologyKey: zone, matchLabelKeys: [version]");
+    fn match_label_keys_narrow_the_selector() {
+        let by_version = hard("topologyKey: zone, matchLabelKeys: [version]");
         check(&by_version, "app: web, version: '2'", "", [None, None, None, NO_LABEL]);
-        check(&by_version, "app: web", "", [REFUSED, REFUSED, None, NO_LABEL]);
+        check(&by_version, "app: web", "", [SKEWED, SKEWED, None, NO_LABEL]);
     }
 }

@@ -5,8 +5,8 @@
 //! belong to a Service or controller get the system defaults.
 
 mod constraint;
+mod default_selector;
 mod filter;
-mod owners;
 mod score;
 mod weight;
 
@@ -14,9 +14,9 @@ use crate::framework::{
     Ctx, Event, EventKind, Hint, Plugin, PreFilter, PreFiltered, PreScore, Score,
 };
 use crate::node_info::NodeInfo;
-use crate::plugins::helper::moves;
+use crate::plugins::helper::label_changed;
 use crate::pod::PodInfo;
-use constraint::{Constraint, Constraints, When};
+use constraint::{Constraint, Constraints, WhenUnsatisfiable};
 use orrery_api::Typed;
 use orrery_api::types::{Node, Pod, TopologySpreadConstraint};
 
@@ -52,23 +52,24 @@ impl Plugin for PodTopologySpread {
     }
 
     fn hint(&self, pod: &PodInfo, event: &Event<'_>) -> Hint {
-        let counts = |other: &Typed<Pod>| {
+        let is_counted = |other: &Typed<Pod>| {
             other.namespace() == pod.meta().namespace && constraint::is_counted(pod, other)
         };
         let has_keys = |node: &Typed<Node>| {
-            let strict = constraint::strict(pod);
-            strict.into_iter().all(|c| node.meta().labels.contains_key(&c.topology_key))
+            let hard = constraint::hard_constraints(pod);
+            hard.into_iter().all(|c| node.meta().labels.contains_key(&c.topology_key))
         };
         Hint::queue_if(match event {
-            Event::AssignedPodAdded(other) | Event::AssignedPodDeleted(other) => counts(other),
-            Event::AssignedPodUpdated { before, after } => counts(before) != counts(after),
+            Event::AssignedPodAdded(other) | Event::AssignedPodDeleted(other) => is_counted(other),
+            Event::AssignedPodUpdated { before, after } => is_counted(before) != is_counted(after),
             Event::PodUpdated { before, after } => before.meta().labels != after.meta().labels,
             Event::NodeAdded(node) | Event::NodeDeleted(node) => has_keys(node),
             Event::StorageChanged(_) => false,
             Event::NodeUpdated { before, after } => {
-                let concerned =
-                    |c: &TopologySpreadConstraint| moves(before, after, &c.topology_key);
-                let changed = event.changes_taints() || constraint::strict(pod).any(concerned);
+                let key_changed =
+                    |c: &TopologySpreadConstraint| label_changed(before, after, &c.topology_key);
+                let changed =
+                    event.changes_taints() || constraint::hard_constraints(pod).any(key_changed);
                 has_keys(before) != has_keys(after) || (has_keys(after) && changed)
             }
         })
@@ -77,20 +78,20 @@ impl Plugin for PodTopologySpread {
 
 impl PreFilter for PodTopologySpread {
     fn pre_filter<'a>(&self, ctx: &Ctx<'a>) -> PreFiltered<'a> {
-        let constraints = Constraints::of(ctx, When::DoNotSchedule);
+        let constraints = Constraints::of(ctx, WhenUnsatisfiable::DoNotSchedule);
         if constraints.is_empty() {
             return PreFiltered::Skip;
         }
-        PreFiltered::Filter(Box::new(filter::Spread::new(ctx, constraints)))
+        PreFiltered::Filter(Box::new(filter::SpreadFilter::new(ctx, constraints)))
     }
 }
 
 impl PreScore for PodTopologySpread {
     fn pre_score<'a>(&self, ctx: &Ctx<'a>, nodes: &[&'a NodeInfo]) -> Option<Box<dyn Score + 'a>> {
-        let constraints = Constraints::of(ctx, When::ScheduleAnyway);
+        let constraints = Constraints::of(ctx, WhenUnsatisfiable::ScheduleAnyway);
         if constraints.is_empty() {
             return None;
         }
-        Some(Box::new(score::PreferSpread::new(ctx, constraints, nodes)))
+        Some(Box::new(score::SpreadScorer::new(ctx, constraints, nodes)))
     }
 }

@@ -9,24 +9,24 @@ use crate::node_info::{NodeInfo, TopologyKey};
 use orrery_sim::VecMap;
 
 /// The soft constraints, each with the domains of the feasible nodes.
-pub struct PreferSpread<'a> {
+pub struct SpreadScorer<'a> {
     constraints: Constraints<'a>,
-    domains: Vec<Domains<'a>>,
+    domains: Vec<DomainScores<'a>>,
 }
 
 /// The per-domain counts of one constraint.
-struct Domains<'a> {
+struct DomainScores<'a> {
     /// The number of matching pods in each domain; empty for the hostname key, which is counted per
     /// node. Nodes with a missing or empty label form one domain.
     pods: VecMap<Option<&'a str>, i64>,
     /// Whether any feasible node has the label; if not, counting is skipped.
-    is_asked_for: bool,
+    needs_counting: bool,
     /// The weight of one pod. It grows with the number of domains, to normalize between a few zones
     /// and many nodes.
     weight: f64,
 }
 
-impl<'a> PreferSpread<'a> {
+impl<'a> SpreadScorer<'a> {
     /// Counts the matching pods in the domains of the feasible `nodes`.
     pub fn new(ctx: &Ctx<'a>, constraints: Constraints<'a>, nodes: &[&'a NodeInfo]) -> Self {
         let mut spread = Self { domains: Vec::new(), constraints };
@@ -36,14 +36,14 @@ impl<'a> PreferSpread<'a> {
                 let mut pods = VecMap::new();
                 if constraint.key == TopologyKey::Hostname {
                     let weight = topology_weight(scored().count());
-                    return Domains { pods, is_asked_for: false, weight };
+                    return DomainScores { pods, needs_counting: false, weight };
                 }
-                let mut is_asked_for = false;
+                let mut needs_counting = false;
                 for value in scored().map(|node| constraint.key.value(node)) {
-                    is_asked_for |= value.is_some();
+                    needs_counting |= value.is_some();
                     pods.entry(domain(value)).or_insert(0);
                 }
-                Domains { weight: topology_weight(pods.len()), is_asked_for, pods }
+                DomainScores { weight: topology_weight(pods.len()), needs_counting, pods }
             })
             .collect();
         spread.domains = domains;
@@ -55,9 +55,9 @@ impl<'a> PreferSpread<'a> {
     fn count(&mut self, ctx: &Ctx<'a>) {
         let constraints = &self.constraints;
         let all = constraints.list.iter().zip(&mut self.domains);
-        for (constraint, domains) in all.filter(|(_, domains)| domains.is_asked_for) {
+        for (constraint, domains) in all.filter(|(_, domains)| domains.needs_counting) {
             for node in ctx.cache.iter() {
-                let ignored = constraints.all_keys_needed && !constraints.has_all_keys(node);
+                let ignored = constraints.require_all_topologies && !constraints.has_all_keys(node);
                 let value = domain(constraint.key.value(node));
                 if let Some(pods) = domains.pods.get_mut(&value)
                     && !ignored
@@ -70,37 +70,37 @@ impl<'a> PreferSpread<'a> {
     }
 
     fn is_ignored(&self, node: &NodeInfo) -> bool {
-        self.constraints.all_keys_needed && !self.constraints.has_all_keys(node)
+        self.constraints.require_all_topologies && !self.constraints.has_all_keys(node)
     }
 }
 
-impl Score for PreferSpread<'_> {
+impl Score for SpreadScorer<'_> {
     /// Returns the weighted count of matching pods in the node's domains; lower is better.
     fn score(&self, node: &NodeInfo) -> i64 {
         if self.is_ignored(node) {
             return 0;
         }
-        let mut crowd = 0.0;
+        let mut total = 0.0;
         for (constraint, domains) in self.constraints.list.iter().zip(&self.domains) {
             let Some(value) = constraint.key.value(node) else { continue };
             let pods = match constraint.key {
                 TopologyKey::Hostname => node.count_staying(&constraint.counted),
                 _ => domains.pods.get(&domain(Some(value))).copied().unwrap_or(0),
             };
-            crowd += crowding(pods, constraint, domains.weight);
+            total += score_for_count(pods, constraint, domains.weight);
         }
-        crowd.round() as i64
+        total.round() as i64
     }
 
     fn normalize(&self, nodes: &[&NodeInfo], scores: &mut [i64]) {
         let scored = || nodes.iter().zip(scores.iter()).filter(|(node, _)| !self.is_ignored(node));
-        let least = scored().map(|(_, score)| *score).min().unwrap_or(0);
-        let most = scored().map(|(_, score)| *score).max().unwrap_or(0);
+        let min = scored().map(|(_, score)| *score).min().unwrap_or(0);
+        let max = scored().map(|(_, score)| *score).max().unwrap_or(0);
         for (node, score) in nodes.iter().zip(scores) {
-            *score = match most {
+            *score = match max {
                 _ if self.is_ignored(node) => 0,
                 0 => SCORE_MAX,
-                most => SCORE_MAX * (most + least - *score) / most,
+                max => SCORE_MAX * (max + min - *score) / max,
             };
         }
     }
@@ -112,8 +112,8 @@ fn domain(value: Option<&str>) -> Option<&str> {
 }
 
 /// Models scoring.go scoreForCount: a larger `maxSkew` dampens the differences.
-fn crowding(pods: i64, constraint: &Constraint, weight: f64) -> f64 {
-    pods as f64 * weight + (constraint.skew_max - 1) as f64
+fn score_for_count(pods: i64, constraint: &Constraint, weight: f64) -> f64 {
+    pods as f64 * weight + (constraint.max_skew - 1) as f64
 }
 
 #[cfg(test)]
@@ -166,13 +166,13 @@ mod tests {
             "{metadata: {name: s, namespace: default}, spec: {selector: {app: web}}}",
         );
         let services: Collection = [service].into_iter().collect();
-        let nothing = Collection::default();
+        let empty = Collection::default();
         let cache = cache(&[labelled("a", None), labelled("b", None)], &[web("p1", "a")]);
         let nodes: Vec<_> = cache.iter().collect();
         let check = |labels: &str, expected: Option<Vec<i64>>| {
             let pod =
                 PodInfo::new(pod(&format!("{{metadata: {{name: p, labels: {{{labels}}}}}}}")));
-            let listers = Listers { services: &services, ..Listers::of(&nothing) };
+            let listers = Listers { services: &services, ..Listers::of(&empty) };
             let ctx = Ctx { pod: &pod, cache: &cache, listers };
             let score = PodTopologySpread.pre_score(&ctx, &nodes);
             let scores = score.map(|score| nodes.iter().map(|node| score.score(node)).collect());

@@ -7,7 +7,7 @@ pub enum Token {
     /// A string literal.
     Text(String),
     /// Any other character.
-    Mark(char),
+    Punct(char),
 }
 
 impl Token {
@@ -15,7 +15,7 @@ impl Token {
     pub fn text(&self) -> &str {
         match self {
             Self::Word(text) | Self::Text(text) => text,
-            Self::Mark(_) => "",
+            Self::Punct(_) => "",
         }
     }
 
@@ -43,7 +43,7 @@ pub fn statements(text: &str) -> Vec<Vec<Token>> {
                 let rest: String = std::iter::from_fn(|| chars.next_if(is_more)).collect();
                 last.push(Token::Word(format!("{c}{rest}")));
             }
-            c => last.push(Token::Mark(c)),
+            c => last.push(Token::Punct(c)),
         }
     }
     all.retain(|statement| !statement.is_empty());
@@ -51,13 +51,13 @@ pub fn statements(text: &str) -> Vec<Vec<Token>> {
 }
 
 /// Splits tokens at the commas outside of parentheses.
-pub fn parts(tokens: &[Token]) -> Vec<&[Token]> {
+pub fn split_commas(tokens: &[Token]) -> Vec<&[Token]> {
     let (mut depth, mut from, mut all) = (0, 0, Vec::new());
     for (at, token) in tokens.iter().enumerate() {
         match token {
-            Token::Mark('(') => depth += 1,
-            Token::Mark(')') => depth -= 1,
-            Token::Mark(',') if depth == 0 => {
+            Token::Punct('(') => depth += 1,
+            Token::Punct(')') => depth -= 1,
+            Token::Punct(',') if depth == 0 => {
                 all.push(&tokens[from..at]);
                 from = at + 1;
             }
@@ -70,12 +70,12 @@ pub fn parts(tokens: &[Token]) -> Vec<&[Token]> {
 }
 
 /// Returns the tokens inside the leading parentheses, and those that follow.
-pub fn bracketed(tokens: &[Token]) -> Option<(&[Token], &[Token])> {
+pub fn parenthesized(tokens: &[Token]) -> Option<(&[Token], &[Token])> {
     let mut depth = 0;
     for (at, token) in tokens.iter().enumerate() {
         match token {
-            Token::Mark('(') => depth += 1,
-            Token::Mark(')') => depth -= 1,
+            Token::Punct('(') => depth += 1,
+            Token::Punct(')') => depth -= 1,
             _ => {}
         }
         if depth == 0 {

@@ -2,19 +2,20 @@
 //!
 //! Models cmd/kubeadm/app/cmd/phases/upgrade/apply.
 
-use super::{component, kubelet, stamp, state, unread};
-use crate::kubeadm::{companions, config_map};
-use crate::tools::kubeadm::certs::renewed;
-use crate::tools::kubeadm::preflight::{FAILED, pulling};
-use crate::tools::kubeadm::reset::ask;
-use crate::tools::kubeadm::script::{ADMIN, quoted};
+use super::{component, config_fetch_error, dir_timestamp, state, upgrade_kubelet_config};
+use crate::kubeadm::{config_map, dependency_tags};
+use crate::tools::kubeadm::certs::renewal_effect;
+use crate::tools::kubeadm::preflight::{FAILED, pulling_images_notice};
+use crate::tools::kubeadm::reset::prompt;
+use crate::tools::kubeadm::script::{ADMIN_CONF, shell_quote};
 use crate::tools::kubeadm::{
-    Arguments, Look, Outcome, Script, cluster_configuration, own_version, reading, unknown,
+    KubeadmArgs, MachineContext, Script, ToolResult, cluster_configuration, kubeadm_version,
+    reading_config_notice, unknown_command,
 };
 use orrery_api::quote;
 use orrery_sim::Duration;
 
-const RULES: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and cluster-info RBAC rules\n\
+const RBAC_OUTPUT: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and cluster-info RBAC rules\n\
     [bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to get nodes\n\
     [bootstrap-token] Configured RBAC rules to allow Node Bootstrap tokens to post CSRs in order for \
     nodes to get long term certificate credentials\n\
@@ -29,159 +30,173 @@ const RULES: &str = "[upgrade/bootstrap-token] Configuring bootstrap token and c
 pub fn run(
     phase: Option<&str>,
     args: &[&str],
-    given: &Arguments<'_>,
-    look: &Look<'_>,
-) -> Result<Outcome, String> {
-    let words: Vec<&str> = given.words.clone();
-    match (phase, &words[..]) {
-        (None, [version]) => whole(version, args, given, look),
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let positional: Vec<&str> = parsed.positional.clone();
+    match (phase, &positional[..]) {
+        (None, [version]) => run_all_phases(version, args, parsed, ctx),
         (None, []) => {
             Err("missing one or more required arguments. Required arguments: [version]".to_owned())
         }
         (None, _) => Err("too many arguments. Required arguments: [version]".to_owned()),
-        (Some("preflight"), [version]) => preflight(version, given, look),
+        (Some("preflight"), [version]) => preflight(version, parsed, ctx),
         (Some("is-ready"), [name, version]) => {
-            let is_ready = component::is_ready(name, version.trim_start_matches('v'), look);
-            Ok(Outcome { code: i32::from(!is_ready), ..Outcome::default() })
+            let is_ready = component::is_ready(name, version.trim_start_matches('v'), ctx);
+            Ok(ToolResult { code: i32::from(!is_ready), ..ToolResult::default() })
         }
         (Some("component"), [name, version]) => {
-            let since = given.text("since").map_or_else(|| stamp(look), str::to_owned);
-            component::upgrade(name, version.trim_start_matches('v'), &since, look)
+            let since = parsed.value("since").map_or_else(|| dir_timestamp(ctx), str::to_owned);
+            component::upgrade(name, version.trim_start_matches('v'), &since, ctx)
         }
-        (Some("upload-config"), [version]) => Ok(upload(version.trim_start_matches('v'), look)),
+        (Some("upload-config"), [version]) => Ok(upload(version.trim_start_matches('v'), ctx)),
         (Some("kubelet-config"), _) => {
-            let said = "[upgrade/kubeconfig] The kubeconfig files for this node were successfully \
+            let message = "[upgrade/kubeconfig] The kubeconfig files for this node were successfully \
                         upgraded!\n";
-            let mut outcome = kubelet(Script::default().say(said), look);
-            let own = ["admin.conf", "super-admin.conf"];
-            outcome.deeds.extend(own.iter().filter_map(|name| renewed(name, look)));
-            Ok(outcome)
+            let mut result = upgrade_kubelet_config(Script::default().print(message), ctx);
+            let kubeconfigs = ["admin.conf", "super-admin.conf"];
+            result.effects.extend(kubeconfigs.iter().filter_map(|name| renewal_effect(name, ctx)));
+            Ok(result)
         }
-        (Some(other), _) => Err(unknown(Some(&other), "kubeadm upgrade apply phase")),
+        (Some(other), _) => Err(unknown_command(Some(&other), "kubeadm upgrade apply phase")),
     }
 }
 
 /// Appends the phases that upgrade each control plane component.
-pub fn control_plane(script: Script, version: &str, look: &Look<'_>) -> Script {
-    let (since, version) = (stamp(look), format!("v{version}"));
-    let folder = format!(
+pub fn control_plane(script: Script, version: &str, ctx: &MachineContext<'_>) -> Script {
+    let (since, version) = (dir_timestamp(ctx), format!("v{version}"));
+    let dir = format!(
         "/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}",
-        look.now.as_micros() % 1_000_000_000
+        ctx.now.as_micros() % 1_000_000_000
     );
-    let writing =
-        format!("[upgrade/staticpods] Writing new Static Pod manifests to \"{folder}\"\n");
+    let notice = format!("[upgrade/staticpods] Writing new Static Pod manifests to \"{dir}\"\n");
     let since = format!("--since={since}");
-    component::ALL.iter().fold(script.say(&writing), |script, (name, _)| {
-        script.go_on(&["upgrade", "apply", "phase", "component", name, &version, &since])
+    component::ALL.iter().fold(script.print(&notice), |script, (name, _)| {
+        script.kubeadm(&["upgrade", "apply", "phase", "component", name, &version, &since])
     })
 }
 
-fn whole(
+fn run_all_phases(
     version: &str,
     args: &[&str],
-    given: &Arguments<'_>,
-    look: &Look<'_>,
-) -> Result<Outcome, String> {
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     let script = Script::default();
-    if let Some(why) = unread("upgrade", look) {
-        return Err(why);
+    if let Some(reason) = config_fetch_error("upgrade", ctx) {
+        return Err(reason);
     }
-    let script = script.say(&reading("upgrade"));
-    let script = script.go_on(&[&["upgrade", "apply", "phase", "preflight"][..], args].concat());
-    let Ok(wanted) = state::wanted(version, look) else { return Ok(script.outcome()) };
-    if state::judge(&wanted, &state::cluster(look), &own_version(look), given.has("force")).is_err()
+    let script = script.print(&reading_config_notice("upgrade"));
+    let script = script.kubeadm(&[&["upgrade", "apply", "phase", "preflight"][..], args].concat());
+    let Ok(target) = state::resolve_version(version, ctx) else { return Ok(script.finish()) };
+    if state::enforce_version_policies(
+        &target,
+        &state::cluster_version(ctx),
+        &kubeadm_version(ctx),
+        parsed.has("force"),
+    )
+    .is_err()
     {
-        return Ok(script.outcome());
+        return Ok(script.finish());
     }
-    let tag = format!("v{wanted}");
-    let script = script.say(&format!(
+    let tag = format!("v{target}");
+    let script = script.print(&format!(
         "[upgrade/control-plane] Upgrading your static Pod-hosted control plane to version {} (timeout: \
          5m0s)...\n",
         quote(&tag)
     ));
-    let script = control_plane(script, &wanted, look)
-        .say(
+    let script = control_plane(script, &target, ctx)
+        .print(
             "[upgrade/control-plane] The control plane instance for this node was successfully \
              upgraded!\n",
         )
-        .go_on(&["upgrade", "apply", "phase", "upload-config", &tag])
-        .go_on(&["upgrade", "apply", "phase", "kubelet-config"])
-        .say(RULES);
-    Ok(addons(script, &wanted)
-        .say(&format!(
+        .kubeadm(&["upgrade", "apply", "phase", "upload-config", &tag])
+        .kubeadm(&["upgrade", "apply", "phase", "kubelet-config"])
+        .print(RBAC_OUTPUT);
+    Ok(addons(script, &target)
+        .print(&format!(
             "\n[upgrade] SUCCESS! A control plane node of your cluster was upgraded to \
              {}.\n\n[upgrade] Now please proceed with upgrading the rest of the nodes by following the \
              right order.\n",
             quote(&tag)
         ))
-        .outcome())
+        .finish())
 }
 
 /// Checks that the cluster can be upgraded, and prompts for confirmation.
-fn preflight(version: &str, given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
-    let failed = |why: &str| format!("error execution phase preflight: {why}");
-    let script = Script::default().say(
+fn preflight(
+    version: &str,
+    parsed: &KubeadmArgs<'_>,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
+    let failed = |reason: &str| format!("error execution phase preflight: {reason}");
+    let script = Script::default().print(
         "[upgrade/preflight] Running preflight checks\n[upgrade] Running cluster health checks\n",
     );
-    let (seconds, health) = state::health(&given.all("ignore-preflight-errors"), look);
-    let script = script.rest(Duration::from_secs(seconds));
-    let script = match script.checked(health, FAILED) {
+    let (seconds, health) = state::check_health(&parsed.values("ignore-preflight-errors"), ctx);
+    let script = script.sleep(Duration::from_secs(seconds));
+    let script = match script.after_checks(health, FAILED) {
         Ok(script) => script,
-        Err(outcome) => return Ok(outcome),
+        Err(result) => return Ok(result),
     };
-    let version = match state::wanted(version, look) {
+    let version = match state::resolve_version(version, ctx) {
         Ok(version) => version,
-        Err(why) => return Ok(script.fail(&failed(&why)).outcome()),
+        Err(reason) => return Ok(script.fail(&failed(&reason)).finish()),
     };
-    let (cluster, own) = (state::cluster(look), own_version(look));
-    let script = script.say(&format!(
+    let (cluster, local_version) = (state::cluster_version(ctx), kubeadm_version(ctx));
+    let script = script.print(&format!(
         "[upgrade/preflight] You have chosen to upgrade the cluster version to {}\n[upgrade/versions] \
-         Cluster version: v{cluster}\n[upgrade/versions] kubeadm version: v{own}\n",
+         Cluster version: v{cluster}\n[upgrade/versions] kubeadm version: v{local_version}\n",
         quote(&format!("v{version}"))
     ));
-    let is_forced = given.has("force");
-    if let Err(why) = state::judge(&version, &cluster, &own, is_forced) {
-        return Ok(script.fail(&failed(&why)).outcome());
+    let is_forced = parsed.has("force");
+    if let Err(reason) =
+        state::enforce_version_policies(&version, &cluster, &local_version, is_forced)
+    {
+        return Ok(script.fail(&failed(&reason)).finish());
     }
-    let script = if given.has("yes") || is_forced { script } else { ask(script, "upgrade") };
-    Ok(script.say(&pulling("upgrade/preflight")).rest(Duration::from_secs(2)).outcome())
+    let script = if parsed.has("yes") || is_forced { script } else { prompt(script, "upgrade") };
+    Ok(script
+        .print(&pulling_images_notice("upgrade/preflight"))
+        .sleep(Duration::from_secs(2))
+        .finish())
 }
 
 /// Writes the new version to the kubeadm-config ConfigMap.
-fn upload(version: &str, look: &Look<'_>) -> Outcome {
+fn upload(version: &str, ctx: &MachineContext<'_>) -> ToolResult {
     let line = |line: &str| match line.starts_with("kubernetesVersion: ") {
         true => format!("kubernetesVersion: v{version}\n"),
         false => format!("{line}\n"),
     };
-    let configuration: String = cluster_configuration(look).lines().map(line).collect();
+    let configuration: String = cluster_configuration(ctx).lines().map(line).collect();
     let manifest =
         config_map("kube-system", "kubeadm-config", "ClusterConfiguration", &configuration);
     Script::default()
-        .say(
+        .print(
             "[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \
              \"kube-system\" Namespace\n",
         )
-        .manifest(ADMIN, "replace", &manifest)
-        .say(
+        .manifest(ADMIN_CONF, "replace", &manifest)
+        .print(
             "[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the \
              configuration for the kubelets in the cluster\n",
         )
-        .outcome()
+        .finish()
 }
 
 /// Appends the commands that set the CoreDNS and kube-proxy images for `version`.
 pub fn addons(script: Script, version: &str) -> Script {
-    let dns = format!("coredns=registry.k8s.io/coredns/coredns:{}", companions(version)[1]);
+    let dns = format!("coredns=registry.k8s.io/coredns/coredns:{}", dependency_tags(version)[1]);
     let proxy = format!("kube-proxy=registry.k8s.io/kube-proxy:v{version}");
-    let set = |what: &str, image: &str| {
+    let set = |workload: &str, image: &str| {
         format!(
-            "kubectl --kubeconfig={ADMIN} -n kube-system set image {what} {} >/dev/null || exit 1",
-            quoted(image)
+            "kubectl --kubeconfig={ADMIN_CONF} -n kube-system set image {workload} {} >/dev/null || exit 1",
+            shell_quote(image)
         )
     };
     script
         .run(&set("deployment/coredns", &dns))
-        .say("[addons] Applied essential addon: CoreDNS\n")
+        .print("[addons] Applied essential addon: CoreDNS\n")
         .run(&set("daemonset/kube-proxy", &proxy))
-        .say("[addons] Applied essential addon: kube-proxy\n")
+        .print("[addons] Applied essential addon: kube-proxy\n")
 }

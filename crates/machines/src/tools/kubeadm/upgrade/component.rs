@@ -3,10 +3,10 @@
 //! Models cmd/kubeadm/app/phases/upgrade/staticpods.go: certificates are renewed, the manifest is
 //! replaced, and the kubelet restarts the pod.
 
-use super::{TEMPORARY, state};
-use crate::kubeadm::companions;
-use crate::tools::kubeadm::certs::renewed;
-use crate::tools::kubeadm::{Deed, Look, Outcome, Script, object};
+use super::{TMP_DIR, state};
+use crate::kubeadm::dependency_tags;
+use crate::tools::kubeadm::certs::renewal_effect;
+use crate::tools::kubeadm::{Effect, MachineContext, Script, ToolResult, get_object};
 use crate::{MANIFESTS, etcd};
 use orrery_api::{Resource, quote};
 use orrery_programs::files::Entry;
@@ -23,14 +23,14 @@ pub const ALL: [(&str, &[&str]); 4] = [
 ];
 
 /// Returns a component's image tag for a Kubernetes version.
-fn tag_in(name: &str, version: &str) -> String {
-    if name == "etcd" { companions(version)[0].to_owned() } else { format!("v{version}") }
+fn image_tag(name: &str, version: &str) -> String {
+    if name == "etcd" { dependency_tags(version)[0].to_owned() } else { format!("v{version}") }
 }
 
 /// Returns a component's current manifest and its manifest for `version`.
-pub fn manifests(name: &str, version: &str, look: &Look<'_>) -> Option<(String, String)> {
-    let old = look.read(&format!("{MANIFESTS}/{name}.yaml"))?.to_string();
-    let tag = tag_in(name, version);
+pub fn manifests(name: &str, version: &str, ctx: &MachineContext<'_>) -> Option<(String, String)> {
+    let old = ctx.read(&format!("{MANIFESTS}/{name}.yaml"))?.to_string();
+    let tag = image_tag(name, version);
     let line = |line: &str| match line.trim_start().starts_with("image: ") {
         true => match line.rsplit_once(':') {
             Some((image, _)) if image.contains('/') => format!("{image}:{tag}\n"),
@@ -43,36 +43,43 @@ pub fn manifests(name: &str, version: &str, look: &Look<'_>) -> Option<(String, 
 }
 
 /// Replaces a component's manifest, and waits until its pod runs the new image.
-pub fn upgrade(name: &str, version: &str, stamp: &str, look: &Look<'_>) -> Result<Outcome, String> {
+pub fn upgrade(
+    name: &str,
+    version: &str,
+    stamp: &str,
+    ctx: &MachineContext<'_>,
+) -> Result<ToolResult, String> {
     let path = format!("{MANIFESTS}/{name}.yaml");
-    let Some((old, new)) = manifests(name, version, look) else {
+    let Some((old, new)) = manifests(name, version, ctx) else {
         return Err(format!(
             "error execution phase control-plane: couldn't complete the static pod upgrade: open {path}: \
              no such file or directory"
         ));
     };
     let script = Script::default()
-        .say(&format!("[upgrade/staticpods] Preparing for {} upgrade\n", quote(name)));
+        .print(&format!("[upgrade/staticpods] Preparing for {} upgrade\n", quote(name)));
     if old == new {
-        let same = format!(
+        let notice = format!(
             "[upgrade/staticpods] Current and new manifests of {name} are equal, skipping upgrade\n"
         );
-        return Ok(script.say(&same).outcome());
+        return Ok(script.print(&notice).finish());
     }
-    let names = ALL.iter().find(|(known, _)| *known == name).map_or(&[][..], |(_, names)| names);
-    let mut deeds: Vec<Deed> = names.iter().filter_map(|name| renewed(name, look)).collect();
-    let backup = format!("{TEMPORARY}/kubeadm-backup-manifests-{stamp}/{name}.yaml");
-    deeds.push(Deed::Put(backup.as_str().into(), Entry::text(old).with_mode(0o600)));
+    let names =
+        ALL.iter().find(|(component, _)| *component == name).map_or(&[][..], |(_, names)| names);
+    let mut effects: Vec<Effect> =
+        names.iter().filter_map(|name| renewal_effect(name, ctx)).collect();
+    let backup = format!("{TMP_DIR}/kubeadm-backup-manifests-{stamp}/{name}.yaml");
+    effects.push(Effect::Put(backup.as_str().into(), Entry::text(old).with_mode(0o600)));
     if name == "etcd" {
-        deeds.extend(store(stamp));
+        effects.extend(backup_etcd(stamp));
     }
-    deeds.push(Deed::Write(path.clone(), new.into()));
+    effects.push(Effect::Write(path.clone(), new.into()));
     let renewing =
         names.iter().map(|it| format!("[upgrade/staticpods] Renewing {it} certificate\n"));
-    let wait = running(name, version);
+    let wait = wait_command(name, version);
     let script = script
-        .say(&renewing.collect::<String>())
-        .say(&format!(
+        .print(&renewing.collect::<String>())
+        .print(&format!(
             "[upgrade/staticpods] Moving new manifest to {} and backing up old manifest to \
              {}\n[upgrade/staticpods] Waiting for the kubelet to restart the \
              component\n[upgrade/staticpods] This can take up to 5m0s\n",
@@ -80,39 +87,39 @@ pub fn upgrade(name: &str, version: &str, stamp: &str, look: &Look<'_>) -> Resul
             quote(&backup)
         ))
         .run(&wait)
-        .say(&format!(
+        .print(&format!(
             "[apiclient] Found {} Pods for label selector component={name}\n[upgrade/staticpods] \
              Component {} upgraded successfully!\n",
-            state::components(name, look).len().max(1),
+            state::components(name, ctx).len().max(1),
             quote(name)
         ));
     let script = match name {
-        "etcd" => script.say("[upgrade/etcd] Waiting for etcd to become available\n"),
+        "etcd" => script.print("[upgrade/etcd] Waiting for etcd to become available\n"),
         _ => script,
     };
-    Ok(Outcome { deeds, ..script.outcome() })
+    Ok(ToolResult { effects, ..script.finish() })
 }
 
 /// Returns a shell loop that waits until a component runs the image for `version`.
-pub fn running(name: &str, version: &str) -> String {
+pub fn wait_command(name: &str, version: &str) -> String {
     format!("until kubeadm upgrade apply phase is-ready {name} v{version}; do sleep 1; done")
 }
 
 /// Returns the effects that write kubeadm's backup of the etcd data directory.
-fn store(stamp: &str) -> [Deed; 3] {
+fn backup_etcd(stamp: &str) -> [Effect; 3] {
     let [database, log] = etcd::files(0);
     // etcd preallocates the next WAL segment.
     let next = ("member/wal/0.tmp", log.1.clone());
-    let folder = format!("{TEMPORARY}/kubeadm-backup-etcd-{stamp}/etcd");
-    [database, next, log].map(|(name, entry)| Deed::Put(format!("{folder}/{name}").into(), entry))
+    let dir = format!("{TMP_DIR}/kubeadm-backup-etcd-{stamp}/etcd");
+    [database, next, log].map(|(name, entry)| Effect::Put(format!("{dir}/{name}").into(), entry))
 }
 
 /// Returns whether a component's pod is running with the image for `version`.
-pub fn is_ready(name: &str, version: &str, look: &Look<'_>) -> bool {
-    let pod = object(Resource::PODS, "kube-system", &format!("{name}-{}", look.hostname), look);
+pub fn is_ready(name: &str, version: &str, ctx: &MachineContext<'_>) -> bool {
+    let pod = get_object(Resource::PODS, "kube-system", &format!("{name}-{}", ctx.hostname), ctx);
     let Some(pod) = pod else { return false };
     let containers = pod.at_path(&["spec", "containers"]).items();
     let image = containers.first().map(|it| it.at("image").text().to_owned()).unwrap_or_default();
-    state::tag(&image) == tag_in(name, version)
+    state::tag(&image) == image_tag(name, version)
         && pod.at_path(&["status", "phase"]).text() == "Running"
 }

@@ -2,11 +2,14 @@
 //!
 //! Models cmd/kubeadm/app/cmd/upgrade/plan.go.
 
-use super::{state, unread};
-use crate::kubeadm::companions;
-use crate::packages::number;
-use crate::tools::kubeadm::config::offline;
-use crate::tools::kubeadm::{Arguments, Look, Outcome, Script, WIDTH_MIN, own_version, reading};
+use super::{config_fetch_error, state};
+use crate::kubeadm::dependency_tags;
+use crate::packages::parse_version;
+use crate::tools::kubeadm::config::offline_warnings;
+use crate::tools::kubeadm::{
+    KubeadmArgs, MachineContext, Script, ToolResult, WIDTH_MIN, kubeadm_version,
+    reading_config_notice,
+};
 use crate::tools::text::columns;
 use orrery_sim::Duration;
 
@@ -20,72 +23,76 @@ const STATES: &str = "\nThe table below shows the current state of component con
     kubelet.config.k8s.io     v1beta1           v1beta1             no\n";
 
 /// Runs `kubeadm upgrade plan [VERSION]`.
-pub fn run(given: &Arguments<'_>, look: &Look<'_>) -> Result<Outcome, String> {
-    let head = Script::default().say("[preflight] Running pre-flight checks.\n");
-    let head = head.say(&reading("upgrade/config"));
-    if let Some(why) = unread("upgrade/init config", look) {
-        return Ok(head.fail(&why).outcome());
+pub fn run(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<ToolResult, String> {
+    let preamble = Script::default().print("[preflight] Running pre-flight checks.\n");
+    let preamble = preamble.print(&reading_config_notice("upgrade/config"));
+    if let Some(reason) = config_fetch_error("upgrade/init config", ctx) {
+        return Ok(preamble.fail(&reason).finish());
     }
-    let head = match given.words.first().map(|version| state::wanted(version, look)) {
-        Some(Err(why)) => return Ok(head.fail(&why).outcome()),
-        _ => head.say("[upgrade] Running cluster health checks\n"),
-    };
-    let ignored = given.all("ignore-preflight-errors");
-    let (seconds, health) = state::health(&ignored, look);
-    let head = head.rest(Duration::from_secs(seconds));
-    let head = match head.checked(health, "[upgrade/health] FATAL: preflight checks failed") {
-        Ok(head) => head,
-        Err(outcome) => return Ok(outcome),
-    };
-    let own = own_version(look);
-    let is_told = given.words.first().and_then(|version| state::wanted(version, look).ok());
-    let target = is_told.clone().unwrap_or_else(|| own.clone());
+    let preamble =
+        match parsed.positional.first().map(|version| state::resolve_version(version, ctx)) {
+            Some(Err(reason)) => return Ok(preamble.fail(&reason).finish()),
+            _ => preamble.print("[upgrade] Running cluster health checks\n"),
+        };
+    let ignored = parsed.values("ignore-preflight-errors");
+    let (seconds, health) = state::check_health(&ignored, ctx);
+    let preamble = preamble.sleep(Duration::from_secs(seconds));
+    let preamble =
+        match preamble.after_checks(health, "[upgrade/health] FATAL: preflight checks failed") {
+            Ok(preamble) => preamble,
+            Err(result) => return Ok(result),
+        };
+    let local_version = kubeadm_version(ctx);
+    let requested =
+        parsed.positional.first().and_then(|version| state::resolve_version(version, ctx).ok());
+    let target = requested.clone().unwrap_or_else(|| local_version.clone());
     // Without a version argument, kubeadm tries to look one up online and times out.
-    let look_up = |script: Script, label: &str| match &is_told {
+    let lookup = |script: Script, label: &str| match &requested {
         Some(_) => script,
-        None => script.rest(Duration::from_secs(3)).complain(&offline(label, look)),
+        None => script.sleep(Duration::from_secs(3)).eprint(&offline_warnings(label, ctx)),
     };
-    let servers = state::components("kube-apiserver", look);
+    let servers = state::components("kube-apiserver", ctx);
     let current = servers.iter().map(|(_, version)| version.trim_start_matches('v'));
-    let current = current.max_by_key(|version| number(version)).unwrap_or(&own).to_owned();
-    let (major, minor, _) = number(&current);
+    let current =
+        current.max_by_key(|version| parse_version(version)).unwrap_or(&local_version).to_owned();
+    let (major, minor, _) = parse_version(&current);
     let series = format!("v{major}.{minor} series");
-    let script = head.say(&format!(
+    let script = preamble.print(&format!(
         "[upgrade] Fetching available versions to upgrade to\n[upgrade/versions] Cluster version: \
-         {current}\n[upgrade/versions] kubeadm version: v{own}\n"
+         {current}\n[upgrade/versions] kubeadm version: v{local_version}\n"
     ));
-    let script = look_up(script, "stable");
-    let script = script.say(&format!("[upgrade/versions] Target version: v{target}\n"));
-    if number(&target) < number(&current) {
-        return Ok(script.say("\n").outcome());
+    let script = lookup(script, "stable");
+    let script = script.print(&format!("[upgrade/versions] Target version: v{target}\n"));
+    if parse_version(&target) < parse_version(&current) {
+        return Ok(script.print("\n").finish());
     }
-    let script = look_up(script, &format!("stable-{major}.{minor}"));
+    let script = lookup(script, &format!("stable-{major}.{minor}"));
     let script =
-        script.say(&format!("[upgrade/versions] Latest version in the {series}: v{target}\n\n"));
-    if number(&target) == number(&current) {
-        return Ok(script.outcome());
+        script.print(&format!("[upgrade/versions] Latest version in the {series}: v{target}\n\n"));
+    if parse_version(&target) == parse_version(&current) {
+        return Ok(script.finish());
     }
-    Ok(script.say(&tables(&target, &current, &series, look)).outcome())
+    Ok(script.print(&tables(&target, &current, &series, ctx)).finish())
 }
 
-fn tables(target: &str, current: &str, series: &str, look: &Look<'_>) -> String {
+fn tables(target: &str, current: &str, series: &str, ctx: &MachineContext<'_>) -> String {
     let row = |cells: [&str; 4]| cells.map(str::to_owned).to_vec();
-    let head = row(["COMPONENT", "NODE", "CURRENT", "TARGET"]);
+    let header = row(["COMPONENT", "NODE", "CURRENT", "TARGET"]);
     let target_tag = format!("v{target}");
-    let [etcd, dns, _] = companions(target);
+    let [etcd, dns, _] = dependency_tags(target);
     let rows = |name: &str, all: &[(String, String)], target: &str| {
         let one = |(node, version): &(String, String)| row([name, node, version, target]);
         all.iter().map(one).collect::<Vec<_>>()
     };
-    let mut kubelets = vec![head.clone()];
-    kubelets.extend(rows("kubelet", &state::kubelets(look), &target_tag));
-    let mut all = vec![head];
+    let mut kubelets = vec![header.clone()];
+    kubelets.extend(rows("kubelet", &state::kubelets(ctx), &target_tag));
+    let mut all = vec![header];
     for name in ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
-        all.extend(rows(name, &state::components(name, look), &target_tag));
+        all.extend(rows(name, &state::components(name, ctx), &target_tag));
     }
     all.push(row(["kube-proxy", "", current, &target_tag]));
-    all.push(row(["CoreDNS", "", &state::dns(look), dns]));
-    all.extend(rows("etcd", &state::components("etcd", look), etcd));
+    all.push(row(["CoreDNS", "", &state::dns_version(ctx), dns]));
+    all.extend(rows("etcd", &state::components("etcd", ctx), etcd));
     format!(
         "Components that must be upgraded manually after you have upgraded the control plane with \
          'kubeadm upgrade apply':\n{}\nUpgrade to the latest version in the {series}:\n\n{}\nYou can now \

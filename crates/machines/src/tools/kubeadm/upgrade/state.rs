@@ -2,10 +2,12 @@
 //!
 //! Models cmd/kubeadm/app/phases/upgrade/{compute,health,policy,versiongetter}.go.
 
-use crate::packages::number;
-use crate::tools::Look;
-use crate::tools::kubeadm::preflight::{self, Failure};
-use crate::tools::kubeadm::{cluster_configuration, configured_version, object, own_version};
+use crate::packages::parse_version;
+use crate::tools::MachineContext;
+use crate::tools::kubeadm::preflight::{self, CheckFailure};
+use crate::tools::kubeadm::{
+    cluster_configuration, configured_version, get_object, kubeadm_version,
+};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Object, Resource, Typed, Value, quote};
 use orrery_sim::SharedSort;
@@ -19,27 +21,27 @@ pub fn tag(image: &str) -> &str {
 }
 
 /// Returns the node name and image tag of each pod of a control plane component.
-pub fn components(name: &str, look: &Look<'_>) -> Vec<(String, String)> {
-    let pods = (look.objects)(Resource::PODS).into_iter().flat_map(|all| all.iter());
-    let is_it = |pod: &Value| {
+pub fn components(name: &str, ctx: &MachineContext<'_>) -> Vec<(String, String)> {
+    let pods = (ctx.objects)(Resource::PODS).into_iter().flat_map(|all| all.iter());
+    let is_component_pod = |pod: &Value| {
         pod.at_path(&["metadata", "labels", "component"]).text() == name
             && pod.at_path(&["metadata", "namespace"]).text() == "kube-system"
     };
-    let own = pods.map(|pod| pod.to_value()).filter(is_it);
+    let matching = pods.map(|pod| pod.to_value()).filter(is_component_pod);
     let version = |pod: Value| {
         let containers = pod.at_path(&["spec", "containers"]).items();
         let image = containers.first().map(|it| it.at("image").text().to_owned());
         let node = pod.at_path(&["spec", "nodeName"]).text().to_owned();
         (node, tag(&image.unwrap_or_default()).to_owned())
     };
-    let mut all: Vec<(String, String)> = own.map(version).collect();
+    let mut all: Vec<(String, String)> = matching.map(version).collect();
     all.shared_sort();
     all
 }
 
 /// Returns the name and kubelet version of each node.
-pub fn kubelets(look: &Look<'_>) -> Vec<(String, String)> {
-    let nodes = (look.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
+pub fn kubelets(ctx: &MachineContext<'_>) -> Vec<(String, String)> {
+    let nodes = (ctx.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
     let version = |node: Value| {
         let version = node.at_path(&["status", "nodeInfo", "kubeletVersion"]).text().to_owned();
         (node.at_path(&["metadata", "name"]).text().to_owned(), version)
@@ -50,8 +52,8 @@ pub fn kubelets(look: &Look<'_>) -> Vec<(String, String)> {
 }
 
 /// Returns the CoreDNS image tag.
-pub fn dns(look: &Look<'_>) -> String {
-    let deployment = object(Resource::DEPLOYMENTS, "kube-system", "coredns", look);
+pub fn dns_version(ctx: &MachineContext<'_>) -> String {
+    let deployment = get_object(Resource::DEPLOYMENTS, "kube-system", "coredns", ctx);
     let deployment = deployment.unwrap_or_default();
     let containers = deployment.at_path(&["spec", "template", "spec", "containers"]);
     let image = containers.items().first().map(|it| it.at("image").text().to_owned());
@@ -59,25 +61,25 @@ pub fn dns(look: &Look<'_>) -> String {
 }
 
 /// Returns the version in the ClusterConfiguration, such as `1.36.2`.
-pub fn cluster(look: &Look<'_>) -> String {
-    configured_version(&cluster_configuration(look))
+pub fn cluster_version(ctx: &MachineContext<'_>) -> String {
+    configured_version(&cluster_configuration(ctx))
 }
 
 /// Returns whether a node is ready and accepts a pod that tolerates only the control-plane taint.
-fn takes_pods(node: &Node) -> bool {
-    let keeps_out =
+fn accepts_pods(node: &Node) -> bool {
+    let is_blocking =
         |taint: &Taint| taint.effect != "PreferNoSchedule" && taint.key != CONTROL_PLANE;
-    node.is_ready() && !node.spec.taints.iter().any(keeps_out)
+    node.is_ready() && !node.spec.taints.iter().any(is_blocking)
 }
 
 /// Returns the failed cluster health checks.
-fn failures(look: &Look<'_>) -> Vec<Failure> {
-    let nodes = (look.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
+fn failures(ctx: &MachineContext<'_>) -> Vec<CheckFailure> {
+    let nodes = (ctx.objects)(Resource::NODES).into_iter().flat_map(|all| all.iter());
     let nodes: Vec<Typed<Node>> = nodes.filter_map(Object::typed).collect();
     let mut failures = Vec::new();
-    let mut open = nodes.iter().filter(|node| !node.spec.unschedulable).peekable();
-    if open.peek().is_some() && !open.any(|node| takes_pods(node)) {
-        let job = format!("upgrade-health-check-{}", look.now.as_micros() / 1_000);
+    let mut schedulable = nodes.iter().filter(|node| !node.spec.unschedulable).peekable();
+    if schedulable.peek().is_some() && !schedulable.any(|node| accepts_pods(node)) {
+        let job = format!("upgrade-health-check-{}", ctx.now.as_micros() / 1_000);
         failures.push((
             "CreateJob".to_owned(),
             format!(
@@ -88,19 +90,19 @@ fn failures(look: &Look<'_>) -> Vec<Failure> {
         ));
     }
     let is_master = |node: &&Typed<Node>| node.meta().labels.get(CONTROL_PLANE).is_some();
-    let tired = nodes.iter().filter(is_master).filter(|node| !node.is_ready());
-    let tired: Vec<&str> = tired.map(|node| node.meta().name.as_str()).collect();
-    if !tired.is_empty() {
-        let why =
-            format!("there are NotReady control-planes in the cluster: [{}]", tired.join(" "));
-        failures.push(("ControlPlaneNodesReady".to_owned(), why));
+    let not_ready = nodes.iter().filter(is_master).filter(|node| !node.is_ready());
+    let not_ready: Vec<&str> = not_ready.map(|node| node.meta().name.as_str()).collect();
+    if !not_ready.is_empty() {
+        let reason =
+            format!("there are NotReady control-planes in the cluster: [{}]", not_ready.join(" "));
+        failures.push(("ControlPlaneNodesReady".to_owned(), reason));
     }
     let path = |name: &&str| format!("{}/{name}.yaml", crate::MANIFESTS);
-    let missing = MANIFESTS.iter().map(path).filter(|path| look.files.entry(path).is_err());
+    let missing = MANIFESTS.iter().map(path).filter(|path| ctx.files.entry(path).is_err());
     let missing: Vec<String> = missing.collect();
     if !missing.is_empty() {
-        let why = format!("manifest files not found: [{}]", missing.join(" "));
-        failures.push(("StaticPodManifest".to_owned(), why));
+        let reason = format!("manifest files not found: [{}]", missing.join(" "));
+        failures.push(("StaticPodManifest".to_owned(), reason));
     }
     failures
 }
@@ -110,10 +112,10 @@ fn failures(look: &Look<'_>) -> Vec<Failure> {
 /// # Errors
 ///
 /// The inner result is the full report if a check that is not ignored fails.
-pub fn health(ignored: &[&str], look: &Look<'_>) -> (u64, Result<String, String>) {
-    let failures = failures(look);
+pub fn check_health(ignored: &[&str], ctx: &MachineContext<'_>) -> (u64, Result<String, String>) {
+    let failures = failures(ctx);
     let is_stuck = failures.iter().any(|(name, _)| name == "CreateJob");
-    (if is_stuck { 60 } else { 3 }, preflight::judge(failures.into_iter(), ignored))
+    (if is_stuck { 60 } else { 3 }, preflight::report(failures.into_iter(), ignored))
 }
 
 /// Resolves a version argument such as `v1.36.2` or `stable`.
@@ -121,13 +123,13 @@ pub fn health(ignored: &[&str], look: &Look<'_>) -> (u64, Result<String, String>
 /// # Errors
 ///
 /// Fails if the version is malformed or too old for this kubeadm.
-pub fn wanted(text: &str, look: &Look<'_>) -> Result<String, String> {
-    let own = own_version(look);
+pub fn resolve_version(text: &str, ctx: &MachineContext<'_>) -> Result<String, String> {
+    let local_version = kubeadm_version(ctx);
     let plain = text.strip_prefix('v').unwrap_or(text);
     let parts = plain.split(['-', '+']).next().unwrap_or_default();
     let is_number = |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_digit());
     let version = match text {
-        "stable" | "latest" | "stable-1" | "latest-1" => own.clone(),
+        "stable" | "latest" | "stable-1" | "latest-1" => local_version.clone(),
         _ if parts.split('.').count() == 3 && parts.split('.').all(is_number) => plain.to_owned(),
         _ => {
             return Err(format!(
@@ -137,12 +139,12 @@ pub fn wanted(text: &str, look: &Look<'_>) -> Result<String, String> {
             ));
         }
     };
-    let (major, minor, _) = number(&own);
-    let least = minor.saturating_sub(1);
-    if number(&version) < (major, least, 0) {
+    let (major, minor, _) = parse_version(&local_version);
+    let min_minor = minor.saturating_sub(1);
+    if parse_version(&version) < (major, min_minor, 0) {
         return Err(format!(
             "this version of kubeadm only supports deploying clusters with the control plane version >= \
-             {major}.{least}.0. Current version: v{version}"
+             {major}.{min_minor}.0. Current version: v{version}"
         ));
     }
     Ok(version)
@@ -153,10 +155,16 @@ pub fn wanted(text: &str, look: &Look<'_>) -> Result<String, String> {
 /// # Errors
 ///
 /// Lists the violated version skew rules.
-pub fn judge(wanted: &str, cluster: &str, own: &str, is_forced: bool) -> Result<(), String> {
-    let name = quote(&format!("v{wanted}"));
-    let (new, old, kubeadm) = (number(wanted), number(cluster), number(own));
-    let (mut fatal, mut minor) = (Vec::new(), Vec::new());
+pub fn enforce_version_policies(
+    target: &str,
+    cluster: &str,
+    local_version: &str,
+    is_forced: bool,
+) -> Result<(), String> {
+    let name = quote(&format!("v{target}"));
+    let (new, old, kubeadm) =
+        (parse_version(target), parse_version(cluster), parse_version(local_version));
+    let (mut fatal, mut skippable) = (Vec::new(), Vec::new());
     if new.1 > old.1 + 1 {
         fatal.push(format!(
             "Specified version to upgrade to {name} is too high; kubeadm can upgrade only 1 minor \
@@ -176,19 +184,20 @@ pub fn judge(wanted: &str, cluster: &str, own: &str, is_forced: bool) -> Result<
             new.1, kubeadm.1
         ));
     } else if kubeadm < new {
-        minor.push(format!(
-            "Specified version to upgrade to {name} is higher than the kubeadm version \"v{own}\". \
+        skippable.push(format!(
+            "Specified version to upgrade to {name} is higher than the kubeadm version \"v{local_version}\". \
              Upgrade kubeadm first using the tool you used to install kubeadm"
         ));
     }
     if kubeadm.1 > new.1 {
-        minor.push(format!(
-            "Kubeadm version v{own} can only be used to upgrade to Kubernetes version {}.{}",
+        skippable.push(format!(
+            "Kubeadm version v{local_version} can only be used to upgrade to Kubernetes version {}.{}",
             kubeadm.0, kubeadm.1
         ));
     }
-    let lines = |all: &[String]| all.iter().map(|why| format!("\t- {why}\n")).collect::<String>();
-    match (fatal.is_empty(), minor.is_empty() || is_forced) {
+    let lines =
+        |all: &[String]| all.iter().map(|reason| format!("\t- {reason}\n")).collect::<String>();
+    match (fatal.is_empty(), skippable.is_empty() || is_forced) {
         (false, _) => Err(format!(
             "the version argument is invalid due to these fatal errors:\n\n{}\nPlease fix the \
              misalignments highlighted above and try upgrading again",
@@ -197,7 +206,7 @@ pub fn judge(wanted: &str, cluster: &str, own: &str, is_forced: bool) -> Result<
         (true, false) => Err(format!(
             "the version argument is invalid due to these errors:\n\n{}\nCan be bypassed if you pass \
              the --force flag",
-            lines(&minor)
+            lines(&skippable)
         )),
         (true, true) => Ok(()),
     }
@@ -208,11 +217,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_one_minor_version_is_gone_at_a_time() {
-        let check = |wanted, cluster, own, why: &str| {
-            let judged = judge(wanted, cluster, own, false).err().unwrap_or_default();
-            assert_eq!(judged.matches("\t- ").count(), usize::from(!why.is_empty()), "{judged}");
-            assert!(judged.contains(why), "{judged}");
+    fn version_skew_policy_is_enforced() {
+        let check = |target, cluster, local_version, reason: &str| {
+            let error = enforce_version_policies(target, cluster, local_version, false)
+                .err()
+                .unwrap_or_default();
+            assert_eq!(error.matches("\t- ").count(), usize::from(!reason.is_empty()), "{error}");
+            assert!(error.contains(reason), "{error}");
         };
         check("1.36.2", "1.35.4", "1.36.2", "");
         check("1.36.2", "1.36.0", "1.36.2", "");
@@ -225,8 +236,9 @@ mod tests {
             "can only be used to upgrade to Kubernetes version 1.36",
         );
         assert!(
-            judge("1.37.0", "1.35.4", "1.36.2", true).is_err_and(|why| why.contains("(37 > 36)"))
+            enforce_version_policies("1.37.0", "1.35.4", "1.36.2", true)
+                .is_err_and(|reason| reason.contains("(37 > 36)"))
         );
-        assert_eq!(judge("1.36.3", "1.36.0", "1.36.2", true), Ok(()));
+        assert_eq!(enforce_version_policies("1.36.3", "1.36.0", "1.36.2", true), Ok(()));
     }
 }

@@ -1,0 +1,145 @@
+//! Non-resource URLs: health, discovery, OpenAPI, `/version` and `/metrics`.
+//!
+//! Models the index of apiserver/pkg/server/routes and the handlers installed with it.
+
+use super::call::not_allowed;
+use super::health;
+use super::metrics::Gauges;
+use super::negotiation::Representation;
+use super::response::ResponseFormat;
+use super::{Apiserver, discovery, openapi};
+use crate::read::resource_not_found;
+use crate::{CachePhase, custom};
+use orrery_api::discovery as served;
+use orrery_api::{HttpRequest, HttpResponse, Key, Object, Resource, Status, Value};
+use orrery_sim::{SharedSort, Time};
+
+impl Apiserver {
+    /// Serves a non-resource URL. Only GET and HEAD are allowed, but an unknown path is a 404 for
+    /// any method.
+    pub(crate) fn serve_non_resource(
+        &self,
+        http: &HttpRequest,
+        format: &ResponseFormat,
+        now: Time,
+    ) -> Result<HttpResponse, Status> {
+        let non_resource_response = self.route_non_resource(http, format, now);
+        let is_read = matches!(http.method.as_str(), "GET" | "HEAD");
+        if is_read || non_resource_response.code == 404 {
+            Ok(non_resource_response)
+        } else {
+            Err(not_allowed())
+        }
+    }
+
+    fn route_non_resource(
+        &self,
+        http: &HttpRequest,
+        format: &ResponseFormat,
+        now: Time,
+    ) -> HttpResponse {
+        let segments = http.segments();
+        let segments: Vec<&str> = segments.iter().map(String::as_str).collect();
+        let parameters = http.parameters();
+        if let Some(response) = health::serve(&segments, &self.health_checks(now), &parameters) {
+            return response;
+        }
+        let is_discovery = matches!(segments.first(), Some(&("api" | "apis")));
+        let document = is_discovery.then(|| {
+            let (served, stale) = (self.served(), self.stale_group_versions());
+            discovery::document(
+                &segments,
+                format.representation,
+                &self.address(),
+                (&served, &stale),
+            )
+        });
+        if let Some(document) = document.flatten() {
+            let encoded = format.encode_json(200, document);
+            // The content type lets clients detect that they got aggregated discovery.
+            let is_aggregated =
+                format.representation == Representation::Discovery && segments.len() == 1;
+            let media_type = if is_aggregated { DISCOVERY } else { encoded.media_type };
+            return HttpResponse { media_type, ..encoded };
+        }
+        match segments[..] {
+            [] => format.encode_json(200, index()),
+            ["version"] => {
+                let text = served::version(&self.settings.version).to_json_pretty();
+                HttpResponse::new(200, "application/json", text)
+            }
+            ["metrics"] => self.metrics(),
+            ["openapi", "v2"] => format.encode_json(200, openapi::v2().to_owned()),
+            ["openapi", "v3"] => {
+                format.encode_json(200, openapi::index(&custom::schemas(&self.cache)))
+            }
+            ["openapi", "v3", ref rest @ ..] => {
+                match openapi::v3(&rest.join("/"), &custom::schemas(&self.cache)) {
+                    Some(document) => format.encode_json(200, document),
+                    None => not_found(),
+                }
+            }
+            ["api", ..] => format.encode_failure(resource_not_found()),
+            ["apis", group, ..] if discovery::has_group(group) => {
+                format.encode_failure(resource_not_found())
+            }
+            _ => not_found(),
+        }
+    }
+
+    /// Returns the advertised server address: the first endpoint of the `kubernetes` Service.
+    fn address(&self) -> String {
+        let slice = self.cache.get(Resource::ENDPOINTSLICES, &Key::new("default", "kubernetes"));
+        let slice = slice.map(Object::to_value).unwrap_or_default();
+        let endpoint = slice.at("endpoints").items().first().cloned().unwrap_or_default();
+        let address = endpoint.at("addresses").items().first().map_or("", Value::text);
+        format!("{address}:6443")
+    }
+
+    fn health_checks(&self, now: Time) -> [(&'static str, bool); 5] {
+        let loaded = self.phase != CachePhase::Loading;
+        [
+            ("ping", true),
+            ("log", true),
+            ("etcd", self.is_connected(now) || !loaded),
+            ("informer-sync", loaded),
+            ("poststarthook/rbac/bootstrap-roles", self.is_bootstrapped),
+        ]
+    }
+
+    fn metrics(&self) -> HttpResponse {
+        let writes = self.inflight.values().filter(|job| job.request.call.is_write()).count();
+        let gauges = Gauges {
+            watches: self.watchers.len(),
+            inflight: (self.inflight.len() - writes, writes),
+            revision: self.cache.revision(),
+        };
+        let objects = Resource::all().filter_map(|resource| {
+            Some((resource, self.cache.collection(resource).map(|all| all.len())?))
+        });
+        self.request_counts.render(gauges, objects).into()
+    }
+}
+
+/// The media type of aggregated discovery.
+const DISCOVERY: &str = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
+
+/// Returns the JSON list of paths served at `/`.
+fn index() -> String {
+    let mut paths: Vec<String> = ["/healthz", "/livez", "/metrics", "/readyz", "/version"]
+        .into_iter()
+        .chain(["/api", "/apis", "/openapi/v2", "/openapi/v3"])
+        .map(str::to_owned)
+        .collect();
+    paths.extend(discovery::group_versions().into_iter().map(|version| match version.as_str() {
+        "v1" => "/api/v1".to_owned(),
+        version => format!("/apis/{version}"),
+    }));
+    paths.shared_sort();
+    let paths: Vec<String> = paths.iter().map(|path| format!("\"{path}\"")).collect();
+    format!("{{\"paths\":[{}]}}", paths.join(","))
+}
+
+fn not_found() -> HttpResponse {
+    HttpResponse::new(404, "text/plain; charset=utf-8", "404 page not found\n")
+}

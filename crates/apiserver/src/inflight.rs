@@ -1,0 +1,501 @@
+//! In-flight requests: the state machine that drives each request through etcd.
+//!
+//! Models the flow of apiserver/pkg/registry/generic/registry/store.go and GuaranteedUpdate of
+//! storage/etcd3/store.go: a write is planned against the cached object, guarded by that object's
+//! revision, and replanned against etcd's copy on a conflict.
+
+use std::sync::Arc;
+
+use super::http::ResponseFormat;
+use super::plan::WebhookResult as WebhookAnswered;
+use super::plan::{LookupResult, PlanError, TxnExtras, WriteContext, WritePlan};
+use super::responses::{already_exists, store_error, write_result};
+use super::stages::{Stage as Reached, Stages};
+use super::storage::{Stored, guarded_txn, key_of, object_at, put};
+use super::write::plan;
+use super::{Apiserver, Out, Timer, authorization, storage, tokens};
+use orrery_api::rpc::{Call, ListMeta, Request, ResponseBody};
+use orrery_api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
+use orrery_etcd::mvcc::{KeyRange, Op, OpResult};
+use orrery_etcd::rpc as etcd;
+use orrery_sim::{Address, Duration, Time};
+
+/// An in-flight request.
+#[derive(Clone, Debug)]
+pub struct RequestJob {
+    /// The client's address and request ID; `None` if no client waits for the response.
+    pub client: Option<(Address, u32)>,
+    /// The original request.
+    pub request: Arc<Request>,
+    /// The current operation: the request itself, or one delete of a DeleteCollection.
+    pub call: Call,
+    pub(super) state: JobState,
+    /// Objects read from etcd because the cache missed or was stale.
+    lookups: Vec<LookupResult>,
+    /// The results of the webhooks called so far.
+    pub(super) webhook_results: Vec<WebhookAnswered>,
+    pub(super) warnings: Vec<Str>,
+    /// The trace of the request through the handler chain.
+    pub(super) stages: Stages,
+    attempts: u32,
+    /// Whether an earlier write attempt failed on a conflict.
+    conflicted: bool,
+    pub(super) received_at: Time,
+    /// When the last etcd request was sent.
+    sent_at: Time,
+    /// The keys that a DeleteCollection has yet to delete.
+    pub(super) remaining: Vec<Key>,
+    /// The list that a DeleteCollection returns.
+    pub(super) listed: Option<(Collection, ListMeta)>,
+    /// The response format, for an HTTP request.
+    form: Option<Arc<ResponseFormat>>,
+    /// Whether the request creates an object.
+    pub(super) creates: bool,
+    /// The priority level, set once the request has been classified.
+    pub(super) priority_level: Option<Str>,
+}
+
+/// The step that a request is waiting on.
+#[derive(Clone, Debug)]
+pub(super) enum JobState {
+    /// Nothing has been sent to etcd yet.
+    New,
+    /// Reading the object.
+    Get,
+    /// Reading etcd's current revision.
+    Revision,
+    /// Waiting for the watch cache to reach a revision.
+    WaitForCache,
+    /// Listing from etcd at a past revision.
+    ListAtRevision(u64),
+    /// Reading an object that admission needs.
+    Lookup(Resource, Key, Option<Object>),
+    /// Rereading the object to be changed, because the cached copy may be stale.
+    Reread,
+    /// Waiting for webhooks.
+    Webhooks(Option<Object>),
+    /// Waiting for the Event lease.
+    Lease,
+    /// Writing the object, or deleting it if the flag is set.
+    Write(Object, bool),
+    /// Checking whether the key exists, for a dry-run create.
+    DryRunCreate(Object),
+    /// Fetching the discovery document of an APIService's server.
+    Discovering(Key),
+    /// Proxying to an aggregated API server.
+    Proxying,
+}
+
+/// Maximum number of attempts when a generated name is taken. Models apiserver/pkg/registry/generic
+/// maxNameGenerationCreateAttempts.
+const NAME_ATTEMPTS: u32 = 8;
+/// Maximum number of retries to find a default service account that is still being created, and the
+/// delay between them. Models plugin/pkg/admission/serviceaccount getServiceAccount.
+const ACCOUNT_ATTEMPTS: u32 = 10;
+const ACCOUNT_RETRY_DELAY: Duration = Duration::from_millis(100);
+
+impl RequestJob {
+    /// Creates the job for a request received at `now`.
+    pub fn new(client: Option<(Address, u32)>, request: Arc<Request>, now: Time) -> Self {
+        Self {
+            client,
+            call: request.call.clone().on_stored(),
+            request,
+            state: JobState::New,
+            lookups: Vec::new(),
+            webhook_results: Vec::new(),
+            warnings: Vec::new(),
+            stages: Stages::default(),
+            attempts: 0,
+            conflicted: false,
+            received_at: now,
+            sent_at: now,
+            remaining: Vec::new(),
+            listed: None,
+            form: None,
+            creates: false,
+            priority_level: None,
+        }
+    }
+
+    /// Creates the job for an HTTP request whose response is encoded as `form`.
+    pub fn over_http(
+        client: (Address, u32),
+        request: Arc<Request>,
+        form: ResponseFormat,
+        now: Time,
+    ) -> Self {
+        Self { form: Some(Arc::new(form)), ..Self::new(Some(client), request, now) }
+    }
+
+    /// Returns the response format, for an HTTP request.
+    pub fn form(&self) -> Option<&Arc<ResponseFormat>> {
+        self.form.as_ref()
+    }
+
+    /// Returns the clock in which the client reads timestamps.
+    pub fn clock(&self) -> Clock {
+        self.form.as_ref().map(|form| form.clock).unwrap_or_default()
+    }
+
+    /// Returns since when the request has been waiting for etcd, if it is.
+    pub fn waiting_for_etcd_since(&self) -> Option<Time> {
+        (!matches!(self.state, JobState::New | JobState::WaitForCache | JobState::Webhooks(_)))
+            .then_some(self.sent_at)
+    }
+
+    /// Returns whether this is a watch that is waiting for its initial state.
+    pub fn is_pending_watch(&self) -> bool {
+        matches!(self.call, Call::Watch { .. }) && !matches!(self.state, JobState::New)
+    }
+
+    pub fn is_from(&self, client: Address) -> bool {
+        self.client.is_some_and(|(address, _)| address == client)
+    }
+}
+
+impl Apiserver {
+    /// Starts executing a request.
+    pub(super) fn begin(&mut self, mut job: RequestJob, out: &mut Out) {
+        match &job.call {
+            Call::Get { resource, key, .. } => {
+                let range = KeyRange::one(key_of(*resource, key));
+                job.state = JobState::Get;
+                self.send_for_job(job, read_one(range), self.settings.costs.read, out);
+            }
+            Call::List(_) | Call::DeleteCollection { .. } => self.begin_list(job, out),
+            Call::Watch { .. } if job.form().is_some_and(|form| form.has_zero_timeout()) => {
+                let text = "context deadline exceeded";
+                self.fail_watch(&job, Status::new(500, Reason::InternalError, text), out);
+            }
+            Call::Watch { .. } if job.form().is_some_and(|form| form.sends_initial_events()) => {
+                self.begin_list(job, out);
+            }
+            Call::Watch { .. } => self.open_watch(&job, out),
+            Call::Create { .. } => self.write(job, None, true, out),
+            Call::Http(http) => {
+                let form = job.form.clone().unwrap_or_default();
+                let page = self.serve_non_resource(http, &form, out.now());
+                self.finish(job, page.map(|page| ResponseBody::Http(Arc::new(page))), out);
+            }
+            Call::Token { key, asked: token_request } => {
+                let body =
+                    tokens::create_token(&self.cache, key, token_request, out.now(), &mut self.rng);
+                self.finish(job, body.map(ResponseBody::Value), out);
+            }
+            Call::Discover => {
+                self.finish(
+                    job,
+                    Ok(ResponseBody::Served(self.served(), self.stale_group_versions())),
+                    out,
+                );
+            }
+            Call::Connect { .. } => self.connect(job, out),
+            Call::Review(review) => {
+                let body = authorization::review(&self.cache, review, out.now());
+                self.finish(job, Ok(ResponseBody::Value(body)), out);
+            }
+            Call::Bind { key, .. } => {
+                self.write_cached(job.clone(), Resource::PODS, &key.clone(), out)
+            }
+            Call::Update { resource, key, .. }
+            | Call::Patch { resource, key, .. }
+            | Call::Delete { resource, key, .. } => {
+                let (resource, key) = (*resource, key.clone());
+                self.write_cached(job, resource, &key, out);
+            }
+        }
+    }
+
+    /// Issues a request as the apiserver itself, like upstream's loopback client.
+    pub(super) fn loopback_request(&mut self, call: Call, out: &mut Out) {
+        let (user, agent) = ("system:apiserver", "kube-apiserver");
+        let request = Request::new(Str::new_static(user), Str::new_static(agent), call);
+        self.begin(RequestJob::new(None, Arc::new(request), out.now()), out);
+    }
+
+    /// Resumes a request with etcd's response.
+    pub(super) fn resume(
+        &mut self,
+        mut job: RequestJob,
+        response: etcd::Response<Stored>,
+        out: &mut Out,
+    ) {
+        if let JobState::ListAtRevision(revision) = job.state {
+            return self.on_past_list(job, revision, response.result, out);
+        }
+        let reply = match response.result {
+            Ok(reply) => reply,
+            Err(error) => return self.finish(job, Err(store_error(error)), out),
+        };
+        match std::mem::replace(&mut job.state, JobState::New) {
+            JobState::Get => {
+                let result = self.get_result(&job, single_object(&reply), out.now());
+                self.finish(job, result, out);
+            }
+            JobState::Revision => _ = self.wait_for_revision(response.revision, job, out),
+            JobState::Lookup(resource, key, current) => {
+                let object = single_object(&reply);
+                let should_retry = object.is_none()
+                    && resource == Resource::SERVICEACCOUNTS
+                    && key.name() == "default"
+                    && job.attempts < ACCOUNT_ATTEMPTS;
+                if should_retry {
+                    job.attempts += 1;
+                    job.state = JobState::Lookup(resource, key, current);
+                    let delay = ACCOUNT_RETRY_DELAY + self.rng.up_to(ACCOUNT_RETRY_DELAY);
+                    let id = self.park(job);
+                    return out.timer(delay, Timer::Retry(id));
+                }
+                job.lookups.push(LookupResult { resource, key, object });
+                self.write(job, current, false, out);
+            }
+            JobState::Reread => self.write(job, single_object(&reply), true, out),
+            JobState::Write(object, removed) => {
+                self.on_write_result(job, object, removed, response.revision, &reply, out);
+            }
+            JobState::DryRunCreate(object) => {
+                let existing = single_object(&reply);
+                let conflict =
+                    existing.map(|it| already_exists(it.resource(), it.name(), Some(&it)));
+                let body = write_result(&self.cache, &job.call, object);
+                self.finish(job, conflict.map_or(Ok(body), Err), out);
+            }
+            JobState::New
+            | JobState::WaitForCache
+            | JobState::Webhooks(_)
+            | JobState::Lease
+            | JobState::ListAtRevision(_) => {}
+            JobState::Discovering(_) | JobState::Proxying => {}
+        }
+    }
+
+    /// Retries a request's lookup after a delay.
+    pub(super) fn retry(&mut self, id: u32, out: &mut Out) {
+        let Some(job) = self.inflight.remove(&id) else { return };
+        if let JobState::Lookup(resource, key, _) = &job.state {
+            let range = KeyRange::one(key_of(*resource, key));
+            self.send_for_job(job, read_one(range), Duration::ZERO, out);
+        }
+    }
+
+    /// Fails all in-flight requests after the etcd connection is lost.
+    pub(super) fn fail_inflight(&mut self, out: &mut Out) {
+        self.revision_waiters.clear();
+        let text = "rpc error: code = Unavailable desc = error reading from server: EOF";
+        for job in std::mem::take(&mut self.inflight).into_values() {
+            self.finish(job, Err(Status::new(500, Reason::Unknown, text)), out);
+        }
+        self.on_health_result(self.settings.etcd, Some(text), out);
+    }
+
+    fn write_cached(&mut self, job: RequestJob, resource: Resource, key: &Key, out: &mut Out) {
+        let current = self.cache.get(resource, key).cloned();
+        self.write(job, current, false, out);
+    }
+
+    /// Plans a write against `current` and sends it to etcd. `fresh` means that `current` came from
+    /// etcd, not from the cache.
+    // long: one arm for each outcome of a plan.
+    pub(super) fn write(
+        &mut self,
+        mut job: RequestJob,
+        current: Option<Object>,
+        fresh: bool,
+        out: &mut Out,
+    ) {
+        let Some(lease) = self.lease_for(&job.call, out) else {
+            job.state = JobState::Lease;
+            self.park(job);
+            return;
+        };
+        let mut ctx = WriteContext {
+            now: out.now(),
+            rng: &mut self.rng,
+            cache: &self.cache,
+            lookups: &job.lookups,
+            webhook_results: &job.webhook_results,
+            conflicted: job.conflicted,
+            dry_run: job.request.dry_run,
+            warnings: Vec::new(),
+            stages: Stages::default(),
+        };
+        let planned = plan(&job.call, &job.request, current.as_ref(), &mut ctx);
+        (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
+        job.creates = current.is_none();
+        let resource = job.call.resource();
+        match planned {
+            Err(PlanError::NeedsLookup(resource, key)) => {
+                let range = KeyRange::one(key_of(resource, &key));
+                job.state = JobState::Lookup(resource, key, current);
+                self.send_for_job(job, read_one(range), Duration::ZERO, out);
+            }
+            Err(PlanError::NeedsWebhooks(calls)) => self.call_webhooks(job, current, calls, out),
+            // The cached object may be stale, so a rejection or no-op is confirmed against etcd.
+            Err(PlanError::Status(_)) | Ok(WritePlan::Unchanged(_)) if !fresh => {
+                let key = Key::new(job.call.namespace(), job.call.name());
+                let range = KeyRange::one(key_of(resource, &key));
+                job.state = JobState::Reread;
+                self.send_for_job(job, read_one(range), Duration::ZERO, out);
+            }
+            Err(PlanError::Status(status)) => self.finish(job, Err(status), out),
+            Ok(WritePlan::Unchanged(object)) => {
+                let body = write_result(&self.cache, &job.call, object);
+                self.finish(job, Ok(body), out);
+            }
+            Ok(WritePlan::Store(object, _))
+                if job.request.dry_run && matches!(job.call, Call::Create { .. }) =>
+            {
+                let range = KeyRange::one(key_of(resource, &object.key()));
+                job.state = JobState::DryRunCreate(object);
+                self.send_for_job(job, read_one(range), Duration::ZERO, out);
+            }
+            Ok(WritePlan::Store(object, _)) | Ok(WritePlan::Remove(object, _))
+                if job.request.dry_run =>
+            {
+                let body = write_result(&self.cache, &job.call, object);
+                self.finish(job, Ok(body), out);
+            }
+            Ok(WritePlan::Store(mut object, extra)) => {
+                let share_key = (resource, job.call.verb(), job.creates);
+                self.last_written
+                    .get(&share_key)
+                    .into_iter()
+                    .for_each(|last| object.share_with(last));
+                self.last_written.insert(share_key, object.clone());
+                let put = put(key_of(resource, &object.key()), &object, lease);
+                self.send_write(job, current.as_ref(), (object, false), extra, put, out);
+            }
+            Ok(WritePlan::Remove(object, extra)) => {
+                let range = KeyRange::one(key_of(resource, &object.key()));
+                let delete = Op::Delete { range };
+                self.send_write(job, current.as_ref(), (object, true), extra, delete, out);
+            }
+        }
+    }
+
+    /// Sends `op` and the plan's extra operations in a transaction guarded by the revision of
+    /// `current`.
+    fn send_write(
+        &mut self,
+        mut job: RequestJob,
+        current: Option<&Object>,
+        (object, removed): (Object, bool),
+        extra: TxnExtras,
+        op: Op<Stored>,
+        out: &mut Out,
+    ) {
+        let key = key_of(object.resource(), &object.key());
+        let revision = current.map_or(0, |current| current.revision);
+        let mut ops = extra.ops;
+        ops.push(op);
+        job.state = JobState::Write(object, removed);
+        job.stages.reached = Reached::Storage;
+        let txn = etcd::Request::Txn(guarded_txn(key, revision, extra.guards, ops));
+        self.send_for_job(job, txn, self.settings.costs.write, out);
+    }
+
+    /// Handles the result of a write transaction, retrying on a conflict.
+    fn on_write_result(
+        &mut self,
+        mut job: RequestJob,
+        object: Object,
+        removed: bool,
+        revision: u64,
+        reply: &etcd::Reply<Stored>,
+        out: &mut Out,
+    ) {
+        let etcd::Reply::Txn(result) = reply else { return };
+        if result.succeeded {
+            let object = if removed { object } else { object.at_revision(revision) };
+            let body = write_result(&self.cache, &job.call, object);
+            return self.finish(job, Ok(body), out);
+        }
+        let existing = result.results.first().and_then(|result| match result {
+            OpResult::Ranged(found) => found.kvs.first().and_then(|kv| object_at(kv)),
+            _ => None,
+        });
+        job.conflicted = true;
+        let is_charged = |resource| {
+            matches!(resource, Resource::RESOURCEQUOTAS | Resource::PODDISRUPTIONBUDGETS)
+        };
+        job.lookups.retain(|found| !is_charged(found.resource));
+        if !matches!(job.call, Call::Create { .. }) {
+            return self.write(job, existing, true, out);
+        }
+        job.attempts += 1;
+        // A generated name or an allocation was taken, so another attempt may succeed.
+        let can_retry = job.call.name().is_empty() || existing.is_none();
+        if can_retry && job.attempts < NAME_ATTEMPTS {
+            return self.write(job, None, true, out);
+        }
+        let status = already_exists(object.resource(), object.name(), existing.as_ref());
+        self.finish(job, Err(status), out);
+    }
+
+    /// Deletes the next object of a DeleteCollection, or responds if none is left.
+    pub(super) fn delete_next(&mut self, mut job: RequestJob, out: &mut Out) {
+        let request = job.request.clone();
+        let Call::DeleteCollection { selection, options } = &request.call else { return };
+        let resource = selection.resource.stored();
+        let Some(key) = job.remaining.pop() else {
+            let (objects, meta) = job.listed.take().unwrap_or_default();
+            return self.finish(job, Ok(ResponseBody::List(resource, objects, meta)), out);
+        };
+        let options = options.clone();
+        job.call = Call::Delete { resource, key: key.clone(), options };
+        self.write_cached(job, resource, &key, out);
+    }
+
+    /// Parks `job` and sends `request` to etcd on its behalf.
+    pub(super) fn send_for_job(
+        &mut self,
+        mut job: RequestJob,
+        request: etcd::Request<Stored>,
+        after: Duration,
+        out: &mut Out,
+    ) {
+        job.sent_at = out.now();
+        let id = self.park(job);
+        self.send_to_etcd(id, request, after, out);
+    }
+
+    /// Stores `job` among the in-flight requests and returns its ID.
+    pub(super) fn park(&mut self, job: RequestJob) -> u32 {
+        let id = self.next_request_id();
+        self.inflight.insert(id, job);
+        id
+    }
+
+    /// Allocates a request ID.
+    pub(super) fn next_request_id(&mut self) -> u32 {
+        let id = self.next_id;
+        self.next_id = self.next_id.wrapping_add(1).max(super::FIRST_REQUEST_ID);
+        id
+    }
+
+    fn get_result(
+        &self,
+        job: &RequestJob,
+        object: Option<Object>,
+        now: Time,
+    ) -> Result<ResponseBody, Status> {
+        let Call::Get { resource, key, part } = &job.call else { return Ok(ResponseBody::Done) };
+        match object {
+            Some(object) => self.object_body(job, &object, *part, now),
+            None => Err(Status::not_found(*resource, key.name())),
+        }
+    }
+}
+
+/// Builds a linearizable read of one key.
+pub(super) fn read_one(range: KeyRange) -> etcd::Request<Stored> {
+    etcd::Request::Range { range, revision: 0, limit: 1, serializable: false }
+}
+
+fn single_object(reply: &etcd::Reply<Stored>) -> Option<Object> {
+    match reply {
+        etcd::Reply::Ranged(found) => found.kvs.first().and_then(|kv| storage::object_at(kv)),
+        _ => None,
+    }
+}

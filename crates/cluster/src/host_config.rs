@@ -1,0 +1,348 @@
+//! Host configuration: applies changes in a machine's files to its kubelet and control plane.
+//!
+//! Models the kubelet's watch of the static pod directory, and the container runtime starting and
+//! stopping the control plane. Invariant: a machine that no user has logged in to has kubeadm's
+//! files, and they are valid.
+
+use super::static_pods::PROCESSES;
+use super::topology::Component;
+use super::{Cluster, Sink, bootstrap};
+use orrery_api::certificate::Certificate;
+use orrery_api::types::Pod;
+use orrery_api::{List, Str, Typed};
+use orrery_kubelet::cri::{Failure, Plugins};
+use orrery_kubelet::{self as kubelet, Kubelet};
+use orrery_machines::containers::UnmanagedContainer;
+use orrery_machines::kubelet::KubeletSettings;
+use orrery_machines::systemd::UnitFiles;
+use orrery_machines::tools::{ServiceFailure, Unit};
+use orrery_machines::{self as machines, components, manifest};
+use orrery_programs::Files as _;
+use orrery_scheduler as scheduler;
+use orrery_sim::{Address, HostId, RecordId, Time, VecMap};
+use orrery_terminal::Files;
+use std::sync::Arc;
+
+/// The configuration loaded from a machine's files, and the state of its services.
+#[derive(Clone, Debug, Default)]
+pub struct HostState {
+    /// The file system version when it was last read.
+    version: u64,
+    /// The static pod directory that the kubelet watches.
+    manifest_dir: Str,
+    /// The manifests last read from that directory.
+    manifests: Vec<(Str, Str, Time)>,
+    /// The CNI configuration.
+    plugins: Plugins,
+    /// The unit files as last loaded by systemd.
+    pub units: UnitFiles,
+    /// The services that failed to start, and why.
+    pub failures: VecMap<Unit, ServiceFailure>,
+    /// The time each service was last started or stopped.
+    pub last_transition: VecMap<Unit, Time>,
+    /// The path of the apiserver's audit log.
+    pub audit_log: Option<Str>,
+    /// The time the container runtime stopped; `None` while it is running.
+    pub runtime_stopped: Option<Time>,
+    /// Whether the container runtime runs without serving the CRI.
+    pub lacks_cri: bool,
+    /// Containers that the user created outside Kubernetes.
+    pub containers: Vec<UnmanagedContainer>,
+    /// The apiserver's serving certificate.
+    certificate: Option<Arc<Certificate>>,
+}
+
+impl HostState {
+    /// Loads the state of a machine on first login.
+    pub fn new(files: &Files) -> Self {
+        Self {
+            manifest_dir: Str::new_static(machines::MANIFESTS),
+            manifests: manifest::read_text_files(machines::MANIFESTS, files),
+            version: files.version(),
+            plugins: machines::network::cni_status(files),
+            units: UnitFiles::read(files),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the static pod directory that the kubelet watches.
+    pub fn manifest_dir(&self) -> &str {
+        &self.manifest_dir
+    }
+
+    /// Returns the CNI configuration.
+    pub fn plugins(&self) -> &Plugins {
+        &self.plugins
+    }
+}
+
+impl Cluster {
+    /// Applies file changes on every machine whose file system has been created.
+    pub(super) fn sync_host_files(&mut self, record: RecordId, sink: &mut impl Sink) {
+        for host in self.host_states.keys().copied().collect::<Vec<_>>() {
+            if self.sync_files_of(host, record, sink) {
+                self.sync_files_to_pods(host, record, sink);
+            }
+        }
+    }
+
+    /// Applies changes in a machine's files. Returns whether there were any.
+    pub(super) fn sync_files_of(
+        &mut self,
+        host: HostId,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) -> bool {
+        let machine = self.terminal.host(host).map(|machine| &machine.files);
+        let Some((files, state)) = machine.zip(self.host_states.get_mut(&host)) else {
+            return false;
+        };
+        if std::mem::replace(&mut state.version, files.version()) == files.version() {
+            return false;
+        }
+        let certificate = files.get(machines::diagnosis::APISERVER_CERT);
+        state.certificate = certificate.and_then(|text| Certificate::read(text)).map(Arc::new);
+        let is_full = files.is_full();
+        let plugins = machines::network::cni_status(files);
+        let plugins_changed = std::mem::replace(&mut state.plugins, plugins.clone()) != plugins;
+        let texts = manifest::read_text_files(&state.manifest_dir, files);
+        let is_same = |(a, b): (&(Str, Str, Time), &(Str, Str, Time))| (&a.0, &a.1) == (&b.0, &b.1);
+        let before = std::mem::replace(&mut state.manifests, texts);
+        let manifests_changed = before.len() != state.manifests.len()
+            || !before.iter().zip(&state.manifests).all(is_same);
+        if is_full {
+            self.fail_etcd_on_full_disk(host, record, sink);
+        }
+        if !self.is_running(Component::Kubelet(host)) {
+            return true;
+        }
+        if plugins_changed {
+            self.run_kubelet(host, kubelet::Input::Network(plugins), record, sink);
+        }
+        if manifests_changed {
+            let pods = self.manifests(host);
+            self.run_kubelet(host, kubelet::Input::Manifests(pods), record, sink);
+        }
+        true
+    }
+
+    /// Returns whether a master's apiserver serves a certificate that components reject.
+    pub(super) fn has_invalid_certificate(&self, host: HostId) -> bool {
+        let certificate =
+            self.host_states.get(&host).and_then(|state| state.certificate.as_deref());
+        certificate
+            .is_some_and(|it| !it.is_sound || !(it.not_before..=it.not_after).contains(&self.now))
+    }
+
+    /// Reads a machine's static pods from its possibly edited files.
+    pub(super) fn manifests(&self, host: HostId) -> List<Typed<Pod>> {
+        let manifest_dir =
+            self.host_states.get(&host).map_or(machines::MANIFESTS, |state| &state.manifest_dir);
+        let machine = self.terminal.host(host);
+        machine
+            .into_iter()
+            .flat_map(|machine| manifest::load_dir(manifest_dir, &machine.files).0)
+            .collect()
+    }
+
+    /// Starts and stops control-plane processes as requested by a kubelet.
+    pub(super) fn sync_control_plane(
+        &mut self,
+        host: HostId,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let at = usize::from(host.0);
+        if !self.kubelets[at].get().is_some_and(Kubelet::has_process_requests) {
+            return;
+        }
+        let requests =
+            self.kubelets[at].get_mut().map(Kubelet::take_process_requests).unwrap_or_default();
+        for (name, starts) in requests {
+            let components = self.processes_on(host).into_iter();
+            let has_name = |component: &Component| component.static_pod() == Some(name.as_str());
+            let Some(component) = components.into_iter().find(has_name) else { continue };
+            if !starts {
+                if let Component::Scheduler(at) = component {
+                    self.run_scheduler(at, scheduler::Input::Terminate, record, sink);
+                }
+                self.stop(component, record, sink);
+            } else if let Err(failure) = self.start_program(component, record, sink) {
+                let input = kubelet::Input::Failure { name, failure: Arc::new(failure) };
+                self.run_kubelet(host, input, record, sink);
+            }
+        }
+    }
+
+    /// Starts a control-plane program as configured in its machine's files.
+    ///
+    /// # Errors
+    ///
+    /// Returns the program's exit status and output if it fails to start.
+    pub(super) fn start_program(
+        &mut self,
+        component: Component,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) -> Result<(), Failure> {
+        let (host, name) =
+            (self.topology.address(component).host, component.static_pod().unwrap_or_default());
+        self.create_host_paths(host, name);
+        self.startup_failure(host, name).map_or(Ok(()), Err)?;
+        let mut data_changed = false;
+        if let Component::Etcd(at) = component {
+            data_changed = self.switch_data_dir(at)?;
+            if let Some(tuning) = self.tuning_from_flags(host) {
+                self.tune(tuning, record, sink);
+            }
+        }
+        self.start(component, record, sink);
+        if data_changed {
+            self.restart_apiservers(record, sink);
+        }
+        Ok(())
+    }
+
+    /// Creates a manifest's missing hostPath mounts. The runtime always creates directories, even
+    /// if a file was intended.
+    fn create_host_paths(&mut self, host: HostId, name: &str) {
+        let Some(pod) = self.launch(host, name).map(|(launch, _)| launch.pod) else { return };
+        let Some(files) = Arc::make_mut(&mut self.terminal).host_files_mut(host) else { return };
+        for volume in pod.spec.volumes.iter() {
+            let path = volume.at_path(&["hostPath", "path"]).text();
+            if path.starts_with('/') && files.entry(path).is_err() {
+                let ends = path.match_indices('/').map(|(at, _)| at).skip(1).chain([path.len()]);
+                ends.for_each(|end| _ = files.create_dir(&path[..end]));
+            }
+        }
+    }
+
+    /// Returns the failure that a control-plane process would exit with if it started now.
+    fn startup_failure(&self, host: HostId, name: &str) -> Option<Failure> {
+        let (launch, files) = self.launch(host, name)?;
+        let tuning_error =
+            || self.tuning_from_flags(host).filter(|_| name == "etcd")?.check().err();
+        let failure = components::start(name, &launch.pod, files, self.now).err();
+        let no_space = || components::etcd_disk_full(&launch.flags());
+        let failure = failure.or_else(|| (name == "etcd" && files.is_full()).then(no_space));
+        failure.or_else(|| {
+            tuning_error().map(|error| components::etcd_invalid_flags(&error.to_string()))
+        })
+    }
+
+    /// Loads the settings of a starting kubelet from its machine's possibly edited files. `None`
+    /// means kubeadm's defaults, and an error means that the kubelet exits.
+    pub(super) fn load_kubelet_settings(
+        &mut self,
+        host: HostId,
+        cause: RecordId,
+    ) -> Result<Option<KubeletSettings>, ()> {
+        if !bootstrap::has_joined(&self.config, &self.topology, host) {
+            self.init_host_files(host);
+        }
+        let Some(machine) = self.terminal.host(host) else { return Ok(None) };
+        let runtime = bootstrap::engine(&self.config, &self.topology, host);
+        let outage = self.inspect_machine(host, |ctx| ctx.cri_error(runtime.socket())).flatten();
+        let state = self.host_states.entry(host).or_default();
+        let started = machines::kubelet::start(&state.units, (runtime, outage), &machine.files);
+        if let Ok(settings) = &started {
+            state.manifests = manifest::read_text_files(&settings.static_pod_dir, &machine.files);
+            state.manifest_dir = settings.static_pod_dir.clone();
+        }
+        self.record_start_result(host, Unit::Kubelet, started.as_ref().err().cloned(), cause);
+        started.map(Some).map_err(drop)
+    }
+
+    /// Returns the apiserver address for a master's component: the local apiserver, unless
+    /// `kubeconfig` overrides it.
+    pub(super) fn server_of_master(&self, at: u8, kubeconfig: &str) -> Address {
+        let local = self.topology.address(Component::Apiserver(at));
+        self.kubeconfig_server(self.topology.master(at), kubeconfig).unwrap_or(local)
+    }
+
+    /// Returns the apiserver address in a machine's kubeconfig, if it differs from what kubeadm
+    /// wrote.
+    pub(super) fn kubeconfig_server(&self, host: HostId, kubeconfig: &str) -> Option<Address> {
+        let files = &self.terminal.host(host)?.files;
+        let (name, port) = machines::kubelet::server_address(kubeconfig, files)?;
+        if self.machine_info(host).server_url == format!("https://{name}:{port}") {
+            return None;
+        }
+        let has_ip = |host: &HostId| *self.topology.ip(*host) == *name;
+        let found = self.topology.host(&name).or_else(|| self.topology.hosts().find(has_ip));
+        // An unknown host maps to a closed port.
+        Some(found.map_or(Address::new(self.topology.balancer(), 1), |to| Address::new(to, port)))
+    }
+
+    /// Returns whether a component starts by itself at boot. Otherwise it waits for the kubelet to
+    /// start its container.
+    pub(super) fn starts_at_boot(&mut self, host: HostId, component: Component) -> bool {
+        let is_untouched = self.terminal.host(host).is_none()
+            && bootstrap::has_joined(&self.config, &self.topology, host);
+        if component.static_pod().is_none() || self.unit_of(component).is_some() || is_untouched {
+            return true;
+        }
+        if let Some((kubelet, _)) = &mut self.stopped_kubelets[usize::from(host.0)] {
+            Arc::make_mut(kubelet).expect_processes(&PROCESSES);
+        }
+        false
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_machines::{files, manifests};
+    use orrery_terminal::{ROOT, ROOT_HOME};
+
+    #[test]
+    fn cni_state_follows_config_files() {
+        const FILE: &str = "/etc/cni/net.d/10-bridge.conflist";
+        let check = |change: &dyn Fn(&mut Files), expected: Plugins| {
+            let mut disk = Files::with_entries(files(&machines::sample_master()), ROOT_HOME, ROOT);
+            change(&mut disk);
+            assert_eq!(machines::network::cni_status(&disk), expected);
+        };
+        let write = |text: &'static str| {
+            move |disk: &mut Files| disk.put(FILE, text.into()).expect("disk has space")
+        };
+        let fail = |error: &str| Plugins::Fail(format!("type={error}").into());
+        check(&|_| {}, Plugins::Work);
+        check(&|disk| disk.remove(FILE).expect("file exists"), Plugins::Missing);
+        check(&write("{plugins: [}"), Plugins::Missing);
+        check(
+            &write(r#"{"plugins": [{"type": "brigde"}]}"#),
+            fail(
+                "\"brigde\" failed (add): failed to find plugin \"brigde\" in path [/opt/cni/bin]",
+            ),
+        );
+        check(
+            &|disk| {
+                write(r#"{"plugins": [{"type": "flannel"}]}"#)(disk);
+                disk.put("/opt/cni/bin/flannel", "".into()).expect("disk has space");
+            },
+            fail(
+                "\"flannel\" failed (add): loadFlannelSubnetEnv failed: open /run/flannel/subnet.env: \
+                 no such file or directory",
+            ),
+        );
+    }
+
+    #[test]
+    fn kubeadm_manifests_use_known_flags_and_existing_files() {
+        let info = machines::sample_master();
+        let disk = Files::with_entries(files(&info), ROOT_HOME, ROOT);
+        for (name, text) in manifests(&info) {
+            let check = |text: &str, disk: &Files| {
+                let pod = manifest::parse(text).expect("valid pod");
+                components::start(name, &pod, disk, info.installed_at)
+            };
+            assert_eq!(check(&text, &disk), Ok(()), "{name}");
+            let bad_flag = text.replacen("    - --", "    - --no-such-", 1);
+            let failure = check(&bad_flag, &disk).expect_err("there is no such flag");
+            assert!(failure.lines[0].1.contains("-no-such-"), "{failure:?}");
+            let other = text.replacen(&format!("    - {name}\n"), "    - other\n", 1);
+            assert_eq!(check(&other, &disk).map_err(|failure| failure.code), Err(128));
+        }
+    }
+}

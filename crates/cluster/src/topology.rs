@@ -1,0 +1,273 @@
+//! Cluster topology: hosts, ports and the components that listen on them.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use super::external_clients::LINES_MAX;
+use super::{Config, Machine};
+use orrery_api::Str;
+use orrery_sim::{Address, HostId};
+
+/// A component of the simulation.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
+pub enum Component {
+    /// The etcd member on a master, indexed from 0.
+    Etcd(u8),
+    /// The apiserver on a master.
+    Apiserver(u8),
+    /// The scheduler on a master.
+    Scheduler(u8),
+    /// The controller manager on a master.
+    ControllerManager(u8),
+    /// The kubelet on a host.
+    Kubelet(HostId),
+    /// kube-proxy on a host.
+    Proxy(HostId),
+    /// The programs in a host's pods that are API clients.
+    Addons(HostId),
+    /// The stand-in kubelets of a bare cluster.
+    StandIns,
+    /// The load balancer in front of the apiservers.
+    LoadBalancer,
+    /// The user's terminal.
+    Terminal,
+    /// Clients outside the simulation.
+    Outside,
+}
+
+impl fmt::Display for Component {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Etcd(at) => write!(f, "etcd {}", at + 1),
+            Self::Apiserver(at) => write!(f, "kube-apiserver {}", at + 1),
+            Self::Scheduler(at) => write!(f, "kube-scheduler {}", at + 1),
+            Self::ControllerManager(at) => write!(f, "kube-controller-manager {}", at + 1),
+            Self::Kubelet(host) => write!(f, "kubelet on host {}", host.0),
+            Self::Proxy(host) => write!(f, "kube-proxy on host {}", host.0),
+            Self::Addons(host) => write!(f, "addons on host {}", host.0),
+            Self::StandIns => f.write_str("kubelets"),
+            Self::LoadBalancer => f.write_str("load balancer"),
+            Self::Terminal => f.write_str("terminal"),
+            Self::Outside => f.write_str("outside"),
+        }
+    }
+}
+
+/// Component ports, matching Kubernetes where it defines one.
+pub mod port {
+    pub const ETCD_CLIENT: u16 = 2379;
+    pub const ETCD_PEER: u16 = 2380;
+    /// The apiserver, and the load balancer in front of it.
+    pub const APISERVER: u16 = 6443;
+    pub const SCHEDULER: u16 = 10259;
+    pub const CONTROLLER_MANAGER: u16 = 10257;
+    /// The kubelet's client connection to an apiserver.
+    pub const KUBELET: u16 = 10250;
+    /// The kubelet's server, which apiservers call. This is a separate connection; in Kubernetes it
+    /// ends at the port above.
+    pub const KUBELET_API: u16 = 10252;
+    /// kube-proxy.
+    pub const PROXY: u16 = 10256;
+    /// The client port of API clients in pods.
+    pub const ADDONS: u16 = 39_000;
+    /// The source port of the load balancer's health checks.
+    pub const CHECKS: u16 = 8404;
+    /// The client port of the stand-in kubelets.
+    pub const STAND_INS: u16 = 10251;
+    /// The client port of the user's terminal.
+    pub const TERMINAL: u16 = 40_000;
+    /// The first port of the external clients' connections.
+    pub const OUTSIDE: u16 = 41_000;
+}
+
+/// The hosts of a cluster, with their names, addresses and roles.
+#[derive(Clone, Debug)]
+pub struct Topology {
+    masters: u8,
+    names: Vec<Str>,
+    addresses: Vec<Str>,
+}
+
+impl Topology {
+    /// Lays out the hosts: masters first, then workers, the load balancer and the user's machine.
+    pub fn new(config: &Config) -> Self {
+        let masters = config.master_names();
+        let mut names: Vec<Str> = masters.to_vec();
+        names.extend(config.workers.iter().map(|worker| worker.name.clone()));
+        let mut addresses: Vec<Str> =
+            (0..masters.len()).map(|n| format!("192.168.1.{}", 11 + n).into()).collect();
+        let address = |(n, worker): (usize, &Machine)| match worker.ip.is_empty() {
+            true => worker_address(n),
+            false => worker.ip.clone(),
+        };
+        addresses.extend((1..).zip(&config.workers).map(address));
+        for (name, address) in [("load-balancer", "192.168.1.10"), ("you", "192.168.1.2")] {
+            names.push(Str::new_static(name));
+            addresses.push(Str::new_static(address));
+        }
+        Self { masters: config.masters, names, addresses }
+    }
+
+    /// Returns the number of masters.
+    pub fn masters(&self) -> u8 {
+        self.masters
+    }
+
+    pub fn hosts(&self) -> impl Iterator<Item = HostId> {
+        (0..self.names.len() as u16).map(HostId)
+    }
+
+    /// Returns the worker hosts, in order.
+    pub fn workers(&self) -> impl Iterator<Item = HostId> {
+        (u16::from(self.masters)..self.names.len() as u16 - 2).map(HostId)
+    }
+
+    /// Returns the host of master `at`.
+    pub fn master(&self, at: u8) -> HostId {
+        HostId(at.into())
+    }
+
+    /// Returns every unordered pair of masters.
+    pub fn master_pairs(&self) -> impl Iterator<Item = (HostId, HostId)> {
+        let masters = u16::from(self.masters);
+        (0..masters).flat_map(move |a| (a + 1..masters).map(move |b| (HostId(a), HostId(b))))
+    }
+
+    /// Returns the load balancer's host.
+    pub fn balancer(&self) -> HostId {
+        HostId(self.names.len() as u16 - 2)
+    }
+
+    /// Returns the user's machine.
+    pub fn user_host(&self) -> HostId {
+        HostId(self.names.len() as u16 - 1)
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `user_host`")]
+    pub fn person(&self) -> HostId {
+        self.user_host()
+    }
+
+    pub fn is_master(&self, host: HostId) -> bool {
+        host.0 < self.masters.into()
+    }
+
+    pub fn name(&self, host: HostId) -> &Str {
+        &self.names[usize::from(host.0)]
+    }
+
+    pub fn ip(&self, host: HostId) -> &Str {
+        &self.addresses[usize::from(host.0)]
+    }
+
+    /// Returns the host named `name`.
+    pub fn host(&self, name: &str) -> Option<HostId> {
+        self.names.iter().position(|n| n == name).map(|at| HostId(at as u16))
+    }
+
+    /// Returns the address that a component listens on.
+    pub fn address(&self, component: Component) -> Address {
+        match component {
+            Component::Etcd(at) => Address::new(self.master(at), port::ETCD_CLIENT),
+            Component::Apiserver(at) => Address::new(self.master(at), port::APISERVER),
+            Component::Scheduler(at) => Address::new(self.master(at), port::SCHEDULER),
+            Component::ControllerManager(at) => {
+                Address::new(self.master(at), port::CONTROLLER_MANAGER)
+            }
+            Component::Kubelet(host) => Address::new(host, port::KUBELET),
+            Component::Proxy(host) => Address::new(host, port::PROXY),
+            Component::Addons(host) => Address::new(host, port::ADDONS),
+            Component::StandIns => Address::new(self.balancer(), port::STAND_INS),
+            Component::LoadBalancer => Address::new(self.balancer(), port::CHECKS),
+            Component::Terminal => Address::new(self.user_host(), port::TERMINAL),
+            Component::Outside => Address::new(self.user_host(), port::OUTSIDE),
+        }
+    }
+
+    /// Returns the component that listens on an address.
+    pub fn component(&self, address: Address) -> Option<Component> {
+        let Address { host, port } = address;
+        let master = u8::try_from(host.0).ok().filter(|_| self.is_master(host));
+        match port {
+            port::ETCD_CLIENT | port::ETCD_PEER => master.map(Component::Etcd),
+            port::APISERVER => master.map(Component::Apiserver),
+            port::SCHEDULER => master.map(Component::Scheduler),
+            port::CONTROLLER_MANAGER => master.map(Component::ControllerManager),
+            port::KUBELET | port::KUBELET_API => Some(Component::Kubelet(host)),
+            port::PROXY => Some(Component::Proxy(host)),
+            port::ADDONS => Some(Component::Addons(host)),
+            port::STAND_INS => Some(Component::StandIns),
+            port::CHECKS => Some(Component::LoadBalancer),
+            port::TERMINAL => Some(Component::Terminal),
+            port if (port::OUTSIDE..port::OUTSIDE + LINES_MAX).contains(&port) => {
+                Some(Component::Outside)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the intermediate host for packets between two addresses. Traffic between an
+    /// apiserver and any client that is not on a master passes through the load balancer.
+    pub fn between(&self, from: Address, to: Address) -> Option<HostId> {
+        // Apiservers connect to kubelets directly.
+        if [from.port, to.port].contains(&port::KUBELET_API) {
+            return None;
+        }
+        let api =
+            |address: Address| address.port == port::APISERVER && self.is_master(address.host);
+        let outside =
+            |address: Address| !self.is_master(address.host) && address.host != self.balancer();
+        let passes = (api(from) && outside(to)) || (api(to) && outside(from));
+        passes.then(|| self.balancer())
+    }
+}
+
+/// Returns the IP address of the `n`th worker, counted from 1.
+fn worker_address(n: usize) -> Str {
+    // Addresses start at 192.168.1.101, as in the recordings, and overflow into the next subnets.
+    let n = 100 + n;
+    format!("192.168.{}.{}", 1 + n / 256, n % 256).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn component_addresses_round_trip() {
+        let topology = Topology::new(&Config::teaching(1));
+        let workers: Vec<_> = topology.workers().collect();
+        let mut components = vec![Component::LoadBalancer, Component::Terminal, Component::Outside];
+        components.extend(workers.iter().map(|host| Component::Kubelet(*host)));
+        components.extend(workers.iter().map(|host| Component::Proxy(*host)));
+        components.extend(workers.iter().map(|host| Component::Addons(*host)));
+        for master in 0..3 {
+            components.push(Component::Etcd(master));
+            components.push(Component::Apiserver(master));
+            components.push(Component::Scheduler(master));
+            components.push(Component::ControllerManager(master));
+            components.push(Component::Kubelet(topology.master(master)));
+        }
+        for component in components {
+            assert_eq!(topology.component(topology.address(component)), Some(component));
+        }
+        assert_eq!(topology.name(workers[0]), "node-1");
+        assert_eq!(topology.ip(workers[0]), "192.168.1.101");
+        assert_eq!(topology.host("master-2"), Some(HostId(1)));
+    }
+
+    #[test]
+    fn workers_reach_apiservers_through_the_load_balancer() {
+        let topology = Topology::new(&Config::teaching(1));
+        let api = topology.address(Component::Apiserver(1));
+        let kubelet = topology.address(Component::Kubelet(HostId(4)));
+        let scheduler = topology.address(Component::Scheduler(1));
+        assert_eq!(topology.between(kubelet, api), Some(topology.balancer()));
+        assert_eq!(topology.between(api, kubelet), Some(topology.balancer()));
+        assert_eq!(topology.between(scheduler, api), None);
+        let kubelet_api = Address::new(HostId(4), port::KUBELET_API);
+        assert_eq!(topology.between(api, kubelet_api), None, "apiservers call kubelets directly");
+    }
+}

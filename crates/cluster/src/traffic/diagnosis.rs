@@ -1,0 +1,105 @@
+//! Diagnoses failed network calls.
+
+use std::net::Ipv4Addr;
+
+use super::super::Cluster;
+use super::CallError;
+use orrery_api::labels::Selector;
+use orrery_api::types::{Pod, Service};
+use orrery_api::{Key, Object, Resource, Str};
+use orrery_network::Flow;
+use orrery_sim::HostId;
+
+impl Cluster {
+    /// Diagnoses a name that does not resolve.
+    pub(super) fn diagnose_unknown_name(&self, name: &str, namespace: &str) -> CallError {
+        let mut labels = name.split('.');
+        let (service, searched) =
+            (labels.next().unwrap_or(name), labels.next().unwrap_or(namespace));
+        let all = self.collection(Resource::SERVICES);
+        let mut others = all.into_iter().flat_map(|all| all.iter());
+        if all.is_some_and(|all| all.get(&Key::new(searched, service)).is_some()) {
+            return CallError::Nameless(service.into());
+        }
+        match others.find(|other| other.name() == service) {
+            Some(other) => {
+                CallError::Elsewhere(service.into(), other.namespace().into(), searched.into())
+            }
+            None => CallError::NoService(service.into(), searched.into()),
+        }
+    }
+
+    /// Diagnoses a Service port that has no endpoints.
+    pub(super) fn diagnose_no_endpoints(&mut self, flow: Flow, host: HostId) -> CallError {
+        let service = self.rules_on(host).and_then(|rules| rules.service_at(flow)).cloned();
+        let Some(service) = service else { return CallError::NoServiceAt(flow.to) };
+        let node = self.topology.name(host).clone();
+        self.diagnose_no_ready_pods(&service)
+            .unwrap_or_else(|| CallError::Lagging(node, service.name().into()))
+    }
+
+    /// Diagnoses a Service that has no ready pods; `None` if it has one.
+    fn diagnose_no_ready_pods(&self, service: &Object) -> Option<CallError> {
+        let name = Str::from(service.name());
+        let selector = service.get::<Service>().map(|it| it.spec.selector.clone());
+        let selector = selector.unwrap_or_default();
+        if selector.is_empty() {
+            return Some(CallError::NoSelector(name));
+        }
+        let labels = selector.iter().map(|(key, value)| format!("{key}={value}").into()).collect();
+        let selector = Selector::from_map(&selector);
+        let pods = self.collection(Resource::PODS);
+        let selected = pods.into_iter().flat_map(|pods| pods.in_namespace(service.namespace()));
+        let selected: Vec<&Object> =
+            selected.filter(|pod| selector.matches(&pod.meta().labels)).collect();
+        let is_ready = |pod: &&&Object| pod.get::<Pod>().is_some_and(Pod::is_ready);
+        match (selected.len(), selected.iter().filter(is_ready).count()) {
+            (0, _) => Some(CallError::NoPods(name, labels)),
+            (1, 0) => Some(CallError::NotReady(name, selected[0].name().into())),
+            (all, 0) => Some(CallError::NoneReady(name, all)),
+            _ => None,
+        }
+    }
+
+    /// Diagnoses a node-network address that no machine serves.
+    fn diagnose_unannounced_ip(&self, ip: Ipv4Addr) -> CallError {
+        let text = ip.to_string();
+        let has_ip = |service: &&Object| {
+            let service = service.get::<Service>();
+            let ingress = service.map(|it| it.status.load_balancer.ingress.clone());
+            ingress.is_some_and(|all| all.iter().any(|one| one.at("ip").text() == text))
+        };
+        let mut all = self.collection(Resource::SERVICES).into_iter().flat_map(|all| all.iter());
+        let Some(service) = all.find(has_ip) else { return CallError::NoMachineAt(ip) };
+        let unannounced = || CallError::Unannounced(service.name().into(), ip);
+        self.diagnose_no_ready_pods(service).unwrap_or_else(unannounced)
+    }
+
+    /// Diagnoses a cluster address with no listener, and returns whether the connection is refused
+    /// rather than dropped; `None` for external addresses.
+    pub(super) fn diagnose_no_listener(
+        &mut self,
+        ip: Ipv4Addr,
+        flow: Flow,
+        host: HostId,
+    ) -> Option<(CallError, bool)> {
+        let is_announced = self.host_for_virtual_ip(ip).is_some();
+        let error = match ip.octets() {
+            [10, 244, ..] => CallError::NoPodAt(ip),
+            octets if is_announced || matches!(octets, [10, 96..112, ..]) => {
+                let service = self.rules_on(host).and_then(|rules| rules.service_at(flow));
+                let Some(service) = service else {
+                    return Some((CallError::NoServiceAt(ip), false));
+                };
+                let ports = service.get::<Service>().map(|it| it.spec.ports.clone());
+                let ports = ports.unwrap_or_default();
+                let ports = ports.iter().map(|port| port.port.to_string().into()).collect();
+                CallError::NoPort(service.name().into(), flow.port, ports)
+            }
+            [192, 168, ..] if self.machine_at(ip).is_none() => self.diagnose_unannounced_ip(ip),
+            [192, 168, ..] => CallError::ClosedAt(flow.port, ip),
+            _ => return None,
+        };
+        Some((error, ip.octets()[0] == 192 && !is_announced))
+    }
+}

@@ -1,0 +1,110 @@
+//! Network call errors, each with a one-sentence diagnosis.
+
+use std::fmt;
+use std::net::Ipv4Addr;
+
+use orrery_api::Str;
+use orrery_cni::Refusal;
+
+/// The reason a network call failed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum CallError {
+    /// The Service (name, namespace) does not exist.
+    NoService(Str, Str),
+    /// The Service is in another namespace and needs a qualified name: name, actual namespace,
+    /// searched namespace.
+    Elsewhere(Str, Str, Str),
+    /// The Service has no cluster IP and no ready pod, so its name does not resolve.
+    Nameless(Str),
+    /// No CoreDNS pod is ready.
+    NoDns,
+    /// A NetworkPolicy blocks the DNS query.
+    NoDnsFor(Box<Refusal>),
+    /// The Service has no selector and no manually created endpoints.
+    NoSelector(Str),
+    /// No pod has the labels that the Service selects.
+    NoPods(Str, Vec<Str>),
+    /// The Service's only pod is not ready.
+    NotReady(Str, Str),
+    /// None of the Service's pods is ready; holds their count.
+    NoneReady(Str, usize),
+    /// The node's kube-proxy has not synced the Service's endpoints yet: node, Service.
+    Lagging(Str, Str),
+    /// The Service lacks the requested port: name, requested port, actual ports.
+    NoPort(Str, u16, Vec<Str>),
+    /// No Service has this address.
+    NoServiceAt(Ipv4Addr),
+    /// No pod has this address.
+    NoPodAt(Ipv4Addr),
+    /// No machine has this address.
+    NoMachineAt(Ipv4Addr),
+    /// A load balancer assigned this address to the Service, but no node announces it.
+    Unannounced(Str, Ipv4Addr),
+    /// Nothing listens on this port in the pod.
+    Closed(u16, Str),
+    /// Nothing listens on this port at the address.
+    ClosedAt(u16, Ipv4Addr),
+    /// The address is a Service IP, which does not respond to ping.
+    NoEcho(Ipv4Addr),
+    /// A NetworkPolicy denies the connection.
+    Policy(Box<Refusal>),
+    /// The address is reachable only from inside the cluster.
+    Inside(Ipv4Addr),
+    /// The node does not respond.
+    Silent(Str),
+    /// The cloud has no route to this node's pods.
+    NoRoute(Str),
+}
+
+impl fmt::Display for CallError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::NoService(name, namespace) => {
+                write!(f, "there is no Service {name} in namespace {namespace}")
+            }
+            Self::Elsewhere(name, actual, searched) => write!(
+                f,
+                "Service {name} is in namespace {actual}, not in {searched}: it is called {name}.{actual}"
+            ),
+            Self::Nameless(name) => {
+                write!(f, "Service {name} has no address and no pod that is ready")
+            }
+            Self::NoDns => f.write_str("no CoreDNS pod is ready: names cannot be looked up"),
+            Self::NoDnsFor(refusal) => write!(f, "names cannot be looked up: {refusal}"),
+            Self::NoSelector(name) => {
+                write!(f, "Service {name} selects no pods, and nobody has given it endpoints")
+            }
+            Self::NoPods(name, labels) => {
+                let what = if labels.len() == 1 { "that label" } else { "those labels" };
+                write!(f, "Service {name} selects {}, and no pod has {what}", labels.join(","))
+            }
+            Self::NotReady(name, pod) => {
+                write!(f, "Service {name} leads to {pod}, which is not ready")
+            }
+            Self::NoneReady(name, pods) => {
+                write!(f, "Service {name} leads to {pods} pods, and none of them is ready")
+            }
+            Self::Lagging(node, name) => {
+                write!(f, "{node} has not heard yet who is behind Service {name}")
+            }
+            Self::NoPort(name, port, ports) => {
+                write!(f, "Service {name} has no port {port}; it has {}", ports.join(", "))
+            }
+            Self::NoServiceAt(ip) => write!(f, "no Service has the address {ip}"),
+            Self::NoPodAt(ip) => write!(f, "no pod has the address {ip}"),
+            Self::NoMachineAt(ip) => write!(f, "no machine has the address {ip}"),
+            Self::Unannounced(name, ip) => write!(
+                f,
+                "no node answers for {ip}, the address of Service {name}: a speaker of the balancer \
+                 has to run, and to announce the pool"
+            ),
+            Self::Closed(port, pod) => write!(f, "nothing listens on {port} in {pod}"),
+            Self::ClosedAt(port, ip) => write!(f, "nothing listens on {port} at {ip}"),
+            Self::NoEcho(ip) => write!(f, "{ip} belongs to a Service, which answers no ping"),
+            Self::Policy(refusal) => refusal.fmt(f),
+            Self::Inside(ip) => write!(f, "{ip} can be reached only from within the cluster"),
+            Self::NoRoute(node) => write!(f, "the cloud has no route to the pods of {node}"),
+            Self::Silent(node) => write!(f, "{node} does not answer"),
+        }
+    }
+}

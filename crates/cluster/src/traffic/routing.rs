@@ -1,0 +1,397 @@
+//! Packet routing: resolves a name to an address, and the address to its destination.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use super::super::topology::Component;
+use super::super::{Cluster, Sink};
+use super::hop::Hop;
+use super::{CallError, CallTrace, LOOKUP_DURATION, is_cluster_internal};
+use orrery_api::{Collection, HttpResponse, Key, Object, Resource, Str};
+use orrery_cni::{End, View};
+use orrery_dns::{self as dns, DnsResponse, LookupResult, Question, Resolver};
+use orrery_network::{Flow, Protocol};
+use orrery_programs::net::NetResult;
+use orrery_proxy::{Agent, Fate};
+use orrery_sim::{HostId, Time};
+
+/// The sender of a packet.
+pub struct PacketSource {
+    pub host: HostId,
+    /// The sending pod; `None` for the user's machine or a node itself.
+    pub pod: Option<Object>,
+    pub ip: Ipv4Addr,
+    /// The DNS configuration; empty outside a pod.
+    pub resolver: Arc<Resolver>,
+}
+
+/// The result of routing a packet.
+pub enum Destination {
+    /// A pod, with its host and port.
+    Pod(HostId, Key, u16),
+    /// The apiserver on this master.
+    Apiserver(u8),
+    /// An immediate response, from a node process or from outside the cluster.
+    Immediate(HttpResponse),
+    /// The connection is refused.
+    Refused,
+    /// The packet is dropped, and the sender times out.
+    Dropped,
+}
+
+impl PacketSource {
+    /// Returns the source for a pod with address `ip` on `host`, if the pod exists.
+    pub fn of(cluster: &Cluster, host: HostId, key: &Key, ip: Ipv4Addr) -> Option<Self> {
+        let kubelet = cluster.kubelet(host)?;
+        let pod = kubelet.pod(key)?.clone();
+        let resolver = kubelet.resolver(pod.uid())?;
+        Some(Self { host, pod: Some(pod), ip, resolver })
+    }
+
+    /// Returns the source for the user's machine sending to `to`. The rules of the node that owns
+    /// that address apply, if there is one.
+    pub fn user_host(cluster: &Cluster, to: Ipv4Addr) -> Self {
+        let (topology, announcer, to) =
+            (&cluster.topology, cluster.host_for_virtual_ip(to), to.to_string());
+        let mut nodes = topology.hosts().filter(|host| cluster.has_kubelet(*host));
+        let host = nodes.find(|host| *topology.ip(*host) == to.as_str()).or(announcer);
+        let ip = topology.ip(topology.user_host()).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        let host = host.unwrap_or(topology.user_host());
+        Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
+    }
+
+    /// Returns the source for a cluster machine itself.
+    pub fn node(cluster: &Cluster, host: HostId) -> Self {
+        let ip = cluster.topology.ip(host).parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+        Self { host, pod: None, ip, resolver: Resolver::parse("").into() }
+    }
+
+    fn namespace(&self) -> &str {
+        self.pod.as_ref().map_or("default", Object::namespace)
+    }
+
+    fn flow(&self, to: Ipv4Addr, protocol: Protocol, port: u16) -> Flow {
+        Flow { from: self.ip, to, protocol, port }
+    }
+}
+
+const API_PORT: u16 = 6443;
+
+/// Returns the canned response of a server outside the cluster.
+fn external_response(ip: Ipv4Addr) -> HttpResponse {
+    let body = format!("<!doctype html><title>{ip}</title><h1>It works</h1>\n");
+    HttpResponse::new(200, "text/html", body)
+}
+
+impl Cluster {
+    /// Resolves a name with the pod's resolver.
+    pub(super) fn resolve_name(
+        &mut self,
+        source: &PacketSource,
+        name: &str,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Option<Ipv4Addr> {
+        let query = &mut |question: &Question| self.query_dns(source, question, trace, sink);
+        match source.resolver.find(name, query) {
+            LookupResult::Addresses(full, ips) => {
+                let ip = *ips.first()?;
+                if full != ip.to_string() {
+                    trace.record_hop(Hop::Found(full, ip), self, sink);
+                }
+                Some(ip)
+            }
+            LookupResult::Nothing => {
+                let error = self.diagnose_unknown_name(name, source.namespace());
+                trace.record_hop(Hop::Failed(error), self, sink);
+                None
+            }
+            // The query's failure is already recorded.
+            LookupResult::NoAnswer => None,
+        }
+    }
+
+    /// Sends a DNS query to CoreDNS, routed as it would be from the pod.
+    pub(super) fn query_dns(
+        &mut self,
+        source: &PacketSource,
+        question: &Question,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Option<DnsResponse> {
+        trace.elapsed += LOOKUP_DURATION;
+        let server = *source.resolver.servers.first()?;
+        let flow = source.flow(server, Protocol::Udp, 53);
+        let Some((verdict, _)) = self.apply_rules(source.host, flow) else {
+            let node = self.topology.name(source.host).clone();
+            trace.record_hop(Hop::Failed(CallError::Lagging(node, "kube-dns".into())), self, sink);
+            return None;
+        };
+        let Fate::Passed(ip, 53) = verdict else {
+            trace.record_hop(Hop::Failed(CallError::NoDns), self, sink);
+            return None;
+        };
+        let found = self.pod_at(ip);
+        self.has_route(source, found.as_ref(), trace, sink).then_some(())?;
+        let pod = found.as_ref().map(|(_, pod)| pod);
+        if let Err(refusal) = self.check_network_policies(source, Flow { to: ip, ..flow }, pod) {
+            trace.record_hop(Hop::Failed(CallError::NoDnsFor(refusal.into())), self, sink);
+            return None;
+        }
+        let Some((host, pod)) = found else {
+            return (!is_cluster_internal(ip)).then(|| dns::outside(question));
+        };
+        let now = self.now;
+        let kubelet = self.kubelets[usize::from(host.0)].get_mut();
+        let Some(server) = kubelet.and_then(|kubelet| kubelet.name_server(pod.uid(), now)) else {
+            let error = CallError::Closed(53, pod.name().into());
+            trace.record_hop(Hop::Failed(error), self, sink);
+            return None;
+        };
+        let none = Collection::default();
+        let all = |resource| self.collection(resource).unwrap_or(&none);
+        let view = dns::View {
+            services: all(Resource::SERVICES),
+            slices: all(Resource::ENDPOINTSLICES),
+            namespaces: all(Resource::NAMESPACES),
+            own: ip,
+            serial: (now.as_micros() / 1_000_000) as u32,
+        };
+        Some(server.resolve(question, view))
+    }
+
+    /// Returns busybox's error message if its DNS packets are rejected.
+    pub(super) fn dns_refused_message(&mut self, source: &PacketSource) -> Option<String> {
+        let server = *source.resolver.servers.first()?;
+        let (verdict, _) = self.apply_rules(source.host, source.flow(server, Protocol::Udp, 53))?;
+        let text = || format!("nslookup: write to '{server}': Connection refused\n");
+        (verdict == Fate::Refused).then(text)
+    }
+
+    /// Routes a packet to an address and port through the node's rules.
+    pub(super) fn route_packet(
+        &mut self,
+        source: &PacketSource,
+        to: Ipv4Addr,
+        port: u16,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Destination {
+        let flow = source.flow(to, Protocol::Tcp, port);
+        // A host without rules sends the packet unchanged.
+        let passed = self.apply_rules(source.host, flow);
+        let (verdict, rules) = passed.unwrap_or((Fate::Passed(to, port), Vec::new()));
+        for rule in rules {
+            trace.record_hop(Hop::Rule(rule), self, sink);
+        }
+        let (ip, port) = match verdict {
+            Fate::Passed(ip, port) => (ip, port),
+            Fate::Refused | Fate::Dropped => {
+                let error = self.diagnose_no_endpoints(flow, source.host);
+                trace.record_hop(Hop::Failed(error), self, sink);
+                return if verdict == Fate::Refused {
+                    Destination::Refused
+                } else {
+                    Destination::Dropped
+                };
+            }
+        };
+        // A loopback address that no rule rewrote means the sender itself.
+        let ip = if ip.is_loopback() { source.ip } else { ip };
+        let found = self.pod_at(ip);
+        if !self.has_route(source, found.as_ref(), trace, sink) {
+            return Destination::Dropped;
+        }
+        let flow = Flow { to: ip, port, ..flow };
+        if let Err(refusal) =
+            self.check_network_policies(source, flow, found.as_ref().map(|(_, pod)| pod))
+        {
+            trace.record_hop(Hop::Failed(CallError::Policy(refusal.into())), self, sink);
+            return Destination::Dropped;
+        }
+        let Some((host, pod)) = found else {
+            if let Some(node) = self.dead_node_at(ip) {
+                trace.record_hop(Hop::Failed(CallError::Silent(node)), self, sink);
+                return Destination::Dropped;
+            }
+            if let Some(at) = self.server_at(ip, port) {
+                trace.record_hop(Hop::Reached("kube-apiserver".into(), port), self, sink);
+                return Destination::Apiserver(at);
+            }
+            if let Some(response) = self.node_health_response(ip, port) {
+                return Destination::Immediate(response);
+            }
+            if let Some((host, pod, port)) = self.pod_on_machine(ip, port) {
+                trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
+                return Destination::Pod(host, pod, port);
+            }
+            let Some((error, is_refused)) = self.diagnose_no_listener(ip, flow, source.host) else {
+                return Destination::Immediate(external_response(ip));
+            };
+            trace.record_hop(Hop::Failed(error), self, sink);
+            return if is_refused { Destination::Refused } else { Destination::Dropped };
+        };
+        trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
+        Destination::Pod(host, pod.key(), port)
+    }
+
+    /// Routes an ICMP echo request. Service IPs never respond to one.
+    pub(super) fn route_ping(
+        &mut self,
+        source: &PacketSource,
+        ip: Ipv4Addr,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> Destination {
+        let found = self.pod_at(ip);
+        if !self.has_route(source, found.as_ref(), trace, sink) {
+            return Destination::Dropped;
+        }
+        let flow = source.flow(ip, Protocol::Tcp, 0);
+        if let Err(refusal) =
+            self.check_network_policies(source, flow, found.as_ref().map(|(_, pod)| pod))
+        {
+            trace.record_hop(Hop::Failed(CallError::Policy(refusal.into())), self, sink);
+            return Destination::Dropped;
+        }
+        match found {
+            Some((host, pod)) => Destination::Pod(host, pod.key(), 0),
+            None if is_cluster_internal(ip) => {
+                let error = match ip.octets() {
+                    [10, 96..112, ..] => CallError::NoEcho(ip),
+                    _ => CallError::NoPodAt(ip),
+                };
+                trace.record_hop(Hop::Failed(error), self, sink);
+                Destination::Dropped
+            }
+            None => match self.dead_node_at(ip) {
+                Some(node) => {
+                    trace.record_hop(Hop::Failed(CallError::Silent(node)), self, sink);
+                    Destination::Dropped
+                }
+                None => Destination::Immediate(external_response(ip)),
+            },
+        }
+    }
+
+    /// Tests whether a port is open in a pod; port 0 tests the pod itself.
+    pub(super) fn probe_port(
+        &mut self,
+        (host, key, port): (HostId, &Key, u16),
+        ip: Ipv4Addr,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> NetResult {
+        let kubelet = self.kubelets[usize::from(host.0)].get_mut();
+        let is_open =
+            port == 0 || kubelet.is_some_and(|kubelet| kubelet.is_open(key, port, self.now));
+        trace.elapsed += LOOKUP_DURATION;
+        if is_open {
+            return NetResult::Reached(ip);
+        }
+        let error = CallError::Closed(port, key.name().into());
+        trace.record_hop(Hop::Failed(error), self, sink);
+        NetResult::Refused(ip)
+    }
+
+    /// Returns whether the cloud has routes to and from a pod on another machine. Records the
+    /// failure if not.
+    fn has_route(
+        &mut self,
+        source: &PacketSource,
+        to: Option<&(HostId, Object)>,
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) -> bool {
+        let remote = to.map(|(host, _)| *host).filter(|host| *host != source.host);
+        let Some((cloud, remote)) = self.cloud().zip(remote) else { return true };
+        let is_from_pod = source.pod.is_some() && is_cluster_internal(source.ip);
+        let ends = [remote].into_iter().chain(is_from_pod.then_some(source.host));
+        let lacking =
+            ends.map(|host| self.topology.name(host)).find(|name| cloud.lacks_route(name));
+        let Some(node) = lacking.cloned() else { return true };
+        trace.record_hop(Hop::Failed(CallError::NoRoute(node)), self, sink);
+        false
+    }
+
+    /// Returns the verdict of a node's rules for a packet, and the rules that matched; `None` if
+    /// the node has no rules.
+    fn apply_rules(&mut self, host: HostId, flow: Flow) -> Option<(Fate, Vec<Str>)> {
+        let now: Time = self.now;
+        let passage = self.rules_on(host)?.pass(now, flow);
+        let rules = passage.hits.into_iter().filter(|hit| hit.table != "filter");
+        Some((passage.fate, rules.map(|hit| hit.rule).collect()))
+    }
+
+    /// Returns the rules in force on a node: its kube-proxy's, or those left by the previous one.
+    pub(super) fn rules_on(&mut self, host: HostId) -> Option<&mut Agent> {
+        let at = usize::from(host.0);
+        match self.proxies[at].get().is_some_and(Agent::is_ready) {
+            true => self.proxies[at].get_mut(),
+            false => self.stale_rules[at].as_deref_mut(),
+        }
+    }
+
+    /// Returns the pod with an address, found through each node's pod CIDR.
+    fn pod_at(&self, ip: Ipv4Addr) -> Option<(HostId, Object)> {
+        let [a, b, c, _] = ip.octets();
+        let mut running =
+            self.topology.hosts().filter_map(|host| Some((host, self.kubelet(host)?)));
+        let (host, kubelet) = running.find(|(_, it)| it.runtime().prefix() == [a, b, c])?;
+        Some((host, kubelet.pod_at(&ip.to_string())?.clone()))
+    }
+
+    /// Returns the machine with an address.
+    pub(super) fn machine_at(&self, ip: Ipv4Addr) -> Option<HostId> {
+        let ip = ip.to_string();
+        self.topology.hosts().find(|host| *self.topology.ip(*host) == ip.as_str())
+    }
+
+    /// Returns the pod that serves a port of a machine, and its container port.
+    fn pod_on_machine(&self, ip: Ipv4Addr, port: u16) -> Option<(HostId, Key, u16)> {
+        let host = self.machine_at(ip)?;
+        let (pod, port) = self.kubelet(host)?.pod_at_port(port)?;
+        Some((host, pod, port))
+    }
+
+    /// Returns the name of the machine with this address, if it is powered off.
+    fn dead_node_at(&self, ip: Ipv4Addr) -> Option<Str> {
+        let host = self.machine_at(ip)?;
+        (!self.network.is_up(host)).then(|| self.topology.name(host).clone())
+    }
+
+    /// Returns the master whose apiserver listens on this address and port.
+    fn server_at(&self, ip: Ipv4Addr, port: u16) -> Option<u8> {
+        let ip = ip.to_string();
+        let has_ip = |at: &u8| *self.topology.ip(self.topology.master(*at)) == ip.as_str();
+        let at = (0..self.config.masters).find(has_ip).filter(|_| port == API_PORT)?;
+        self.is_running(Component::Apiserver(at)).then_some(at)
+    }
+
+    /// Returns the response of kube-proxy's health check server for load balancers, if it listens
+    /// on this node port.
+    fn node_health_response(&mut self, ip: Ipv4Addr, port: u16) -> Option<HttpResponse> {
+        let host = self.machine_at(ip)?;
+        self.rules_on(host)?.health(port)
+    }
+
+    fn check_network_policies(
+        &self,
+        source: &PacketSource,
+        flow: Flow,
+        to: Option<&Object>,
+    ) -> Result<(), orrery_cni::Refusal> {
+        let none = Collection::default();
+        let all = |resource| self.collection(resource).unwrap_or(&none);
+        let policies = all(Resource::NETWORKPOLICIES);
+        if policies.is_empty() {
+            return Ok(());
+        }
+        let view = View { policies, namespaces: all(Resource::NAMESPACES) };
+        let from = End { ip: flow.from, pod: source.pod.as_ref() };
+        let node = to.and_then(|pod| pod.field("spec.nodeName"));
+        let is_node = self.topology.ip(source.host).parse() == Ok(flow.from);
+        let is_from_local_node = is_node && node.as_ref() == Some(self.topology.name(source.host));
+        view.evaluate(flow, (from, End { ip: flow.to, pod: to }), is_from_local_node)
+    }
+}

@@ -1,0 +1,79 @@
+//! The upstream resolver: a fixed table of the internet names that learners commonly look up.
+//!
+//! Models the responses of a public recursive resolver.
+//!
+//! Invariant: it has no cluster names.
+
+use std::net::Ipv4Addr;
+
+use super::message::{Code, Data, DnsResponse, Kind, Question, Record, is_within};
+use orrery_api::Str;
+
+/// The known zones, with their SOA data and hosts.
+const ZONES: [Zone; 5] = [
+    Zone {
+        name: "example.com.",
+        soa_names: ["ns.icann.org.", "noc.dns.icann.org."],
+        soa_numbers: [2_026_010_100, 7200, 3600, 1_209_600, 3600],
+        hosts: &[("", [93, 184, 215, 14]), ("www.", [93, 184, 215, 14]), ("db.", [192, 0, 2, 15])],
+    },
+    Zone {
+        name: "google.com.",
+        soa_names: ["ns1.google.com.", "dns-admin.google.com."],
+        soa_numbers: [824_100_100, 900, 900, 1800, 60],
+        hosts: &[("", [142, 250, 206, 238]), ("www.", [142, 250, 206, 228])],
+    },
+    Zone {
+        name: "kubernetes.io.",
+        soa_names: ["ns-cloud-c1.googledomains.com.", "cloud-dns-hostmaster.google.com."],
+        soa_numbers: [1, 21_600, 3600, 259_200, 300],
+        hosts: &[("", [15, 197, 167, 90]), ("www.", [15, 197, 167, 90])],
+    },
+    Zone {
+        name: "github.com.",
+        soa_names: ["dns1.p08.nsone.net.", "hostmaster.nsone.net."],
+        soa_numbers: [1_656_468_023, 43_200, 7200, 1_209_600, 3600],
+        hosts: &[("", [20, 200, 245, 247])],
+    },
+    // The root zone covers all other names.
+    Zone {
+        name: ".",
+        soa_names: ["a.root-servers.net.", "nstld.verisign-grs.com."],
+        soa_numbers: [2_026_122_300, 1800, 900, 604_800, 86_400],
+        hosts: &[],
+    },
+];
+
+struct Zone {
+    name: &'static str,
+    soa_names: [&'static str; 2],
+    soa_numbers: [u32; 5],
+    hosts: &'static [(&'static str, [u8; 4])],
+}
+
+/// Resolves a query against the table of external names.
+pub fn outside(question: &Question) -> DnsResponse {
+    let name = &question.name;
+    let zone = ZONES.iter().find(|zone| is_within(name, zone.name)).unwrap_or(&ZONES[4]);
+    let hosts = zone
+        .hosts
+        .iter()
+        .filter(|(host, _)| name.strip_suffix(zone.name).is_some_and(|label| label == *host));
+    let record = |data| Record { name: name.clone(), ttl: 3600, data };
+    let mut records: Vec<Record> =
+        hosts.map(|(_, ip)| record(Data::A(Ipv4Addr::from(*ip)))).collect();
+    let exists = !records.is_empty() || *name == zone.name;
+    let [server, mail] = zone.soa_names.map(Str::new_static);
+    let [serial, refresh, retry, expire, least] = zone.soa_numbers;
+    let soa = Data::Soa { server, mail, serial, refresh, retry, expire, least };
+    if *name == zone.name {
+        records.extend([record(soa.clone()), record(Data::Ns(Str::new_static(zone.soa_names[0])))]);
+    }
+    records.retain(|record| question.kind == Kind::Any || record.data.kind() == question.kind);
+    let code = if exists { Code::NoError } else { Code::NxDomain };
+    if !records.is_empty() {
+        return DnsResponse { code, answer: records, ..DnsResponse::default() };
+    }
+    let soa = Record { name: Str::new_static(zone.name), ttl: 3600, data: soa };
+    DnsResponse { code, authority: vec![soa], ..DnsResponse::default() }
+}

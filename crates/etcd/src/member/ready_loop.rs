@@ -1,0 +1,212 @@
+//! The Raft Ready loop: steps messages and ticks, then persists, sends and commits.
+//!
+//! Models etcd's server/etcdserver/raft.go start. Invariant: state is persisted before any message
+//! that acknowledges it is sent.
+
+use std::sync::Arc;
+
+use super::{CAUSES_MAX, Member, Message, Out, Peer, Timer};
+use crate::command::Proposal;
+use crate::mvcc::StoredValue;
+use crate::record::Record;
+use orrery_raft::{Entry, EntryId, Message as RaftMessage, MessageType, Payload};
+use orrery_raft::{Ready, Role, Snapshot};
+use orrery_sim::{RecordId, Time};
+
+impl<V: StoredValue> Member<V> {
+    pub(super) fn on_peer(&mut self, peer: Peer<V>, out: &mut Out<V>) {
+        let from = peer.message.from;
+        // A peer may still be addressing a member that used to run here. Models rafthttp's
+        // X-Raft-To header.
+        if peer.cluster != self.cluster || peer.message.to != self.node.id() {
+            return;
+        }
+        if self.state.membership.is_removed(from) {
+            return self.notify_removed(from, out);
+        }
+        self.mark_peer_active(from, out.now());
+        if let Some(sender) = peer.sender.filter(|_| self.address_of(from).is_none()) {
+            self.remotes.insert(from, sender);
+        }
+        for (entry, cause) in peer.message.entries.iter().zip(&peer.causes) {
+            self.remember_cause((entry.term, entry.index), *cause);
+        }
+        let proposed = (peer.message.kind == MessageType::MsgProp).then_some(peer.causes);
+        let before = self.node.last_index();
+        // Only proposals can fail here, and those time out on the proposing member.
+        let _ = self.node.step(peer.message);
+        if let Some(causes) = proposed {
+            for (index, cause) in (before + 1..=self.node.last_index()).zip(causes) {
+                self.remember_cause((self.node.term(), index), cause);
+            }
+        }
+    }
+
+    /// Schedules the next tick for `at`.
+    pub(super) fn tick_at(&mut self, at: Time, out: &mut Out<V>) {
+        self.next_tick = at;
+        out.timer_at(at, Timer::Tick);
+    }
+
+    pub(super) fn on_tick(&mut self, out: &mut Out<V>) {
+        let now = out.now();
+        if now < self.next_tick {
+            // The ticker was reset after this timer was set.
+            return;
+        }
+        self.node.tick();
+        self.tick_at(now + self.settings.heartbeat, out);
+        self.time_out(out);
+        self.finish_transfer(out);
+        self.publish(out);
+        let (interval, revision) = (self.settings.progress_interval, self.state.store.revision());
+        let notifications = self.watches.progress(now, interval, revision);
+        self.notify(notifications, out);
+        self.cancel_leaderless_watches(out);
+        if self.node.role() == Role::Leader {
+            self.expire_leases(out);
+            self.run_periodic_hash_check(out);
+        }
+    }
+
+    /// Processes `Ready` batches until the disk is busy or none is left.
+    pub(super) fn poll(&mut self, out: &mut Out<V>) {
+        self.propose_queued();
+        self.forward_to_leader(out);
+        self.request_read_index(out.now());
+        while self.persisting.is_none() && self.node.has_ready() {
+            let mut ready = self.node.ready();
+            self.observe_raft(out);
+            for read in std::mem::take(&mut ready.read_states) {
+                self.on_read_index(read.request, read.index);
+            }
+            if self.node.role() == Role::Leader {
+                // The leader writes to its disk in parallel with its followers.
+                self.send(std::mem::take(&mut ready.messages), out);
+            }
+            if ready.must_sync {
+                let costs = &self.settings.costs;
+                let fsync = costs.fsync + self.rng.up_to(costs.fsync_jitter);
+                out.timer(fsync + self.disk_faults.extra_fsync_latency, Timer::Persisted);
+                self.persisting = Some(ready);
+            } else {
+                self.finish_ready(ready, out);
+            }
+        }
+        self.schedule_apply(out);
+        self.serve_ready_reads(out);
+    }
+
+    pub(super) fn on_persisted(&mut self, out: &mut Out<V>) {
+        if let Some(ready) = self.persisting.take() {
+            self.finish_ready(ready, out);
+        }
+    }
+
+    /// Completes a `Ready` once it is persisted: sends its messages and queues its committed
+    /// entries.
+    fn finish_ready(&mut self, ready: Ready<Proposal<V>>, out: &mut Out<V>) {
+        self.persist(&ready);
+        if let Some(snapshot) = ready.snapshot {
+            self.restore(&snapshot, out);
+        }
+        self.send(ready.messages, out);
+        self.committed.extend(ready.committed_entries.iter().cloned());
+        self.node.advance();
+    }
+
+    /// Writes a `Ready`'s snapshot, entries and hard state to storage.
+    pub(super) fn persist(&mut self, ready: &Ready<Proposal<V>>) {
+        let storage = self.node.storage_mut();
+        if let Some(snapshot) = &ready.snapshot {
+            // A snapshot older than the stored one is obsolete and can be ignored.
+            let _ = storage.apply_snapshot(snapshot.clone());
+        }
+        storage.append(&ready.entries);
+        if let Some(state) = ready.hard_state {
+            storage.set_hard_state(state);
+        }
+    }
+
+    fn send(&mut self, messages: Vec<RaftMessage<Proposal<V>>>, out: &mut Out<V>) {
+        for mut message in messages {
+            let Some(to) = self.address_of(message.to) else {
+                self.node.report_unreachable(message.to);
+                continue;
+            };
+            if message.kind == MessageType::MsgSnap {
+                // A snapshot shares its data, so sending is instant and reported as successful; a
+                // follower that misses it is detected at the next probe.
+                self.node.report_snapshot(message.to, true);
+                self.refresh_snapshot(&mut message);
+            }
+            let causes = message.entries.iter().map(|entry| self.cause_of(entry)).collect();
+            let sender = self.address_of(self.node.id());
+            let peer = Peer { message, causes, cluster: self.cluster, sender };
+            out.send(to, Message::Peer(Box::new(peer)));
+        }
+    }
+
+    /// Replaces the message's stored snapshot, which may predate the receiver's membership, with
+    /// the current applied state. Models createMergedSnapshotMessage.
+    fn refresh_snapshot(&self, message: &mut RaftMessage<Proposal<V>>) {
+        let index = self.state.applied;
+        let stored = message.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index);
+        if let Some(term) = self.node.term_at(index).filter(|_| index > stored) {
+            let (last, conf_state) = (EntryId { term, index }, self.node.conf_state());
+            let data = self.state.clone();
+            message.snapshot = Some(Arc::new(Snapshot { last, conf_state, data }));
+        }
+    }
+
+    fn cause_of(&self, entry: &Entry<Proposal<V>>) -> RecordId {
+        if entry.index != 0 {
+            return self.cause((entry.term, entry.index)).unwrap_or_default();
+        }
+        // A proposal being forwarded to the leader has no log index yet.
+        let proposal = match &entry.payload {
+            Payload::Data(proposal) => proposal,
+            Payload::ConfChange(change) => match &change.context {
+                Some(proposal) => proposal,
+                None => return RecordId::NONE,
+            },
+            _ => return RecordId::NONE,
+        };
+        self.pending.get(&proposal.number()).map_or(RecordId::NONE, |waiting| waiting.cause)
+    }
+
+    pub(super) fn remember_cause(&mut self, id: (u64, u64), cause: RecordId) {
+        if id.1 != 0 && cause != RecordId::NONE {
+            self.causes.insert(id, cause);
+            if self.causes.len() > CAUSES_MAX {
+                self.causes.pop_first();
+            }
+        }
+    }
+
+    /// Records Raft's log lines, then records and handles any change of role, term or leader.
+    fn observe_raft(&mut self, out: &mut Out<V>) {
+        for line in self.node.drain_lines() {
+            out.record(Record::Said(Arc::new(line)));
+        }
+        let role = (self.node.role(), self.node.term(), self.node.leader());
+        if role == self.role {
+            return;
+        }
+        let (current, previous) = (role, std::mem::replace(&mut self.role, role));
+        let (role, term, leader) = current;
+        let leader_info = self.state.membership.get(leader);
+        let leader_name = leader_info.map(|leader| leader.name.clone()).unwrap_or_default();
+        out.record(Record::Role { member: self.node.id(), role, term, leader, leader_name });
+        if current.2 != previous.2 && previous.2 != 0 {
+            self.fail_reads(out);
+        }
+        if current.2 != previous.2 && current.2 != 0 {
+            self.leader_state.elected = out.now();
+            self.finish_transfer(out);
+        }
+        if role == Role::Leader && previous.0 != Role::Leader {
+            self.on_become_leader(out.now());
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! Manifest diagnostics and completion for the editor.
+
+use smol_str::format_smolstr;
+
+use orrery_api::quote;
+use orrery_manifest as manifest;
+use orrery_view::editor::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
+use orrery_view::i18n::josa::Josa;
+
+/// Maximum number of diagnostics reported.
+const DIAGNOSTICS_MAX: usize = 100;
+
+/// Returns the diagnostics for `text`. Reusing `diagnoser` between calls is faster.
+pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
+    let found = diagnoser.diagnose(text);
+    found.iter().take(DIAGNOSTICS_MAX).map(diagnostic).collect()
+}
+
+/// Returns the completions at a caret position.
+pub fn suggest(text: &str, at: Caret) -> Option<Suggestions> {
+    let found = manifest::complete(text, manifest::Pos { line: at.line, column: at.col })?;
+    let items = found.items.iter().map(suggestion).collect();
+    Some(Suggestions { column: found.span.from.column, items })
+}
+
+fn suggestion(item: &manifest::Completion) -> Suggestion {
+    let (detail, nests) = match &item.kind {
+        manifest::CompletionKind::Field { ty, nests, .. } => (ty.as_str(), Some(*nests)),
+        manifest::CompletionKind::Kind(version) => (version.as_str(), None),
+        manifest::CompletionKind::Value | manifest::CompletionKind::ApiVersion => ("", None),
+    };
+    // A key is completed with its colon, plus a space if its value goes on the same line.
+    let end = nests.map_or("", |nests| if nests { ":" } else { ": " });
+    let text = format_smolstr!("{}{end}", item.label);
+    Suggestion { label: item.label.as_str().into(), text, detail: detail.into() }
+}
+
+fn diagnostic(found: &manifest::Diagnostic) -> Diagnostic {
+    let caret = |at: manifest::Pos| Caret { line: at.line, col: at.column };
+    let severity = match (found.severity, &found.issue) {
+        (_, manifest::Issue::NotSimulated(_)) => Severity::Note,
+        (manifest::Severity::Error, _) => Severity::Error,
+        (manifest::Severity::Warning, _) => Severity::Warning,
+        (manifest::Severity::Hint, _) => Severity::Note,
+    };
+    let english = found.hint.as_ref().map(|hint| format!(" ({hint})")).unwrap_or_default();
+    let korean = found.hint.as_ref().map(|hint| format!(" ({})", korean_hint(hint)));
+    let message = [
+        format_smolstr!("{}{english}", found.issue),
+        format_smolstr!("{}{}", korean_issue(&found.issue), korean.unwrap_or_default()),
+    ];
+    let (from, to) = (caret(found.span.from), caret(found.span.to));
+    Diagnostic { from, to: to.max(from), severity, message }
+}
+
+/// Translates an issue into Korean. Messages from Kubernetes itself stay in English.
+fn korean_issue(issue: &manifest::Issue) -> String {
+    use manifest::Issue;
+    match issue {
+        Issue::NotRead => "문서가 끝난 뒤의 내용이라 읽지 않습니다".into(),
+        Issue::NotAnObject => "매니페스트는 apiVersion과 kind가 있는 오브젝트여야 합니다".into(),
+        Issue::NotServed(kind) => {
+            format!("{} 올바르지만 이 페이지에서 시뮬레이션하지 않습니다", Josa::Topic.join(kind))
+        }
+        Issue::NotSimulated(kind) => {
+            format!("{} 저장되지만 이 페이지에 처리할 컨트롤러가 없습니다", Josa::Topic.join(kind))
+        }
+        other => other.to_string(),
+    }
+}
+
+fn korean_hint(hint: &manifest::Hint) -> String {
+    use manifest::Hint;
+    match hint {
+        Hint::DidYouMean(name) => format!("{} 아닌가요?", quote(name)),
+        Hint::BelongsAt(path) => format!("{} 아닌가요?", quote(&path.to_string())),
+        Hint::SpacesNotTabs => "탭 대신 공백으로 들여쓰세요".into(),
+        Hint::Quote => "따옴표로 감싸면 문자열이 됩니다".into(),
+        Hint::Template => "적용하기 전에 템플릿의 값을 채우세요".into(),
+    }
+}

@@ -1,0 +1,357 @@
+//! Converts timeline records into the page's events (`ActivityEvent`).
+//!
+//! Text produced by Kubernetes itself is passed through verbatim; everything else becomes a
+//! structured event that the page translates.
+
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+
+use orrery_cluster::{
+    Cluster, Command, Component, Origin, PayloadSummary, Record, StoreVerb, Topology, Writer,
+};
+use orrery_controllers as controllers;
+use orrery_etcd as etcd;
+use orrery_etcd::KeyChange;
+use orrery_etcd::raft::MessageType;
+use orrery_etcd::raft::Role;
+use orrery_kubelet::{self as kubelet, ContainerRecord};
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::{Decided, Decision};
+use orrery_timeline::{self as timeline, Payload, Timeline};
+use orrery_view::story::{ActivityEvent, Actor, Fault};
+use orrery_view::stream::RecordKind;
+use orrery_view::subject::{Location, ObjectId, Subject};
+
+use super::names::{address_location, component_location, id_from_store_key, object_id, subject};
+use super::wake_reasons;
+
+/// The timeline of a session.
+pub type Records = Timeline<Record>;
+
+/// A record prepared for display.
+pub struct RecordView {
+    pub kind: RecordKind,
+    /// The component that reported it; `None` for the user.
+    pub location: Option<Location>,
+    pub event: ActivityEvent,
+    /// The subject that a click selects.
+    pub subject: Option<Subject>,
+}
+
+/// Prepares `record` for display.
+pub fn describe(
+    record: &timeline::Record<Record>,
+    records: &Records,
+    cluster: &Cluster,
+) -> RecordView {
+    let topology = cluster.topology();
+    let location = reporter(record, topology);
+    let event = event(record, location.as_ref(), records, topology);
+    let subject = match &record.payload {
+        Record::Etcd(_, etcd::Record::Written { key, .. }) => {
+            id_from_store_key(key).map(Subject::Object)
+        }
+        other => subject(other.subject(), location.as_ref()),
+    };
+    RecordView { kind: kind(&record.payload), location, event, subject }
+}
+
+/// Returns the category of a record.
+pub fn kind(record: &Record) -> RecordKind {
+    match record {
+        Record::Command(_) => RecordKind::Command,
+        Record::Message(_) | Record::Lost(_) | Record::Timer(..) | Record::Broken { .. } => {
+            RecordKind::Message
+        }
+        Record::Apiserver(..) => RecordKind::Message,
+        // Leases and Events are written constantly, so they are classed with messages.
+        Record::Etcd(_, etcd::Record::Written { .. }) if !record.is_of_story() => {
+            RecordKind::Message
+        }
+        Record::Etcd(_, etcd::Record::Written { .. }) => RecordKind::Write,
+        Record::Etcd(..) => RecordKind::Raft,
+        _ => RecordKind::Action,
+    }
+}
+
+/// Returns the component that reported a record; `None` for a user command.
+fn reporter(record: &timeline::Record<Record>, topology: &Topology) -> Option<Location> {
+    let component = match &record.payload {
+        Record::Command(_) => return None,
+        Record::Message(summary) | Record::Lost(summary) => {
+            return Some(address_location(summary.to, topology));
+        }
+        Record::Broken { end, .. } => return Some(address_location(*end, topology)),
+        Record::Timer(component, _) | Record::Started(component) | Record::Stopped(component) => {
+            *component
+        }
+        Record::Hop(host, _) if *host == topology.user_host() => Component::Terminal,
+        Record::Power(host, _) | Record::Kubelet(host, _) | Record::Hop(host, _) => {
+            Component::Kubelet(*host)
+        }
+        Record::Proxy(host, _) => Component::Proxy(*host),
+        Record::Addon(host, _) => Component::Addons(*host),
+        Record::Apiserver(at, _) => Component::Apiserver(*at),
+        Record::Scheduler(at, _) => Component::Scheduler(*at),
+        Record::Controllers(at, _) => Component::ControllerManager(*at),
+        Record::LoadBalancer(_) => Component::LoadBalancer,
+        Record::Terminal(_) => Component::Terminal,
+        Record::Etcd(at, _) => Component::Etcd(*at),
+    };
+    Some(component_location(component, topology))
+}
+
+fn event(
+    record: &timeline::Record<Record>,
+    location: Option<&Location>,
+    records: &Records,
+    topology: &Topology,
+) -> ActivityEvent {
+    let here = || location.cloned().unwrap_or(Location::Terminal);
+    let verbatim = |text: SmolStr| ActivityEvent::Said(actor_at(location), text);
+    let text = || record.payload.to_smolstr();
+    match &record.payload {
+        Record::Command(command) => command_event(command, topology),
+        Record::Message(summary) => {
+            let (from, to) =
+                (address_location(summary.from, topology), address_location(summary.to, topology));
+            ActivityEvent::Arrived(from, to, label(&summary.said))
+        }
+        Record::Lost(summary) => {
+            let (from, to) =
+                (address_location(summary.from, topology), address_location(summary.to, topology));
+            ActivityEvent::Lost(from, to, label(&summary.said))
+        }
+        Record::Timer(_, timer) => ActivityEvent::Woke(here(), wake_reasons::of(timer)),
+        Record::Broken { peer, .. } => {
+            ActivityEvent::Broke(here(), address_location(*peer, topology))
+        }
+        Record::Started(_) => ActivityEvent::Began(here()),
+        Record::Stopped(_) => ActivityEvent::Ended(here()),
+        Record::Power(host, on) => ActivityEvent::Powered(topology.name(*host).clone(), *on),
+        Record::Etcd(at, etcd::Record::Role { role, term, leader_name, .. }) => {
+            role_event(*role, *term, leader_name, topology.name(topology.master(*at)).clone())
+        }
+        Record::Etcd(_, etcd::Record::Written { key, change, .. }) => {
+            match (id_from_store_key(key), writer(record, records, topology)) {
+                (Some(id), actor) => write_event(actor, id, *change),
+                (None, _) => verbatim(key.clone()),
+            }
+        }
+        Record::Etcd(_, etcd::Record::Committed { term, index }) => {
+            ActivityEvent::Committed(*index, *term)
+        }
+        Record::Scheduler(_, scheduler::Record::Decided(decision)) => decision_event(decision),
+        Record::Kubelet(_, kubelet::Record::Container(about, at, record)) => match record {
+            ContainerRecord::Pulling(image) => {
+                ActivityEvent::Pulling(about.node.clone(), image.to_smolstr())
+            }
+            ContainerRecord::Started => {
+                let name = about.containers.get(usize::from(*at)).cloned();
+                ActivityEvent::Started(about.node.clone(), name.unwrap_or_default())
+            }
+            _ => verbatim(text()),
+        },
+        Record::Controllers(_, controllers::Record::Synced { controller, .. }) => {
+            // The line is prefixed with the controller's name.
+            let text = text();
+            let line = text.split_once(": ").map_or(text.as_str(), |(_, line)| line);
+            ActivityEvent::Said(controller_actor(controller.as_str()), line.into())
+        }
+        _ => verbatim(text()),
+    }
+}
+
+/// Returns the actor for a component; `None` stands for the user.
+pub fn actor_at(location: Option<&Location>) -> Actor {
+    use orrery_view::subject::Part;
+    match location {
+        None => Actor::Person,
+        Some(Location::Balancer) => Actor::Balancer,
+        Some(Location::Terminal) => Actor::Client("kubectl".into()),
+        Some(Location::Part(host, part)) => match part {
+            Part::Etcd => Actor::Etcd(host.clone()),
+            Part::Apiserver => Actor::Apiserver(host.clone()),
+            Part::Scheduler => Actor::Scheduler,
+            Part::Controllers => Actor::Client("kube-controller-manager".into()),
+            Part::Kubelet => Actor::Kubelet(host.clone()),
+        },
+    }
+}
+
+/// Returns the actor for a controller, named without its `-controller` suffix.
+pub fn controller_actor(name: &str) -> Actor {
+    let short = name.strip_suffix("-controller").unwrap_or(name);
+    Actor::Controller(short.into())
+}
+
+/// Returns the event for a write to an object.
+pub fn write_event(actor: Actor, id: ObjectId, change: KeyChange) -> ActivityEvent {
+    match change {
+        KeyChange::Created => ActivityEvent::Created(actor, id, None),
+        KeyChange::Updated => ActivityEvent::Updated(actor, id),
+        KeyChange::Deleted => ActivityEvent::Deleted(actor, id),
+    }
+}
+
+/// Returns the client that requested a write, or the etcd member if none did.
+pub fn writer(record: &timeline::Record<Record>, records: &Records, topology: &Topology) -> Actor {
+    let revisions = record.payload.written_revision().into_iter();
+    let mut writes = revisions.flat_map(|revision| records.writes(revision));
+    // A restored store reuses revisions, so the position must match too.
+    let is_match = |write: &&timeline::Write<Origin>| {
+        records.get(write.record).is_some_and(|other| other.position == record.position)
+    };
+    match writes.find(is_match).and_then(|write| write.origin.writer) {
+        Some(Writer::Controller(name)) => controller_actor(name.as_str()),
+        Some(Writer::At(address)) => actor_at(Some(&address_location(address, topology))),
+        None => actor_at(reporter(record, topology).as_ref()),
+    }
+}
+
+fn role_event(role: Role, term: u64, leader: &SmolStr, host: SmolStr) -> ActivityEvent {
+    match role {
+        Role::Leader => ActivityEvent::BecameLeader(host, term),
+        Role::Candidate => ActivityEvent::Campaigned(host, term),
+        Role::PreCandidate => ActivityEvent::AskedFirst(host, term),
+        Role::Follower => {
+            let leader = (!leader.is_empty()).then(|| leader.clone());
+            ActivityEvent::Follows(host, leader, term)
+        }
+    }
+}
+
+/// Returns the event for a scheduling decision.
+pub fn decision_event(decision: &Decision) -> ActivityEvent {
+    match &decision.result {
+        Decided::Chosen(node) => ActivityEvent::Scheduled(decision.feasible, node.clone()),
+        Decided::Unschedulable(message, _) => ActivityEvent::NotScheduled(message.clone()),
+    }
+}
+
+/// Returns the event for a user command.
+pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
+    let name = |host: &str| SmolStr::from(host);
+    match command {
+        Command::Type { line } => match line.strip_prefix("kubectl apply -f ") {
+            Some(file) if !file.contains(' ') => ActivityEvent::Applied(file.into()),
+            _ => ActivityEvent::Ran(line.into()),
+        },
+        Command::Write { name, .. } => ActivityEvent::Wrote(name.into()),
+        Command::Interrupt => ActivityEvent::Ran("^C".into()),
+        Command::PowerOff { host } => ActivityEvent::Fault(Fault::StopHost(name(host))),
+        Command::PowerOn { host } => ActivityEvent::Fault(Fault::StartHost(name(host))),
+        Command::Stop { component } => {
+            ActivityEvent::Fault(Fault::StopPart(component_location(*component, topology)))
+        }
+        Command::Start { component } => {
+            ActivityEvent::Fault(Fault::StartPart(component_location(*component, topology)))
+        }
+        Command::Cut { a, b } => ActivityEvent::Fault(Fault::CutLink(name(a), name(b))),
+        Command::Mend { a, b } => ActivityEvent::Fault(Fault::HealLink(name(a), name(b))),
+        Command::Isolate { host } => ActivityEvent::Fault(Fault::Isolate(name(host))),
+        Command::MendAll => ActivityEvent::Fault(Fault::HealAll),
+        Command::Finish { .. }
+        | Command::Drill { .. }
+        | Command::CutOneWay { .. }
+        | Command::Worsen { .. }
+        | Command::Partition { .. }
+        | Command::Member { .. }
+        | Command::Timers { .. }
+        | Command::Tune { .. }
+        | Command::Restore { .. }
+        | Command::Message { .. }
+        | Command::Http { .. }
+        | Command::Input { .. }
+        | Command::HangUp { .. } => ActivityEvent::Ran(command.to_smolstr()),
+    }
+}
+
+/// Returns a label of about a dozen characters for a message.
+pub fn label(content: &PayloadSummary) -> SmolStr {
+    let literal = |verb: &'static str| SmolStr::new_static(verb);
+    match content {
+        PayloadSummary::Raft { kind, index, entries, reject, term } => {
+            raft_label(*kind, *index, *entries, *reject, *term)
+        }
+        PayloadSummary::Store(verb, key) => {
+            let verb = match verb {
+                StoreVerb::Range => "read",
+                StoreVerb::Put => "put",
+                StoreVerb::Delete => "delete",
+                StoreVerb::Compact => "compact",
+                StoreVerb::Lease => "lease",
+                StoreVerb::Watch => "watch",
+                StoreVerb::Status => "status",
+                StoreVerb::Maintain => "maintain",
+                StoreVerb::Members => "members",
+            };
+            match id_from_store_key(key) {
+                Some(id) => format_smolstr!("{verb} {}", object_label(&id)),
+                None => literal(verb),
+            }
+        }
+        PayloadSummary::Request(request) if request.key.name().is_empty() => {
+            format_smolstr!("{} {}", request.verb, request.resource.info().plural)
+        }
+        PayloadSummary::Request(request) => {
+            format_smolstr!(
+                "{} {}",
+                request.verb,
+                object_label(&object_id(request.resource, &request.key))
+            )
+        }
+        PayloadSummary::Stored(revision, true) => format_smolstr!("revision {revision}"),
+        PayloadSummary::Changes(_, revision) => format_smolstr!("up to {revision}"),
+        PayloadSummary::Events(1, resource, key, _) => {
+            format_smolstr!("watch {}", object_label(&object_id(*resource, key)))
+        }
+        PayloadSummary::Events(count, resource, ..) => {
+            format_smolstr!("{count} {}", resource.info().plural)
+        }
+        PayloadSummary::Bookmark(_) => literal("bookmark"),
+        PayloadSummary::Cancel => literal("cancel"),
+        PayloadSummary::WatchClosed => literal("watch ends"),
+        PayloadSummary::Probe(path) => format_smolstr!("{path}?"),
+        PayloadSummary::Probed(true) => literal("ready"),
+        other => other.to_smolstr(),
+    }
+}
+
+/// Returns a one-word label for an object. Event and Lease names are uninformative.
+fn object_label(id: &ObjectId) -> SmolStr {
+    match id.kind.as_str() {
+        "Event" => "event".into(),
+        "Lease" => "lease".into(),
+        _ => short_name(&id.name).into(),
+    }
+}
+
+/// Shortens a generated name to its random suffix, and any other name to 14 characters.
+fn short_name(name: &str) -> &str {
+    match name.rsplit_once('-') {
+        Some((_, end)) if name.len() > 12 && end.len() >= 3 => end,
+        _ => name.char_indices().nth(14).map_or(name, |(at, _)| &name[..at]),
+    }
+}
+
+fn raft_label(kind: MessageType, index: u64, entries: u32, reject: bool, term: u64) -> SmolStr {
+    use MessageType::*;
+    let verdict = if reject { "no" } else { "yes" };
+    match kind {
+        MsgHeartbeat => "heartbeat".into(),
+        MsgHeartbeatResp => "heartbeat ok".into(),
+        MsgApp if entries == 0 => format_smolstr!("commit {index}"),
+        MsgApp => format_smolstr!("append {}", index + u64::from(entries)),
+        MsgAppResp if reject => format_smolstr!("reject {index}"),
+        MsgAppResp => format_smolstr!("ok {index}"),
+        MsgVote => format_smolstr!("vote? {term}"),
+        MsgVoteResp => format_smolstr!("{verdict} {term}"),
+        MsgPreVote => format_smolstr!("pre-vote? {term}"),
+        MsgPreVoteResp => format_smolstr!("{verdict} {term}"),
+        MsgProp => "propose".into(),
+        MsgReadIndex => "read index?".into(),
+        MsgReadIndexResp => format_smolstr!("read {index}"),
+        MsgSnap => "snapshot".into(),
+        other => other.to_smolstr(),
+    }
+}

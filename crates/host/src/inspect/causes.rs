@@ -1,0 +1,209 @@
+//! Cause chains: traces a record back to the user command behind it.
+//!
+//! Each record has its trigger, message by message, and each write permanently keeps the notable
+//! record that led to it. Two cases need more. A kubelet advances a pod on timers, so the chain
+//! goes to its previous action on that pod. An unreachable node sends nothing that could be a
+//! cause, so the chain goes to the fault injected on its host.
+
+use crate::events::{self, describe};
+use crate::names::{id_from_store_key, instant, object_id, store_key};
+use orrery_api::{Key, Resource};
+use orrery_apiserver as apiserver;
+use orrery_cluster::{Command, Component, Record, Topology, led_to};
+use orrery_etcd as etcd;
+use orrery_kubelet::{self as kubelet, PodRecord};
+use orrery_scheduler as scheduler;
+use orrery_sim::RecordId;
+use orrery_timeline as timeline;
+use orrery_view::story::{ActivityEvent, Actor};
+use orrery_view::subject::ObjectId;
+use orrery_view::walkthrough::Step;
+
+use super::InspectContext;
+
+type Entry = timeline::Record<Record>;
+
+/// Maximum number of cause links followed.
+const HOPS_MAX: usize = 600;
+/// Maximum number of records scanned in one search.
+const SEARCH_MAX: usize = 20_000;
+/// Maximum number of causes shown; a longer chain loses its middle.
+const CAUSES_MAX: usize = 16;
+
+/// Returns the causes that led to `end`, oldest first.
+pub fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
+    let records = ctx.session.timeline();
+    let mut causes = Vec::new();
+    let mut at = end;
+    for _ in 0..HOPS_MAX {
+        let Some(record) = records.get(at) else { break };
+        if let Some(event) = notable_event(record, ctx) {
+            let when = instant(ctx.session.cluster(), record.time);
+            let cause = Step::from_event(when, record.position + 1, event);
+            if causes.last().is_none_or(|last: &Step| last.content != cause.content) {
+                causes.push(cause);
+            }
+        }
+        if matches!(record.payload, Record::Command(_)) {
+            break;
+        }
+        at = cause_of(at, record, ctx);
+    }
+    causes.reverse();
+    if causes.len() > CAUSES_MAX {
+        let excess = causes.len() - CAUSES_MAX;
+        causes.drain(4..4 + excess);
+    }
+    causes
+}
+
+/// Returns the user action that starts a chain, if there is one.
+pub fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
+    let first = causes.first().and_then(Step::event);
+    first.filter(|event| {
+        matches!(event, ActivityEvent::Applied(_) | ActivityEvent::Ran(_) | ActivityEvent::Fault(_))
+    })
+}
+
+/// Returns the record that led to `record`.
+fn cause_of(id: RecordId, record: &Entry, ctx: InspectContext<'_>) -> RecordId {
+    let records = ctx.session.timeline();
+    let found = match &record.payload {
+        Record::Etcd(_, etcd::Record::Written { key, revision, .. }) => {
+            let from = || records.writes(*revision).find(|write| write.record == id);
+            node_fault_cause(id, record, key, ctx)
+                .or_else(|| status_write_cause(id, record, key, ctx))
+                .or_else(|| from().map(|write| write.origin.after))
+        }
+        Record::Kubelet(_, record) => previous_pod_action(id, record, ctx),
+        // The trigger of a scheduling cycle can be pruned while the pod still exists.
+        Record::Scheduler(_, scheduler::Record::Decided(decision))
+            if records.get(record.causes.trigger).is_none() =>
+        {
+            last_write(id, Resource::PODS, &decision.pod, ctx)
+        }
+        _ => None,
+    };
+    found.unwrap_or_else(|| led_to(record, records))
+}
+
+/// Returns the last record before `id` that satisfies `predicate`.
+fn find_last(
+    id: RecordId,
+    ctx: InspectContext<'_>,
+    predicate: impl Fn(&Entry) -> bool,
+) -> Option<RecordId> {
+    let previous = RecordId(id.0.saturating_sub(1));
+    let earlier = ctx.session.timeline().back_from(previous).take(SEARCH_MAX);
+    { earlier }.find(|(_, record)| predicate(record)).map(|(id, _)| id)
+}
+
+/// Returns the last write of an object before record `id`.
+pub fn last_write(
+    id: RecordId,
+    resource: Resource,
+    key: &Key,
+    ctx: InspectContext<'_>,
+) -> Option<RecordId> {
+    let (records, key) = (ctx.session.timeline(), apiserver::key_of(resource, key));
+    let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
+    records.writes_before(id).take(SEARCH_MAX).map(|write| write.record).find(is_match)
+}
+
+/// Returns the record of an object's write at `revision`.
+pub fn write_at(revision: u64, id: &ObjectId, ctx: InspectContext<'_>) -> Option<RecordId> {
+    let (records, key) = (ctx.session.timeline(), store_key(id)?);
+    let is_match = |id: &RecordId| records.get(*id).is_some_and(|record| is_write_of(record, &key));
+    records.writes(revision).map(|write| write.record).find(is_match)
+}
+
+fn is_write_of(record: &Entry, wanted: &str) -> bool {
+    let Record::Etcd(_, etcd::Record::Written { key, .. }) = &record.payload else { return false };
+    key == wanted
+}
+
+/// Returns the kubelet's previous action on the same pod, or else the pod's last write. The actual
+/// trigger is usually an uninformative timer.
+fn previous_pod_action(
+    id: RecordId,
+    record: &kubelet::Record,
+    ctx: InspectContext<'_>,
+) -> Option<RecordId> {
+    let (about, is_from_watch) = match record {
+        kubelet::Record::Node(..) => return None,
+        // These come from a watch event, so the cause is the write.
+        kubelet::Record::Pod(about, PodRecord::Added | PodRecord::Deleting) => (about, true),
+        kubelet::Record::Pod(about, _) | kubelet::Record::Container(about, ..) => (about, false),
+    };
+    let is_same_pod = |record: &Entry| match &record.payload {
+        Record::Kubelet(
+            _,
+            kubelet::Record::Pod(other, _) | kubelet::Record::Container(other, ..),
+        ) => other.uid == about.uid,
+        _ => false,
+    };
+    let earlier = if is_from_watch { None } else { find_last(id, ctx, is_same_pod) };
+    earlier.or_else(|| last_write(id, Resource::PODS, &about.pod, ctx))
+}
+
+/// Returns the kubelet action behind a pod status write.
+fn status_write_cause(
+    id: RecordId,
+    record: &Entry,
+    key: &str,
+    ctx: InspectContext<'_>,
+) -> Option<RecordId> {
+    let pod = id_from_store_key(key).filter(|id| id.kind == "Pod")?;
+    let writer = events::writer(record, ctx.session.timeline(), ctx.session.cluster().topology());
+    let Actor::Kubelet(_) = writer else { return None };
+    find_last(id, ctx, |record| {
+        let Record::Kubelet(..) = &record.payload else { return false };
+        let about = record.payload.subject();
+        about.is_some_and(|(resource, key)| object_id(resource, &key) == pod)
+    })
+}
+
+/// Returns the fault behind a Node write by the node lifecycle controller.
+fn node_fault_cause(
+    id: RecordId,
+    record: &Entry,
+    key: &str,
+    ctx: InspectContext<'_>,
+) -> Option<RecordId> {
+    let node = id_from_store_key(key).filter(|id| id.kind == "Node")?.name;
+    let topology = ctx.session.cluster().topology();
+    let writer = events::writer(record, ctx.session.timeline(), topology);
+    if writer != Actor::Controller("node-lifecycle".into()) {
+        return None;
+    }
+    let is_fault = |record: &Entry| match &record.payload {
+        Record::Command(command) => disconnects_node(command, &node, topology),
+        _ => false,
+    };
+    find_last(id, ctx, is_fault)
+}
+
+/// Returns whether `command` can stop the heartbeats of `node`.
+pub fn disconnects_node(command: &Command, node: &str, topology: &Topology) -> bool {
+    match command {
+        Command::PowerOff { host } | Command::Isolate { host } => host == node,
+        Command::Stop { component: Component::Kubelet(host) } => topology.name(*host) == node,
+        Command::Cut { a, b } | Command::CutOneWay { from: a, to: b } => a == node || b == node,
+        Command::Partition { groups } => groups.iter().flatten().any(|host| host == node),
+        _ => false,
+    }
+}
+
+/// Returns the event to show for a record; `None` for an intermediate record.
+fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEvent> {
+    let is_role = matches!(&record.payload, Record::Etcd(_, etcd::Record::Role { .. }));
+    let is_intermediate = matches!(&record.payload, Record::Kubelet(_, kubelet::Record::Pod(..)));
+    if is_intermediate || !(is_role || record.payload.is_of_story()) {
+        return None;
+    }
+    match describe(record, ctx.session.timeline(), ctx.session.cluster()).event {
+        // The chain already has the decision or action that this write stores.
+        ActivityEvent::Updated(Actor::Scheduler | Actor::Kubelet(_), _) => None,
+        event => Some(event),
+    }
+}

@@ -1,0 +1,166 @@
+//! The inspector view of a component: its role, status and recent transitions.
+
+use smol_str::SmolStr;
+
+use crate::events::{Records, describe};
+use crate::names::{component_at, instant};
+use orrery_cluster::{Component, Record};
+use orrery_sim::RecordId;
+use orrery_view::inspector::{InspectorView, Section};
+use orrery_view::node::{Duty, MasterView, RaftRole};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::story::Explanation;
+use orrery_view::subject::{Location, ObjectId, Part};
+use orrery_view::walkthrough::Step;
+
+use super::{InspectContext, empty_view, field, object, queues, summary, text};
+
+pub fn view(ctx: InspectContext<'_>, location: &Location) -> InspectorView {
+    match location {
+        Location::Part(host, part) => part_view(ctx, location, host, *part),
+        Location::Balancer => balancer(ctx),
+        Location::Terminal => empty_view(location.clone().into(), "kubectl", "Terminal", ""),
+    }
+}
+
+fn part_view(
+    ctx: InspectContext<'_>,
+    location: &Location,
+    host: &SmolStr,
+    part: Part,
+) -> InspectorView {
+    let cluster = ctx.session.cluster();
+    let component = component_at(location, cluster.topology());
+    let is_running = component.is_some_and(|component| cluster.is_running(component));
+    let title = format!("{}-{host}", part.program());
+    let display_state = if is_running { PodDisplayState::Ready } else { PodDisplayState::Unknown };
+    let status = if is_running { "Running" } else { "Stopped" };
+    let master = ctx.pictures.current().masters.get(host);
+    let pod = mirror_pod(host, part);
+    let stored = ctx.pictures.stored(&pod);
+    InspectorView {
+        state: Some((display_state, status.into())),
+        answer: master.and_then(|master| explanation(ctx, master, part)),
+        causes: component.map(|component| transition_history(ctx, component)).unwrap_or_default(),
+        activity: queues::of(ctx, host, part),
+        summary: vec![fields(ctx, host, component)],
+        yaml: stored.map(|(_, pod)| object::yaml(&pod)).unwrap_or_default(),
+        events: object::events(ctx, &pod),
+        ..empty_view(location.clone().into(), &title, part.program(), "")
+    }
+}
+
+/// Returns the id of a control plane component's mirror pod.
+pub fn mirror_pod(host: &str, part: Part) -> ObjectId {
+    ObjectId::new("Pod", "kube-system", &format!("{}-{host}", part.program()))
+}
+
+/// Returns a component's recent transitions and the commands that caused them, oldest first.
+fn transition_history(ctx: InspectContext<'_>, component: Component) -> Vec<Step> {
+    let (session, records) = (ctx.session, ctx.session.timeline());
+    let transitions = ctx.history.transitions(session, component);
+    let transitions = transitions
+        .into_iter()
+        .flat_map(|transition| command(transition, records).into_iter().chain([transition]));
+    let cause = |id| {
+        let record = records.get(id)?;
+        let event = describe(record, records, session.cluster()).event;
+        let at = instant(session.cluster(), record.time);
+        Some(Step::from_event(at, record.position + 1, event))
+    };
+    let mut steps: Vec<Step> = transitions.filter_map(cause).collect();
+    steps.dedup();
+    steps
+}
+
+/// Returns the command that started or stopped a component, if any.
+fn command(transition: RecordId, records: &Records) -> Option<RecordId> {
+    let mut at = transition;
+    loop {
+        let record = records.get(at)?;
+        match &record.payload {
+            Record::Command(_) => return Some(at),
+            Record::Started(_) | Record::Stopped(_) | Record::Power(..) => {
+                at = record.causes.trigger;
+            }
+            _ => return None,
+        }
+    }
+}
+
+fn explanation(ctx: InspectContext<'_>, master: &MasterView, part: Part) -> Option<Explanation> {
+    let masters = || ctx.pictures.current().masters.values();
+    let holder = |duty: fn(&MasterView) -> Option<Duty>, lease: &str| match duty(master)? {
+        Duty::Active => Some(Explanation::HoldsLease(lease.into())),
+        Duty::Standby => {
+            let holder = masters().find(|other| duty(other) == Some(Duty::Active))?;
+            Some(Explanation::WaitsForLease(holder.name.clone()))
+        }
+    };
+    match part {
+        Part::Etcd => {
+            let etcd = master.etcd.as_ref()?;
+            let all = masters().count() as u8;
+            if etcd.role == RaftRole::Leader {
+                return Some(Explanation::Leads(
+                    etcd.term,
+                    votes(ctx, master).max(all / 2 + 1),
+                    all,
+                ));
+            }
+            let leader = masters().find(|other| other.leads())?;
+            Some(Explanation::Follows(leader.name.clone(), etcd.term))
+        }
+        Part::Scheduler => holder(|master| master.scheduler, "kube-scheduler"),
+        Part::Controllers => holder(|master| master.controllers, "kube-controller-manager"),
+        Part::Apiserver | Part::Kubelet => None,
+    }
+}
+
+/// Returns the number of votes that the etcd member on `master` was granted.
+fn votes(ctx: InspectContext<'_>, master: &MasterView) -> u8 {
+    let cluster = ctx.session.cluster();
+    let at = cluster.topology().host(&master.name).and_then(|host| u8::try_from(host.0).ok());
+    let member = at.and_then(|at| cluster.etcd(at));
+    member.map_or(0, |member| member.node().votes().filter(|(_, granted)| *granted).count() as u8)
+}
+
+fn fields(ctx: InspectContext<'_>, host: &str, component: Option<Component>) -> Section {
+    let cluster = ctx.session.cluster();
+    let mut fields = vec![summary::host_field(host)];
+    let mut line = |key: &str, value: String| fields.push(field(key, text(value)));
+    match component {
+        Some(Component::Etcd(at)) => {
+            if let Some(member) = cluster.etcd(at) {
+                let node = member.node();
+                line("Role", node.role().to_string());
+                line("Term", node.term().to_string());
+                line("Commit index", node.commit_index().to_string());
+                line("Last index", node.last_index().to_string());
+                line("Revision", member.state().store.revision().to_string());
+            }
+        }
+        Some(Component::Apiserver(at)) => {
+            if let Some(apiserver) = cluster.apiserver(at) {
+                let (watches, requests) = apiserver.load();
+                line("Revision", apiserver.revision().to_string());
+                line("Watches", watches.to_string());
+                line("Requests", requests.to_string());
+                let ready = apiserver.is_ready(cluster.now());
+                line("/readyz", if ready { "ok" } else { "not ready" }.to_string());
+            }
+        }
+        _ => {}
+    }
+    summary::section("", fields)
+}
+
+fn balancer(ctx: InspectContext<'_>) -> InspectorView {
+    let backends = &ctx.pictures.current().balancer.backends;
+    let line = |(name, up): &(SmolStr, bool)| field(name, text(if *up { "UP" } else { "DOWN" }));
+    InspectorView {
+        causes: transition_history(ctx, Component::LoadBalancer),
+        summary: vec![summary::section("Backends", backends.iter().map(line).collect())],
+        ..empty_view(Location::Balancer.into(), "load-balancer", "Load balancer", "")
+    }
+}

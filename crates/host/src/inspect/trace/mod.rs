@@ -1,0 +1,372 @@
+//! Command traces: the consequences of a command, read incrementally from the timeline.
+//!
+//! Permanent records keep their cause, so a record belongs to the trace if its cause does, and
+//! everything that happens to a pod belongs if the pod's creation did.
+//!
+//! Invariant: records are read only while a command is being traced, and each only once.
+
+mod steps;
+#[cfg(test)]
+mod tests;
+mod traffic;
+mod writes;
+
+use std::sync::Arc;
+
+use smol_str::{SmolStr, ToSmolStr};
+
+use crate::events::{self, Records};
+use crate::names::{address_location, component_location, id_from_store_key, instant};
+use orrery_api::Key;
+use orrery_apiserver::{self as apiserver, CompletedRequest, RequestInfo};
+use orrery_cluster::{BranchId, Command, Component, PayloadSummary, Record, Session};
+use orrery_etcd::{self as etcd, raft};
+use orrery_kubelet::{self as kubelet, ContainerRecord, PodRecord};
+use orrery_scheduler as scheduler;
+use orrery_scheduler::explain::{Decided, Decision};
+use orrery_sim::{RecordId, VecSet};
+use orrery_terminal as terminal;
+use orrery_timeline as timeline;
+use orrery_view::inspector::WalkthroughView;
+use orrery_view::subject::{Location, Part};
+use orrery_view::walkthrough::{Step, TraceStep};
+
+use steps::{DeliveredMessage, TraceSteps};
+pub use traffic::hop_step;
+
+type Entry = timeline::Record<Record>;
+
+/// Maximum number of records scanned for one event's output, or for the messages that replicate a
+/// write.
+const NEAR_MAX: usize = 24;
+
+/// The trace of one command.
+#[derive(Debug)]
+pub struct CommandTrace {
+    branch: BranchId,
+    number: usize,
+    /// The first unread record.
+    next: RecordId,
+    line: LineState,
+    /// The program that the line started most recently.
+    program: SmolStr,
+    /// Records caused by the command, which may cause others.
+    caused: VecSet<RecordId>,
+    /// Pods that the command creates, deletes or directly updates.
+    pods: VecSet<Key>,
+    /// Pods whose containers have started.
+    started: VecSet<Key>,
+    /// Pods whose start the kubelet has reported to the apiserver.
+    reported: VecSet<Key>,
+    /// Pods with a container that exited on its own.
+    exited: VecSet<Key>,
+    /// Pods whose containers are being killed.
+    stopped: VecSet<Key>,
+    /// The command, kept to check whether it disconnects a node.
+    command: Arc<Command>,
+    /// The apiserver host and message of the last rejection.
+    rejection: Option<(SmolStr, SmolStr)>,
+    steps: TraceSteps,
+}
+
+/// The progress of a typed line.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum LineState {
+    /// The command is not a typed line.
+    None,
+    Queued,
+    Running,
+    Ended,
+}
+
+impl CommandTrace {
+    /// Starts tracing command `number`.
+    pub fn new(session: &Session, number: usize) -> Option<Self> {
+        let issued = session.commands().get(number)?;
+        let records = session.timeline();
+        let is_match = |(_, record): &(RecordId, &Entry)| match &record.payload {
+            Record::Command(command) => Arc::ptr_eq(command, &issued.command),
+            _ => false,
+        };
+        let mut near = records.from(records.first_at(issued.at.position)).take(NEAR_MAX);
+        let found =
+            near.find(is_match).or_else(|| records.retained_from(RecordId::NONE).find(is_match));
+        let (start, record) = found?;
+        let mut steps = TraceSteps::default();
+        let is_line = matches!(&*issued.command, Command::Type { .. });
+        if !is_line {
+            let event = events::command_event(&issued.command, session.cluster().topology());
+            let at = instant(session.cluster(), record.time);
+            steps.all.push(Step::from_event(at, record.position + 1, event));
+        }
+        Some(Self {
+            branch: session.active(),
+            number,
+            next: RecordId(start.0 + 1),
+            line: if is_line { LineState::Queued } else { LineState::None },
+            program: match &*issued.command {
+                Command::Type { line } => program_of(line),
+                _ => SmolStr::default(),
+            },
+            caused: VecSet::from([start]),
+            pods: VecSet::new(),
+            started: VecSet::new(),
+            exited: VecSet::new(),
+            reported: VecSet::new(),
+            stopped: VecSet::new(),
+            command: issued.command.clone(),
+            rejection: None,
+            steps,
+        })
+    }
+
+    /// Returns whether this trace is valid for command `number` on the displayed branch.
+    pub fn is_valid_for(&self, session: &Session, number: usize) -> bool {
+        (self.branch, self.number) == (session.active(), number)
+            && self.next <= session.timeline().next_id()
+    }
+
+    /// Reads the new records.
+    pub fn update(&mut self, session: &Session) {
+        let records = session.timeline();
+        for (id, record) in records.from(self.next) {
+            self.read(id, record, session);
+        }
+        self.next = records.next_id();
+    }
+
+    /// Returns the trace so far.
+    pub fn view(&self) -> WalkthroughView {
+        self.steps.view()
+    }
+
+    /// Returns a counter that changes whenever the trace grows.
+    pub const fn version(&self) -> u64 {
+        self.steps.additions
+    }
+
+    fn read(&mut self, id: RecordId, record: &Entry, session: &Session) {
+        let topology = session.cluster().topology();
+        match &record.payload {
+            Record::Terminal(payload) => self.read_line(record, payload, session),
+            Record::Message(message) if self.line == LineState::Running => {
+                self.read_message(DeliveredMessage { id, record, message }, session);
+            }
+            Record::Etcd(_, etcd::Record::Written { key, change, revision })
+                if record.payload.is_of_story() =>
+            {
+                let mut writes = session.timeline().writes(*revision);
+                if let Some(write) = writes.find(|write| write.record == id)
+                    && let Some(object) = id_from_store_key(key)
+                {
+                    self.read_write((id, record), write.origin, (object, *change), session);
+                }
+            }
+            Record::Scheduler(at, scheduler::Record::Decided(decision))
+                if self.pods.contains(&decision.pod) =>
+            {
+                self.caused.insert(id);
+                let location = component_location(Component::Scheduler(*at), topology);
+                self.read_decision(record, decision, location, session);
+            }
+            Record::Hop(host, hop) => self.read_hop((id, record), (*host, hop), session),
+            Record::Addon(host, payload) => {
+                self.read_verdict((id, record), (*host, payload), session)
+            }
+            Record::Kubelet(host, payload) => {
+                let location = component_location(Component::Kubelet(*host), topology);
+                self.read_kubelet((id, record), payload, location, session);
+            }
+            // An etcd leader election right after a fault is attributed to the fault.
+            Record::Etcd(_, etcd::Record::Role { role: raft::Role::Leader, .. })
+                if self.line == LineState::None && self.steps.all.len() == 1 =>
+            {
+                let view = events::describe(record, session.timeline(), session.cluster());
+                let at = instant(session.cluster(), record.time);
+                let step = Step::from_event(at, record.position + 1, view.event);
+                self.steps
+                    .all
+                    .push(Step { locations: view.location.into_iter().collect(), ..step });
+            }
+            _ => {}
+        }
+    }
+
+    /// Handles the start or end of the typed line.
+    fn read_line(&mut self, record: &Entry, payload: &terminal::Record, session: &Session) {
+        match (self.line, payload) {
+            (LineState::Queued, terminal::Record::Started { words: command_line })
+                if self.caused.contains(&record.causes.trigger) =>
+            {
+                self.line = LineState::Running;
+                self.program = program_of(command_line);
+            }
+            (LineState::Running, terminal::Record::Started { words: command_line }) => {
+                self.program = program_of(command_line)
+            }
+            // Shell builtins have no `Started` record.
+            (LineState::Running | LineState::Queued, terminal::Record::Ended { code })
+                if self.line == LineState::Running
+                    || self.caused.contains(&record.causes.trigger) =>
+            {
+                self.line = LineState::Ended;
+                let rejection = self.rejection.take().filter(|_| *code != 0);
+                let (location, content) = match rejection {
+                    Some((host, reason)) => (
+                        Location::Part(host.clone(), Part::Apiserver),
+                        TraceStep::Rejected(host, reason),
+                    ),
+                    None if self.steps.all.is_empty() => {
+                        (Location::Terminal, TraceStep::LocalOnly(self.program.clone()))
+                    }
+                    None => return,
+                };
+                self.steps.add_step(record, record.position + 1, Some(location), content, session);
+            }
+            _ => {}
+        }
+    }
+
+    /// Handles a request or response of the running line.
+    fn read_message(&mut self, delivered: DeliveredMessage<'_>, session: &Session) {
+        let DeliveredMessage { record, message, .. } = delivered;
+        let (records, topology) = (session.timeline(), session.cluster().topology());
+        let is_terminal = |address| topology.component(address) == Some(Component::Terminal);
+        match &message.said {
+            PayloadSummary::Request(request) if is_terminal(message.from) => {
+                let (position, terminal_location) = (record.position, Some(Location::Terminal));
+                let content = TraceStep::ApiRequest(self.program.clone());
+                let step =
+                    self.steps.add_step(record, position, terminal_location, content, session);
+                self.steps.add_request(step, delivered, session);
+                if is_mutating(request) {
+                    let location = address_location(message.to, topology);
+                    let content = TraceStep::Admitted(host_of(&location), Vec::new());
+                    self.steps.add_step(record, position + 1, Some(location), content, session);
+                }
+            }
+            PayloadSummary::Store(..) if is_terminal(message.from) => {
+                let location = address_location(message.to, topology);
+                let content = TraceStep::EtcdRequest(self.program.clone(), host_of(&location));
+                let step =
+                    self.steps.add_step(record, record.position, Some(location), content, session);
+                self.steps.add_request(step, delivered, session);
+            }
+            PayloadSummary::Response(_) if is_terminal(message.to) => {
+                let response = records.get(record.causes.trigger).map(|record| &record.payload);
+                if let Some(Record::Apiserver(at, apiserver::Record::Answered(response))) = response
+                {
+                    let location = component_location(Component::Apiserver(*at), topology);
+                    self.read_response(record, response, location, session);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn read_response(
+        &mut self,
+        record: &Entry,
+        response: &CompletedRequest,
+        location: Location,
+        session: &Session,
+    ) {
+        let host = host_of(&location);
+        self.rejection = response.refusal.clone().map(|reason| (host.clone(), reason));
+        let content = if is_mutating(&response.what) {
+            let changed = response.stages.iter().flat_map(|stages| stages.changed_by.iter());
+            TraceStep::Admitted(host, changed.map(|plugin| SmolStr::new_static(plugin)).collect())
+        } else if response.refusal.is_none() {
+            TraceStep::ApiResponse(host)
+        } else {
+            return;
+        };
+        self.steps.add_step(record, record.position, Some(location), content, session);
+    }
+
+    fn read_decision(
+        &mut self,
+        record: &Entry,
+        decision: &Decision,
+        location: Location,
+        session: &Session,
+    ) {
+        let content = match &decision.result {
+            Decided::Chosen(node) => TraceStep::Scheduled(1, vec![node.clone()]),
+            Decided::Unschedulable(reason, _) if decision.attempt == 1 => {
+                TraceStep::Unschedulable(1, reason.clone())
+            }
+            Decided::Unschedulable(..) => return,
+        };
+        self.steps.add_step(record, record.position + 1, Some(location), content, session);
+    }
+
+    fn read_kubelet(
+        &mut self,
+        (id, record): (RecordId, &Entry),
+        payload: &kubelet::Record,
+        location: Location,
+        session: &Session,
+    ) {
+        let (kubelet::Record::Pod(about, _) | kubelet::Record::Container(about, ..)) = payload
+        else {
+            return;
+        };
+        if !self.pods.contains(&about.pod) {
+            return;
+        }
+        self.caused.insert(id);
+        let mut position = record.position + 1;
+        let content = match payload {
+            // The kubelet has seen a pod bound to its node.
+            kubelet::Record::Pod(_, PodRecord::Added) => {
+                position = record.position;
+                TraceStep::Started(0)
+            }
+            kubelet::Record::Container(_, _, ContainerRecord::Started) => {
+                self.exited.remove(&about.pod);
+                TraceStep::Started(self.started.insert(about.pod.clone()).into())
+            }
+            kubelet::Record::Container(_, _, ContainerRecord::PullFailed(reason)) => {
+                TraceStep::PullFailed(about.node.clone(), reason.to_smolstr())
+            }
+            kubelet::Record::Container(_, _, ContainerRecord::Killing(_))
+                if self.stopped.insert(about.pod.clone()) =>
+            {
+                TraceStep::Stopped(1)
+            }
+            kubelet::Record::Container(_, _, ContainerRecord::Exited(code))
+                if !self.stopped.contains(&about.pod) =>
+            {
+                self.exited.insert(about.pod.clone());
+                TraceStep::Exited(1, *code)
+            }
+            _ => return,
+        };
+        let step = self.steps.add_step(record, position, Some(location), content, session);
+        if let Some(delivered) = message_at(record.causes.trigger, session.timeline()) {
+            self.steps.add_request(step, delivered, session);
+        }
+    }
+}
+
+/// Returns the program name of a line such as `kubectl get pods`.
+fn program_of(command_line: &str) -> SmolStr {
+    command_line.split_whitespace().next().unwrap_or_default().into()
+}
+
+fn message_at(id: RecordId, records: &Records) -> Option<DeliveredMessage<'_>> {
+    DeliveredMessage::of((id, records.get(id)?))
+}
+
+/// Returns whether a request is mutating.
+fn is_mutating(request: &RequestInfo) -> bool {
+    !matches!(request.verb, "get" | "list" | "watch")
+}
+
+fn host_of(location: &Location) -> SmolStr {
+    match location {
+        Location::Part(host, _) => host.clone(),
+        Location::Balancer | Location::Terminal => SmolStr::default(),
+    }
+}

@@ -1,0 +1,204 @@
+//! Adds etcd writes to a command trace, attributed to their writers.
+
+use crate::events::{Records, actor_at, controller_actor};
+use crate::names::{address_location, component_location};
+use orrery_api::{Key, rpc};
+use orrery_apiserver::RequestInfo;
+use orrery_cluster::{Component, Origin, PayloadSummary, Session, Writer, request_for};
+use orrery_etcd::{KeyChange, raft};
+use orrery_sim::RecordId;
+use orrery_view::story::Actor;
+use orrery_view::subject::ObjectId;
+use orrery_view::walkthrough::{TraceStep, Verb};
+
+use super::super::causes::disconnects_node;
+use super::steps::DeliveredMessage;
+use super::{CommandTrace, Entry, LineState, NEAR_MAX, message_at};
+
+/// A delivered request message and the API request in it.
+type TracedRequest<'a> = (DeliveredMessage<'a>, &'a RequestInfo);
+
+impl CommandTrace {
+    /// Adds a write, if the command caused it.
+    pub(super) fn read_write(
+        &mut self,
+        (id, record): (RecordId, &Entry),
+        origin: Origin,
+        (object, change): (ObjectId, KeyChange),
+        session: &Session,
+    ) {
+        let topology = session.cluster().topology();
+        let writer = origin.writer.map(|writer| match writer {
+            Writer::Controller(name) => controller_actor(name.as_str()),
+            Writer::At(address) => actor_at(Some(&address_location(address, topology))),
+        });
+        let pod = (object.kind == "Pod").then(|| Key::new(&object.namespace, &object.name));
+        let is_client = matches!(writer, Some(Actor::Client(_)));
+        let is_direct = is_client && self.line == LineState::Running;
+        let is_tracked_pod = !is_client && pod.as_ref().is_some_and(|pod| self.pods.contains(pod));
+        // An unreachable node sends nothing that could link this write to the command.
+        let is_disconnected_node =
+            object.kind == "Node" && disconnects_node(&self.command, &object.name, topology);
+        if !(is_direct
+            || is_tracked_pod
+            || is_disconnected_node
+            || self.caused.contains(&origin.after))
+        {
+            // From here on, changes to this pod belong to another command.
+            pod.iter().for_each(|pod| _ = self.pods.remove(pod));
+            return;
+        }
+        self.caused.insert(id);
+        let request = request_of(record, session.timeline());
+        let verb = verb_of(change, &object, request.map(|(_, info)| info));
+        self.pods.extend(pod.clone().filter(|_| is_direct || verb != Verb::Update));
+        // The apiserver also makes side writes, such as the IP allocation for a Service.
+        let is_requested = request.is_none_or(|(_, info)| info.resource.info().kind == object.kind);
+        match writer {
+            _ if is_direct && is_requested => {
+                self.add_consensus_step(record, (verb, object), session)
+            }
+            Some(Actor::Controller(name)) if is_notable_write(&name, verb, &object, request) => {
+                self.add_controller_write(
+                    record,
+                    Actor::Controller(name),
+                    (verb, object),
+                    request,
+                    session,
+                );
+            }
+            Some(Actor::Scheduler) => {
+                // This is the binding; the scheduling decision already has a step.
+                let scheduling_step =
+                    self.steps.find(|content| matches!(content, TraceStep::Scheduled(..)));
+                if let (Some(step), Some((delivered, _))) = (scheduling_step, request) {
+                    self.steps.add_request(step, delivered, session);
+                }
+            }
+            Some(Actor::Kubelet(_)) => {
+                if let Some(pod) = pod.filter(|pod| self.is_running(pod)) {
+                    let content = TraceStep::ReportedRunning(self.reported.insert(pod).into());
+                    self.add_request_step(record, content, request, session);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns whether a pod's containers have started and none has exited on its own.
+    fn is_running(&self, pod: &Key) -> bool {
+        self.started.contains(pod) && !self.exited.contains(pod)
+    }
+
+    /// Adds a controller's write.
+    fn add_controller_write(
+        &mut self,
+        record: &Entry,
+        actor: Actor,
+        (verb, object): (Verb, ObjectId),
+        request: Option<TracedRequest<'_>>,
+        session: &Session,
+    ) {
+        let work = self.steps.work(&actor, verb, &object);
+        let step = self.add_request_step(
+            record,
+            TraceStep::Reconciled(actor, vec![work]),
+            request,
+            session,
+        );
+        if verb == Verb::Create {
+            self.steps.add_created(step, object);
+        }
+    }
+
+    /// Adds a step for a request, positioned while the request is in flight.
+    fn add_request_step(
+        &mut self,
+        record: &Entry,
+        content: TraceStep,
+        request: Option<TracedRequest<'_>>,
+        session: &Session,
+    ) -> usize {
+        let position =
+            request.map_or(record.position + 1, |(delivered, _)| delivered.record.position);
+        let topology = session.cluster().topology();
+        let location =
+            request.map(|(delivered, _)| address_location(delivered.message.from, topology));
+        let step = self.steps.add_step(record, position, location, content, session);
+        request
+            .into_iter()
+            .for_each(|(delivered, _)| self.steps.add_request(step, delivered, session));
+        step
+    }
+
+    /// Adds the etcd consensus step for a write, with its `MsgApp` messages.
+    fn add_consensus_step(
+        &mut self,
+        write: &Entry,
+        (verb, object): (Verb, ObjectId),
+        session: &Session,
+    ) {
+        let topology = session.cluster().topology();
+        let since = session.timeline().from(write.causes.trigger);
+        let since = since.take_while(|(_, record)| record.position < write.position);
+        let appends: Vec<DeliveredMessage<'_>> = { since.take(NEAR_MAX) }
+            .filter_map(DeliveredMessage::of)
+            .filter(|delivered| is_append(&delivered.message.said))
+            .collect();
+        let position =
+            appends.first().map_or(write.position + 1, |delivered| delivered.record.position);
+        let content = TraceStep::Committed(vec![self.steps.work(&Actor::Person, verb, &object)]);
+        let step = self.steps.add_step(write, position, None, content, session);
+        let members = (0..session.cluster().config().founders()).map(Component::Etcd);
+        self.steps.all[step].locations =
+            members.map(|member| component_location(member, topology)).collect();
+        appends.into_iter().for_each(|delivered| self.steps.add_request(step, delivered, session));
+        if verb == Verb::Create {
+            self.steps.add_created(step, object);
+        }
+    }
+}
+
+/// Returns the verb of a write as its client meant it: a graceful deletion starts as an update.
+fn verb_of(change: KeyChange, object: &ObjectId, request: Option<&RequestInfo>) -> Verb {
+    let deletes = match request {
+        Some(info) => info.verb.starts_with("delete"),
+        // The request has been pruned. A pod update is most likely a deletion.
+        None => object.kind == "Pod",
+    };
+    match change {
+        KeyChange::Created => Verb::Create,
+        KeyChange::Updated if !deletes => Verb::Update,
+        KeyChange::Updated | KeyChange::Deleted => Verb::Delete,
+    }
+}
+
+/// Returns whether a controller's write is more than a status update. Node status always counts.
+fn is_notable_write(
+    controller: &str,
+    verb: Verb,
+    object: &ObjectId,
+    request: Option<TracedRequest<'_>>,
+) -> bool {
+    let is_status_update = match request {
+        Some((_, info)) => info.part == rpc::Part::Status,
+        // The request has been pruned. Controllers update the status of the kind they are named
+        // after.
+        None => object.kind.eq_ignore_ascii_case(controller),
+    };
+    verb != Verb::Update || !is_status_update || object.kind == "Node"
+}
+
+/// Returns whether a message replicates log entries to another member.
+fn is_append(content: &PayloadSummary) -> bool {
+    matches!(content, PayloadSummary::Raft { kind: raft::MessageType::MsgApp, entries: 1.., .. })
+}
+
+/// Returns the request that led to a write, if the timeline still has it.
+fn request_of<'a>(write: &Entry, records: &'a Records) -> Option<TracedRequest<'a>> {
+    let delivered = message_at(request_for(write, records)?, records)?;
+    match &delivered.message.said {
+        PayloadSummary::Request(info) => Some((delivered, info)),
+        _ => None,
+    }
+}

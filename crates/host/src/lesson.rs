@@ -1,0 +1,82 @@
+//! Lessons: the narrated steps of a script, each tied to a moment in the session.
+
+use orrery_cluster::{Branch, BranchId, Session};
+use orrery_scenario::{self as scenario, LessonStep, Script, ScriptRunner};
+use orrery_view::clock;
+use orrery_view::inspector::WalkthroughView;
+use orrery_view::intent::SeekTo;
+use orrery_view::walkthrough::{LessonText, Step, StepContent};
+
+use super::document::parse_subject;
+use super::names::instant;
+
+/// The title and steps of a lesson.
+#[derive(Clone, Debug)]
+pub struct Lesson {
+    titles: [String; 2],
+    steps: Vec<LessonStep>,
+}
+
+impl Lesson {
+    /// Returns the lesson of a replayed script; `None` if the script has no lesson steps.
+    pub fn of(script: &Script, runner: &ScriptRunner) -> Option<Self> {
+        let ends = runner.ends(script).into_iter();
+        let steps = script.beats.iter().cloned().zip(ends);
+        let steps: Vec<LessonStep> =
+            steps.map(|(lesson_step, at)| LessonStep { at: Some(at), ..lesson_step }).collect();
+        (!steps.is_empty()).then(|| Self { titles: script.titles.clone(), steps })
+    }
+
+    /// Returns the seek target of the first step.
+    pub fn start(&self) -> Option<SeekTo> {
+        let (branch, at) = self.steps.first()?.at?;
+        Some(SeekTo::OnBranch(clock::BranchId(branch as u32), at.position))
+    }
+
+    /// Copies the lesson into a workspace that is being saved.
+    pub fn write(&self, workspace: &mut scenario::Workspace) {
+        workspace.titles.clone_from(&self.titles);
+        workspace.beats.clone_from(&self.steps);
+    }
+
+    /// Returns the lesson as a walkthrough. Some steps may lie on other branches.
+    pub fn view(&self, session: &Session) -> WalkthroughView {
+        let narrated =
+            self.steps.iter().filter_map(|lesson_step| Some((lesson_step, lesson_step.at?)));
+        let steps = narrated.map(|(lesson_step, (branch, at))| {
+            let narrated = StepContent::Lesson(Box::new(narration(lesson_step)));
+            let step = Step::new(instant(session.cluster(), at.time), at.position, narrated);
+            let elsewhere = !is_on_active_branch(session, branch, at.position);
+            Step { branch: elsewhere.then_some(clock::BranchId(branch as u32)), ..step }
+        });
+        let title = self.titles.each_ref().map(|title| title.as_str().into());
+        WalkthroughView { title, steps: steps.collect(), created: Vec::new(), is_ongoing: false }
+    }
+}
+
+/// Returns whether `position` on `branch` is part of the displayed branch's history.
+fn is_on_active_branch(session: &Session, branch: BranchId, position: u64) -> bool {
+    Branch::ancestry(session.branches(), session.active())
+        .any(|(on, until)| on == branch && position <= until.position)
+}
+
+fn narration(lesson_step: &LessonStep) -> LessonText {
+    let [en, ko] = &lesson_step.words;
+    let is_view = |show: &&String| !show.contains('/');
+    LessonText {
+        heading: [en.heading.as_str().into(), ko.heading.as_str().into()],
+        text: [en.text.as_str().into(), ko.text.as_str().into()],
+        view: lesson_step
+            .show
+            .iter()
+            .find(is_view)
+            .map(|view| view.as_str().into())
+            .unwrap_or_default(),
+        highlighted: lesson_step
+            .show
+            .iter()
+            .filter(|show| !is_view(show))
+            .filter_map(|show| parse_subject(show))
+            .collect(),
+    }
+}

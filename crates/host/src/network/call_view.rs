@@ -1,0 +1,169 @@
+//! Describes a network call for display: its target, steps and outcome.
+
+use std::net::Ipv4Addr;
+
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
+
+use crate::inspect::trace::hop_step;
+use crate::names::component_location;
+use orrery_api::types::Service;
+use orrery_api::{Key, Resource};
+use orrery_cluster::{CallError, Cluster, Component, Hop};
+use orrery_view::i18n::Lang;
+use orrery_view::inspector::WalkthroughView;
+use orrery_view::network::RequestOutcome;
+use orrery_view::subject::ObjectId;
+use orrery_view::walkthrough::{Step, StepContent, TraceStep};
+
+use super::calls::Call;
+
+/// The DNS suffix of Service names.
+const SUFFIX: &str = ".svc.cluster.local";
+
+/// The destination of a call.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct CallTarget {
+    /// The name as the caller would write it.
+    pub name: SmolStr,
+    /// The Service, if the target is one.
+    pub service: Option<ObjectId>,
+}
+
+impl Call {
+    /// Returns the caller's namespace.
+    fn namespace(&self) -> &str {
+        self.caller.as_ref().map_or("default", Key::namespace)
+    }
+
+    /// Returns the calling pod's name; empty for the user's machine.
+    pub fn caller_name(&self) -> SmolStr {
+        self.caller.as_ref().map(|pod| pod.name().into()).unwrap_or_default()
+    }
+
+    /// Returns the target given by the first hop that names one.
+    pub fn target(&self, cluster: &Cluster) -> CallTarget {
+        let hops = self.hops.iter().map(|timed| &*timed.hop);
+        let found = hops.filter_map(|hop| match hop {
+            Hop::Found(name, _) => {
+                match name.strip_suffix(SUFFIX).and_then(|it| it.split_once('.')) {
+                    Some((name, namespace)) => Some(self.service(name, namespace)),
+                    None => Some(CallTarget { name: name.as_str().into(), service: None }),
+                }
+            }
+            Hop::Rule(rule) => {
+                let id = service_at(rule_destination(rule)?, cluster)?;
+                Some(self.service(&id.name, &id.namespace))
+            }
+            Hop::Reached(pod, port) => {
+                Some(CallTarget { name: format_smolstr!("{pod}:{port}"), service: None })
+            }
+            Hop::Answered(..) => None,
+            Hop::Failed(error) => self.error_target(error),
+        });
+        { found }.next().unwrap_or_default()
+    }
+
+    fn service(&self, name: &str, namespace: &str) -> CallTarget {
+        let id = ObjectId::new("Service", namespace, name);
+        let name = if namespace == self.namespace() {
+            name.into()
+        } else {
+            format_smolstr!("{name}.{namespace}")
+        };
+        CallTarget { name, service: Some(id) }
+    }
+
+    /// Returns the target that an error names.
+    fn error_target(&self, error: &CallError) -> Option<CallTarget> {
+        let address = |ip: &Ipv4Addr| Some(CallTarget { name: ip.to_smolstr(), service: None });
+        match error {
+            CallError::NoService(name, namespace) => {
+                Some(CallTarget { service: None, ..self.service(name, namespace) })
+            }
+            CallError::Elsewhere(name, ..) => {
+                Some(CallTarget { name: name.clone(), service: None })
+            }
+            CallError::Nameless(name)
+            | CallError::NoSelector(name)
+            | CallError::NoPods(name, _)
+            | CallError::NotReady(name, _)
+            | CallError::NoneReady(name, _)
+            | CallError::Lagging(_, name)
+            | CallError::Unannounced(name, _)
+            | CallError::NoPort(name, ..) => Some(self.service(name, self.namespace())),
+            CallError::Closed(port, pod) => {
+                Some(CallTarget { name: format_smolstr!("{pod}:{port}"), service: None })
+            }
+            CallError::Policy(refusal) => {
+                Some(CallTarget { name: refusal.pod.name().into(), service: None })
+            }
+            CallError::NoServiceAt(ip)
+            | CallError::NoPodAt(ip)
+            | CallError::NoMachineAt(ip)
+            | CallError::ClosedAt(_, ip)
+            | CallError::NoEcho(ip)
+            | CallError::Inside(ip) => address(ip),
+            CallError::Silent(node) | CallError::NoRoute(node) => {
+                Some(CallTarget { name: node.clone(), service: None })
+            }
+            CallError::NoDns | CallError::NoDnsFor(_) => None,
+        }
+    }
+
+    pub fn outcome(&self) -> RequestOutcome {
+        let (Some(first), Some(last)) = (self.hops.first(), self.hops.last()) else {
+            return RequestOutcome::InFlight;
+        };
+        match &*last.hop {
+            Hop::Answered(_, code @ 400..) => RequestOutcome::ErrorStatus(*code),
+            Hop::Answered(..) => RequestOutcome::Succeeded(last.at.saturating_sub(first.at)),
+            hop @ Hop::Failed(_) => match hop_step(&SmolStr::default(), hop) {
+                TraceStep::NoResponse(error) => RequestOutcome::Failed(error),
+                _ => RequestOutcome::InFlight,
+            },
+            _ => RequestOutcome::InFlight,
+        }
+    }
+
+    /// Returns the call as a walkthrough: one step per hop, with consecutive rules merged.
+    pub fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
+        let (topology, target) = (cluster.topology(), self.target(cluster));
+        let host = topology.name(self.host);
+        let location = component_location(Component::Kubelet(self.host), topology);
+        let mut steps: Vec<Step> = Vec::new();
+        for timed in &self.hops {
+            let content = hop_step(host, &timed.hop);
+            match (steps.last_mut().map(|step| &mut step.content), &content) {
+                (
+                    Some(StepContent::Trace(TraceStep::Forwarded(_, rules))),
+                    TraceStep::Forwarded(_, more),
+                ) => {
+                    rules.extend(more.iter().cloned());
+                }
+                // A lookup tries each search domain and fails the same way for each.
+                (Some(StepContent::Trace(last)), content) if last == content => {}
+                _ => {
+                    let step = Step::new(timed.at, timed.position, StepContent::Trace(content));
+                    steps.push(Step { locations: vec![location.clone()], ..step });
+                }
+            }
+        }
+        let title = [Lang::En, Lang::Ko]
+            .map(|lang| lang.request_endpoints(&self.caller_name(), &target.name).into());
+        WalkthroughView { title, steps, created: Vec::new(), is_ongoing: !self.is_finished() }
+    }
+}
+
+/// Returns the `-d` address of an iptables rule.
+fn rule_destination(rule: &str) -> Option<&str> {
+    let (_, to) = rule.split_once(" -d ")?;
+    to.split(['/', ' ']).next()
+}
+
+/// Returns the Service with cluster IP `ip`.
+fn service_at(ip: &str, cluster: &Cluster) -> Option<ObjectId> {
+    let has_ip = |service: &Service| service.spec.cluster_ip == ip;
+    let mut all = cluster.collection(Resource::SERVICES)?.iter();
+    let found = all.find(|object| object.get::<Service>().is_some_and(has_ip))?;
+    Some(ObjectId::new("Service", found.namespace(), found.name()))
+}

@@ -1,0 +1,130 @@
+//! The logs panel: container and component logs, newest first.
+//!
+//! Container lines come from the log store and the nodes; component lines come from the timeline.
+
+use std::cmp::Reverse;
+
+use crate::names::{component_location, instant};
+use orrery_cluster::{Component, Record, Search, Session, Time};
+use orrery_sim::{Duration, RecordId, SharedSort};
+use orrery_view::format;
+use orrery_view::i18n::Lang;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
+use orrery_view::subject::ObjectId;
+
+const LINES_MAX: usize = 150;
+/// Maximum number of recent records searched for component lines.
+const RECORDS_MAX: usize = 200_000;
+const COLLECTOR: &str = include_str!("../../../../examples/logging.yaml");
+
+/// A log line: its time, seek target, source and text.
+type LogMatch = (Time, SeekTo, Cell, String);
+
+/// Returns the panel with the lines that match `filter`.
+pub fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
+    let (cluster, [source, minutes]) = (session.cluster(), &filter.selected);
+    let period =
+        minutes.parse::<u8>().map_or(Duration::MAX, |it| Duration::from_secs(u64::from(it) * 60));
+    let (mut search, mut found) = (Search::new(&filter.search), Vec::<LogMatch>::new());
+    if source != "components" {
+        found.extend(cluster.search_logs(&mut search, LINES_MAX).into_iter().map(|line| {
+            let pod = ObjectId::pod(line.pod.namespace(), line.pod.name());
+            (
+                line.time,
+                SeekTo::Time(instant(cluster, line.time)),
+                Cell::link(line.pod.name(), pod),
+                line.text.into(),
+            )
+        }));
+    }
+    if source != "containers" {
+        found.extend(component_lines(session, &mut search));
+    }
+    found.retain(|line| cluster.now().since(line.0) <= period);
+    found.shared_sort_by_key(|line| Reverse(line.0));
+    let head = match cluster.collected_lines() {
+        0 => {
+            let install = Intent::Apply { file: "logging.yaml".into(), text: COLLECTOR.into() };
+            Headline {
+                text: lang.logs_uncollected().into(),
+                buttons: vec![(lang.logs_install().into(), ButtonAction::Send(install))],
+                ..Headline::default()
+            }
+        }
+        count => Headline {
+            text: lang.logs_collected(&format::count(count as u64)),
+            ..Headline::default()
+        },
+    };
+    let note = match found.len() {
+        0 => Some(lang.dashboard_no_matches().to_owned()),
+        count => (count >= LINES_MAX).then(|| lang.logs_latest(LINES_MAX)),
+    };
+    let line = |(time, to, origin, text): LogMatch| {
+        [
+            Cell::Link(
+                format::instant(instant(cluster, time)),
+                ButtonAction::Send(Intent::Seek(to)),
+            ),
+            origin,
+            Cell::Text(format!("{text:.1000}")),
+        ]
+    };
+    let lines = Block::Lines(found.into_iter().take(LINES_MAX).map(line).collect());
+    Panel {
+        dropdowns: choices(lang),
+        blocks: [Block::Headline(head), lines].into_iter().chain(note.map(Block::Note)).collect(),
+    }
+}
+
+fn choices(lang: Lang) -> Vec<Dropdown> {
+    let sources = [
+        ("", lang.logs_all()),
+        ("containers", lang.machine_containers()),
+        ("components", lang.logs_components()),
+    ];
+    let periods = [1, 5, 30].map(|minutes| (minutes.to_string().into(), lang.logs_last(minutes)));
+    vec![
+        Dropdown {
+            label: lang.logs_source(),
+            options: sources.map(|(value, label)| (value.into(), label.into())).into(),
+        },
+        Dropdown {
+            label: lang.logs_period(),
+            options: [("".into(), lang.logs_any_time().into())]
+                .into_iter()
+                .chain(periods)
+                .collect(),
+        },
+    ]
+}
+
+fn component_lines(session: &Session, search: &mut Search) -> Vec<LogMatch> {
+    let cluster = session.cluster();
+    let records =
+        session.timeline().back_from(RecordId(cluster.next_record().0 - 1)).take(RECORDS_MAX);
+    let lines = records.filter_map(|(_, record)| {
+        let (component, text) = match &record.payload {
+            Record::Scheduler(at, payload) => (Component::Scheduler(*at), payload.to_string()),
+            Record::Controllers(at, payload) => {
+                (Component::ControllerManager(*at), payload.to_string())
+            }
+            Record::Kubelet(host, payload) => (Component::Kubelet(*host), payload.to_string()),
+            Record::Etcd(at, payload) if record.payload.is_marker() => {
+                (Component::Etcd(*at), payload.to_string())
+            }
+            Record::Apiserver(at, payload) if payload.is_remarkable() => {
+                (Component::Apiserver(*at), payload.to_string())
+            }
+            _ => return None,
+        };
+        let location = component_location(component, cluster.topology());
+        let label = location.label()
+            + if matches!(component, Component::Kubelet(_)) { "/kubelet" } else { "" };
+        search.finds(&[&label, &text]).then(|| {
+            (record.time, SeekTo::Position(record.position + 1), Cell::link(label, location), text)
+        })
+    });
+    lines.take(LINES_MAX).collect()
+}

@@ -1,0 +1,78 @@
+//! Dashboard panels, built on request, with one module per topic.
+
+mod advice;
+mod cloud;
+mod logs;
+mod machine;
+mod tables;
+#[cfg(test)]
+mod tests;
+mod usage;
+
+use orrery_cluster::{Session, Time};
+use orrery_view::i18n::Lang;
+use orrery_view::panel::{Panel, Topic};
+
+/// Number of frames that a panel stays cached while playing.
+const CACHE_FRAMES: u64 = 45;
+/// Maximum number of panels that the page shows at once.
+const CACHED_MAX: usize = 5;
+
+/// The panel cache.
+#[derive(Default)]
+pub struct Panels {
+    cache: Vec<CachedPanel>,
+    samples: usage::Samples,
+}
+
+/// A panel with the state and frame that it was built in.
+struct CachedPanel {
+    /// The topic, the language and the number of applied commands.
+    key: (Topic, Lang, usize),
+    state: (u64, Time),
+    frame: u64,
+    panel: Panel,
+}
+
+impl Panels {
+    /// Returns the panel for a topic. `running` is the frame number, or `None` while paused.
+    pub fn get(
+        &mut self,
+        session: &Session,
+        topic: &Topic,
+        lang: Lang,
+        running: Option<u64>,
+    ) -> Panel {
+        let cluster = session.cluster();
+        let (key, state) =
+            ((topic.clone(), lang, session.done().len()), (cluster.record_hash(), cluster.now()));
+        self.cache.retain(|cache| {
+            cache.state == state || running.is_some_and(|frame| frame < cache.frame + CACHE_FRAMES)
+        });
+        if let Some(cache) = self.cache.iter().find(|cache| cache.key == key) {
+            return cache.panel.clone();
+        }
+        let plain = |blocks| Panel { blocks, dropdowns: Vec::new() };
+        let panel = match topic {
+            Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
+            Topic::Machine => plain(machine::logged_in_host(cluster, lang).unwrap_or_default()),
+            Topic::Infrastructure(subject) => {
+                let found = machine::host_fault(cluster, subject, lang).unwrap_or_default();
+                plain(found.into_iter().chain(advice::block(cluster, subject, lang)).collect())
+            }
+            Topic::Resources(subject) => {
+                plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
+            }
+            Topic::Table(filter) => tables::panel(cluster, filter, lang),
+            Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),
+            Topic::Logs(filter) => logs::panel(session, filter, lang),
+            Topic::Cloud => plain(cloud::blocks(cluster, lang)),
+        };
+        self.cache.truncate(CACHED_MAX);
+        self.cache.insert(
+            0,
+            CachedPanel { key, state, frame: running.unwrap_or(0), panel: panel.clone() },
+        );
+        panel
+    }
+}

@@ -1,0 +1,116 @@
+//! The objects panel: a table of any resource, with the apiserver's `Table` columns.
+
+use crate::names::object_id;
+use orrery_api::{Clock, Object, Resource};
+use orrery_cluster::{Cluster, Search};
+use orrery_sim::SharedSort;
+use orrery_view::i18n::Lang;
+use orrery_view::panel::{Block, Cell, Dropdown, Filter, Panel, run_button};
+use orrery_view::subject::ObjectId;
+
+const ROWS_MAX: usize = 100;
+
+/// Returns the table for the selected resource and namespace.
+pub fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
+    let Some(server) = cluster.furthest_apiserver() else {
+        return Panel {
+            blocks: vec![Block::Note(lang.dashboard_no_api().into())],
+            ..Panel::default()
+        };
+    };
+    let mut kinds: Vec<Resource> = server.resources().filter(|it| *it != Resource::PODS).collect();
+    kinds.shared_sort_by_key(|it| it.info().kind);
+    kinds.insert(0, Resource::PODS);
+    let resource = kinds
+        .iter()
+        .copied()
+        .find(|it| *it.qualified() == *filter.selected[0])
+        .unwrap_or(Resource::PODS);
+    let all = |resource| cluster.collection(resource).into_iter().flat_map(|all| all.iter());
+    let namespace = match filter.selected[1].as_str() {
+        _ if !resource.info().namespaced => "",
+        "" => "default",
+        chosen => chosen,
+    };
+    let objects = all(resource).filter(|it| namespace == "*" || it.namespace() == namespace);
+    let (mut table, mut search) = (
+        server.table(resource, objects, cluster.now(), Clock::default()),
+        Search::new(&filter.search),
+    );
+    table.rows.retain(|row| {
+        let labels = row.object.meta().labels.iter().map(|(key, value)| format!("{key}={value} "));
+        search.is_empty() || search.finds(&[&row.cells.join(" "), &labels.collect::<String>()])
+    });
+    let is_shown = |at: usize| table.columns[at].priority == 0;
+    let has_owners = table.rows.iter().any(|row| row.object.meta().controller().is_some());
+    let mut headers: Vec<String> = table
+        .columns
+        .iter()
+        .filter(|it| it.priority == 0)
+        .map(|it| it.name.to_uppercase())
+        .collect();
+    headers.extend(
+        [(namespace == "*", "NAMESPACE"), (has_owners, "OWNER"), (true, "")]
+            .iter()
+            .filter(|it| it.0)
+            .map(|it| it.1.to_owned()),
+    );
+    let rows = table.rows.iter().take(ROWS_MAX).map(|row| {
+        let id = object_id(resource, &row.object.key());
+        let cell =
+            |(at, text)| if at == 0 { Cell::link(text, id.clone()) } else { Cell::text(text) };
+        let mut cells: Vec<Cell> =
+            row.cells.iter().enumerate().filter(|(at, _)| is_shown(*at)).map(cell).collect();
+        cells.extend((namespace == "*").then(|| Cell::text(&id.namespace)));
+        cells.extend(has_owners.then(|| owner(&row.object)));
+        cells.push(actions(resource, &id, lang));
+        cells
+    });
+    let blocks = match table.rows.len() {
+        0 => vec![Block::Note(lang.dashboard_no_matches().into())],
+        1..=ROWS_MAX => vec![Block::Table(headers, rows.collect())],
+        count => {
+            vec![
+                Block::Note(lang.dashboard_truncated(ROWS_MAX, count)),
+                Block::Table(headers, rows.collect()),
+            ]
+        }
+    };
+    Panel { dropdowns: choices(&kinds, all(Resource::NAMESPACES).map(Object::name), lang), blocks }
+}
+
+fn choices<'a>(
+    kinds: &[Resource],
+    namespaces: impl Iterator<Item = &'a str>,
+    lang: Lang,
+) -> Vec<Dropdown> {
+    let kinds = kinds.iter().map(|it| (it.qualified().into(), it.info().kind.to_owned()));
+    let others = namespaces.filter(|it| *it != "default");
+    let options = ["default"].into_iter().chain(others).map(|it| (it.into(), it.to_owned()));
+    let options = options.chain([("*".into(), lang.dashboard_all_namespaces().into())]);
+    vec![
+        Dropdown { label: lang.dashboard_kind(), options: kinds.collect() },
+        Dropdown { label: lang.dashboard_namespace(), options: options.collect() },
+    ]
+}
+
+fn owner(object: &Object) -> Cell {
+    let Some(owner) = object.meta().controller() else { return Cell::text("") };
+    let namespace = if owner.kind == "Node" { "" } else { object.namespace() };
+    Cell::link(&owner.kind, ObjectId::new(&owner.kind, namespace, &owner.name))
+}
+
+fn actions(resource: Resource, id: &ObjectId, lang: Lang) -> Cell {
+    let is_plain = id.name.chars().all(|c| c.is_ascii_alphanumeric() || "-.:".contains(c));
+    let name = if is_plain {
+        id.name.to_string()
+    } else {
+        format!("'{}'", id.name.replace('\'', "'\\''"))
+    };
+    let line =
+        |verb| format!("kubectl {verb} {} {name}{}", resource.qualified(), id.namespace_flag());
+    Cell::Buttons(vec![
+        run_button(lang.dashboard_edit(), line("edit")),
+        run_button(lang.action_delete(), line("delete")),
+    ])
+}

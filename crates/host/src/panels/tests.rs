@@ -1,0 +1,139 @@
+//! Tests of the panels, on clusters set up by scripts.
+
+use super::*;
+use orrery_cluster::Command;
+use orrery_scenario::{Script, ScriptRunner};
+use orrery_view::panel::Filter;
+use orrery_view::subject::{ObjectId, Subject};
+
+fn run_script(text: &str) -> Session {
+    let (script, errors) = Script::parse(text);
+    assert_eq!(errors, []);
+    let mut runner = ScriptRunner::new(&script);
+    script.steps.iter().for_each(|step| _ = runner.play(step));
+    runner.into_session()
+}
+
+/// Asserts that a panel contains each of `texts`, and none of those prefixed with `!`.
+#[track_caller]
+fn check(session: &Session, topic: &Topic, texts: &[&str]) {
+    let panel = format!("{:?}", Panels::default().get(session, topic, Lang::En, None).blocks);
+    for text in texts {
+        assert_ne!(
+            panel.contains(text.trim_start_matches('!')),
+            text.starts_with('!'),
+            "{text}: {panel}"
+        );
+    }
+}
+
+fn filter(first: &str, query: &str) -> Filter {
+    Filter { selected: [first.into(), "".into()], search: query.into() }
+}
+
+#[test]
+fn drill_fault_is_hidden_until_revealed() {
+    let mut session =
+        run_script("cluster drill\ndrill apiserver-flag\ntype ssh master-1\nwait 70s");
+    let node = Topic::Infrastructure(Subject::node("master-1"));
+    check(&session, &Topic::Drill, &["One machine is broken", "!master-1"]);
+    check(&session, &Topic::Machine, &["logged in to master-1", "Exited", "!unknown flag"]);
+    check(&session, &node, &["!master-1"]);
+    session.execute(Command::Drill { deed: "reveal".parse().unwrap() });
+    for topic in [Topic::Drill, node] {
+        check(&session, &topic, &["unknown flag: --etcd-server", "kube-apiserver.yaml, line 24"]);
+    }
+}
+
+#[test]
+fn flags_without_effect_are_named() {
+    let session = run_script(
+        "cluster drill\ntype ssh master-1\nwait 1s\ntype sed -i \
+         s/leader-elect=true/profiling=false/ /etc/kubernetes/manifests/kube-scheduler.yaml\nwait 1s",
+    );
+    check(&session, &Topic::Machine, &["is not simulated", "--profiling=false"]);
+}
+
+#[test]
+fn only_collected_logs_outlive_their_pods() {
+    let run_pod = |name| {
+        format!(
+            "$ kubectl run {name} --image=busybox -- sh -c 'echo Said {name}; sleep 999'\nwait 20s\n"
+        )
+    };
+    let session = run_script(&format!(
+        "cluster drill\n{}$ kubectl delete pod lost\naddon logging\nwait 30s\n{}\
+         $ kubectl delete pod kept\n$ kubectl delete deployment loki -n logging\nwait 5s\n{}",
+        run_pod("lost"),
+        run_pod("kept"),
+        run_pod("live")
+    ));
+    check(
+        &session,
+        &Topic::Logs(filter("containers", "said")),
+        &["!Said lost", "Said kept", "Said live"],
+    );
+    check(&session, &Topic::Logs(filter("components", "scheduler kept")), &["bind", "!Said"]);
+}
+
+#[test]
+fn usage_is_shown_with_requests_and_limits() {
+    let session = run_script(
+        "cluster drill\n$ kubectl create deployment hog --image=polinux/stress --replicas=0 -- \
+         stress --cpu 2 --vm 1 --vm-bytes 100M\n$ kubectl set resources deployment hog \
+         --requests=cpu=1200m --limits=cpu=1500m; kubectl scale deployment hog --replicas=2\n\
+         wait 200s",
+    );
+    check(
+        &session,
+        &Topic::Usage(filter("", "worker")),
+        &["(\"used\", \"1500m\", 75)", "it requests 1200m (CPU)", "!master-1"],
+    );
+    check(
+        &session,
+        &Topic::Resources(ObjectId::node("worker-1").into()),
+        &["containerd", "peak usage 1500m"],
+    );
+    check(
+        &session,
+        &Topic::Table(filter("", "app=hog pending")),
+        &["RESTARTS", "kubectl edit pods hog-", "!Running"],
+    );
+    check(&session, &Topic::Table(filter("deployments.apps", "")), &["UP-TO-DATE", "1/2"]);
+}
+
+#[test]
+fn cloud_panel_shows_resources_and_cost() {
+    let session = run_script(
+        "cluster real\ncloud have node-1 node-2\ncloud stop node-2\n$ kubectl create service loadbalancer a --tcp=80\nwait 3s",
+    );
+    check(
+        &session,
+        &Topic::Cloud,
+        &["$0.1000 per hour", "203.0.113.10", "1/2", "cloud start node-2"],
+    );
+}
+
+#[test]
+fn stuck_claims_and_services_get_advice() {
+    let mut session = run_script(
+        "cluster kubeadm cloud=yes
+nodes 1
+cloud fail balancers \"quota exceeded\"
+file claim.yaml <<EOF
+{apiVersion: storage.k8s.io/v1, kind: StorageClass, metadata: {name: far}, provisioner: a.io/b}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data},
+  spec: {storageClassName: far, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}
+EOF
+$ kubectl apply -f claim.yaml; kubectl create service loadbalancer web --tcp=80
+wait 20s",
+    );
+    let of =
+        |kind, name| Topic::Infrastructure(Subject::Object(ObjectId::new(kind, "default", name)));
+    check(&session, &of("PersistentVolumeClaim", "data"), &["a.io/b", "install its driver"]);
+    check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
+    session.execute(Command::Type { line: "cloud ok".into() });
+    session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
+    check(&session, &of("Service", "web"), &["!How to fix it"]);
+}

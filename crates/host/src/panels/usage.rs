@@ -1,0 +1,242 @@
+//! The usage panel: requests, limits and CPU and memory usage of nodes and pods, now and over time.
+//!
+//! Nothing is sampled while the cluster runs: chart points are the session's checkpoints, whose
+//! kubelets are queried on demand.
+
+use crate::names::instant;
+use orrery_api::resources::{pod_limits, pod_requests};
+use orrery_api::types::{Node, Pod, ResourceList};
+use orrery_api::{Key, Quantity, Resource, Typed};
+use orrery_cluster::{Cluster, Search, Session, Time};
+use orrery_kubelet::Used;
+use orrery_sim::{Duration, HostId, VecMap};
+use orrery_view::format;
+use orrery_view::i18n::Lang;
+use orrery_view::panel::{Block, Filter, Gauge, Headline};
+use orrery_view::pod::PodDisplayState;
+use orrery_view::subject::Subject;
+
+const NODES_MAX: usize = 12;
+const POINTS_MAX: usize = 40;
+/// Minimum interval between chart points.
+const GAP: Duration = Duration::from_secs(3);
+
+/// CPU in millicores and memory in bytes.
+type Amounts = [i64; 2];
+
+/// Cached container usage at checkpoints, by record hash and host.
+#[derive(Default)]
+pub struct Samples(VecMap<(u64, HostId), Vec<Used>>);
+
+fn amounts(list: &ResourceList) -> Amounts {
+    [
+        list.get("cpu").map_or(0, Quantity::milli_value),
+        list.get("memory").map_or(0, Quantity::value),
+    ]
+}
+
+fn sum(all: impl Iterator<Item = Amounts>) -> Amounts {
+    all.fold([0; 2], |sum, one| [0, 1].map(|at| sum[at].saturating_add(one[at])))
+}
+
+/// Formats a quantity as `kubectl top` does: CPU if `at` is 0, otherwise memory.
+fn format_amount(at: usize, amount: i64) -> String {
+    if at == 0 { format!("{amount}m") } else { format!("{}Mi", amount >> 20) }
+}
+
+fn pods(cluster: &Cluster) -> impl Iterator<Item = Typed<Pod>> {
+    let all = cluster.collection(Resource::PODS).into_iter().flat_map(|all| all.iter());
+    all.filter_map(|pod| pod.typed::<Pod>()).filter(|pod| !pod.is_terminal())
+}
+
+impl Samples {
+    /// Returns a card per node, workers first.
+    pub fn of_nodes(&mut self, session: &Session, filter: &Filter, lang: Lang) -> Vec<Block> {
+        let (cluster, mut search) = (session.cluster(), Search::new(&filter.search));
+        let (topology, Some(nodes)) = (cluster.topology(), cluster.collection(Resource::NODES))
+        else {
+            return vec![Block::Note(lang.dashboard_no_api().into())];
+        };
+        let hosts = topology.workers().chain((0..topology.masters()).map(|at| topology.master(at)));
+        let names = hosts.map(|host| topology.name(host)).filter(|name| search.finds(&[name]));
+        let nodes: Vec<Typed<Node>> =
+            names.filter_map(|name| nodes.get(&Key::new("", name))?.typed()).collect();
+        let mut blocks = vec![Block::Note(match nodes.len() {
+            0 => lang.dashboard_no_matches().into(),
+            1..=NODES_MAX => lang.usage_hint().into(),
+            count => lang.dashboard_truncated(NODES_MAX, count),
+        })];
+        blocks.extend(
+            nodes.iter().take(NODES_MAX).map(|node| Block::Card(self.of_node(session, node, lang))),
+        );
+        blocks
+    }
+
+    /// Returns the usage of one node, with its runtime chain, or of one pod.
+    pub fn of_subject(
+        &mut self,
+        session: &Session,
+        subject: &Subject,
+        lang: Lang,
+    ) -> Option<Vec<Block>> {
+        let (cluster, Subject::Object(id)) = (session.cluster(), subject) else { return None };
+        let key = Key::new(&id.namespace, &id.name);
+        if id.kind == "Node" {
+            let node = cluster.collection(Resource::NODES)?.get(&key)?.typed()?;
+            let kubelet = cluster.topology().host(&id.name).and_then(|host| cluster.kubelet(host));
+            let runtime =
+                kubelet.map(|kubelet| super::machine::runtime(kubelet, lang)).unwrap_or_default();
+            return Some([runtime, vec![Block::Card(self.of_node(session, &node, lang))]].concat());
+        }
+        let pod = cluster
+            .collection(Resource::PODS)
+            .filter(|_| id.kind == "Pod")?
+            .get(&key)?
+            .typed::<Pod>()?;
+        let series =
+            self.series(session, cluster.topology().host(&pod.spec.node_name)?, Some(&key));
+        Some(vec![
+            Block::title(lang.dashboard_usage(), ""),
+            gauges(cluster, None, &[pod], &series, lang),
+        ])
+    }
+
+    fn of_node(&mut self, session: &Session, node: &Typed<Node>, lang: Lang) -> Vec<Block> {
+        let cluster = session.cluster();
+        let node_pods: Vec<_> =
+            pods(cluster).filter(|pod| pod.spec.node_name == node.name()).collect();
+        let (allocatable, requested) = (
+            amounts(&node.status.allocatable),
+            sum(node_pods.iter().map(|it| amounts(&pod_requests(&it.spec)))),
+        );
+        let left = [0, 1].map(|at| allocatable[at].saturating_sub(requested[at]).max(0));
+        let free_slots =
+            node.status.allocatable.get("pods").map_or(0, Quantity::value) - node_pods.len() as i64;
+        let no_fit = pods(cluster).filter(|pod| !pod.is_assigned()).find_map(|pod| {
+            let requests = amounts(&pod_requests(&pod.spec));
+            let at = (0..2).find(|at| requests[*at] > left[*at])?;
+            Some(lang.usage_no_fit(
+                pod.name(),
+                ["CPU", lang.usage_memory()][at],
+                &format_amount(at, requests[at]),
+                &format_amount(at, left[at]),
+            ))
+        });
+        let head = Headline {
+            state: Some(if node.is_ready() {
+                PodDisplayState::Ready
+            } else {
+                PodDisplayState::Unknown
+            }),
+            title: node.name().into(),
+            text: lang.usage_left(
+                &format_amount(0, left[0]),
+                &format_amount(1, left[1]),
+                free_slots.max(0),
+            ),
+            message: no_fit.unwrap_or_default(),
+            buttons: Vec::new(),
+        };
+        let series =
+            cluster.topology().host(node.name()).map(|host| self.series(session, host, None));
+        vec![
+            Block::Headline(head),
+            gauges(cluster, Some(allocatable), &node_pods, &series.unwrap_or_default(), lang),
+        ]
+    }
+
+    /// Returns the usage over time of a host's pods, or of `pod` alone, newest first.
+    fn series(
+        &mut self,
+        session: &Session,
+        host: HostId,
+        pod: Option<&Key>,
+    ) -> Vec<(Time, Amounts)> {
+        if self.0.len() > 4 * NODES_MAX * POINTS_MAX {
+            self.0.clear();
+        }
+        let measure = |checkpoint: &Cluster| {
+            let used =
+                checkpoint.last_kubelet(host).map(|kubelet| kubelet.clone().used(checkpoint.now()));
+            used.unwrap_or_default()
+        };
+        let (mut time, mut later, mut series) =
+            (session.cluster().now(), measure(session.cluster()), Vec::new());
+        for checkpoint in session.past() {
+            let span = time.since(checkpoint.now());
+            if span < GAP || series.len() == POINTS_MAX {
+                continue;
+            }
+            let earlier = self
+                .0
+                .entry((checkpoint.record_hash(), host))
+                .or_insert_with(|| measure(checkpoint));
+            let rate = |it: &Used| {
+                let same = earlier.iter().find(|old| {
+                    (old.started, &old.pod, &old.container) == (it.started, &it.pod, &it.container)
+                });
+                let cpu = it.cpu.saturating_sub(same.map_or(Duration::ZERO, |old| old.cpu));
+                let millis = (cpu.as_micros() * 1000 + span.as_micros() / 2) / span.as_micros();
+                [millis as i64, it.memory.min(1 << 50) as i64]
+            };
+            series.push((
+                time,
+                sum(later.iter().filter(|it| pod.is_none_or(|pod| it.pod == *pod)).map(rate)),
+            ));
+            (time, later) = (checkpoint.now(), earlier.clone());
+        }
+        series
+    }
+}
+
+/// Returns CPU and memory gauges for `pods`, scaled to `allocatable` or else to the largest bar.
+fn gauges(
+    cluster: &Cluster,
+    allocatable: Option<Amounts>,
+    pods: &[Typed<Pod>],
+    series: &[(Time, Amounts)],
+    lang: Lang,
+) -> Block {
+    let [requested, limit] =
+        [pod_requests, pod_limits].map(|of| sum(pods.iter().map(|pod| amounts(&of(&pod.spec)))));
+    let used = series.first().map_or([0; 2], |point| point.1);
+    let (from, to) = (series.last().map_or(cluster.now(), |point| point.0), cluster.now());
+    let gauge = |at: usize| {
+        let scale = allocatable
+            .map_or(requested[at].max(limit[at]).max(used[at]), |allocatable| allocatable[at]);
+        let percent =
+            |part: i64, scale: i64| (100.0 * part as f64 / scale.max(1) as f64).min(100.0);
+        let bars = [
+            (lang.usage_requested(), requested),
+            (lang.usage_limit(), limit),
+            (lang.usage_used(), used),
+        ];
+        let peak = series.iter().map(|point| point.1[at]).max().unwrap_or(0);
+        let point = |(time, amounts): &(Time, Amounts)| {
+            let x = percent(time.since(from).as_millis() as i64, to.since(from).as_millis() as i64);
+            format!("{x:.1},{:.1} ", 100.0 - 0.9 * percent(amounts[at], peak))
+        };
+        let name = ["CPU", lang.usage_memory()][at];
+        vec![Block::Gauge(Gauge {
+            title: allocatable.map_or(name.into(), |allocatable| {
+                format!("{name} · {}", format_amount(at, allocatable[at]))
+            }),
+            bars: bars
+                .map(|(label, it)| {
+                    (label, format_amount(at, it[at]), percent(it[at], scale).ceil() as u8)
+                })
+                .into(),
+            line: series.iter().rev().filter(|_| series.len() > 1).map(point).collect(),
+            axis: [
+                format::axis(whole_seconds(cluster, from)),
+                lang.usage_peak(&format_amount(at, peak)),
+                format::axis(whole_seconds(cluster, to)),
+            ],
+        })]
+    };
+    Block::Columns(vec![gauge(0), gauge(1)])
+}
+
+fn whole_seconds(cluster: &Cluster, time: Time) -> Duration {
+    Duration::from_secs(instant(cluster, time).as_secs())
+}

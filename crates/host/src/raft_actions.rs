@@ -1,0 +1,75 @@
+//! Converts user actions in the Raft sandbox into commands.
+
+use smol_str::SmolStr;
+
+use orrery_cluster::{self as cluster, Cluster, Command, Tuning};
+use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing};
+
+use super::raft::is_cut;
+
+pub fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
+    match action {
+        RaftAction::Message(number, action) => {
+            let action = match action {
+                MessageAction::Deliver => cluster::MessageAction::Deliver,
+                MessageAction::Hold => cluster::MessageAction::Hold,
+                MessageAction::Drop => cluster::MessageAction::Drop,
+                MessageAction::Duplicate => cluster::MessageAction::Duplicate,
+                MessageAction::Delay => cluster::MessageAction::Delay { micros: 1_000_000 },
+            };
+            vec![Command::Message { number: *number, deed: action }]
+        }
+        RaftAction::Member(host, action) => {
+            let action = match action {
+                MemberAction::TimeOut => cluster::MemberAction::TimeOut,
+                MemberAction::Pause => cluster::MemberAction::Pause,
+                MemberAction::Resume => cluster::MemberAction::Resume,
+                MemberAction::Crash => cluster::MemberAction::Crash,
+                MemberAction::SlowDisk(ms) => {
+                    cluster::MemberAction::SlowDisk { micros: u64::from(*ms) * 1000 }
+                }
+                MemberAction::FullDisk(is_full) => {
+                    cluster::MemberAction::FullDisk { is_full: *is_full }
+                }
+                MemberAction::CorruptSnapshot => cluster::MemberAction::CorruptSnapshot,
+                MemberAction::Wipe => cluster::MemberAction::Wipe,
+            };
+            vec![Command::Member { host: host.to_string(), deed: action }]
+        }
+        RaftAction::Timers { aligned } => vec![Command::Timers { aligned: *aligned }],
+        RaftAction::Cables(quality) => set_link_quality(*quality, cluster),
+        RaftAction::Timing(Timing { heartbeat_ms, election_ms, spread_ms }) => {
+            let (heartbeat_ms, election_ms, spread_ms) = (*heartbeat_ms, *election_ms, *spread_ms);
+            let tuning = Tuning { heartbeat_ms, election_ms, spread_ms, ..cluster.tuning() };
+            vec![Command::Tune { tuning }]
+        }
+        RaftAction::Groups(groups) => {
+            let names = |group: &Vec<SmolStr>| group.iter().map(SmolStr::to_string).collect();
+            vec![Command::Partition { groups: groups.iter().map(names).collect() }]
+        }
+        RaftAction::CutOneWay(from, to) => {
+            vec![Command::CutOneWay { from: from.to_string(), to: to.to_string() }]
+        }
+        RaftAction::Mend(a, b) => vec![Command::Mend { a: a.to_string(), b: b.to_string() }],
+        RaftAction::Isolate(host) => vec![Command::Isolate { host: host.to_string() }],
+    }
+}
+
+/// Returns the commands that set every uncut link between masters to `quality`.
+fn set_link_quality(quality: Cables, cluster: &Cluster) -> Vec<Command> {
+    let pairs = cluster.topology().master_pairs();
+    let uncut = pairs.filter(|(a, b)| !is_cut(cluster, *a, *b));
+    let commands = uncut.flat_map(|(a, b)| {
+        let [a, b] = [a, b].map(|host| cluster.topology().name(host).to_string());
+        let reset = Command::Mend { a: a.clone(), b: b.clone() };
+        let degrade = (quality != Cables::default()).then_some(Command::Worsen {
+            a,
+            b,
+            loss_per_million: quality.loss_percent * 10_000,
+            delay_micros: quality.delay_ms * 1000,
+            jitter_micros: quality.jitter_ms * 1000,
+        });
+        std::iter::once(reset).chain(degrade)
+    });
+    commands.collect()
+}

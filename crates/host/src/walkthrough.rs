@@ -1,0 +1,240 @@
+//! Walkthroughs: stepping through a command trace, a request or a lesson.
+//!
+//! If the next step has not happened yet, the simulation plays until it does. Autoplay shows every
+//! step for the same duration, however close together the steps were.
+
+use orrery_sim::{Duration, Time};
+use orrery_view::clock::StepSize;
+use orrery_view::flight::{Flight, StepView};
+use orrery_view::host::{Change, Notice, Slice};
+use orrery_view::intent::Intent;
+use orrery_view::subject::Subject;
+use orrery_view::walkthrough::{Step, StepContent, StepCursor, adjacent_step, current_step};
+
+use super::host::EngineHost;
+use super::work::Work;
+
+/// Maximum simulated time to wait for a next step, which may never happen.
+const WAIT_MAX: Duration = Duration::from_secs(60);
+/// Time that autoplay shows each step, at real-time speed.
+const STEP_DURATION: Duration = Duration::from_secs(4);
+/// Maximum number of messages drawn for a step.
+const FLIGHTS_MAX: usize = 6;
+
+/// The position and playback state of the walkthrough.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct WalkthroughState {
+    /// The step that the user went to.
+    chosen: Option<usize>,
+    /// The step being waited for.
+    awaited: Option<AwaitedStep>,
+    /// Remaining display time of the current step; `None` unless autoplaying.
+    autoplay_remaining: Option<Duration>,
+}
+
+/// A step that has not happened yet.
+#[derive(Clone, Copy, Debug)]
+struct AwaitedStep {
+    /// The number of steps when the wait began.
+    steps: usize,
+    /// The deadline; `None` during autoplay.
+    until: Option<Time>,
+}
+
+impl EngineHost {
+    /// Moves to the next or previous step.
+    pub(super) fn step_walkthrough(&mut self, back: bool) {
+        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return };
+        let mut cursor = self.cursor();
+        if let Some(at) =
+            current_step(&walkthrough.steps, cursor).filter(|_| self.inspector.request().is_some())
+        {
+            // A request is shown complete, so going back from its end goes to the step before the
+            // last.
+            cursor = StepCursor { position: walkthrough.steps[at].position, step: Some(at) };
+        }
+        let Some(to) = adjacent_step(&walkthrough.steps, cursor, back) else { return };
+        match walkthrough.steps.get(to) {
+            Some(_) => self.go_to_step(to),
+            None if walkthrough.is_ongoing => self.wait_for_step(to),
+            None => self.out.push(Change::Notice(Notice::NothingAhead)),
+        }
+    }
+
+    /// Seeks to step `to`.
+    pub(super) fn go_to_step(&mut self, to: usize) {
+        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return };
+        let Some(step) = walkthrough.steps.get(to) else { return };
+        let is_here = step.branch.is_none() && step.position == self.cursor().position;
+        if !is_here || self.work != Work::Idle {
+            self.seek(step.seek_target());
+        }
+        self.walkthrough.chosen = Some(to);
+    }
+
+    /// Returns the current position among the steps.
+    pub(super) fn cursor(&self) -> StepCursor {
+        StepCursor {
+            position: self.session.cluster().moment().position,
+            step: self.walkthrough.chosen,
+        }
+    }
+
+    /// Clears the selected step.
+    pub(super) fn leave_step(&mut self) {
+        self.walkthrough.chosen = None;
+    }
+
+    /// Plays until there are more than `steps` steps. Manual stepping first jumps to the head,
+    /// since the history before it holds no further step.
+    fn wait_for_step(&mut self, steps: usize) {
+        let until = (!self.is_autoplaying()).then(|| {
+            self.session.seek_head();
+            self.session.settle();
+            self.session.cluster().now() + WAIT_MAX
+        });
+        self.walkthrough.awaited = Some(AwaitedStep { steps, until });
+        self.step_from = None;
+        self.work = Work::Play;
+    }
+
+    /// Pauses at the awaited step once it has happened. Returns whether it moved to that step.
+    pub(super) fn stop_at_awaited_step(&mut self) -> bool {
+        let Some(AwaitedStep { steps, until }) = self.walkthrough.awaited else { return false };
+        let walkthrough = match self.work {
+            Work::Play => self.inspector.walkthrough(&self.session),
+            // The user paused or started other work.
+            _ => None,
+        };
+        let Some(walkthrough) = walkthrough else {
+            self.walkthrough.awaited = None;
+            return false;
+        };
+        if walkthrough.steps.len() > steps {
+            self.walkthrough.awaited = None;
+            self.go_to_step(steps);
+            return true;
+        }
+        if until.is_some_and(|until| self.session.cluster().now() > until) {
+            self.walkthrough.awaited = None;
+            self.work = Work::Idle;
+            self.out.push(Change::Notice(Notice::NothingAhead));
+        }
+        false
+    }
+
+    pub(super) fn is_autoplaying(&self) -> bool {
+        self.walkthrough.autoplay_remaining.is_some()
+    }
+
+    /// Starts autoplay if a walkthrough is active and has more steps. Returns whether it is
+    /// playing.
+    pub(super) fn start_autoplay(&mut self) -> bool {
+        let can_start = self.step_size == StepSize::Walkthrough && self.has_more_steps();
+        if can_start && !self.is_autoplaying() {
+            self.walkthrough.autoplay_remaining = Some(Duration::ZERO);
+            self.work = Work::Idle;
+        }
+        can_start
+    }
+
+    fn has_more_steps(&mut self) -> bool {
+        let Some(walkthrough) = self.inspector.walkthrough(&self.session) else { return false };
+        let next = adjacent_step(&walkthrough.steps, self.cursor(), false);
+        walkthrough.is_ongoing || next.is_some_and(|next| next < walkthrough.steps.len())
+    }
+
+    /// Advances autoplay by `budget`, moving on when the current step's time is up. Returns `None`
+    /// if autoplay is off or other work is under way.
+    pub(super) fn advance_autoplay(&mut self, budget: Duration) -> Option<Slice> {
+        let left = self.walkthrough.autoplay_remaining.filter(|_| self.work == Work::Idle)?;
+        if left > budget {
+            self.walkthrough.autoplay_remaining = Some(left - budget);
+            return Some(Slice { simulated: budget, ..Slice::default() });
+        }
+        let has_more = self.has_more_steps();
+        self.walkthrough.autoplay_remaining = has_more.then_some(STEP_DURATION);
+        if has_more {
+            self.step_walkthrough(false);
+        }
+        self.dirty = true;
+        Some(Slice { simulated: left, busy: has_more, ..Slice::default() })
+    }
+
+    /// Ends autoplay on any intent that is not passive. The simulation plays on unless the intent
+    /// is a step or seek.
+    pub(super) fn interrupt_autoplay(&mut self, intent: &Intent) {
+        let is_passive = matches!(
+            intent,
+            Intent::Play
+                | Intent::SetSpeed(_)
+                | Intent::Check { .. }
+                | Intent::Complete(_)
+                | Intent::Save { .. }
+                | Intent::Stream(_)
+                | Intent::Bench(_)
+                | Intent::Network(_)
+                | Intent::Rules(_)
+                | Intent::Fold(_)
+                | Intent::Compare(_)
+        );
+        if self.is_autoplaying() && !is_passive {
+            let is_navigation =
+                matches!(intent, Intent::Step { .. } | Intent::Beat { .. } | Intent::Seek(_));
+            self.work = if is_navigation { Work::Idle } else { Work::Play };
+            self.walkthrough = WalkthroughState::default();
+        }
+    }
+
+    /// Returns the current step; `None` unless paused.
+    pub(super) fn current_step(&mut self) -> Option<Step> {
+        if self.work != Work::Idle {
+            return None;
+        }
+        let walkthrough = self.inspector.walkthrough(&self.session)?;
+        let at = current_step(&walkthrough.steps, self.cursor())?;
+        walkthrough.steps.get(at).cloned()
+    }
+
+    /// Returns the diagram highlights for a step.
+    pub(super) fn step_highlights(step: &Step) -> StepView {
+        let changed = match &step.content {
+            StepContent::Lesson(narration) => narration.highlighted.clone(),
+            _ => step.locations.iter().cloned().map(Subject::Place).collect(),
+        };
+        StepView { deed: None, parts: step.locations.clone(), changed }
+    }
+
+    /// Returns the messages to draw during a step: only those that belong to it.
+    pub(super) fn step_flights(&self, step: &Step, others: Vec<Flight>) -> Vec<Flight> {
+        if let StepContent::Lesson(narration) = &step.content {
+            // Outside the Raft view, unrelated traffic would distract from a lesson.
+            return if narration.view == "raft" { others } else { Vec::new() };
+        }
+        let is_at_step = self.session.cluster().moment().position == step.position;
+        if !is_at_step {
+            let is_on_route = |flight: &Flight| {
+                let same = |(from, to)| (from, to) == (&flight.from, &flight.to);
+                step.messages.iter().map(|request| (&request.from, &request.to)).any(same)
+            };
+            return others.into_iter().filter(is_on_route).collect();
+        }
+        let mut drawn: Vec<Flight> = Vec::new();
+        for request in &step.messages {
+            let is_free =
+                |flight: &Flight| (&flight.from, &flight.to) != (&request.from, &request.to);
+            if drawn.len() < FLIGHTS_MAX && drawn.iter().all(is_free) {
+                drawn.push(Flight {
+                    id: request.id,
+                    from: request.from.clone(),
+                    to: request.to.clone(),
+                    label: request.label.clone(),
+                    kind: request.kind,
+                    fraction: 0.5,
+                    lost: false,
+                });
+            }
+        }
+        drawn
+    }
+}

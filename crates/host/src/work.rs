@@ -1,0 +1,279 @@
+//! The engine's work state machine: booting, playing, stepping, seeking or idle.
+//!
+//! All work runs in slices of about a millisecond, so the page never blocks.
+
+use std::ops::Bound;
+
+use orrery_api::types::{Deployment, Pod, Taint};
+use orrery_api::{Object, Resource};
+use orrery_apiserver::{PREFIX, Stored};
+use orrery_cluster::{Cluster, Limit, Record, Session, Stepped, Style, Timer};
+use orrery_etcd::Member;
+use orrery_sim::{Duration, Time};
+use orrery_timeline as timeline;
+use orrery_view::clock::StepSize;
+use orrery_view::host::Slice;
+
+use super::picture::Keys;
+use super::{console, flights, nodes};
+
+/// Maximum number of events per slice. An event takes 3 to 10 µs in a browser.
+const SLICE: u64 = 128;
+/// Maximum number of events per slice while playing. The first event of a kind is many times
+/// slower, and a frame must not wait for many of those.
+const SLICE_PLAYED: u64 = 16;
+/// Maximum simulated time that a step searches ahead.
+const STEP_MAX: Duration = Duration::from_secs(600);
+/// Maximum simulated time to search for a new Raft term, which may never start.
+const TERM_MAX: Duration = Duration::from_secs(30);
+/// Maximum simulated time that a line typed while paused may run: enough for `kubectl run -it` to
+/// pull a small image and open its shell.
+const LINE_MAX: Duration = Duration::from_secs(5);
+/// Maximum boot time, after which the cluster is shown even if it is not up.
+const BOOT_MAX: Duration = Duration::from_secs(120);
+
+/// The engine's current activity.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Work {
+    /// Paused.
+    Idle,
+    /// Booting the cluster.
+    Boot,
+    /// Playing.
+    Play,
+    /// Running a line typed while paused, until this deadline.
+    Line(Time),
+    /// Stepping, until this deadline.
+    Step(StepSize, Time),
+    /// A step found nothing before its deadline. The caller keeps its original position.
+    Missed,
+    /// Stepping to the next event that is not skipped, until this deadline.
+    Skipping(Skip, Time),
+    /// Seeking, starting from this time.
+    Seek(Time),
+}
+
+impl Work {
+    /// Runs one slice, playing at most `budget` of simulated time. May change the state.
+    pub fn run_slice(&mut self, session: &mut Session, budget: Duration) -> Slice {
+        match *self {
+            Self::Idle | Self::Missed => Slice::default(),
+            Self::Play => play(session, budget),
+            Self::Boot => {
+                let start = session.cluster().config().start;
+                let now = session.cluster().now();
+                if !is_up(session.cluster()) && now.since(start) < BOOT_MAX {
+                    session.play(now + Duration::from_millis(250), SLICE);
+                } else if settle(session) {
+                    *self = Self::Idle;
+                }
+                working(*self == Self::Boot)
+            }
+            Self::Line(until) => {
+                let next = session.cluster().next_event();
+                let ended = !console::is_busy(session.cluster());
+                if ended || next.is_none_or(|next| next > until) {
+                    *self = Self::Idle;
+                } else {
+                    // One event at a time, so the clock stops exactly where the line ends.
+                    session.step(timeline::StepSize::Message, limit(1));
+                }
+                working(*self != Self::Idle)
+            }
+            Self::Step(step_size, until) => {
+                let limit = Limit { events: SLICE, time: until.since(session.cluster().now()) };
+                *self = match session.step(timeline_step_size(step_size), limit) {
+                    Stepped::Underway => *self,
+                    Stepped::Arrived => Self::Idle,
+                    Stepped::Nothing => Self::Missed,
+                };
+                working(matches!(self, Self::Step(..)))
+            }
+            Self::Skipping(skip, until) => {
+                for _ in 0..SLICE {
+                    let limit = Limit { events: 1, time: until.since(session.cluster().now()) };
+                    let stepped = session.step(timeline::StepSize::Message, limit);
+                    if stepped != Stepped::Arrived || !skip.covers(session) {
+                        *self = Self::Idle;
+                        break;
+                    }
+                }
+                working(*self != Self::Idle)
+            }
+            Self::Seek(_) => {
+                if session.seek_on(SLICE) {
+                    *self = Self::Idle;
+                }
+                working(*self != Self::Idle)
+            }
+        }
+    }
+
+    /// Returns the state for a step from the current position, passing over `skip` events.
+    pub fn step(step_size: StepSize, skip: Option<Skip>, cluster: &Cluster) -> Self {
+        if let Some(kind) = skip {
+            return Self::Skipping(kind, cluster.now() + TERM_MAX);
+        }
+        let time = if step_size == StepSize::Term { TERM_MAX } else { STEP_MAX };
+        Self::Step(step_size, cluster.now() + time)
+    }
+
+    /// Returns the progress of a seek, in percent.
+    pub fn percent(self, session: &Session) -> Option<u8> {
+        let Self::Seek(from) = self else { return None };
+        let (elapsed, remaining) = (session.cluster().now().since(from), session.seek_remaining());
+        let total = (elapsed + remaining).as_micros().max(1);
+        Some((elapsed.as_micros() * 100 / total) as u8)
+    }
+
+    /// Starts running a typed line, unless the simulation is already playing or booting.
+    pub fn line_typed(&mut self, cluster: &Cluster) {
+        if !matches!(self, Self::Play | Self::Boot) {
+            *self = Self::Line(cluster.now() + LINE_MAX);
+        }
+    }
+}
+
+/// The events that a step passes over.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Skip {
+    /// Timers that fired with no visible effect.
+    Timers,
+    /// Heartbeats, their responses and Raft ticks.
+    Heartbeats,
+}
+
+impl Skip {
+    /// Returns whether the last event is one to skip.
+    pub fn covers(self, session: &Session) -> bool {
+        use orrery_etcd as etcd;
+        let position = session.cluster().moment().position.checked_sub(1);
+        let Some(position) = position else { return false };
+        let records = session.timeline();
+        let emitted = records.from(records.first_at(position));
+        let mut emitted = emitted.take_while(|(_, record)| record.position == position).peekable();
+        emitted.peek().is_some()
+            && emitted.all(|(_, record)| match (self, &record.payload) {
+                (Self::Timers, Record::Timer(..)) => true,
+                (Self::Heartbeats, Record::Timer(_, Timer::Etcd(timer))) => {
+                    *timer == etcd::Timer::Tick
+                }
+                (Self::Heartbeats, Record::Message(summary) | Record::Lost(summary)) => {
+                    flights::is_heartbeat(&summary.said)
+                }
+                _ => false,
+            })
+    }
+}
+
+/// Converts the page's step size to the timeline's.
+pub fn timeline_step_size(step_size: StepSize) -> timeline::StepSize {
+    match step_size {
+        StepSize::Message => timeline::StepSize::Message,
+        StepSize::Write => timeline::StepSize::Write,
+        StepSize::Action | StepSize::Walkthrough => timeline::StepSize::Action,
+        StepSize::Tick => timeline::StepSize::Tick,
+        StepSize::Phase => timeline::StepSize::Phase,
+        StepSize::Commit => timeline::StepSize::Commit,
+        StepSize::Term => timeline::StepSize::Term,
+    }
+}
+
+/// Returns a slice result that reports no played time.
+fn working(busy: bool) -> Slice {
+    Slice { busy, ..Slice::default() }
+}
+
+fn play(session: &mut Session, budget: Duration) -> Slice {
+    let before = session.cluster().now();
+    let handled = session.play(before + budget, SLICE_PLAYED);
+    let simulated = session.cluster().now().since(before);
+    // Many events can share one instant.
+    Slice { simulated, ..working(handled == SLICE_PLAYED && simulated.is_zero()) }
+}
+
+/// Delivers in-flight messages so that the first frame shows a quiet cluster. Returns whether none
+/// are left.
+fn settle(session: &mut Session) -> bool {
+    let is_quiet = |cluster: &Cluster| cluster.in_flight().next().is_none();
+    for _ in 0..SLICE {
+        if is_quiet(session.cluster()) {
+            return true;
+        }
+        session.step(timeline::StepSize::Message, limit(1));
+    }
+    false
+}
+
+const fn limit(events: u64) -> Limit {
+    Limit { events, time: STEP_MAX }
+}
+
+/// Returns whether boot is complete: all nodes are Ready and schedulable, system pods are ready,
+/// and the scheduler and controller manager have leaders.
+pub fn is_up(cluster: &Cluster) -> bool {
+    if cluster.config().style == Style::Etcd {
+        return members_are_up(cluster);
+    }
+    if cluster.config().installer == orrery_cluster::Installer::NotInstalled {
+        return true;
+    }
+    let masters = || 0..cluster.topology().masters();
+    cluster.store().is_some_and(|store| {
+        nodes_are_ready(cluster, store.keys())
+            && pods_are_ready(store.keys(), cluster.config().has_network)
+    }) && masters().any(|at| cluster.scheduler(at).is_some_and(|it| it.is_leading()))
+        && masters().any(|at| cluster.controller_manager(at).is_some_and(|it| it.is_leading()))
+}
+
+/// Returns whether all etcd members have published their attributes and been healthy for as long as
+/// etcd requires before a membership change.
+fn members_are_up(cluster: &Cluster) -> bool {
+    const HEALTHY_FOR: Duration = Duration::from_secs(8);
+    let initial_members = 0..cluster.config().founders();
+    let mut members = initial_members.map(|at| cluster.etcd(at));
+    let is_ready = |member: &Member<Stored>| {
+        let node = member.node();
+        let all_started = member.state().membership.iter().all(|member| member.is_started());
+        all_started && node.leader() != 0 && node.applied_index() == node.last_index()
+    };
+    cluster.now().since(cluster.config().start) > HEALTHY_FOR
+        && members.all(|member| member.is_some_and(is_ready))
+}
+
+fn nodes_are_ready(cluster: &Cluster, keys: &Keys) -> bool {
+    let (topology, has_network) = (cluster.topology(), cluster.config().has_network);
+    let machines =
+        topology.hosts().filter(|host| *host < topology.balancer() && cluster.is_there(*host));
+    // Masters without a kubelet do not register as nodes.
+    let mut hosts =
+        machines.filter(|host| !topology.is_master(*host) || cluster.has_kubelet(*host));
+    let is_condition_taint = |taint: &Taint| taint.key.starts_with("node.kubernetes.io/");
+    hosts.all(|host| {
+        let node = nodes::node_at(keys, topology.name(host));
+        // Without a pod network, no node becomes Ready until the user installs one.
+        node.is_some_and(|node| {
+            !has_network || node.is_ready() && !node.spec.taints.iter().any(is_condition_taint)
+        })
+    })
+}
+
+fn pods_are_ready(keys: &Keys, has_network: bool) -> bool {
+    let is_available =
+        |it: &Deployment| !has_network || it.status.ready_replicas >= it.spec.replicas.unwrap_or(1);
+    let is_settled = |pod: &Pod| pod.is_ready() || !has_network && pod.spec.node_name.is_empty();
+    all(keys, Resource::PODS, |object| object.get::<Pod>().is_none_or(is_settled))
+        // CoreDNS pods start after the nodes, and Service names do not resolve without them.
+        && all(keys, Resource::DEPLOYMENTS, |it| it.get::<Deployment>().is_none_or(is_available))
+}
+
+/// Returns whether all objects of `resource` satisfy `predicate`.
+fn all(keys: &Keys, resource: Resource, predicate: impl Fn(&Object) -> bool) -> bool {
+    let from = [PREFIX, resource.info().storage, "/"].concat();
+    let kvs = keys.range::<_, str>((Bound::Included(from.as_str()), Bound::Unbounded));
+    let mut kvs = kvs.take_while(|(key, _)| key.starts_with(&from));
+    kvs.all(|(_, kv)| match &kv.value {
+        Stored::Object(object) => predicate(object),
+        Stored::Text(_) => true,
+    })
+}

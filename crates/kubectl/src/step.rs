@@ -1,0 +1,465 @@
+//! The step runtime, which stands in for kubectl's goroutines. A step that has to wait is rerun
+//! from its start when the result arrives, and its earlier replies are replayed to it.
+//!
+//! A command therefore reads like blocking code, yet is plain data that can be cloned, rewound and
+//! replayed at any time. Models no part of kubectl.
+//!
+//! Invariant: a step is a pure function of its task, the [`CommandEnv`] and the replies so far.
+//! Every rerun prints the same output, and output that was already shown is not repeated.
+
+use std::sync::{Arc, OnceLock};
+
+use super::config::KubeConfig;
+use super::error::{Error, Unreachable};
+use super::exec::Exec;
+use super::globals::Globals;
+use super::url;
+use orrery_api::rpc::{
+    Call, FieldValidation, Part, Request, Response, ResponseBody, Selection, Table, WatchEvent,
+};
+use orrery_api::{
+    Collection, Connect, HttpResponse, Key, List, Object, Resource, Served, Str, Value, quote,
+};
+use orrery_cli_runtime::files::Files;
+use orrery_cli_runtime::screen::OutputChunk;
+use orrery_cli_runtime::text::Text;
+use orrery_sim::{Duration, Time};
+
+/// The reason why a step returned early.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Stop {
+    /// The step is suspended until a reply arrives.
+    Waiting,
+    /// The step failed, which fails the command.
+    Failed(Error),
+}
+
+/// The result of an operation that may suspend or fail the step.
+pub type Flow<T> = Result<T, Stop>;
+
+/// The action to take after a step completes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Next {
+    /// Run another step with the updated task.
+    Again,
+    /// Exit with this code.
+    Exit(i32),
+}
+
+impl From<Error> for Stop {
+    fn from(error: Error) -> Self {
+        Self::Failed(error)
+    }
+}
+
+/// The inputs of a command, which stay fixed while it runs.
+#[derive(Clone, Debug)]
+pub struct CommandEnv {
+    pub files: Files,
+    /// Piped input, if any.
+    pub stdin: Option<Str>,
+    pub config: Arc<KubeConfig>,
+    /// The `curl` request being relayed, if any. Every response is then printed, including errors.
+    pub curl_fetch: Option<Arc<orrery_programs::net::Fetch>>,
+    /// Local ports that other processes have bound.
+    pub ports_in_use: Vec<u16>,
+    /// The parsed global flags.
+    pub globals: Globals,
+    pub field_manager: Str,
+    /// The resources that the server offers beyond the built-in ones; `None` before discovery.
+    pub discovered: Option<List<Served>>,
+    /// A warning to print before the command runs: an ambiguous short name, or deprecated
+    /// kustomization fields.
+    pub warning: OnceLock<String>,
+}
+
+impl CommandEnv {
+    /// Resolves a user-supplied resource name. Models the shortcut expander of
+    /// client-go/restmapper.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the resource does not exist, or if discovery has to run first.
+    pub fn resource(&self, name: &str) -> Result<Resource, Error> {
+        let built_in = Resource::named(name);
+        let is_short = |it: &Resource| it.info().short_names.contains(&name);
+        let mut matches = Resource::served().filter(is_short).map(Resource::qualified);
+        if let Some(first) = matches.next()
+            && let Some(other) = matches.find(|other| *other != first)
+        {
+            self.warning.get_or_init(|| {
+                let name = quote(name);
+                format!(
+                    "Warning: short name {name} could also match lower priority resource {other}\n"
+                )
+            });
+        }
+        let find_custom = || self.custom_resources().find(|served| served.is_called(name));
+        built_in
+            .or_else(|| find_custom().map(|served| served.resource))
+            .ok_or_else(|| self.needs_discovery(Error::no_resource(name)))
+    }
+
+    /// Returns the custom resources found by discovery.
+    pub fn custom_resources(&self) -> impl Iterator<Item = &Served> {
+        self.discovered.iter().flat_map(|served| served.iter())
+    }
+
+    /// Wraps an unknown-resource error so that it triggers discovery, unless discovery has already
+    /// run.
+    pub fn needs_discovery(&self, error: Error) -> Error {
+        if self.discovered.is_none() { Error::NeedsDiscovery(Box::new(error)) } else { error }
+    }
+}
+
+/// A port on the user's machine that a running process listens on.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum LocalListener {
+    /// `kubectl proxy` on this port.
+    Proxy(u16),
+    /// `kubectl port-forward`: the local port, the pod and the pod's port.
+    Forward(u16, Key, u16),
+}
+
+impl LocalListener {
+    /// Returns the local port.
+    pub fn port(&self) -> u16 {
+        match self {
+            Self::Proxy(port) | Self::Forward(port, ..) => *port,
+        }
+    }
+}
+
+/// The operation that a suspended step waits for.
+#[derive(Clone, Debug)]
+pub enum WaitFor {
+    /// The response to a request. A watch stays open afterwards.
+    ApiResponse(Arc<Request>),
+    /// Watch or stream events, with an optional deadline.
+    Events(Option<Time>),
+    /// A delay.
+    Pause(Duration),
+    /// The user editing this text.
+    Edit(Str),
+    /// Nothing: the process serves until it is interrupted.
+    Serve(LocalListener),
+}
+
+/// The result of a [`WaitFor`].
+#[derive(Clone, Debug)]
+pub enum Reply {
+    ApiResponse(Arc<Response>),
+    /// The connection was refused or lost, or the request timed out.
+    NoResponse {
+        timed_out: bool,
+    },
+    Events(InboundEvent),
+    /// The delay has elapsed.
+    Paused,
+    /// The edited text, or the editor's error.
+    Edited(Result<Str, Str>),
+}
+
+/// An event from a watch or a container stream.
+#[derive(Clone, Debug)]
+pub enum InboundEvent {
+    /// A batch of watch events.
+    Events(List<WatchEvent>),
+    /// Output from a container stream. Streams are numbered in the order they were opened.
+    Text(u32, Str),
+    /// A container stream ended.
+    StreamEnded,
+    /// The watch closed or the connection was lost.
+    Closed,
+    /// The deadline passed without an event.
+    TimedOut,
+}
+
+/// Per-request options.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RequestOptions {
+    /// True for a server-side dry run.
+    pub dry_run: bool,
+    /// The handling of unknown fields.
+    pub validation: FieldValidation,
+    /// True to request a `Table` response.
+    pub as_table: bool,
+    /// A field manager that overrides the command's.
+    pub field_manager: Option<&'static str>,
+}
+
+/// A step's interface for output, API requests and waiting.
+#[derive(Debug)]
+pub struct Ctx<'a> {
+    env: &'a CommandEnv,
+    replies: std::slice::Iter<'a, (Time, Reply)>,
+    now: Time,
+    wait_for: Option<WaitFor>,
+    output: Vec<OutputChunk>,
+    warned: Vec<Str>,
+    config: Option<Arc<KubeConfig>>,
+    exec: Option<Arc<Exec>>,
+    discovered: Option<List<Served>>,
+}
+
+/// The effects of running a step.
+#[derive(Debug)]
+pub struct StepOutcome {
+    /// The operation to wait for, if the step was suspended.
+    pub wait_for: Option<WaitFor>,
+    /// All output since the start of the step.
+    pub output: Vec<OutputChunk>,
+    /// The warnings printed so far.
+    pub warned: Vec<Str>,
+    /// The new kubeconfig, if the step changed it.
+    pub config: Option<Arc<KubeConfig>>,
+    /// The container program that replaces this process, if any.
+    pub exec: Option<Arc<Exec>>,
+    /// The discovery result, if discovery ran. The command then restarts.
+    pub discovered: Option<List<Served>>,
+    /// The time at the end of the step.
+    pub now: Time,
+}
+
+impl<'a> Ctx<'a> {
+    /// Creates the context for a step that started at `now` and has received `replies`.
+    pub fn new(
+        env: &'a CommandEnv,
+        now: Time,
+        replies: &'a [(Time, Reply)],
+        warned: Vec<Str>,
+    ) -> Self {
+        let replies = replies.iter();
+        let output = Vec::new();
+        let (config, exec, discovered) = (None, None, None);
+        Self { env, replies, now, wait_for: None, output, warned, config, exec, discovered }
+    }
+
+    pub fn finish(self) -> StepOutcome {
+        let Self { wait_for, output, warned, config, exec, discovered, now, .. } = self;
+        StepOutcome { wait_for, output, warned, config, exec, discovered, now }
+    }
+
+    /// Returns the time of the last replayed reply, or of the start of the step.
+    pub fn now(&self) -> Time {
+        self.now
+    }
+
+    pub fn env(&self) -> &'a CommandEnv {
+        self.env
+    }
+
+    /// Prints a line to stdout.
+    pub fn println(&mut self, line: impl Into<Text>) {
+        self.output.push(OutputChunk::out(line.into().with("\n")));
+    }
+
+    /// Prints text to stdout without adding a newline.
+    pub fn print(&mut self, text: impl Into<Text>) {
+        let text = text.into();
+        if !text.is_empty() {
+            self.output.push(OutputChunk::out(text));
+        }
+    }
+
+    /// Prints a line to stderr.
+    pub fn eprintln(&mut self, line: impl Into<Text>) {
+        self.output.push(OutputChunk::err(line.into().with("\n")));
+    }
+
+    /// Prints text to stderr without adding a newline.
+    pub fn eprint(&mut self, text: impl Into<Text>) {
+        self.output.push(OutputChunk::err(text));
+    }
+
+    /// Prints a warning unless the same one was already printed.
+    pub fn warn(&mut self, warning: &str) {
+        if !self.warned.iter().any(|earlier| earlier == warning) {
+            self.warned.push(warning.into());
+            self.eprintln(format!("Warning: {warning}"));
+        }
+    }
+
+    /// Sets the kubeconfig to save when the command exits.
+    pub fn set_config(&mut self, config: KubeConfig) {
+        self.config = Some(Arc::new(config));
+    }
+
+    /// Records the discovery result, which restarts the command.
+    pub fn set_discovered(&mut self, discovered: List<Served>) {
+        self.discovered = Some(discovered);
+    }
+
+    /// Replaces this process with a program in a container.
+    pub fn exec(&mut self, exec: Exec) {
+        self.exec = Some(Arc::new(exec));
+    }
+
+    /// Sleeps for `duration`.
+    pub fn pause(&mut self, duration: Duration) -> Flow<()> {
+        self.next_reply(WaitFor::Pause(duration)).map(drop)
+    }
+
+    /// Opens `text` in the user's editor and waits for the result.
+    pub fn edit(&mut self, text: &str) -> Flow<Result<Str, Error>> {
+        match self.next_reply(WaitFor::Edit(text.into()))? {
+            Reply::Edited(edited) => Ok(edited.map_err(|reason| Error::plain(reason.as_str()))),
+            _ => unreachable!("the reply matches the wait"),
+        }
+    }
+
+    /// Serves until interrupted.
+    pub fn serve(&mut self, listener: LocalListener) -> Flow<Next> {
+        self.next_reply(WaitFor::Serve(listener)).map(|_| Next::Again)
+    }
+
+    /// Sends an API request and waits for the response.
+    pub fn request(
+        &mut self,
+        call: Call,
+        options: RequestOptions,
+    ) -> Flow<Result<ResponseBody, Error>> {
+        let globals = &self.env.globals;
+        let unreachable = |timed_out| {
+            let (verb, url) = (url::verb(&call), url::of(&globals.server, &call));
+            let host = url::host(&globals.server);
+            let tls_error = globals.tls_error.clone();
+            Error::Unreachable(Box::new(Unreachable { verb, url, host, timed_out, tls_error }))
+        };
+        if globals.address.is_none() || globals.tls_error.is_some() {
+            return Ok(Err(unreachable(false)));
+        }
+        let request = Request {
+            user: globals.user.clone(),
+            groups: globals.groups.clone().into(),
+            acts_as: globals.impersonate.clone(),
+            agent: Str::new_static("kubectl"),
+            manager: options.field_manager.unwrap_or(&self.env.field_manager).into(),
+            call: call.clone(),
+            dry_run: options.dry_run,
+            field_validation: options.validation,
+            as_table: options.as_table,
+        };
+        match self.next_reply(WaitFor::ApiResponse(Arc::new(request)))? {
+            Reply::ApiResponse(response) => {
+                response.warnings.iter().for_each(|warning| self.warn(warning));
+                Ok(response.result.clone().map_err(Error::from))
+            }
+            Reply::NoResponse { timed_out } => Ok(Err(unreachable(timed_out))),
+            Reply::Events(_) | Reply::Paused | Reply::Edited(_) => {
+                unreachable!("the reply to a request is a response")
+            }
+        }
+    }
+
+    /// Gets an object.
+    pub fn get(&mut self, resource: Resource, key: &Key) -> Flow<Result<Object, Error>> {
+        let call = Call::Get { resource, key: key.clone(), part: Part::Main };
+        match self.request(call, RequestOptions::default())?.and_then(response_object) {
+            Err(error) => Ok(Err(self.check_namespace(error, key)?)),
+            found => Ok(found),
+        }
+    }
+
+    /// Replaces a NotFound error with that of the namespace if the namespace is missing too. Models
+    /// Info.Get, which checks every namespace except `default`.
+    pub fn check_namespace(&mut self, error: Error, key: &Key) -> Flow<Error> {
+        let namespace = key.namespace();
+        if !error.is_not_found() || matches!(namespace, "" | "default") {
+            return Ok(error);
+        }
+        let (resource, key) = (Resource::NAMESPACES, Key::new("", namespace));
+        let call = Call::Get { resource, key, part: Part::Main };
+        Ok(match self.request(call, RequestOptions::default())? {
+            Err(not_found) if not_found.is_not_found() => not_found,
+            _ => error,
+        })
+    }
+
+    /// Lists the selected objects, and returns them with the list's revision.
+    pub fn list(&mut self, selection: Selection) -> Flow<Result<(Collection, u64), Error>> {
+        let response = self.request(Call::List(selection), RequestOptions::default())?;
+        Ok(response.and_then(|response| match response {
+            ResponseBody::List(_, objects, meta) => Ok((objects, meta.revision)),
+            _ => Err(unexpected_response()),
+        }))
+    }
+
+    /// Sends a request for a `Table`.
+    pub fn table(&mut self, call: Call) -> Flow<Result<Arc<Table>, Error>> {
+        let response =
+            self.request(call, RequestOptions { as_table: true, ..RequestOptions::default() })?;
+        Ok(response.and_then(|response| match response {
+            ResponseBody::Table(table) => Ok(table),
+            _ => Err(unexpected_response()),
+        }))
+    }
+
+    /// Calls a pod subresource that the API server proxies to the node. Streamed output arrives as
+    /// [`InboundEvent::Text`].
+    pub fn connect(
+        &mut self,
+        key: &Key,
+        options: Connect,
+    ) -> Flow<Result<Arc<HttpResponse>, Error>> {
+        let call =
+            Call::Connect { resource: Resource::PODS, key: key.clone(), how: options.into() };
+        Ok(self.request(call, RequestOptions::default())?.and_then(|response| match response {
+            ResponseBody::Http(response) => Ok(response),
+            _ => Err(unexpected_response()),
+        }))
+    }
+
+    /// Opens a watch, replacing any that is open.
+    pub fn watch(
+        &mut self,
+        selection: Selection,
+        from: u64,
+        options: RequestOptions,
+    ) -> Flow<Result<(), Error>> {
+        let call = Call::Watch { selection, from, bookmarks: false };
+        Ok(self.request(call, options)?.map(drop))
+    }
+
+    /// Waits for watch or stream events, at most until `deadline`.
+    pub fn events(&mut self, deadline: Option<Time>) -> Flow<InboundEvent> {
+        match self.next_reply(WaitFor::Events(deadline))? {
+            Reply::Events(event) => Ok(event),
+            _ => unreachable!("the reply matches the wait"),
+        }
+    }
+
+    fn next_reply(&mut self, wait_for: WaitFor) -> Flow<Reply> {
+        match self.replies.next() {
+            Some((at, reply)) => {
+                self.now = *at;
+                Ok(reply.clone())
+            }
+            None => {
+                self.wait_for = Some(wait_for);
+                Err(Stop::Waiting)
+            }
+        }
+    }
+}
+
+/// Extracts the object from a response.
+pub fn response_object(response: ResponseBody) -> Result<Object, Error> {
+    match response {
+        ResponseBody::Object(object) => Ok(object),
+        _ => Err(unexpected_response()),
+    }
+}
+
+/// Extracts the body of a response as a printable value.
+pub fn response_value(response: &ResponseBody) -> Result<Value, Error> {
+    match response {
+        ResponseBody::Object(object) => Ok(object.to_value()),
+        ResponseBody::Value(value) => Ok(value.clone()),
+        _ => Err(unexpected_response()),
+    }
+}
+
+fn unexpected_response() -> Error {
+    Error::plain("unexpected response from the server")
+}

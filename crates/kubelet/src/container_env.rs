@@ -1,0 +1,375 @@
+//! The container environment: variables, files, volume mounts, hostname, IP address and user.
+//!
+//! Models pkg/kubelet/kubelet_pods.go makeEnvironmentVariables, pkg/kubelet/envvars,
+//! pkg/kubelet/network/dns and pkg/volume (configmap, secret, downwardapi, projected, emptydir).
+
+mod capabilities;
+mod volumes;
+
+pub use self::volumes::refresh;
+use super::config::Config;
+use super::configmap_secret::{ContainerInputs, items};
+use super::container::all_containers;
+use super::host::Host;
+use super::resolv_conf::resolv_conf;
+use super::volume_manager::VolumeLocation;
+use super::worker::{PodWorker, container_at};
+use orrery_api::types::{Container, Pod, Service};
+use orrery_api::{Key, Quantity, Resource, Str, Typed, Value, quote};
+use orrery_programs::{Flavour, ProcessEnv};
+use orrery_sim::Time;
+use orrery_workload::{self as workload, ContainerConfig, Disks, expanded};
+
+/// The default `$PATH`.
+const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/// Returns the pod's FQDN, or its hostname if it has no subdomain.
+fn fqdn(pod: &Typed<Pod>, hostname: &Str) -> Str {
+    match pod.spec.subdomain.as_str() {
+        "" => hostname.clone(),
+        subdomain => {
+            let namespace = pod.meta().namespace.as_str();
+            format!("{hostname}.{subdomain}.{namespace}.svc.cluster.local").into()
+        }
+    }
+}
+
+/// Builds the process environment of container `at`, which started at `started`. Creates the
+/// volumes that it mounts in `disks`.
+pub fn build_process_env(
+    worker: &PodWorker,
+    at: usize,
+    host: &Host,
+    disks: &mut Disks,
+    started: Time,
+) -> ContainerConfig {
+    let (pod, config) = (&worker.pod, &host.config);
+    let container = container_at(&pod.spec, at);
+    let runtime = host.runtime.pod(worker.uid());
+    let octet = runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet);
+    let address = match octet {
+        Some(octet) => host.runtime.address(octet),
+        None => config.address.clone(),
+    };
+    let hostname = hostname(pod, config);
+    let inputs = worker.container_inputs(at, host);
+    let builder = ContainerEnvBuilder {
+        pod,
+        container,
+        inputs: &inputs,
+        address: &address,
+        config,
+        locations: &worker.locations,
+        started,
+    };
+    let env = builder.env_vars(&hostname);
+    let mounted = ContainerInputs { objects: worker.mounted_objects(host), ..inputs.clone() };
+    let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
+    let fqdn = fqdn(pod, &hostname);
+    let identity = builder.identity(hostname, fqdn);
+    let is_privileged = builder.security_setting("privileged").as_bool() == Some(true);
+    let status = capabilities::proc_status(
+        builder.security_setting("capabilities"),
+        is_privileged,
+        &identity,
+    );
+    let files = [
+        ("/proc/1/status", status.to_string()),
+        ("/proc/self/status", status.to_string()),
+        (
+            "/proc/1/oom_score_adj",
+            format!("{}\n", super::oom::oom_score_adj(pod, container, config)),
+        ),
+        ("/etc/hostname", format!("{}\n", identity.hostname)),
+        ("/etc/hosts", builder.hosts_file(&identity)),
+        ("/etc/resolv.conf", resolv_conf(pod)),
+    ];
+    let setting = |name: &str| container.other(name).map_or("", Value::text);
+    let policy = setting("terminationMessagePolicy");
+    let message = match setting("terminationMessagePath") {
+        "" => "/dev/termination-log",
+        path => path,
+    };
+    let ports = container.ports.iter();
+    let limit = container.resources.limits.get("memory").map(|limit| limit.value());
+    ContainerConfig {
+        name: container.name.clone(),
+        started,
+        image: workload::ResolvedImage::new(&container.image),
+        directory: match setting("workingDir") {
+            "" => workload::directory(&container.image).into(),
+            path => path.into(),
+        },
+        env,
+        files: files.map(|(path, text)| (path.into(), text.into())).to_vec(),
+        mounts,
+        is_read_only: builder.security_setting("readOnlyRootFilesystem").as_bool() == Some(true),
+        pods: host.runtime.prefix(),
+        ports: ports.filter_map(|port| u16::try_from(port.container_port).ok()).collect(),
+        cpu: container.resources.limits.get("cpu").and_then(|it| it.milli_value().try_into().ok()),
+        memory: limit.and_then(|limit| u64::try_from(limit).ok()).filter(|limit| *limit > 0),
+        message: (message.into(), policy == "FallbackToLogsOnError"),
+        place: identity,
+    }
+}
+
+fn hostname(pod: &Typed<Pod>, config: &Config) -> Str {
+    match (pod.spec.host_network, pod.spec.hostname.as_str()) {
+        (true, _) => config.name.clone(),
+        (false, "") => pod.meta().name.chars().take(63).collect::<String>().into(),
+        (false, name) => name.into(),
+    }
+}
+
+/// Returns a field of the container's `securityContext`, falling back to the pod's.
+fn security_setting<'a>(pod: &'a Typed<Pod>, container: &'a Container, field: &str) -> &'a Value {
+    let container_level =
+        container.other("securityContext").map(|container_level| container_level.at(field));
+    let pod = pod.spec.other("securityContext").map(|pod| pod.at(field));
+    container_level
+        .filter(|container_level| !container_level.is_null())
+        .or(pod)
+        .unwrap_or(Value::null())
+}
+
+/// Returns an error message if the container violates `runAsNonRoot`. Models security_context.go
+/// verifyRunAsNonRoot.
+pub fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
+    if security_setting(pod, container, "runAsNonRoot").as_bool() != Some(true) {
+        return None;
+    }
+    let reason = match security_setting(pod, container, "runAsUser").as_int() {
+        Some(0) => "container's runAsUser breaks non-root policy",
+        None if workload::user(&container.image) == 0 => {
+            "container has runAsNonRoot and image will run as root"
+        }
+        _ => return None,
+    };
+    let (name, namespace, uid) = (pod.name(), pod.namespace(), pod.uid());
+    Some(format!("{reason} (pod: \"{name}_{namespace}({uid})\", container: {})", container.name))
+}
+
+/// A container and everything that its spec can reference.
+#[derive(Clone, Copy)]
+struct ContainerEnvBuilder<'a> {
+    pod: &'a Typed<Pod>,
+    container: &'a Container,
+    inputs: &'a ContainerInputs,
+    address: &'a Str,
+    config: &'a Config,
+    /// The backing storage of the pod's persistent volumes.
+    locations: &'a [VolumeLocation],
+    started: Time,
+}
+
+impl ContainerEnvBuilder<'_> {
+    fn data(&self, resource: Resource, name: &Value) -> Vec<(String, Str)> {
+        let key = Key::new(self.pod.namespace(), name.text());
+        self.inputs.data(resource, &key).unwrap_or_default()
+    }
+
+    fn security_setting(&self, field: &str) -> &Value {
+        security_setting(self.pod, self.container, field)
+    }
+
+    fn identity(&self, hostname: Str, fqdn: Str) -> ProcessEnv {
+        let number = |value: &Value| value.as_int().and_then(|number| u32::try_from(number).ok());
+        let image = &self.container.image;
+        let flavor = workload::flavour(image);
+        let user = number(self.security_setting("runAsUser"));
+        let image_user = workload::user(image);
+        let group = number(self.security_setting("runAsGroup")).unwrap_or(if user.is_some() {
+            0
+        } else {
+            image_user
+        });
+        let user = user.unwrap_or(image_user);
+        let mut groups: Vec<u32> = number(self.security_setting("fsGroup")).into_iter().collect();
+        groups
+            .extend(self.security_setting("supplementalGroups").items().iter().filter_map(number));
+        if user == 0 && flavor == Flavour::Busybox {
+            // The image's /etc/group makes root a member of this group.
+            groups.push(10);
+        }
+        let has_terminal = self.container.other("tty").and_then(Value::as_bool) == Some(true);
+        let address = self.address.clone();
+        ProcessEnv {
+            hostname,
+            fqdn,
+            address,
+            uid: user,
+            gid: group,
+            groups,
+            flavour: flavor,
+            has_terminal,
+        }
+    }
+
+    fn env_vars(&self, hostname: &Str) -> Vec<(Str, Str)> {
+        let mut all = vec![("PATH".into(), PATH.into()), ("HOSTNAME".into(), hostname.clone())];
+        all.extend(self.service_env_vars());
+        for from in items(self.container, "envFrom") {
+            let prefix = from.at("prefix").text();
+            let mut data = self.data(Resource::CONFIGMAPS, from.at_path(&["configMapRef", "name"]));
+            data.extend(self.data(Resource::SECRETS, from.at_path(&["secretRef", "name"])));
+            let named =
+                |(name, value): (String, Str)| (Str::from(format!("{prefix}{name}")), value);
+            all.extend(data.into_iter().map(named));
+        }
+        for entry in items(self.container, "env") {
+            let name = Str::from(entry.at("name").text());
+            let value = match entry.at("valueFrom") {
+                Value::Null => Some(expanded(entry.at("value").text(), &all).into()),
+                from => self.value_from(from),
+            };
+            all.extend(value.map(|value| (name, value)));
+        }
+        let is_root = self.security_setting("runAsUser").as_int().unwrap_or(0) == 0;
+        if !all.iter().any(|(name, _)| name == "HOME") {
+            all.push(("HOME".into(), if is_root { "/root" } else { "/" }.into()));
+        }
+        // The last definition of a name wins.
+        let is_last = |at: &usize| !all[at + 1..].iter().any(|(name, _)| *name == all[*at].0);
+        (0..all.len()).filter(is_last).map(|at| all[at].clone()).collect()
+    }
+
+    /// Returns the variables for the Services that existed when the container started. Models
+    /// envvars.go FromServices.
+    fn service_env_vars(&self) -> Vec<(Str, Str)> {
+        let mut all: Vec<(Str, Str)> = Vec::new();
+        let links = self.pod.spec.other("enableServiceLinks").and_then(Value::as_bool);
+        for object in self.inputs.services.iter() {
+            let (key, meta) = (object.key(), object.meta());
+            let is_apiserver = (key.namespace(), key.name()) == ("default", "kubernetes");
+            let is_linked = key.namespace() == self.pod.namespace() && links != Some(false);
+            let existed = meta.creation_timestamp.is_none_or(|since| since.time() <= self.started);
+            let Some(service) = object.get::<Service>() else { continue };
+            let address = service.spec.cluster_ip.as_str();
+            let ports = &service.spec.ports;
+            let has_address = !matches!(address, "" | "None") && !ports.is_empty();
+            if !(is_apiserver || is_linked) || !existed || !has_address {
+                continue;
+            }
+            let env_name = |name: &str| name.to_uppercase().replace('-', "_");
+            let name = env_name(key.name());
+            let mut put =
+                |key_name: String, value: String| all.push((key_name.into(), value.into()));
+            put(format!("{name}_SERVICE_HOST"), address.to_owned());
+            put(format!("{name}_SERVICE_PORT"), ports[0].port.to_string());
+            for port in ports.iter().filter(|port| !port.name.is_empty()) {
+                put(format!("{name}_SERVICE_PORT_{}", env_name(&port.name)), port.port.to_string());
+            }
+            for (at, port) in ports.iter().enumerate() {
+                let protocol = if port.protocol.is_empty() { "TCP" } else { &port.protocol };
+                let (number, lower) = (port.port, protocol.to_lowercase());
+                let url = format!("{lower}://{address}:{number}");
+                if at == 0 {
+                    put(format!("{name}_PORT"), url.clone());
+                }
+                let start = format!("{name}_PORT_{number}_{protocol}");
+                put(start.clone(), url);
+                put(format!("{start}_PROTO"), lower);
+                put(format!("{start}_PORT"), number.to_string());
+                put(format!("{start}_ADDR"), address.to_owned());
+            }
+        }
+        all
+    }
+
+    fn value_from(&self, from: &Value) -> Option<Str> {
+        for (field, resource) in
+            [("configMapKeyRef", Resource::CONFIGMAPS), ("secretKeyRef", Resource::SECRETS)]
+        {
+            let source = from.at(field);
+            if !source.is_null() {
+                let key = source.at("key").text();
+                let data = self.data(resource, source.at("name"));
+                return data.into_iter().find(|(name, _)| name == key).map(|(_, value)| value);
+            }
+        }
+        Some(self.downward_api(from))
+    }
+
+    /// Resolves a downward API `fieldRef` or `resourceFieldRef`.
+    fn downward_api(&self, source: &Value) -> Str {
+        match source.at("resourceFieldRef") {
+            Value::Null => self.field(source.at_path(&["fieldRef", "fieldPath"]).text()),
+            resource => self.resource(resource),
+        }
+        .into()
+    }
+
+    /// Resolves a `fieldRef` path. Models pkg/fieldpath/fieldpath.go.
+    fn field(&self, path: &str) -> String {
+        let meta = self.pod.meta();
+        let all = |map: &orrery_api::StrMap| {
+            let lines = map.iter().map(|(name, value)| format!("{name}={}", quote(value)));
+            lines.collect::<Vec<_>>().join("\n")
+        };
+        let one = |map: &orrery_api::StrMap, key: &str| {
+            let key = key.trim_start_matches("['").trim_end_matches("']");
+            map.iter().find(|(name, _)| *name == key).map(|(_, value)| value.to_string())
+        };
+        match path {
+            "metadata.name" => meta.name.to_string(),
+            "metadata.namespace" => meta.namespace.to_string(),
+            "metadata.uid" => meta.uid.to_string(),
+            "metadata.labels" => all(&meta.labels),
+            "metadata.annotations" => all(&meta.annotations),
+            "spec.nodeName" => self.config.name.to_string(),
+            "spec.serviceAccountName" => self.pod.spec.service_account_name.to_string(),
+            "status.hostIP" | "status.hostIPs" => self.config.address.to_string(),
+            "status.podIP" | "status.podIPs" => self.address.to_string(),
+            path => {
+                let label = path.strip_prefix("metadata.labels");
+                let annotation = path.strip_prefix("metadata.annotations");
+                label
+                    .and_then(|key| one(&meta.labels, key))
+                    .or_else(|| annotation.and_then(|key| one(&meta.annotations, key)))
+                    .unwrap_or_default()
+            }
+        }
+    }
+
+    /// Resolves a `resourceFieldRef`. A missing limit defaults to the node's capacity.
+    fn resource(&self, source: &Value) -> String {
+        let Some((kind, name)) = source.at("resource").text().split_once('.') else {
+            return String::new();
+        };
+        let wanted = source.at("containerName").text();
+        let named = all_containers(&self.pod.spec).find(|container| container.name == wanted);
+        let resources = &named.unwrap_or(self.container).resources;
+        let from = if kind == "limits" { &resources.limits } else { &resources.requests };
+        let amount = from.get(name).or_else(|| match kind {
+            "limits" => self.config.capacity.get(name),
+            _ => None,
+        });
+        let divisor = Quantity::parse(source.at("divisor").text()).filter(|d| !d.is_zero());
+        let divisor = divisor.map_or(1000, Quantity::milli_value).max(1);
+        let Some(amount) = amount.map(Quantity::milli_value) else { return "0".to_owned() };
+        // The result is rounded up, for example to whole CPUs.
+        amount.saturating_add(divisor - 1).div_euclid(divisor).to_string()
+    }
+
+    fn hosts_file(&self, identity: &ProcessEnv) -> String {
+        let ProcessEnv { hostname, fqdn, address, .. } = identity;
+        let names = match fqdn == hostname {
+            true => hostname.to_string(),
+            false => format!("{fqdn}\t{hostname}"),
+        };
+        let mut text = format!(
+            "# Kubernetes-managed hosts file.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost \
+             ip6-loopback\nfe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\nfe00::1\tip6-allnodes\n\
+             fe00::2\tip6-allrouters\n{address}\t{names}\n"
+        );
+        let aliases = self.pod.spec.other("hostAliases").map_or(&[][..], Value::items);
+        if !aliases.is_empty() {
+            text += "\n# Entries added by HostAliases.\n";
+        }
+        for alias in aliases {
+            let names: Vec<&str> = alias.at("hostnames").items().iter().map(Value::text).collect();
+            text += &format!("{}\t{}\n", alias.at("ip").text(), names.join("\t"));
+        }
+        text
+    }
+}

@@ -1,0 +1,218 @@
+//! Node-pressure eviction: when memory or disk runs low, sets the node condition and evicts pods
+//! until usage is below the threshold.
+//!
+//! Models pkg/kubelet/eviction/eviction_manager.go synchronize and helpers.go rankMemoryPressure.
+//! Departure: the check runs with each heartbeat, and measures memory only if a program could fill
+//! it.
+
+use std::cmp::Reverse;
+
+use crate::admission::Rejection;
+use crate::container::all_containers;
+use crate::host::Out;
+use crate::node::node_reference;
+use crate::sync_loop::Kubelet;
+use crate::worker::{PodWorker, WorkerStage};
+use orrery_api::types::{Pod, PodCondition, Uid};
+use orrery_api::{Format, Key, Quantity, Str, Timestamp};
+use orrery_sim::Duration;
+use orrery_workload::{MACHINE, usage};
+
+/// The free memory below which pods are evicted. Models memory.available of evictionHard.
+const MEMORY_THRESHOLD: Quantity = Quantity::new(100 << 20, Format::BinarySi);
+/// The time for which a pressure condition persists. Models evictionPressureTransitionPeriod.
+const TRANSITION_PERIOD: Duration = Duration::from_secs(300);
+/// The grace period of an evicted pod. Models immediateEvictionGracePeriodSeconds.
+const GRACE: Duration = Duration::from_secs(1);
+/// The priority from which pods are exempt from eviction. Models SystemCriticalPriority.
+const CRITICAL_PRIORITY: i32 = 2_000_000_000;
+
+/// The monitored resources, in the order of `Runtime::short_until`.
+const RESOURCES: [&str; 2] = ["memory", "ephemeral-storage"];
+
+/// A pod, a container name and the bytes that the container uses.
+type ContainerUsage = (Key, Str, i64);
+
+impl Kubelet {
+    /// Measures free memory and disk, and evicts one pod for each that is below its threshold.
+    pub(crate) fn check_node_pressure(&mut self, out: &mut Out) {
+        let now = out.now();
+        let runtime = &mut self.host.runtime;
+        runtime.short_until = runtime.short_until.map(|until| until.filter(|until| *until > now));
+        let host_usage = runtime.disks.get(MACHINE).map(|disk| cap_bytes(disk.bytes()));
+        let running: Vec<Uid> = runtime.entered().collect();
+        if running.is_empty() && host_usage.is_none() {
+            return;
+        }
+        let [memory, disk] =
+            RESOURCES.map(|name| self.host.config.capacity.get(name).map_or(0, Quantity::value));
+        let workers = || {
+            running
+                .iter()
+                .filter_map(|uid| self.workers.get(uid))
+                .filter(|it| it.stage == WorkerStage::Running)
+        };
+        let written = workers().flat_map(|worker| {
+            let all = worker.disk_usage(&self.host.runtime).into_iter();
+            all.map(|(name, bytes)| (worker.about.pod.clone(), name, cap_bytes(bytes)))
+        });
+        let written: Vec<ContainerUsage> = written.collect();
+        let is_stressed = workers().any(|worker| {
+            all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
+        });
+        if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {
+            let used = self.used(now);
+            let used: Vec<ContainerUsage> = self
+                .kill_by_score(used, memory.unsigned_abs(), out)
+                .into_iter()
+                .map(|it| (it.pod, it.container.into(), cap_bytes(it.memory)))
+                .collect();
+            self.reclaim(0, (memory, MEMORY_THRESHOLD), &used, out);
+        }
+        if disk > 0 {
+            // Models nodefs.available of evictionHard.
+            let threshold = Quantity::new(disk / 10, Format::DecimalSi);
+            self.reclaim(1, (disk - host_usage.unwrap_or(0), threshold), &written, out);
+        }
+    }
+
+    /// Evicts one pod if less than `threshold` of `capacity` is free. `resource_index` indexes
+    /// `RESOURCES`.
+    fn reclaim(
+        &mut self,
+        resource_index: usize,
+        (capacity, threshold): (i64, Quantity),
+        used: &[ContainerUsage],
+        out: &mut Out,
+    ) {
+        let available = capacity - used.iter().map(|it| it.2).sum::<i64>();
+        if available >= threshold.value() {
+            return;
+        }
+        self.host.runtime.short_until[resource_index] = Some(out.now() + TRANSITION_PERIOD);
+        let (node, resource) = (node_reference(&self.host), RESOURCES[resource_index]);
+        self.host.warning(
+            out,
+            &node,
+            "EvictionThresholdMet",
+            format!("Attempting to reclaim {resource}"),
+        );
+        let free = Quantity::new(available.max(0) >> 10 << 10, Format::BinarySi);
+        if let Some((uid, text)) = self.victim(resource, used) {
+            let text = format!(
+                "The node was low on resource: {resource}. Threshold quantity: {threshold}, \
+                 available: {free}. {text}"
+            );
+            self.update_worker(uid, out, |worker, host, out| {
+                worker.disruption = Some(PodCondition {
+                    kind: Str::new_static("DisruptionTarget"),
+                    status: Str::new_static("True"),
+                    reason: Str::new_static("TerminationByKubelet"),
+                    message: text.as_str().into(),
+                    last_transition_time: Some(Timestamp::at(out.now())),
+                    ..PodCondition::default()
+                });
+                worker.evict(text, GRACE, host, out);
+            });
+        }
+        self.agent.update_status(&mut self.host, out);
+    }
+
+    /// Returns the pod to evict first, and a message about its containers' usage.
+    fn victim(&self, resource: &str, used: &[ContainerUsage]) -> Option<(Uid, String)> {
+        let is_evictable = |worker: &PodWorker| {
+            let priority = worker.pod.spec.priority.unwrap_or(0);
+            worker.stage == WorkerStage::Running
+                && !worker.is_static
+                && priority < CRITICAL_PRIORITY
+        };
+        let evaluate = |worker: &PodWorker| {
+            let pod = &worker.pod;
+            let pod_usage = || used.iter().filter(|it| it.0 == worker.about.pod);
+            let requests = all_containers(&pod.spec)
+                .filter_map(|it| request(pod, &it.name, resource))
+                .fold(0, i64::saturating_add);
+            let rank =
+                rank(pod_usage().map(|it| it.2).sum(), requests, pod.spec.priority.unwrap_or(0));
+            let message: String =
+                pod_usage().filter_map(|it| over_request_message(pod, resource, it)).collect();
+            ((rank, worker.about.pod.clone()), worker.uid(), message)
+        };
+        let workers = self.workers.values().filter(|worker| is_evictable(worker));
+        let first = workers.map(|worker| evaluate(worker)).min_by(|(a, ..), (b, ..)| a.cmp(b));
+        first.map(|(_, uid, message)| (uid, message))
+    }
+
+    /// Returns the rejection if node pressure prevents admitting the pod. Models the eviction
+    /// manager's Admit.
+    pub(crate) fn pressure_rejection(&self, pod: &Pod) -> Option<Rejection> {
+        let is_memory_intolerant = || {
+            let tolerations = &pod.spec.tolerations;
+            pod.status.qos_class == "BestEffort"
+                && !tolerations
+                    .iter()
+                    .any(|it| it.key.is_empty() || it.key.ends_with("/memory-pressure"))
+        };
+        let condition = match self.host.runtime.short_until {
+            _ if pod.spec.priority.unwrap_or(0) >= CRITICAL_PRIORITY => return None,
+            [_, Some(_)] => "DiskPressure",
+            [Some(_), _] if is_memory_intolerant() => "MemoryPressure",
+            _ => return None,
+        };
+        Some(("Evicted", format!("The node had condition: [{condition}]. ")))
+    }
+}
+
+/// Caps a byte count so that sums cannot overflow, whatever the user requested.
+fn cap_bytes(bytes: u64) -> i64 {
+    bytes.min(1 << 50) as i64
+}
+
+/// Returns the eviction order, lowest first: usage above requests, then lower priority, then the
+/// largest excess.
+fn rank(used: i64, requested: i64, priority: i32) -> impl Ord {
+    (used <= requested, priority, Reverse(used - requested))
+}
+
+/// Returns the message for a container that uses more than it requests.
+fn over_request_message(
+    pod: &Pod,
+    resource: &str,
+    (_, name, used): &ContainerUsage,
+) -> Option<String> {
+    let request = request(pod, name, resource)?;
+    let (wanted, kib) = (Quantity::new(request, Format::BinarySi), used >> 10);
+    (*used > request).then(|| {
+        format!(
+            "Container {name} was using {kib}Ki, request is {wanted}, has larger consumption of \
+             {resource}. "
+        )
+    })
+}
+
+/// Returns the named container's request for `resource`, or `None` if there is no such container.
+fn request(pod: &Pod, name: &str, resource: &str) -> Option<i64> {
+    let container = all_containers(&pod.spec).find(|container| container.name == name)?;
+    Some(container.resources.requests.get(resource).map_or(0, Quantity::value))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn pods_are_evicted_in_the_documented_order() {
+        // Each tuple is usage, request and priority.
+        let order = [
+            (900, 100, 0),
+            (150, 0, 0),
+            (900, 100, 1000),
+            (99, 100, 0),
+            (10, 100, 0),
+            (99, 100, 1000),
+        ];
+        assert!(
+            order
+                .map(|(used, requested, priority)| super::rank(used, requested, priority))
+                .is_sorted_by(|a, b| a < b)
+        );
+    }
+}

@@ -1,0 +1,146 @@
+//! Pod network traffic: queues outbound calls from programs in containers and delivers the results.
+//!
+//! Models no part of the kubelet, which pod traffic bypasses. The code is here because this crate
+//! runs the containers' programs. The cluster network does the routing.
+
+use std::sync::Arc;
+
+use super::Kubelet;
+use super::host::Out;
+use super::resolv_conf::resolv_conf;
+use super::worker::PodWorker;
+use orrery_api::types::{Pod, Uid};
+use orrery_api::{Key, Object, Str};
+use orrery_dns::Resolver;
+use orrery_programs::net::NetResult;
+use orrery_sim::VecMap;
+use orrery_workload as workload;
+
+/// An outbound network call from a program in a container.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Call {
+    /// The ID to pass back with the result.
+    pub number: u32,
+    /// The calling pod.
+    pub pod: Key,
+    /// The calling container's image, since programs of the same name differ between images.
+    pub image: Str,
+    /// The request.
+    pub call: workload::Call,
+}
+
+/// The outstanding outbound calls of a node's pods.
+#[derive(Clone, Default, Debug)]
+pub struct Calls {
+    next: u32,
+    /// IDs of the calls that the cluster network has not taken yet.
+    queued: Vec<u32>,
+    pending: VecMap<u32, PendingCall>,
+}
+
+#[derive(Clone, Debug)]
+struct PendingCall {
+    pod: Uid,
+    call: workload::Call,
+    result: Option<NetResult>,
+}
+
+impl Calls {
+    /// Queues calls made by programs in `pod`.
+    pub fn add(&mut self, pod: Uid, calls: Vec<workload::Call>) {
+        for call in calls {
+            self.next = self.next.wrapping_add(1);
+            self.queued.push(self.next);
+            self.pending.insert(self.next, PendingCall { pod, call, result: None });
+        }
+    }
+
+    /// Requeues every outstanding call, like a retransmission.
+    pub fn repeat(&mut self) {
+        self.queued = self.pending.keys().copied().collect();
+    }
+}
+
+impl Kubelet {
+    /// Returns a pod bound to this node.
+    pub fn pod(&self, key: &Key) -> Option<&Object> {
+        self.pods.get(key)
+    }
+
+    /// Returns the non-terminal pod on this node that has the IP address `ip`.
+    pub fn pod_at(&self, ip: &str) -> Option<&Object> {
+        self.pods.objects().iter().find(|object| {
+            let pod = object.get::<Pod>();
+            pod.is_some_and(|pod| pod.status.pod_ip == ip && !pod.is_terminal())
+        })
+    }
+
+    /// Returns the pod and container port behind a host port, through `hostNetwork` or `hostPort`.
+    /// Models the portmap plugin.
+    pub fn pod_at_port(&self, port: u16) -> Option<(Key, u16)> {
+        let mut pods = self.pods.objects().iter();
+        pods.find_map(|object| {
+            let pod = object.get::<Pod>().filter(|pod| !pod.is_terminal())?;
+            let mut ports = pod.spec.containers.iter().flat_map(|it| it.ports.iter());
+            let found = ports.find(|declared| match pod.spec.host_network {
+                true => declared.container_port == i32::from(port),
+                false => declared.host_port == i32::from(port),
+            })?;
+            Some((object.key(), u16::try_from(found.container_port).ok()?))
+        })
+    }
+
+    /// Returns a pod's DNS resolver configuration.
+    pub fn resolver(&self, pod: Uid) -> Option<Arc<Resolver>> {
+        let worker = self.workers.get(&pod)?;
+        let read = || Resolver::parse(&resolv_conf(&worker.pod)).into();
+        Some(worker.resolver.get_or_init(read).clone())
+    }
+
+    /// Takes the calls queued since the last time.
+    pub fn take_calls(&mut self) -> Vec<Call> {
+        let calls = &mut self.host.runtime.calls;
+        let queued = std::mem::take(&mut calls.queued);
+        let mut taken = Vec::with_capacity(queued.len());
+        for number in queued {
+            let Some(pending) = calls.pending.get(&number) else { continue };
+            let Some(worker) = self.workers.get(&pending.pod) else {
+                calls.pending.remove(&number);
+                continue;
+            };
+            let (pod, call) = (worker.about.pod.clone(), pending.call.clone());
+            let containers = super::container::all_containers(&worker.pod.spec);
+            let image = containers.map(|it| it.image.clone()).nth(call.seat.env_id.into());
+            taken.push(Call { number, pod, image: image.unwrap_or_default(), call });
+        }
+        taken
+    }
+
+    /// Stores the result of a call. The program receives it when [`crate::Timer::NetResult`] fires
+    /// with the same number.
+    pub fn set_call_result(&mut self, number: u32, result: NetResult) {
+        if let Some(pending) = self.host.runtime.calls.pending.get_mut(&number) {
+            pending.result = Some(result);
+        }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `set_call_result`")]
+    pub fn hear(&mut self, number: u32, result: NetResult) {
+        self.set_call_result(number, result)
+    }
+
+    /// Delivers the result of a call to its program.
+    pub(super) fn on_call_result(&mut self, number: u32, out: &mut Out) {
+        let Some(PendingCall { pod, call, result: Some(result) }) =
+            self.host.runtime.calls.pending.remove(&number)
+        else {
+            return;
+        };
+        self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
+            inside.complete_call(&call, &result, disks)
+        });
+        self.update_worker(pod, out, PodWorker::on_container_activity);
+        self.poll_pod_streams(pod, out);
+    }
+}

@@ -1,0 +1,71 @@
+//! Terminated pods: the state that the kubelet keeps after dropping a pod's worker.
+//!
+//! Models pkg/kubelet/pod_workers.go podSyncStatuses, which keeps a terminated pod from starting
+//! again, and the container back-offs, which are keyed by pod UID: a static pod manifest that is
+//! restored unchanged gets its old UID. Invariant: none of this survives a kubelet restart.
+
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+use super::backoff::Backoff;
+use super::host::{Host, Out};
+use super::status;
+use super::worker::{PodWorker, WorkerStage};
+use orrery_api::types::{PodStatus, Uid};
+
+/// The maximum number of pods remembered.
+const TERMINATED_MAX: usize = 32;
+
+/// Recently terminated pods, oldest first. Shared copy-on-write with checkpoints.
+#[derive(Clone, Default, Debug)]
+pub struct TerminatedPods(Arc<VecDeque<(Uid, TerminatedPod)>>);
+
+#[derive(Clone, Debug)]
+pub struct TerminatedPod {
+    status: Arc<PodStatus>,
+    backoffs: Vec<Backoff>,
+}
+
+impl TerminatedPods {
+    /// Remembers the last status and back-offs of a worker that is being dropped.
+    pub fn insert(&mut self, worker: &PodWorker) {
+        let status = Arc::new(worker.status_tracker.status().clone());
+        let backoffs = worker.caches.iter().map(|cache| cache.restart_backoff).collect();
+        let all = Arc::make_mut(&mut self.0);
+        all.retain(|(uid, _)| *uid != worker.uid());
+        all.push_back((worker.uid(), TerminatedPod { status, backoffs }));
+        if all.len() > TERMINATED_MAX {
+            all.pop_front();
+        }
+    }
+
+    fn get(&self, uid: Uid) -> Option<&TerminatedPod> {
+        self.0.iter().find(|(known, _)| *known == uid).map(|(_, terminated)| terminated)
+    }
+}
+
+impl PodWorker {
+    /// Restores the back-offs of a static pod that ran here before, and emits `SandboxChanged`.
+    pub fn restore_backoffs(&mut self, host: &mut Host, out: &mut Out) {
+        let Some(terminated) = host.terminated_pods.get(self.uid()).cloned() else { return };
+        let message = "Pod sandbox changed, it will be killed and re-created.";
+        host.normal(out, &self.reference(), "SandboxChanged", message);
+        for (cache, backoff) in self.caches.iter_mut().zip(&terminated.backoffs) {
+            cache.restart_backoff = *backoff;
+        }
+    }
+
+    /// Returns whether the pod already terminated on this node, as after an etcd restore. If so,
+    /// keeps it stopped and reports a terminal status.
+    pub fn restore_terminal_status(&mut self, host: &mut Host, out: &mut Out) -> bool {
+        let Some(terminated) = host.terminated_pods.get(self.uid()) else { return false };
+        let mut status = (*terminated.status).clone();
+        if !status::is_terminal(&status.phase) {
+            status.phase = "Failed".into();
+        }
+        self.object_refs.clear();
+        self.stage = WorkerStage::Stopped;
+        self.set_status(status, host, out);
+        true
+    }
+}

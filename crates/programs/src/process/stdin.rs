@@ -1,0 +1,97 @@
+//! Feeds stdin to programs that read it.
+//!
+//! Models a filter that reads until EOF.
+
+use std::sync::Arc;
+
+use super::{Flow, Kernel, Process, Task};
+use crate::BYTES_MAX;
+use crate::tools::{Call, find_tool};
+use orrery_api::Str;
+
+impl Process {
+    /// Runs a standard utility, which takes no simulated time, on the stdin available so far.
+    pub(super) fn run_tool(
+        &mut self,
+        (argv, mut input, mut printed): (Arc<[Str]>, Option<String>, usize),
+        kernel: &mut Kernel<'_>,
+    ) -> Flow {
+        let name = argv[0].rsplit('/').next().unwrap_or_default().to_owned();
+        let Some(tool) = find_tool(if name == "[[" { "[" } else { &name }) else {
+            self.finish(127);
+            return Flow::Continue;
+        };
+        loop {
+            if let Some(text) = &mut input {
+                text.push_str(&self.take_input(kernel));
+                if text.len() > BYTES_MAX {
+                    return self.oom_kill(kernel);
+                }
+            }
+            let is_eof = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
+            // The utility sees only complete lines until EOF.
+            let available = input.as_deref().map(|text| match is_eof {
+                true => text,
+                false => &text[..text.rfind('\n').map_or(0, |at| at + 1)],
+            });
+            let mut call = Call {
+                name: &name,
+                args: &argv[1..],
+                world: &mut *kernel.world,
+                shell: &self.shell,
+                input: available.map(|text| (text, is_eof)),
+                output: Vec::new(),
+                is_done_reading: false,
+            };
+            let outcome = tool(&mut call);
+            let Call { output, is_done_reading, .. } = call;
+            if outcome.is_err() && input.is_none() {
+                input = Some(String::new());
+                continue;
+            }
+            // Each run starts from the beginning, so only output beyond `printed` bytes is new.
+            if outcome.is_ok() {
+                let mut offset = 0;
+                for (stream, text) in output {
+                    let from = printed.saturating_sub(offset).min(text.len());
+                    offset += text.len();
+                    self.print(kernel, stream, text.get(from..).unwrap_or_default());
+                }
+                printed = printed.max(offset);
+            }
+            if input.is_some() && !is_eof && !is_done_reading {
+                self.task = Some(Task::Tool(argv, input, printed));
+                return Flow::Blocked;
+            }
+            kernel.pipes.consume_eof(self.io.input.filter(|_| input.is_some()));
+            self.finish(outcome.unwrap_or(1));
+            return Flow::Continue;
+        }
+    }
+
+    fn take_input(&self, kernel: &mut Kernel<'_>) -> String {
+        self.io.input.map(|id| kernel.pipes.take(id)).unwrap_or_default()
+    }
+
+    /// Buffers stdin until EOF, then starts the program with it or runs `xargs` on it.
+    pub(super) fn buffer_stdin(
+        &mut self,
+        argv: Arc<[Str]>,
+        mut text: String,
+        is_xargs: bool,
+        kernel: &mut Kernel<'_>,
+    ) -> Flow {
+        text += &self.take_input(kernel);
+        if self.io.input.is_some_and(|id| !kernel.pipes.is_closed(id)) && text.len() < BYTES_MAX {
+            let task = if is_xargs { Task::Xargs } else { Task::BufferStdin };
+            self.task = Some(task(argv, text));
+            return Flow::Blocked;
+        }
+        kernel.pipes.consume_eof(self.io.input);
+        match is_xargs {
+            true => self.run_xargs(&argv, &text, kernel),
+            false => self.state(&argv, Some(&text), kernel),
+        }
+        Flow::Continue
+    }
+}

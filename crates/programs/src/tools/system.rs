@@ -1,0 +1,266 @@
+//! System and user information utilities: `hostname`, `id`, `ps`, `df`, `uname`.
+//!
+//! Models coreutils, procps and BusyBox.
+
+use super::{Args, Call, ToolResult};
+use crate::ProcessEnv;
+use orrery_api::Str;
+use orrery_sim::SharedSort;
+
+/// The kernel release printed by `uname -r`.
+const KERNEL: &str = "6.1.0";
+
+/// Implements `hostname [-f] [-i] [-s]`.
+pub fn hostname(call: &mut Call<'_>) -> ToolResult {
+    let args = Args::coreutils(call.args, "");
+    let process_env = call.world.process_env();
+    let text = match () {
+        () if args.has('i') || args.has('I') => process_env.address.clone(),
+        () if args.has('f') => process_env.fqdn.clone(),
+        () => process_env.hostname.clone(),
+    };
+    call.print(format!("{text}\n"));
+    Ok(0)
+}
+
+/// Looks up the name of a UID in `/etc/passwd`.
+fn user_name(call: &Call<'_>, number: u32) -> Option<String> {
+    let text = call.read("/etc/passwd").unwrap_or_default();
+    lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
+}
+
+fn group_name(call: &Call<'_>, number: u32) -> Option<String> {
+    let text = call.read("/etc/group").unwrap_or_default();
+    lookup_name(&text, number).or((number == 0).then(|| "root".to_owned()))
+}
+
+/// Looks up the name of an ID in text formatted like `/etc/passwd`.
+pub fn lookup_name(text: &str, number: u32) -> Option<String> {
+    text.lines().find_map(|line| {
+        let mut parts = line.split(':');
+        let name = parts.next()?;
+        (parts.nth(1)?.parse() == Ok(number)).then(|| name.to_owned())
+    })
+}
+
+pub fn whoami(call: &mut Call<'_>) -> ToolResult {
+    let number = call.world.process_env().uid;
+    match user_name(call, number) {
+        Some(name) => {
+            call.print(format!("{name}\n"));
+            Ok(0)
+        }
+        None if call.is_busybox() => call.fail(1, &format!("unknown uid {number}")),
+        None => call.fail(1, &format!("cannot find name for user ID {number}")),
+    }
+}
+
+/// Implements `id [-u] [-g] [-G] [-n]`.
+pub fn id(call: &mut Call<'_>) -> ToolResult {
+    let args = Args::coreutils(call.args, "");
+    let ProcessEnv { uid: user, gid: group, groups, .. } = call.world.process_env().clone();
+    let mut all = groups;
+    if !all.contains(&group) {
+        all.push(group);
+    }
+    all.shared_sort();
+    let id_and_name = |number: u32, name: Option<String>| match name {
+        Some(name) => format!("{number}({name})"),
+        None => number.to_string(),
+    };
+    let id_or_name = |number: u32, name: Option<String>| match name.filter(|_| args.has('n')) {
+        Some(name) => name,
+        None => number.to_string(),
+    };
+    let text = match () {
+        () if args.has('u') => id_or_name(user, user_name(call, user)),
+        () if args.has('g') => id_or_name(group, group_name(call, group)),
+        () if args.has('G') => {
+            let all = all.iter().map(|group| id_or_name(*group, group_name(call, *group)));
+            all.collect::<Vec<_>>().join(" ")
+        }
+        () => {
+            let groups = all.iter().map(|group| id_and_name(*group, group_name(call, *group)));
+            format!(
+                "uid={} gid={} groups={}",
+                id_and_name(user, user_name(call, user)),
+                id_and_name(group, group_name(call, group)),
+                groups.collect::<Vec<_>>().join(",")
+            )
+        }
+    };
+    call.print(text + "\n");
+    Ok(0)
+}
+
+pub fn ps(call: &mut Call<'_>) -> ToolResult {
+    let is_busybox = call.is_busybox();
+    let user = call.world.process_env().uid;
+    let name = user_name(call, user).unwrap_or_else(|| user.to_string());
+    let mut out = String::from(match is_busybox {
+        true => "PID   USER     TIME  COMMAND\n",
+        false => "    PID TTY          TIME CMD\n",
+    });
+    for (number, command) in call.world.processes() {
+        let program = command.split(' ').next().unwrap_or_default();
+        let program = program.rsplit('/').next().unwrap_or_default();
+        out += &match is_busybox {
+            true => format!("{number:>5} {name:<8}  0:00 {command}\n"),
+            false => format!("{number:>7} ?        00:00:00 {program}\n"),
+        };
+    }
+    call.print(out);
+    Ok(0)
+}
+
+/// Implements `env` without a command.
+pub fn env(call: &mut Call<'_>) -> ToolResult {
+    // The order is that of a container's environment: `PATH` first, `HOME` last.
+    let rank = |name: &str| match name {
+        "PATH" => 0,
+        "HOSTNAME" => 1,
+        "HOME" => 3,
+        _ => 2,
+    };
+    let mut all: Vec<(&Str, &Str)> = call.shell.exported().collect();
+    all.shared_sort_by_key(|(name, _)| rank(name));
+    let lines: String = all.into_iter().map(|(name, value)| format!("{name}={value}\n")).collect();
+    call.print(lines);
+    Ok(0)
+}
+
+/// Implements `printenv [NAME]...`.
+pub fn printenv(call: &mut Call<'_>) -> ToolResult {
+    if call.args.is_empty() {
+        return env(call);
+    }
+    let mut code = 0;
+    for name in call.args {
+        let found = call.shell.exported().find(|(known, _)| *known == name);
+        match found.map(|(_, value)| format!("{value}\n")) {
+            Some(line) => call.print(line),
+            None => code = 1,
+        }
+    }
+    Ok(code)
+}
+
+pub fn pwd(call: &mut Call<'_>) -> ToolResult {
+    call.print(format!("{}\n", call.shell.cwd));
+    Ok(0)
+}
+
+/// Implements `clear`: prints the escape sequences that clear a terminal.
+pub fn clear(call: &mut Call<'_>) -> ToolResult {
+    call.print("\u{1b}[H\u{1b}[2J\u{1b}[3J");
+    Ok(0)
+}
+
+pub fn tty(call: &mut Call<'_>) -> ToolResult {
+    let has_terminal = call.world.process_env().has_terminal;
+    call.print(if has_terminal { "/dev/pts/0\n" } else { "not a tty\n" });
+    Ok(i32::from(!has_terminal))
+}
+
+pub fn nproc(call: &mut Call<'_>) -> ToolResult {
+    call.print("2\n");
+    Ok(0)
+}
+
+pub fn arch(call: &mut Call<'_>) -> ToolResult {
+    call.print("x86_64\n");
+    Ok(0)
+}
+
+/// Implements `uname [-amnrs]`.
+pub fn uname(call: &mut Call<'_>) -> ToolResult {
+    let args = Args::coreutils(call.args, "");
+    let hostname = call.world.process_env().hostname.clone();
+    let parts = [
+        ('s', "Linux"),
+        ('n', &hostname),
+        ('r', KERNEL),
+        ('v', "#1 SMP Debian"),
+        ('m', "x86_64"),
+        ('o', "GNU/Linux"),
+    ];
+    let is_selected = |letter: char| match args.flags.is_empty() {
+        true => letter == 's',
+        false => args.has('a') || args.has(letter),
+    };
+    let selected = parts.iter().filter(|(letter, _)| is_selected(*letter)).map(|(_, text)| *text);
+    let text = selected.collect::<Vec<_>>().join(" ");
+    call.print(text + "\n");
+    Ok(0)
+}
+
+/// Implements `which PROGRAM...`.
+pub fn which(call: &mut Call<'_>) -> ToolResult {
+    let mut code = 0;
+    for name in call.args.iter().filter(|name| !name.starts_with('-')) {
+        match call.world.has_program(name) {
+            true => call.print(format!("/usr/bin/{name}\n")),
+            false => code = 1,
+        }
+    }
+    Ok(code)
+}
+
+/// Implements `df [-h] [PATH]...`.
+pub fn df(call: &mut Call<'_>) -> ToolResult {
+    let args = Args::coreutils(call.args, "");
+    let names = if args.operands.is_empty() { vec!["/"] } else { args.operands.clone() };
+    let size = |kilobytes: u64| match args.has('h') {
+        true if kilobytes >= 1 << 20 => {
+            format!("{}.{}G", kilobytes >> 20, (kilobytes >> 10) % 1024 / 103)
+        }
+        true if kilobytes >= 1 << 10 => format!("{}.0M", kilobytes >> 10),
+        true if kilobytes == 0 => "0".to_owned(),
+        true => format!("{kilobytes}.0K"),
+        false => kilobytes.to_string(),
+    };
+    let unit = if args.has('h') { "Size" } else { "1K-blocks" };
+    let mut out = format!("{:<20} {unit:>9}      Used Available Use% Mounted on\n", "Filesystem");
+    for name in names {
+        let path = call.path(name);
+        let (device, total, used, at) = call.world.disk_usage(&path);
+        let left = total.saturating_sub(used);
+        let percent = (used * 100).div_ceil(total.max(1));
+        out += &format!(
+            "{device:<20} {:>9} {:>9} {:>9} {percent:>3}% {at}\n",
+            size(total),
+            size(used),
+            size(left)
+        );
+    }
+    call.print(out);
+    Ok(0)
+}
+
+/// Implements `free` with fixed figures.
+pub fn free(call: &mut Call<'_>) -> ToolResult {
+    call.print(
+        "              total        used        free      shared  buff/cache   available\n\
+         Mem:        4018880      912344     1853320        1284     1253216     2869112\n\
+         Swap:             0           0           0\n",
+    );
+    Ok(0)
+}
+
+/// Implements `getent DATABASE NAME` from the files in `/etc` only.
+pub fn getent(call: &mut Call<'_>) -> ToolResult {
+    let [database, name] = call.args else { return Ok(1) };
+    let file = format!("/etc/{database}");
+    let text = call.read(&file).unwrap_or_default();
+    let found = text.lines().find(|line| {
+        let mut fields = line.split([' ', '\t', ':']);
+        fields.any(|field| field == name.as_str())
+    });
+    match found {
+        Some(line) => {
+            call.print(format!("{line}\n"));
+            Ok(0)
+        }
+        None => Ok(2),
+    }
+}

@@ -1,0 +1,259 @@
+//! Lesson steps: the narration of a script, written with the `beat` directive.
+//!
+//! ```text
+//! beat You ask for three pods          a heading; the actions below belong to this lesson step
+//! > Nobody says where they go.         its text, on any number of lines
+//! show objects                         a view or an object to display during the step
+//! $ kubectl create deployment web --image=nginx --replicas=3
+//! goal 3 pod/default status.phase is Running    its goal; time advances until it is met
+//! back to beat 1                       rewinds to the end of that step; later actions branch off
+//! ```
+//!
+//! Translated text goes in `words en <<EOF` and `words ko <<EOF`: `# title`, a summary that this
+//! parser skips, then one `## heading` with its text for each `beat`. The text can also be in files
+//! beside the script, `spread.en.md` or `en.md` ([`with_translations`]). A saved session stores
+//! each lesson step with the moment at which it is shown, as `told 0 21.3s#10432 HEADING`.
+
+use super::document::moment;
+use super::goal::{Goal, resource};
+use super::tokens::Token;
+use super::{Moment, ScriptError};
+use orrery_bundle::LANGUAGES;
+use orrery_bundle::escape;
+pub use orrery_bundle::with_translations;
+use orrery_cluster::Time;
+
+/// The page views that `show` accepts.
+const VIEWS: [&str; 4] = ["placement", "network", "raft", "objects"];
+
+/// One step of a lesson, called a `beat` in scripts.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LessonStep {
+    /// The heading and text, in English and Korean.
+    pub words: [LessonText; 2],
+    /// The views and objects to display; objects are named as in `select`.
+    pub show: Vec<String>,
+    pub goals: Vec<Goal>,
+    /// The branch and moment at which the step is shown, if a saved session specifies them.
+    pub at: Option<(usize, Moment)>,
+}
+
+/// The heading and text of a lesson step in one language.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LessonText {
+    pub heading: String,
+    pub text: String,
+}
+
+impl LessonStep {
+    /// Creates a lesson step with the same heading in both languages.
+    pub fn new(heading: &str) -> Self {
+        let text = LessonText { heading: heading.to_owned(), text: String::new() };
+        Self { words: [text.clone(), text], ..Self::default() }
+    }
+
+    /// Uses the source of an action as the heading in each language that has none.
+    pub fn name_after(&mut self, source: &str) {
+        for LessonText { heading, .. } in &mut self.words {
+            if heading.is_empty() {
+                source.trim_start_matches("$ ").clone_into(heading);
+            }
+        }
+    }
+
+    /// Appends a line to the text in both languages.
+    pub fn push_line(&mut self, line: &str) {
+        for LessonText { text, .. } in &mut self.words {
+            text.extend([if text.is_empty() { "" } else { "\n" }, line]);
+        }
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `push_line`")]
+    pub fn say(&mut self, line: &str) {
+        self.push_line(line)
+    }
+
+    /// Adds a view or an object to display.
+    pub fn add_shown(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
+        if !VIEWS.contains(&token.text) {
+            resource(token, token.text.split('/').next().unwrap_or_default())?;
+        }
+        self.show.push(token.text.to_owned());
+        Ok(())
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `add_shown`")]
+    pub fn look_at(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
+        self.add_shown(token)
+    }
+}
+
+/// Serializes lesson steps for a saved session.
+pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> String {
+    let is_same = titles[0] == titles[1] && steps.iter().all(|it| it.words[0] == it.words[1]);
+    let mut out = String::new();
+    for LessonStep { words: [english, _], show, at, .. } in steps {
+        let Some((branch, at)) = at else { continue };
+        out += &format!("told {branch} {}", moment(start, *at));
+        if is_same {
+            out += format!(" {}", english.heading).trim_end();
+            out.push('\n');
+            out.extend(english.text.lines().map(|line| format!("> {line}\n")));
+        } else {
+            out.push('\n');
+        }
+        out.extend(show.iter().map(|show| format!("show {show}\n")));
+    }
+    for (at, language) in LANGUAGES.into_iter().enumerate().filter(|_| !is_same) {
+        let section = |step: &LessonStep| {
+            let LessonText { heading, text } = &step.words[at];
+            format!("## {heading}\n\n{}\n\n", text.replace('\n', "\n\n"))
+        };
+        let text: String = steps.iter().map(section).collect();
+        let text = format!("# {}\n\n{text}", titles[at]);
+        out += &format!("words {language} {}\n", escape::text(&text));
+    }
+    out
+}
+
+/// The Markdown text of a whole lesson in one language.
+#[derive(Clone, Debug)]
+pub struct Translation {
+    /// 0 for English, 1 for Korean.
+    language: usize,
+    /// The source file; empty if the text is inline in the script.
+    file: String,
+    /// The line of the script or file at which the text starts.
+    first: usize,
+    text: String,
+}
+
+impl Translation {
+    /// Creates a translation that starts at line `first` of the script, or comes from `file`.
+    pub fn new(
+        language: Token<'_>,
+        file: Option<Token<'_>>,
+        first: usize,
+        text: String,
+    ) -> Result<Self, ScriptError> {
+        let at = LANGUAGES.iter().position(|code| *code == language.text);
+        let at = at.ok_or_else(|| language.error("expected en or ko"))?;
+        let first = if file.is_some() { 1 } else { first };
+        let file = file.map(|file| escape::unescape(file.text)).unwrap_or_default();
+        Ok(Self { language: at, file, first, text })
+    }
+
+    /// Sets the script's title and the text of its lesson steps in this language.
+    pub fn apply(
+        &self,
+        titles: &mut [String; 2],
+        steps: &mut [LessonStep],
+    ) -> Result<(), ScriptError> {
+        let error =
+            |line, message| Err(ScriptError { file: self.file.clone(), line, column: 1, message });
+        let mut found: Vec<LessonText> = Vec::new();
+        for (line, text) in (self.first..).zip(self.text.lines()) {
+            if let Some(title) = text.strip_prefix("# ") {
+                title.trim().clone_into(&mut titles[self.language]);
+                continue;
+            }
+            let Some(heading) = text.strip_prefix("##") else {
+                found.last_mut().into_iter().for_each(|section| section.text.extend([text, "\n"]));
+                continue;
+            };
+            if found.len() == steps.len() {
+                let steps = steps.len();
+                return error(line, format!("{text:?}: one heading too many for {steps} beats"));
+            }
+            let heading = heading.trim_start_matches('#').trim().to_owned();
+            found.push(LessonText { heading, text: String::new() });
+        }
+        if found.len() < steps.len() {
+            let (headings, steps) = (found.len(), steps.len());
+            let line = self.first + self.text.lines().count().saturating_sub(1);
+            return error(
+                line,
+                format!("{headings} headings such as `## Two more pods` for {steps} beats"),
+            );
+        }
+        for (step, section) in steps.iter_mut().zip(found) {
+            // Line breaks within a paragraph are only source formatting; the page wraps the text.
+            let text = section.text.trim().split("\n\n").map(|part| part.replace('\n', " "));
+            let text = text.collect::<Vec<_>>().join("\n");
+            step.words[self.language] = LessonText { text, ..section };
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::with_translations;
+    use crate::{Script, ScriptRunner, run};
+
+    #[test]
+    fn errors_state_what_was_expected() {
+        let check = |text: &str, expected: &str| {
+            let errors = Script::parse(text).1;
+            assert_eq!(errors.len(), 1, "{text}: {errors:?}");
+            assert!(errors[0].to_string().starts_with(expected), "{}", errors[0]);
+        };
+        check("> a text\n", "1:1: \">\": text must follow a beat HEADING");
+        check("goal pod/default/web\n", "1:1: \"goal\": this must follow a beat HEADING");
+        check("beat A\nshow nothing\n", "2:6: \"nothing\": unknown kind");
+        check("beat\nwords en <<EOF\n# T\nEOF\n", "3:1: 0 headings such as `## Two more");
+        check("beat\nwords en <<EOF\n## A\n\n## B\nEOF\n", "5:1: \"## B\": one heading too many");
+        check("beat\nwords en a.md <<EOF\n## A\n## B\nEOF\n", "a.md:2:1: \"## B\": one heading");
+        check("beat\nwords fr <<EOF\n## A\nEOF\n", "2:7: \"fr\": expected en or ko");
+        check("beat\nback to beat 1\n", "2:14: \"1\": no such beat has ended");
+    }
+
+    #[test]
+    fn translations_are_loaded_from_sibling_files() {
+        let script = "beat\n$ kubectl get pods";
+        let read = |name: &str| match name {
+            "a b/web.en.md" => Some("# A title\n\n## One\n\nText.\n".to_owned()),
+            "a b/ko.md" => Some("# 제목\n\n## 하나\r\n\r\n글.".to_owned()),
+            _ => None,
+        };
+        let (script, errors) = Script::parse(&with_translations("a b/web.case", script, read));
+        assert_eq!((errors, script.titles), (vec![], ["A title".into(), "제목".into()]));
+        let texts = script.beats[0].words.each_ref().map(|it| (&*it.heading, &*it.text));
+        assert_eq!(texts, [("One", "Text."), ("하나", "글.")]);
+        assert_eq!(
+            with_translations("a b/web.case", "wait 1s\n", read),
+            "wait 1s\n",
+            "no lesson steps"
+        );
+    }
+
+    #[test]
+    fn lesson_step_ends_after_its_last_command_takes_effect() {
+        let text = "cluster etcd\nmasters 3\nbeat A\nstop etcd m2\nbeat B\ngoal etcd/m2\n";
+        let (script, errors) = Script::parse(&format!("{text}start etcd m2\n"));
+        assert_eq!(errors, []);
+        let mut runner = ScriptRunner::new(&script);
+        for step in script.steps.iter().take_while(|step| step.source != "beat B") {
+            runner.play(step);
+        }
+        let before = runner.session().cluster().moment();
+        runner.play(script.steps.iter().find(|step| step.source == "beat B").unwrap());
+        assert_eq!(runner.session().cluster().moment().position, before.position + 1);
+    }
+
+    #[test]
+    fn goal_must_not_be_met_before_its_lesson_step() {
+        let played = |goal: &str| {
+            let text = format!("cluster bare\nbeat A\n$ kubectl create ns dev\ngoal {goal}\n");
+            let transcript = run(&Script::parse(&text).0);
+            transcript.differences().map(|(_, text)| text).collect::<Vec<_>>()
+        };
+        assert_eq!(played("namespace/dev"), [""; 0]);
+        let [before] = &played("namespace/default")[..] else {
+            panic!("the namespace exists initially")
+        };
+        assert!(before.contains("line 2: beat A") && before.contains("is already met"));
+    }
+}

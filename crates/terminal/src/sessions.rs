@@ -1,0 +1,123 @@
+//! SSH sessions and host requests: the terminal's interface to the owner of the cluster's machines.
+//!
+//! Invariant: the terminal holds a machine's state from the first login on; before that the machine
+//! costs nothing.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::Terminal;
+use super::host::{self, Host, HostRequest, HostResult};
+use orrery_cli_runtime::files::Files;
+use orrery_programs::files::VirtualFiles;
+use orrery_sim::{HostId, Time};
+
+impl Terminal {
+    /// Returns whether any host request is waiting to be taken.
+    pub fn has_host_requests(&self) -> bool {
+        !self.world.host_requests.pending.is_empty()
+    }
+
+    /// Takes the new host requests.
+    pub fn take_host_requests(&mut self) -> Vec<HostRequest> {
+        let pending = std::mem::take(&mut self.world.host_requests.pending).into_iter();
+        let cwd = |id| self.machine.shell(id).map(|shell| shell.cwd.clone()).unwrap_or_default();
+        pending.map(|request| HostRequest { cwd: cwd(request.id), ..request }).collect()
+    }
+
+    /// Records the result of the host request of process `id`. The process receives it on the
+    /// [`MACHINE`](super::MACHINE) timer at `at`.
+    pub fn complete_host_request(&mut self, id: u32, at: Time, result: HostResult) {
+        // The request may have powered off the machine and ended the process.
+        if self.machine.is_external(id) {
+            self.world.host_requests.done.push((at, id, result));
+        }
+    }
+
+    /// Delivers the host results that are due.
+    pub(super) fn deliver_host_results(&mut self, now: Time) {
+        let done = &mut self.world.host_requests.done;
+        for (_, id, result) in done.extract_if(.., |(at, ..)| *at <= now).collect::<Vec<_>>() {
+            if !self.machine.is_external(id) {
+                continue;
+            }
+            match result {
+                HostResult::Done(output, code) => {
+                    for (stream, text) in output {
+                        self.machine.write_output(id, stream, &text, &mut self.world);
+                    }
+                    self.machine.finish(id, code);
+                }
+                HostResult::Login(env_id, text) => {
+                    let Some(host) = self.world.hosts.get(&env_id) else { continue };
+                    let name = &host.env.hostname;
+                    let shell = host::shell(name, text.is_none());
+                    let close_message = match text {
+                        None => format!("logout\nConnection to {name} closed.\n"),
+                        Some(_) => String::new(),
+                    };
+                    self.machine.enter_remote(id, env_id, shell, (text, close_message.into()));
+                }
+            }
+        }
+    }
+
+    /// Returns a machine, if the user has ever logged in to it.
+    pub fn host(&self, host: HostId) -> Option<&Host> {
+        self.world.hosts.get(&host::env_id_of(host))
+    }
+
+    /// Returns the files of a machine that the user has logged in to, for writing.
+    pub fn host_files_mut(&mut self, host: HostId) -> Option<&mut Files> {
+        self.world.hosts.get_mut(&host::env_id_of(host)).map(|host| &mut host.files)
+    }
+
+    /// Adds a machine at the user's first login.
+    pub fn add_host(&mut self, host: Host) {
+        self.world.hosts.insert(host::env_id_of(host.id), host);
+    }
+
+    /// Drops the state of a deleted machine.
+    pub fn remove_host(&mut self, host: HostId) {
+        self.world.hosts.remove(&host::env_id_of(host));
+    }
+
+    /// Returns the machine on which the user is typing, or else one on which a process of theirs
+    /// runs.
+    pub fn logged_in(&self) -> Option<HostId> {
+        let typed = self.machine.stdin_reader(self.shell).map(|(env_id, _)| env_id);
+        typed.into_iter().chain(self.machine.env_ids()).find_map(host::host_at)
+    }
+
+    /// Returns the machines on which the user has processes or a pending login.
+    pub fn hosts_in_use(&self) -> BTreeSet<HostId> {
+        if self.world.hosts.is_empty() {
+            return BTreeSet::new();
+        }
+        let pending_logins =
+            self.world.host_requests.done.iter().filter_map(|(.., result)| match result {
+                HostResult::Login(env_id, _) => Some(*env_id),
+                HostResult::Done(..) => None,
+            });
+        self.machine.env_ids().into_iter().chain(pending_logins).filter_map(host::host_at).collect()
+    }
+
+    /// Sets or clears a machine's virtual files, which are generated instead of stored.
+    pub fn set_virtual_files(
+        &mut self,
+        host: HostId,
+        virtual_files: Option<Arc<dyn VirtualFiles>>,
+    ) {
+        if let Some(files) = self.host_files_mut(host) {
+            files.virtual_files = virtual_files;
+        }
+    }
+
+    /// Ends all sessions on a machine that has lost power.
+    pub fn disconnect_host(&mut self, host: HostId) {
+        let env_id = host::env_id_of(host);
+        let Some(host) = self.world.hosts.get(&env_id) else { return };
+        let close_message = format!("Connection to {} closed by remote host.\n", host.env.hostname);
+        self.machine.disconnect_host(env_id, &close_message, &mut self.world);
+    }
+}

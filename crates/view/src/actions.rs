@@ -1,0 +1,303 @@
+//! Action menus: the operations that a user can perform on a subject.
+//!
+//! Every item shows the equivalent command on a real cluster. An item that `kubectl` can perform
+//! runs exactly that command in the terminal.
+
+use smol_str::SmolStr;
+
+use super::i18n::Lang;
+use super::intent::Intent;
+use super::node::Power;
+use super::object::ObjectView;
+use super::picture::{Cut, Picture};
+use super::pod::PodView;
+use super::story::Fault;
+use super::subject::{Location, ObjectId, Part, Subject};
+
+/// The effect of choosing a menu item.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum MenuAction {
+    /// Sends this intent.
+    Send(Intent),
+    /// Prompts for the object's new replica count; holds the current one.
+    AskReplicas(ObjectId, u32),
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MenuItem {
+    pub label: String,
+    /// The equivalent command line; empty if there is none.
+    pub command: String,
+    /// Whether the action is destructive.
+    pub harmful: bool,
+    pub act: MenuAction,
+}
+
+/// A group of menu items.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MenuGroup {
+    /// May be empty.
+    pub title: String,
+    /// The items; never empty.
+    pub hands: Vec<MenuItem>,
+}
+
+impl MenuItem {
+    fn run(label: impl Into<String>, command: String) -> Self {
+        Self {
+            label: label.into(),
+            act: MenuAction::Send(Intent::Run(command.clone())),
+            command,
+            harmful: false,
+        }
+    }
+
+    fn fault(label: String, command: String, fault: Fault) -> Self {
+        Self { label, command, harmful: false, act: MenuAction::Send(Intent::Fault(fault)) }
+    }
+
+    const fn harmful(mut self) -> Self {
+        self.harmful = true;
+        self
+    }
+}
+
+/// Returns the command line that scales `id` to `replicas`.
+pub fn scale_command(id: &ObjectId, replicas: u32) -> String {
+    format!("kubectl scale {id} --replicas={replicas}{}", id.namespace_flag())
+}
+
+/// Returns the action menu of `subject`; empty if `picture` does not contain it.
+pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<MenuGroup> {
+    let groups = match subject {
+        Subject::Object(id) if id.kind == "Pod" => {
+            let pods = picture.pods.values();
+            let mut found = pods.filter(|pod| pod.name == id.name && pod.namespace == id.namespace);
+            found.next().map(|pod| vec![pod_actions(pod, lang)])
+        }
+        Subject::Object(id) if id.kind == "Node" => Some(host_actions(picture, &id.name, lang)),
+        Subject::Object(id) => {
+            (picture.objects.get(id)).map(|view| vec![object_actions(view, lang)])
+        }
+        Subject::Place(location @ Location::Part(host, part)) => {
+            let process = process_action(picture, location, host, *part, lang);
+            let process_group =
+                MenuGroup { title: String::new(), hands: process.into_iter().collect() };
+            Some(std::iter::once(process_group).chain(host_actions(picture, host, lang)).collect())
+        }
+        Subject::Place(_)
+        | Subject::Message(_)
+        | Subject::Command(_)
+        | Subject::Request(_)
+        | Subject::Script => None,
+    };
+    let groups = groups.unwrap_or_default();
+    groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
+}
+
+/// Returns the "Break something" menu, which is independent of the selection.
+pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
+    let power = |name: &SmolStr, power: Power, is_leader: bool| match power {
+        Power::Off => start(name, lang),
+        _ if is_leader => stop(lang.action_stop_leader(name), name),
+        _ => stop(lang.action_stop(name), name),
+    };
+    let drill = (!picture.workers.is_empty()).then(|| MenuItem {
+        act: MenuAction::Send(Intent::Drill("any".into())),
+        ..MenuItem::run(lang.drill_start(), String::new())
+    });
+    let masters = picture.masters.values();
+    let workers = picture.workers.values();
+    let groups = [
+        MenuGroup {
+            title: lang.menu_nodes().to_string(),
+            hands: workers.take(6).map(|w| power(&w.name, w.power, false)).collect(),
+        },
+        MenuGroup {
+            title: lang.menu_masters().to_string(),
+            hands: masters.map(|m| power(&m.name, m.power, m.leads())).collect(),
+        },
+        MenuGroup { title: lang.menu_links().to_string(), hands: master_links(picture, lang) },
+        MenuGroup { title: lang.drill_menu().to_string(), hands: drill.into_iter().collect() },
+        MenuGroup { title: String::new(), hands: heal_all(picture, lang).into_iter().collect() },
+    ];
+    groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
+}
+
+/// Returns whether any link is cut or any host is powered off.
+pub fn is_broken(picture: &Picture) -> bool {
+    let off = |power: Power| power == Power::Off;
+    !picture.cuts.is_empty()
+        || picture.masters.values().any(|master| off(master.power))
+        || picture.workers.values().any(|worker| off(worker.power))
+}
+
+fn heal_all(picture: &Picture, lang: Lang) -> Option<MenuItem> {
+    let hint = lang.action_heal_all_hint().to_string();
+    is_broken(picture)
+        .then(|| MenuItem::fault(lang.action_heal_all().to_string(), hint, Fault::HealAll))
+}
+
+fn pod_actions(pod: &PodView, lang: Lang) -> MenuGroup {
+    let id = pod.object();
+    let command = format!("kubectl delete pod {}{}", pod.name, id.namespace_flag());
+    MenuGroup {
+        title: String::new(),
+        hands: vec![MenuItem::run(lang.action_delete_pod(), command).harmful()],
+    }
+}
+
+fn object_actions(object: &ObjectView, lang: Lang) -> MenuGroup {
+    let id = &object.id;
+    let mut items = Vec::new();
+    if object.can_scale() {
+        let current = object.ready.map_or(0, |(_, desired)| desired);
+        items.push(MenuItem {
+            label: lang.action_scale().to_string(),
+            command: format!("kubectl scale {id} --replicas=…{}", id.namespace_flag()),
+            harmful: false,
+            act: MenuAction::AskReplicas(id.clone(), current),
+        });
+    }
+    let command = format!("kubectl delete {id}{}", id.namespace_flag());
+    items.push(MenuItem::run(lang.action_delete(), command).harmful());
+    MenuGroup { title: String::new(), hands: items }
+}
+
+fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup> {
+    let worker = picture.workers.get(name).map(|worker| worker.power);
+    let master = picture.masters.get(name).map(|master| master.power);
+    let Some(power) = worker.or(master) else {
+        return Vec::new();
+    };
+    let items = match power {
+        Power::Off => vec![start(name, lang)],
+        Power::On | Power::Starting => {
+            let command = format!("ssh {name} sudo reboot");
+            let fault = Fault::RestartHost(name.clone());
+            vec![
+                MenuItem::fault(lang.action_restart(name), command, fault),
+                stop(lang.action_stop(name), name),
+                MenuItem::run(lang.action_log_in(name), format!("ssh {name}")),
+            ]
+        }
+    };
+    let links = picture.masters.keys().filter(|other| *other != name);
+    let links = links.map(|other| link(picture, name, other, lang));
+    let isolate = MenuItem::fault(
+        lang.action_isolate(name),
+        format!("ssh {name} sudo ip link set eth0 down"),
+        Fault::Isolate(name.clone()),
+    );
+    let links = links.chain(std::iter::once(isolate.harmful()));
+    vec![
+        MenuGroup { title: String::new(), hands: items },
+        MenuGroup { title: lang.menu_links().to_string(), hands: links.collect() },
+    ]
+}
+
+/// Returns the item that stops a master's component, or starts it if it is down.
+fn process_action(
+    picture: &Picture,
+    location: &Location,
+    host: &SmolStr,
+    part: Part,
+    lang: Lang,
+) -> Option<MenuItem> {
+    let master = picture.masters.get(host).filter(|master| master.power == Power::On)?;
+    let is_running = match part {
+        Part::Etcd => master.etcd.is_some(),
+        Part::Apiserver => master.apiserver.is_some(),
+        Part::Scheduler => master.scheduler.is_some(),
+        Part::Controllers => master.controllers.is_some(),
+        Part::Kubelet => return None,
+    };
+    let (name, program) = (location.label(), part.program());
+    let manifest = format!("{program}.yaml /etc/kubernetes");
+    Some(if is_running {
+        let command = format!("ssh {host} sudo mv /etc/kubernetes/manifests/{manifest}/");
+        MenuItem::fault(lang.action_stop(&name), command, Fault::StopPart(location.clone()))
+            .harmful()
+    } else {
+        let command = format!("ssh {host} sudo mv /etc/kubernetes/{manifest}/manifests/");
+        MenuItem::fault(lang.action_start(&name), command, Fault::StartPart(location.clone()))
+    })
+}
+
+fn master_links(picture: &Picture, lang: Lang) -> Vec<MenuItem> {
+    let names: Vec<&SmolStr> = picture.masters.keys().collect();
+    let mut links = Vec::new();
+    for (index, one) in names.iter().enumerate() {
+        for other in &names[index + 1..] {
+            links.push(link(picture, one, other, lang));
+        }
+    }
+    links.truncate(6);
+    links
+}
+
+fn stop(label: String, name: &SmolStr) -> MenuItem {
+    let command = format!("ssh {name} sudo poweroff");
+    MenuItem::fault(label, command, Fault::StopHost(name.clone())).harmful()
+}
+
+fn start(name: &SmolStr, lang: Lang) -> MenuItem {
+    let command = format!("virsh start {name}");
+    MenuItem::fault(lang.action_start(name), command, Fault::StartHost(name.clone()))
+}
+
+/// Returns the item that cuts a link, or reconnects it if it is cut.
+fn link(picture: &Picture, one: &SmolStr, other: &SmolStr, lang: Lang) -> MenuItem {
+    let cut = picture.cuts.contains(&Cut::between(one, other));
+    let verb = if cut { "-D" } else { "-I" };
+    let command = format!("ssh {one} sudo iptables {verb} INPUT -s {other} -j DROP");
+    let (one, other) = (one.clone(), other.clone());
+    if cut {
+        let label = lang.action_heal(&one, &other);
+        MenuItem::fault(label, command, Fault::HealLink(one, other))
+    } else {
+        let label = lang.action_cut(&one, &other);
+        MenuItem::fault(label, command, Fault::CutLink(one, other)).harmful()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sample;
+
+    fn commands(groups: &[MenuGroup]) -> Vec<&str> {
+        let items = groups.iter().flat_map(|group| &group.hands);
+        items.map(|item| item.command.as_str()).collect()
+    }
+
+    #[test]
+    fn every_item_shows_its_command() {
+        let picture = sample::teaching();
+        let web = ObjectId::new("Deployment", "default", "httpd-frontend");
+        let groups = actions_for(&picture, &web.clone().into(), Lang::En);
+        assert_eq!(
+            commands(&groups),
+            [
+                "kubectl scale deployment/httpd-frontend --replicas=…",
+                "kubectl delete deployment/httpd-frontend"
+            ]
+        );
+        assert_eq!(groups[0].hands[0].act, MenuAction::AskReplicas(web, 6));
+        let node = actions_for(&picture, &Subject::node("node-1"), Lang::Ko);
+        assert_eq!(commands(&node)[1], "ssh node-1 sudo poweroff");
+        assert!(actions_for(&picture, &Subject::node("nope"), Lang::En).is_empty());
+    }
+
+    #[test]
+    fn break_menu_offers_to_clear_faults() {
+        let mut picture = sample::teaching();
+        assert!(!is_broken(&picture));
+        picture.cuts.push(Cut::between("master-2", "master-1"));
+        let broken = break_menu(&picture, Lang::En);
+        let labels: Vec<&str> = broken[2].hands.iter().map(|item| item.label.as_str()).collect();
+        assert_eq!(labels[0], "Reconnect master-1 – master-2");
+        assert_eq!(broken[3].hands[0].act, MenuAction::Send(Intent::Drill("any".into())));
+        assert_eq!(broken[4].hands[0].act, MenuAction::Send(Intent::Fault(Fault::HealAll)));
+    }
+}

@@ -1,0 +1,171 @@
+//! The editor's data: open files, diagnostics, completions and examples.
+
+use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
+
+use crate::interned::Label;
+
+/// The severity of a diagnostic, worst first.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub enum Severity {
+    /// The manifest cannot be applied.
+    Error,
+    /// The manifest can be applied, but part of it will be rejected or ignored.
+    Warning,
+    /// The manifest is valid, but uses a feature that is not simulated.
+    Note,
+}
+
+impl Severity {
+    /// Returns the severity's name in CodeMirror's linter.
+    pub const fn slug(self) -> &'static str {
+        match self {
+            Self::Error => "error",
+            Self::Warning => "warning",
+            Self::Note => "info",
+        }
+    }
+}
+
+/// A position in a text.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+pub struct Caret {
+    /// The line, from 1.
+    pub line: u32,
+    /// The column in characters, from 1.
+    pub col: u32,
+}
+
+/// An error, warning or note on a range of text.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Diagnostic {
+    pub from: Caret,
+    /// The end, exclusive.
+    pub to: Caret,
+    pub severity: Severity,
+    /// The message in English and Korean, using Kubernetes' wording where it has one.
+    pub message: [SmolStr; 2],
+}
+
+/// Returns the worst severity in `diagnostics` and its count.
+pub fn worst(diagnostics: &[Diagnostic]) -> Option<(Severity, usize)> {
+    let worst = diagnostics.iter().map(|d| d.severity).min()?;
+    let count = diagnostics.iter().filter(|d| d.severity == worst).count();
+    Some((worst, count))
+}
+
+/// The completions at a position.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Suggestions {
+    /// The first column of the text that a completion replaces.
+    pub column: u32,
+    /// The completions, in display order.
+    pub items: Vec<Suggestion>,
+}
+
+/// One completion.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Suggestion {
+    /// The text shown in the list.
+    pub label: SmolStr,
+    /// The text to insert: the label and its suffix.
+    pub text: SmolStr,
+    /// A field's type, or a kind's API version.
+    pub detail: SmolStr,
+}
+
+/// An open file.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FileView {
+    /// The file name: `deployment.yaml`.
+    pub name: SmolStr,
+    pub text: String,
+}
+
+/// An example manifest or lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ExampleView {
+    /// A stable ID for links.
+    pub id: SmolStr,
+    /// The file name that the example opens as.
+    pub file: SmolStr,
+    /// The title in English and Korean.
+    pub title: [SmolStr; 2],
+    /// A one-sentence description in both languages; empty if the title suffices.
+    pub about: [SmolStr; 2],
+    pub text: String,
+}
+
+/// A group in the Examples menu.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ExampleGroup {
+    /// A unique ID.
+    #[serde(deserialize_with = "crate::interned::label")]
+    pub id: Label,
+    /// The title in English and Korean.
+    pub title: [SmolStr; 2],
+    pub examples: Vec<ExampleView>,
+}
+
+/// Converts a position in `text` to an offset in UTF-16 code units, as browsers count.
+pub fn offset(text: &str, at: Caret) -> u32 {
+    let units = |text: &str| text.encode_utf16().count() as u32;
+    let mut offset = 0;
+    for (number, line) in (1..).zip(text.split_inclusive('\n')) {
+        if number == at.line {
+            let before: String = line.chars().take(at.col.saturating_sub(1) as usize).collect();
+            return offset + units(&before);
+        }
+        offset += units(line);
+    }
+    offset
+}
+
+/// Returns a file name that is not in `taken`: `untitled.yaml`, `untitled-2.yaml`, …
+pub fn free_name(name: &str, taken: &[SmolStr]) -> SmolStr {
+    let (stem, extension) = name.rsplit_once('.').unwrap_or((name, "yaml"));
+    let mut name = format!("{stem}.{extension}");
+    let mut number = 2;
+    while taken.iter().any(|other| *other == name) {
+        name = format!("{stem}-{number}.{extension}");
+        number += 1;
+    }
+    name.into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_worst_diagnostics_are_counted() {
+        let at = |severity| Diagnostic {
+            from: Caret::default(),
+            to: Caret::default(),
+            severity,
+            message: Default::default(),
+        };
+        assert_eq!(worst(&[]), None);
+        let mixed = [Severity::Note, Severity::Warning, Severity::Warning].map(at);
+        assert_eq!(worst(&mixed), Some((Severity::Warning, 2)));
+    }
+
+    #[test]
+    fn offsets_count_utf16_units() {
+        let text = "a: 1\n이름: 😀x\n";
+        let check = |line, col, expected| assert_eq!(offset(text, Caret { line, col }), expected);
+        check(1, 1, 0);
+        check(1, 4, 3);
+        check(2, 1, 5);
+        check(2, 6, 11);
+        check(9, 1, 13);
+    }
+
+    #[test]
+    fn new_files_get_free_names() {
+        let taken = ["a.yaml".into(), "a-2.yaml".into()];
+        assert_eq!(free_name("a.yaml", &taken), "a-3.yaml");
+        assert_eq!(free_name("b", &taken), "b.yaml");
+        assert_eq!(free_name("b.env", &["b.env".into()]), "b-2.env");
+    }
+}

@@ -1,0 +1,191 @@
+//! Generic panels for machines, drills, the cloud, logs, usage and object tables.
+//!
+//! The page requests a [`Topic`] while it is visible, and receives localized blocks that are ready
+//! to render.
+//!
+//! Invariant: a panel is computed from the moment shown, so it rewinds with time, and it costs
+//! nothing unless requested.
+
+use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
+
+use super::editor::FileView;
+use super::intent::Intent;
+use super::pod::PodDisplayState;
+use super::subject::Subject;
+use crate::interned::Label;
+
+/// The content to show in a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Topic {
+    /// The drill in progress.
+    Drill,
+    /// The machine that the user is logged in to.
+    Machine,
+    /// The infrastructure problems behind a subject: its machine, its storage or the cloud.
+    Infrastructure(Subject),
+    /// A pod's or node's resource usage, and a node's container runtime.
+    Resources(Subject),
+    /// The objects of one kind.
+    Table(Filter),
+    /// The nodes' capacity, requests and usage.
+    Usage(Filter),
+    /// Container and component logs.
+    Logs(Filter),
+    /// The cloud's resources and their cost.
+    Cloud,
+}
+
+/// The state of the filter controls above a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Filter {
+    /// The selected value of each [`Dropdown`]; empty selects the first option.
+    pub selected: [SmolStr; 2],
+    /// Search terms, all of which must match.
+    pub search: String,
+}
+
+/// A dropdown filter.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Dropdown {
+    #[serde(deserialize_with = "crate::interned::label")]
+    pub label: Label,
+    /// The value and label of each option.
+    pub options: Vec<(SmolStr, String)>,
+}
+
+/// The content of a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Panel {
+    /// The filters above the blocks.
+    pub dropdowns: Vec<Dropdown>,
+    pub blocks: Vec<Block>,
+}
+
+/// A block of a panel.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Block {
+    Headline(Headline),
+    Note(String),
+    /// A title, and the command that prints the same data as the blocks after it.
+    Title(String, String),
+    /// Column headings and rows.
+    Table(Vec<String>, Vec<Vec<Cell>>),
+    /// Log lines: time, source and message.
+    Lines(Vec<[Cell; 3]>),
+    /// A call chain of programs, each with whether it is active now.
+    Chain(Vec<(String, bool)>),
+    /// The requests and usage of a resource.
+    Gauge(Gauge),
+    /// Groups laid out side by side if they fit.
+    Columns(Vec<Vec<Block>>),
+    /// A framed group.
+    Card(Vec<Block>),
+}
+
+/// A panel's status summary.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Headline {
+    /// The status icon.
+    pub state: Option<PodDisplayState>,
+    pub title: String,
+    /// A one-sentence explanation.
+    pub text: String,
+    /// A program's verbatim message.
+    pub message: String,
+    pub buttons: Vec<(String, ButtonAction)>,
+}
+
+/// A table cell.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Cell {
+    Text(String),
+    /// Text styled as an error.
+    Error(String),
+    /// A status with its icon.
+    State(PodDisplayState, String),
+    Link(String, ButtonAction),
+    /// The row's actions.
+    Buttons(Vec<(String, ButtonAction)>),
+}
+
+/// The effect of a button or link.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum ButtonAction {
+    /// Sends an intent to the engine.
+    Send(Intent),
+    /// Opens a file at a line, counted from 1.
+    Open(FileView, usize),
+}
+
+/// CPU or memory usage, current and over time.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Gauge {
+    pub title: String,
+    /// Each bar's label, amount and length in percent.
+    #[serde(deserialize_with = "crate::interned::bars")]
+    pub bars: Vec<(Label, String, u8)>,
+    /// Usage over time, as the points of an SVG polyline in a 100 by 100 box.
+    pub line: String,
+    /// The labels for the line's start time, peak and end time.
+    pub axis: [String; 3],
+}
+
+impl Cell {
+    /// Creates a text cell.
+    pub fn text(text: impl ToString) -> Self {
+        Self::Text(text.to_string())
+    }
+
+    /// Creates a link that selects `subject`.
+    pub fn link(text: impl ToString, subject: impl Into<Subject>) -> Self {
+        Self::Link(text.to_string(), ButtonAction::Send(Intent::Select(Some(subject.into()))))
+    }
+}
+
+impl Block {
+    /// Creates a table with these headings.
+    pub fn table(headings: &[&str], rows: Vec<Vec<Cell>>) -> Self {
+        Self::Table(headings.iter().map(ToString::to_string).collect(), rows)
+    }
+
+    /// Creates a title with its equivalent command.
+    pub fn title(title: &str, command: &str) -> Self {
+        Self::Title(title.to_owned(), command.to_owned())
+    }
+}
+
+/// Creates a button that runs a command line in the terminal.
+pub fn run_button(label: &str, line: impl Into<String>) -> (String, ButtonAction) {
+    (label.to_owned(), ButtonAction::Send(Intent::Run(line.into())))
+}
+
+/// Returns whether an editor file name refers to a file on a machine: `node-1:/etc/hosts`.
+pub fn is_on_machine(file: &str) -> bool {
+    file.contains(":/")
+}
+
+/// A kind of machine problem. Mirrors `orrery_machines::diagnosis::ProblemKind`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ProblemKind {
+    /// The machine has not joined a cluster.
+    NotJoined,
+    /// The program's service was stopped.
+    Stopped,
+    /// The program exits right after it starts.
+    StartupFailure,
+    /// The kubelet cannot read the static pod manifest.
+    InvalidManifest,
+    /// The static pod manifest is missing.
+    NoManifest,
+    /// The program is configured with a wrong API server address.
+    WrongServer,
+    /// The program's certificate has expired.
+    ExpiredCertificate,
+    /// The pod network is not configured.
+    NoNetwork,
+    /// The disk is nearly full.
+    DiskPressure,
+    /// The program has a valid flag that has no effect in the simulation.
+    IgnoredFlag,
+}

@@ -1,0 +1,287 @@
+//! Walkthroughs: the numbered steps of a lesson, a command trace or a chain of causes.
+//!
+//! Traces and causes are derived from the history's records alone.
+//!
+//! Invariant: every step holds the position at which it is visible, so the user can move through
+//! the steps in both directions.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+use smol_str::{SmolStr, format_smolstr};
+
+use super::clock::BranchId;
+use super::flight::FlightKind;
+use super::intent::SeekTo;
+use super::story::{ActivityEvent, Actor};
+use super::subject::{Location, MessageId, ObjectId, Subject};
+
+/// One step of a walkthrough.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Step {
+    pub at: Duration,
+    /// The position at which the step is visible.
+    pub position: u64,
+    /// The step's branch, if it is not the current one.
+    pub branch: Option<BranchId>,
+    pub content: StepContent,
+    /// The components involved.
+    pub locations: Vec<Location>,
+    /// The first few of the step's messages.
+    pub messages: Vec<StepMessage>,
+    /// The total number of the step's messages.
+    pub messages_total: usize,
+}
+
+/// The content of a step.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum StepContent {
+    /// A single event.
+    Event(ActivityEvent),
+    /// One component's part in a command trace.
+    Trace(TraceStep),
+    /// Text written by a lesson's author.
+    Lesson(Box<LessonText>),
+}
+
+/// The text of a lesson step, in English and Korean.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct LessonText {
+    pub heading: [SmolStr; 2],
+    pub text: [SmolStr; 2],
+    /// The view to switch to: `placement`, `network`, `raft` or `objects`; empty keeps the current
+    /// one.
+    pub view: SmolStr,
+    /// The subjects to highlight.
+    pub highlighted: Vec<Subject>,
+}
+
+/// One component's part in a command trace, which may merge several actions.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum TraceStep {
+    /// A program in the terminal sends a request to an apiserver.
+    ApiRequest(SmolStr),
+    /// A program in the terminal sends a request to the etcd member on this host.
+    EtcdRequest(SmolStr, SmolStr),
+    /// A program in the terminal runs without contacting the cluster.
+    LocalOnly(SmolStr),
+    /// The apiserver on this host checks a request; holds the admission plugins that mutated it.
+    Admitted(SmolStr, Vec<SmolStr>),
+    /// The apiserver on this host rejects the request with this message.
+    Rejected(SmolStr, SmolStr),
+    /// The apiserver on this host responds to a read.
+    ApiResponse(SmolStr),
+    /// The etcd members commit these writes.
+    Committed(Vec<ObjectWrites>),
+    /// A component observes a change and makes these writes.
+    Reconciled(Actor, Vec<ObjectWrites>),
+    /// The scheduler assigns this many pods to these nodes.
+    Scheduled(u32, Vec<SmolStr>),
+    /// The scheduler finds no node for this many pods; holds its message.
+    Unschedulable(u32, SmolStr),
+    /// Kubelets start the containers of this many pods; 0 if a pod has only been received.
+    Started(u32),
+    /// The kubelet on this node fails to pull an image; holds the error.
+    PullFailed(SmolStr, SmolStr),
+    /// Kubelets stop the containers of this many pods.
+    Stopped(u32),
+    /// Containers exit on their own: the number of exits and the exit code.
+    Exited(u32, i32),
+    /// Kubelets report this many pods as running.
+    ReportedRunning(u32),
+    /// CoreDNS resolves a name to an address.
+    Resolved(SmolStr, SmolStr),
+    /// These kube-proxy rules of a node forward a packet; the last one names the destination.
+    Forwarded(SmolStr, Vec<SmolStr>),
+    /// A packet reaches a pod's port.
+    Delivered(SmolStr, u16),
+    /// A proxy chooses a route for the request; holds a description in English and Korean.
+    RouteChosen([SmolStr; 2]),
+    /// A server responds with this status code, or 0 if there is none.
+    Responded(SmolStr, u16),
+    /// A request gets no response; holds the reason in English and Korean.
+    NoResponse([SmolStr; 2]),
+}
+
+impl TraceStep {
+    /// Returns whether the step is a failure.
+    pub const fn is_failure(&self) -> bool {
+        match self {
+            Self::Rejected(..)
+            | Self::Unschedulable(..)
+            | Self::PullFailed(..)
+            | Self::NoResponse(_)
+            | Self::Responded(_, 400..) => true,
+            Self::Exited(_, code) => *code != 0,
+            _ => false,
+        }
+    }
+}
+
+/// Writes with the same verb to objects of one kind.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ObjectWrites {
+    pub verb: Verb,
+    /// The number of objects.
+    pub count: u32,
+    /// The first object.
+    pub first: ObjectId,
+}
+
+/// The kind of a write.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub enum Verb {
+    Create,
+    Update,
+    Delete,
+}
+
+/// A request or response within a step.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct StepMessage {
+    pub id: MessageId,
+    /// The arrival time.
+    pub at: Duration,
+    /// The position just before the message arrives.
+    pub position: u64,
+    pub from: Location,
+    pub to: Location,
+    /// The full description.
+    pub description: SmolStr,
+    /// The short label drawn on the stage.
+    pub label: SmolStr,
+    pub kind: FlightKind,
+}
+
+/// Objects that a command created.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CreatedObjects {
+    pub count: u32,
+    /// The first object.
+    pub first: ObjectId,
+    /// The index of the step that created it.
+    pub step: usize,
+}
+
+impl Step {
+    /// Creates a step for a single event.
+    pub fn from_event(at: Duration, position: u64, event: ActivityEvent) -> Self {
+        Self::new(at, position, StepContent::Event(event))
+    }
+
+    /// Creates a step on the current branch, without locations or messages.
+    pub fn new(at: Duration, position: u64, content: StepContent) -> Self {
+        let (locations, messages) = (Vec::new(), Vec::new());
+        Self { at, position, branch: None, content, locations, messages, messages_total: 0 }
+    }
+
+    /// Returns the seek target that shows the step.
+    pub fn seek_target(&self) -> SeekTo {
+        match self.branch {
+            None => SeekTo::Position(self.position),
+            Some(branch) => SeekTo::OnBranch(branch, self.position),
+        }
+    }
+
+    /// Returns the step's event, if it is a single event.
+    pub const fn event(&self) -> Option<&ActivityEvent> {
+        match &self.content {
+            StepContent::Event(event) => Some(event),
+            StepContent::Trace(_) | StepContent::Lesson(_) => None,
+        }
+    }
+
+    /// Returns whether the step is a failure.
+    pub const fn is_failure(&self) -> bool {
+        match &self.content {
+            StepContent::Event(event) => matches!(event, ActivityEvent::NotScheduled(_)),
+            StepContent::Trace(trace) => trace.is_failure(),
+            StepContent::Lesson(_) => false,
+        }
+    }
+}
+
+impl CreatedObjects {
+    /// Returns the name of a single object, or the count of several.
+    pub fn name(&self) -> SmolStr {
+        match self.count {
+            1 => self.first.name.clone(),
+            count => format_smolstr!("{count}"),
+        }
+    }
+}
+
+/// The user's position in a walkthrough.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct StepCursor {
+    /// The position in the history.
+    pub position: u64,
+    /// The step that the user went to. Several steps can share a position, such as a packet's hops
+    /// within a node.
+    pub step: Option<usize>,
+}
+
+impl From<u64> for StepCursor {
+    fn from(position: u64) -> Self {
+        Self { position, step: None }
+    }
+}
+
+/// Returns the index of the current step: the one the user went to, or else the last visible one.
+pub fn current_step(steps: &[Step], cursor: StepCursor) -> Option<usize> {
+    let is_here = |step: &Step| step.branch.is_none() && step.position == cursor.position;
+    let chosen = cursor.step.filter(|step| steps.get(*step).is_some_and(is_here));
+    let is_visible = |step: &Step| step.branch.is_none() && step.position <= cursor.position;
+    chosen.or_else(|| steps.iter().rposition(is_visible))
+}
+
+/// Returns the index of the next or previous step, or `None` when going back before the first has
+/// been reached. An index past the end means a step that has yet to happen.
+pub fn adjacent_step(steps: &[Step], cursor: StepCursor, back: bool) -> Option<usize> {
+    match (current_step(steps, cursor), back) {
+        (None, true) => None,
+        (None, false) => Some(0),
+        (Some(at), false) => Some(at + 1),
+        // From past a step, going back first returns to that step.
+        (Some(at), true) if steps[at].position < cursor.position => Some(at),
+        (Some(at), true) => Some(at.saturating_sub(1)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn current_step_is_the_last_visible_one() {
+        let step =
+            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
+        let steps = [step(5), step(9), step(7)];
+        let indices = [4, 5, 8, 100].map(|position: u64| current_step(&steps, position.into()));
+        assert_eq!(indices, [None, Some(0), Some(2), Some(2)]);
+    }
+
+    #[test]
+    fn cursor_moves_to_adjacent_steps() {
+        let step =
+            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
+        let steps = [step(5), step(9)];
+        let adjacent =
+            |back| [4_u64, 5, 7, 9].map(|position| adjacent_step(&steps, position.into(), back));
+        assert_eq!(adjacent(false), [Some(0), Some(1), Some(1), Some(2)]);
+        assert_eq!(adjacent(true), [None, Some(0), Some(0), Some(0)]);
+    }
+
+    #[test]
+    fn steps_at_one_position_are_visited_one_by_one() {
+        let step =
+            |position| Step::from_event(Duration::ZERO, position, ActivityEvent::Committed(1, 1));
+        let steps = [step(5), step(5), step(5), step(9)];
+        let cursor = |position, step| StepCursor { position, step };
+        let adjacent = |step, back| adjacent_step(&steps, cursor(5, Some(step)), back);
+        assert_eq!([0, 1, 2].map(|step| adjacent(step, false)), [Some(1), Some(2), Some(3)]);
+        assert_eq!([0, 1, 2].map(|step| adjacent(step, true)), [Some(0), Some(0), Some(1)]);
+        assert_eq!(current_step(&steps, cursor(5, None)), Some(2));
+        assert_eq!(current_step(&steps, cursor(7, Some(0))), Some(2), "time has moved on since");
+    }
+}

@@ -1,0 +1,64 @@
+//! Container configuration: the environment, files, mounts and limits a container starts with.
+//!
+//! Models what pkg/kubelet/kubelet_pods.go and the runtime set up.
+
+use super::images::ResolvedImage;
+use orrery_api::Str;
+use orrery_programs::ProcessEnv;
+use orrery_sim::Time;
+
+/// The configuration a container starts with.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct ContainerConfig {
+    /// The container name.
+    pub name: Str,
+    /// The container's start time.
+    pub started: Time,
+    /// The hostname, address, user and userland that its processes see.
+    pub place: ProcessEnv,
+    pub image: ResolvedImage,
+    /// The working directory.
+    pub directory: Str,
+    /// The environment variables.
+    pub env: Vec<(Str, Str)>,
+    /// Files that the kubelet writes into the container, by absolute path.
+    pub files: Vec<(Str, Str)>,
+    pub mounts: Vec<Mount>,
+    /// `readOnlyRootFilesystem`: only mounts are writable.
+    pub is_read_only: bool,
+    /// The ports declared in the container spec.
+    pub ports: Vec<u16>,
+    /// The first three octets of the node's pod CIDR.
+    pub pods: [u8; 3],
+    /// The CPU limit in millicores.
+    pub cpu: Option<u64>,
+    /// The memory limit in bytes.
+    pub memory: Option<u64>,
+    /// `terminationMessagePath`, and whether the policy is `FallbackToLogsOnError`.
+    pub message: (Str, bool),
+}
+
+/// A volume mount.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Mount {
+    /// The `mountPath`.
+    pub at: Str,
+    /// The ID of the volume's disk.
+    pub disk: Str,
+    /// The `subPath`; empty for the whole volume.
+    pub part: Str,
+    pub is_read_only: bool,
+}
+
+impl Mount {
+    /// Maps a container path to a path on the disk, or returns `None` if it is outside this mount.
+    pub fn within(&self, path: &str) -> Option<String> {
+        let rest = path.strip_prefix(self.at.trim_end_matches('/'))?;
+        match (rest.strip_prefix('/'), self.part.is_empty()) {
+            (None, _) if !rest.is_empty() => None,
+            (None, _) => Some(self.part.to_string()),
+            (Some(rest), true) => Some(rest.to_owned()),
+            (Some(rest), false) => Some(format!("{}/{rest}", self.part)),
+        }
+    }
+}

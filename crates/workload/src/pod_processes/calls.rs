@@ -1,0 +1,74 @@
+//! Network calls of a pod's processes: hands them to the caller and delivers their results.
+
+use super::PodProcesses;
+use crate::apache_bench::NextAction;
+use crate::{Call, Disks};
+use orrery_programs::ProgramState;
+use orrery_programs::net::NetResult;
+
+impl PodProcesses {
+    /// Returns whether any call is waiting to be taken.
+    pub fn has_calls(&self) -> bool {
+        !self.calls.pending.is_empty()
+    }
+
+    /// Takes the new calls and marks them as in flight.
+    pub fn take_calls(&mut self) -> Vec<Call> {
+        for call in &self.calls.pending {
+            if !self.calls.loads.contains_key(&call.process) {
+                self.inflight.retain(|(process, _)| *process != call.process);
+            }
+            self.inflight.push((call.process, call.number));
+        }
+        std::mem::take(&mut self.calls.pending)
+    }
+
+    /// Delivers the result of a call, if its process is still waiting for it.
+    pub fn complete_call(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
+        let matching = self.inflight.extract_if(.., |it| *it == (call.process, call.number));
+        if matching.count() == 0 || !self.machine.is_external(call.process) {
+            return;
+        }
+        let now = self.now;
+        let load = self.calls.loads.get_mut(&call.process);
+        let next = load.map(|load| load.handle_result(call.number, result, now));
+        let (mut view, machine) = self.view(call.seat, disks);
+        let client = view.calls.clients.remove(&call.process);
+        let (output, code) = match (next, client) {
+            (Some(NextAction::Send(output, count)), _) => {
+                for (stream, text) in output {
+                    machine.write_output(call.process, stream, &text, &mut view);
+                }
+                return view.send_load_requests(call.process, count);
+            }
+            (Some(NextAction::Exit(output, code)), _) => {
+                view.calls.loads.remove(&call.process);
+                (output, Some(code))
+            }
+            (None, Some(client)) => match client.handle_result(&mut view, call.process, result) {
+                ProgramState::Prompt(output) => (output, None),
+                ProgramState::Exited { output, code } => (output, Some(code)),
+                _ => return,
+            },
+            (None, None) => {
+                let cwd = view.container().config.directory.clone();
+                let (output, code) = call.want.render(result, (&cwd, &mut view));
+                (output, Some(code))
+            }
+        };
+        for (stream, text) in output {
+            machine.write_output(call.process, stream, &text, &mut view);
+        }
+        match code {
+            Some(code) => machine.finish(call.process, code),
+            None => machine.await_line(call.process),
+        }
+        self.run(disks);
+    }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `complete_call`")]
+    pub fn hear(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
+        self.complete_call(call, result, disks)
+    }
+}

@@ -1,0 +1,97 @@
+//! The export and import dialog, which moves objects to and from a real cluster.
+
+use leptos::prelude::*;
+
+use crate::dom;
+use crate::page::{Page, page};
+use crate::text::t;
+use crate::widgets::{Button, ButtonKind, Modal};
+use orrery_view::host::Notice;
+use orrery_view::i18n::Lang;
+
+/// The name of the downloaded script.
+const FILE: &str = "orrery.sh";
+
+/// The cluster as a shell script, and a field for pasting `kubectl get` output.
+#[component]
+pub fn ExportImportDialog() -> impl IntoView {
+    let page = page();
+    let title = t(Lang::portable_title);
+    let script = page.with_host(|host| host.export());
+    view! {
+        <Modal
+            title=Signal::derive(move || title().to_string())
+            on_close=move |()| page.dialog.set(None)
+        >
+            <ExportSection script=script/>
+            <ImportSection/>
+        </Modal>
+    }
+}
+
+/// The export script, with copy and download buttons.
+#[component]
+fn ExportSection(script: String) -> impl IntoView {
+    let page = page();
+    let script = StoredValue::new(script);
+    let copy = move |_| {
+        script.with_value(|script| dom::copy(script));
+        notify(page, page.lang.get_untracked().copied());
+    };
+    let url = script.with_value(|script| {
+        format!("data:text/plain;charset=utf-8,{}", js_sys::encode_uri_component(script))
+    });
+    view! {
+        <section class="portable">
+            <h3 class="portable__title" id="portable-out">{t(Lang::portable_out)}</h3>
+            <p class="keys__note">{t(Lang::portable_out_note)}</p>
+            <pre class="portable__text" tabindex="0" role="region" aria-labelledby="portable-out">
+                {script.get_value()}
+            </pre>
+            <div class="dialog__foot">
+                <a class="button" href=url download=FILE>{t(Lang::download)}</a>
+                <Button kind=ButtonKind::Primary on_click=copy>{t(Lang::copy)}</Button>
+            </div>
+        </section>
+    }
+}
+
+/// A text area for importing objects from a real cluster.
+#[component]
+fn ImportSection() -> impl IntoView {
+    let page = page();
+    let text = RwSignal::new(String::new());
+    let import = move |_| {
+        page.dialog.set(None);
+        if let Some(workspace) = page.workspace.get_untracked() {
+            workspace.import(text.get_untracked());
+        }
+    };
+    view! {
+        <section class="portable">
+            <h3 class="portable__title">
+                <label for="portable-in">{t(Lang::portable_in)}</label>
+            </h3>
+            <p class="keys__note" id="portable-in-note">{t(Lang::portable_in_note)}</p>
+            <p class="dialog__command">
+                "kubectl get nodes,ns,all,cm,secret,pvc,ing,sa -A -o yaml"
+            </p>
+            <textarea
+                id="portable-in"
+                class="portable__input"
+                rows="4"
+                spellcheck="false"
+                aria-describedby="portable-in-note"
+                prop:value=text
+                on:input=move |event| text.set(event_target_value(&event))
+            ></textarea>
+            <div class="dialog__foot">
+                <Button on_click=import>{t(Lang::portable_import)}</Button>
+            </div>
+        </section>
+    }
+}
+
+fn notify(page: Page, text: &str) {
+    page.notify(Notice::Text(text.into()));
+}

@@ -1,0 +1,36 @@
+//! The work queues and recent activity of a scheduler or controller manager.
+
+use leptos::prelude::*;
+
+use crate::page::page;
+use crate::text::t;
+use orrery_view::i18n::Lang;
+use orrery_view::inspector::{ComponentActivity, Queue};
+
+use super::summary::FieldView;
+
+#[component]
+pub fn QueuesView(activity: ComponentActivity) -> impl IntoView {
+    let lang = page().lang;
+    let ComponentActivity { queues, recent: last } = activity;
+    let is_idle = queues.is_empty();
+    let queue = move |Queue { name, waiting, in_progress: working }: Queue| {
+        let load = move || match working {
+            Some(working) => lang.get().queue_load(waiting, working),
+            None => waiting.to_string(),
+        };
+        view! {
+            <dt class="fields__key">{name.to_string()}</dt>
+            <dd class="fields__value">{load}</dd>
+        }
+    };
+    view! {
+        <h3 class="section-title">{t(Lang::queues)}</h3>
+        {is_idle.then(|| view! { <p class="dim">{t(Lang::queues_empty)}</p> })}
+        <dl class="fields">{queues.into_iter().map(queue).collect_view()}</dl>
+        <h3 class="section-title">{t(Lang::recent_activity)}</h3>
+        <dl class="fields">
+            {last.into_iter().map(|field| view! { <FieldView field=field/> }).collect_view()}
+        </dl>
+    }
+}

@@ -1,0 +1,159 @@
+//! Renders a panel's blocks as DOM elements.
+//!
+//! These are plain functions, not components, so that an updated panel keeps its elements and the
+//! focus.
+
+use leptos::prelude::*;
+
+use crate::page::{LayoutPanel, Page};
+use crate::text::StateIcon;
+use orrery_view::actions::MenuAction;
+use orrery_view::editor::Caret;
+use orrery_view::intent::Intent;
+use orrery_view::panel::{Block, ButtonAction, Cell, Gauge, Headline};
+
+/// Renders blocks in a vertical stack.
+pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {
+    blocks.into_iter().map(|one| block(page, one)).collect_view().into_any()
+}
+
+fn block(page: Page, block: Block) -> AnyView {
+    match block {
+        Block::Headline(it) => head(page, it),
+        Block::Note(text) => view! { <p class="info-panel__note">{text}</p> }.into_any(),
+        Block::Title(title, command) => view! {
+            <header class="info-panel__title"><h2>{title}</h2><code>{command}</code></header>
+        }
+        .into_any(),
+        Block::Table(headers, rows) => table(page, headers, rows),
+        Block::Lines(lines) => {
+            let line = |cells: [Cell; 3]| view! { <li>{cells.map(|it| cell(page, it))}</li> };
+            view! { <ul class="info-panel__lines">{lines.into_iter().map(line).collect_view()}</ul> }
+                .into_any()
+        }
+        Block::Chain(links) => {
+            let link = |(name, is_active): (String, bool)| {
+                view! { <li class:info-panel__highlight=is_active><span>{name}</span></li> }
+            };
+            view! { <ol class="info-panel__chain">{links.into_iter().map(link).collect_view()}</ol> }
+                .into_any()
+        }
+        Block::Gauge(it) => gauge(it),
+        Block::Columns(columns) => {
+            let column = |blocks| view! { <div class="info-panel">{all(page, blocks)}</div> };
+            let columns = columns.into_iter().map(column).collect_view();
+            view! { <div class="info-panel__columns">{columns}</div> }.into_any()
+        }
+        Block::Card(blocks) => {
+            view! { <article class="info-panel info-panel--card">{all(page, blocks)}</article> }
+                .into_any()
+        }
+    }
+}
+
+fn head(
+    page: Page,
+    Headline { state, title, text, message: output, buttons }: Headline,
+) -> AnyView {
+    let state = state.map(|state| view! { <StateIcon state=Signal::stored(state)/> });
+    view! {
+        <div class="info-panel__head">
+            <div>
+                {(!title.is_empty()).then(|| view! { <h2>{state}{title}</h2> })}
+                {(!text.is_empty()).then(|| view! { <p>{text}</p> })}
+                {(!output.is_empty()).then(|| view! { <samp>{output}</samp> })}
+            </div>
+            {cell(page, Cell::Buttons(buttons))}
+        </div>
+    }
+    .into_any()
+}
+
+fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
+    let head = |name: String| {
+        let is_hidden = name.is_empty();
+        let name = if is_hidden { page.lang.get().dashboard_actions().to_owned() } else { name };
+        view! { <th scope="col"><span class:info-panel__unseen=is_hidden>{name}</span></th> }
+    };
+    let row = |cells: Vec<Cell>| {
+        let cells = cells.into_iter().map(|it| view! { <td>{cell(page, it)}</td> });
+        view! { <tr>{cells.collect_view()}</tr> }
+    };
+    view! {
+        <div class="info-panel__table">
+            <table>
+                <thead><tr>{headers.into_iter().map(head).collect_view()}</tr></thead>
+                <tbody>{rows.into_iter().map(row).collect_view()}</tbody>
+            </table>
+        </div>
+    }
+    .into_any()
+}
+
+fn cell(page: Page, cell: Cell) -> AnyView {
+    let button = |class: &'static str, (label, action): (String, ButtonAction)| {
+        let command = match &action {
+            ButtonAction::Send(Intent::Run(line)) => Some(line.clone()),
+            _ => None,
+        };
+        let click = move |_| press(page, action.clone());
+        view! { <button type="button" class=class data-tip=command on:click=click>{label}</button> }
+    };
+    match cell {
+        Cell::Text(text) => view! { <span>{text}</span> }.into_any(),
+        Cell::Error(text) => view! { <samp>{text}</samp> }.into_any(),
+        Cell::State(state, status) => {
+            view! { <span class="with-look"><StateIcon state=Signal::stored(state)/>{status}</span> }
+                .into_any()
+        }
+        Cell::Link(text, action) => button("info-panel__link", (text, action)).into_any(),
+        Cell::Buttons(all) => {
+            let all = all.into_iter().map(|it| button("button", it)).collect_view();
+            view! { <div class="info-panel__buttons">{all}</div> }.into_any()
+        }
+    }
+}
+
+fn gauge(Gauge { title, bars, line, axis }: Gauge) -> AnyView {
+    let bar = |(label, amount, percent): (&'static str, String, u8)| {
+        view! { <dt>{label}</dt><dd style=format!("--part:{percent}%")>{amount}</dd> }
+    };
+    let chart = (!line.is_empty()).then(|| {
+        view! {
+            <svg viewBox="0 0 100 100" preserveAspectRatio="none" aria-hidden="true">
+                <polygon points=format!("0,100 {line} 100,100")/>
+                <polyline points=line/>
+            </svg>
+            <p>{axis.map(|text| view! { <span>{text}</span> })}</p>
+        }
+    });
+    view! {
+        <figure class="info-panel__gauge">
+            <figcaption>{title}</figcaption>
+            <dl>{bars.into_iter().map(bar).collect_view()}</dl>
+            {chart}
+        </figure>
+    }
+    .into_any()
+}
+
+fn press(page: Page, press: ButtonAction) {
+    match press {
+        ButtonAction::Send(Intent::Select(Some(subject))) => page.select(subject),
+        ButtonAction::Send(Intent::CreateCluster(spec)) => {
+            if let Some(workspace) = page.workspace.get_untracked() {
+                workspace.new_cluster(spec);
+            }
+        }
+        ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
+        ButtonAction::Open(file, line) => {
+            page.files.put(file.name, file.text);
+            page.left_open.set(true);
+            page.panel.set(LayoutPanel::Editor);
+            // By the next frame the editor has the new text.
+            request_animation_frame(move || {
+                page.reveal.set(Some(Caret { line: line as u32, col: 1 }))
+            });
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! The Objects view: the object tree, tables, resource usage, logs and the cloud.
+
+use leptos::prelude::*;
+
+use super::{blocks, panel_memo};
+use crate::derived::memo;
+use crate::objects::Objects;
+use crate::page::page;
+use crate::text::t;
+use crate::url;
+use crate::widgets::Segmented;
+use crate::widgets::segmented;
+use orrery_view::i18n::Lang;
+use orrery_view::panel::{Dropdown, Filter, Topic};
+
+/// A dashboard tab: its `tab` query value, its label, and its panel topic (`None` for the tree).
+type DashboardTab = (&'static str, fn(Lang) -> &'static str, Option<fn(Filter) -> Topic>);
+
+const TABS: [DashboardTab; 5] = [
+    ("", Lang::dashboard_tree, None),
+    ("tables", Lang::dashboard_tables, Some(Topic::Table)),
+    ("usage", Lang::dashboard_usage, Some(Topic::Usage)),
+    ("logs", Lang::tab_logs, Some(Topic::Logs)),
+    ("cloud", Lang::dashboard_cloud, Some(|_| Topic::Cloud)),
+];
+
+#[component]
+pub fn Dashboard() -> impl IntoView {
+    let page = page();
+    let requested = url::param("tab");
+    let tab = RwSignal::new(TABS.iter().position(|tab| tab.0 == requested).unwrap_or(0));
+    let filter = RwSignal::new(Filter::default());
+    let topic = move || TABS[tab.get()].2.map(|topic| topic(filter.get()));
+    let panel = panel_memo(page, topic);
+    let choices = memo(move || panel.with(|panel| panel.dropdowns.clone()));
+    let text = move |text: fn(Lang) -> &'static str| {
+        Signal::derive(move || text(page.lang.get()).to_string())
+    };
+    let tabs = (0..).zip(TABS).map(|(value, tab)| segmented::Choice {
+        value,
+        label: text(tab.1),
+        hint: Signal::stored(String::new()),
+    });
+    let choose = move |at: usize| {
+        filter.set(Filter::default());
+        tab.set(at);
+        url::write(&[("tab", (at > 0).then_some(TABS[at].0))], false);
+    };
+    let dropdowns =
+        move || (0..).zip(choices.get()).map(|(at, it)| dropdown(at, it, filter)).collect_view();
+    view! {
+        <div class="dashboard">
+            <div class="dashboard__bar">
+                <Segmented
+                    name="dashboard"
+                    label=text(Lang::dashboard_view)
+                    choices=tabs.collect()
+                    chosen=tab
+                    on_choose=choose
+                />
+                {dropdowns}
+                <input
+                    type="search"
+                    hidden=move || matches!(topic(), None | Some(Topic::Cloud))
+                    aria-label=t(Lang::dashboard_filter)
+                    placeholder=t(Lang::dashboard_filter)
+                    prop:value=move || filter.with(|it| it.search.clone())
+                    on:input=move |event| filter.update(|it| it.search = event_target_value(&event))
+                />
+            </div>
+            <Show when=move || tab.get() != 0 fallback=Objects>
+                <section
+                    class="info-panel dashboard__sheet"
+                    tabindex="0"
+                    aria-label=move || TABS[tab.get()].1(page.lang.get())
+                >
+                    {move || blocks::all(page, panel.get().blocks)}
+                </section>
+            </Show>
+        </div>
+    }
+}
+
+/// Renders the dropdown for the filter value at index `at`.
+fn dropdown(
+    at: usize,
+    Dropdown { label, options }: Dropdown,
+    filter: RwSignal<Filter>,
+) -> impl IntoView {
+    let chosen =
+        filter.with_untracked(|it| options.iter().position(|(value, _)| *value == it.selected[at]));
+    let options = options.into_iter().enumerate().map(|(n, (value, text))| {
+        let is_chosen = n == chosen.unwrap_or(0);
+        view! { <option value=value.to_string() prop:selected=is_chosen>{text}</option> }
+    });
+    let choose =
+        move |event| filter.update(|it| it.selected[at] = event_target_value(&event).into());
+    view! { <select aria-label=label on:change=choose>{options.collect_view()}</select> }
+}

@@ -1,0 +1,128 @@
+//! The sandbox's actions on a message or a member.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+use web_sys::MouseEvent;
+
+use crate::derived::memo;
+use crate::page::{Page, page};
+use crate::text::t;
+use crate::widgets::menu::{Group, Item};
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::raft::{MemberAction, MessageAction, RaftAction};
+use orrery_view::subject::{Location, MessageId, Part, Subject};
+
+use super::partitions::open_links_menu;
+
+/// The action buttons for the selection.
+#[component]
+pub fn Actions() -> impl IntoView {
+    let page = page();
+    let available = memo(move || available_actions(page));
+    let button = move |(action, label): (RaftAction, String)| {
+        view! {
+            <button
+                type="button"
+                class="button scene"
+                on:click=move |_| page.send(Intent::Raft(action.clone()))
+            >
+                {label}
+            </button>
+        }
+    };
+    view! {
+        <div class="raft__hands" role="group" aria-label=t(Lang::raft_actions)>
+            {move || match available.get() {
+                None => view! { <p class="raft__hint">{t(Lang::raft_pick)}</p> }.into_any(),
+                Some((name, actions)) => view! {
+                    <strong class="raft__picked">{name}</strong>
+                    {actions.into_iter().map(button).collect_view()}
+                    <Menus/>
+                }
+                .into_any(),
+            }}
+        </div>
+    }
+}
+
+/// The selection's name, and its actions with their labels.
+type AvailableActions = (String, Vec<(RaftAction, String)>);
+
+fn available_actions(page: Page) -> Option<AvailableActions> {
+    let lang = page.lang.get();
+    let raft = page.store.raft;
+    match page.selected.get()? {
+        // A delivered message has no actions.
+        Subject::Message(id @ MessageId::UnderWay(number)) => raft.with(|raft| {
+            let message = raft.messages.iter().find(|message| message.id == id)?;
+            let names = [message.from, message.to].map(|at| raft.members[at].name.as_str());
+            let action = |action| {
+                (RaftAction::Message(number, action), lang.message_action(action).to_string())
+            };
+            let name = format!("{}: {} → {}", message.label, names[0], names[1]);
+            Some((name, MessageAction::ALL.map(action).to_vec()))
+        }),
+        Subject::Place(Location::Part(host, Part::Etcd)) => {
+            let action = |action| {
+                (RaftAction::Member(host.clone(), action), lang.member_action(action).to_string())
+            };
+            Some((host.to_string(), MemberAction::PROCESS.map(action).to_vec()))
+        }
+        _ => None,
+    }
+}
+
+/// The links and disk menus of the selected member.
+#[component]
+fn Menus() -> impl IntoView {
+    let page = page();
+    let member = memo(move || match page.selected.get() {
+        Some(Subject::Place(Location::Part(host, Part::Etcd))) => Some(host),
+        _ => None,
+    });
+    let menu = move |id: &'static str, label: fn(Lang) -> &'static str, open: OpenMenuFn| {
+        view! {
+            <button
+                type="button"
+                id=id
+                class="button scene"
+                aria-haspopup="menu"
+                on:click=move |event| {
+                    if let Some(name) = member.get_untracked() {
+                        open(page, &event, &name);
+                    }
+                }
+            >
+                {t(label)}
+            </button>
+        }
+    };
+    view! {
+        <Show when=move || member.with(Option::is_some)>
+            {menu("raft-cables", Lang::raft_cables, open_links_menu)}
+            {menu("raft-disk", Lang::raft_disk, open_disk_menu)}
+        </Show>
+    }
+}
+
+/// A function that opens a menu for the named member.
+type OpenMenuFn = fn(Page, &MouseEvent, &SmolStr);
+
+/// Opens the menu of disk faults for a member.
+fn open_disk_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
+    let lang = page.lang.get_untracked();
+    let item = |action: MemberAction| {
+        let harmful = matches!(action, MemberAction::CorruptSnapshot | MemberAction::Wipe);
+        let raft_action = RaftAction::Member(name.clone(), action);
+        Item {
+            label: lang.member_action(action).to_string(),
+            detail: String::new(),
+            harmful,
+            checked: false,
+            on_choose: Callback::new(move |()| page.send(Intent::Raft(raft_action.clone()))),
+        }
+    };
+    let group = Group { title: String::new(), items: MemberAction::DISK.map(item).into() };
+    page.open_menu_below(event, lang.raft_disk().to_string(), vec![group]);
+}

@@ -1,0 +1,131 @@
+//! Network partitions: dragging a member away isolates it, and dragging it onto another joins that
+//! member's partition. The links menu does the same by keyboard and adds one-way cuts.
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, MouseEvent, PointerEvent};
+
+use crate::dom;
+use crate::page::Page;
+use crate::widgets::menu::{Group, Item};
+use orrery_view::intent::Intent;
+use orrery_view::raft::{RING, RaftAction, member_radius, seat};
+use orrery_view::stage::Point;
+
+/// Maximum drag distance that still counts as a click.
+const CLICK_PX: f64 = 8.0;
+
+/// A member being dragged.
+#[derive(Clone, Copy, PartialEq)]
+pub struct Drag {
+    /// The member's index.
+    pub at: usize,
+    from: (f64, f64),
+    /// The distance dragged, in pixels.
+    pub offset: (f64, f64),
+}
+
+impl Drag {
+    /// Starts dragging the member at index `at`.
+    pub fn begin(at: usize, event: &PointerEvent) -> Self {
+        if let Some(element) = event.current_target().and_then(|it| it.dyn_into::<Element>().ok()) {
+            // If capture fails, the drag ends at the window's edge, which is acceptable.
+            let _ = element.set_pointer_capture(event.pointer_id());
+        }
+        Self { at, from: (event.client_x().into(), event.client_y().into()), offset: (0.0, 0.0) }
+    }
+
+    /// Returns the drag updated to the pointer's position.
+    pub fn moved(self, event: &PointerEvent) -> Self {
+        let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
+        Self { offset: (x - self.from.0, y - self.from.1), ..self }
+    }
+
+    /// Returns whether the pointer has moved too far for a click.
+    pub fn exceeds_click(self) -> bool {
+        self.offset.0.abs() + self.offset.1.abs() > CLICK_PX
+    }
+
+    /// Drops the member: into the partition of a nearby member, otherwise into a new one.
+    pub fn drop(self, page: Page) {
+        let Some(ring) = document().query_selector(".ring").ok().flatten() else { return };
+        let rect = dom::rect(&ring.unchecked_into());
+        let action = page.store.raft.with_untracked(|raft| {
+            let count = raft.members.len();
+            let home = seat(self.at, count);
+            let here = Point {
+                x: home.x + self.offset.0 * RING.0 / rect.w.max(1.0),
+                y: home.y + self.offset.1 * RING.1 / rect.h.max(1.0),
+            };
+            let near = |at: &usize| {
+                let other = seat(*at, count);
+                (other.x - here.x).abs().max((other.y - here.y).abs()) < 2.0 * member_radius(count)
+            };
+            let groups = raft.groups();
+            let target = match (0..count).filter(|at| *at != self.at).find(near) {
+                Some(other) => groups[other],
+                None => groups.iter().max().map_or(0, |last| last + 1),
+            };
+            RaftAction::Groups(raft.regrouped(self.at, target))
+        });
+        page.send(Intent::Raft(action));
+    }
+}
+
+/// Opens the menu of partitions and link cuts for a member.
+pub fn open_links_menu(page: Page, event: &MouseEvent, name: &SmolStr) {
+    let lang = page.lang.get_untracked();
+    let item = move |label: String, action: RaftAction, checked: bool| Item {
+        label,
+        detail: String::new(),
+        harmful: false,
+        checked,
+        on_choose: Callback::new(move |()| page.send(Intent::Raft(action.clone()))),
+    };
+    let groups = page.store.raft.with_untracked(|raft| {
+        let at = raft.members.iter().position(|member| member.name == *name)?;
+        let groups = raft.groups();
+        let last = groups.iter().copied().max().unwrap_or(0);
+        let names = |group: usize| {
+            let others = raft.members.iter().zip(&groups).enumerate();
+            let others = others.filter(|(other, (_, of))| **of == group && *other != at);
+            others.map(|(_, (member, _))| member.name.as_str()).collect::<Vec<_>>().join(", ")
+        };
+        let with = (0..=last).filter(|group| !names(*group).is_empty()).map(|group| {
+            let action = RaftAction::Groups(raft.regrouped(at, group));
+            item(lang.raft_with(&names(group)), action, groups[at] == group)
+        });
+        let apart = RaftAction::Groups(raft.regrouped(at, last + 1));
+        let apart = item(lang.raft_apart().to_string(), apart, false);
+        let isolate =
+            item(lang.raft_isolate().to_string(), RaftAction::Isolate(name.clone()), false);
+        let one_way = raft.members.iter().enumerate().filter(|(other, _)| *other != at);
+        let one_way = one_way.flat_map(|(other, member)| {
+            let (a, b) = (name.clone(), member.name.clone());
+            [
+                item(
+                    lang.raft_nothing(&a, &b),
+                    RaftAction::CutOneWay(a.clone(), b.clone()),
+                    raft.is_cut(at, other),
+                ),
+                item(
+                    lang.raft_nothing(&b, &a),
+                    RaftAction::CutOneWay(b.clone(), a.clone()),
+                    raft.is_cut(other, at),
+                ),
+                item(lang.action_heal(&a, &b), RaftAction::Mend(a, b), false),
+            ]
+        });
+        Some(vec![
+            Group {
+                title: lang.raft_groups().to_string(),
+                items: with.chain([apart, isolate]).collect(),
+            },
+            Group { title: lang.raft_one_way().to_string(), items: one_way.collect() },
+        ])
+    });
+    if let Some(groups) = groups {
+        page.open_menu_below(event, lang.raft_cables().to_string(), groups);
+    }
+}

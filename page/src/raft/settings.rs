@@ -1,0 +1,156 @@
+//! The sandbox's settings: Raft timeouts, network delay and loss, and warnings about them.
+
+use leptos::prelude::*;
+
+use crate::derived::distinct;
+use crate::page::page;
+use crate::text::t;
+use crate::widgets::Slider;
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::raft::{Cables, RaftAction, RaftView, Timing};
+
+/// A slider's definition: its label, its values, and how it reads and updates the sandbox.
+#[derive(Clone, Copy)]
+struct Setting {
+    title: fn(Lang) -> &'static str,
+    unit: &'static str,
+    stops: [u64; 8],
+    read: fn(&RaftView) -> u64,
+    to_action: fn(&RaftView, u64) -> RaftAction,
+}
+
+const SETTINGS: [Setting; 6] = [
+    Setting {
+        title: Lang::raft_heartbeat,
+        unit: "ms",
+        stops: Timing::HEARTBEAT_STOPS,
+        read: |raft| raft.timing.heartbeat_ms.into(),
+        to_action: |raft, ms| RaftAction::Timing(Timing { heartbeat_ms: ms as u32, ..raft.timing }),
+    },
+    Setting {
+        title: Lang::raft_election,
+        unit: "ms",
+        stops: Timing::ELECTION_STOPS,
+        read: |raft| raft.timing.election_ms.into(),
+        to_action: |raft, ms| RaftAction::Timing(Timing { election_ms: ms as u32, ..raft.timing }),
+    },
+    Setting {
+        title: Lang::raft_timer_jitter,
+        unit: "ms",
+        stops: Timing::SPREAD_STOPS,
+        read: |raft| raft.timing.spread_ms.into(),
+        to_action: |raft, ms| RaftAction::Timing(Timing { spread_ms: ms as u32, ..raft.timing }),
+    },
+    Setting {
+        title: Lang::raft_delay,
+        unit: "ms",
+        stops: Cables::STOPS,
+        read: |raft| raft.cables.delay_ms,
+        to_action: |raft, delay_ms| RaftAction::Cables(Cables { delay_ms, ..raft.cables }),
+    },
+    Setting {
+        title: Lang::raft_jitter,
+        unit: "ms",
+        stops: Cables::STOPS,
+        read: |raft| raft.cables.jitter_ms,
+        to_action: |raft, jitter_ms| RaftAction::Cables(Cables { jitter_ms, ..raft.cables }),
+    },
+    Setting {
+        title: Lang::raft_loss,
+        unit: "%",
+        stops: Cables::LOSS_STOPS,
+        read: |raft| raft.cables.loss_percent.into(),
+        to_action: |raft, percent| {
+            RaftAction::Cables(Cables { loss_percent: percent as u32, ..raft.cables })
+        },
+    },
+];
+
+/// The sliders, with a warning if the settings make leadership unstable.
+#[component]
+pub fn Settings() -> impl IntoView {
+    let page = page();
+    let raft = page.store.raft;
+    // etcd's error message for timeouts that it rejects.
+    let error = RwSignal::new(None::<String>);
+    let warning = distinct(move || raft.with(|raft| raft.cables.stability_warning(raft.timing)));
+    view! {
+        <div class="dials">
+            <div class="dials__timers">
+                <span class="raft__title">{t(Lang::raft_timers)}</span>
+                <TimersButton aligned=true label=Lang::raft_align hint=Lang::raft_align_hint/>
+                <TimersButton aligned=false label=Lang::raft_spread hint=Lang::raft_spread_hint/>
+            </div>
+            {SETTINGS.map(|setting| view! { <SettingSlider setting=setting error=error/> })
+                .into_iter()
+                .collect_view()}
+            <p class="dials__warning" role="status">
+                {move || error.get().map(|text| view! { <code lang="en">{text}</code> })}
+                {move || {
+                    let instability = warning.get().filter(|_| error.with(Option::is_none));
+                    instability.map(|instability| page.lang.get().raft_stability_warning(instability))
+                }}
+            </p>
+        </div>
+    }
+}
+
+/// A button that resets all election timers.
+#[component]
+fn TimersButton(
+    /// Whether the timers are set to expire simultaneously.
+    aligned: bool,
+    label: fn(Lang) -> &'static str,
+    /// The tooltip.
+    hint: fn(Lang) -> &'static str,
+) -> impl IntoView {
+    let page = page();
+    view! {
+        <button
+            type="button"
+            class="button scene"
+            data-tip=t(hint)
+            on:click=move |_| page.send(Intent::Raft(RaftAction::Timers { aligned }))
+        >
+            {t(label)}
+        </button>
+    }
+}
+
+#[component]
+fn SettingSlider(
+    setting: Setting,
+    /// Set to etcd's error message if it rejects the value.
+    error: RwSignal<Option<String>>,
+) -> impl IntoView {
+    let page = page();
+    let raft = page.store.raft;
+    let Setting { title, unit, stops, read, to_action } = setting;
+    let label = t(title);
+    let value = distinct(move || raft.with(|raft| read(raft)));
+    let stop = move || stops.iter().rposition(|stop| *stop <= value.get()).unwrap_or(0);
+    let text = Signal::derive(move || format!("{} {unit}", value.get()));
+    let set = move |stop: usize| {
+        let action = raft.with_untracked(|raft| to_action(raft, stops[stop]));
+        let rejection =
+            if let RaftAction::Timing(timing) = &action { timing.refusal() } else { None };
+        if rejection.is_none() {
+            page.send(Intent::Raft(action));
+        }
+        error.set(rejection);
+    };
+    view! {
+        <div class="dial">
+            <span class="dial__name">{label}</span>
+            <Slider
+                label=Signal::derive(move || label().to_string())
+                last=stops.len() - 1
+                value=Signal::derive(stop)
+                text=text
+                on_input=set
+            />
+            <span class="dial__value">{text}</span>
+        </div>
+    }
+}

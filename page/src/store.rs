@@ -1,0 +1,449 @@
+//! The signal store: turns engine changes into signals, one per object.
+//!
+//! Invariant: a change to one object sets one signal. Key lists change only when an object is added
+//! or removed, so a pod that starts running updates only its own element.
+
+use std::cmp::Ordering;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use smol_str::SmolStr;
+
+use orrery_view::clock::{BranchView, ClockView, StepSize};
+use orrery_view::compare::Comparison;
+use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line};
+use orrery_view::editor::{Diagnostic, ExampleGroup};
+use orrery_view::flight::{Flight, StepView};
+use orrery_view::host::Change;
+use orrery_view::inspector::InspectorView;
+use orrery_view::lanes::LanesView;
+use orrery_view::network::NetworkView;
+use orrery_view::node::{BalancerView, MasterView, WorkerView};
+use orrery_view::object::ObjectView;
+use orrery_view::order::natural;
+use orrery_view::picture::{Cut, Picture, PictureChange};
+use orrery_view::pod::{PodId, PodView};
+use orrery_view::raft::RaftView;
+use orrery_view::story::ActivityEvent;
+use orrery_view::stream::StreamWindow;
+use orrery_view::subject::ObjectId;
+
+/// A sorted map with a separate signal for each value.
+pub struct Keyed<K: 'static, V: 'static> {
+    order: RwSignal<Vec<K>>,
+    compare: fn(&K, &K) -> Ordering,
+    cells: StoredValue<BTreeMap<K, ArcRwSignal<V>>>,
+}
+
+impl<K: 'static, V: 'static> Clone for Keyed<K, V> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<K: 'static, V: 'static> Copy for Keyed<K, V> {}
+
+impl<K, V> Keyed<K, V>
+where
+    K: Ord + Clone + Send + Sync + 'static,
+    V: Clone + PartialEq + Send + Sync + 'static,
+{
+    fn new() -> Self {
+        Self::sorted(K::cmp)
+    }
+
+    fn sorted(compare: fn(&K, &K) -> Ordering) -> Self {
+        let order = RwSignal::new(Vec::new());
+        Self { order, compare, cells: StoredValue::new(BTreeMap::new()) }
+    }
+
+    /// Returns the keys in order. Tracks only insertions and removals.
+    pub fn keys(self) -> Vec<K> {
+        self.order.get()
+    }
+
+    /// Returns the number of entries. Tracks only insertions and removals.
+    pub fn len(self) -> usize {
+        self.order.with(Vec::len)
+    }
+
+    /// Calls `with` on the keys without copying them.
+    pub fn with_keys<T>(self, with: impl FnOnce(&[K]) -> T) -> T {
+        self.order.with(|keys| with(keys))
+    }
+
+    /// Returns the signal for `key`.
+    pub fn cell(self, key: &K) -> Option<ArcRwSignal<V>> {
+        self.cells.with_value(|cells| cells.get(key).cloned())
+    }
+
+    fn put(self, key: K, value: V) {
+        if let Some(cell) = self.cell(&key) {
+            if cell.with_untracked(|old| *old != value) {
+                cell.set(value);
+            }
+            return;
+        }
+        self.cells.update_value(|cells| {
+            cells.insert(key.clone(), ArcRwSignal::new(value));
+        });
+        self.order.update(|keys| {
+            let index = keys.partition_point(|other| (self.compare)(other, &key).is_lt());
+            keys.insert(index, key);
+        });
+    }
+
+    fn remove(self, key: &K) {
+        self.cells.update_value(|cells| {
+            cells.remove(key);
+        });
+        self.order.update(|keys| keys.retain(|other| other != key));
+    }
+}
+
+/// A pool of slots for in-flight messages. A message holds a slot until it arrives, then the slot
+/// is reused, so that DOM elements are not created for every message.
+#[derive(Clone, Copy)]
+pub struct Slots {
+    all: RwSignal<Vec<Slot>>,
+}
+
+/// A slot for one in-flight message.
+#[derive(Clone)]
+pub struct Slot {
+    /// The current or most recent message, with its `fraction` zeroed.
+    pub flight: ArcRwSignal<Flight>,
+    /// The message's progress. Kept separate because it changes every frame and has few readers.
+    fraction: ArcRwSignal<f64>,
+    /// Whether the message is still in flight.
+    pub in_use: ArcRwSignal<bool>,
+}
+
+impl Slots {
+    fn new() -> Self {
+        Self { all: RwSignal::new(Vec::new()) }
+    }
+
+    /// Returns all slots, including free ones. Tracks only growth of the pool.
+    pub fn all(self) -> Vec<Slot> {
+        self.all.get()
+    }
+
+    /// Returns the in-flight messages, tracking each of them.
+    pub fn flights(self) -> Vec<Flight> {
+        let in_use = self.all().into_iter().filter(|slot| slot.in_use.get());
+        in_use.map(|slot| Flight { fraction: slot.fraction.get(), ..slot.flight.get() }).collect()
+    }
+
+    fn assign(self, mut flights: Vec<Flight>) {
+        let mut free = Vec::new();
+        for slot in self.all.get_untracked() {
+            let id = slot.flight.with_untracked(|flight| flight.id);
+            match flights.iter().position(|flight| flight.id == id) {
+                Some(at) => slot.put(flights.swap_remove(at)),
+                None => free.push(slot),
+            }
+        }
+        let mut free = free.into_iter();
+        for flight in flights {
+            match free.next() {
+                Some(slot) => slot.put(flight),
+                None => self.all.update(|all| all.push(Slot::new(flight))),
+            }
+        }
+        free.for_each(|slot| set_if_changed(slot.in_use, false));
+    }
+}
+
+impl Slot {
+    fn new(mut flight: Flight) -> Self {
+        let fraction = ArcRwSignal::new(std::mem::take(&mut flight.fraction));
+        Self { flight: ArcRwSignal::new(flight), fraction, in_use: ArcRwSignal::new(true) }
+    }
+
+    fn put(&self, mut flight: Flight) {
+        set_if_changed(self.fraction.clone(), std::mem::take(&mut flight.fraction));
+        set_if_changed(self.flight.clone(), flight);
+        set_if_changed(self.in_use.clone(), true);
+    }
+}
+
+/// The sort key of a pod within its node, which groups pods by workload.
+type PodOrder = (ObjectId, SmolStr, PodId);
+
+/// The sorted pods of each node; the `None` key holds unscheduled pods.
+#[derive(Default)]
+struct ByNode {
+    sorted: BTreeMap<Option<SmolStr>, BTreeSet<PodOrder>>,
+    lists: BTreeMap<Option<SmolStr>, ArcRwSignal<Vec<PodId>>>,
+}
+
+impl ByNode {
+    fn list(&mut self, node: &Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
+        let entry = self.lists.entry(node.clone());
+        entry.or_insert_with(|| ArcRwSignal::new(Vec::new())).clone()
+    }
+
+    fn publish(&mut self, node: &Option<SmolStr>) {
+        let sorted = self.sorted.get(node).into_iter().flatten();
+        let ids = sorted.map(|(_, _, id)| id.clone()).collect();
+        self.list(node).set(ids);
+    }
+
+    fn insert(&mut self, pod: &PodView) {
+        if pod.is_system() {
+            return;
+        }
+        let order = (pod.owner.id.clone(), pod.name.clone(), pod.id.clone());
+        self.sorted.entry(pod.node.clone()).or_default().insert(order);
+        self.publish(&pod.node);
+    }
+
+    fn remove(&mut self, pod: &PodView) {
+        let order = (pod.owner.id.clone(), pod.name.clone(), pod.id.clone());
+        if let Some(set) = self.sorted.get_mut(&pod.node) {
+            set.remove(&order);
+        }
+        self.publish(&pod.node);
+    }
+}
+
+/// All signals fed by the engine.
+#[derive(Clone, Copy)]
+pub struct ViewStore {
+    /// The masters by name.
+    pub masters: Keyed<SmolStr, MasterView>,
+    /// The workers by name.
+    pub workers: Keyed<SmolStr, WorkerView>,
+    /// The pods by UID.
+    pub pods: Keyed<PodId, PodView>,
+    /// Objects other than pods.
+    pub objects: Keyed<ObjectId, ObjectView>,
+    pub flights: Slots,
+    pub balancer: RwSignal<BalancerView>,
+    /// Network links that are cut.
+    pub cuts: RwSignal<Vec<Cut>>,
+    /// The components and objects involved in the last step.
+    pub step: RwSignal<StepView>,
+    /// The last step's event, for the caption. Kept separate because it changes more often.
+    pub last_event: RwSignal<Option<ActivityEvent>>,
+    /// The current position in the timeline.
+    pub clock: RwSignal<ClockView>,
+    /// Whether the simulation is playing. Split out of `clock`, since most readers need only this.
+    pub playing: RwSignal<bool>,
+    /// Whether the timeline advances by walkthrough steps.
+    pub by_steps: RwSignal<bool>,
+    /// The history, as shown in the time bar's lanes.
+    pub lanes: RwSignal<Arc<LanesView>>,
+    pub branches: RwSignal<Vec<BranchView>>,
+    /// The differences from another branch, while comparing.
+    pub comparison: RwSignal<Option<Arc<Comparison>>>,
+    /// The inspector's contents.
+    pub inspector: RwSignal<Option<Arc<InspectorView>>>,
+    /// The Raft sandbox without its election timers; updated only while visible.
+    pub raft: RwSignal<Arc<RaftView>>,
+    /// The Network view; updated only while visible.
+    pub network: RwSignal<Arc<NetworkView>>,
+    /// The elapsed percentage of each member's election timer, which changes every frame.
+    pub timers: RwSignal<Vec<Option<u8>>>,
+    /// The visible rows of the activity log.
+    pub stream: RwSignal<StreamWindow>,
+    /// The terminal's lines, each with a stable ID.
+    pub lines: RwSignal<Vec<(u64, Line)>>,
+    /// Whether a program is running in the terminal.
+    pub busy: RwSignal<bool>,
+    /// The prompt of the container program that is reading input, if any.
+    pub in_container: RwSignal<Option<String>>,
+    /// The prompt of the machine that the user is logged in to, if any.
+    pub prompt: RwSignal<Option<String>>,
+    /// The result of the latest tab completion request.
+    pub completion: RwSignal<Completion>,
+    /// Diagnostics by file name.
+    pub diagnostics: RwSignal<BTreeMap<SmolStr, Vec<Diagnostic>>>,
+    /// The example library.
+    pub examples: RwSignal<Vec<ExampleGroup>>,
+    /// The cluster's random seed.
+    pub seed: RwSignal<u64>,
+    /// Incremented on every change to `picture`, for readers that depend on all of it.
+    pub revision: RwSignal<u64>,
+    /// The full cluster state, for menus and screen reader announcements.
+    pub picture: StoredValue<Picture>,
+    by_node: StoredValue<ByNode>,
+    next_line: StoredValue<u64>,
+}
+
+impl ViewStore {
+    /// Returns whether a walkthrough (a command trace or a lesson) is open.
+    pub fn has_walkthrough(&self) -> bool {
+        self.inspector.with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_some()))
+    }
+
+    pub fn new() -> Self {
+        Self {
+            masters: Keyed::sorted(|a, b| natural(a, b)),
+            workers: Keyed::sorted(|a, b| natural(a, b)),
+            pods: Keyed::new(),
+            objects: Keyed::new(),
+            flights: Slots::new(),
+            balancer: RwSignal::new(BalancerView::default()),
+            cuts: RwSignal::new(Vec::new()),
+            step: RwSignal::new(StepView::default()),
+            last_event: RwSignal::new(None),
+            clock: RwSignal::new(ClockView::default()),
+            playing: RwSignal::new(false),
+            by_steps: RwSignal::new(false),
+            lanes: RwSignal::new(Arc::default()),
+            branches: RwSignal::new(Vec::new()),
+            comparison: RwSignal::new(None),
+            inspector: RwSignal::new(None),
+            raft: RwSignal::new(Arc::default()),
+            network: RwSignal::new(Arc::default()),
+            timers: RwSignal::new(Vec::new()),
+            stream: RwSignal::new(StreamWindow::default()),
+            lines: RwSignal::new(Vec::new()),
+            busy: RwSignal::new(false),
+            in_container: RwSignal::new(None),
+            prompt: RwSignal::new(None),
+            completion: RwSignal::new(Completion::default()),
+            diagnostics: RwSignal::new(BTreeMap::new()),
+            examples: RwSignal::new(Vec::new()),
+            seed: RwSignal::new(0),
+            revision: RwSignal::new(0),
+            picture: StoredValue::new(Picture::default()),
+            by_node: StoredValue::new(ByNode::default()),
+            next_line: StoredValue::new(0),
+        }
+    }
+
+    /// Returns the sorted pods of `node`, or the unscheduled pods for `None`.
+    pub fn pods_of(self, node: Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
+        let list = self.by_node.try_update_value(|by_node| by_node.list(&node));
+        list.unwrap_or_else(|| ArcRwSignal::new(Vec::new()))
+    }
+
+    /// Applies one change. Returns it if the page must handle it instead (opened files, notices).
+    pub fn apply(self, change: Change) -> Option<Change> {
+        match change {
+            Change::Picture(change) => self.apply_picture(change),
+            Change::Flights(flights) => self.flights.assign(flights),
+            Change::Step(mut step) => {
+                set_if_changed(self.last_event, step.deed.take());
+                set_if_changed(self.step, step);
+            }
+            Change::Clock(clock) => {
+                set_if_changed(self.playing, clock.playing);
+                set_if_changed(self.clock, clock);
+                self.update_by_steps();
+            }
+            Change::Lanes(lanes) => self.lanes.set(lanes),
+            Change::Branches(branches) => set_if_changed(self.branches, branches),
+            Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),
+            Change::Inspector(inspector) => {
+                set_if_changed(self.inspector, inspector);
+                self.update_by_steps();
+            }
+            Change::Raft(raft) => {
+                let mut raft = Arc::unwrap_or_clone(raft);
+                let timers = raft.members.iter_mut().map(|member| member.timer_percent.take());
+                set_if_changed(self.timers, timers.collect());
+                set_if_changed(self.raft, raft.into());
+            }
+            Change::Network(network) => set_if_changed(self.network, network),
+            Change::Stream(window) => set_if_changed(self.stream, window),
+            Change::Console(change) => self.apply_console(change),
+            Change::Diagnostics(file, found) => self.diagnostics.update(|all| {
+                all.insert(file, found);
+            }),
+            Change::Examples(examples) => self.examples.set(examples),
+            Change::Seed(seed) => self.seed.set(seed),
+            other @ (Change::Open(_) | Change::Opened(_) | Change::Notice(_)) => {
+                return Some(other);
+            }
+        }
+        None
+    }
+
+    /// Recomputes `by_steps`.
+    fn update_by_steps(self) {
+        let by_steps = self.clock.with_untracked(|clock| clock.grain == StepSize::Walkthrough)
+            && self.inspector.with_untracked(|view| {
+                let story = view.as_ref().and_then(|view| view.walkthrough.as_ref());
+                story.is_some_and(|story| !story.steps.is_empty())
+            });
+        set_if_changed(self.by_steps, by_steps);
+    }
+
+    fn apply_picture(self, change: PictureChange) {
+        self.picture.update_value(|picture| picture.apply(change.clone()));
+        self.revision.update(|revision| *revision += 1);
+        match change {
+            PictureChange::Master(view) => self.masters.put(view.name.clone(), view),
+            PictureChange::MasterGone(name) => self.masters.remove(&name),
+            PictureChange::Worker(view) => self.workers.put(view.name.clone(), view),
+            PictureChange::WorkerGone(name) => self.workers.remove(&name),
+            PictureChange::Object(view) => self.objects.put(view.id.clone(), view),
+            PictureChange::ObjectGone(id) => self.objects.remove(&id),
+            PictureChange::Pod(view) => self.put_pod(view),
+            PictureChange::PodGone(id) => self.remove_pod(&id),
+            PictureChange::Balancer(view) => self.balancer.set(view),
+            PictureChange::Cuts(cuts) => self.cuts.set(cuts),
+        }
+    }
+
+    fn put_pod(self, view: PodView) {
+        let old = self.pods.cell(&view.id).map(|cell| cell.get_untracked());
+        let same_node = old.as_ref().is_some_and(|old| old.node == view.node);
+        self.pods.put(view.id.clone(), view.clone());
+        if same_node {
+            return;
+        }
+        self.by_node.update_value(|by_node| {
+            if let Some(old) = old {
+                by_node.remove(&old);
+            }
+            by_node.insert(&view);
+        });
+    }
+
+    fn remove_pod(self, id: &PodId) {
+        let Some(old) = self.pods.cell(id).map(|cell| cell.get_untracked()) else {
+            return;
+        };
+        self.by_node.update_value(|by_node| by_node.remove(&old));
+        self.pods.remove(id);
+    }
+
+    fn apply_console(self, change: ConsoleChange) {
+        match change {
+            ConsoleChange::Busy(busy) => self.busy.set(busy),
+            ConsoleChange::LoggedIn(prompt) => self.prompt.set(prompt),
+            ConsoleChange::InContainer(prompt) => self.in_container.set(prompt),
+            ConsoleChange::Completion(completion) => self.completion.set(completion),
+            ConsoleChange::Clear => self.lines.update(Vec::clear),
+            ConsoleChange::Lines(new) => {
+                let mut number = self.next_line.get_value();
+                self.lines.update(|lines| {
+                    for line in new {
+                        lines.push((number, line));
+                        number += 1;
+                    }
+                    let excess = lines.len().saturating_sub(LINES_MAX);
+                    lines.drain(..excess);
+                });
+                self.next_line.set_value(number);
+            }
+        }
+    }
+}
+
+/// Sets a signal only if the value differs, so that subscribers do not rerun needlessly.
+pub fn set_if_changed<S, T>(signal: S, value: T)
+where
+    S: WithUntracked<Value = T> + Set<Value = T>,
+    T: PartialEq,
+{
+    if signal.with_untracked(|old| *old != value) {
+        signal.set(value);
+    }
+}

@@ -1,0 +1,61 @@
+//! Session persistence: saves the user's work and restores it.
+//!
+//! The URL hash holds the document, so a reload, Back or a crashed tab returns to the same cluster,
+//! time and half-typed text. Persistence starts once the engine has loaded.
+//!
+//! - `persist`: when the URL is written, and what is stored on leaving a cluster.
+//! - `open`: opens the document in the URL or history entry and applies the result.
+//! - `session_storage`: this tab's storage, where available.
+//! - `files`: saving, picking and dropping files; `new_cluster`: the New cluster dialog.
+//!
+//! Invariant: a cluster that is replaced by another stays one step back in the browser history. An
+//! embed persists nothing.
+
+mod files;
+mod new_cluster;
+mod open;
+mod persist;
+mod session_storage;
+
+use leptos::prelude::*;
+
+use super::page::{Dialog, Page};
+use super::widgets::menu::{Group, Item};
+use orrery_view::i18n::Lang;
+
+pub use files::save_script;
+pub use new_cluster::NewClusterDialog;
+pub use persist::Workspace;
+
+/// Opens the document in the URL and starts persisting the user's changes.
+pub fn start(page: Page) {
+    let workspace = Workspace::new(page);
+    page.workspace.set(Some(workspace));
+    workspace.apply_opened();
+    workspace.open_initial();
+    if !page.embed {
+        workspace.start_autosave();
+        workspace.follow_history();
+        files::handle_drops(workspace);
+    }
+}
+
+/// Returns the cluster menu: new cluster, open and save.
+pub fn menu(workspace: Workspace) -> Group {
+    let lang = workspace.page.lang.get_untracked();
+    let item = |label: fn(Lang) -> &'static str, on_choose: Callback<()>| Item {
+        label: label(lang).to_string(),
+        detail: String::new(),
+        harmful: false,
+        checked: false,
+        on_choose,
+    };
+    let new_cluster = Callback::new(move |()| workspace.page.dialog.set(Some(Dialog::NewCluster)));
+    let items = vec![
+        item(Lang::new_cluster_menu, new_cluster),
+        item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
+        item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
+        item(Lang::save_lesson_draft, Callback::new(move |()| files::save_lesson_draft(workspace))),
+    ];
+    Group { title: lang.panel_stage().to_string(), items }
+}

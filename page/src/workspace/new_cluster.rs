@@ -1,0 +1,153 @@
+//! The New cluster dialog.
+
+use leptos::prelude::*;
+
+use super::Workspace;
+use crate::text::t;
+use crate::widgets::segmented::Choice;
+use crate::widgets::{Button, ButtonKind, Modal, Number, Segmented};
+use orrery_view::document::{NewCluster, Provisioning};
+use orrery_view::i18n::Lang;
+
+/// The master counts on offer.
+const MASTERS: [u8; 3] = [1, 3, 5];
+/// The worker sizes on offer, as CPUs and GiB of memory.
+const SIZES: [(u32, u32); 3] = [(2, 4), (4, 8), (16, 64)];
+/// The zone counts on offer.
+const ZONES: [u8; 3] = [1, 2, 3];
+
+/// A kind of machines, with its label and its help text.
+type MachineKind = (Provisioning, fn(Lang) -> &'static str, fn(Lang) -> &'static str);
+const KINDS: [MachineKind; 4] = [
+    (Provisioning::Kubeadm, Lang::machines_ready, Lang::machines_ready_hint),
+    (Provisioning::Cloud, Lang::machines_cloud, Lang::machines_cloud_hint),
+    (Provisioning::Empty, Lang::machines_empty, Lang::machines_empty_hint),
+    (Provisioning::Manual, Lang::machines_manual, Lang::machines_by_hand_hint),
+];
+
+/// The form for a new cluster: masters, workers, worker size, zones, network, machines and runtime.
+#[component]
+pub fn NewClusterDialog(workspace: Workspace) -> impl IntoView {
+    let page = workspace.page;
+    let masters = RwSignal::new(untrack(|| page.store.masters.len()));
+    let workers = RwSignal::new(untrack(|| page.store.workers.len()) as u32);
+    let [size, zones, network, kind, runtime] = [0, 1, 1, 0, 0].map(RwSignal::new);
+    let close = move || page.dialog.set(None);
+    let create = move || {
+        let (cpu, memory) = SIZES[size.get_untracked()];
+        let spec = NewCluster {
+            masters: masters.get_untracked() as u8,
+            workers: workers.get_untracked().clamp(1, NewCluster::WORKERS_MAX.into()) as u16,
+            cpu: cpu.to_string().into(),
+            memory: format!("{memory}Gi").into(),
+            zones: zones.get_untracked() as u8,
+            has_network: network.get_untracked() == 1,
+            seed: None,
+            machines: KINDS[kind.get_untracked()].0,
+            runtime: NewCluster::RUNTIMES[runtime.get_untracked()],
+        };
+        // Closing disposes the dialog's signals, so they are read first.
+        close();
+        workspace.new_cluster(spec);
+    };
+    let (title, workers_label) = (t(Lang::new_cluster_title), t(Lang::workers));
+    let count = |number: u8| (usize::from(number), Signal::stored(number.to_string()));
+    let text = |text: fn(Lang) -> &'static str| {
+        let text = t(text);
+        Signal::derive(move || text().to_string())
+    };
+    let runtimes =
+        (0..).zip(NewCluster::RUNTIMES.map(|it| Signal::stored(it.to_owned()))).collect();
+    let networks =
+        vec![(1, text(Lang::pod_network_installed)), (0, text(Lang::pod_network_missing))];
+    let sizes = (0..)
+        .zip(SIZES)
+        .map(|(at, (cpu, memory))| (at, Signal::stored(format!("{cpu} CPU, {memory} GiB"))));
+    view! {
+        <Modal title=Signal::derive(move || title().to_string()) on_close=move |()| close()>
+            <Row
+                name="masters"
+                title=Lang::menu_masters
+                options=MASTERS.map(count).into()
+                chosen=masters
+            />
+            <Number
+                id="workers"
+                label=Signal::derive(move || workers_label().to_string())
+                value=workers
+                min=1
+                max=NewCluster::WORKERS_MAX.into()
+                on_enter=move |()| create()
+            />
+            <Row name="size" title=Lang::worker_size options=sizes.collect() chosen=size/>
+            <Row name="zones" title=Lang::zones options=ZONES.map(count).into() chosen=zones/>
+            <Row name="network" title=Lang::pod_network options=networks chosen=network/>
+            <MachineKinds chosen=kind/>
+            <Row name="runtime" title=Lang::container_runtime options=runtimes chosen=runtime/>
+            <p class="keys__note">{t(Lang::new_cluster_note)}</p>
+            <div class="dialog__foot">
+                <Button on_click=move |_| close()>{t(Lang::cancel)}</Button>
+                <Button kind=ButtonKind::Primary on_click=move |_| create()>
+                    {t(Lang::new_cluster_create)}
+                </Button>
+            </div>
+        </Modal>
+    }
+}
+
+/// The kinds of machines, each with a line of help under it.
+#[component]
+fn MachineKinds(
+    /// The index of the chosen kind in `KINDS`.
+    chosen: RwSignal<usize>,
+) -> impl IntoView {
+    let text = |word: fn(Lang) -> &'static str| {
+        let word = t(word);
+        Signal::derive(move || word().to_string())
+    };
+    let label = text(Lang::machines);
+    let choices: Vec<Choice> = (KINDS.into_iter().enumerate())
+        .map(|(value, (_, name, hint))| Choice { value, label: text(name), hint: text(hint) })
+        .collect();
+    view! {
+        <div class="dialog__stack">
+            <span>{t(Lang::machines)}</span>
+            <Segmented
+                name="machines"
+                label=label
+                choices=choices
+                chosen=chosen
+                on_choose=move |value| chosen.set(value)
+                stacked=true
+            />
+        </div>
+    }
+}
+
+/// A labeled row of options.
+#[component]
+fn Row(
+    /// A unique prefix for element IDs.
+    name: &'static str,
+    /// The row's label.
+    title: fn(Lang) -> &'static str,
+    /// The value and label of each option.
+    options: Vec<(usize, Signal<String>)>,
+    /// The selected value.
+    chosen: RwSignal<usize>,
+) -> impl IntoView {
+    let label = t(title);
+    let choice = |(value, label)| Choice { value, label, hint: Signal::stored(String::new()) };
+    view! {
+        <div class="dialog__line">
+            <span class="dialog__label">{label}</span>
+            <Segmented
+                name=name
+                label=Signal::derive(move || label().to_string())
+                choices=options.into_iter().map(choice).collect()
+                chosen=chosen
+                on_choose=move |value| chosen.set(value)
+            />
+        </div>
+    }
+}

@@ -1,0 +1,218 @@
+//! Opening documents from the URL and the browser history, and applying the result.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+
+use super::persist::{STORAGE_PREFIX, Workspace, new_name, terminal_input};
+use super::session_storage;
+use crate::page::ToastAction;
+use crate::url;
+use orrery_view::document::NewCluster;
+use orrery_view::editor::FileView;
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+
+/// A localized message.
+type Localized = fn(Lang) -> &'static str;
+
+/// A callback to run once a document has opened.
+pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;
+
+impl Workspace {
+    /// Opens the document in the URL on page load.
+    pub fn open_initial(self) {
+        match url::state().as_string() {
+            Some(name) => self.name.set_value(name),
+            None => self.tag_history_entry(),
+        }
+        if let Some(document) = self.current_document() {
+            if terminal_input().is_some_and(|input| !input.value().is_empty()) {
+                self.page.change_count.update(|count| *count += 1);
+            }
+            self.open(document, None);
+        }
+    }
+
+    /// Applies the result of each open: restores the files and the half-typed line, and reports
+    /// errors.
+    pub fn apply_opened(self) {
+        let page = self.page;
+        Effect::new(move || {
+            let Some(mut opened) = page.opened.get() else {
+                return;
+            };
+            self.opening.set_value(false);
+            let on_opened = self.on_opened.try_update_value(Option::take).flatten();
+            if opened.is_loaded {
+                // Keep whatever the user typed while the document was loading.
+                let is_typed = page.change_count.get_untracked() > 0;
+                page.files.clear(is_typed);
+                if let Some(input) = terminal_input()
+                    && (!is_typed || input.value().is_empty())
+                {
+                    input.set_value(&opened.terminal_input);
+                }
+            }
+            let is_empty = page.active_file().is_none_or(|(_, text)| text.is_empty());
+            if opened.files.is_empty() && is_empty {
+                opened.files.extend(page.first_file.get_value());
+            }
+            // Open in reverse, so that the first file ends up active.
+            for FileView { name, text } in opened.files.into_iter().rev() {
+                page.files.open(name, text);
+            }
+            match on_opened {
+                Some(on_opened) if opened.is_loaded => on_opened(),
+                // The open failed, so the current cluster must be saved again.
+                Some(_) => page.change_count.update(|count| *count += 1),
+                None => {}
+            }
+            if let Some(error) = opened.error {
+                page.offer(&page.lang.get_untracked().open_error(&error), None);
+            }
+        });
+    }
+
+    /// Listens for browser history navigation.
+    pub fn follow_history(self) {
+        let listener = window_event_listener_untyped("popstate", move |_| self.on_popstate());
+        on_cleanup(move || listener.remove());
+    }
+
+    /// Handles navigation to a history entry, or to a link pasted into the address bar.
+    fn on_popstate(self) {
+        let page = self.page;
+        let params = url::read();
+        page.centre.set(params.centre);
+        page.as_table.set(params.table);
+        let name = url::state().as_string();
+        if name == Some(self.name.get_value()) {
+            // This is another view of the same cluster, whose entry lacks the latest changes.
+            return page.change_count.update(|count| *count += 1);
+        }
+        let has_changes = page.change_count.get_untracked() > 0;
+        let previous = self.leave();
+        match name {
+            Some(name) => {
+                self.name.set_value(name);
+                match self.current_document() {
+                    Some(document) => self.open(document, None),
+                    // The entry has no document because the user changed nothing there.
+                    None => drop(window().location().reload()),
+                }
+            }
+            None => {
+                self.name.set_value(new_name());
+                self.tag_history_entry();
+                if let Some(document) = self.current_document() {
+                    let notify =
+                        move || self.offer_undo(Lang::link_opened, Lang::back_to_mine, previous);
+                    self.open(document, has_changes.then(|| Box::new(notify) as OnOpened));
+                }
+            }
+        }
+    }
+
+    /// Stores the cluster's name in the current history entry.
+    fn tag_history_entry(self) {
+        let hash = window().location().hash().unwrap_or_default();
+        if !self.page.embed {
+            url::set(&hash, &self.name.get_value().into(), false);
+        }
+    }
+
+    /// Returns the document of the current history entry. Session storage, written on leaving the
+    /// entry, is newer than the URL and takes precedence.
+    fn current_document(self) -> Option<String> {
+        let hash = url::document();
+        if self.page.embed {
+            return hash;
+        }
+        if let Some(document) = session_storage::find(&self.name.get_value()) {
+            self.write_url(&document);
+            return Some(document);
+        }
+        let stored = hash.as_ref()?.strip_prefix(STORAGE_PREFIX).map(session_storage::find);
+        match stored {
+            Some(None) => {
+                let message = self.page.lang.get_untracked().saved_in_other_tab();
+                self.page.offer(message, None);
+                None
+            }
+            Some(found) => found,
+            None => hash,
+        }
+    }
+
+    /// Opens a document and calls `on_opened` if that succeeds.
+    fn open(self, document: String, on_opened: Option<OnOpened>) {
+        self.opening.set_value(true);
+        self.on_opened.set_value(on_opened);
+        self.page.send(Intent::Open(document));
+    }
+
+    /// Replaces the cluster with the one that `script` describes.
+    pub fn open_script(self, script: String) {
+        self.open_in_new_entry(script, Lang::file_opened, Lang::undo);
+    }
+
+    /// Replaces the cluster with that of a lesson from the library.
+    pub fn open_lesson(self, script: String) {
+        self.open_in_new_entry(script, Lang::lesson_opened, Lang::leave_lesson);
+    }
+
+    fn open_in_new_entry(self, script: String, message: Localized, back: Localized) {
+        let previous = self.leave();
+        let on_opened = move || {
+            self.push_history_entry();
+            self.offer_undo(message, back, previous);
+        };
+        self.open(script, Some(Box::new(on_opened)));
+    }
+
+    /// Replaces the cluster with a new one.
+    pub fn new_cluster(self, spec: NewCluster) {
+        let previous = self.leave();
+        self.push_history_entry();
+        // Starting a new cluster also cancels an open in progress.
+        self.opening.set_value(false);
+        self.page.send(Intent::CreateCluster(spec));
+        self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
+    }
+
+    /// Imports objects from a real cluster. If they include nodes, the cluster is replaced.
+    pub fn import(self, text: String) {
+        let previous = self.leave();
+        let on_opened: OnOpened = Box::new(move || {
+            self.push_history_entry();
+            self.offer_undo(Lang::new_cluster_created, Lang::undo, previous);
+        });
+        self.on_opened.set_value(Some(on_opened));
+        self.page.send(Intent::Import(text));
+    }
+
+    /// Pushes a new history entry for the current cluster.
+    fn push_history_entry(self) {
+        let location = window().location();
+        let path = location.pathname().unwrap_or_default();
+        let query = location.search().unwrap_or_default();
+        self.name.set_value(new_name());
+        url::set(&format!("{path}{query}"), &self.name.get_value().into(), true);
+        url::write(&[("scene", None)], false);
+        // The new entry's URL has no document yet, so trigger a save.
+        self.page.change_count.update(|count| *count += 1);
+    }
+
+    /// Shows `message` in a toast, with a button that reopens the replaced `document`.
+    fn offer_undo(self, message: Localized, back: Localized, document: Option<String>) {
+        let offer_undo = |document: String| -> ToastAction {
+            let open = move || {
+                self.leave();
+                self.open(document.clone(), Some(Box::new(move || self.push_history_entry())));
+            };
+            (back, Arc::new(open))
+        };
+        self.page.offer(message(self.page.lang.get_untracked()), document.map(offer_undo));
+    }
+}

@@ -1,0 +1,200 @@
+//! Autosave: writes the session to the URL, and to session storage on leaving a cluster.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlInputElement;
+
+use super::open::OnOpened;
+use super::session_storage;
+use crate::console::terminal;
+use crate::derived::distinct;
+use crate::page::Page;
+use crate::{dom, panic, url};
+use orrery_view::document::{self, OpenAt, SavedSession};
+use orrery_view::editor::FileView;
+use orrery_view::i18n::Lang;
+
+/// The delay between the last change and saving it.
+const DEBOUNCE: Duration = Duration::from_secs(1);
+/// The time a save may take during playback. If the last save took longer, saving waits for a
+/// pause.
+const SAVE_BUDGET_MS: f64 = 4.0;
+/// Maximum length of a document in the URL; many programs truncate longer URLs.
+const HASH_MAX: usize = 8000;
+/// The prefix of a hash that refers to a document in session storage.
+pub const STORAGE_PREFIX: &str = "tab.";
+
+/// Saves and restores the page's session.
+#[derive(Clone, Copy)]
+pub struct Workspace {
+    pub page: Page,
+    /// The ID of this cluster among those in the tab's history.
+    pub(super) name: StoredValue<String>,
+    /// Whether a document is being opened, in which case there is nothing to save yet.
+    pub(super) opening: StoredValue<bool>,
+    /// The callback to run once the document has opened.
+    pub(super) on_opened: StoredValue<Option<OnOpened>>,
+    timer: StoredValue<Option<TimeoutHandle>>,
+    /// The duration of the last save.
+    spent_ms: StoredValue<f64>,
+    /// Whether the user has been warned that the session cannot be saved.
+    warned: StoredValue<bool>,
+}
+
+impl Workspace {
+    /// Creates a workspace with a fresh cluster name.
+    pub fn new(page: Page) -> Self {
+        Self {
+            page,
+            name: StoredValue::new(new_name()),
+            opening: StoredValue::new(false),
+            on_opened: StoredValue::new(None),
+            timer: StoredValue::new(None),
+            spent_ms: StoredValue::new(0.0),
+            warned: StoredValue::new(false),
+        }
+    }
+
+    /// Starts saving changes automatically.
+    pub fn start_autosave(self) {
+        let page = self.page;
+        // Save when typing stops, playback pauses or a seek completes.
+        let clock = page.store.clock;
+        let state = distinct(move || {
+            clock.with(|clock| (clock.playing, clock.booting, clock.seeking_percent.is_some()))
+        });
+        Effect::new(move || {
+            page.change_count.track();
+            state.track();
+            self.schedule_save();
+        });
+        let listen = |event: &str, handler: fn(Self)| {
+            let listener = window_event_listener_untyped(event, move |_| handler(self));
+            on_cleanup(move || listener.remove());
+        };
+        // The terminal's input is a native element whose text is in no signal.
+        listen("input", |workspace| workspace.page.change_count.update(|count| *count += 1));
+        listen("focusout", Self::flush);
+        listen("visibilitychange", Self::save);
+        listen("pagehide", |workspace| drop(workspace.leave()));
+    }
+
+    fn schedule_save(self) {
+        self.cancel_save();
+        if self.page.change_count.get_untracked() > 0 {
+            let timer = set_timeout_with_handle(move || self.flush(), DEBOUNCE);
+            self.timer.set_value(timer.ok());
+        }
+    }
+
+    fn cancel_save(self) -> bool {
+        let timer = self.timer.try_update_value(Option::take).flatten();
+        timer.inspect(TimeoutHandle::clear).is_some()
+    }
+
+    fn flush(self) {
+        let playing = self.page.store.playing.get_untracked();
+        if self.cancel_save() && !(playing && self.spent_ms.get_value() > SAVE_BUDGET_MS) {
+            self.save();
+        }
+    }
+
+    /// Saves the session to the URL if the user has changed anything.
+    fn save(self) {
+        let start = dom::now_ms();
+        if self.page.change_count.get_untracked() > 0
+            && let Some(saved) = self.saveable_document()
+        {
+            self.write_url(&saved.hash);
+            self.spent_ms.set_value(dom::now_ms() - start);
+        }
+    }
+
+    /// Returns the document to save, or `None` while booting, seeking or opening, and after a
+    /// panic.
+    pub fn saveable_document(self) -> Option<SavedSession> {
+        let page = self.page;
+        let in_transition =
+            page.store.clock.with_untracked(|c| c.booting || c.seeking_percent.is_some());
+        if in_transition || self.opening.get_value() || panic::has_panicked() {
+            return None;
+        }
+        Some(self.document())
+    }
+
+    /// Serializes the current session and stores it for the crash page.
+    pub fn document(self) -> SavedSession {
+        let saved = self.document_at(OpenAt::Resume);
+        panic::remember("report", &saved.script);
+        saved
+    }
+
+    /// Serializes the session so that it opens at `start_at`.
+    pub fn document_at(self, start_at: OpenAt) -> SavedSession {
+        let page = self.page;
+        // The active file comes first.
+        let mut drafts = page.files.all();
+        let active = page.active_file();
+        orrery_view::order::sort_by_key(&mut drafts, |draft| active.as_ref() != Some(draft));
+        let drafts = drafts.into_iter().map(|(name, text)| FileView { name, text }).collect();
+        let extras = document::Workspace {
+            drafts,
+            terminal_input: terminal_input().map(|input| input.value()).unwrap_or_default(),
+            selected: page.selected.get_untracked(),
+        };
+        page.with_host(|host| host.save(&extras, start_at))
+    }
+
+    /// Points the URL at `document`, through session storage if it is too long.
+    pub fn write_url(self, document: &str) {
+        let name = self.name.get_value();
+        let hash = if document.len() <= HASH_MAX {
+            session_storage::clear(&name);
+            document.to_string()
+        } else if session_storage::put(&name, document) {
+            format!("{STORAGE_PREFIX}{name}")
+        } else {
+            return self.warn_once();
+        };
+        // The document supersedes these parameters.
+        url::write(&[("seed", None), ("masters", None), ("scene", None)], false);
+        url::set(&format!("#{hash}"), &name.into(), false);
+    }
+
+    /// Warns, only once, that the session cannot be saved.
+    fn warn_once(self) {
+        if !self.warned.get_value() {
+            self.warned.set_value(true);
+            let page = self.page;
+            let save = Arc::new(move || super::files::save(self));
+            page.offer(page.lang.get_untracked().cannot_save(), Some((Lang::save_file, save)));
+        }
+    }
+
+    /// Saves the cluster to session storage, since the URL of a history entry cannot be changed
+    /// after leaving it. Returns its document.
+    pub fn leave(self) -> Option<String> {
+        self.cancel_save();
+        let document = self.saveable_document()?.hash;
+        if self.page.change_count.get_untracked() > 0 {
+            // Without storage, the last document written to the URL remains.
+            session_storage::put(&self.name.get_value(), &document);
+            self.page.change_count.set(0);
+        }
+        Some(document)
+    }
+}
+
+/// Returns the terminal's input element.
+pub fn terminal_input() -> Option<HtmlInputElement> {
+    document().get_element_by_id(terminal::INPUT)?.dyn_into().ok()
+}
+
+/// Returns a cluster name that is unique in this tab, based on the current time.
+pub fn new_name() -> String {
+    let now = dom::call(&dom::get(&window(), "Date"), "now", &[]);
+    format!("{:x}", now.and_then(|now| now.as_f64()).unwrap_or_default() as u64)
+}

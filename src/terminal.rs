@@ -1,0 +1,9 @@
+//! The user's terminal: a shell with kubectl and etcdctl.
+
+pub use orrery_terminal::*;
+
+// Aliases for the names of earlier releases.
+
+#[deprecated(note = "renamed to `CompletionSource`")]
+#[doc(hidden)]
+pub use orrery_terminal::CompletionSource as Known;

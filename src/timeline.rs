@@ -1,0 +1,9 @@
+//! The record of everything that happened, with the causes of each entry.
+
+pub use orrery_timeline::*;
+
+// Aliases for the names of earlier releases.
+
+#[deprecated(note = "renamed to `StepSize`")]
+#[doc(hidden)]
+pub use orrery_timeline::StepSize as Grain;
