@@ -97,7 +97,8 @@ fn command() -> impl Strategy<Value = Command> {
     let groups = proptest::collection::vec(proptest::collection::vec(host(), 0..3), 0..3);
     prop_oneof![
         6 => typed().prop_map(|line| Command::Type { line }),
-        3 => (awkward_text(), awkward_text()).prop_map(|(name, text)| Command::Write { name, text }),
+        3 => (awkward_text(), awkward_text())
+            .prop_map(|(name, text)| Command::Write { name, text }),
         4 => simple,
         1 => host().prop_map(|host| Command::PowerOff { host }),
         1 => host().prop_map(|host| Command::PowerOn { host }),
@@ -111,9 +112,11 @@ fn command() -> impl Strategy<Value = Command> {
         }),
         1 => groups.prop_map(|groups| Command::Partition { groups }),
         1 => (host(), member).prop_map(|(host, action)| Command::Member { host, deed: action }),
-        1 => (0..9000_u64, message).prop_map(|(number, action)| Command::Message { number, deed: action }),
+        1 => (0..9000_u64, message)
+            .prop_map(|(number, action)| Command::Message { number, deed: action }),
         1 => tuning,
-        1 => (awkward_text(), any::<i32>()).prop_map(|(prefix, code)| Command::Finish { prefix, code }),
+        1 => (awkward_text(), any::<i32>())
+            .prop_map(|(prefix, code)| Command::Finish { prefix, code }),
         1 => awkward_text().prop_map(|directory| Command::Restore { directory }),
         2 => request(),
         1 => awkward_text().prop_map(|text| Command::Input { line: 1, number: 2, text }),
@@ -193,8 +196,8 @@ pub fn check_round_trip(session: &Session) -> String {
     assert_eq!(read.text, text);
     let script = Script::parse(&text).0;
     assert_eq!((&script.titles, &script.beats), (&workspace.titles, &workspace.beats));
-    let lesson = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
-    assert_eq!(lesson, workspace);
+    let parsed = Workspace { titles: script.titles, beats: script.beats, ..script.desk };
+    assert_eq!(parsed, workspace);
     let opened = open(&text);
     let (original, reopened) = (session.cluster(), opened.cluster());
     assert_eq!(reopened.moment(), original.moment(), "{text}");

@@ -285,13 +285,7 @@ impl ProgramRunner {
             self.effects.push(AddonEffect::Driver(driver.clone(), true));
             self.driver = Some(driver);
         }
-        for (ip, is_ours) in claims {
-            match is_ours {
-                true => self.claimed.insert(ip),
-                false => self.claimed.remove(&ip),
-            };
-            self.effects.push(AddonEffect::Claim(ip, is_ours));
-        }
+        self.apply_claims(claims);
         match order {
             order if !calls.is_empty() => {
                 let pending = PendingRequests { remaining: calls.len(), error: None, order };
@@ -312,6 +306,17 @@ impl ProgramRunner {
             self.record_event(events, out);
         }
         out.resume(before);
+    }
+
+    /// Claims or releases each IP address and emits the matching effect.
+    fn apply_claims(&mut self, claims: Vec<(Ipv4Addr, bool)>) {
+        for (ip, is_ours) in claims {
+            match is_ours {
+                true => self.claimed.insert(ip),
+                false => self.claimed.remove(&ip),
+            };
+            self.effects.push(AddonEffect::Claim(ip, is_ours));
+        }
     }
 
     fn record_event(&mut self, event: EventSpec, out: &mut Out) {

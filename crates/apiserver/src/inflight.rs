@@ -4,19 +4,20 @@
 //! storage/etcd3/store.go: a write is planned against the cached object, guarded by that object's
 //! revision, and replanned against etcd's copy on a conflict.
 
+mod guaranteed_update;
+
 use std::sync::Arc;
 
 use super::http::ResponseFormat;
+use super::plan::LookupResult;
 use super::plan::WebhookResult as WebhookAnswered;
-use super::plan::{LookupResult, PlanError, TxnExtras, WriteContext, WritePlan};
 use super::responses::{already_exists, store_error, write_result};
-use super::stages::{Stage as Reached, Stages};
-use super::storage::{Stored, guarded_txn, key_of, object_at, put};
-use super::write::plan;
+use super::stages::Stages;
+use super::storage::{Stored, key_of};
 use super::{Apiserver, Out, Timer, authorization, storage, tokens};
 use orrery_api::rpc::{Call, ListMeta, Request, ResponseBody};
 use orrery_api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
-use orrery_etcd::mvcc::{KeyRange, Op, OpResult};
+use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Time};
 
@@ -86,9 +87,6 @@ pub(super) enum JobState {
     Proxying,
 }
 
-/// Maximum number of attempts when a generated name is taken. Models apiserver/pkg/registry/generic
-/// maxNameGenerationCreateAttempts.
-const NAME_ATTEMPTS: u32 = 8;
 /// Maximum number of retries to find a default service account that is still being created, and the
 /// delay between them. Models plugin/pkg/admission/serviceaccount getServiceAccount.
 const ACCOUNT_ATTEMPTS: u32 = 10;
@@ -287,150 +285,6 @@ impl Apiserver {
             self.finish(job, Err(Status::new(500, Reason::Unknown, text)), out);
         }
         self.on_health_result(self.settings.etcd, Some(text), out);
-    }
-
-    fn write_cached(&mut self, job: RequestJob, resource: Resource, key: &Key, out: &mut Out) {
-        let current = self.cache.get(resource, key).cloned();
-        self.write(job, current, false, out);
-    }
-
-    /// Plans a write against `current` and sends it to etcd. `fresh` means that `current` came from
-    /// etcd, not from the cache.
-    // long: one arm for each outcome of a plan.
-    pub(super) fn write(
-        &mut self,
-        mut job: RequestJob,
-        current: Option<Object>,
-        fresh: bool,
-        out: &mut Out,
-    ) {
-        let Some(lease) = self.lease_for(&job.call, out) else {
-            job.state = JobState::Lease;
-            self.park(job);
-            return;
-        };
-        let mut ctx = WriteContext {
-            now: out.now(),
-            rng: &mut self.rng,
-            cache: &self.cache,
-            lookups: &job.lookups,
-            webhook_results: &job.webhook_results,
-            conflicted: job.conflicted,
-            dry_run: job.request.dry_run,
-            warnings: Vec::new(),
-            stages: Stages::default(),
-        };
-        let planned = plan(&job.call, &job.request, current.as_ref(), &mut ctx);
-        (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
-        job.creates = current.is_none();
-        let resource = job.call.resource();
-        match planned {
-            Err(PlanError::NeedsLookup(resource, key)) => {
-                let range = KeyRange::one(key_of(resource, &key));
-                job.state = JobState::Lookup(resource, key, current);
-                self.send_for_job(job, read_one(range), Duration::ZERO, out);
-            }
-            Err(PlanError::NeedsWebhooks(calls)) => self.call_webhooks(job, current, calls, out),
-            // The cached object may be stale, so a rejection or no-op is confirmed against etcd.
-            Err(PlanError::Status(_)) | Ok(WritePlan::Unchanged(_)) if !fresh => {
-                let key = Key::new(job.call.namespace(), job.call.name());
-                let range = KeyRange::one(key_of(resource, &key));
-                job.state = JobState::Reread;
-                self.send_for_job(job, read_one(range), Duration::ZERO, out);
-            }
-            Err(PlanError::Status(status)) => self.finish(job, Err(status), out),
-            Ok(WritePlan::Unchanged(object)) => {
-                let body = write_result(&self.cache, &job.call, object);
-                self.finish(job, Ok(body), out);
-            }
-            Ok(WritePlan::Store(object, _))
-                if job.request.dry_run && matches!(job.call, Call::Create { .. }) =>
-            {
-                let range = KeyRange::one(key_of(resource, &object.key()));
-                job.state = JobState::DryRunCreate(object);
-                self.send_for_job(job, read_one(range), Duration::ZERO, out);
-            }
-            Ok(WritePlan::Store(object, _)) | Ok(WritePlan::Remove(object, _))
-                if job.request.dry_run =>
-            {
-                let body = write_result(&self.cache, &job.call, object);
-                self.finish(job, Ok(body), out);
-            }
-            Ok(WritePlan::Store(mut object, extra)) => {
-                let share_key = (resource, job.call.verb(), job.creates);
-                self.last_written
-                    .get(&share_key)
-                    .into_iter()
-                    .for_each(|last| object.share_with(last));
-                self.last_written.insert(share_key, object.clone());
-                let put = put(key_of(resource, &object.key()), &object, lease);
-                self.send_write(job, current.as_ref(), (object, false), extra, put, out);
-            }
-            Ok(WritePlan::Remove(object, extra)) => {
-                let range = KeyRange::one(key_of(resource, &object.key()));
-                let delete = Op::Delete { range };
-                self.send_write(job, current.as_ref(), (object, true), extra, delete, out);
-            }
-        }
-    }
-
-    /// Sends `op` and the plan's extra operations in a transaction guarded by the revision of
-    /// `current`.
-    fn send_write(
-        &mut self,
-        mut job: RequestJob,
-        current: Option<&Object>,
-        (object, removed): (Object, bool),
-        extra: TxnExtras,
-        op: Op<Stored>,
-        out: &mut Out,
-    ) {
-        let key = key_of(object.resource(), &object.key());
-        let revision = current.map_or(0, |current| current.revision);
-        let mut ops = extra.ops;
-        ops.push(op);
-        job.state = JobState::Write(object, removed);
-        job.stages.reached = Reached::Storage;
-        let txn = etcd::Request::Txn(guarded_txn(key, revision, extra.guards, ops));
-        self.send_for_job(job, txn, self.settings.costs.write, out);
-    }
-
-    /// Handles the result of a write transaction, retrying on a conflict.
-    fn on_write_result(
-        &mut self,
-        mut job: RequestJob,
-        object: Object,
-        removed: bool,
-        revision: u64,
-        reply: &etcd::Reply<Stored>,
-        out: &mut Out,
-    ) {
-        let etcd::Reply::Txn(result) = reply else { return };
-        if result.succeeded {
-            let object = if removed { object } else { object.at_revision(revision) };
-            let body = write_result(&self.cache, &job.call, object);
-            return self.finish(job, Ok(body), out);
-        }
-        let existing = result.results.first().and_then(|result| match result {
-            OpResult::Ranged(found) => found.kvs.first().and_then(|kv| object_at(kv)),
-            _ => None,
-        });
-        job.conflicted = true;
-        let is_charged = |resource| {
-            matches!(resource, Resource::RESOURCEQUOTAS | Resource::PODDISRUPTIONBUDGETS)
-        };
-        job.lookups.retain(|found| !is_charged(found.resource));
-        if !matches!(job.call, Call::Create { .. }) {
-            return self.write(job, existing, true, out);
-        }
-        job.attempts += 1;
-        // A generated name or an allocation was taken, so another attempt may succeed.
-        let can_retry = job.call.name().is_empty() || existing.is_none();
-        if can_retry && job.attempts < NAME_ATTEMPTS {
-            return self.write(job, None, true, out);
-        }
-        let status = already_exists(object.resource(), object.name(), existing.as_ref());
-        self.finish(job, Err(status), out);
     }
 
     /// Deletes the next object of a DeleteCollection, or responds if none is left.

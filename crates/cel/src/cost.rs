@@ -132,6 +132,7 @@ impl<'a> Coster<'a> {
         ValueInfo { path, kind, size: None, item_size: None, item_kind: ValueKind::Other }
     }
 
+    // long: one match arm per kind of expression.
     fn cost(&mut self, expr: &Expr) -> Cost<'a> {
         match &expr.node {
             Node::Literal(kind) => (0, literal(kind)),

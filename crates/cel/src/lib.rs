@@ -188,7 +188,10 @@ fn find_undeclared<'e>(expr: &'e Expr, declared: &mut Vec<&'e str>) -> Option<(u
             find_undeclared(key, declared).or_else(|| find_undeclared(value, declared))
         }),
         Node::Call(target, name, arguments) => {
-            let is_library = |expr: &Expr| matches!(&expr.node, Node::Name(name) if functions::is_namespace(name));
+            let is_library = |expr: &Expr| match &expr.node {
+                Node::Name(name) => functions::is_namespace(name),
+                _ => false,
+            };
             let target = target.as_deref().filter(|target| !is_library(target));
             if let Some(found) = target.and_then(|target| find_undeclared(target, declared)) {
                 return Some(found);

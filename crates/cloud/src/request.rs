@@ -183,14 +183,7 @@ impl Cloud {
                 CloudReply::Done
             }
             CloudRequest::GetNodeGroup => CloudReply::NodeGroup(self.node_group()),
-            CloudRequest::ProvisionInstances(names) => {
-                let new: Vec<_> =
-                    self.available_workers().filter(|it| names.contains(&it.0)).cloned().collect();
-                new.iter().for_each(|(name, instance_spec)| {
-                    self.provision(name, instance_spec.clone(), now)
-                });
-                CloudReply::Provisioned(new.into_iter().map(|(name, _)| name).collect())
-            }
+            CloudRequest::ProvisionInstances(names) => self.provision_workers(&names, now),
             CloudRequest::TerminateInstance(name) => {
                 self.terminate(&name, now);
                 CloudReply::Done
@@ -205,6 +198,15 @@ impl Cloud {
                 CloudReply::Done
             }
         })
+    }
+
+    /// Provisions the available workers that are listed in `names`.
+    fn provision_workers(&mut self, names: &[Str], now: Time) -> CloudReply {
+        let new: Vec<_> =
+            self.available_workers().filter(|it| names.contains(&it.0)).cloned().collect();
+        new.iter()
+            .for_each(|(name, instance_spec)| self.provision(name, instance_spec.clone(), now));
+        CloudReply::Provisioned(new.into_iter().map(|(name, _)| name).collect())
     }
 
     fn node_group(&self) -> NodeGroup {

@@ -133,13 +133,7 @@ impl Cluster {
                 self.run_scheduler(at, scheduler::Input::Start, record, sink);
             }
             Component::ControllerManager(at) => {
-                let mut config = bootstrap::controllers(&self.config);
-                self.configure_controllers(at, &mut config);
-                let server = self.server_of_master(at, "/etc/kubernetes/controller-manager.conf");
-                let host = self.topology.name(self.topology.master(at)).clone();
-                let manager = controllers::Manager::new(config.into(), &host, server, rng);
-                self.managers[usize::from(at)].start(manager);
-                self.run_controllers(at, controllers::Input::Start, record, sink);
+                self.start_controller_manager(at, rng, record, sink)
             }
             Component::Kubelet(host) => {
                 self.start_kubelet((host, kubelet_settings), rng, record, sink)
@@ -171,6 +165,22 @@ impl Cluster {
         }
         // The process may have exited already.
         self.notify_kubelet(component, self.is_running(component), record, sink);
+    }
+
+    fn start_controller_manager(
+        &mut self,
+        at: u8,
+        rng: orrery_sim::Rng,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let mut config = bootstrap::controllers(&self.config);
+        self.configure_controllers(at, &mut config);
+        let server = self.server_of_master(at, "/etc/kubernetes/controller-manager.conf");
+        let host = self.topology.name(self.topology.master(at)).clone();
+        let manager = controllers::Manager::new(config.into(), &host, server, rng);
+        self.managers[usize::from(at)].start(manager);
+        self.run_controllers(at, controllers::Input::Start, record, sink);
     }
 
     fn start_kubelet(

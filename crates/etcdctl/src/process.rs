@@ -324,7 +324,10 @@ impl Process {
     /// Records one request's result. Returns whether its whole batch is complete.
     fn complete_request(&mut self, now: Time, completion: Completion) -> bool {
         self.completions.push((now, completion));
-        let is_complete = matches!(&self.waiting, Some(WaitState::Responses(remaining, _)) if remaining.is_empty());
+        let is_complete = matches!(
+            &self.waiting,
+            Some(WaitState::Responses(remaining, _)) if remaining.is_empty()
+        );
         if is_complete {
             self.waiting = None;
             self.timer += 1;

@@ -88,15 +88,8 @@ pub fn find(
     };
     if options::has_file_input(flags) {
         args.ensure_empty(find_options.is_local)?;
-        let selector = Selector::parse(labels).map_err(|error| {
-            let labels = quote(labels);
-            Error::plain(format!("the provided selector {labels} is not valid: {error}"))
-        })?;
-        let (validation, is_local) = (find_options.validation, find_options.is_local);
-        let reading = ReadOptions { validation, is_local, selector: &selector };
-        let (objects, single) = manifests::read(flags, env, reading)?;
-        require_discovery(&objects)?;
-        return list(objects.into_iter().map(file_target).collect(), single);
+        let (targets, single) = file_targets(invocation, env, labels, &find_options)?;
+        return list(targets, single);
     }
     if find_options.is_local {
         return Err(Error::plain(LOCAL_NEEDS_FILES_MESSAGE));
@@ -140,6 +133,25 @@ pub fn find(
         }
         ResourceArgs::None => Err(Error::plain(NO_RESOURCES_MESSAGE)),
     }
+}
+
+/// Reads the command's file input, filtered by the selector `labels`. Also returns whether it is a
+/// single object.
+fn file_targets(
+    invocation: &Invocation,
+    env: &CommandEnv,
+    labels: &str,
+    find_options: &FindOptions,
+) -> Result<(Vec<Result<Target, Error>>, bool), Error> {
+    let selector = Selector::parse(labels).map_err(|error| {
+        let labels = quote(labels);
+        Error::plain(format!("the provided selector {labels} is not valid: {error}"))
+    })?;
+    let (validation, is_local) = (find_options.validation, find_options.is_local);
+    let reading = ReadOptions { validation, is_local, selector: &selector };
+    let (objects, single) = manifests::read(&invocation.flags, env, reading)?;
+    require_discovery(&objects)?;
+    Ok((objects.into_iter().map(file_target).collect(), single))
 }
 
 /// Converts a manifest, or the error from reading it, into a target.

@@ -67,23 +67,7 @@ pub fn build_process_env(
     let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
     let fqdn = fqdn(pod, &hostname);
     let identity = builder.identity(hostname, fqdn);
-    let is_privileged = builder.security_setting("privileged").as_bool() == Some(true);
-    let status = capabilities::proc_status(
-        builder.security_setting("capabilities"),
-        is_privileged,
-        &identity,
-    );
-    let files = [
-        ("/proc/1/status", status.to_string()),
-        ("/proc/self/status", status.to_string()),
-        (
-            "/proc/1/oom_score_adj",
-            format!("{}\n", super::oom::oom_score_adj(pod, container, config)),
-        ),
-        ("/etc/hostname", format!("{}\n", identity.hostname)),
-        ("/etc/hosts", builder.hosts_file(&identity)),
-        ("/etc/resolv.conf", resolv_conf(pod)),
-    ];
+    let files = builder.generated_files(&identity);
     let setting = |name: &str| container.other(name).map_or("", Value::text);
     let policy = setting("terminationMessagePolicy");
     let message = match setting("terminationMessagePath") {
@@ -203,6 +187,27 @@ impl ContainerEnvBuilder<'_> {
             flavour: flavor,
             has_terminal,
         }
+    }
+
+    /// Returns the paths and contents of the container's generated files under `/proc` and `/etc`.
+    fn generated_files(&self, identity: &ProcessEnv) -> [(&'static str, String); 6] {
+        let is_privileged = self.security_setting("privileged").as_bool() == Some(true);
+        let status = capabilities::proc_status(
+            self.security_setting("capabilities"),
+            is_privileged,
+            identity,
+        );
+        [
+            ("/proc/1/status", status.to_string()),
+            ("/proc/self/status", status.to_string()),
+            (
+                "/proc/1/oom_score_adj",
+                format!("{}\n", super::oom::oom_score_adj(self.pod, self.container, self.config)),
+            ),
+            ("/etc/hostname", format!("{}\n", identity.hostname)),
+            ("/etc/hosts", self.hosts_file(identity)),
+            ("/etc/resolv.conf", resolv_conf(self.pod)),
+        ]
     }
 
     fn env_vars(&self, hostname: &Str) -> Vec<(Str, Str)> {

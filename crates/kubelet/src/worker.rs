@@ -6,11 +6,12 @@
 //!
 //! Invariant: a worker has at most one effective timer, set to its earliest deadline.
 
+mod wake;
+
 use std::collections::VecDeque;
 use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 
-use super::Timer;
 use super::configmap_secret;
 use super::container::{self, ContainerCache};
 use super::cri::{Ending, Pull, Reference, StoredImage};
@@ -26,7 +27,7 @@ use super::status_manager::StatusTracker;
 use super::volume_manager::VolumeLocation;
 use orrery_api::codec::Rest;
 use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
-use orrery_api::{Object, Str, Timestamp, Typed};
+use orrery_api::{Object, Str, Typed};
 use orrery_dns::Resolver;
 use orrery_sim::{Causes, Duration, Time};
 use orrery_workload::Program;
@@ -252,36 +253,6 @@ impl PodWorker {
         self.on_wake(host, out);
     }
 
-    /// Runs everything that is due and rearms the timer.
-    pub fn on_wake(&mut self, host: &mut Host, out: &mut Out) {
-        let now = out.now();
-        if self.armed.is_some_and(|armed| armed <= now) {
-            self.armed = None;
-        }
-        self.observe_exits(host, out);
-        if self.step_due.is_some_and(|due| due <= now) {
-            self.step_due = None;
-            self.on_step_done(host, out);
-        }
-        if self.deadline.is_some_and(|deadline| deadline <= now) {
-            self.on_deadline(host, out);
-        }
-        if self.storage_due.is_some_and(|due| due <= now) {
-            self.check_storage(host, out);
-        }
-        if self.refresh_due.is_some_and(|due| due <= now) {
-            self.refresh_due = None;
-            self.mounted_objects = Some(host.objects.snapshot(&self.object_refs));
-            self.refresh_volumes(host, now);
-        }
-        if self.sync_due.is_some_and(|due| due <= now) && self.is_idle() {
-            self.sync_due = None;
-            self.sync_pod(host, out);
-        }
-        self.run_probes(host, out);
-        self.arm_timer(host, out);
-    }
-
     /// Fails a pod that was not admitted. Models kubelet.go rejectPod.
     pub fn reject(&mut self, reason: &'static str, message: &str, host: &mut Host, out: &mut Out) {
         self.object_refs.clear();
@@ -438,56 +409,6 @@ impl PodWorker {
         self.tasks.clear();
         (self.step, self.step_due) = (None, None);
         host.leave_pull_queue(self.uid());
-    }
-
-    /// Computes the `activeDeadlineSeconds` deadline from the pod's start time.
-    pub(super) fn set_deadline(&mut self) {
-        let start = self.status_tracker.status().start_time.map(Timestamp::time);
-        let secs = self.pod.spec.active_deadline_seconds;
-        let length = secs.map(seconds);
-        self.deadline = start.zip(length).map(|(start, length)| start + length);
-    }
-
-    fn on_deadline(&mut self, host: &mut Host, out: &mut Out) {
-        const MESSAGE: &str = "Pod was active on the node longer than the specified deadline";
-        self.deadline = None;
-        if self.stage == WorkerStage::Running {
-            self.trace(out, PodRecord::DeadlineExceeded);
-            host.normal(out, &self.reference(), "DeadlineExceeded", MESSAGE);
-            self.failure = Some(("DeadlineExceeded", MESSAGE.into()));
-            let grace = grace(self.pod.spec.termination_grace_period_seconds);
-            self.begin_stopping(grace, host, out);
-        }
-    }
-
-    fn observe_exits(&mut self, host: &mut Host, out: &mut Out) {
-        let ended = host.runtime.advance(self.uid(), out.now());
-        if ended.is_empty() {
-            return;
-        }
-        for container in &ended {
-            if let (Some(at), Some(ending)) =
-                (self.container_index(&container.name), container.exited())
-            {
-                self.trace_container(out, at, ContainerRecord::Exited(ending.code));
-            }
-        }
-        self.on_runtime_change(host, out.now());
-        self.on_container_exited(host, out);
-    }
-
-    /// Sets the timer for the worker's earliest deadline.
-    pub(super) fn arm_timer(&mut self, host: &Host, out: &mut Out) {
-        let probes = self.caches.iter().filter_map(|cache| cache.prober.as_ref()?.next());
-        let sync_due = self.sync_due.filter(|_| self.is_idle());
-        let ends = host.runtime.next_end(self.uid());
-        let checks = [self.deadline, self.refresh_due, self.storage_due];
-        let others = [self.step_due, sync_due, ends].into_iter().chain(checks).flatten();
-        let Some(next) = probes.chain(others).min() else { return };
-        if self.armed.is_none_or(|armed| next < armed) {
-            self.armed = Some(next);
-            out.timer_at(next, Timer::Pod(self.uid()));
-        }
     }
 }
 

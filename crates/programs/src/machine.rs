@@ -1,15 +1,14 @@
 //! The process table and round-robin scheduler of one machine.
 //!
 //! Models the Linux scheduler and signals, on a machine with no CPU contention.
-//!
-//! Invariant: work per simulated instant is bounded by [`STEPS_MAX`]. Beyond that, the machine is
-//! throttled with exponential backoff.
+
+mod scheduler;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::World;
 use super::pipe::{EXTERNAL_WRITER, Pipes};
-use super::process::{Flow, Kernel, Process, Task};
+use super::process::{Kernel, Process, Task};
 use super::shell::state::Shell;
 use super::shell::work::Work;
 use orrery_api::Str;
@@ -17,16 +16,6 @@ use orrery_sim::{Duration, Time};
 
 /// Maximum number of processes; `fork` fails beyond it.
 const PROCESSES_MAX: usize = 100;
-/// Steps a process runs before the next one is scheduled.
-const TIME_SLICE: u32 = 500;
-/// Maximum number of steps per simulated instant.
-const STEPS_MAX: u32 = 20_000;
-/// Initial and maximum delay for throttling busy processes.
-const BACKOFF: (Duration, Duration) = (Duration::from_millis(10), Duration::from_secs(3600));
-/// Maximum number of unreaped exit statuses kept.
-const EXITED_MAX: usize = 1000;
-/// Number of iterations of a steady loop that still run when fast-forwarding.
-const ITERATIONS_KEPT: u32 = 2000;
 
 /// The environment a process runs in and the channel that receives its output.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -426,87 +415,6 @@ impl Machine {
             free_slots: PROCESSES_MAX.saturating_sub(self.processes.len()),
             spawned: Vec::new(),
             signals: Vec::new(),
-        }
-    }
-
-    /// Runs processes until all are blocked or the step budget for this instant is used up.
-    pub fn run(&mut self, world: &mut dyn World) {
-        let now = world.now();
-        if self.backoff.is_some_and(|(until, _)| until > now) {
-            return;
-        }
-        let mut left = STEPS_MAX;
-        while let Some(at) = self.next_ready(now, world.version()) {
-            let mut process = self.processes.remove(at);
-            world.enter(process.attachment);
-            let mut kernel = self.kernel(world);
-            let mut flow = Flow::Continue;
-            let mut steps = 0;
-            while matches!(flow, Flow::Continue) && steps < TIME_SLICE {
-                flow = process.step(&mut kernel);
-                steps += 1;
-            }
-            let Kernel { spawned, signals, .. } = kernel;
-            if let Flow::Exited(status) = flow {
-                self.pipes.release(process.id);
-                self.exited.insert(process.id, status);
-                while self.exited.len() > EXITED_MAX {
-                    self.exited.pop_first();
-                }
-            } else {
-                self.processes.push(process);
-            }
-            self.processes.extend(spawned);
-            for (id, name) in signals {
-                self.signal(id, &name, false);
-            }
-            left = left.saturating_sub(steps);
-            if left == 0 {
-                let (first, max) = BACKOFF;
-                let backoff = self.backoff.map_or(first, |(_, before)| (before * 2).min(max));
-                self.backoff = Some((now + backoff, backoff));
-                return;
-            }
-        }
-        self.backoff = None;
-    }
-
-    fn next_ready(&self, now: Time, version: u64) -> Option<usize> {
-        let is_ready =
-            |process: &Process| process.is_ready(now, &self.pipes, &self.exited, version);
-        self.processes.iter().position(is_ready)
-    }
-
-    /// Returns the time of the next timer, if any.
-    pub fn next_wakeup(&self) -> Option<Time> {
-        if let Some((until, _)) = self.backoff {
-            return Some(until);
-        }
-        self.processes.iter().filter_map(Process::next_wakeup).min()
-    }
-
-    /// Returns whether every process with a timer is in a loop that repeats identically until a
-    /// file changes.
-    pub fn is_steady(&self, version: u64) -> bool {
-        let is_steady = |process: &Process| {
-            process.next_wakeup().is_none()
-                || process.steady_loop.is_some_and(|(_, then)| then == version)
-        };
-        self.backoff.is_none() && self.processes.iter().all(is_steady)
-    }
-
-    /// Skips the iterations of steady loops that are too far before `until` to matter.
-    pub fn fast_forward(&mut self, now: Time, until: Time, version: u64) {
-        if !self.is_steady(version) {
-            return;
-        }
-        for process in &mut self.processes {
-            let Some((period, _)) = process.steady_loop else { continue };
-            let kept = period.saturating_mul(ITERATIONS_KEPT);
-            let left = until.since(now).saturating_sub(kept);
-            let iterations = left.as_micros() / period.as_micros().max(1);
-            process
-                .extend_sleep(period.saturating_mul(u32::try_from(iterations).unwrap_or(u32::MAX)));
         }
     }
 }

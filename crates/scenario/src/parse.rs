@@ -4,13 +4,15 @@
 //! Invariant: every line belongs to one step or to a step's expected output. A [`Reader`] parses
 //! incrementally, so that the page stays responsive while it opens a long script.
 
+mod lesson_directives;
+
 use std::sync::Arc;
 
 use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::tokens::{Token, Tokens};
-use super::{Action, Goal, LessonStep, Script, ScriptError, Step, Workspace, external, lesson};
+use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, external, lesson};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Topology};
 
@@ -278,78 +280,6 @@ impl Reader {
         };
         tokens.end()?;
         Ok(action)
-    }
-
-    /// Parses the lesson directives: `beat`, `told`, `show`, `goal` and `words`.
-    fn lesson_directive(
-        &mut self,
-        name: Token<'_>,
-        tokens: &mut Tokens<'_>,
-        lines: &mut Lines<'_>,
-    ) -> Result<Action, ScriptError> {
-        Ok(match name.text {
-            "beat" => {
-                self.lesson_steps.push(LessonStep::new(tokens.take_rest()));
-                // The goals are filled in when parsing ends.
-                Action::Beat(Vec::new())
-            }
-            "beat-at" | "told" => {
-                let branch = self.branch(tokens)?;
-                let moment =
-                    tokens.require("a time since the start")?.moment(self.setup.config.start)?;
-                let at = Some((branch, moment));
-                self.lesson_steps.push(LessonStep { at, ..LessonStep::new(tokens.take_rest()) });
-                Action::Tell
-            }
-            "show" | "goal" if self.lesson_steps.is_empty() => {
-                return Err(name.error("this must follow a beat HEADING"));
-            }
-            "show" => {
-                let token = tokens.require("a view or an object")?;
-                self.lesson_steps
-                    .last_mut()
-                    .map_or(Ok(()), |lesson_step| lesson_step.add_shown(token))?;
-                Action::Tell
-            }
-            "goal" => {
-                let config = &self.setup.config;
-                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
-                let goal = Goal::read(tokens, topology)?;
-                self.lesson_steps
-                    .last_mut()
-                    .into_iter()
-                    .for_each(|lesson_step| lesson_step.goals.push(goal.clone()));
-                Action::Await(goal)
-            }
-            _ => {
-                let language = tokens.require("en or ko")?;
-                let mut ahead = tokens.clone();
-                let file = ahead.next().filter(|token| token.text != "<<EOF");
-                if file.is_some() {
-                    *tokens = ahead;
-                }
-                let first = lines.line + 1;
-                let text = text(name, tokens, lines)?;
-                self.translations.push(lesson::Translation::new(language, file, first, text)?);
-                Action::Tell
-            }
-        })
-    }
-
-    /// Parses `to beat N` after `back`.
-    fn back_to(&self, tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
-        tokens.next();
-        let what = tokens.require("beat")?;
-        if what.text != "beat" {
-            return Err(what.error("expected `back to beat N`"));
-        }
-        let number = tokens.require("the number of a beat")?;
-        let index = number.number()?;
-        // The last lesson step has not ended yet.
-        match (1..self.lesson_steps.len()).contains(&index) {
-            true => Ok(Action::Return(index)),
-            false => Err(number.error("no such beat has ended here")),
-        }
     }
 
     /// Parses the workspace directives: `select`, `typing`, `draft` and `aside`.

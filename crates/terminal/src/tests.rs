@@ -333,7 +333,9 @@ proptest! {
     #[test]
     fn no_line_makes_it_panic_or_hang(
         tokens in proptest::collection::vec(token(), 0..10),
-        server in proptest::sample::select(vec![StubServer::Gone, StubServer::Empty, StubServer::Silent]),
+        server in proptest::sample::select(
+            vec![StubServer::Gone, StubServer::Empty, StubServer::Silent],
+        ),
         plain in any::<bool>(),
     ) {
         let mut fixture = Fixture::new(server);

@@ -60,7 +60,8 @@ pub fn ActivityLog(
                 aria-label=t(Lang::record)
                 on:scroll=move |_| {
                     if let Some(list) = list.get_untracked() {
-                        viewport.update(|viewport| viewport.scroll_px = f64::from(list.scroll_top()));
+                        let scroll_px = f64::from(list.scroll_top());
+                        viewport.update(|viewport| viewport.scroll_px = scroll_px);
                     }
                 }
             >

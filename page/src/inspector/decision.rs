@@ -40,7 +40,10 @@ pub fn DecisionTable(
                 </tr>
             </thead>
             <tbody>
-                {rows.into_iter().map(|row| view! { <NodeRow row=row width=width/> }).collect_view()}
+                {rows
+                    .into_iter()
+                    .map(|row| view! { <NodeRow row=row width=width/> })
+                    .collect_view()}
             </tbody>
         </table>
         </div>

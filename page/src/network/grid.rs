@@ -44,6 +44,16 @@ impl GridContext {
         let step = self.path.with(|path| path.as_ref().and_then(step));
         step.zip(self.now.get()).is_some_and(|(step, now)| step <= now)
     }
+
+    /// Returns whether the selected request reaches the rules of the node in column `at`.
+    fn reaches_rules(self, at: usize) -> bool {
+        self.path.with(|path| {
+            let is_here = |path: &RequestPath| {
+                path.from == Some(at) && path.stopped_at != Some(PathHop::Client)
+            };
+            path.as_ref().is_some_and(is_here)
+        })
+    }
 }
 
 /// Returns a memo of `read` applied to the network view.
@@ -172,14 +182,7 @@ fn Rules(
         return view! { <div class="net__cell"></div> }.into_any();
     }
     let (node, rules) = (column.name.to_string(), column.rules);
-    let is_on = memo(move || {
-        grid.path.with(|path| {
-            let is_here = |path: &RequestPath| {
-                path.from == Some(at) && path.stopped_at != Some(PathHop::Client)
-            };
-            path.as_ref().is_some_and(is_here)
-        })
-    });
+    let is_on = memo(move || grid.reaches_rules(at));
     let is_dead_end = memo(move || {
         let stopped = grid.path.with(|path| path.as_ref().and_then(|path| path.stopped_at));
         is_on.get() && stopped == Some(PathHop::Rules)

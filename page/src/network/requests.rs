@@ -83,7 +83,9 @@ fn RequestItem(
             >
                 <StateIcon state=state/>
                 <strong class="ask__who">
-                    {move || with(&|request| page.lang.get().request_endpoints(&request.from, &request.to))}
+                    {move || with(&|request| {
+                        page.lang.get().request_endpoints(&request.from, &request.to)
+                    })}
                 </strong>
                 <span class="ask__what">
                     {move || with(&|request| page.lang.get().outcome(request))}

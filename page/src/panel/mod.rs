@@ -62,7 +62,9 @@ pub fn Dock() -> impl IntoView {
                     <div class="info-panel">{shown}</div>
                     <IconButton
                         icon=Signal::derive(move || if is_open.get() { "down" } else { "up" })
-                        label=Signal::derive(move || page.lang.get().machine_toggle_details().to_string())
+                        label=Signal::derive(move || {
+                            page.lang.get().machine_toggle_details().to_string()
+                        })
                         on_click=move |_| is_open.update(|open| *open = !*open)
                     />
                 </section>

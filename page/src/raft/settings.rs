@@ -89,7 +89,8 @@ pub fn Settings() -> impl IntoView {
                 {move || error.get().map(|text| view! { <code lang="en">{text}</code> })}
                 {move || {
                     let instability = warning.get().filter(|_| error.with(Option::is_none));
-                    instability.map(|instability| page.lang.get().raft_stability_warning(instability))
+                    instability
+                        .map(|instability| page.lang.get().raft_stability_warning(instability))
                 }}
             </p>
         </div>

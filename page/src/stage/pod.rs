@@ -36,16 +36,8 @@ pub fn Pod(
     let key = MapKey::Pod(id);
     let focus = key.clone();
     let slot = cell.with_untracked(|pod| pod.owner.slot);
-    let max_chars =
-        memo(
-            move || {
-                if lane {
-                    LANE_CHARS_MAX
-                } else {
-                    scene.layout.with(|layout| layout.tile_letters())
-                }
-            },
-        );
+    let tile_chars = move || scene.layout.with(|layout| layout.tile_letters());
+    let max_chars = memo(move || if lane { LANE_CHARS_MAX } else { tile_chars() });
     let shown = {
         let name = name.clone();
         move || short_name(&name, max_chars.get())

@@ -84,7 +84,10 @@ fn ActiveWire(
     let d = memo(move || {
         let (from, to, ..) = link.get()?;
         let (a, b) = (scene.anchor(&from)?, scene.anchor(&to)?);
-        let same = matches!((a, b), (route::RouteEnd::Master(a, _), route::RouteEnd::Master(b, _)) if a == b);
+        let same = matches!(
+            (a, b),
+            (route::RouteEnd::Master(a, _), route::RouteEnd::Master(b, _)) if a == b
+        );
         let path = (same == inner).then(|| scene.route(&from, &to)).flatten()?;
         Some(path.svg(RADIUS))
     });

@@ -100,7 +100,9 @@ where
                     each=move || rows.get()
                     key=|row| row.clone()
                     children=move |row| {
-                        view! { <GridRow row=row delegate=delegate focused=focused tab_stop=tab_stop/> }
+                        view! {
+                            <GridRow row=row delegate=delegate focused=focused tab_stop=tab_stop/>
+                        }
                     }
                 />
             </tbody>

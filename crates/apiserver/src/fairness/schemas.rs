@@ -94,8 +94,10 @@ fn matches_subject(subject: &Value, requester: &Subject) -> bool {
         "ServiceAccount" => {
             let namespace = subject.at_path(&["serviceAccount", "namespace"]).text();
             let account = requester.user.strip_prefix("system:serviceaccount:");
-            account.and_then(|account| account.split_once(':')).is_some_and(|(account_namespace, account)| {
-                account_namespace == namespace && matches!(name("serviceAccount"), pattern if pattern == "*" || pattern == account)
+            let account = account.and_then(|account| account.split_once(':'));
+            account.is_some_and(|(account_namespace, account)| {
+                let pattern = name("serviceAccount");
+                account_namespace == namespace && (pattern == "*" || pattern == account)
             })
         }
         _ => false,

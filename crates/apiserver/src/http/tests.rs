@@ -382,7 +382,8 @@ mod fuzz {
             let response = match route {
                 Ok(Route::Call(request)) => {
                     prop_assert!(request.call.verb() != "");
-                    format.encode(Response { result: Ok(ResponseBody::Done), warnings: List::default() })
+                    let result = Ok(ResponseBody::Done);
+                    format.encode(Response { result, warnings: List::default() })
                 }
                 Ok(Route::NonResource) => return Ok(()),
                 Err(status) => {

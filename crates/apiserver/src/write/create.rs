@@ -56,14 +56,7 @@ pub fn untyped(
     let revision = value.at_path(&["metadata", "resourceVersion"]).text().parse::<u64>();
     fill_metadata(resource, namespace, &mut value, ctx)?;
     // Fields that the server adds after this point have no manager.
-    match applied {
-        Some(applied) => managed_fields::put(&mut value, applied.to_value()),
-        None => {
-            let managed_fields =
-                managed_fields::update_entries(&mut value, None, (request, Part::Main), ctx);
-            managed_fields::put(&mut value, managed_fields);
-        }
-    }
+    set_managed_fields(&mut value, (request, applied), ctx);
     ctx.stages.reached = Stage::MutatingAdmission;
     admission::mutate(resource, &mut value, request, ctx)?;
     escalation::check(resource, &value, None, request, ctx)?;
@@ -118,6 +111,22 @@ pub fn untyped(
         return Err(Status::new(500, Reason::Unknown, TEXT).into());
     }
     Ok(WritePlan::Store(object, extra))
+}
+
+/// Sets `managedFields` from a server-side apply, or else attributes every field to the requester.
+fn set_managed_fields(
+    value: &mut Value,
+    (request, applied): (&Request, Option<Managers>),
+    ctx: &mut WriteContext<'_>,
+) {
+    match applied {
+        Some(applied) => managed_fields::put(value, applied.to_value()),
+        None => {
+            let managed_fields =
+                managed_fields::update_entries(value, None, (request, Part::Main), ctx);
+            managed_fields::put(value, managed_fields);
+        }
+    }
 }
 
 /// Sets the namespace, UID, creation time and generated name. Models

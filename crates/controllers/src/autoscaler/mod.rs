@@ -10,7 +10,7 @@ mod metrics;
 use std::sync::Arc;
 
 use self::behavior::ScaleHistory;
-use self::metrics::Proposal;
+use self::metrics::{MetricError, Proposal};
 use crate::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
 use crate::disruption::desired_scale;
 use crate::record::Subject;
@@ -260,24 +260,8 @@ impl Autoscalers {
         let value = hpa.to_value();
         let spec = value.at("spec");
         let metrics = spec.at("metrics").items();
-        let (mut best, mut failures, mut metric_statuses) =
-            (None::<Proposal>, Vec::new(), Vec::new());
-        for metric in metrics {
-            match metrics::propose(&hpa, metric, pod_metrics, (&pods, current, ctx.now)) {
-                Ok(proposal) => {
-                    metric_statuses.push(proposal.status.clone());
-                    if best.as_ref().is_none_or(|best| proposal.replicas > best.replicas) {
-                        best = Some(proposal);
-                    }
-                }
-                Err(failure) => {
-                    // A failed metric keeps an empty entry in the status.
-                    metric_statuses.push(Value::map([("type", "".into())]));
-                    ctx.warning(&hpa, failure.reason, failure.cause.clone());
-                    failures.push(failure);
-                }
-            }
-        }
+        let (best, failures, metric_statuses) =
+            evaluate_metrics(ctx, &hpa, metrics, pod_metrics, (&pods, current));
         *status.entry("currentReplicas") = current.into();
         *status.entry("currentMetrics") = metric_statuses.into();
         if let Some(first) = failures.first() {
@@ -391,6 +375,35 @@ fn scale(workload: &Object, rescale: Rescale) -> Next<Progress> {
     let (resource, body) = (workload.resource(), Payload::Text(scale));
     let call = Call::Update { resource, key: at, part: Part::Scale, body };
     Next::Call(vec![call], Progress::Scaling(Box::new(rescale)))
+}
+
+/// Evaluates each metric and emits a warning for each failure. Returns the highest proposal, the
+/// failures and the entries of `status.currentMetrics`.
+fn evaluate_metrics(
+    ctx: &mut Ctx<'_, Key>,
+    hpa: &Object,
+    metrics: &[Value],
+    pod_metrics: &Result<Value, String>,
+    (pods, current): (&[Object], i64),
+) -> (Option<Proposal>, Vec<MetricError>, Vec<Value>) {
+    let (mut best, mut failures, mut metric_statuses) = (None::<Proposal>, Vec::new(), Vec::new());
+    for metric in metrics {
+        match metrics::propose(hpa, metric, pod_metrics, (pods, current, ctx.now)) {
+            Ok(proposal) => {
+                metric_statuses.push(proposal.status.clone());
+                if best.as_ref().is_none_or(|best| proposal.replicas > best.replicas) {
+                    best = Some(proposal);
+                }
+            }
+            Err(failure) => {
+                // A failed metric keeps an empty entry in the status.
+                metric_statuses.push(Value::map([("type", "".into())]));
+                ctx.warning(hpa, failure.reason, failure.cause.clone());
+                failures.push(failure);
+            }
+        }
+    }
+    (best, failures, metric_statuses)
 }
 
 /// Returns `status` with the condition of type `kind` set.

@@ -3,15 +3,15 @@
 //! Models pkg/controller/cronjob/cronjob_controllerv2.go. Invariant: there is at most one Job per
 //! scheduled time, because the Job's name is derived from that time.
 
+mod control;
 mod missed;
 
 use self::missed::missed;
 use super::controller::{Controller, Ctx, Keys, Next, Profile, Replies};
-use super::ownership::controller_ref;
 use super::record::Subject;
 use super::{Caches, Config};
 use orrery_api::cron::{Schedule, Zone};
-use orrery_api::rpc::{Call, DeleteOptions, Part, Payload, Propagation};
+use orrery_api::rpc::{Call, Part};
 use orrery_api::{Codec, Key, Object, Resource, Str, Timestamp, Uid, Value};
 use orrery_client::Delta;
 use orrery_sim::{Duration, Rng, SharedSort, Time};
@@ -443,84 +443,5 @@ impl CronJobSync {
         if active.is_empty() {
             status.make_map().remove("active");
         }
-    }
-
-    fn delete(
-        self,
-        jobs: Vec<JobRef>,
-        step: impl FnOnce(Vec<JobRef>) -> SyncStep,
-    ) -> Next<Progress> {
-        let propagation = Some(Propagation::Background);
-        let options = DeleteOptions { propagation, ..DeleteOptions::default() };
-        let delete = |(_, name): &JobRef| Call::Delete {
-            resource: JOBS,
-            key: self.key(name),
-            options: options.clone(),
-        };
-        let calls = jobs.iter().map(delete).collect();
-        Next::Call(calls, Progress::Syncing(self.into(), step(jobs)))
-    }
-
-    /// Handles the responses to Job deletions and returns the first Job that failed to be deleted.
-    /// Models deleteJob.
-    fn on_deleted(
-        &mut self,
-        ctx: &mut Ctx<'_, Key>,
-        jobs: &[JobRef],
-        replies: &Replies,
-    ) -> Option<Str> {
-        let mut first_failed = None;
-        for (job, reply) in jobs.iter().zip(replies.iter()) {
-            if let Err(status) = reply {
-                let message = format!("Deleted job: {}", status.message);
-                ctx.warning(&self.cron_job, "FailedDelete", message);
-                first_failed.get_or_insert(job.1.clone());
-                continue;
-            }
-            ctx.normal(&self.cron_job, "SuccessfulDelete", format!("Deleted job {}", job.1));
-            self.remove_active(job);
-        }
-        first_failed
-    }
-
-    /// Creates the Job for a scheduled time. Models getJobFromTemplate2.
-    fn create(self, time: i64) -> Next<Progress> {
-        let spec = self.value.at("spec");
-        let template = spec.at("jobTemplate");
-        let zone = Zone::named(spec.at("timeZone").text()).unwrap_or_default();
-        let mut metadata = Value::map([
-            ("name", Value::from(self.job_name(time))),
-            ("namespace", self.cron_job.namespace().into()),
-            ("ownerReferences", vec![controller_ref(&self.cron_job).dump()].into()),
-            ("annotations", template.at_path(&["metadata", "annotations"]).clone()),
-        ]);
-        let annotation = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-        *metadata.entry_path(&["annotations", annotation]) = zone.rfc3339(Timestamp(time)).into();
-        let labels = template.at_path(&["metadata", "labels"]);
-        if !labels.is_null() {
-            *metadata.entry("labels") = labels.clone();
-        }
-        let job = Value::map([
-            ("apiVersion", Value::from(JOBS.api_version())),
-            ("kind", JOBS.info().kind.into()),
-            ("metadata", metadata),
-            ("spec", template.at("spec").clone()),
-        ]);
-        let (namespace, body) = (self.cron_job.namespace().into(), Payload::Text(job));
-        let call = Call::Create { resource: JOBS, namespace, body };
-        Next::Call(vec![call], Progress::Syncing(self.into(), SyncStep::Creating(time)))
-    }
-
-    /// Updates the status if it changed, then finishes with `result`.
-    fn update_status(self, result: SyncResult) -> Next<Progress> {
-        let (before, after) = (self.cron_job.to_value(), self.value);
-        let (before, status) = (before.at("status"), after.at("status"));
-        if before == status || before.is_empty() && status.is_empty() {
-            return finish(result);
-        }
-        let body = Object::load(CRON_JOBS, &after).at_revision(self.cron_job.revision);
-        let (key, body) = (self.cron_job.key(), Payload::Object(body));
-        let call = Call::Update { resource: CRON_JOBS, key, part: Part::Status, body };
-        Next::Call(vec![call], Progress::UpdatingStatus(result))
     }
 }

@@ -64,20 +64,7 @@ impl RolloutUndo {
     fn undo(&self, ctx: &mut Ctx<'_>, resource: Resource, key: &Key) -> Flow<()> {
         let object = ctx.get(resource, key)??;
         if !revisions::has_history(resource) {
-            let kind = resource.info().kind;
-            return Err(Error::plain(match has_kind_visitor(resource) {
-                true => format!(
-                    "no rollbacker has been implemented for {}",
-                    quoted_group_kind(resource)
-                ),
-                false => format!(
-                    "error retrieving rollbacker for {}, no visitor method exists for \
-                     {{{} {kind}}}",
-                    quote(kind),
-                    resource.info().group
-                ),
-            })
-            .into());
+            return Err(no_rollbacker_error(resource).into());
         }
         if object.meta().annotation(last_applied::LAST_APPLIED).is_some() {
             ctx.warn(&format!(
@@ -156,6 +143,20 @@ impl RolloutUndo {
             Error::plain(format!("no rollout history found for deployment {name}"))
         })
     }
+}
+
+/// Returns the error for a kind that has no rollout history.
+fn no_rollbacker_error(resource: Resource) -> Error {
+    let kind = resource.info().kind;
+    Error::plain(match has_kind_visitor(resource) {
+        true => format!("no rollbacker has been implemented for {}", quoted_group_kind(resource)),
+        false => format!(
+            "error retrieving rollbacker for {}, no visitor method exists for \
+                     {{{} {kind}}}",
+            quote(kind),
+            resource.info().group
+        ),
+    })
 }
 
 /// Builds the JSON patch that restores a ReplicaSet's template and annotations on its Deployment.

@@ -191,6 +191,7 @@ phrases! {
 
 impl Lang {
     /// Returns the title and explanation of a problem with `program` on `host`.
+    // long: one match arm per kind of problem, in two languages.
     pub fn problem(
         self,
         problem: ProblemKind,

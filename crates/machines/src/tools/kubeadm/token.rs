@@ -91,6 +91,33 @@ fn create(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String>
         })?,
         None => random(ctx),
     };
+    let options = token_options(&parsed, ctx)?;
+    if parsed.has("dry-run") {
+        return Ok(ToolResult::stdout(format!("{token}\n")));
+    }
+    if let Some(reason) = client_error(ctx) {
+        return Err(reason);
+    }
+    let name = bootstrap::name_of(&token.id);
+    if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_some() {
+        return Err(format!("a token with id {} already exists", quote(&token.id)));
+    }
+    let output = match (parsed.has("print-join-command"), parsed.value("certificate-key")) {
+        (false, None) => token.to_string(),
+        (false, Some(_)) => {
+            return Err("cannot use --certificate-key without --print-join-command".to_owned());
+        }
+        (true, None) => join_command(&token, ctx),
+        (true, Some(key)) => {
+            format!("{}--control-plane --certificate-key {key}", join_command(&token, ctx))
+        }
+    };
+    let script = Script::default().manifest(ADMIN_CONF, "create", &token.manifest(&options));
+    Ok(script.print(&format!("{output}\n")).finish())
+}
+
+/// Parses and validates `--description`, `--ttl`, `--usages` and `--groups`.
+fn token_options(parsed: &KubeadmArgs<'_>, ctx: &MachineContext<'_>) -> Result<Terms, String> {
     let mut options = default_token_options(ctx.now);
     options.description = parsed.value("description").unwrap_or_default().to_owned();
     if let Some(text) = parsed.value("ttl") {
@@ -122,28 +149,7 @@ fn create(args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolResult, String>
             ));
         }
     }
-    if parsed.has("dry-run") {
-        return Ok(ToolResult::stdout(format!("{token}\n")));
-    }
-    if let Some(reason) = client_error(ctx) {
-        return Err(reason);
-    }
-    let name = bootstrap::name_of(&token.id);
-    if get_object(Resource::SECRETS, "kube-system", &name, ctx).is_some() {
-        return Err(format!("a token with id {} already exists", quote(&token.id)));
-    }
-    let output = match (parsed.has("print-join-command"), parsed.value("certificate-key")) {
-        (false, None) => token.to_string(),
-        (false, Some(_)) => {
-            return Err("cannot use --certificate-key without --print-join-command".to_owned());
-        }
-        (true, None) => join_command(&token, ctx),
-        (true, Some(key)) => {
-            format!("{}--control-plane --certificate-key {key}", join_command(&token, ctx))
-        }
-    };
-    let script = Script::default().manifest(ADMIN_CONF, "create", &token.manifest(&options));
-    Ok(script.print(&format!("{output}\n")).finish())
+    Ok(options)
 }
 
 /// Returns the `kubeadm join` command line, with a trailing space.

@@ -56,6 +56,7 @@ fn parse_code_spans(text: &str) -> SentenceBuilder {
     })
 }
 
+// long: one match arm per kind of trace step.
 fn en(trace: &TraceStep) -> SentenceBuilder {
     let line = SentenceBuilder::default();
     match trace {

@@ -1,0 +1,114 @@
+//! Cluster setup serialization: writes a configuration as the directives that parse back to it.
+
+use super::{CLOUD_MODES, ZONE, ZONES_MAX, group};
+use orrery_api::Str;
+use orrery_bundle::escape;
+use orrery_cluster::{Config, Installer, Machine, Style};
+use orrery_sim::VecSet;
+
+/// Serializes a configuration as setup directives.
+pub fn written(config: &Config) -> String {
+    let Config { seed, start, masters, named, spares, workers, images, style, .. } = config;
+    let default = Config::teaching(*seed);
+    let is_default = (default.style, default.masters, &default.named) == (*style, *masters, named)
+        && default.workers == *workers
+        && images.is_empty()
+        && config.installer == Installer::Kubeadm;
+    let mut options = String::new();
+    if config.version != default.version {
+        options += &format!(" version={}", config.version);
+    }
+    if !config.has_network {
+        options += " cni=no";
+    } else if config.installer == Installer::NotInstalled {
+        options += " cni=yes";
+    }
+    if let Some((value, _)) = CLOUD_MODES[1..].iter().find(|(_, ground)| *ground == config.ground) {
+        options += &format!(" cloud={value}");
+    }
+    let kind = match style {
+        _ if is_default => "teaching",
+        _ if config.installer == Installer::NotInstalled => "empty",
+        _ if config.installer == Installer::Manual => "hard-way",
+        Style::Kubeadm => "kubeadm",
+        Style::Bare => "bare",
+        Style::BareControlPlane => "kubelets",
+        Style::Etcd => "etcd",
+    };
+    let mut out = format!("cluster {kind}{options}\n");
+    if !is_default {
+        out += &match named[..] {
+            [] => format!("masters {masters}\n"),
+            _ => named
+                .iter()
+                .map(|name| format!("master {}\n", escape::escape_token(name)))
+                .collect(),
+        };
+        out += &serialize_workers(workers);
+    }
+    out.extend(images.iter().map(|image| format!("image {}\n", escape::escape_token(image))));
+    if config.has_dns && *style != Style::Kubeadm {
+        out += "dns\n";
+    }
+    if *spares > 0 {
+        out += &format!("spares {spares}\n");
+    }
+    if *start != default.start {
+        out += &format!("began {}\n", escape::time(start.as_micros()));
+    }
+    out + &format!("seed {seed}\n")
+}
+
+fn serialize_workers(workers: &[Machine]) -> String {
+    let Some(first) = workers.first() else { return String::new() };
+    let zones = workers.iter().flat_map(|worker| &worker.labels).filter(|(key, _)| *key == ZONE);
+    let zones = zones.map(|(_, zone)| zone).collect::<VecSet<_>>().len();
+    let template = Machine { labels: Vec::new(), ..first.clone() };
+    let zones = u8::try_from(zones).unwrap_or(u8::MAX);
+    if zones <= ZONES_MAX && group(workers.len(), &template, zones) == workers {
+        let zones = if zones > 0 { format!(" zones={zones}") } else { String::new() };
+        return format!("nodes {}{}{zones}\n", workers.len(), machine_options(&template));
+    }
+    let one = |worker: &Machine| {
+        let escaped = |text: &Str| escape::escape_token(text);
+        let labels =
+            worker.labels.iter().map(|(k, v)| format!(" label:{}={}", escaped(k), escaped(v)));
+        let taints = worker.taints.iter();
+        let taints =
+            taints.map(|(k, v, e)| format!(" taint:{}={}:{}", escaped(k), escaped(v), escaped(e)));
+        let more: String = labels.chain(taints).collect();
+        format!("node {}{}{more}\n", escaped(&worker.name), machine_options(worker))
+    };
+    workers.iter().map(one).collect()
+}
+
+/// Formats the options in which a machine differs from the default.
+fn machine_options(machine: &Machine) -> String {
+    let default = Machine::new("");
+    let mut out = String::new();
+    if machine.ip != default.ip {
+        out += &format!(" ip={}", escape::escape_token(&machine.ip));
+    }
+    if machine.cpu != default.cpu {
+        out += &format!(" cpu={}", escape::escape_token(&machine.cpu));
+    }
+    if machine.memory != default.memory {
+        out += &format!(" memory={}", escape::escape_token(&machine.memory));
+    }
+    if machine.disk != default.disk {
+        out += &format!(" disk={}", escape::escape_token(&machine.disk));
+    }
+    if machine.pods != default.pods {
+        out += &format!(" pods={}", machine.pods);
+    }
+    if !machine.has_joined {
+        out += " joined=no";
+    }
+    if machine.runtime != default.runtime {
+        out += &format!(" runtime={}", machine.runtime.name());
+    }
+    if machine.is_spare {
+        out += " rented=no";
+    }
+    out
+}
