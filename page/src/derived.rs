@@ -1,8 +1,8 @@
 //! Derived values that rarely change, computed from signals that change every frame.
 //!
-//! A memo's subscribers are woken whenever one of its sources changes, if only to find that the
-//! memo has not. With many subscribers downstream of per-frame signals, those checks are most of
-//! the work.
+//! A memo's subscribers are woken whenever one of its sources changes, even if the memo's value
+//! turns out to be unchanged. With many subscribers downstream of per-frame signals, those checks
+//! are most of the work.
 //!
 //! Invariant: subscribers of a `distinct` signal are not woken until its value changes.
 //!

@@ -113,13 +113,13 @@ pub fn copy(text: &str) -> Option<JsValue> {
     call(&get(&window().navigator(), "clipboard"), "writeText", &[&text.into()])
 }
 
-/// Loads `path` with the function `loader` of the script in `index.html` and passes the result to
-/// `callback`. A failure is only logged.
-pub fn load(loader: &str, path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
+/// Loads `path` as a JavaScript module and passes it to `callback`.
+/// A failure is only logged.
+pub fn load(path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
     let done = Closure::once_into_js(callback);
-    // Wasm has no `import()` or `fetch()`, so the script provides them.
+    // Wasm has no `import()`, so the script in `index.html` provides it.
     let script = get(&window(), "orrery");
-    let Some(promise) = call(&script, loader, &[&path.into()]) else {
+    let Some(promise) = call(&script, "load", &[&path.into()]) else {
         return;
     };
     let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));

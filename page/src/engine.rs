@@ -1,7 +1,7 @@
 //! Loads the engine's WebAssembly module and the other files that `index.html` downloads.
 //!
-//! The script in `index.html` reports a failed download and offers a retry, so its promises only
-//! ever resolve.
+//! The script in `index.html` reports a failed download and offers a retry, so its promises stay
+//! pending until they succeed. Only the optional preview can fail.
 
 use js_sys::Promise;
 use js_sys::futures::JsFuture;
@@ -9,7 +9,7 @@ use leptos::prelude::window;
 use wasm_bindgen::prelude::*;
 
 use orrery_view::picture::PictureChange;
-use orrery_view::remote::{Remote, decode};
+use orrery_view::remote::{Remote, try_decode};
 
 use crate::dom;
 
@@ -41,7 +41,7 @@ pub async fn descriptions() -> Option<String> {
 /// Waits for the prerecorded view of the default cluster. A build without Node.js has none.
 pub async fn preview() -> Option<Vec<PictureChange>> {
     let bytes: js_sys::Uint8Array = download("preview").await?.dyn_into().ok()?;
-    Some(decode(&bytes.to_vec()))
+    try_decode(&bytes.to_vec())
 }
 
 /// Awaits `orrery.files[name]()`. Returns `None` outside `index.html`, as in a browser test.

@@ -30,7 +30,8 @@ pub fn LiveRegion() -> impl IntoView {
         page.store.revision.track();
         if !waiting.get_value() {
             waiting.set_value(true);
-            // Wait slightly longer than the pause, so that related changes are announced together.
+            // Wait slightly longer than the minimum interval between announcements, so that related
+            // changes are announced together.
             set_timeout(announce, PAUSE + Duration::from_millis(50));
         }
     });

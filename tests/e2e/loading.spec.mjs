@@ -121,6 +121,15 @@ for (const [failure, fail] of Object.entries(failures)) {
   });
 }
 
+test("the page starts if the server answers a request for the preview with HTML", () => {
+  const html = { contentType: "text/html", body: "<!doctype html><title>Not found</title>" };
+  const prepare = (page) => page.route(/\/preview-[^/]+\.bin/, (route) => route.fulfill(html));
+  return playground.visit({ prepare }, async (page) => {
+    await run(page, "kubectl get namespaces");
+    await output(page).filter({ hasText: "kube-system" }).waitFor();
+  });
+});
+
 test("a failed engine download is retried only on request, and can fail again", () => {
   const download = outage(files.engineWasm, failures["not found"]);
   return playground.visit(download.options, async (page) => {

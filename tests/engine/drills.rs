@@ -1,4 +1,5 @@
-//! Troubleshooting drills: after any single fault on a machine is undone, the cluster recovers.
+//! Troubleshooting drills: each one shows a symptom, is diagnosed correctly and can be undone. The
+//! cluster also recovers once a corrupted file is restored.
 
 use orrery::cluster::{Command, DrillAction, Session};
 
@@ -9,7 +10,7 @@ use orrery::machines::drills::DRILLS;
 use orrery::programs::files::FileKind;
 use orrery::sim::{HostId, Rng};
 
-/// Returns whether both machines become healthy and a rollout then succeeds.
+/// Returns whether master-1 and worker-1 become healthy and a rollout then succeeds.
 fn recovers(session: &mut Session) -> bool {
     let is_healthy = |session: &Session| (0..2).all(|host| session.cluster().is_well(HostId(host)));
     let recovered = (0..60).any(|_| {

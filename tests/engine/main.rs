@@ -15,6 +15,7 @@ mod installed_simulation;
 mod known_failures;
 mod manifest;
 mod manifest_conformance;
+mod manual;
 mod network_conformance;
 mod network_simulation;
 mod raft_conform;

@@ -1,7 +1,7 @@
 //! Progress output, timing, and running child processes.
 //!
-//! Invariant: every slow operation prints a line before it starts, and a child's output is passed
-//! through unchanged.
+//! Invariant: every slow operation prints a line before it starts, and [`run`] passes a child's
+//! output through unchanged.
 
 use std::process::{Command, Stdio};
 use std::time::Instant;

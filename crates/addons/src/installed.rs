@@ -14,7 +14,7 @@ macro_rules! installed {
         }
 
         /// The repositories of all known programs.
-        const REPOSITORIES: &[&str] = &[$($repository,)*];
+        pub const REPOSITORIES: &[&str] = &[$($repository,)*];
 
         impl Installed {
             /// Creates the programs of a container; none if its image is unknown.

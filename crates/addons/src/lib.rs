@@ -34,7 +34,7 @@ mod runner;
 mod verdict;
 
 pub use caches::Caches;
-pub use installed::is_known;
+pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
 pub use program::{Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, WorkItem};
 pub use record::{Record, RecordKind};

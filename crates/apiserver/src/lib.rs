@@ -65,7 +65,7 @@ use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
 
-pub use options::{Options, Range};
+pub use options::{ADMISSION_PLUGINS, Options, Range};
 pub use record::{CompletedRequest, Record, RequestInfo};
 pub use stages::{Stage, Stages};
 pub use storage::{PREFIX, Stored, key_of, range_of};

@@ -2,7 +2,7 @@
 //!
 //! Models plugin/pkg/auth/authorizer/node and pkg/auth/nodeidentifier. Upstream's graph leads from
 //! an object to nodes; here it is walked from the node, through the cached pods bound to it: node
-//! <- pod <- claim <- volume <- secret. Invariant: the cost of a decision does not grow with the
+//! -> pod -> claim -> volume -> secret. Invariant: the cost of a decision does not grow with the
 //! size of the cluster.
 
 use super::bootstrap::node_rules;
@@ -23,7 +23,8 @@ pub const GROUP: &str = "system:nodes";
 const MIRROR: &str = "kubernetes.io/config.mirror";
 const LEASE_NAMESPACE: &str = "kube-node-lease";
 
-/// Returns the node name if `subject`, including its implied groups, is a kubelet.
+/// Returns the node name if `subject` is a kubelet. `subject.groups` must already include the
+/// implied groups.
 pub fn node_identity(subject: &Subject) -> Option<&str> {
     let node = subject.user.strip_prefix(USER_PREFIX).filter(|node| !node.is_empty())?;
     subject.groups.iter().any(|group| group == GROUP).then_some(node)

@@ -7,6 +7,27 @@ use std::net::Ipv4Addr;
 use orrery_api::gates::Gates;
 use orrery_api::{Str, Value};
 
+/// The admission plugins that flags can enable or disable.
+pub const ADMISSION_PLUGINS: [&str; 17] = [
+    "AlwaysDeny",
+    "AlwaysPullImages",
+    "DefaultIngressClass",
+    "DefaultStorageClass",
+    "DefaultTolerationSeconds",
+    "DenyServiceExternalIPs",
+    "LimitRanger",
+    "NamespaceLifecycle",
+    "NodeRestriction",
+    "PodSecurity",
+    "PodTopologyLabels",
+    "Priority",
+    "ResourceQuota",
+    "RuntimeClass",
+    "ServiceAccount",
+    "StorageObjectInUseProtection",
+    "TaintNodesByCondition",
+];
+
 /// The admission plugins that are off unless explicitly enabled.
 const DEFAULT_OFF_PLUGINS: [&str; 4] =
     ["AlwaysDeny", "AlwaysPullImages", "DenyServiceExternalIPs", "NodeRestriction"];
@@ -57,6 +78,7 @@ impl Default for Options {
 impl Options {
     /// Returns whether an admission plugin is enabled.
     pub fn admits_by(&self, plugin: &str) -> bool {
+        debug_assert!(ADMISSION_PLUGINS.contains(&plugin), "{plugin} is not listed");
         self.enabled.iter().any(|name| name == plugin)
             || !DEFAULT_OFF_PLUGINS.contains(&plugin)
                 && self.disabled.iter().all(|name| name != plugin)

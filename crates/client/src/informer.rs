@@ -5,7 +5,7 @@
 use super::Client;
 use orrery_api::rpc::{Call, Response, ResponseBody, Selection, ToServer, Version, WatchEvent};
 use orrery_api::types::{OwnerReference, Pod};
-use orrery_api::{Collection, Key, Kind, Object, Reason, Resource, Status, Str, Uid};
+use orrery_api::{Collection, Key, Object, Reason, Resource, Status, Str, Uid};
 use orrery_sim::{Duration, Map, Outbox, Rng, Set};
 
 /// The initial retry backoff, which doubles with each failure. Models reflector.go.
@@ -129,11 +129,6 @@ impl Informer {
 
     pub fn get(&self, key: &Key) -> Option<&Object> {
         self.objects.get(key)
-    }
-
-    /// Returns the object at `key` as a `K`.
-    pub fn get_as<K: Kind>(&self, key: &Key) -> Option<&K> {
-        self.objects.get(key)?.get()
     }
 
     /// Returns the objects whose controller is `uid`, in key order.

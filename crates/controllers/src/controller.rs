@@ -133,6 +133,12 @@ impl Replies {
     pub fn first_error(&self, is_failure: impl Fn(&Status) -> bool) -> Option<&Status> {
         self.iter().filter_map(Result::err).find(|status| is_failure(status))
     }
+
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `first_error`")]
+    pub fn refusal(&self, is_failure: impl Fn(&Status) -> bool) -> Option<&Status> {
+        self.first_error(is_failure)
+    }
 }
 
 /// A handle to a controller's work queue, passed to its informer event handlers.

@@ -1,7 +1,7 @@
 //! The Raft sandbox view, computed from the etcd members.
 //!
-//! The view is costly, so it is computed only while open. Every update checks Raft's safety
-//! invariants against running members and the stored state of stopped ones.
+//! The view is costly, so it is computed only while open. When the members have changed, an update
+//! checks Raft's safety invariants against running members and the stored state of stopped ones.
 
 use std::sync::Arc;
 
@@ -43,7 +43,7 @@ pub struct RaftSandbox {
     pub open: bool,
     /// True if stepping by message skips heartbeats.
     pub skips_heartbeats: bool,
-    /// Member states observed since time last moved backward.
+    /// Member states observed since the last rewind, restore or branch switch.
     history: History,
     last_moment: Moment,
     /// Number of snapshot restores. Each starts a new cluster, which invalidates `history`.

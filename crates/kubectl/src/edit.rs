@@ -1,8 +1,9 @@
 //! `kubectl edit` and `kubectl apply edit-last-applied`: edit objects as text.
 //!
 //! Models kubectl/pkg/cmd/util/editor/editoptions.go. The text opens in the page's editor, or in
-//! the command named by `KUBE_EDITOR` or `EDITOR`. If the server rejects the edit, the text is
-//! reopened with the errors as comments. Invariant: fields the user did not change are not sent.
+//! the command named by `KUBE_EDITOR` or `EDITOR`. If the text fails to parse or the server rejects
+//! the edit, the text is reopened with the errors as comments. `edit` sends a patch of the changes;
+//! `edit-last-applied` replaces the whole annotation.
 
 use super::command::{Command, Invocation};
 use super::error::Error;

@@ -26,7 +26,7 @@ const JITTER: (u32, u32) = (1, 2);
 /// The maximum number of events queued for resending.
 const UNSENT_EVENTS_MAX: usize = 200;
 
-/// The kubelet's outbox.
+/// Collects the messages, timers and records that the kubelet emits.
 pub type Out = Outbox<Message, Timer, Record>;
 
 /// The purpose of a request, used to route its response.
@@ -84,7 +84,7 @@ pub struct Host {
     /// Pods that have just reached the front of the pull queue.
     ready_to_pull: Vec<Uid>,
     event_client: Client<Token>,
-    /// Shared copy-on-write with checkpoints.
+    /// The event recorder, in an `Arc` so that checkpoints share it until it changes.
     recorder: Arc<Recorder>,
 }
 
@@ -201,7 +201,7 @@ impl Host {
         self.started + Duration::from_micros(rounds * micros)
     }
 
-    /// Removes a pod from the pull queue and wakes the next one.
+    /// Removes a pod from the pull queue and marks the next one as ready to pull.
     pub fn leave_pull_queue(&mut self, pod: Uid) {
         self.ready_to_pull.extend(self.puller.leave(pod));
     }

@@ -10,7 +10,7 @@ use orrery_api::{Typed, Value};
 const NODE: [&str; 3] = ["lan", "192.168.1.1", "edns0 trust-ad"];
 /// The ClusterIP of CoreDNS.
 const CLUSTER_DNS: &str = "10.96.0.10";
-/// The C library's limits on nameservers and search domains.
+/// Kubernetes' limits on nameservers and search domains.
 const SERVERS_MAX: usize = 3;
 const DOMAINS_MAX: usize = 32;
 

@@ -89,7 +89,8 @@ pub fn installed(files: &dyn Files) -> Vec<Package> {
     text.split("\n\n").filter_map(read).collect()
 }
 
-/// Returns the Kubernetes version of an installed package, such as `1.36.2`.
+/// Returns the Kubernetes version of an installed package, such as `1.36.2`, or the default version
+/// if it is not installed.
 pub fn version(name: &str, files: &dyn Files) -> String {
     let found = installed(files).into_iter().find(|package| package.name == name);
     let found = found.map(|package| package.version);

@@ -1,8 +1,9 @@
-//! The kube-proxy process: watches Services and EndpointSlices, and schedules rule syncs.
+//! The kube-proxy process: watches Services, EndpointSlices and its own Node, and syncs iptables or
+//! nftables rules.
 //!
 //! Models cmd/kube-proxy, pkg/proxy/config and pkg/proxy/runner. Rules are generated lazily from
 //! the snapshot taken at the last sync, and only those that a packet can match. A node that sends
-//! no traffic therefore only caches the Services.
+//! no traffic therefore generates none.
 
 use std::fmt;
 use std::sync::Arc;
@@ -87,7 +88,7 @@ pub struct Agent {
 struct SyncedState {
     services: Collection,
     slices: Collection,
-    /// The index, built on first use.
+    /// The index of Services by destination and of EndpointSlices by Service, built on first use.
     index: Option<ServiceIndex>,
     rule_cache: Vec<(Flow, Arc<Rules>)>,
 }

@@ -66,3 +66,8 @@ pub fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError
 pub fn step(action: Action) -> Step {
     Step { line: 0, source: String::new(), action }
 }
+
+/// Returns the names that the `addon` directive accepts.
+pub fn addon_names() -> impl Iterator<Item = &'static str> {
+    ADDONS.iter().map(|(name, _)| *name)
+}

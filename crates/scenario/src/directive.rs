@@ -243,10 +243,12 @@ pub const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
     ("outside", Component::Outside),
 ];
 
-const DIRECTIVES: &str = "cluster, nodes, node, masters, spares, seed, addon, file, $, |, ~, at, branch, here, \
-                          select, draft, typing, aside, type, wait, step, back, expect, stop, start, power, \
-                          cut, worsen, partition, mend, isolate, etcd, etcd-flags, timers, message, \
-                          restore, drill, cloud, finish or interrupt";
+const DIRECTIVES: &str = "\
+    cluster, masters, master, spares, nodes, node, image, dns, seed, started, addon, $, |, ~, \
+    expect, file, on, type, interrupt, wait, step, back, power, stop, start, cut, isolate, \
+    partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
+    cloud, http, send, hang-up, beat, >, show, goal, text, at, branch, here, beat-at, select, \
+    draft, typing or stash";
 
 /// Parses etcd flags; omitted ones keep their defaults.
 fn tuning(tokens: &mut Tokens<'_>, anyway: bool) -> Result<Tuning, ScriptError> {

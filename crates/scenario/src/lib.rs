@@ -72,6 +72,7 @@ use std::time::Duration;
 
 use orrery_cluster::{BranchId, Command, Config, Moment, StepSize};
 
+pub use addons::addon_names;
 pub use goal::Goal;
 pub use lesson::{LessonStep, LessonText, with_translations};
 

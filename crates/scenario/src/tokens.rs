@@ -44,12 +44,6 @@ impl<'a> Tokens<'a> {
         self.next().ok_or_else(|| self.missing(what))
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `require`")]
-    pub fn need(&mut self, what: &str) -> Result<Token<'a>, ScriptError> {
-        self.require(what)
-    }
-
     /// Consumes the rest of the line, or returns an error that `what` is missing.
     pub fn rest(&mut self, what: &str) -> Result<&'a str, ScriptError> {
         let rest = self.text[self.consumed..].trim();
@@ -75,12 +69,6 @@ impl<'a> Tokens<'a> {
         Some(line)
     }
 
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `take_command`")]
-    pub fn typed(&mut self) -> Option<&'a str> {
-        self.take_command()
-    }
-
     /// Removes the last token if it equals `token`, and returns whether it did.
     pub fn strip_last(&mut self, token: &str) -> bool {
         let left = self.text[self.consumed..].trim_end().strip_suffix(token);
@@ -89,12 +77,6 @@ impl<'a> Tokens<'a> {
             self.text = &self.text[..self.consumed + left.len()];
         }
         left.is_some()
-    }
-
-    #[doc(hidden)]
-    #[deprecated(note = "renamed to `strip_last`")]
-    pub fn cut_last(&mut self, token: &str) -> bool {
-        self.strip_last(token)
     }
 
     /// Returns an error if any token remains.

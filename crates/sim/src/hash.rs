@@ -1,6 +1,6 @@
 //! A deterministic, platform-independent hash.
 
-/// A rolling 64-bit hash that is identical on native and wasm targets and across runs. Not
+/// An incremental 64-bit hash that is identical on native and wasm targets and across runs. Not
 /// cryptographic.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Fingerprint(u64);

@@ -20,7 +20,7 @@ pub const HOME: &str = "/root";
 /// Root's kubeconfig.
 const KUBECONFIG: &str = "/root/.kube/config";
 /// The programs that run as a [`HostRequest`].
-const HOST_TOOLS: [&str; 26] = [
+pub const HOST_TOOLS: [&str; 26] = [
     "apt",
     "apt-cache",
     "apt-get",

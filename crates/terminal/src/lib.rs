@@ -25,13 +25,14 @@ mod world;
 use std::sync::{Arc, OnceLock};
 
 pub use completion::{Completion, CompletionSource};
-pub use host::{HOME as ROOT_HOME, Host, HostRequest, HostResult, env_id_of, host_at};
+pub use host::{HOME as ROOT_HOME, HOST_TOOLS, Host, HostRequest, HostResult, env_id_of, host_at};
 pub use orrery_cli_runtime::files::{Files, ROOT};
 pub use orrery_cli_runtime::record::Record;
 pub use orrery_cli_runtime::screen::{Command, LINES_MAX, Line, Screen, Stream};
 pub use orrery_cli_runtime::text::{Link, Text};
 pub use orrery_cli_runtime::{Message, Timer};
 pub use orrery_etcdctl::Hosts;
+pub use world::programs;
 
 use clients::{Client, Clients};
 use orrery_api::rpc::ToClient;

@@ -391,3 +391,8 @@ pub fn shell(variables: impl IntoIterator<Item = (&'static str, Str)>) -> Shell 
     shell.aliases.insert("k".into(), "kubectl".into());
     shell
 }
+
+/// Returns the programs that the terminal has in addition to the Unix tools.
+pub fn programs() -> impl Iterator<Item = &'static str> {
+    TERMINAL_PROGRAMS.into_iter().chain(PROCESS_UTILS)
+}

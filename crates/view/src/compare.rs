@@ -39,7 +39,7 @@ pub struct Difference {
 /// The state of a subject, as far as it is compared.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum SubjectState {
-    /// A status as Kubernetes prints it.
+    /// A node's status, a workload's ready/desired count, or a pod's status and node.
     Status(SmolStr),
     /// The Raft role of an etcd member.
     Role(RaftRole),

@@ -58,8 +58,8 @@ impl Pane {
         matches!(self, Self::Placement | Self::Network | Self::Raft | Self::Objects)
     }
 
-    /// Parses the value of `view=`. A single view also gets the time bar, for compatibility with
-    /// links that name only a view.
+    /// Parses the value of `view=`. A lone center pane also gets the time bar, for compatibility
+    /// with links that name only a view.
     pub fn parse(view: &str) -> Vec<Self> {
         let mut panes = Vec::new();
         for name in view.split(',') {

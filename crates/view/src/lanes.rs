@@ -62,7 +62,7 @@ impl MarkerKind {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Marker {
     pub at: Duration,
-    /// The position just after the event.
+    /// The position in the history just after the event.
     pub position: u64,
     pub kind: MarkerKind,
     /// The event.
@@ -95,7 +95,7 @@ impl LanesView {
         self.ghost.map_or(self.end, |(_, to)| to.max(self.end))
     }
 
-    /// Returns the nearest marker after or before position `now`.
+    /// Returns the nearest marker after (`forward`) or before the history position `now`.
     pub fn neighbour(&self, now: u64, forward: bool) -> Option<&Marker> {
         if forward {
             self.markers.iter().find(|marker| marker.position > now)

@@ -66,7 +66,12 @@ pub fn encode<T: Serialize>(message: &T) -> Vec<u8> {
 ///
 /// Panics if the bytes are not a `T` that this build encoded.
 pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> T {
-    postcard::from_bytes(bytes).expect("page and engine come from one build")
+    try_decode(bytes).expect("page and engine come from one build")
+}
+
+/// Decodes downloaded bytes, which a misconfigured web server may have replaced.
+pub fn try_decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
+    postcard::from_bytes(bytes).ok()
 }
 
 /// Carries an encoded request to the engine and returns the encoded response.

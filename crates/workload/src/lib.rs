@@ -35,6 +35,7 @@ pub use http::visit;
 pub use images::{ResolvedImage, flavour};
 pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
 pub use reference::Reference;
+pub use servers::server_images;
 pub use view::View;
 
 use self::images::Image;

@@ -172,6 +172,11 @@ static SERVERS: &[Server] = &[
     server("metallb/speaker", &["speaker"], &[7472, 7946, 9120, 17472], (1_500, 50, 0)),
 ];
 
+/// Returns the names of the images that run a simulated server.
+pub fn server_images() -> impl Iterator<Item = &'static str> {
+    SERVERS.iter().map(|server| server.name)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -25,7 +25,7 @@ pub struct CodeMirror {
 
 /// Loads the bundle and passes its module to `callback`. On failure the plain text area stays.
 pub fn load(callback: impl FnOnce(JsValue) + 'static) {
-    dom::load("load", "./lazy/editor.js", callback);
+    dom::load("./lazy/editor.js", callback);
 }
 
 impl CodeMirror {

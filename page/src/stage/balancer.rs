@@ -1,4 +1,5 @@
-//! The map's API load balancer, and the terminal that reaches the cluster through it.
+//! Two buttons on the cluster map: the API load balancer, and the user's terminal, which reaches
+//! the cluster through it.
 
 use leptos::prelude::*;
 
@@ -53,7 +54,8 @@ pub fn Balancer() -> impl IntoView {
     }
 }
 
-/// The terminal on the map, where `kubectl` runs.
+/// The button that stands for the user's terminal on the map. A click opens and focuses the
+/// terminal panel.
 #[component]
 pub fn TerminalMark() -> impl IntoView {
     let page = page();

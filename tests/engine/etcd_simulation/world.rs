@@ -1,4 +1,5 @@
-//! The state and event loop of one run: hosts and their members, the network, and fault scheduling.
+//! The state and event loop of one randomized etcd fault-injection run: hosts and their members,
+//! the network, and fault scheduling.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -18,7 +19,7 @@ use super::operator::{address, initial_member};
 use super::watchers::Watcher;
 
 pub const PEER_PORT: u16 = 2380;
-/// The first client host ID. The operator's and the watchers' IDs follow.
+/// The first host IDs of the clients, the membership operator and the watchers.
 const CLIENTS: u16 = 100;
 const OPERATOR: u16 = 200;
 const WATCHERS: u16 = 300;
@@ -389,7 +390,7 @@ impl World {
         self.queue.push(self.now, Event::Input(at, incarnation, Input::Start));
     }
 
-    /// Starts the host if its disk belongs to a member.
+    /// Restarts a stopped member. A host with a blank disk stays off.
     fn restart(&mut self, at: usize) {
         if self.hosts[at].disk().is_some_and(|disk| disk.id() != 0) {
             self.start(at);

@@ -1,7 +1,7 @@
 //! The Gateway controller: writes the status of GatewayClasses, Gateways and HTTPRoutes, and routes
 //! requests.
 //!
-//! Models internal/mode/static.
+//! Models nginx-gateway-fabric's internal/mode/static.
 
 use super::attachment::{hosts, listeners, overlap, parent, resolve_backend, validate_listener};
 use super::conditions::{
@@ -34,9 +34,9 @@ pub struct GatewayController {
     class: Str,
     /// The Service whose address is published in the Gateway's status.
     service: Option<Key>,
-    /// Routes by hostname.
+    /// The index of HTTPRoutes by hostname.
     hosts: HostIndex,
-    /// Routes by backend Service.
+    /// The index of HTTPRoutes by backend Service.
     routes_by_service: Map<Key, Set<Key>>,
     /// The round-robin counter of each Service.
     round_robin: Map<Key, usize>,
@@ -193,7 +193,7 @@ impl GatewayController {
         Self::update_status(gateway, status, work);
     }
 
-    /// Returns the name of each listener once per attached route.
+    /// Returns one listener name per attached route, to count `attachedRoutes`.
     fn attached(&self, gateway: &Object, caches: &Caches) -> Vec<Str> {
         let mut names = Vec::new();
         for route in caches.all(routes()).iter() {

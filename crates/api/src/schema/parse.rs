@@ -1,9 +1,9 @@
-//! The parser for the field table.
+//! The parser for the field table, which describes the fields of every built-in API type.
 //!
 //! Each line is a type: its name, then its fields, separated by spaces. A field is `name:type`
 //! followed by markers:
 //!
-//! - `!` required, `?` always serialized, `*` a pointer in Go
+//! - `!` required and always serialized, `?` optional but always serialized, `*` a pointer in Go
 //! - `~T` Go type `T`, `^S` from the embedded struct `S`
 //! - `+map=a,b`, `+set`, `+patch=key`, `+retain` and `+atomic` for the merge behavior
 //! - `|value` for each enum value

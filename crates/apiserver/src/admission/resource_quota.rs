@@ -18,7 +18,7 @@ const COMPUTE: [&str; 6] =
     ["cpu", "limits.cpu", "limits.memory", "memory", "requests.cpu", "requests.memory"];
 
 /// Charges `object` to every matching quota: its full usage on create, and the increase over `old`
-/// on an update of the given subresource. Models CheckRequest.
+/// on update. `old` is the stored object and the subresource being written. Models CheckRequest.
 pub fn charge(
     object: &Object,
     old: Option<(&Object, Part)>,

@@ -1,4 +1,5 @@
-//! OpenAPI `format` validation for strings and numbers in CRD schemas.
+//! OpenAPI `format` in CRD schemas: the formats that each type supports, and the checks for string
+//! formats. Numbers are checked in `validate`.
 //!
 //! Models apiextensions-apiserver/pkg/apiserver/validation/formats.go on top of kube-openapi's
 //! pkg/validation/strfmt. Unknown formats are ignored.
@@ -114,7 +115,8 @@ fn is_uuid(text: &str, version: Option<char>) -> bool {
     rest.is_empty()
 }
 
-/// Returns whether `text` is a duration such as `1h30m` or `3 days`.
+/// Returns whether `text` is `0` or contains a number followed by a unit, as in `1h30m` or
+/// `3 days`.
 fn is_duration(text: &str) -> bool {
     let starts = text.char_indices().filter(|(at, c)| {
         c.is_ascii_digit() && !text[..*at].ends_with(|before: char| before.is_ascii_digit())

@@ -12,7 +12,7 @@ use orrery_api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, 
 use orrery_api::types::Uid;
 use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
 
-/// The enclosing request, its HTTP request, and the query parameters.
+/// The RPC request that carries the HTTP request, its HTTP request, and the query parameters.
 type Incoming<'a> = (&'a Request, &'a HttpRequest, &'a Parameters);
 
 /// Builds the typed request for the resource in `info`, and records in `format` how to respond.

@@ -1,6 +1,7 @@
-//! Request options: parsing and validation.
+//! Parses and validates the query options of list, create, update and patch requests. `delete` has
+//! those of DELETE.
 //!
-//! Models the decoding of ListOptions, CreateOptions, PatchOptions and DeleteOptions of
+//! Models the decoding of ListOptions, CreateOptions, UpdateOptions and PatchOptions of
 //! apimachinery/pkg/apis/meta, and their validation in meta/v1/validation and
 //! meta/internalversion/validation.
 

@@ -1,7 +1,8 @@
 //! `--sort-by`: sorts objects by a JSONPath expression.
 //!
-//! Models kubectl/pkg/cmd/get/sorter.go: numbers sort by value, strings in natural order (`a2`
-//! before `a10`), and quantity strings by amount.
+//! Models kubectl/pkg/cmd/get/sorter.go: integers sort by value, strings in natural order (`a2`
+//! before `a10`), and quantity strings by amount. Other values, including floats and booleans,
+//! compare as equal.
 
 use std::cmp::Ordering;
 

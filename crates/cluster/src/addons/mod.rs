@@ -1,8 +1,8 @@
 //! kubeadm add-ons: the objects that `kubeadm init` creates once the control plane runs. These are
 //! CoreDNS with its Service, kube-proxy for every node, and kubeadm's own objects.
 //!
-//! Models cmd/kubeadm/app/phases/addons. The manifests are [`machines::objects`]. Add-ons that the
-//! user installs later run in `programs`.
+//! Models cmd/kubeadm/app/phases/addons. The manifests are [`machines::objects`]. `proxies` runs
+//! kube-proxy, and `programs` runs the add-ons that the user installs later.
 
 mod programs;
 mod proxies;

@@ -178,7 +178,7 @@ impl Branch {
 }
 
 impl super::Session {
-    /// The cluster as it was at the checkpoints before the moment that is shown, the latest first.
+    /// Returns the checkpoints before the current moment, latest first.
     pub fn past(&self) -> impl Iterator<Item = &Cluster> {
         let all = self.branches[self.active].checkpoints.iter().rev().map(|it| &*it.cluster);
         all.filter(|then| then.now() < self.cluster.now())

@@ -1,4 +1,5 @@
-//! The Maintenance API and the backend quota: status, hashes, defragmentation and snapshots.
+//! The Maintenance API and the backend quota: status, hashes, defragmentation and snapshots. The
+//! lease and member lists are also served here, from local state.
 //!
 //! Models etcd's server/etcdserver/api/v3rpc/maintenance.go and quota.go. Invariant: a database
 //! only grows until it is defragmented; a NOSPACE alarm stays active until a user disarms it.

@@ -2,7 +2,8 @@
 //!
 //! The summary is read from the same rules that packets traverse.
 //!
-//! Invariant: a rule is marked as matched only if a recorded hop has its exact text.
+//! Invariant: a rule is marked as matched only if its exact text is in the selected request's
+//! trace.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
@@ -80,7 +81,7 @@ fn endpoint(nat: &Table, choice: &Written) -> Option<SmolStr> {
     })
 }
 
-/// Returns the share of the packets reaching a rule that it matches.
+/// Returns a rule's match probability among the packets that reach it.
 fn probability(choice: &Written, is_first: bool) -> RuleMatch {
     let chances = choice.matches.iter().find_map(|one| match one {
         Match::Chance(chances) => Some(f64::from(1_u32 << 31) / f64::from((*chances).max(1))),

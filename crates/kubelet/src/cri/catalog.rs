@@ -201,6 +201,11 @@ impl TagVersion {
     }
 }
 
+/// Returns the names of the images whose sizes are known.
+pub fn catalog_images() -> impl Iterator<Item = &'static str> {
+    CATALOG.iter().map(|entry| entry.name)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

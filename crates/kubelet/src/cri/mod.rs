@@ -13,6 +13,7 @@ mod processes;
 mod registry;
 mod runtime;
 
+pub use catalog::catalog_images;
 pub use engine::Engine;
 pub use images::{ImageStore, Pull, StoredImage};
 pub use orrery_workload::Reference;

@@ -1,5 +1,5 @@
-//! Randomized pod lifecycles: under any faults, every deleted pod is removed and nothing gets
-//! stuck.
+//! Randomized pod lifecycles on one kubelet: after apiserver outages, restarts and power cuts,
+//! every deleted pod is removed and a new pod still starts.
 
 use super::*;
 

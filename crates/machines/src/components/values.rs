@@ -118,7 +118,7 @@ pub fn is_enabled(controller: &str, value: &str) -> bool {
 
 /// Returns whether the simulation honors a flag, including every item of a list value.
 pub fn has_effect(flag: &Flag) -> bool {
-    let honored = named_list("heeded");
+    let honored = named_list("honored");
     let is_list = flag.name.ends_with("-admission-plugins")
         || matches!(flag.name.as_str(), "authorization-mode" | "feature-gates");
     match is_list {

@@ -8,7 +8,7 @@ use crate::glob;
 use orrery_api::Str;
 
 /// Implements `find [DIR]... [-name PATTERN] [-iname PATTERN] [-path PATTERN] [-type f|d|l]
-/// [-maxdepth N] [-mindepth N] [-empty] [-print]`.
+/// [-maxdepth N] [-mindepth N] [-empty] [-print]`. `!` or `-not` negates the next test.
 pub fn find(call: &mut Call<'_>) -> ToolResult {
     let end =
         call.args.iter().position(|arg| arg.starts_with(['-', '!'])).unwrap_or(call.args.len());

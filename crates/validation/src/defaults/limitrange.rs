@@ -1,4 +1,5 @@
-//! LimitRange defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem.
+//! LimitRange defaults: rounds quantities up to thousandths, and fills in the default limits and
+//! requests of `Container` items. Models pkg/apis/core/v1/defaults.go SetDefaults_LimitRangeItem.
 
 use super::{Value, each, round_up};
 use orrery_api::Fields;

@@ -1,4 +1,5 @@
-//! Namespace defaults. Models pkg/apis/core/v1/defaults.go SetDefaults_Namespace.
+//! Namespace defaults: the name label and the `Active` phase. Models pkg/apis/core/v1/defaults.go
+//! SetDefaults_Namespace and SetDefaults_NamespaceStatus.
 
 use super::{Value, set_if_empty};
 

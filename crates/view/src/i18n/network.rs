@@ -11,7 +11,6 @@ messages! {
     network_clients = "Clients", "클라이언트";
     network_rules = "Node rules", "노드의 규칙";
     network_rules_hint = "written by kube-proxy", "kube-proxy가 작성";
-    network_services = "Services", "서비스";
     network_requests = "Requests", "요청";
     network_empty = "No Services yet", "아직 서비스 없음";
     network_empty_hint =
@@ -29,7 +28,6 @@ messages! {
     matched_rules = "Matched rules", "일치한 규칙 원문";
     rules_none = "no rules", "규칙 없음";
     rules_up_to_date = "up to date", "최신 상태";
-    request_path = "Request path", "요청 경로";
     no_destination = "no destination", "대상 없음";
 }
 

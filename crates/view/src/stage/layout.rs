@@ -1,7 +1,8 @@
-//! The stage layout, top to bottom: control plane, load balancer, unscheduled pods, workers.
+//! The layout of the stage (the cluster map), top to bottom: control plane, load balancer,
+//! unscheduled pods, workers.
 //!
 //! Invariant: no two cards overlap, and everything lies within the returned size. The stage scrolls
-//! if that exceeds the window.
+//! if that exceeds its viewport.
 
 use super::Rect;
 use super::tiles::TileSize;
@@ -14,13 +15,13 @@ const WORKERS_AS_CELLS_MAX: usize = 150;
 const CONTENT_MAX: f64 = 1240.0;
 /// The height of a master's card, wide or narrow.
 const MASTER_H: f64 = 174.0;
-/// Below this window height, everything above the workers is compacted so that pods are visible
+/// Below this viewport height, everything above the workers is compacted so that pods are visible
 /// without scrolling.
 const COMPACT_BELOW: f64 = 600.0;
 /// The amount by which a compact layout shrinks each gap between a master's three rows of
 /// components.
 const COMPACT_SHRINK: f64 = 12.0;
-/// Below this window height, typical of embeds, masters have no components and workers no bars.
+/// Below this viewport height, typical of embeds, masters have no components and workers no bars.
 const BARE_BELOW: f64 = 400.0;
 /// The height of a master without components.
 const MASTER_BARE_H: f64 = 34.0;
@@ -129,7 +130,7 @@ pub struct StageLayout {
 }
 
 impl StageInput {
-    /// Returns whether the window is too short for masters' components and workers' bars.
+    /// Returns whether the viewport is too short for masters' components and workers' bars.
     const fn is_bare(&self) -> bool {
         self.height < BARE_BELOW
     }
@@ -396,7 +397,7 @@ fn layout_workers(input: &StageInput, area: Rect) -> PlacedWorkers {
 }
 
 /// Returns the height of a worker's card and its tile size: the largest tiles that fit in the
-/// window, or in a card of moderate height if none do.
+/// viewport, or in a card of moderate height if none do.
 fn card_height(
     input: &StageInput,
     area_h: f64,

@@ -96,6 +96,17 @@ impl Runtime {
         result
     }
 
+    #[doc(hidden)]
+    #[deprecated(note = "renamed to `with_interpreter`")]
+    pub fn within<T>(
+        &mut self,
+        pod: Uid,
+        now: Time,
+        act: impl FnOnce(&mut PodProcesses, &mut Disks) -> T,
+    ) -> Option<T> {
+        self.with_interpreter(pod, now, act)
+    }
+
     /// Runs a command in a container, and returns its predicted outcome and exec channel. A command
     /// that exceeds `limit` is killed; one that blocks on a network call keeps running. Fails if
     /// the command cannot be executed.

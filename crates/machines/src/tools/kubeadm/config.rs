@@ -3,7 +3,7 @@
 //! Models cmd/kubeadm/app/cmd/config.go and app/images.
 
 use super::{KubeadmArgs, MachineContext, ToolResult, kubeadm_version, unknown_command, warning};
-use crate::images as needed;
+
 use orrery_sim::Duration;
 
 const INIT: &str = include_str!("init-defaults.yaml");
@@ -49,7 +49,7 @@ fn images(verb: &str, args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolRes
     }
     let version =
         version.filter(|version| !version.starts_with("stable")).unwrap_or(&local_version);
-    let all = needed(version.trim_start_matches('v'), repository).into_iter();
+    let all = crate::images(version.trim_start_matches('v'), repository).into_iter();
     let line = |image: String| match verb {
         "pull" => format!("[config/images] Pulled {image}\n"),
         _ => format!("{image}\n"),
@@ -63,11 +63,9 @@ fn images(verb: &str, args: &[&str], ctx: &MachineContext<'_>) -> Result<ToolRes
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
     #[test]
     fn images_match_the_kubernetes_version() {
-        let all = needed("1.36.2", "registry.k8s.io");
+        let all = crate::images("1.36.2", "registry.k8s.io");
         assert_eq!(all[0], "registry.k8s.io/kube-apiserver:v1.36.2");
         assert_eq!(
             all[4..],
@@ -77,6 +75,6 @@ mod tests {
                 "registry.k8s.io/etcd:3.6.8-0",
             ]
         );
-        assert_eq!(needed("1.35.4", "r.example")[4], "r.example/coredns:v1.13.1");
+        assert_eq!(crate::images("1.35.4", "r.example")[4], "r.example/coredns:v1.13.1");
     }
 }

@@ -95,7 +95,8 @@ mod tests {
         format!("whenUnsatisfiable: DoNotSchedule, maxSkew: 1, {rest}")
     }
 
-    /// Filters with two pods in zone x (both on a), one in y (on c) and none on b; d has no zone.
+    /// Filters four nodes: a (zone x, 2 matching pods), b (zone x, none), c (zone y, 1 pod,
+    /// tainted) and d (no zone).
     fn check(constraint: &str, labels: &str, spec: &str, expected: [Option<&str>; 4]) {
         let plain = node("{metadata: {name: d, labels: {kubernetes.io/hostname: d}}}");
         let taint = "taints: [{key: t, effect: NoSchedule}]";
