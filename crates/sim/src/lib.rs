@@ -6,6 +6,7 @@
 //!
 //! Invariant: nothing here reads a clock, a global or an unordered map.
 
+pub mod budget;
 mod hash;
 mod log;
 mod map;

@@ -32,6 +32,22 @@ impl Rng {
         Self::new(hash.finish())
     }
 
+    /// Returns the generator for one `purpose` and `subject`, such as a name's suffix and its prefix.
+    ///
+    /// Its numbers depend only on the seed and the arguments, so other draws do not change them.
+    pub fn keyed(&self, purpose: &str, subject: &str) -> Self {
+        self.split(purpose).split(subject)
+    }
+
+    /// Returns the generator for the `n`th draw of a `purpose`, or for a draw at microsecond `n`.
+    pub fn nth(&self, purpose: &str, n: u64) -> Self {
+        let mut hash = Fingerprint::new();
+        hash.u64(self.seed);
+        hash.str(purpose);
+        hash.u64(n);
+        Self::new(hash.finish())
+    }
+
     pub fn next_u64(&mut self) -> u64 {
         self.stream.next_u64()
     }
