@@ -14,7 +14,7 @@ concurrency:
 
 jobs:
   test:
-    # The image has Chrome, ChromeDriver and kubectl.
+    # The image has Chrome, ChromeDriver, Firefox and kubectl.
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:

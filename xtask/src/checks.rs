@@ -152,14 +152,16 @@ fn e2e(filter: &[String]) -> Result<()> {
     if specs.is_empty() {
         return Err(format!("no tests/e2e/*.spec.mjs file matches {filter:?}"));
     }
-    // These native tests store the cases that `engine.spec.mjs` replays in the shipped engine.
+    let runs = |name: &str| specs.iter().any(|spec| spec.ends_with(name));
+    let firefox = if runs("firefox.spec.mjs") { tools::firefox()? } else { None };
+    // These native tests store the cases that the browsers replay in the shipped engine.
     let cases = tools::target()?.join("tmp/wasm-cases");
-    if specs.iter().any(|spec| spec.ends_with("engine.spec.mjs")) {
+    if runs("engine.spec.mjs") || firefox.is_some() {
         remove_directory(&cases)?;
         cargo("test --test engine -- constant:: documents::")?;
     }
     let mut node = tools::browser_script()?;
-    node.env("ORRERY_WASM_CASES", cases);
+    node.env("ORRERY_WASM_CASES", cases).envs(firefox.map(|program| ("FIREFOX", program)));
     node.args(["--test", "--test-concurrency=2", "--test-reporter=spec"]);
     run(node.arg(format!("--test-timeout={SPEC_MS_MAX}")).args(specs))
 }

@@ -29,6 +29,9 @@ const CHROMIUM_NAMES: [&str; 6] = [
     "chrome",
     "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
 ];
+/// Firefox's executable names in search order: Debian, other distributions, macOS.
+const FIREFOX_NAMES: [&str; 3] =
+    ["firefox-esr", "firefox", "/Applications/Firefox.app/Contents/MacOS/firefox"];
 
 /// A browser that tests can drive.
 pub struct Browser {
@@ -214,23 +217,8 @@ pub fn browser() -> Result<Browser> {
     if let Some(browser) = find_browser() {
         return Ok(browser);
     }
-    let as_root = output(Command::new("id").arg("-u")).is_some_and(|id| id == "0");
-    if as_root && find("apt-get").is_some() {
-        step("installing Chromium and ChromeDriver", || {
-            let apt = || {
-                let mut apt = Command::new("apt-get");
-                apt.env("DEBIAN_FRONTEND", "noninteractive").arg("-qq");
-                apt
-            };
-            run(apt().arg("update"))?;
-            // The CJK fonts are needed for Korean text in screenshots.
-            run(apt().args(["install", "-y", "--no-install-recommends"]).args([
-                "chromium",
-                "chromium-driver",
-                "fonts-noto-cjk",
-            ]))
-        })?;
-    }
+    // The CJK fonts are needed for Korean text in screenshots.
+    try_apt_install(&["chromium", "chromium-driver", "fonts-noto-cjk"])?;
     find_browser().ok_or_else(|| {
         "Chromium (or Chrome) and the ChromeDriver of the same version are needed for this; \
          install them, or set CHROME and CHROMEDRIVER to their paths"
@@ -243,6 +231,37 @@ fn find_browser() -> Option<Browser> {
     Some(Browser {
         chromium: from_env("CHROME").or_else(|| CHROMIUM_NAMES.into_iter().find_map(find))?,
         chromedriver: from_env("CHROMEDRIVER").or_else(|| find("chromedriver"))?,
+    })
+}
+
+/// Finds Firefox through `FIREFOX` or `PATH`. In CI, where it is required, installs it with apt.
+pub fn firefox() -> Result<Option<PathBuf>> {
+    let locate = || {
+        let from_env = env::var_os("FIREFOX").map(PathBuf::from);
+        from_env.or_else(|| FIREFOX_NAMES.into_iter().find_map(find))
+    };
+    let found = locate();
+    if found.is_some() || env::var_os("CI").is_none() {
+        return Ok(found);
+    }
+    try_apt_install(&["firefox-esr"])?;
+    locate().map(Some).ok_or_else(|| "CI needs Firefox; install it, or set FIREFOX".to_owned())
+}
+
+/// Installs Debian packages. Does nothing unless this is root on a system with apt.
+fn try_apt_install(packages: &[&str]) -> Result<()> {
+    let as_root = output(Command::new("id").arg("-u")).is_some_and(|id| id == "0");
+    if !as_root || find("apt-get").is_none() {
+        return Ok(());
+    }
+    step(&format!("installing {}", packages.join(", ")), || {
+        let apt = || {
+            let mut apt = Command::new("apt-get");
+            apt.env("DEBIAN_FRONTEND", "noninteractive").arg("-qq");
+            apt
+        };
+        run(apt().arg("update"))?;
+        run(apt().args(["install", "-y", "--no-install-recommends"]).args(packages))
     })
 }
 

@@ -1,0 +1,106 @@
+// The shipped page works in Firefox, and its engine computes there what it computes natively.
+//
+// Playwright needs its own patched Firefox, so Puppeteer drives the stock one over WebDriver BiDi.
+
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, test } from "node:test";
+import { launch } from "puppeteer-core";
+import { sizes } from "./lib/playground.mjs";
+import { startServer } from "./lib/server.mjs";
+import { eventually, idle, TIMEOUT_MS } from "./lib/wait.mjs";
+
+const { FIREFOX: executablePath, ORRERY_WASM_CASES: cases } = process.env;
+if (!executablePath) console.log("skipped: Firefox not found; install firefox-esr, or set FIREFOX");
+
+const READY = ".page:not([data-booting]) .cm-content";
+const transportButton = (icon) => `.transport__button:has(use[href="#i-${icon}"])`;
+
+/** Returns the position in the history and the pods, once the simulation is idle. */
+async function settledState(page) {
+  await idle(page);
+  return page.evaluate(() => ({
+    position: Number(document.querySelector(".position__now").textContent.replace(/\D/g, "")),
+    time: document.querySelector(".position__time").textContent,
+    pods: [...document.querySelectorAll(".pod__face")].map((pod) => pod.textContent).sort(),
+  }));
+}
+
+/** Waits until `check` accepts the settled state, and returns that state. */
+function waitForState(page, check) {
+  return eventually(async () => {
+    const state = await settledState(page);
+    check(state);
+    return state;
+  });
+}
+
+describe("Firefox", { skip: !executablePath }, () => {
+  let server;
+  let browser;
+
+  before(async () => {
+    server = await startServer();
+    browser = await launch({
+      browser: "firefox",
+      executablePath,
+      defaultViewport: sizes.desktop,
+      extraPrefsFirefox: { "ui.prefersReducedMotion": 1 },
+      timeout: TIMEOUT_MS,
+    });
+  });
+
+  after(async () => {
+    await browser?.close();
+    server?.close();
+  });
+
+  /** Opens the page in a new tab, passes it to `body`, and fails if it logs an error or throws. */
+  async function visit(body) {
+    const page = await browser.newPage();
+    const errors = [];
+    page.setDefaultTimeout(TIMEOUT_MS);
+    page.on("pageerror", (error) => errors.push(`thrown: ${error}`));
+    page.on("console", (message) => {
+      if (message.type() === "error") errors.push(`logged: ${message.text()}`);
+    });
+    await page.goto(`${server.url}?lang=en`);
+    await page.waitForSelector(READY);
+    await body(page);
+    assert.deepEqual(errors, [], "the page reported errors");
+    await page.close();
+  }
+
+  test("applying, stepping and reloading work", () =>
+    visit(async (page) => {
+      const click = (selector) => page.locator(selector).click();
+      await click(".problems .button--primary");
+      await click(transportButton("play"));
+      await eventually(async () => {
+        const pods = await page.$$eval(".pod__face", (all) => all.map((pod) => pod.textContent));
+        assert.equal(pods.filter((pod) => pod.includes("Running")).length, 3, String(pods));
+      });
+      await click(transportButton("pause"));
+      await page.waitForSelector(transportButton("play"));
+      const paused = await settledState(page);
+
+      await click(transportButton("step-forward"));
+      const ahead = await waitForState(page, (now) => assert.ok(now.position > paused.position));
+      await click(transportButton("step-back"));
+      const back = await waitForState(page, (now) => assert.ok(now.position < ahead.position));
+      assert.equal(back.pods.length, 3);
+
+      await page.reload();
+      await page.waitForSelector(READY);
+      await waitForState(page, (now) => assert.deepEqual(now, back));
+    }));
+
+  test("a stored link replays to the same record hash as natively", () =>
+    visit(async (page) => {
+      assert.ok(cases, "run this test with `cargo xtask test e2e -- firefox`");
+      const [link, ...expected] = readFileSync(join(cases, "constant"), "utf8").split("\n");
+      const replay = async (link) => (await globalThis.orrery.files.engine()).replay(link);
+      assert.equal(await page.evaluate(replay, link), expected.join("\n"));
+    }));
+});
