@@ -90,6 +90,9 @@ pub enum Next<P> {
     Done,
     /// The key is done and is requeued after this delay.
     Requeue(Duration),
+    /// The key is done and is requeued as soon as the queue's rate limit allows, which all keys
+    /// share. Models AddRateLimited followed by Forget.
+    RateLimited,
     /// The reconcile failed; the key is requeued with backoff.
     Failed(Str),
 }

@@ -93,6 +93,7 @@ where
             }
             Next::Done => Next::Done,
             Next::Requeue(after) => Next::Requeue(after),
+            Next::RateLimited => Next::RateLimited,
             Next::Failed(error) => Next::Failed(error),
         }
     }

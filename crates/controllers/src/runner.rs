@@ -192,7 +192,7 @@ impl<K: Ord + Clone> Runner<K> {
         let next = self.controller.reconcile(&mut ctx, (worker, &key), resume);
         let Ctx { emitted, keys, .. } = ctx;
         let emitted_nothing = emitted.is_empty() && keys.is_empty();
-        if emitted_nothing && matches!(next, Next::Done | Next::Requeue(_)) {
+        if emitted_nothing && matches!(next, Next::Done | Next::Requeue(_) | Next::RateLimited) {
             // A step with no effect is not recorded.
             let reason = causes.trigger;
             return self.finish(env, key, next, reason);
@@ -263,6 +263,10 @@ impl<K: Ord + Clone> Runner<K> {
             Next::Requeue(after) => {
                 self.queue.forget(&key);
                 self.queue.add_at(key.clone(), now + after, reason);
+            }
+            Next::RateLimited => {
+                self.queue.retry(key.clone(), now, reason);
+                self.queue.forget(&key);
             }
             Next::Done | Next::Call(..) => self.queue.forget(&key),
         }

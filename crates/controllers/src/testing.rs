@@ -37,6 +37,8 @@ pub(super) struct World {
     pub(super) unresponsive_nodes: BTreeSet<Str>,
     /// If true, pods are scheduled and running 500 ms after creation.
     pub(super) pods_run: bool,
+    /// The number of inputs that the manager has handled.
+    pub(super) inputs: u64,
     queue: Queue<WorldEvent>,
     out: super::Out,
     records: u64,
@@ -64,6 +66,7 @@ impl World {
             watch_lag: Duration::from_millis(2),
             unresponsive_nodes: BTreeSet::new(),
             pods_run: true,
+            inputs: 0,
             queue: Queue::new(),
             out: Outbox::new(),
             records: 0,
@@ -184,6 +187,7 @@ impl World {
     }
 
     fn deliver_to_manager(&mut self, input: Input) {
+        self.inputs += 1;
         self.records += 1;
         self.out.open(self.now, RecordId(self.records));
         self.manager.handle(self.now, input, &mut self.out);

@@ -89,7 +89,8 @@ pub(super) fn calculate_progress(rollout: &Rollout, now: Time) -> DeploymentStat
     status
 }
 
-/// Returns the delay after which a stalled rollout is checked against its progress deadline.
+/// Returns the delay after which a stalled rollout is checked against its progress deadline. It is
+/// zero past the deadline, where a Deployment that lost a pod after its rollout stays for good.
 ///
 /// Models requeueStuckDeployment. In the last second before the deadline upstream requeues
 /// repeatedly; here the check runs once, just after the deadline.
@@ -103,7 +104,11 @@ pub(super) fn next_progress_check(rollout: &Rollout, now: Time) -> Option<Durati
     let at = current.last_update_time?.time() + Duration::from_secs(deadline.max(0) as u64);
     let left = at.since(now);
     const SKEW: Duration = Duration::from_secs(1);
-    Some(if left < SKEW { left + Duration::from_millis(5) } else { left + SKEW })
+    Some(match left {
+        Duration::ZERO => left,
+        _ if left < SKEW => left + Duration::from_millis(5),
+        _ => left + SKEW,
+    })
 }
 
 /// Returns whether all replicas are updated and available. Models DeploymentComplete.

@@ -18,6 +18,7 @@ use orrery_api::labels::Selector;
 use orrery_api::rpc::{Call, DeleteOptions, Part, Payload};
 use orrery_api::types::{Condition, Deployment, DeploymentStatus, Pod, ReplicaSet};
 use orrery_api::{Key, Object, Resource, Str, Typed, quote};
+use orrery_sim::Duration;
 
 /// The state of a sync in progress.
 #[derive(Clone, Debug)]
@@ -400,9 +401,10 @@ fn sync_status(ctx: &mut Ctx<'_, Key>, rollout: &Rollout, then: AfterScaling) ->
         rollout.set_status(|status| *status = new);
         return wait(vec![status_update(&rollout)], rollout, Waiting::StatusWritten);
     }
-    let check =
-        (then != AfterScaling::Resized).then(|| status::next_progress_check(rollout, ctx.now));
-    check.flatten().map_or(Next::Done, Next::Requeue)
+    match status::next_progress_check(rollout, ctx.now).filter(|_| then != AfterScaling::Resized) {
+        Some(Duration::ZERO) => Next::RateLimited,
+        check => check.map_or(Next::Done, Next::Requeue),
+    }
 }
 
 /// Builds the Deployment's status update, which also writes its annotations.

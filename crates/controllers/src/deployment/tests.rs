@@ -217,6 +217,28 @@ fn reports_an_exceeded_progress_deadline() {
 }
 
 #[test]
+fn rate_limits_the_checks_of_deployments_that_lose_pods_after_the_deadline() {
+    let mut world = world();
+    world.create(deployment(1, "RollingUpdate", (1, 0)));
+    change(&mut world, |spec| spec.progress_deadline_seconds = Some(4));
+    world.run(10_000);
+    let inputs_in_ten_seconds = |world: &mut World| {
+        let before = world.inputs;
+        world.run(10_000);
+        world.inputs - before
+    };
+    let healthy = inputs_in_ten_seconds(&mut world);
+    world.pods_run = false;
+    let pod = world.all::<Pod>().remove(0);
+    world.delete::<Pod>(pod.name(), &Default::default());
+    world.run(10_000);
+    assert_eq!(status(&world), [1, 1, 0, 0]);
+    assert!(conditions(&world).iter().any(|it| it.contains("True NewReplicaSetAvailable")));
+    let extra = inputs_in_ten_seconds(&mut world) - healthy;
+    assert!((80..=120).contains(&extra), "expected ten checks a second, got {extra} in 10 s");
+}
+
+#[test]
 fn scales_proportionally_during_a_rollout() {
     let mut world = world();
     world.create(deployment(10, "RollingUpdate", (3, 2)));
