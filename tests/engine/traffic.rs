@@ -1,8 +1,10 @@
 //! Network traces: the hops recorded for requests to pods, Services and nodes.
 
-use orrery::cluster::Record;
+use orrery::cluster::{Hop, Record};
 use orrery::scenario::{Script, ScriptRunner};
 use orrery::sim::RecordId;
+
+use super::helpers::{run, run_script};
 
 /// Runs `script` on a cluster with a client pod `box` and two `web` pods, and returns the hops.
 fn hops(script: &str) -> Vec<String> {
@@ -59,7 +61,43 @@ fn the_last_hop_explains_a_failure() {
     for command in ["curl -m 1", "ping -c 1 -W 1"] {
         check(
             &format!("power off node-2\nwait 1s\n$ {command} {address}\n"),
-            "node-2 does not answer",
+            "node-2 is not responding",
         );
+    }
+}
+
+#[test]
+fn a_proxy_that_routes_to_itself_fails_after_a_bounded_number_of_hops() {
+    const INGRESS: &str = "{apiVersion: networking.k8s.io/v1, kind: Ingress, \
+        metadata: {name: loop, namespace: ingress-nginx}, spec: {ingressClassName: nginx, \
+        rules: [{http: {paths: [{path: /, pathType: Prefix, \
+        backend: {service: {name: ingress-nginx-controller, port: {number: 80}}}}]}}]}}";
+    const GATEWAY: &str = "{apiVersion: gateway.networking.k8s.io/v1, kind: GatewayClass, \
+        metadata: {name: nginx}, spec: {controllerName: gateway.nginx.org/nginx-gateway-controller}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: Gateway, \
+        metadata: {name: loop, namespace: nginx-gateway}, \
+        spec: {gatewayClassName: nginx, listeners: [{name: http, port: 80, protocol: HTTP}]}}
+---
+{apiVersion: gateway.networking.k8s.io/v1, kind: HTTPRoute, \
+        metadata: {name: loop, namespace: nginx-gateway}, spec: {parentRefs: [{name: loop}], \
+        rules: [{backendRefs: [{name: nginx-gateway, port: 80}]}]}}";
+    for (addon, route, port) in [
+        (include_str!("../../examples/ingress-nginx.yaml"), INGRESS, 30080),
+        (include_str!("../../examples/gateway-api.yaml"), GATEWAY, 31080),
+    ] {
+        let mut session = run_script(&format!(
+            "cluster teaching\nfile addon.yaml <<EOF\n{addon}EOF\n\
+             file route.yaml <<EOF\n---\n{route}\nEOF\n\
+             $ kubectl apply -f addon.yaml\nwait 5s\n$ kubectl apply -f route.yaml\nwait 60s"
+        ));
+        let first = session.timeline().next_id();
+        let curl = format!("curl -s -m 2 -w '%{{http_code}}' http://192.168.1.101:{port}");
+        let output = run(&mut session, &curl);
+        assert_eq!(output.trim(), "simulation limit exceeded: more than 20 proxy hops\n502");
+        let answers = session.timeline().from(first).filter(|(_, record)| {
+            matches!(&record.payload, Record::Hop(_, hop) if matches!(**hop, Hop::Answered(_, 502)))
+        });
+        assert_eq!(answers.count(), 21);
     }
 }

@@ -1,8 +1,16 @@
-//! nginx's default error and redirect pages.
+//! nginx's default error and redirect pages, and the limits that end a loop of proxies.
 
 use super::{HttpReply, RoutingVerdict};
-use orrery_api::HttpResponse;
+use orrery_api::{HttpRequest, HttpResponse, Str};
 use orrery_programs::net::reason_phrase;
+
+/// Maximum number of proxies that one request may pass.
+pub const PROXY_HOPS_MAX: u8 = 20;
+/// Maximum length of a proxied path, which a rewrite can multiply at each hop. Models nginx's
+/// `large_client_header_buffers`.
+pub const PROXY_PATH_BYTES_MAX: usize = 8 << 10;
+/// The header that counts the proxies that a request has passed.
+const HOPS_HEADER: &str = "x-orrery-hops";
 
 /// Returns the default page for a status code.
 pub fn page(code: u16) -> HttpResponse {
@@ -20,4 +28,56 @@ pub fn page(code: u16) -> HttpResponse {
 /// Returns a reply with the default page for `code` and the reason for it.
 pub fn error_page(code: u16, verdict: RoutingVerdict) -> HttpReply {
     HttpReply::Respond(page(code), verdict)
+}
+
+/// Counts a hop if `reply` proxies `received`, or returns a 502 that names the exceeded limit. The
+/// count comes from `received`, so a route's header filters cannot reset it.
+pub fn limit_proxying(received: &HttpRequest, mut reply: HttpReply) -> HttpReply {
+    let HttpReply::Proxy(_, request, RoutingVerdict::Routed(rule, ..)) = &mut reply else {
+        return reply;
+    };
+    let hops: u8 = received.header(HOPS_HEADER).parse().unwrap_or(0);
+    let (limit, unit) = if hops >= PROXY_HOPS_MAX {
+        (PROXY_HOPS_MAX.into(), "proxy hops")
+    } else if request.path.len() > PROXY_PATH_BYTES_MAX {
+        (PROXY_PATH_BYTES_MAX, "bytes in a proxied path")
+    } else {
+        request.headers.retain(|(name, _)| name != HOPS_HEADER);
+        request.headers.push((Str::new_static(HOPS_HEADER), (hops + 1).to_string().into()));
+        return reply;
+    };
+    let reason = format!("simulation limit exceeded: more than {limit} {unit}");
+    let response = HttpResponse::new(502, "text/plain", format!("{reason}\n"));
+    HttpReply::Respond(response, RoutingVerdict::InvalidRule(rule.clone(), reason.into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_api::Key;
+    use std::net::Ipv4Addr;
+
+    /// Proxies a request to the same proxy until it fails. Returns the hops and the response body.
+    fn run_loop(filter: fn(&HttpRequest) -> HttpRequest) -> (u8, Str) {
+        let mut request = HttpRequest::get("/a");
+        for hops in 0..=PROXY_HOPS_MAX {
+            let verdict = RoutingVerdict::Routed("rule".into(), Key::new("a", "b"), "to".into());
+            let reply = HttpReply::Proxy((Ipv4Addr::LOCALHOST, 80), filter(&request), verdict);
+            match limit_proxying(&request, reply) {
+                HttpReply::Proxy(_, next, _) => request = next,
+                HttpReply::Respond(response, _) => return (hops, response.body),
+            }
+        }
+        panic!("the loop does not end");
+    }
+
+    #[test]
+    fn a_loop_ends_at_a_named_limit() {
+        let expected = (20, "simulation limit exceeded: more than 20 proxy hops\n".into());
+        assert_eq!(run_loop(HttpRequest::clone), expected);
+        assert_eq!(run_loop(|_| HttpRequest::get("/")), expected, "with headers removed");
+        let (hops, body) =
+            run_loop(|it| HttpRequest { path: it.path.repeat(2).into(), ..it.clone() });
+        assert!(hops == 12 && body.contains("8192 bytes in a proxied path"), "{hops} {body}");
+    }
 }

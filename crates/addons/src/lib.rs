@@ -34,6 +34,7 @@ mod runner;
 mod verdict;
 
 pub use caches::Caches;
+pub use http::{PROXY_HOPS_MAX, PROXY_PATH_BYTES_MAX};
 pub use installed::{REPOSITORIES, is_known};
 pub use machine::{AddonEffect, Addons, FIRST_PROXY_REQUEST, Input, Out, Timer, Wake};
 pub use program::{Enqueuer, HttpReply, Program, ProgramContext, ReconcileContext, WorkItem};

@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use super::caches::{CacheUpdate, Caches};
-use super::http::error_page;
+use super::http::{error_page, limit_proxying};
 use super::installed::Installed;
 use super::machine::{AddonEffect, Out, Timer, Wake};
 use super::program::{Enqueuer, HttpReply, ProgramContext, ReconcileContext, WorkItem};
@@ -132,6 +132,7 @@ impl ProgramRunner {
             true => self.program.program_mut().serve(port, request, &self.caches),
             false => error_page(404, RoutingVerdict::Starting),
         };
+        let reply = limit_proxying(request, reply);
         let (HttpReply::Respond(_, verdict) | HttpReply::Proxy(_, _, verdict)) = &reply;
         let causes = Causes::one(out.current());
         out.record_now(causes, self.to_record(RecordKind::Served(verdict.clone())));
