@@ -65,6 +65,7 @@ use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
 
+pub use admission::pod_limit::PODS_MAX;
 pub use options::{ADMISSION_PLUGINS, Options, Range};
 pub use record::{CompletedRequest, Record, RequestInfo};
 pub use stages::{Stage, Stages};

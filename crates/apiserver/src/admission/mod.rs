@@ -12,6 +12,7 @@ mod matching;
 mod namespace_lifecycle;
 pub mod node_restriction;
 mod optional;
+pub mod pod_limit;
 mod pod_resize;
 mod pod_security;
 mod pod_topology_labels;
@@ -219,6 +220,8 @@ pub fn validate(
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
     optional::validate(object.resource(), value, Value::null(), ctx)?;
+    let pods = ctx.cache.collection(Resource::PODS).map_or(0, |pods| pods.len());
+    pod_limit::validate(object, value, pods)?;
     match object.resource() {
         Resource::PODS | Resource::PERSISTENTVOLUMECLAIMS
             if ctx.cache.options.admits_by("LimitRanger") =>

@@ -177,6 +177,7 @@ pub fn untyped(
         request,
     };
     ctx.stages.reached = Stage::ValidatingAdmission;
+    admission::pod_limit::validate(&new, &value, 0)?;
     match part {
         Part::Main => admission::validate_update(&new, &value, &old, ctx)?,
         Part::EphemeralContainers => admission::validate_containers(&new, &value, ctx)?,
