@@ -219,6 +219,8 @@ pub struct Apiserver {
     settings: Arc<Settings>,
     rng: Rng,
     phase: CachePhase,
+    /// The time of the latest reconnect timer.
+    reconnect_at: Time,
     cache: WatchCache,
     watchers: Watchers,
     /// API Priority and Fairness state, including the queued requests.
@@ -281,6 +283,7 @@ impl Apiserver {
             settings: Arc::new(settings),
             rng,
             phase: CachePhase::Loading,
+            reconnect_at: Time::default(),
             cache: WatchCache::default(),
             audit_lines: orrery_sim::Log::default(),
             watchers: Watchers::default(),

@@ -54,6 +54,13 @@ impl TestServer {
         self.run();
     }
 
+    /// Reports a lost etcd connection and returns the number of pending reconnect timers.
+    pub fn disconnect_etcd(&mut self) -> usize {
+        self.inputs.push(Input::Disconnected(ETCD));
+        self.run();
+        self.timers.values().filter(|timer| **timer == Timer::Reconnect).count()
+    }
+
     /// Advances time by `secs` seconds, firing timers.
     pub fn advance(&mut self, secs: u64) {
         let end = self.now + Duration::from_secs(secs);

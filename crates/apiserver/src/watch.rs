@@ -38,7 +38,7 @@ impl Apiserver {
 
     pub(super) fn on_loaded(&mut self, response: etcd::Response<Stored>, out: &mut Out) {
         let Ok(etcd::Reply::Ranged(found)) = response.result else {
-            return out.timer(RECONNECT_DELAY, Timer::Reconnect);
+            return self.schedule_reconnect(out);
         };
         self.cache = WatchCache::load(&found.kvs, response.revision);
         self.cache.options = self.settings.options.clone();
@@ -56,8 +56,17 @@ impl Apiserver {
         let cause = Causes::one(out.current());
         let before = out.record_now(cause, Record::StoreLost);
         self.fail_inflight(out);
-        out.timer(RECONNECT_DELAY, Timer::Reconnect);
+        self.schedule_reconnect(out);
         out.resume(before);
+    }
+
+    /// Sets the reconnect timer unless it is pending. Every refused request reports a lost
+    /// connection, and each would otherwise start its own endless series of attempts.
+    fn schedule_reconnect(&mut self, out: &mut Out) {
+        if self.reconnect_at <= out.now() {
+            self.reconnect_at = out.now() + RECONNECT_DELAY;
+            out.timer_at(self.reconnect_at, Timer::Reconnect);
+        }
     }
 
     /// Reconnects to etcd: resumes the watch, or restarts the initial list.

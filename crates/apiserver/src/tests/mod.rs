@@ -4,4 +4,5 @@ mod admission;
 mod custom;
 mod dry_run;
 mod lists;
+mod reconnect;
 mod webhooks;
