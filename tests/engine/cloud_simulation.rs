@@ -2,9 +2,11 @@
 //! no disk is attached twice, no acknowledged write is lost, and the load balancer IP responds once
 //! the cloud recovers.
 
+use std::time::Duration;
+
 use orrery::cluster::{Resource, Session};
 
-use super::helpers::{advance, run, run_script};
+use super::helpers::{advance, check_at_rest, run, run_script};
 use super::seeds::seeds;
 use orrery::sim::Rng;
 
@@ -59,6 +61,8 @@ fn disks_and_load_balancers_survive_cloud_faults() {
         );
         // Pod eviction takes five minutes, and force-detaching a disk from a lost node takes six.
         advance(&mut session, 720);
+        let rest = check_at_rest(&mut session.cluster().clone(), Duration::ZERO, "after recovery");
+        assert_eq!(rest, Ok(()), "{history}");
         history += &run(&mut session, "echo; kubectl get nodes,pods,volumeattachments -A");
         let log = run(&mut session, "kubectl exec deploy/notes -- cat /notes/log");
         assert!(!written.is_empty());

@@ -6,12 +6,14 @@
 //! seed; `ORRERY_INSTALLED_SEED=7 cargo test installed_simulation` replays only that run.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use orrery::api::Resource;
 use orrery::api::types::Service;
 use orrery::cluster::{Command, Config, Record, Session};
 use orrery::sim::Rng;
 
+use crate::helpers::check_at_rest;
 use crate::seeds::seeds;
 
 /// Number of runs; `ORRERY_INSTALLED_RUNS` overrides it.
@@ -143,6 +145,8 @@ fn simulate(seed: u64) -> Result<u64, String> {
     }
     sim.advance(RECOVERY_SECS);
     result = result.and_then(|()| sim.check_reachable());
+    let mut cluster = sim.session.cluster().clone();
+    result = result.and_then(|()| check_at_rest(&mut cluster, Duration::ZERO, "after recovery"));
     let hash = sim.session.cluster().record_hash();
     result.map(|()| hash).map_err(|error| format!("{error}\nafter:\n{}", sim.history.join("\n")))
 }

@@ -2,8 +2,9 @@
 //!
 //! Each run is one cluster driven by a seed: Deployments are created, scaled, rolled and deleted,
 //! pods are deleted or exit, hosts lose power, processes stop and links are cut. Finally all faults
-//! are healed and the cluster must converge to its desired state. A failing run prints its seed;
-//! `ORRERY_CLUSTER_SEED=7 cargo test cluster_simulation` replays only that run.
+//! are healed and the cluster must converge to its desired state. At rest, healthy or not, its rate
+//! of events must be bounded. A failing run prints its seed; `ORRERY_CLUSTER_SEED=7 cargo test
+//! cluster_simulation` replays only that run.
 
 mod generator;
 mod invariants;
@@ -20,8 +21,7 @@ const RUNS: u64 = 4;
 fn simulate(style: Style) {
     for seed in seeds("CLUSTER", RUNS) {
         let mut sim = Simulation::new(style, seed);
-        let outcome = sim.run_fault_phase().and_then(|()| sim.settle());
-        if let Err(problem) = outcome {
+        if let Err(problem) = sim.run() {
             panic!("{style:?}, ORRERY_CLUSTER_SEED={seed}: {problem}\n{sim}");
         }
     }

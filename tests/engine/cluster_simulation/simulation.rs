@@ -6,18 +6,21 @@ use std::time::Duration;
 
 use orrery::api::Resource;
 use orrery::apiserver::Stored;
-use orrery::cluster::{Cluster, Command, Config, Machine, Style, Time};
+use orrery::cluster::{Cluster, Command, Config, Machine, Style, Time, Tuning};
 use orrery::etcd::mvcc::Store;
 use orrery::sim::Rng;
 
 use super::generator::CommandGenerator;
 use super::invariants::{Invariants, are_caches_equal, objects, unmet_condition};
+use crate::helpers::check_at_rest;
 
 /// Duration of the fault injection phase.
 const FAULT_PHASE: Duration = Duration::from_secs(400);
 /// Time allowed to converge after faults are healed: a lost node is marked NotReady after 50 s, its
 /// pods are evicted 300 s later, and image pulls back off for up to 300 s.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(900);
+/// A little more than the default `progressDeadlineSeconds`.
+const PROGRESS_DEADLINE: Duration = Duration::from_secs(630);
 /// Maximum number of events to wait for all watch caches to catch up with the store.
 const CATCH_UP_EVENTS_MAX: u32 = 200_000;
 
@@ -46,8 +49,30 @@ impl Simulation {
         }
     }
 
+    pub fn run(&mut self) -> CheckResult {
+        self.run_fault_phase()?;
+        // A short heartbeat interval raises the rate of events by design.
+        let mut faulty = self.cluster.clone();
+        faulty.execute(&Arc::new(Command::Tune { tuning: Tuning::default() }), &mut ());
+        check_at_rest(&mut faulty, PROGRESS_DEADLINE, "with faults")?;
+        self.settle()?;
+        self.check_unschedulable()
+    }
+
+    /// Checks the rate of events after all progress deadlines, and again once the Deployments have
+    /// lost their pods for good.
+    fn check_unschedulable(&mut self) -> CheckResult {
+        let line = "kubectl create deployment idle --image=nginx:1.28".to_owned();
+        self.execute(Command::Type { line })?;
+        check_at_rest(&mut self.cluster, PROGRESS_DEADLINE, "and healthy")?;
+        let line = "kubectl cordon $(kubectl get nodes -o name); kubectl delete pods --all";
+        self.execute(Command::Type { line: line.to_owned() })?;
+        check_at_rest(&mut self.cluster, Duration::from_secs(60), "without pods")?;
+        unmet_condition(&self.cluster).map(drop).ok_or_else(|| "no pod is missing".to_owned())
+    }
+
     /// Runs the fault injection phase, issuing a random command every few seconds.
-    pub fn run_fault_phase(&mut self) -> CheckResult {
+    fn run_fault_phase(&mut self) -> CheckResult {
         let end = self.cluster.now() + FAULT_PHASE;
         self.advance(Duration::from_secs(15))?;
         while self.cluster.now() < end {
@@ -61,7 +86,7 @@ impl Simulation {
     }
 
     /// Heals all faults and waits for the cluster to reach its desired state.
-    pub fn settle(&mut self) -> CheckResult {
+    fn settle(&mut self) -> CheckResult {
         for command in CommandGenerator::recovery_commands(&self.cluster) {
             self.execute(command)?;
         }
