@@ -43,6 +43,15 @@ impl Certificates {
     }
 }
 
+/// Sets the extensions that strict RFC 5280 verification requires, the default since Python 3.13.
+fn set_leaf_extensions(params: &mut CertificateParams, purpose: ExtendedKeyUsagePurpose) {
+    // rcgen writes a Subject Key Identifier only together with basic constraints.
+    params.is_ca = IsCa::ExplicitNoCa;
+    params.use_authority_key_identifier_extension = true;
+    params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
+    params.extended_key_usages = vec![purpose];
+}
+
 /// Generates all certificates for a server at `address`.
 pub fn issue(address: IpAddr) -> Result<Certificates, String> {
     let to_message =
@@ -59,14 +68,14 @@ pub fn issue(address: IpAddr) -> Result<Certificates, String> {
     let names = vec!["localhost".into(), "127.0.0.1".into(), "::1".into(), address.to_string()];
     let mut params = CertificateParams::new(names).map_err(rcgen_error)?;
     params.distinguished_name.push(DnType::CommonName, "kube-apiserver");
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
+    set_leaf_extensions(&mut params, ExtendedKeyUsagePurpose::ServerAuth);
     let server_key = KeyPair::generate().map_err(rcgen_error)?;
     let server = params.signed_by(&server_key, &issuer).map_err(rcgen_error)?;
 
     let mut params = CertificateParams::default();
     params.distinguished_name.push(DnType::CommonName, ADMIN);
     params.distinguished_name.push(DnType::OrganizationName, "system:masters");
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
+    set_leaf_extensions(&mut params, ExtendedKeyUsagePurpose::ClientAuth);
     let admin_key = KeyPair::generate().map_err(rcgen_error)?;
     let admin = params.signed_by(&admin_key, &issuer).map_err(rcgen_error)?;
 

@@ -4,12 +4,13 @@
 //! and to one request at a time.
 
 use std::io;
+use std::net::{Ipv4Addr, Ipv6Addr};
 use std::sync::Arc;
 use std::time::Duration;
 
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;
-use hyper::header::HOST;
+use hyper::header::{HOST, ORIGIN};
 use hyper::server::conn::http1;
 use hyper::service::service_fn;
 use hyper::{Request, Response};
@@ -35,6 +36,7 @@ const HEADER_TIMEOUT: Duration = Duration::from_secs(90);
 const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// The timeout for the simulation's response. Models --request-timeout.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
+/// The maximum size of the request line and headers together.
 const HEADER_BYTES_MAX: usize = 64 << 10;
 /// The request headers that are forwarded to the simulated apiserver.
 const FORWARDED_HEADERS: [&str; 7] = [
@@ -71,6 +73,7 @@ where
         .timer(TokioTimer::new())
         .header_read_timeout(HEADER_TIMEOUT)
         .max_buf_size(HEADER_BYTES_MAX)
+        .max_header_size(HEADER_BYTES_MAX)
         .serve_connection(TokioIo::new(TimeoutStream::new(stream)), service)
         .with_upgrades();
     // A connection error has no recipient: the client is gone.
@@ -82,8 +85,7 @@ async fn handle_request(
     mut request: Request<Incoming>,
 ) -> io::Result<Response<ResponseBody>> {
     let (sender, mut chunks) = mpsc::channel(CHUNKS_MAX);
-    if peer.local_only && !host_is_localhost(&request) {
-        let text = "plain HTTP is local only: use localhost or 127.0.0.1";
+    if let Err(text) = check_source(peer, &request) {
         return Ok(error_response(&Status::new(403, Reason::Forbidden, text), chunks));
     }
     let mut upgrade = websocket::Upgrade::from_request(&mut request);
@@ -137,11 +139,32 @@ async fn handle_request(
     }
 }
 
-/// Returns whether the `Host` header is `localhost` or a loopback address.
-fn host_is_localhost(request: &Request<Incoming>) -> bool {
-    let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
-    let name = host.rsplit_once(':').map_or(host, |(name, _)| name);
-    matches!(name, "localhost" | "127.0.0.1" | "[::1]")
+/// Rejects a request that a web page of another site made. A browser sends such a page's writes
+/// and WebSocket upgrades without asking the server first, but always with an `Origin` header.
+fn check_source(peer: &Peer, request: &Request<Incoming>) -> Result<(), &'static str> {
+    let headers = request.headers();
+    let host = headers.get(HOST).and_then(|host| host.to_str().ok());
+    if peer.local_only && !host.is_some_and(is_loopback) {
+        return Err("plain HTTP is local only: use localhost or 127.0.0.1");
+    }
+    let is_local = headers.get_all(ORIGIN).iter().all(|origin| {
+        let parts = origin.to_str().ok().and_then(|origin| origin.split_once("://"));
+        parts.is_some_and(|(_, authority)| is_loopback(authority))
+    });
+    is_local.then_some(()).ok_or("the Origin header must name localhost or a loopback address")
+}
+
+/// Returns whether `host` or `host:port` names `localhost` or a loopback address.
+fn is_loopback(authority: &str) -> bool {
+    let with_port = authority.rsplit_once(':').filter(|(_, port)| port.parse::<u16>().is_ok());
+    let host = with_port.map_or(authority, |(host, _)| host);
+    match host.strip_prefix('[').and_then(|host| host.strip_suffix(']')) {
+        Some(ip) => ip.parse().is_ok_and(|ip: Ipv6Addr| ip.is_loopback()),
+        None => {
+            host.eq_ignore_ascii_case("localhost")
+                || host.parse().is_ok_and(|ip: Ipv4Addr| ip.is_loopback())
+        }
+    }
 }
 
 /// Reads the body and converts the request to the simulation's type.

@@ -1,5 +1,7 @@
 //! `orrery serve`: tests over plain sockets, and with a real kubectl if one is on the `PATH`.
 
+mod guards;
+
 use std::io::{BufRead as _, BufReader, Read as _, Write as _};
 use std::net::{SocketAddr, TcpStream};
 use std::path::{Path, PathBuf};
@@ -18,6 +20,7 @@ const START: Time = Time::from_secs(1_767_603_600);
 
 /// A server that runs on a background thread until dropped.
 struct TestServer {
+    https: SocketAddr,
     http: SocketAddr,
     kubeconfig: PathBuf,
     control: ControlHandle,
@@ -39,13 +42,13 @@ impl TestServer {
             ..Options::default()
         };
         let server = Server::start(&options, START).unwrap();
-        let (_, http) = server.addresses();
+        let (https, http) = server.addresses();
         let (control, stop) = (server.control(), Arc::new(AtomicBool::new(false)));
         let thread = std::thread::spawn({
             let stop = stop.clone();
             move || server.run(&stop)
         });
-        Self { http, kubeconfig: options.kubeconfig, control, stop, thread: Some(thread) }
+        Self { https, http, kubeconfig: options.kubeconfig, control, stop, thread: Some(thread) }
     }
 
     fn connect(&self) -> Connection {

@@ -31,6 +31,10 @@ pub const PROTOCOL: &str = "SPDY/3.1+portforward.k8s.io";
 const LINGER: Duration = Duration::from_millis(500);
 /// The maximum number of concurrent connections per tunnel.
 const CONNECTIONS_MAX: usize = 64;
+/// The maximum number of connections per tunnel that still lack one of their two streams. One more
+/// closes the oldest.
+const HALF_OPEN_MAX: usize = 256;
+const TOO_MANY: &str = "too many connections";
 
 /// One forwarded connection.
 struct Connection {
@@ -43,6 +47,12 @@ struct Connection {
     /// number.
     port_received: [bool; 2],
     line: Option<Line>,
+}
+
+impl Connection {
+    fn is_half_open(&self) -> bool {
+        self.streams.contains(&None)
+    }
 }
 
 struct Tunnel {
@@ -148,10 +158,14 @@ impl Tunnel {
             self.connections.len() - 1
         });
         self.connections[at].streams[stream_index] = Some(stream);
-        let [Some(_), Some(data)] = self.connections[at].streams else { return Vec::new() };
-        let line =
-            self.peer.line.take_another().filter(|_| self.connections.len() <= CONNECTIONS_MAX);
-        let Some(line) = line else { return self.close(data, "too many connections") };
+        let half_open = self.connections.iter().filter(|it| it.is_half_open()).count();
+        let [Some(_), Some(data)] = self.connections[at].streams else {
+            let oldest = self.connections.iter().position(Connection::is_half_open);
+            return self.close_at(oldest.filter(|_| half_open > HALF_OPEN_MAX), TOO_MANY);
+        };
+        let has_room = self.connections.len() - half_open <= CONNECTIONS_MAX;
+        let line = has_room.then(|| self.peer.line.take_another()).flatten();
+        let Some(line) = line else { return self.close_at(Some(at), TOO_MANY) };
         let (reply, mut chunks) = mpsc::channel(CHUNKS_MAX);
         let query = format!("ports={}", self.connections[at].port).into();
         let request = HttpRequest { query, ..HttpRequest::clone(&self.request) }.into();
@@ -195,11 +209,19 @@ impl Tunnel {
         }
     }
 
-    /// Closes a connection and writes `reason`, which may be empty, to its error stream.
+    /// Closes the connection with this data stream.
     fn close(&mut self, stream: u32, reason: &str) -> Vec<Vec<u8>> {
-        let ended = self.connections.extract_if(.., |it| it.streams[1] == Some(stream)).next();
-        let Some(Connection { streams: [error, _], .. }) = ended else { return Vec::new() };
-        let error = error.map(|error| frame::data(error, reason.as_bytes(), true));
-        error.into_iter().chain([frame::data(stream, &[], true)]).collect()
+        let at = self.connections.iter().position(|it| it.streams[1] == Some(stream));
+        self.close_at(at, reason)
+    }
+
+    /// Closes the connection at an index and writes `reason`, which may be empty, to its error
+    /// stream.
+    fn close_at(&mut self, at: Option<usize>, reason: &str) -> Vec<Vec<u8>> {
+        let Some(at) = at else { return Vec::new() };
+        let streams = self.connections.remove(at).streams.into_iter().zip([reason, ""]);
+        streams
+            .filter_map(|(stream, text)| Some(frame::data(stream?, text.as_bytes(), true)))
+            .collect()
     }
 }
