@@ -7,6 +7,10 @@
 use std::fmt::Write;
 use std::ops::Range;
 
+/// The number of groups that capture: `\1` to `\9`. A search takes memory for each of them in each
+/// state of the automaton.
+const CAPTURES_MAX: usize = 9;
+
 /// A compiled regular expression.
 #[derive(Clone, Debug)]
 pub struct Regex(regex_lite::Regex);
@@ -19,10 +23,16 @@ impl Regex {
     /// Returns `None` if it is invalid.
     pub fn new(text: &str, extended: bool, ignore_case: bool) -> Option<Self> {
         let mut translator =
-            Translator { rest: text, extended, is_start: true, out: String::new() };
+            Translator { rest: text, extended, is_start: true, groups: 0, out: String::new() };
         while translator.next()?.is_some() {}
         let flags = if ignore_case { "(?si)" } else { "(?s)" };
-        regex_lite::Regex::new(&(flags.to_owned() + &translator.out)).ok().map(Self)
+        let regex = regex_lite::Regex::new(&(flags.to_owned() + &translator.out)).ok()?;
+        (regex.captures_len() <= 1 + CAPTURES_MAX).then_some(Self(regex))
+    }
+
+    /// Returns the steps to charge for a search of `text`.
+    pub fn steps(&self, text: &str) -> u64 {
+        1 + text.len() as u64 * (64 + self.0.as_str().len() as u64) / 512
     }
 
     /// Returns the first match at or after byte offset `from`.
@@ -42,6 +52,8 @@ struct Translator<'a> {
     extended: bool,
     /// Whether the position is at the start of the expression, a group or an alternative.
     is_start: bool,
+    /// The number of groups opened so far.
+    groups: usize,
     out: String,
 }
 
@@ -98,6 +110,10 @@ impl Translator<'_> {
         self.is_start = matches!(c, '(' | '|');
         if c != '{' {
             self.out.push(c);
+            self.groups += usize::from(c == '(');
+            if c == '(' && self.groups > CAPTURES_MAX && !self.rest.starts_with('?') {
+                self.out.push_str("?:");
+            }
             return Some(());
         }
         let end = if self.extended { "}" } else { r"\}" };
@@ -190,6 +206,8 @@ mod tests {
         assert!(!regex.is_match(&"a".repeat(200)));
         let regex = Regex::new("^(a)*$", true, false).expect("valid regex");
         assert!(regex.is_match(&"a".repeat(40_000)));
+        let regex = Regex::new(&"(a)".repeat(20_000), true, false).expect("valid regex");
+        assert_eq!(regex.find("aaa", 0), None);
         assert!(Regex::new(&"(".repeat(10_000), true, false).is_none());
         assert!(Regex::new(r"(a)\1", true, false).is_none(), "backreferences are rejected");
     }

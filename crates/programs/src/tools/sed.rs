@@ -3,9 +3,9 @@
 //! Models GNU sed, with the commonly used commands.
 
 use super::{Args, Call, ToolResult};
-use crate::BYTES_MAX;
 use crate::files::FileKind;
 use crate::regex::Regex;
+use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// Implements `sed [-n] [-i] [-E] [-e SCRIPT] SCRIPT [FILE]...`. Supports the commands `s`, `y`,
 /// `p`, `d`, `q`, `=`, `a`, `i` and `c`, with line or regex addresses, separated by `;`.
@@ -32,9 +32,11 @@ pub fn sed(call: &mut Call<'_>) -> ToolResult {
     let needs_eof = commands.iter().any(|command| command.needs_eof());
     let in_place = args.has('i');
     let (texts, all_read) = call.file_contents(&operands, !needs_eof)?;
+    let mut budget = Budget::default();
     for (name, text) in texts {
-        let Some((out, has_quit)) = run_commands(&commands, &text, args.has('n')) else {
-            return call.fail(4, "memory exhausted");
+        let (out, has_quit) = match run_commands(&commands, &text, args.has('n'), &mut budget) {
+            Ok(result) => result,
+            Err(limit) => return call.fail(4, &limit.to_string()),
         };
         call.is_done_reading |= has_quit;
         if !in_place || name.is_empty() {
@@ -50,17 +52,22 @@ pub fn sed(call: &mut Call<'_>) -> ToolResult {
     Ok(if all_read { 0 } else { 2 })
 }
 
-/// Runs the commands on `text`. Returns the output and whether `q` ran, or `None` if the output
-/// exceeds [`BYTES_MAX`].
-fn run_commands(commands: &[SedCommand], text: &str, is_silent: bool) -> Option<(String, bool)> {
+/// Runs the commands on `text`. Returns the output and whether `q` ran.
+fn run_commands(
+    commands: &[SedCommand],
+    text: &str,
+    is_silent: bool,
+    budget: &mut Budget,
+) -> Result<(String, bool), Exceeded> {
     let mut out = String::new();
-    let lines: Vec<&str> = text.lines().collect();
+    let count = text.lines().count();
     let mut in_range = vec![false; commands.len()];
-    for (at, line) in lines.iter().enumerate() {
-        let position = (at + 1, lines.len());
-        let mut line = (*line).to_owned();
+    for (at, line) in text.lines().enumerate() {
+        let position = (at + 1, count);
+        let mut line = line.to_owned();
         let (mut is_deleted, mut quits, mut after) = (false, false, String::new());
         for (command, in_range) in commands.iter().zip(&mut in_range) {
+            budget.step(command.steps(&line))?;
             if !command.applies_to(position, &line, in_range) {
                 continue;
             }
@@ -80,10 +87,7 @@ fn run_commands(commands: &[SedCommand], text: &str, is_silent: bool) -> Option<
                     line = line.chars().map(translate).collect();
                 }
                 SedAction::Substitute { regex, with, occurrence, prints } => {
-                    if let Some(new) = substitute(regex, &line, with, *occurrence) {
-                        if new.len() > BYTES_MAX {
-                            return None;
-                        }
+                    if let Some(new) = substitute(regex, &line, with, *occurrence, budget)? {
                         line = new;
                         if *prints {
                             out += &format!("{line}\n");
@@ -91,6 +95,7 @@ fn run_commands(commands: &[SedCommand], text: &str, is_silent: bool) -> Option<
                     }
                 }
             }
+            check_size(out.len() + after.len())?;
             if is_deleted || quits {
                 break;
             }
@@ -99,17 +104,15 @@ fn run_commands(commands: &[SedCommand], text: &str, is_silent: bool) -> Option<
             out += &format!("{line}\n");
         }
         out += &after;
-        if out.len() > BYTES_MAX {
-            return None;
-        }
+        check_size(out.len())?;
         if quits {
-            return Some((out, true));
+            return Ok((out, true));
         }
     }
     if !text.ends_with('\n') && out.ends_with('\n') && !text.is_empty() {
         out.pop();
     }
-    Some((out, false))
+    Ok((out, false))
 }
 
 /// A `sed` command with its address range.
@@ -228,6 +231,22 @@ impl SedCommand {
         Some((Self { from, to, is_negated, action }, rest))
     }
 
+    /// Returns the steps to charge for trying the command on `line`.
+    fn steps(&self, line: &str) -> u64 {
+        let address = |address: &Option<Address>| match address {
+            Some(Address::Matching(regex)) => regex.steps(line),
+            _ => 0,
+        };
+        let action = match &self.action {
+            SedAction::Substitute { regex, .. } => regex.steps(line),
+            SedAction::Transliterate(from, _) => {
+                1 + line.len() as u64 * (8 + from.len() as u64) / 256
+            }
+            _ => 1,
+        };
+        address(&self.from) + address(&self.to) + action
+    }
+
     /// Returns whether the command uses the `$` address, which requires reading to EOF.
     fn needs_eof(&self) -> bool {
         [&self.from, &self.to].iter().any(|line| matches!(line, Some(Address::Last)))
@@ -292,12 +311,18 @@ fn delimited(text: &str, delimiter: char) -> Option<(String, &str)> {
     None
 }
 
-/// Substitutes matches in a line, or returns `None` if nothing is replaced. Stops early once the
-/// result exceeds [`BYTES_MAX`].
-fn substitute(regex: &Regex, line: &str, with: &str, occurrence: usize) -> Option<String> {
+/// Substitutes matches in a line, or returns `None` if nothing is replaced.
+fn substitute(
+    regex: &Regex,
+    line: &str,
+    with: &str,
+    occurrence: usize,
+    budget: &mut Budget,
+) -> Result<Option<String>, Exceeded> {
     let (mut out, mut from, mut count, mut has_changed) = (String::new(), 0, 0, false);
     while let Some(groups) = regex.find(line, from) {
         let Some(range) = groups[0].clone() else { break };
+        budget.step(1 + with.len() as u64 / 16)?;
         count += 1;
         out.push_str(&line[from..range.start]);
         if occurrence != 0 && count != occurrence {
@@ -305,7 +330,8 @@ fn substitute(regex: &Regex, line: &str, with: &str, occurrence: usize) -> Optio
         } else {
             has_changed = true;
             let mut chars = with.chars();
-            while let Some(c) = chars.next().filter(|_| out.len() <= BYTES_MAX) {
+            while let Some(c) = chars.next() {
+                check_size(out.len())?;
                 let group = |at: usize| groups.get(at).cloned().flatten().map_or("", |r| &line[r]);
                 match c {
                     '&' => out.push_str(group(0)),
@@ -328,11 +354,12 @@ fn substitute(regex: &Regex, line: &str, with: &str, occurrence: usize) -> Optio
             out.push(c);
             from += c.len_utf8();
         }
-        if occurrence != 0 && count == occurrence || out.len() > BYTES_MAX {
+        if occurrence != 0 && count == occurrence {
             break;
         }
     }
-    has_changed.then(|| out + &line[from..])
+    check_size(out.len() + line.len() - from)?;
+    Ok(has_changed.then(|| out + &line[from..]))
 }
 
 #[cfg(test)]
@@ -343,8 +370,9 @@ mod tests {
     fn scripts_edit_text() {
         let check = |script: &str, text: &str, expected: &str| {
             let commands = SedCommand::parse_script(script, false).expect(script);
-            let out = run_commands(&commands, text, false).map(|(out, _)| out);
-            assert_eq!(out.as_deref(), Some(expected), "{script}");
+            let out =
+                run_commands(&commands, text, false, &mut Budget::default()).map(|(out, _)| out);
+            assert_eq!(out.as_deref(), Ok(expected), "{script}");
         };
         check("s/a/b/g", "aa\nca\n", "bb\ncb\n");
         check("s/a/b/2; s#c#/#", "aa c\n", "ab /\n");
@@ -357,10 +385,13 @@ mod tests {
         check("y/ab/cd/", "abc\n", "cdc\n");
         check("2q", "1\n2\n3\n", "1\n2\n");
         let commands = SedCommand::parse_script("/b/p", false).expect("valid script");
-        assert_eq!(run_commands(&commands, "a\nb\n", true), Some(("b\n".to_owned(), false)));
+        let out = run_commands(&commands, "a\nb\n", true, &mut Budget::default());
+        assert_eq!(out, Ok(("b\n".to_owned(), false)));
         let commands =
-            SedCommand::parse_script(&"s/.*/&&/;".repeat(60), false).expect("valid script");
-        assert_eq!(run_commands(&commands, "abcd\n", false), None);
+            SedCommand::parse_script(&format!("s/.*/{}/;", "&".repeat(500)).repeat(3), false)
+                .expect("valid script");
+        let out = run_commands(&commands, "a\n", false, &mut Budget::default());
+        assert_eq!(out, Err(Exceeded::Bytes));
         assert!(
             SedCommand::parse_script("x", false).is_none()
                 && SedCommand::parse_script("s/a/b", false).is_none()

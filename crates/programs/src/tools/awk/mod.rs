@@ -33,7 +33,7 @@ pub fn awk(call: &mut Call<'_>) -> ToolResult {
     };
     let program = match parse::parse(source) {
         Ok(program) => program,
-        Err(near) => return call.fail(2, &format!("syntax error at or near {near}")),
+        Err(error) => return call.fail(2, &error),
     };
     let mut interpreter = run::AwkInterpreter::new(&program);
     if let Some(separator) = args.value('F') {
@@ -46,12 +46,15 @@ pub fn awk(call: &mut Call<'_>) -> ToolResult {
     }
     if !program.reads_input {
         let code = interpreter.run(&[]);
-        call.print(interpreter.out);
-        return Ok(code);
+        return finish(call, interpreter, code);
     }
     let (texts, all_read) = call.file_contents(&operands, program.end.is_empty())?;
     let code = interpreter.run(&texts.iter().map(|(_, text)| text.as_str()).collect::<Vec<_>>());
     call.is_done_reading |= interpreter.has_exited;
+    finish(call, interpreter, if all_read { code } else { 2 })
+}
+
+fn finish(call: &mut Call<'_>, interpreter: run::AwkInterpreter<'_>, code: i32) -> ToolResult {
     call.print(interpreter.out);
-    Ok(if all_read { code } else { 2 })
+    interpreter.error.map_or(Ok(code), |error| call.fail(2, &error))
 }

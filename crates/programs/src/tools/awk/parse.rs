@@ -1,12 +1,11 @@
 //! The awk parser.
 //!
-//! Invariant: nesting depth is bounded, so that no program can overflow the stack.
+//! Invariant: nesting depth is bounded and chains are flat, so that no program can overflow the
+//! stack.
 
 use super::lex::{identifier, regex_literal_len, string_literal};
 use crate::regex::Regex;
-
-/// Maximum nesting depth.
-const DEPTH_MAX: u32 = 50;
+use orrery_sim::budget::Budget;
 
 /// A parsed awk program.
 #[derive(Default)]
@@ -52,12 +51,24 @@ pub enum Expr {
     Assign(Box<Expr>, &'static str, Box<Expr>),
     /// `++` or `--`: the target, the delta and whether it is postfix.
     Increment(Box<Expr>, f64, bool),
-    Binary(&'static str, Box<Expr>, Box<Expr>),
+    /// An operand and the binary operations that follow it, from left to right. The right operand
+    /// of `in` is the name of the array, as text.
+    Chain(Box<Expr>, Vec<(&'static str, Expr)>),
     Not(Box<Expr>),
     Negate(Box<Expr>),
     Ternary(Box<Expr>, Box<Expr>, Box<Expr>),
-    In(Box<Expr>, String),
     Call(String, Vec<Expr>),
+}
+
+impl Expr {
+    fn then(self, operator: &'static str, right: Self) -> Self {
+        let (first, mut links) = match self {
+            Self::Chain(first, links) => (first, links),
+            first => (first.into(), Vec::new()),
+        };
+        links.push((operator, right));
+        Self::Chain(first, links)
+    }
 }
 
 /// Binary operators by precedence, lowest first. The empty one is concatenation.
@@ -73,9 +84,9 @@ const PRECEDENCE: [&[&str]; 7] = [
 
 type ParseResult<T> = Result<T, String>;
 
-/// Parses a program. An error holds the text near the syntax error.
+/// Parses a program.
 pub fn parse(text: &str) -> ParseResult<Program> {
-    let mut parser = Parser { text, at: 0, depth: 0 };
+    let mut parser = Parser { text, at: 0, budget: Budget::default() };
     let mut program = Program::default();
     loop {
         parser.skip_separators();
@@ -113,7 +124,7 @@ pub fn parse(text: &str) -> ParseResult<Program> {
 struct Parser<'a> {
     text: &'a str,
     at: usize,
-    depth: u32,
+    budget: Budget,
 }
 
 impl<'a> Parser<'a> {
@@ -128,12 +139,18 @@ impl<'a> Parser<'a> {
 
     /// Skips whitespace, semicolons and comments between statements.
     fn skip_separators(&mut self) {
-        let rest = self.rest().trim_start_matches([' ', '\t', '\r', '\n', ';']);
-        self.at = self.text.len() - rest.len();
-        if rest.starts_with('#') {
+        loop {
+            let rest = self.rest().trim_start_matches([' ', '\t', '\r', '\n', ';']);
+            self.at = self.text.len() - rest.len();
+            if !rest.starts_with('#') {
+                return;
+            }
             self.at += rest.find('\n').unwrap_or(rest.len());
-            self.skip_separators();
         }
+    }
+
+    fn enter(&mut self) -> ParseResult<()> {
+        self.budget.enter().map_err(|limit| limit.to_string())
     }
 
     fn eat(&mut self, token: &str) -> bool {
@@ -149,7 +166,7 @@ impl<'a> Parser<'a> {
 
     fn syntax_error<T>(&self) -> ParseResult<T> {
         let near: String = self.rest().chars().take(10).collect();
-        Err(if near.is_empty() { "the end".to_owned() } else { near })
+        Err(format!("syntax error at or near {}", if near.is_empty() { "the end" } else { &near }))
     }
 
     fn keyword(&mut self, keyword: &str) -> bool {
@@ -182,12 +199,9 @@ impl<'a> Parser<'a> {
     }
 
     fn statement(&mut self) -> ParseResult<Statement> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return self.syntax_error();
-        }
+        self.enter()?;
         let statement = self.statement_inner();
-        self.depth -= 1;
+        self.budget.leave();
         statement
     }
 
@@ -316,10 +330,7 @@ impl<'a> Parser<'a> {
     }
 
     fn expr(&mut self) -> ParseResult<Expr> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return self.syntax_error();
-        }
+        self.enter()?;
         let left = self.level(0)?;
         self.skip_blanks();
         let rest = self.rest();
@@ -336,7 +347,7 @@ impl<'a> Parser<'a> {
         } else {
             left
         };
-        self.depth -= 1;
+        self.budget.leave();
         Ok(parsed)
     }
 
@@ -353,14 +364,14 @@ impl<'a> Parser<'a> {
                 if !rest.starts_with(begins) || identifier(rest) == "in" || is_other {
                     return Ok(left);
                 }
-                left = Expr::Binary("", left.into(), self.level(level + 1)?.into());
+                left = left.then("", self.level(level + 1)?);
                 continue;
             }
             if level == 2 && self.keyword("in") {
                 self.skip_blanks();
                 let array = identifier(self.rest()).to_owned();
                 self.at += array.len();
-                left = Expr::In(left.into(), array);
+                left = left.then("in", Expr::Text(array));
                 continue;
             }
             let found = operators.iter().find(|operator| {
@@ -370,15 +381,12 @@ impl<'a> Parser<'a> {
             });
             let Some(operator) = found else { return Ok(left) };
             self.at += operator.len();
-            left = Expr::Binary(operator, left.into(), self.level(level + 1)?.into());
+            left = left.then(operator, self.level(level + 1)?);
         }
     }
 
     fn unary(&mut self) -> ParseResult<Expr> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return self.syntax_error();
-        }
+        self.enter()?;
         let parsed = match () {
             () if self.eat("++") => Expr::Increment(self.unary()?.into(), 1.0, false),
             () if self.eat("--") => Expr::Increment(self.unary()?.into(), -1.0, false),
@@ -400,7 +408,7 @@ impl<'a> Parser<'a> {
                 }
             }
         };
-        self.depth -= 1;
+        self.budget.leave();
         Ok(parsed)
     }
 
@@ -417,7 +425,10 @@ impl<'a> Parser<'a> {
             }
             '$' => {
                 self.at += 1;
-                Ok(Expr::Field(self.atom()?.into()))
+                self.enter()?;
+                let index = self.atom()?;
+                self.budget.leave();
+                Ok(Expr::Field(index.into()))
             }
             '"' => {
                 let (text, len) =
@@ -454,7 +465,7 @@ impl<'a> Parser<'a> {
             self.at += 1;
             let mut index = self.expr()?;
             while self.eat(",") {
-                index = Expr::Binary("", index.into(), self.expr()?.into());
+                index = index.then("", self.expr()?);
             }
             self.expect("]")?;
             return Ok(Expr::Element(name, index.into()));

@@ -1,19 +1,23 @@
 //! The awk interpreter.
 //!
-//! Invariant: a program is aborted after [`STEPS_MAX`] steps.
+//! Invariant: after a fatal error, such as an exceeded limit, nothing more is run or printed.
+
+mod builtins;
+#[cfg(test)]
+mod tests;
+
+use std::borrow::Cow;
 
 use super::parse::{Expr, Pattern, Program, Statement};
 use super::value::Val;
 use crate::regex::Regex;
-use crate::tools::echo;
-use crate::{BYTES_MAX, replace_bounded};
-use orrery_api::Str;
 use orrery_sim::VecMap;
+use orrery_sim::budget::{Budget, Exceeded, check_size};
 
-/// Step budget after which a program is treated as non-terminating.
-const STEPS_MAX: u32 = 300_000;
-/// Bytes of string data that cost one step.
-const BYTES_PER_STEP: usize = 1024;
+/// The bytes of a string that cost one step to copy.
+const BYTES_PER_STEP: usize = 256;
+/// The bytes charged for a field, variable or array element, besides its text.
+const ITEM_BYTES: usize = 32;
 
 pub struct AwkInterpreter<'a> {
     program: &'a Program,
@@ -25,7 +29,13 @@ pub struct AwkInterpreter<'a> {
     pub out: String,
     /// Whether a rule ran `exit` before the end of input.
     pub has_exited: bool,
-    steps: u32,
+    /// The fatal error that ended the program.
+    pub error: Option<String>,
+    budget: Budget,
+    /// The bytes held by variables and arrays.
+    stored_bytes: usize,
+    /// The bytes held by the operands of unfinished expressions.
+    operand_bytes: usize,
 }
 
 /// Non-local control flow.
@@ -51,7 +61,10 @@ impl<'a> AwkInterpreter<'a> {
             line: String::new(),
             out: String::new(),
             has_exited: false,
-            steps: 0,
+            error: None,
+            budget: Budget::default(),
+            stored_bytes: 0,
+            operand_bytes: 0,
         }
     }
 
@@ -79,6 +92,7 @@ impl<'a> AwkInterpreter<'a> {
         self.steps(&program.begin)?;
         let mut in_range = vec![false; program.rules.len()];
         for (number, line) in texts.iter().flat_map(|text| text.lines()).enumerate() {
+            self.proceed(1 + program.rules.len())?;
             self.vars.insert("NR".to_owned(), Val::Num((number + 1) as f64));
             self.vars.insert("FNR".to_owned(), Val::Num((number + 1) as f64));
             self.set_record(line);
@@ -110,14 +124,74 @@ impl<'a> AwkInterpreter<'a> {
 
     fn set_record(&mut self, line: &str) {
         let separator = self.vars.get("FS").map(Val::text).unwrap_or_default();
-        self.fields = split_fields(line, &separator);
+        self.fields = self.split_fields(line, &separator);
         self.line = line.to_owned();
     }
 
     fn rebuild_record(&mut self) {
         let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
-        self.line = self.fields.join(&separator);
-        self.charge(self.line.len());
+        let fields = std::mem::take(&mut self.fields);
+        self.line = self.join(&fields, &separator).unwrap_or_default();
+        self.fields = fields;
+    }
+
+    fn join(&mut self, texts: &[String], separator: &str) -> Option<String> {
+        let add = |sum: usize, text: &String| sum.saturating_add(text.len() + separator.len());
+        let bytes = texts.iter().fold(0, add);
+        (self.fits(bytes) && self.step((texts.len() + bytes / BYTES_PER_STEP) as u64))
+            .then(|| texts.join(separator))
+    }
+
+    /// Records an exceeded limit. Returns whether the program may go on.
+    fn check(&mut self, result: Result<(), Exceeded>) -> bool {
+        if let Err(limit) = result {
+            self.error.get_or_insert_with(|| limit.to_string());
+        }
+        self.error.is_none()
+    }
+
+    fn step(&mut self, steps: u64) -> bool {
+        let result = self.budget.step(steps);
+        self.check(result)
+    }
+
+    fn fits(&mut self, bytes: usize) -> bool {
+        self.check(check_size(bytes))
+    }
+
+    /// Charges `steps` between statements, and exits after a fatal error.
+    fn proceed(&mut self, steps: usize) -> Flow {
+        self.operand_bytes = 0;
+        if self.step(steps as u64) { Ok(()) } else { Err(Stop::Exit(2)) }
+    }
+
+    fn print(&mut self, text: &str) {
+        if self.fits(self.out.len() + text.len()) {
+            self.out += text;
+        }
+    }
+
+    /// Sets an element of `array`, or else a variable.
+    fn store(&mut self, array: Option<&String>, key: String, value: Val) {
+        let key_bytes = ITEM_BYTES + key.len();
+        self.stored_bytes += key_bytes + value.size();
+        let map = match array {
+            Some(array) => self.arrays.entry(array.clone()).or_default(),
+            None => &mut self.vars,
+        };
+        let freed = map.insert(key, value).map_or(0, |old| key_bytes + old.size());
+        self.stored_bytes = self.stored_bytes.saturating_sub(freed);
+        self.fits(self.stored_bytes);
+    }
+
+    fn delete_array(&mut self, name: &String) {
+        for (key, value) in self.arrays.remove(name).unwrap_or_default().iter() {
+            self.release(key, value);
+        }
+    }
+
+    fn release(&mut self, key: &str, value: &Val) {
+        self.stored_bytes = self.stored_bytes.saturating_sub(ITEM_BYTES + key.len() + value.size());
     }
 
     fn steps(&mut self, statements: &'a [Statement]) -> Flow {
@@ -126,27 +200,21 @@ impl<'a> AwkInterpreter<'a> {
 
     // long: one arm for each kind of statement.
     fn statement(&mut self, statement: &'a Statement) -> Flow {
-        self.steps = self.steps.saturating_add(1);
-        if self.steps > STEPS_MAX || self.out.len() > BYTES_MAX {
-            return Err(Stop::Exit(2));
-        }
+        self.proceed(1)?;
         match statement {
             Statement::Print(values) => {
                 let texts: Vec<String> =
                     values.iter().map(|value| self.value(value).text()).collect();
                 let separator = self.vars.get("OFS").map(Val::text).unwrap_or_default();
-                let text =
-                    if texts.is_empty() { self.line.clone() } else { texts.join(&separator) };
-                self.out += &text;
-                self.out += &self.vars.get("ORS").map(Val::text).unwrap_or_default();
+                let text = match texts.is_empty() {
+                    true => self.line.clone(),
+                    false => self.join(&texts, &separator).unwrap_or_default(),
+                };
+                self.print(&(text + &self.vars.get("ORS").map(Val::text).unwrap_or_default()));
             }
             Statement::Printf(values) => {
-                let mut texts: Vec<Str> =
-                    values.iter().map(|value| self.value(value).text().into()).collect();
-                if !texts.is_empty() {
-                    let format = texts.remove(0);
-                    self.out += &echo::sprintf(&format, &texts).unwrap_or_default();
-                }
+                let text = self.sprintf(values);
+                self.print(&text);
             }
             Statement::Expression(value) => _ = self.value(value),
             Statement::If(condition, then, otherwise) => {
@@ -175,18 +243,19 @@ impl<'a> AwkInterpreter<'a> {
                     .get(array)
                     .map(|array| array.keys().cloned().collect())
                     .unwrap_or_default();
+                self.proceed(keys.iter().map(|key| 1 + key.len() / BYTES_PER_STEP).sum())?;
                 for key in keys {
-                    self.vars.insert(name.clone(), Val::StrNum(key));
+                    self.store(None, name.clone(), Val::StrNum(key));
                     if !self.exec_iteration(body)? {
                         break;
                     }
                 }
             }
-            Statement::Delete(array, None) => _ = self.arrays.remove(array),
+            Statement::Delete(array, None) => self.delete_array(array),
             Statement::Delete(array, Some(item)) => {
                 let key = self.value(item).text();
-                if let Some(array) = self.arrays.get_mut(array) {
-                    array.remove(&key);
+                if let Some(old) = self.arrays.get_mut(array).and_then(|array| array.remove(&key)) {
+                    self.release(&key, &old);
                 }
             }
             Statement::Next => return Err(Stop::Next),
@@ -202,10 +271,7 @@ impl<'a> AwkInterpreter<'a> {
 
     /// Runs one loop iteration. Returns whether the loop continues.
     fn exec_iteration(&mut self, body: &'a [Statement]) -> Result<bool, Stop> {
-        self.steps = self.steps.saturating_add(1);
-        if self.steps > STEPS_MAX {
-            return Err(Stop::Exit(2));
-        }
+        self.proceed(1)?;
         match self.steps(body) {
             Err(Stop::Break) => Ok(false),
             Ok(()) | Err(Stop::Continue) => Ok(true),
@@ -224,28 +290,27 @@ impl<'a> AwkInterpreter<'a> {
         })
     }
 
-    /// Evaluates an expression. Returns an empty value once the step budget is used up.
+    /// Evaluates an expression. Returns an empty value after a fatal error.
     fn value(&mut self, value: &Expr) -> Val {
-        if self.steps > STEPS_MAX {
+        // The operation that uses a number or variable pays for it.
+        if !self.step(u64::from(!matches!(value, Expr::Number(_) | Expr::Variable(_)))) {
             return Val::StrNum(String::new());
         }
+        let before = self.operand_bytes;
         let found = self.found(value);
-        self.charge(found.size());
+        self.operand_bytes = before + found.size();
+        self.fits(self.operand_bytes);
+        self.step((found.size() / BYTES_PER_STEP) as u64);
         found
     }
 
-    /// Charges the step budget for processing `bytes` of data.
-    fn charge(&mut self, bytes: usize) {
-        let steps = u32::try_from(bytes / BYTES_PER_STEP).unwrap_or(u32::MAX);
-        self.steps = self.steps.saturating_add(steps);
-    }
-
     fn found(&mut self, value: &Expr) -> Val {
-        let truth = |truth: bool| Val::Num(f64::from(u8::from(truth)));
         match value {
             Expr::Number(number) => Val::Num(*number),
             Expr::Text(text) => Val::Text(text.clone()),
-            Expr::Regex(regex) => truth(regex.is_match(&self.line)),
+            Expr::Regex(regex) => {
+                truth(self.step(regex.steps(&self.line)) && regex.is_match(&self.line))
+            }
             Expr::Variable(name) if name == "NF" => Val::Num(self.fields.len() as f64),
             Expr::Variable(name) => {
                 self.vars.get(name).cloned().unwrap_or(Val::StrNum(String::new()))
@@ -258,10 +323,6 @@ impl<'a> AwkInterpreter<'a> {
                 let key = self.value(index).text();
                 let raw_value = self.arrays.get(array).and_then(|array| array.get(&key));
                 raw_value.cloned().unwrap_or(Val::StrNum(String::new()))
-            }
-            Expr::In(index, array) => {
-                let key = self.value(index).text();
-                truth(self.arrays.get(array).is_some_and(|array| array.contains_key(&key)))
             }
             Expr::Assign(target, operator, value) => {
                 let right = self.value(value);
@@ -286,52 +347,76 @@ impl<'a> AwkInterpreter<'a> {
                 let chosen = if self.is_true(condition) { then } else { otherwise };
                 self.value(chosen)
             }
-            Expr::Binary("||", left, right) => truth(self.is_true(left) || self.is_true(right)),
-            Expr::Binary("&&", left, right) => truth(self.is_true(left) && self.is_true(right)),
-            Expr::Binary(operator @ ("~" | "!~"), left, right) => {
-                let text = self.value(left).text();
-                truth(self.matches(right, &text) == (*operator == "~"))
-            }
-            Expr::Binary(operator, left, right) => {
-                let (left, right) = (self.value(left), self.value(right));
-                let order = left.compare(&right);
-                match *operator {
-                    "" => Val::Text(left.text() + &right.text()),
-                    "==" => truth(order.is_eq()),
-                    "!=" => truth(order.is_ne()),
-                    "<" => truth(order.is_lt()),
-                    "<=" => truth(order.is_le()),
-                    ">" => truth(order.is_gt()),
-                    ">=" => truth(order.is_ge()),
-                    operator => Val::Num(arithmetic(operator, left.number(), right.number())),
-                }
+            Expr::Chain(first, links) => {
+                let first = self.value(first);
+                links
+                    .iter()
+                    .fold(first, |left, (operator, right)| self.binary(operator, left, right))
             }
             Expr::Call(name, args) => self.call(name, args),
         }
     }
 
-    fn matches(&mut self, pattern: &Expr, text: &str) -> bool {
-        match pattern {
-            Expr::Regex(regex) => regex.is_match(text),
-            other => {
-                let source = self.value(other).text();
-                Regex::new(&source, true, false).is_some_and(|regex| regex.is_match(text))
+    fn binary(&mut self, operator: &str, left: Val, right: &Expr) -> Val {
+        self.step(1);
+        match operator {
+            "||" => return truth(left.is_true() || self.is_true(right)),
+            "&&" => return truth(left.is_true() && self.is_true(right)),
+            "~" | "!~" => return truth(self.matches(right, &left.text()) == (operator == "~")),
+            _ => {}
+        }
+        let right = self.value(right);
+        let order = || left.compare(&right);
+        match operator {
+            "" => match left {
+                Val::Text(text) => Val::Text(text + &right.text()),
+                left => Val::Text(left.text() + &right.text()),
+            },
+            "in" => {
+                let array = self.arrays.get(&right.text());
+                truth(array.is_some_and(|array| array.contains_key(&left.text())))
             }
+            "==" => truth(order().is_eq()),
+            "!=" => truth(order().is_ne()),
+            "<" => truth(order().is_lt()),
+            "<=" => truth(order().is_le()),
+            ">" => truth(order().is_gt()),
+            ">=" => truth(order().is_ge()),
+            operator => Val::Num(arithmetic(operator, left.number(), right.number())),
         }
     }
 
+    fn matches(&mut self, pattern: &Expr, text: &str) -> bool {
+        let regex = self.regex(pattern);
+        regex.is_some_and(|regex| self.step(regex.steps(text)) && regex.is_match(text))
+    }
+
+    fn regex<'e>(&mut self, pattern: &'e Expr) -> Option<Cow<'e, Regex>> {
+        if let Expr::Regex(regex) = pattern {
+            return Some(Cow::Borrowed(regex));
+        }
+        let source = self.value(pattern).text();
+        self.compile(&source).map(Cow::Owned)
+    }
+
+    fn compile(&mut self, source: &str) -> Option<Regex> {
+        let regex = self.step(8 + source.len() as u64).then(|| Regex::new(source, true, false))?;
+        if regex.is_none() {
+            self.error = Some(format!("bad regex '{source}'"));
+        }
+        regex
+    }
+
     fn assign(&mut self, target: &Expr, value: Val) {
-        /// Maximum field index that can be assigned.
-        const FIELDS_MAX: usize = 10_000;
         match target {
-            Expr::Variable(name) => _ = self.vars.insert(name.clone(), value),
+            Expr::Variable(name) => self.store(None, name.clone(), value),
             Expr::Element(array, index) => {
                 let key = self.value(index).text();
-                self.arrays.entry(array.clone()).or_default().insert(key, value);
+                self.store(Some(array), key, value);
             }
             Expr::Field(at) => match self.value(at).number().max(0.0) as usize {
                 0 => self.set_record(&value.text()),
-                at if at <= FIELDS_MAX => {
+                at if self.fits(at.saturating_mul(ITEM_BYTES)) => {
                     let len = self.fields.len().max(at);
                     self.fields.resize(len, String::new());
                     self.fields[at - 1] = value.text();
@@ -342,114 +427,10 @@ impl<'a> AwkInterpreter<'a> {
             _ => {}
         }
     }
+}
 
-    fn call(&mut self, name: &str, args: &[Expr]) -> Val {
-        let text = |interpreter: &mut Self, at: usize| {
-            args.get(at).map(|arg| interpreter.value(arg).text())
-        };
-        let number = |interpreter: &mut Self, at: usize| {
-            args.get(at).map(|arg| interpreter.value(arg).number())
-        };
-        match name {
-            "length" => {
-                let array = match args.first() {
-                    Some(Expr::Variable(name)) => self.arrays.get(name).map(|array| array.len()),
-                    _ => None,
-                };
-                let text = text(self, 0).unwrap_or_else(|| self.line.clone());
-                Val::Num(array.unwrap_or_else(|| text.chars().count()) as f64)
-            }
-            "substr" => {
-                let text = text(self, 0).unwrap_or_default();
-                let from = number(self, 1).unwrap_or(1.0).round();
-                let to = number(self, 2).map_or(f64::INFINITY, |len| from + len.round());
-                let chars = text.chars().zip(1_u32..).filter(|(_, at)| {
-                    let at = f64::from(*at);
-                    at >= from && at < to
-                });
-                Val::Text(chars.map(|(c, _)| c).collect())
-            }
-            "index" => {
-                let (text, part) =
-                    (text(self, 0).unwrap_or_default(), text(self, 1).unwrap_or_default());
-                let found = text.find(&part).map_or(0, |at| text[..at].chars().count() + 1);
-                Val::Num(found as f64)
-            }
-            "split" => {
-                let input = text(self, 0).unwrap_or_default();
-                let separator = match args.get(2) {
-                    None => self.vars.get("FS").map(Val::text).unwrap_or_default(),
-                    Some(_) => text(self, 2).unwrap_or_default(),
-                };
-                let parts = split_fields(&input, &separator);
-                let count = parts.len();
-                if let Some(Expr::Variable(array)) = args.get(1) {
-                    let items = parts.into_iter().zip(1..);
-                    let items =
-                        items.map(|(part, at): (_, u32)| (at.to_string(), Val::StrNum(part)));
-                    self.arrays.insert(array.clone(), items.collect());
-                }
-                Val::Num(count as f64)
-            }
-            "sub" | "gsub" => self.substitute(name == "gsub", args),
-            "match" => {
-                let text = text(self, 0).unwrap_or_default();
-                Val::Num(f64::from(u8::from(args.get(1).is_some_and(|it| self.matches(it, &text)))))
-            }
-            "tolower" => Val::Text(text(self, 0).unwrap_or_default().to_lowercase()),
-            "toupper" => Val::Text(text(self, 0).unwrap_or_default().to_uppercase()),
-            "int" => Val::Num(number(self, 0).unwrap_or(0.0).trunc()),
-            "sprintf" => {
-                let format = text(self, 0).unwrap_or_default();
-                let values = args.iter().skip(1).map(|arg| Str::from(self.value(arg).text()));
-                let values: Vec<Str> = values.collect();
-                Val::Text(echo::sprintf(&format, &values).unwrap_or_default())
-            }
-            _ => Val::StrNum(String::new()),
-        }
-    }
-
-    fn substitute(&mut self, global: bool, args: &[Expr]) -> Val {
-        let [pattern, with, target @ ..] = args else { return Val::Num(0.0) };
-        let record = Expr::Field(Expr::Number(0.0).into());
-        let target = target.first().unwrap_or(&record);
-        let (with, text) = (self.value(with).text(), self.value(target).text());
-        let made;
-        let regex = match pattern {
-            Expr::Regex(regex) => regex,
-            other => match Regex::new(&self.value(other).text(), true, false) {
-                Some(regex) => {
-                    made = regex;
-                    &made
-                }
-                None => return Val::Num(0.0),
-            },
-        };
-        let (mut out, mut from, mut count) = (String::new(), 0, 0);
-        while let Some(range) = regex.find(&text, from).and_then(|groups| groups[0].clone()) {
-            out += &text[from..range.start];
-            let made = replace_bounded(&with, "&", &text[range.clone()]);
-            let Some(made) = made.filter(|made| out.len() + made.len() <= BYTES_MAX) else {
-                self.steps = u32::MAX;
-                return Val::Num(0.0);
-            };
-            out += &made;
-            (from, count) = (range.end, count + 1);
-            if range.is_empty() {
-                let Some(c) = text[from..].chars().next() else { break };
-                out.push(c);
-                from += c.len_utf8();
-            }
-            if !global {
-                break;
-            }
-        }
-        out += &text[from..];
-        if count > 0 {
-            self.assign(target, Val::Text(out));
-        }
-        Val::Num(f64::from(count))
-    }
+fn truth(truth: bool) -> Val {
+    Val::Num(f64::from(u8::from(truth)))
 }
 
 fn arithmetic(operator: &str, left: f64, right: f64) -> f64 {
@@ -460,71 +441,5 @@ fn arithmetic(operator: &str, left: f64, right: f64) -> f64 {
         "/" if right != 0.0 => left / right,
         "%" if right != 0.0 => left % right,
         _ => 0.0,
-    }
-}
-
-fn split_fields(text: &str, separator: &str) -> Vec<String> {
-    match separator {
-        " " => text.split_whitespace().map(str::to_owned).collect(),
-        _ if text.is_empty() => Vec::new(),
-        "" => text.chars().map(String::from).collect(),
-        separator if separator.chars().count() == 1 => {
-            text.split(separator).map(str::to_owned).collect()
-        }
-        separator => {
-            let Some(regex) = Regex::new(separator, true, false) else {
-                return vec![text.to_owned()];
-            };
-            let (mut all, mut from, mut search_from) = (Vec::new(), 0, 0);
-            while let Some(range) =
-                regex.find(text, search_from).and_then(|groups| groups[0].clone())
-            {
-                if range.is_empty() {
-                    break;
-                }
-                all.push(text[from..range.start].to_owned());
-                (from, search_from) = (range.end, range.end);
-            }
-            all.push(text[from..].to_owned());
-            all
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::super::parse::parse;
-    use super::*;
-
-    #[test]
-    fn programs_run() {
-        let check = |source: &str, text: &str, expected: &str| {
-            let program = parse(source).unwrap_or_else(|near| panic!("{source}: near {near}"));
-            let mut interpreter = AwkInterpreter::new(&program);
-            interpreter.run(&[text]);
-            assert_eq!(interpreter.out, expected, "{source}");
-        };
-        let table = "NAME READY STATUS\nweb 1/1 Running\ndb 0/1 Pending\n";
-        check("{print $1}", table, "NAME\nweb\ndb\n");
-        check("NR>1 {print $1, $3}", table, "web Running\ndb Pending\n");
-        check("$3==\"Running\"{print $1\"-\"$2}", table, "web-1/1\n");
-        check("/db/", table, "db 0/1 Pending\n");
-        check("!/NAME/ && $3 ~ /^R/ {print NR \": \" $NF}", table, "2: Running\n");
-        check("{s+=$1} END {print s, NR, s/NR}", "1\n2\n4\n", "7 3 2.33333\n");
-        check("NR>1 {print $1-last} {last=$1}", "10\n10\n21\n", "0\n11\n");
-        check(
-            "{n[$1]++} END {for (k in n) printf \"%s=%d\\n\", k, n[k]}",
-            "a\nb\na\n",
-            "a=2\nb=1\n",
-        );
-        check("BEGIN {for (i=0; i<3; i++) { if (i==1) continue; print i }}", "", "0\n2\n");
-        check("{gsub(/a/, \"<&>\"); print toupper(substr($0, 1, 3))}", "cab\n", "C<A\n");
-        check("$4>0{print $1}", "a 1 R 0\nb 1 R 3\n", "b\n");
-        check("{$2=\"x\"; print}", "a b c\n", "a x c\n");
-        check("BEGIN {while (1) i++}", "", "");
-        check("{while (1) $0 = $0 $0}", "ab\n", "");
-        check("{while (1) gsub(/b/, \"&&&&&&&&\")}", "ab\n", "");
-        check("BEGIN {while (1) n[i++] = sprintf(\"%1000s\", i)}", "", "");
-        assert!(parse(&"(".repeat(10_000)).is_err() && parse("{print").is_err());
     }
 }

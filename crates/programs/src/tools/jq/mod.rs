@@ -36,10 +36,7 @@ pub fn jq(call: &mut Call<'_>) -> ToolResult {
     let source = if operands.is_empty() { "." } else { operands.remove(0) };
     let filter = match parse::parse(source) {
         Ok(filter) => filter,
-        Err(near) => {
-            let text = format!("error: syntax error, unexpected {near}\njq: 1 compile error");
-            return call.fail(3, &text);
-        }
+        Err(error) => return call.fail(3, &format!("error: {error}\njq: 1 compile error")),
     };
     let mut inputs = Vec::new();
     if args.has('n') {
@@ -60,15 +57,21 @@ pub fn jq(call: &mut Call<'_>) -> ToolResult {
         }
     }
     let mut last = Value::Null;
-    for input in inputs {
-        let found = match run::JqEvaluator::new(&vars).eval(&filter, &input) {
-            Ok(found) => found,
-            Err(error) => return call.fail(5, &format!("error (at <stdin>:0): {error}")),
-        };
-        for value in found {
-            call.print(format_value(&value, args.has('r'), args.has('c')) + "\n");
+    let mut evaluator = run::JqEvaluator::new(&vars);
+    let mut out = String::new();
+    let result = inputs.iter().try_for_each(|input| {
+        for value in evaluator.eval(&filter, input)? {
+            evaluator.meter.read(&value)?;
+            let text = format_value(&value, args.has('r'), args.has('c'));
+            evaluator.meter.print(text.len() + 1)?;
+            out.extend([&text, "\n"]);
             last = value;
         }
+        Ok::<(), String>(())
+    });
+    call.print(out);
+    if let Err(error) = result {
+        return call.fail(5, &format!("error (at <stdin>:0): {error}"));
     }
     let is_falsy = matches!(last, Value::Null | Value::Bool(false));
     Ok(i32::from(args.has('e') && is_falsy))
@@ -129,12 +132,52 @@ mod tests {
         check(".items[] | .metadata.labels? | select(. != null) | to_entries[] | .key", "app");
         check("[.items[].n] == [1, 3] and (.x | not)", "true");
         assert!(parse::parse(&"[".repeat(10_000)).is_err() && parse::parse(".a |").is_err());
-        let is_rejected = |source: &str| {
-            let filter = parse::parse(source).expect(source);
-            run::JqEvaluator::new(&[]).eval(&filter, &input).is_err()
+    }
+
+    /// Runs a filter on `null`, with the stack of WebAssembly.
+    fn run(source: String) -> Result<String, String> {
+        let run = move || {
+            let found = run::JqEvaluator::new(&[]).eval(&parse::parse(&source)?, &Value::Null)?;
+            Ok(found.iter().map(Value::to_json).collect::<Vec<_>>().join(" "))
         };
-        assert!(is_rejected("[range(100000)] | map([range(100000)])"));
-        assert!(is_rejected(&format!("\"abcd\" {}", "| . + .".repeat(60))));
-        assert!(is_rejected(&format!("[1] {}", "| . + .".repeat(60))));
+        std::thread::Builder::new().stack_size(1 << 20).spawn(run).unwrap().join().unwrap()
+    }
+
+    #[test]
+    fn long_chains_and_ranges_run() {
+        for (first, link, last, expected) in [
+            ("", ".a", "", "null"),
+            ("1", "|.", "", "1"),
+            ("[1", ",1", "]|length", "30001"),
+            ("0", "+1", "", "30000"),
+            ("null", "//null", "//2", "2"),
+            ("1|.a", "?", "", ""),
+            ("[range(200000)]|length", "", "", "200000"),
+            ("[range(200000)|\"ab\"]|add|length", "", "", "400000"),
+            ("range(2;4), range(4;0;-2)", "", "", "2 3 4 2"),
+            ("(1,2)+(10,20)", "", "", "11 12 21 22"),
+            ("[{b:1},{a:2},{b:3}]|add", "", "", r#"{"a":2,"b":3}"#),
+        ] {
+            let found = run(format!("{first}{}{last}", link.repeat(30_000)));
+            assert_eq!(found.as_deref(), Ok(expected), "{first}{link}{last}");
+        }
+    }
+
+    #[test]
+    fn limits_are_named_and_cannot_be_caught() {
+        for (source, limit) in [
+            ("{a:range(1000),b:range(1000),c:range(1000)}".to_owned(), "MiB"),
+            ("range(10000000000)? // 1".to_owned(), "MiB"),
+            ("[range(100000)] | map([range(100000)])?".to_owned(), "steps"),
+            (format!("\"abcd\" {}", "| . + .".repeat(60)), "steps"),
+            (format!("1 {}", "| [., .]".repeat(60)), "MiB"),
+            (format!("1 {}", "| [.]".repeat(30_000)), "nesting"),
+            ("{a:".repeat(30_000), "nesting"),
+            ("(".repeat(30_000), "nesting"),
+            (format!("{}1{}", "1|1,null//1<1+1*(".repeat(99), ")".repeat(99)), "nesting"),
+        ] {
+            let error = run(source).unwrap_err();
+            assert!(error.starts_with("simulation limit") && error.contains(limit), "{error}");
+        }
     }
 }

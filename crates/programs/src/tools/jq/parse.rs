@@ -1,14 +1,12 @@
 //! The jq parser.
 //!
-//! Invariant: nesting depth is bounded, so that no filter can overflow the stack.
+//! Invariant: nesting depth is bounded and chains are flat, so that no filter can overflow the
+//! stack.
 
 use orrery_api::{Str, Value};
-
-/// Maximum nesting depth.
-const DEPTH_MAX: u32 = 50;
+use orrery_sim::budget::Budget;
 
 /// A filter, which maps one input to zero or more outputs.
-#[derive(Clone, Debug)]
 pub enum Filter {
     Identity,
     Recurse,
@@ -16,18 +14,36 @@ pub enum Filter {
     Variable(Str),
     /// An interpolated string: the concatenated outputs of these filters.
     Interpolation(Vec<Filter>),
-    Field(Box<Filter>, Box<Filter>),
-    Iterate(Box<Filter>),
-    Slice(Box<Filter>, Option<Box<Filter>>, Option<Box<Filter>>),
-    Try(Box<Filter>),
-    Pipe(Box<Filter>, Box<Filter>),
-    Comma(Box<Filter>, Box<Filter>),
-    Binary(&'static str, Box<Filter>, Box<Filter>),
+    /// A filter and the operations that are applied to its outputs, from left to right.
+    Chain(Box<Filter>, Vec<Link>),
     Negate(Box<Filter>),
     Array(Option<Box<Filter>>),
-    Object(Vec<(Filter, Filter)>),
+    /// Keys and values. A missing value is the input's field of that name.
+    Object(Vec<(Filter, Option<Filter>)>),
     If(Box<Filter>, Box<Filter>, Box<Filter>),
     Call(Str, Vec<Filter>),
+}
+
+/// An operation on the outputs of the filter to its left.
+pub enum Link {
+    Field(Filter),
+    Iterate,
+    Slice(Option<Box<Filter>>, Option<Box<Filter>>),
+    Try,
+    Pipe(Filter),
+    Comma(Filter),
+    Binary(&'static str, Filter),
+}
+
+impl Filter {
+    fn then(self, link: Link) -> Self {
+        let (first, mut links) = match self {
+            Self::Chain(first, links) => (first, links),
+            first => (first.into(), Vec::new()),
+        };
+        links.push(link);
+        Self::Chain(first, links)
+    }
 }
 
 /// Binary operators by precedence, lowest first.
@@ -42,9 +58,9 @@ const PRECEDENCE: [&[&str]; 6] = [
 
 type ParseResult<T> = Result<T, String>;
 
-/// Parses a filter. An error describes the unexpected input.
+/// Parses a filter.
 pub fn parse(text: &str) -> ParseResult<Filter> {
-    let mut parser = Parser { rest: text, depth: 0 };
+    let mut parser = Parser { rest: text, budget: Budget::default() };
     let filter = parser.pipe()?;
     parser.rest = parser.rest.trim_start();
     if parser.rest.is_empty() { Ok(filter) } else { parser.syntax_error() }
@@ -52,13 +68,21 @@ pub fn parse(text: &str) -> ParseResult<Filter> {
 
 struct Parser<'a> {
     rest: &'a str,
-    depth: u32,
+    budget: Budget,
 }
 
 impl<'a> Parser<'a> {
     fn syntax_error<T>(&self) -> ParseResult<T> {
         let near: String = self.rest.trim_start().chars().take(10).collect();
-        Err(if near.is_empty() { "end of file".to_owned() } else { format!("'{near}'") })
+        let near = if near.is_empty() { "end of file".to_owned() } else { format!("'{near}'") };
+        Err(format!("syntax error, unexpected {near}"))
+    }
+
+    fn nested(&mut self, parse: fn(&mut Self) -> ParseResult<Filter>) -> ParseResult<Filter> {
+        self.budget.enter().map_err(|limit| limit.to_string())?;
+        let filter = parse(self);
+        self.budget.leave();
+        filter
     }
 
     fn eat(&mut self, token: &str) -> bool {
@@ -87,26 +111,19 @@ impl<'a> Parser<'a> {
     }
 
     fn pipe(&mut self) -> ParseResult<Filter> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err("nesting depth".to_owned());
-        }
-        let mut all = vec![self.comma()?];
-        while !self.rest.trim_start().starts_with("|=") && self.eat("|") {
-            all.push(self.comma()?);
-        }
-        self.depth -= 1;
-        let last = all.pop().expect("a pipe has at least one filter");
-        Ok(all
-            .into_iter()
-            .rev()
-            .fold(last, |after, filter| Filter::Pipe(filter.into(), after.into())))
+        self.nested(|parser| {
+            let mut left = parser.comma()?;
+            while !parser.rest.trim_start().starts_with("|=") && parser.eat("|") {
+                left = left.then(Link::Pipe(parser.comma()?));
+            }
+            Ok(left)
+        })
     }
 
     fn comma(&mut self) -> ParseResult<Filter> {
         let mut left = self.level(0)?;
         while self.eat(",") {
-            left = Filter::Comma(left.into(), self.level(0)?.into());
+            left = left.then(Link::Comma(self.level(0)?));
         }
         Ok(left)
     }
@@ -118,7 +135,7 @@ impl<'a> Parser<'a> {
             let is_other = level == 5 && self.rest.trim_start().starts_with("//");
             let found = operators.iter().find(|it| !is_other && self.eat(it));
             let Some(operator) = found else { return Ok(left) };
-            left = Filter::Binary(operator, left.into(), self.level(level + 1)?.into());
+            left = left.then(Link::Binary(operator, self.level(level + 1)?));
         }
     }
 
@@ -128,15 +145,14 @@ impl<'a> Parser<'a> {
             if self.rest.starts_with('.') && !self.rest.starts_with("..") {
                 self.rest = &self.rest[1..];
                 if !self.rest.starts_with('[') {
-                    let key = self.key()?;
-                    filter = Filter::Field(filter.into(), key.into());
+                    filter = filter.then(Link::Field(self.key()?));
                 }
             } else if self.rest.starts_with('[') {
                 self.rest = &self.rest[1..];
-                filter = self.index(filter)?;
+                filter = filter.then(self.index()?);
             } else if self.rest.starts_with('?') {
                 self.rest = &self.rest[1..];
-                filter = Filter::Try(filter.into());
+                filter = filter.then(Link::Try);
             } else {
                 return Ok(filter);
             }
@@ -152,15 +168,15 @@ impl<'a> Parser<'a> {
     }
 
     /// Parses an index, slice or iterator `[…]`, after the opening bracket.
-    fn index(&mut self, target: Filter) -> ParseResult<Filter> {
+    fn index(&mut self) -> ParseResult<Link> {
         if self.eat("]") {
-            return Ok(Filter::Iterate(target.into()));
+            return Ok(Link::Iterate);
         }
         let mut from = None;
         if !self.eat(":") {
             let first = self.pipe()?;
             if self.eat("]") {
-                return Ok(Filter::Field(target.into(), first.into()));
+                return Ok(Link::Field(first));
             }
             self.expect(":")?;
             from = Some(first);
@@ -169,7 +185,7 @@ impl<'a> Parser<'a> {
         if to.is_some() {
             self.expect("]")?;
         }
-        Ok(Filter::Slice(target.into(), from.map(Box::new), to.map(Box::new)))
+        Ok(Link::Slice(from.map(Box::new), to.map(Box::new)))
     }
 
     fn term(&mut self) -> ParseResult<Filter> {
@@ -184,7 +200,7 @@ impl<'a> Parser<'a> {
                 let is_key =
                     self.rest.starts_with(|c: char| c.is_ascii_alphabetic() || "_\"".contains(c));
                 match is_key {
-                    true => Ok(Filter::Field(Filter::Identity.into(), self.key()?.into())),
+                    true => Ok(Filter::Identity.then(Link::Field(self.key()?))),
                     false => Ok(Filter::Identity),
                 }
             }
@@ -216,13 +232,7 @@ impl<'a> Parser<'a> {
             }
             '-' => {
                 self.rest = &self.rest[1..];
-                self.depth += 1;
-                if self.depth > DEPTH_MAX {
-                    return self.syntax_error();
-                }
-                let inner = self.postfix()?;
-                self.depth -= 1;
-                Ok(Filter::Negate(inner.into()))
+                Ok(Filter::Negate(self.nested(Self::postfix)?.into()))
             }
             '0'..='9' => {
                 let end = self.rest.find(|c: char| !c.is_ascii_digit() && c != '.');
@@ -268,12 +278,7 @@ impl<'a> Parser<'a> {
         let then = self.pipe()?;
         let otherwise = match () {
             () if self.eat("elif") => {
-                self.depth += 1;
-                if self.depth > DEPTH_MAX {
-                    return self.syntax_error();
-                }
-                let otherwise = self.condition()?;
-                self.depth -= 1;
+                let otherwise = self.nested(Self::condition)?;
                 return Ok(Filter::If(condition.into(), then.into(), otherwise.into()));
             }
             () if self.eat("else") => self.pipe()?,
@@ -300,11 +305,11 @@ impl<'a> Parser<'a> {
                 false => self.key()?,
             };
             let value = match (&key, self.eat(":")) {
-                (_, true) => self.level(0)?,
+                (_, true) => Some(self.nested(|parser| parser.level(0))?),
                 (Filter::Literal(Value::Str(name)), false) if is_variable => {
-                    Filter::Variable(name.clone())
+                    Some(Filter::Variable(name.clone()))
                 }
-                (key, false) => Filter::Field(Filter::Identity.into(), key.clone().into()),
+                (_, false) => None,
             };
             entries.push((key, value));
             if !self.eat(",") && !self.rest.trim_start().starts_with('}') {

@@ -1,90 +1,70 @@
 //! The jq evaluator.
 //!
-//! Invariant: a filter is aborted after [`STEPS_MAX`] steps.
+//! Invariant: work is charged to the budget before it is done, and every value that a filter builds
+//! is within the limits of size and depth. `?` and `//` do not catch an exceeded limit.
 
 mod builtins;
+mod cost;
 
 use std::cmp::Ordering;
 
 use self::builtins::call_value_builtin;
-use super::parse::Filter;
+use self::cost::Meter;
+use super::parse::{Filter, Link};
 use orrery_api::{Str, Value};
 use orrery_sim::SharedSort;
-
-/// Step budget after which a filter is treated as non-terminating.
-const STEPS_MAX: usize = 1_000_000;
 
 type EvalResult = Result<Vec<Value>, String>;
 
 pub struct JqEvaluator<'a> {
     vars: &'a [(Str, Value)],
-    steps: usize,
+    pub meter: Meter,
 }
 
 impl<'a> JqEvaluator<'a> {
     pub fn new(vars: &'a [(Str, Value)]) -> Self {
-        Self { vars, steps: 0 }
+        Self { vars, meter: Meter::default() }
     }
 
     /// Evaluates a filter and returns all its outputs.
     pub fn eval(&mut self, filter: &Filter, input: &Value) -> EvalResult {
-        let found = self.found(filter, input)?;
-        // Large values cost extra steps.
-        let steps = 1 + found.iter().map(step_cost).sum::<usize>();
-        self.steps = self.steps.saturating_add(steps);
-        if self.steps > STEPS_MAX {
-            return Err("step limit exceeded".to_owned());
-        }
-        Ok(found)
+        self.meter.step(1)?;
+        self.meter.enter()?;
+        let found = self.found(filter, input);
+        self.meter.leave();
+        found
     }
 
     fn found(&mut self, filter: &Filter, input: &Value) -> EvalResult {
         match filter {
             Filter::Identity => Ok(vec![input.clone()]),
-            Filter::Recurse => Ok(recurse(input)),
+            Filter::Recurse => self.call("recurse", &[], input),
             Filter::Literal(value) => Ok(vec![value.clone()]),
             Filter::Variable(name) => {
                 let outputs = self.vars.iter().find(|(known, _)| known == name);
                 outputs
                     .map(|(_, value)| vec![value.clone()])
-                    .ok_or(format!("${name} is not defined"))
+                    .ok_or_else(|| format!("${name} is not defined"))
             }
             Filter::Interpolation(parts) => {
-                let mut text = String::new();
+                let mut all = Vec::new();
                 for part in parts {
-                    text.extend(self.eval(part, input)?.iter().map(to_raw_string));
+                    all.extend(self.eval(part, input)?);
                 }
+                let all = self.meter.built(all.into())?;
+                let text: String = all.items().iter().map(to_raw_string).collect();
                 Ok(vec![text.as_str().into()])
             }
-            Filter::Field(target, key) => {
-                let (target, keys) = (self.eval(target, input)?, self.eval(key, input)?);
-                target
-                    .iter()
-                    .flat_map(|target| keys.iter().map(move |key| field(target, key)))
-                    .collect()
-            }
-            Filter::Iterate(target) => {
-                let lists = self.eval(target, input)?.into_iter().map(|target| items(&target));
-                Ok(lists.collect::<Result<Vec<_>, _>>()?.concat())
-            }
-            Filter::Slice(target, from, to) => {
-                let mut number = |end: &Option<Box<Filter>>| -> Result<Option<i64>, String> {
-                    let Some(end) = end else { return Ok(None) };
-                    Ok(self.eval(end, input)?.first().and_then(Value::as_int))
-                };
-                let (from, to) = (number(from)?, number(to)?);
-                Ok(self.eval(target, input)?.iter().map(|target| slice(target, from, to)).collect())
-            }
-            Filter::Try(inner) => Ok(self.eval(inner, input).unwrap_or_default()),
-            Filter::Pipe(first, second) => {
-                let mut all = Vec::new();
-                for value in self.eval(first, input)? {
-                    all.extend(self.eval(second, &value)?);
+            Filter::Chain(first, links) => {
+                let mut found = self.eval(first, input);
+                for link in links {
+                    self.meter.step(1)?;
+                    if matches!(link, Link::Try | Link::Binary("//", _)) {
+                        found = Ok(found.unwrap_or_default());
+                    }
+                    found = found.and_then(|left| self.eval_link(left, link, input));
                 }
-                Ok(all)
-            }
-            Filter::Comma(first, second) => {
-                Ok([self.eval(first, input)?, self.eval(second, input)?].concat())
+                found
             }
             Filter::Negate(inner) => self
                 .eval(inner, input)?
@@ -92,7 +72,10 @@ impl<'a> JqEvaluator<'a> {
                 .map(|value| arithmetic("-", &Value::Int(0), value))
                 .collect(),
             Filter::Array(None) => Ok(vec![Vec::new().into()]),
-            Filter::Array(Some(inner)) => Ok(vec![self.eval(inner, input)?.into()]),
+            Filter::Array(Some(inner)) => {
+                let all = self.eval(inner, input)?;
+                Ok(vec![self.meter.built(all.into())?])
+            }
             Filter::Object(entries) => self.map(entries, input),
             Filter::If(condition, then, otherwise) => {
                 let mut all = Vec::new();
@@ -101,11 +84,73 @@ impl<'a> JqEvaluator<'a> {
                 }
                 Ok(all)
             }
-            Filter::Binary(operator, left, right) => {
-                self.eval_binary(operator, (left, right), input)
-            }
             Filter::Call(name, args) => self.call(name, args, input),
         }
+    }
+
+    /// Applies `link` to `left`, the outputs of the chain so far.
+    fn eval_link(&mut self, mut left: Vec<Value>, link: &Link, input: &Value) -> EvalResult {
+        let mut all = Vec::new();
+        match link {
+            Link::Try => return Ok(left),
+            Link::Comma(right) => {
+                left.extend(self.eval(right, input)?);
+                return Ok(left);
+            }
+            Link::Binary("//", right) => {
+                self.meter.step(left.len())?;
+                left.retain(is_true);
+                return if left.is_empty() { self.eval(right, input) } else { Ok(left) };
+            }
+            Link::Binary(operator @ ("and" | "or"), right) => {
+                self.meter.step(left.len())?;
+                for left in left.iter().map(is_true) {
+                    match left == (*operator == "or") {
+                        true => all.push(left.into()),
+                        false => {
+                            let right = self.eval(right, input)?;
+                            all.extend(right.iter().map(|it| Value::Bool(is_true(it))));
+                        }
+                    }
+                }
+            }
+            Link::Binary(operator, right) => {
+                for right in self.eval(right, input)? {
+                    for left in &left {
+                        all.push(self.eval_binary(operator, left, &right)?);
+                    }
+                }
+            }
+            Link::Pipe(right) => {
+                for value in &left {
+                    all.extend(self.eval(right, value)?);
+                }
+            }
+            Link::Field(key) => {
+                let keys = self.eval(key, input)?;
+                for target in &left {
+                    for key in &keys {
+                        self.meter.read(key)?;
+                        all.push(field(target, key)?);
+                    }
+                }
+            }
+            Link::Iterate => {
+                for target in &left {
+                    self.meter.scan(target)?;
+                    all.extend(items(target)?);
+                }
+            }
+            Link::Slice(from, to) => {
+                let from = self.eval_first(from.as_deref(), input)?.as_int();
+                let to = self.eval_first(to.as_deref(), input)?.as_int();
+                for target in &left {
+                    self.meter.scan(target)?;
+                    all.push(slice(target, from, to));
+                }
+            }
+        }
+        Ok(all)
     }
 
     fn eval_first(&mut self, filter: Option<&Filter>, input: &Value) -> Result<Value, String> {
@@ -113,50 +158,65 @@ impl<'a> JqEvaluator<'a> {
         Ok(self.eval(filter, input)?.into_iter().next().unwrap_or_default())
     }
 
-    fn map(&mut self, entries: &[(Filter, Filter)], input: &Value) -> EvalResult {
+    /// Builds one object for each combination of the entries' outputs.
+    fn map(&mut self, entries: &[(Filter, Option<Filter>)], input: &Value) -> EvalResult {
         let mut all = vec![Value::map::<&str, 0>([])];
-        for (key, value) in entries {
-            let key = to_raw_string(&self.eval_first(Some(key), input)?);
-            let values = self.eval(value, input)?;
+        for (at, (key, value)) in entries.iter().enumerate() {
+            let key = self.eval_first(Some(key), input)?;
+            self.meter.read(&key)?;
+            let values = match value {
+                Some(value) => self.eval(value, input)?,
+                None => vec![field(input, &key)?],
+            };
+            let key = Str::from(to_raw_string(&key));
+            self.meter.produce(all.len().saturating_mul(values.len()), 2 + at)?;
             let with = |map: &Value, value: &Value| {
                 let mut map = map.clone();
-                map.make_map().insert(key.as_str(), value.clone());
+                map.make_map().insert(key.clone(), value.clone());
                 map
             };
             all = all.iter().flat_map(|map| values.iter().map(|value| with(map, value))).collect();
         }
-        Ok(all)
+        all.into_iter().map(|map| self.meter.built(map)).collect()
     }
 
     fn eval_binary(
         &mut self,
         operator: &str,
-        sides: (&Filter, &Filter),
-        input: &Value,
-    ) -> EvalResult {
-        if operator == "//" {
-            let left = self.eval(sides.0, input).unwrap_or_default();
-            let left: Vec<Value> = left.into_iter().filter(is_true).collect();
-            return if left.is_empty() { self.eval(sides.1, input) } else { Ok(left) };
+        left: &Value,
+        right: &Value,
+    ) -> Result<Value, String> {
+        let (left_steps, right_steps) = (self.meter.read(left)?, self.meter.read(right)?);
+        let order = || compare(left, right);
+        Ok(match operator {
+            "==" => order().is_eq().into(),
+            "!=" => order().is_ne().into(),
+            "<" => order().is_lt().into(),
+            "<=" => order().is_le().into(),
+            ">" => order().is_gt().into(),
+            ">=" => order().is_ge().into(),
+            operator => {
+                if operator == "-" {
+                    self.meter.step(left_steps.saturating_mul(right_steps))?;
+                }
+                self.meter.built(arithmetic(operator, left, right)?)?
+            }
+        })
+    }
+
+    /// Evaluates `range(to)`, `range(from; to)` or `range(from; to; by)`.
+    fn range(&mut self, args: &[Filter], input: &Value) -> EvalResult {
+        let mut bounds = [0.0, 0.0, 1.0];
+        for (bound, arg) in bounds.iter_mut().skip(usize::from(args.len() == 1)).zip(args) {
+            let value = self.eval_first(Some(arg), input)?;
+            *bound = number(&value).ok_or("Range bounds must be numeric")?;
         }
-        let left = self.eval_first(Some(sides.0), input)?;
-        match operator {
-            "and" if !is_true(&left) => return Ok(vec![false.into()]),
-            "or" if is_true(&left) => return Ok(vec![true.into()]),
-            _ => {}
-        }
-        let right = self.eval_first(Some(sides.1), input)?;
-        let order = compare(&left, &right);
-        Ok(vec![match operator {
-            "and" | "or" => is_true(&right).into(),
-            "==" => order.is_eq().into(),
-            "!=" => order.is_ne().into(),
-            "<" => order.is_lt().into(),
-            "<=" => order.is_le().into(),
-            ">" => order.is_gt().into(),
-            ">=" => order.is_ge().into(),
-            operator => arithmetic(operator, &left, &right)?,
-        }])
+        let [from, to, by] = bounds;
+        let count = ((to - from) / by).ceil() as usize;
+        self.meter.produce(count, 1)?;
+        let value =
+            |it: f64| if it as i64 as f64 == it { Value::Int(it as i64) } else { Value::Float(it) };
+        Ok((0..count).map(|at| value(from + at as f64 * by)).collect())
     }
 
     /// Returns the `(key, item)` pairs of an array, sorted by the key that `by` computes.
@@ -168,9 +228,10 @@ impl<'a> JqEvaluator<'a> {
         let mut all = Vec::new();
         for item in items(input)? {
             let key = if by.is_some() { self.eval_first(by, &item)? } else { item.clone() };
+            self.meter.read(&key)?;
             all.push((key, item));
         }
-        all.shared_sort_by(|(a, _), (b, _)| compare(a, b));
+        sort_entries(&mut all);
         Ok(all)
     }
 
@@ -178,16 +239,20 @@ impl<'a> JqEvaluator<'a> {
         let first = args.first();
         match name {
             "empty" => return Ok(Vec::new()),
-            "error" => return Err(to_raw_string(&self.eval_first(first, input)?)),
+            "error" => {
+                let message = self.eval_first(first, input)?;
+                self.meter.read(&message)?;
+                return Err(to_raw_string(&message));
+            }
             "select" => {
                 let found = self.eval(first.unwrap_or(&Filter::Identity), input)?;
                 return Ok(found.iter().filter(|it| is_true(it)).map(|_| input.clone()).collect());
             }
-            "recurse" => return Ok(recurse(input)),
-            "range" => {
-                let count = self.eval_first(first, input)?.as_int().unwrap_or(0).clamp(0, 100_000);
-                return Ok((0..count).map(Value::Int).collect());
+            "recurse" => {
+                self.meter.read(input)?;
+                return Ok(recurse(input));
             }
+            "range" => return self.range(args, input),
             "first" | "last" if first.is_some() => {
                 let found = self.eval(first.unwrap_or(&Filter::Identity), input)?;
                 let one = if name == "first" { found.first() } else { found.last() };
@@ -195,11 +260,16 @@ impl<'a> JqEvaluator<'a> {
             }
             _ => {}
         }
-        if let Some(value) = self.call_collection_builtin(name, first, input)? {
-            return Ok(vec![value]);
-        }
-        let arg = self.eval_first(first, input)?;
-        call_value_builtin(name, input, &arg).map(|value| vec![value])
+        self.meter.scan(input)?;
+        let value = match self.call_collection_builtin(name, first, input)? {
+            Some(value) => value,
+            None => {
+                let arg = self.eval_first(first, input)?;
+                self.meter.call(name, input, &arg)?;
+                call_value_builtin(name, input, &arg)?
+            }
+        };
+        Ok(vec![self.meter.built(value)?])
     }
 
     /// Evaluates a builtin over arrays and objects. Returns `None` if `name` is not one.
@@ -222,7 +292,7 @@ impl<'a> JqEvaluator<'a> {
                 for entry in items(&call_value_builtin("to_entries", input, &Value::Null)?)? {
                     all.extend(self.eval(by.unwrap_or(&Filter::Identity), &entry)?);
                 }
-                call_value_builtin("from_entries", &all.into(), &Value::Null)?
+                call_value_builtin("from_entries", &self.meter.built(all.into())?, &Value::Null)?
             }
             "any" | "all" => {
                 let mut found = Vec::new();
@@ -261,14 +331,19 @@ impl<'a> JqEvaluator<'a> {
     }
 }
 
-/// Returns the step cost of a value: its array length, or its string length in chunks.
-fn step_cost(value: &Value) -> usize {
-    const BYTES_PER_STEP: usize = 64;
-    match value {
-        Value::Str(text) => text.len() / BYTES_PER_STEP,
-        Value::List(items) => items.len(),
-        _ => 0,
+/// Builds an object. Of the entries with the same key, the last one wins.
+fn object(mut entries: Vec<(Value, Value)>) -> Value {
+    // Insertion in order never moves an entry.
+    sort_entries(&mut entries);
+    let mut map = Value::map::<&str, 0>([]);
+    for (key, value) in entries {
+        map.make_map().insert(key.text(), value);
     }
+    map
+}
+
+fn sort_entries(entries: &mut [(Value, Value)]) {
+    entries.shared_sort_by(|(a, _), (b, _)| compare(a, b));
 }
 
 fn is_true(value: &Value) -> bool {
@@ -386,10 +461,9 @@ fn arithmetic(operator: &str, left: &Value, right: &Value) -> Result<Value, Stri
         ("-", Value::List(a), Value::List(b)) => {
             Ok(a.iter().filter(|item| !b.contains(item)).cloned().collect::<Vec<_>>().into())
         }
-        ("+" | "*", Value::Map(_), Value::Map(b)) => {
-            let mut all = left.clone();
-            b.iter().for_each(|(key, value)| _ = all.make_map().insert(key.clone(), value.clone()));
-            Ok(all)
+        ("+" | "*", Value::Map(a), Value::Map(b)) => {
+            let entries = a.iter().chain(b.iter());
+            Ok(object(entries.map(|(key, it)| (Value::Str(key.clone()), it.clone())).collect()))
         }
         _ => {
             let (Some(a), Some(b)) = (number(left), number(right)) else {

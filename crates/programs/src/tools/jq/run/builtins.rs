@@ -1,7 +1,6 @@
 //! jq builtins that operate on values and evaluate no filter, such as `length`, `split` and `@csv`.
 
-use super::{arithmetic, is_true, items, number, to_raw_string, type_name};
-use crate::BYTES_MAX;
+use super::{arithmetic, is_true, items, number, object, to_raw_string, type_name};
 use crate::regex::Regex;
 use orrery_api::{Str, Value, base64};
 
@@ -31,9 +30,7 @@ pub(super) fn call_value_builtin(name: &str, input: &Value, arg: &Value) -> Resu
             (Value::List(all), Value::Int(at)) => (*at >= 0 && (*at as usize) < all.len()).into(),
             _ => return Err(format!("Cannot check whether {} has such a key", type_name(input))),
         },
-        "add" => {
-            items(input)?.iter().try_fold(Value::Null, |all, item| arithmetic("+", &all, item))?
-        }
+        "add" => add(&items(input)?)?,
         "first" => items(input)?.first().cloned().unwrap_or_default(),
         "last" => items(input)?.last().cloned().unwrap_or_default(),
         "reverse" => items(input)?.into_iter().rev().collect::<Vec<_>>().into(),
@@ -46,9 +43,6 @@ pub(super) fn call_value_builtin(name: &str, input: &Value, arg: &Value) -> Resu
         }
         "join" => {
             let parts: Vec<String> = items(input)?.iter().map(to_raw_string).collect();
-            if parts.len().saturating_mul(arg_text.len()) > BYTES_MAX {
-                return Err("result is too long".to_owned());
-            }
             string(parts.join(arg_text))
         }
         "split" => text()?.split(arg_text).map(Value::from).collect::<Vec<_>>().into(),
@@ -86,15 +80,11 @@ pub(super) fn call_value_builtin(name: &str, input: &Value, arg: &Value) -> Resu
             map.iter().map(entry).collect::<Vec<_>>().into()
         }
         "from_entries" => {
-            let mut map = Value::map::<&str, 0>([]);
-            for entry in items(input)? {
+            let entry = |entry: &Value| {
                 let key = ["key", "name", "k"].into_iter().find(|it| !entry.at(it).is_null());
-                map.make_map().insert(
-                    to_raw_string(entry.at(key.unwrap_or("key"))),
-                    entry.at("value").clone(),
-                );
-            }
-            map
+                (string(to_raw_string(entry.at(key.unwrap_or("key")))), entry.at("value").clone())
+            };
+            object(items(input)?.iter().map(entry).collect())
         }
         "@base64" => string(base64::encode(to_raw_string(input).as_bytes())),
         "@base64d" => string(
@@ -106,6 +96,15 @@ pub(super) fn call_value_builtin(name: &str, input: &Value, arg: &Value) -> Resu
         "@csv" => string(items(input)?.iter().map(Value::to_json).collect::<Vec<_>>().join(",")),
         _ => return Err(format!("{name}/0 is not defined")),
     })
+}
+
+/// Adds numbers from left to right, and other values by halves, which avoids quadratic copying.
+fn add(all: &[Value]) -> Result<Value, String> {
+    if all.len() < 3 || all.iter().any(|item| number(item).is_some()) {
+        return all.iter().try_fold(Value::Null, |sum, item| arithmetic("+", &sum, item));
+    }
+    let (left, right) = all.split_at(all.len() / 2);
+    arithmetic("+", &add(left)?, &add(right)?)
 }
 
 fn contains(haystack: &Value, needle: &Value) -> bool {

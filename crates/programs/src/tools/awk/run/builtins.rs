@@ -1,0 +1,145 @@
+//! awk's built-in functions and field splitting.
+
+use super::{AwkInterpreter, BYTES_PER_STEP, Expr, ITEM_BYTES, Val};
+use crate::tools::echo;
+use orrery_api::Str;
+
+impl AwkInterpreter<'_> {
+    pub(super) fn call(&mut self, name: &str, args: &[Expr]) -> Val {
+        let text = |interpreter: &mut Self, at: usize| {
+            let text = interpreter.value(args.get(at)?).text();
+            // Decoding characters is slower than copying bytes.
+            interpreter.step((text.len() / (BYTES_PER_STEP / 4)) as u64);
+            Some(text)
+        };
+        let number = |interpreter: &mut Self, at: usize| {
+            args.get(at).map(|arg| interpreter.value(arg).number())
+        };
+        match name {
+            "length" => {
+                let array = match args.first() {
+                    Some(Expr::Variable(name)) => self.arrays.get(name).map(|array| array.len()),
+                    _ => None,
+                };
+                let text = text(self, 0).unwrap_or_else(|| self.line.clone());
+                self.step((text.len() / BYTES_PER_STEP) as u64);
+                Val::Num(array.unwrap_or_else(|| text.chars().count()) as f64)
+            }
+            "substr" => {
+                let text = text(self, 0).unwrap_or_default();
+                let from = number(self, 1).unwrap_or(1.0).round();
+                let to = number(self, 2).map_or(f64::INFINITY, |len| from + len.round());
+                let chars = text.chars().zip(1_u32..).filter(|(_, at)| {
+                    let at = f64::from(*at);
+                    at >= from && at < to
+                });
+                Val::Text(chars.map(|(c, _)| c).collect())
+            }
+            "index" => {
+                let (text, part) =
+                    (text(self, 0).unwrap_or_default(), text(self, 1).unwrap_or_default());
+                let found = text.find(&part).map_or(0, |at| text[..at].chars().count() + 1);
+                Val::Num(found as f64)
+            }
+            "split" => {
+                let input = text(self, 0).unwrap_or_default();
+                let separator = match args.get(2) {
+                    None => self.vars.get("FS").map(Val::text).unwrap_or_default(),
+                    Some(_) => text(self, 2).unwrap_or_default(),
+                };
+                let parts = self.split_fields(&input, &separator);
+                let count = parts.len();
+                if let Some(Expr::Variable(array)) = args.get(1) {
+                    self.delete_array(array);
+                    for (at, part) in parts.into_iter().enumerate() {
+                        self.store(Some(array), (at + 1).to_string(), Val::StrNum(part));
+                    }
+                }
+                Val::Num(count as f64)
+            }
+            "sub" | "gsub" => self.substitute(name == "gsub", args),
+            "match" => {
+                let text = text(self, 0).unwrap_or_default();
+                Val::Num(f64::from(u8::from(args.get(1).is_some_and(|it| self.matches(it, &text)))))
+            }
+            "tolower" => Val::Text(text(self, 0).unwrap_or_default().to_lowercase()),
+            "toupper" => Val::Text(text(self, 0).unwrap_or_default().to_uppercase()),
+            "int" => Val::Num(number(self, 0).unwrap_or(0.0).trunc()),
+            "sprintf" => Val::Text(self.sprintf(args)),
+            _ => Val::StrNum(String::new()),
+        }
+    }
+
+    pub(super) fn sprintf(&mut self, args: &[Expr]) -> String {
+        let texts: Vec<Str> = args.iter().map(|arg| self.value(arg).text().into()).collect();
+        let Some((format, values)) = texts.split_first() else { return String::new() };
+        self.step((texts.len() + format.len() / 8) as u64);
+        echo::sprintf(format, values).unwrap_or_else(|error| {
+            self.error.get_or_insert(error);
+            String::new()
+        })
+    }
+
+    pub(super) fn split_fields(&mut self, text: &str, separator: &str) -> Vec<String> {
+        let mut all = Vec::new();
+        let regex = separator.chars().nth(1).and_then(|_| self.compile(separator));
+        self.step(regex.as_ref().map_or(0, |regex| regex.steps(text)));
+        let mut push = |field: &str| {
+            all.push(field.to_owned());
+            self.step(1) && self.fits(all.len() * ITEM_BYTES)
+        };
+        match (separator, regex) {
+            _ if text.is_empty() => {}
+            (" ", _) => _ = text.split_whitespace().all(push),
+            ("", _) => _ = text.chars().all(|c| push(c.encode_utf8(&mut [0; 4]))),
+            (_, None) => _ = text.split(separator).all(push),
+            (_, Some(regex)) => {
+                let mut from = 0;
+                while let Some(range) = regex.find(text, from).and_then(|groups| groups[0].clone())
+                {
+                    if range.is_empty() || !push(&text[from..range.start]) {
+                        break;
+                    }
+                    from = range.end;
+                }
+                push(&text[from..]);
+            }
+        }
+        all
+    }
+
+    fn substitute(&mut self, global: bool, args: &[Expr]) -> Val {
+        let [pattern, with, target @ ..] = args else { return Val::Num(0.0) };
+        let record = Expr::Field(Expr::Number(0.0).into());
+        let target = target.first().unwrap_or(&record);
+        let (with, text) = (self.value(with).text(), self.value(target).text());
+        let Some(regex) = self.regex(pattern).filter(|regex| self.step(regex.steps(&text))) else {
+            return Val::Num(0.0);
+        };
+        let references = with.matches('&').count();
+        let (mut out, mut from, mut count) = (String::new(), 0, 0);
+        while let Some(range) = regex.find(&text, from).and_then(|groups| groups[0].clone()) {
+            out += &text[from..range.start];
+            let bytes =
+                references.saturating_mul(range.len()).saturating_add(out.len() + with.len());
+            if !self.fits(bytes) || !self.step(2 + with.len() as u64 / 8) {
+                return Val::Num(0.0);
+            }
+            out += &with.replace('&', &text[range.clone()]);
+            (from, count) = (range.end, count + 1);
+            if range.is_empty() {
+                let Some(c) = text[from..].chars().next() else { break };
+                out.push(c);
+                from += c.len_utf8();
+            }
+            if !global {
+                break;
+            }
+        }
+        out += &text[from..];
+        if count > 0 {
+            self.assign(target, Val::Text(out));
+        }
+        Val::Num(f64::from(count))
+    }
+}
