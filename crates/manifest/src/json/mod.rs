@@ -9,6 +9,7 @@ use super::cursor::{Cursor, Mark};
 use super::number;
 use super::position::{Duplicate, MapBuilder, Pos, SpanTree};
 use orrery_api::{Str, Value, quote};
+use orrery_sim::budget::DEPTH_MAX;
 
 /// A JSON syntax error.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,9 +33,6 @@ impl fmt::Display for JsonError {
 impl std::error::Error for JsonError {}
 
 type Result<T> = std::result::Result<T, JsonError>;
-
-/// The maximum nesting depth. Go's limit is 10,000.
-const DEPTH_MAX: usize = 100;
 
 /// Parses a text that holds exactly one JSON value.
 ///

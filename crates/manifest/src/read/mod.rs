@@ -102,6 +102,8 @@ pub(super) struct Documents<'a> {
     /// The number of lines before `text`.
     lines_before: u32,
     booleans: BooleanSyntax,
+    /// The bytes of the YAML scalars so far, with aliases expanded.
+    expanded_bytes: usize,
 }
 
 enum Mode<'a> {
@@ -128,7 +130,7 @@ impl<'a> Documents<'a> {
         } else {
             Mode::Yaml { json_error: None }
         };
-        Self { text, mode, lines_before: 0, booleans: BooleanSyntax::Yaml11 }
+        Self { text, mode, lines_before: 0, booleans: BooleanSyntax::Yaml11, expanded_bytes: 0 }
     }
 
     /// Returns the next chunk, unparsed if it can be parsed independently.
@@ -195,9 +197,10 @@ impl<'a> Documents<'a> {
         let next = match (self.take_yaml_document(), json_error) {
             (Ok(chunk), None) => Chunk::Unparsed(chunk, lines_before),
             (Err(error), json_error) => Chunk::Parsed(Err(json_error.unwrap_or(error))),
-            (Ok(chunk), Some(error)) => {
-                Chunk::Parsed(yaml::read(chunk, lines_before, self.booleans).map_err(|_| error))
-            }
+            (Ok(chunk), Some(error)) => Chunk::Parsed(
+                yaml::read(chunk, lines_before, self.booleans, &mut self.expanded_bytes)
+                    .map_err(|_| error),
+            ),
         };
         Some(next)
     }
@@ -242,7 +245,7 @@ impl Iterator for Documents<'_> {
             let document = match self.next_chunk()? {
                 Chunk::Parsed(document) => document,
                 Chunk::Unparsed(text, lines_before) => {
-                    yaml::read(text, lines_before, self.booleans)
+                    yaml::read(text, lines_before, self.booleans, &mut self.expanded_bytes)
                 }
             };
             if !document.as_ref().is_ok_and(Document::is_empty) {

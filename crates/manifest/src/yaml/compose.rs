@@ -11,6 +11,7 @@ use super::scan::{Result, Scanner};
 use super::token::{ErrorStage, Kind, Style, Tag, Token, YamlError};
 use crate::cursor::Mark;
 use crate::position::{Duplicate, Pos, SpanTree};
+use crate::read::BYTES_MAX;
 use orrery_api::{Str, Value};
 use orrery_sim::VecMap;
 
@@ -25,8 +26,13 @@ pub(super) struct Composed {
 }
 
 /// Parses the first document of `text`, which starts after `lines_before` lines. Like upstream,
-/// ignores the text after the document.
-pub(super) fn compose(text: &str, lines_before: u32, booleans: BooleanSyntax) -> Result<Composed> {
+/// ignores the text after the document. Adds the expanded size of its scalars to `bytes`.
+pub(super) fn compose(
+    text: &str,
+    lines_before: u32,
+    booleans: BooleanSyntax,
+    bytes: &mut usize,
+) -> Result<Composed> {
     let mut composer = Composer {
         scanner: Scanner::new(text),
         lines_before,
@@ -36,8 +42,10 @@ pub(super) fn compose(text: &str, lines_before: u32, booleans: BooleanSyntax) ->
         deferred_error: None,
         visited: 0,
         aliased: 0,
+        bytes: *bytes,
     };
     let node = composer.document()?;
+    *bytes = composer.bytes;
     if let Some(deferred_error) = composer.deferred_error {
         return Err(deferred_error);
     }
@@ -59,6 +67,8 @@ pub(super) struct Composer<'a> {
     pub(super) visited: u64,
     /// The number of those nodes that come from aliases.
     aliased: u64,
+    /// The bytes of all scalars so far, with aliases expanded, including earlier documents.
+    bytes: usize,
 }
 
 /// The anchor and tag that precede a node.
@@ -107,12 +117,12 @@ impl Composer<'_> {
 
     fn node(&mut self, context: NodeContext, depth: usize) -> Result<Node> {
         let properties = self.properties()?;
-        let visited = self.visited;
+        let (visited, bytes) = (self.visited, self.bytes);
         if let Some(anchor) = &properties.anchor {
             self.anchors.insert(anchor.clone(), Anchor::Open);
         }
         let mut node = self.content(context, depth, &properties)?;
-        node.weight = self.visited - visited;
+        (node.weight, node.bytes) = (self.visited - visited, self.bytes - bytes);
         if let Some(anchor) = properties.anchor {
             self.anchors.insert(anchor, Anchor::Done(node.clone()));
         }
@@ -184,6 +194,7 @@ impl Composer<'_> {
                 node.span_tree = SpanTree::leaf(from.span(to, self.lines_before));
                 self.visited += node.weight;
                 self.aliased += node.weight;
+                self.bytes += node.bytes;
                 check_depth(depth + node.height, from)?;
                 self.check_aliases(from)?;
                 node.is_merge_key = false;
@@ -211,6 +222,10 @@ impl Composer<'_> {
         {
             return Err(YamlError::decoder("document contains excessive aliasing", at));
         }
+        if self.bytes > BYTES_MAX {
+            let text = format!("too large with its aliases expanded: limit is {BYTES_MAX}");
+            return Err(YamlError::decoder(text, at));
+        }
         Ok(())
     }
 
@@ -231,6 +246,7 @@ impl Composer<'_> {
         to: Mark,
     ) -> Result<Node> {
         self.visited += 1;
+        self.bytes += text.len();
         let tag = tag.map(|tag| match tag.handle.as_str() {
             "!!" => format!("!!{}", tag.suffix),
             handle => resolve::short_tag(&[handle, &tag.suffix].concat()),
@@ -255,14 +271,22 @@ impl Composer<'_> {
         let key = scalar.key();
         let value = Value::from(scalar);
         let span_tree = SpanTree::leaf(from.span(to, self.lines_before));
-        Ok(Node { value, span_tree, key, is_merge_key, height: 0, weight: 1 })
+        Ok(Node { value, span_tree, key, is_merge_key, height: 0, weight: 1, bytes: 0 })
     }
 
     /// Returns a null node for an omitted value.
     fn null_at(&mut self, at: Mark) -> Node {
         self.visited += 1;
         let span_tree = SpanTree::leaf(at.span(at, self.lines_before));
-        Node { value: Value::Null, span_tree, key: None, is_merge_key: false, height: 0, weight: 1 }
+        Node {
+            value: Value::Null,
+            span_tree,
+            key: None,
+            is_merge_key: false,
+            height: 0,
+            weight: 1,
+            bytes: 0,
+        }
     }
 
     /// Parses a block sequence (`- a`) that is indented deeper than its parent.

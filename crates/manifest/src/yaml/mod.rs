@@ -34,11 +34,13 @@ pub(super) enum BooleanSyntax {
     Yaml12,
 }
 
-/// Parses the first document of `text`, which starts after `lines_before` lines.
+/// Parses the first document of `text`, which starts after `lines_before` lines. `bytes` counts the
+/// expanded size of the documents of one input.
 pub(super) fn read(
     text: &str,
     lines_before: u32,
     booleans: BooleanSyntax,
+    bytes: &mut usize,
 ) -> Result<Document, SyntaxError> {
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let to_syntax_error = |problem: YamlError| {
@@ -53,7 +55,7 @@ pub(super) fn read(
         false => Cow::Owned([text, "\n"].concat()),
     };
     let composed =
-        compose::compose(&terminated, lines_before, booleans).map_err(to_syntax_error)?;
+        compose::compose(&terminated, lines_before, booleans, bytes).map_err(to_syntax_error)?;
     Ok(Document {
         value: composed.value,
         spot: composed.span_tree,

@@ -2,11 +2,12 @@
 
 use super::compose::Composer;
 use super::resolve;
-use super::scan::{DEPTH_MAX, Result};
+use super::scan::Result;
 use super::token::YamlError;
 use crate::cursor::Mark;
 use crate::position::{MapBuilder, SpanTree};
 use orrery_api::{Str, Value};
+use orrery_sim::budget::DEPTH_MAX;
 
 #[derive(Clone)]
 pub(super) enum Anchor {
@@ -27,6 +28,8 @@ pub(super) struct Node {
     pub(super) height: usize,
     /// The number of nodes the decoder would visit for it.
     pub(super) weight: u64,
+    /// The bytes of its scalars, with all aliases expanded.
+    pub(super) bytes: usize,
 }
 
 /// A list being parsed.
@@ -53,7 +56,7 @@ impl ListNode {
     pub(super) fn finish(self, composer: &Composer, end: Mark) -> Node {
         let span_tree = SpanTree::list(self.from.span(end, composer.lines_before), self.span_trees);
         let (value, height) = (self.items.into(), self.height + 1);
-        Node { value, span_tree, key: None, is_merge_key: false, height, weight: 0 }
+        Node { value, span_tree, key: None, is_merge_key: false, height, weight: 0, bytes: 0 }
     }
 }
 
@@ -121,6 +124,7 @@ impl MapNode {
             is_merge_key: false,
             height: self.height + 1,
             weight: 0,
+            bytes: 0,
         }
     }
 }

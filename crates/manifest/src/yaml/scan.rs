@@ -10,10 +10,7 @@ use std::collections::VecDeque;
 
 use super::token::{Kind, Token, YamlError};
 use crate::cursor::{Cursor, Mark};
-
-/// The maximum nesting depth of collections. Real manifests stay below 40; go-yaml's limit is
-/// 10,000.
-pub(super) const DEPTH_MAX: usize = 100;
+use orrery_sim::budget::DEPTH_MAX;
 
 /// The maximum length of a simple key, in characters, including its `:`.
 const KEY_CHARS_MAX: u32 = 1024;

@@ -106,6 +106,16 @@ fn reads_tags_as_go_yaml_does() {
 }
 
 #[test]
+fn aliases_count_towards_the_size_limit() {
+    let text = |count| format!("a: &a [{}]\nb: [{}]\n", "x".repeat(100_000), "*a,".repeat(count));
+    assert_eq!(read::read(&text(20)).1, None);
+    for text in [text(10_000), [text(20), text(20)].join("---\n")] {
+        let message = read::read(&text).1.unwrap().message;
+        assert!(message.ends_with("aliases expanded: limit is 3145728"), "{message}");
+    }
+}
+
+#[test]
 fn reads_collections_keys_and_aliases() {
     for (text, json) in [
         ("a:\n- b\n- c\n", r#"{"a":["b","c"]}"#),
