@@ -11,6 +11,7 @@ use super::token::Kind;
 use super::value::Val;
 use super::{Scope, functions};
 use orrery_api::{Str, Value};
+use orrery_sim::budget::check_depth;
 
 /// The state of one evaluation.
 pub struct Evaluator<'m, 'a> {
@@ -76,8 +77,8 @@ impl Evaluator<'_, '_> {
             Node::Binary("||", a, b) => self.eval_logical(true, a, b),
             Node::Binary(operator, a, b) => {
                 let (a, b) = (self.eval(a)?, self.eval(b)?);
-                self.charge_for_size(&a)?;
-                self.charge_for_size(&b)?;
+                self.charge_for_size(&a, 0)?;
+                self.charge_for_size(&b, 0)?;
                 binary(operator, &a, &b)
             }
             Node::Conditional(parts) => match self.eval(&parts[0])? {
@@ -87,21 +88,21 @@ impl Evaluator<'_, '_> {
             },
             Node::List(items) => {
                 let items: Result<Vec<_>, _> = items.iter().map(|item| self.eval(item)).collect();
-                Ok(Val::List(Arc::new(items?)))
+                self.list(items?)
             }
             Node::Map(entries) => {
                 let mut pairs = Vec::with_capacity(entries.len());
                 for (key, value) in entries {
                     pairs.push((self.eval(key)?, self.eval(value)?));
                 }
-                Ok(Val::Entries(Arc::new(pairs)))
+                self.entries(pairs)
             }
             Node::Struct(_, fields) => {
                 let mut pairs = Vec::with_capacity(fields.len());
                 for (name, value) in fields {
                     pairs.push((Val::Text(name.clone()), self.eval(value)?));
                 }
-                Ok(Val::Entries(Arc::new(pairs)))
+                self.entries(pairs)
             }
             Node::Call(target, name, arguments) => self.call(target.as_deref(), name, arguments),
         }
@@ -117,27 +118,49 @@ impl Evaluator<'_, '_> {
         }
     }
 
+    fn list(&mut self, items: Vec<Val>) -> EvalResult {
+        items.iter().try_for_each(|item| self.check_nesting(item))?;
+        Ok(Val::List(Arc::new(items)))
+    }
+
+    fn entries(&mut self, pairs: Vec<(Val, Val)>) -> EvalResult {
+        for (key, value) in &pairs {
+            self.check_nesting(key)?;
+            self.check_nesting(value)?;
+        }
+        Ok(Val::Entries(Arc::new(pairs)))
+    }
+
+    /// Checks the depth of a member of a new collection, because dropping a value recurses.
+    fn check_nesting(&mut self, member: &Val) -> Result<(), String> {
+        if matches!(member, Val::List(_) | Val::Entries(_) | Val::Optional(_)) {
+            self.charge_for_size(member, 1)?;
+        }
+        Ok(())
+    }
+
     /// Charges steps in proportion to the deep size of a value and returns their number. Shared
     /// parts count once per occurrence, because an operation visits each occurrence.
-    fn charge_for_size(&mut self, value: &Val) -> Result<u64, String> {
+    fn charge_for_size(&mut self, value: &Val, depth: usize) -> Result<u64, String> {
+        check_depth(depth).map_err(|limit| limit.to_string())?;
         let before = self.scope.steps_left;
         match value {
             Val::Text(text) => self.charge(text.len() as u64 / 10)?,
             Val::List(items) => {
                 self.charge(1 + items.len() as u64 / 4)?;
                 for item in items.iter() {
-                    self.charge_for_size(item)?;
+                    self.charge_for_size(item, depth + 1)?;
                 }
             }
             Val::Entries(entries) => {
                 self.charge(1 + entries.len() as u64 / 4)?;
                 for (key, value) in entries.iter() {
-                    self.charge_for_size(key)?;
-                    self.charge_for_size(value)?;
+                    self.charge_for_size(key, depth + 1)?;
+                    self.charge_for_size(value, depth + 1)?;
                 }
             }
             Val::Map(value) => self.charge(traversal_steps(value))?,
-            Val::Optional(Some(inner)) => _ = self.charge_for_size(inner)?,
+            Val::Optional(Some(inner)) => _ = self.charge_for_size(inner, depth + 1)?,
             _ => {}
         }
         Ok(before - self.scope.steps_left)
@@ -222,14 +245,20 @@ impl Evaluator<'_, '_> {
         }
         let mut sizes = Vec::with_capacity(values.len());
         for value in &values {
-            sizes.push(self.charge_for_size(value)?);
+            sizes.push(self.charge_for_size(value, 0)?);
         }
         // These functions compare every pair of items.
         if library.as_deref() == Some("sets") || name == "distinct" {
             let (a, b) = (sizes.first().copied().unwrap_or(0), sizes.last().copied().unwrap_or(0));
             self.charge(a.saturating_mul(b))?;
         }
-        functions::call(library.as_deref(), target.is_some() && library.is_none(), name, &values)
+        let is_method = target.is_some() && library.is_none();
+        let result = functions::call(library.as_deref(), is_method, name, &values)?;
+        // The results of these functions can be much larger than their arguments.
+        if matches!(name, "replace" | "join" | "format" | "split" | "findAll") {
+            self.charge_for_size(&result, 0)?;
+        }
+        Ok(result)
     }
 
     fn eval_with_local(&mut self, name: &Str, value: Val, expr: &Expr) -> EvalResult {
@@ -278,7 +307,7 @@ impl Evaluator<'_, '_> {
             ("all", None) => Ok(Val::Bool(true)),
             ("exists", None) => Ok(Val::Bool(false)),
             ("exists_one" | "existsOne", None) => Ok(Val::Bool(count == 1)),
-            _ => Ok(Val::List(Arc::new(results))),
+            _ => self.list(results),
         }
     }
 

@@ -6,24 +6,21 @@ use super::eval::no_overload;
 use super::functions;
 use super::value::Val;
 use orrery_api::quote;
+use orrery_sim::budget::check_size;
 
 type EvalResult = Result<Val, String>;
 
-/// The maximum size of a compiled regex, in bytes. The next constant limits result strings.
+/// The maximum size of a compiled regex, in bytes.
 const PATTERN_BYTES_MAX: usize = 256 * 1024;
-const TEXT_BYTES_MAX: usize = 1024 * 1024;
 
 fn compile_regex(text: &str) -> Result<regex_lite::Regex, String> {
     let built = regex_lite::RegexBuilder::new(text).size_limit(PATTERN_BYTES_MAX).build();
     built.map_err(|error| format!("error parsing regexp: {error}"))
 }
 
-fn bounded(text: String) -> EvalResult {
-    if text.len() > TEXT_BYTES_MAX {
-        Err("the string is too long".into())
-    } else {
-        Ok(Val::text(text))
-    }
+/// Checks the size of a string that will hold `count` copies of `part`.
+fn check_copies(part: &str, count: usize) -> Result<(), String> {
+    check_size(part.len().saturating_mul(count)).map_err(|limit| limit.to_string())
 }
 
 fn char_index(text: &str, at: Option<usize>) -> Val {
@@ -64,17 +61,13 @@ pub fn call(name: &str, values: &[Val]) -> EvalResult {
         ("indexOf", [Val::Text(part)]) => char_index(text, text.find(part.as_str())),
         ("lastIndexOf", [Val::Text(part)]) => char_index(text, text.rfind(part.as_str())),
         ("replace", [Val::Text(from), Val::Text(to), rest @ ..]) => {
-            let max_len = text.len().saturating_mul(to.len().max(1));
-            if max_len > TEXT_BYTES_MAX * 64 {
-                return Err("the string is too long".into());
-            }
-            bounded(match rest {
-                [] => text.replace(from.as_str(), to),
-                [Val::Int(count)] => {
-                    text.replacen(from.as_str(), to, usize::try_from(*count).unwrap_or(0))
-                }
+            let count = match rest {
+                [] => usize::MAX,
+                [Val::Int(count)] => usize::try_from(*count).unwrap_or(usize::MAX),
                 _ => return Err(no_overload()),
-            })?
+            };
+            check_copies(to, text.matches(from.as_str()).count().min(count))?;
+            Val::text(text.replacen(from.as_str(), to, count))
         }
         ("split", [Val::Text(separator)]) if separator.is_empty() => {
             Val::list(text.chars().map(|c| Val::text(c.to_string())))
@@ -114,7 +107,8 @@ pub fn join(items: &[Val], arguments: &[Val]) -> EvalResult {
         _ => Err(no_overload()),
     };
     let texts: Vec<String> = items.iter().map(text).collect::<Result<_, _>>()?;
-    bounded(texts.join(separator))
+    check_copies(separator, texts.len())?;
+    Ok(Val::text(texts.join(separator)))
 }
 
 /// Implements `"%s has %d".format([a, b])`.
@@ -148,7 +142,7 @@ fn format(text: &str, arguments: &[Val]) -> EvalResult {
             _ => return Err(format!("could not parse formatting clause: \"%{verb}\"")),
         }
     }
-    bounded(out)
+    Ok(Val::text(out))
 }
 
 /// Reads a formatting clause up to and including its verb.

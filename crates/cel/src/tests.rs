@@ -136,6 +136,19 @@ fn long_chains_do_not_overflow_the_stack() {
 }
 
 #[test]
+fn the_deepest_expressions_fit_the_stack_of_webassembly() {
+    let check = || {
+        for chain in [" + 1", ".a", "[0]", ".size()", " && true", ".map(x, x)"] {
+            _ = run(&format!("[1]{}", chain.repeat(495)));
+        }
+        _ = run(&format!("{}1{}", "[".repeat(59), "]".repeat(59)));
+        let wrap = format!(".map(x, {}x{})", "[".repeat(50), "]".repeat(50));
+        assert!(run(&format!("[1]{}", wrap.repeat(400))).unwrap_err().contains("nesting"));
+    };
+    std::thread::Builder::new().stack_size(1 << 20).spawn(check).unwrap().join().unwrap();
+}
+
+#[test]
 fn shared_values_are_charged_per_occurrence() {
     let cancelled = "operation cancelled: actual cost limit exceeded";
     let check = |text: &str| assert_eq!(run(text), Err(cancelled.into()), "{text}");
@@ -152,7 +165,10 @@ fn shared_values_are_charged_per_occurrence() {
     check(&format!("{longer}.map(x, {longer}).flatten() == []"));
     let text = format!("'{}'", "a".repeat(50_000));
     let error = run(&format!("{text}.replace('a', {text}, 50000) == ''"));
-    assert_eq!(error, Err("the string is too long".into()));
+    let too_large = Err("simulation limit exceeded: more than 32 MiB of data".into());
+    assert_eq!(error, too_large);
+    assert_eq!(run(&format!("{text}.split('').join({text})")), too_large);
+    assert_eq!(run("'aa'.replace('a', 'b', -1) == 'bb'"), Ok(Val::Bool(true)));
 }
 
 proptest::proptest! {
