@@ -11,12 +11,23 @@ pub mod sort;
 pub mod table;
 pub mod tabwriter;
 
+use orrery_api::Value;
+
 /// Escapes the terminal control characters ESC and CR. Models WriteEscaped.
 pub fn escaped(text: &str) -> std::borrow::Cow<'_, str> {
     if text.contains(['\u{1b}', '\r']) {
         return text.replace('\u{1b}', "^[").replace('\r', "\\r").into();
     }
     text.into()
+}
+
+/// Estimates the printed size of a value, in bytes.
+fn printed_size(value: &Value) -> usize {
+    2 + match value {
+        Value::List(items) => items.iter().map(printed_size).sum(),
+        Value::Map(fields) => fields.iter().map(|(key, it)| key.len() + printed_size(it)).sum(),
+        scalar => scalar.text().len(),
+    }
 }
 
 /// Formats a character for an error message, like Go's `%#U`.

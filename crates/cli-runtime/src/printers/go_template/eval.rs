@@ -4,17 +4,9 @@ use std::fmt::Display;
 
 use super::tree::{Arg, Command, Node, Operand, Pipeline};
 use super::{GoTemplate, format, functions};
+use crate::printers::printed_size;
 use orrery_api::{Value, quote};
-
-/// Maximum output size of one execution, in bytes.
-const OUTPUT_MAX: usize = 1 << 20;
-
-/// Maximum number of execution steps: far more than any listing needs, far fewer than nested ranges
-/// could take.
-const STEPS_MAX: usize = 4_000_000;
-
-/// Maximum nesting depth during execution, including invoked templates. Models maxExecDepth.
-const DEPTH_MAX: usize = 100;
+use orrery_sim::budget::{Budget, DEPTH_MAX};
 
 /// A runtime value, with the type distinctions Go makes.
 #[derive(Clone, PartialEq, Debug)]
@@ -85,7 +77,7 @@ pub fn run(template: &GoTemplate, value: &Value) -> (String, Result<()>) {
         location: (0, &""),
         variables: vec![("$", root.clone())],
         depth: 0,
-        steps_left: STEPS_MAX,
+        budget: Budget::default(),
         out: String::new(),
     };
     let result = run.walk(&template.nodes, &root);
@@ -100,7 +92,7 @@ struct ExecState<'a> {
     location: (usize, &'a dyn Display),
     variables: Vec<(&'a str, TemplateValue)>,
     depth: usize,
-    steps_left: usize,
+    budget: Budget,
     out: String,
 }
 
@@ -115,10 +107,16 @@ impl<'a> ExecState<'a> {
     }
 
     fn spend_steps(&mut self, amount: usize) -> Result<()> {
-        match self.steps_left.checked_sub(amount) {
-            Some(left) if self.out.len() <= OUTPUT_MAX => self.steps_left = left,
-            _ => return self.fail("template exceeds the execution limit"),
-        }
+        self.budget.step(amount as u64).or_else(|limit| self.fail(limit))
+    }
+
+    fn allocate(&mut self, bytes: usize) -> Result<()> {
+        self.budget.allocate(bytes).or_else(|limit| self.fail(limit))
+    }
+
+    fn write(&mut self, text: &str) -> Result<()> {
+        self.allocate(text.len())?;
+        self.out.push_str(text);
         Ok(())
     }
 
@@ -138,13 +136,13 @@ impl<'a> ExecState<'a> {
             let scope_start = self.variables.len();
             let flow = match node {
                 Node::Text(text) => {
-                    self.out.push_str(text);
+                    self.write(text)?;
                     continue;
                 }
                 Node::Print(eval_pipeline) => {
                     let value = self.eval_pipeline(eval_pipeline, dot)?;
                     if eval_pipeline.variables.is_empty() {
-                        self.out.push_str(&format::printable(&value));
+                        self.write(&format::printable(&value))?;
                     }
                     continue;
                 }
@@ -319,6 +317,7 @@ impl<'a> ExecState<'a> {
 
     fn eval_arg(&mut self, arg: &'a Arg, dot: &TemplateValue) -> Result<TemplateValue> {
         self.location = (arg.at, arg);
+        self.spend_steps(1)?;
         match &arg.operand {
             Operand::Dot => Ok(dot.clone()),
             Operand::Nil => Ok(TemplateValue::Missing),
@@ -423,10 +422,22 @@ impl<'a> ExecState<'a> {
             }
             args.push(value);
         }
-        self.spend_steps(args.iter().map(TemplateValue::cost).sum())?;
+        self.spend_steps(1)?;
+        let mut charged = 0;
+        for arg in &args {
+            self.spend_steps(arg.cost())?;
+            if functions::builds_string(name) {
+                let bytes = printed_size(&arg.value());
+                self.allocate(bytes)?;
+                charged += bytes;
+            }
+        }
         match functions::call(name, &args) {
             Ok(value) => {
                 self.spend_steps(value.cost())?;
+                if charged > 0 || name == "slice" {
+                    self.allocate(value.value().text().len().saturating_sub(charged))?;
+                }
                 Ok(value)
             }
             Err(reason) => {

@@ -2,8 +2,10 @@
 //! pass.
 
 use super::eval::TemplateValue;
+use crate::printers::printed_size;
 use orrery_api::patch::printed;
 use orrery_api::{Value, quote};
+use orrery_sim::budget::check_size;
 
 /// Maximum width and precision of a verb.
 const WIDTH_MAX: usize = 1000;
@@ -52,7 +54,7 @@ struct Verb {
 }
 
 /// Formats the values according to `format`.
-pub fn sprintf(format: &str, items: &[TemplateValue]) -> String {
+pub fn sprintf(format: &str, items: &[TemplateValue]) -> Result<String, String> {
     let mut out = String::new();
     let mut next = 0;
     let mut rest = format;
@@ -60,6 +62,10 @@ pub fn sprintf(format: &str, items: &[TemplateValue]) -> String {
         out.push_str(before);
         let (verb, after) = verb(after, items, &mut next);
         rest = after;
+        let width = verb.width.max(verb.precision.unwrap_or(0));
+        if width > WIDTH_MAX {
+            return Err(format!("simulation limit exceeded: a width of more than {WIDTH_MAX}"));
+        }
         match (verb.letter, items.get(next)) {
             ('\0', _) => {
                 out.push_str("%!(NOVERB)");
@@ -69,6 +75,13 @@ pub fn sprintf(format: &str, items: &[TemplateValue]) -> String {
             (letter, None) => out += &format!("%!{letter}(MISSING)"),
             (letter, Some(item)) => {
                 next += 1;
+                // Each member of a list or map is padded.
+                let members = match item.value() {
+                    value @ (Value::List(_) | Value::Map(_)) => printed_size(&value) / 2,
+                    _ => 1,
+                };
+                let bytes = members.saturating_mul(width).saturating_add(out.len());
+                check_size(bytes).map_err(|limit| limit.to_string())?;
                 out += &match letter {
                     'T' => padded(item.go_type().to_owned(), verb),
                     _ => format_value(&item.value(), item.go_type(), verb),
@@ -84,7 +97,7 @@ pub fn sprintf(format: &str, items: &[TemplateValue]) -> String {
         });
         out += &format!("%!(EXTRA {})", extra.collect::<Vec<_>>().join(", "));
     }
-    out
+    Ok(out)
 }
 
 /// Parses the flags, width, precision and verb after a `%`, and returns the remaining text too. A
@@ -108,12 +121,12 @@ fn verb<'a>(text: &'a str, items: &[TemplateValue], next: &mut usize) -> (Verb, 
             *rest = after;
             let arg = items.get(*next).map(TemplateValue::value).unwrap_or_default();
             *next += 1;
-            return usize::try_from(arg.as_int().unwrap_or(0)).unwrap_or(0).min(WIDTH_MAX);
+            return usize::try_from(arg.as_int().unwrap_or(0)).unwrap_or(0);
         }
         let after = rest.trim_start_matches(|c: char| c.is_ascii_digit());
         let digits = &rest[..rest.len() - after.len()];
         *rest = after;
-        digits.parse().unwrap_or(0).min(WIDTH_MAX)
+        digits.parse().unwrap_or(if digits.is_empty() { 0 } else { usize::MAX })
     };
     verb.width = number(&mut rest);
     if let Some(after) = rest.strip_prefix('.') {

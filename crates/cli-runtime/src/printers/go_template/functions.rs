@@ -28,9 +28,6 @@ const FUNCTIONS: [(&str, usize, bool); 20] = [
     ("urlquery", 0, true),
 ];
 
-/// Maximum length of a string returned by a function, in bytes.
-const STRING_MAX: usize = 1 << 20;
-
 type Result<T> = std::result::Result<T, String>;
 
 /// Returns whether a function with this name exists.
@@ -49,13 +46,15 @@ pub fn takes_string(name: &str) -> bool {
     matches!(name, "printf" | "base64decode")
 }
 
+/// Returns whether the function builds a string from its arguments.
+pub fn builds_string(name: &str) -> bool {
+    takes_string(name) || matches!(name, "print" | "println" | "html" | "js" | "urlquery")
+}
+
 /// Calls a function. The caller has checked the argument count.
 pub fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
     let boolean = |boolean: bool| Ok(TemplateValue::Data(boolean.into()));
-    let text = |text: String| match text.len() > STRING_MAX {
-        true => Err("the text is too long".to_owned()),
-        false => Ok(TemplateValue::Data(text.into())),
-    };
+    let text = |text: String| Ok(TemplateValue::Data(text.into()));
     let Some((first, rest)) = args.split_first() else {
         return text(if name == "println" { "\n".into() } else { String::new() });
     };
@@ -75,7 +74,7 @@ pub fn call(name: &str, args: &[TemplateValue]) -> Result<TemplateValue> {
         "exists" => boolean(index_exists(first, rest)),
         "print" => text(format::sprint(args)),
         "println" => text(format::sprintln(args)),
-        "printf" => text(format::sprintf(first.value().text(), rest)),
+        "printf" => text(format::sprintf(first.value().text(), rest)?),
         "html" => text(escaped(args, html)),
         "js" => text(escaped(args, js)),
         "urlquery" => text(escaped(args, url_query)),
@@ -117,10 +116,10 @@ fn equal(first: &TemplateValue, rest: &[TemplateValue]) -> Result<bool> {
         if basic_kind(first).is_none() && !either_is_nil {
             let (kind, other_kind) = (first.go_type(), other.go_type());
             return Err(match kind == other_kind {
-                true => format!("non-comparable type {}: {other_kind}", to_text(&b)),
+                true => format!("non-comparable type {}: {other_kind}", to_text(&b)?),
                 false => format!(
                     "non-comparable types {}: {kind}, {other_kind}: {}",
-                    to_text(&a),
+                    to_text(&a)?,
                     format::printable(other)
                 ),
             });

@@ -5,9 +5,7 @@ use super::lex::{self, Token, TokenKind};
 use super::tree::{Arg, Command, Node, Operand, Pipeline, TemplateCall};
 use orrery_api::{Value, quote};
 use orrery_sim::VecMap;
-
-/// Maximum nesting depth of blocks and parentheses.
-const DEPTH_MAX: usize = 32;
+use orrery_sim::budget::check_depth;
 
 type Result<T> = std::result::Result<T, String>;
 type Defined = VecMap<String, Vec<Node>>;
@@ -136,9 +134,7 @@ impl<'a> Parser<'a> {
 
     fn list(&mut self) -> Result<(Vec<Node>, Terminator)> {
         self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err("template nests too deep".into());
-        }
+        check_depth(self.depth).map_err(|limit| limit.to_string())?;
         let mut nodes = Vec::new();
         while self.peek().kind != TokenKind::Eof {
             match self.node()? {
@@ -370,9 +366,7 @@ impl<'a> Parser<'a> {
             TokenKind::LeftParen => {
                 self.take();
                 self.depth += 1;
-                if self.depth > DEPTH_MAX {
-                    return Err("template nests too deep".into());
-                }
+                check_depth(self.depth).map_err(|limit| limit.to_string())?;
                 let inner = self.pipeline("parenthesized pipeline", TokenKind::RightParen)?;
                 self.depth -= 1;
                 return Ok(Some(Arg { at: inner.at, operand: Operand::Parenthesized(inner) }));

@@ -103,13 +103,21 @@ fn errors_include_their_position() {
 #[test]
 fn work_is_bounded() {
     let nested = "{{range 100}}".repeat(20) + &"{{end}}".repeat(20);
-    check(&nested, Err("execution limit"));
+    check(&nested, Err("10000000 steps"));
     check("{{define \"x\"}}{{template \"x\"}}{{end}}{{template \"x\"}}", Err("exceeded"));
     let deep = format!("{}{{{{template \"x\"}}}}{}", "{{if 1}}".repeat(30), "{{end}}".repeat(30));
     check(&format!("{{{{define \"x\"}}}}{deep}{{{{end}}}}{{{{template \"x\"}}}}"), Err("exceeded"));
-    check("{{$x := \"ab\"}}{{range 99}}{{$x = print $x $x}}{{end}}", Err("too long"));
+    check("{{$x := \"ab\"}}{{range 99}}{{$x = print $x $x}}{{end}}", Err("32 MiB"));
+    check("{{printf \"%2000s\" 1}}", Err("a width of more than 1000"));
+    let deepest = || {
+        let call = format!("{{{{{}1{}}}}}", "(not ".repeat(98), ")".repeat(98));
+        let invoke = "{{template \"x\"}}";
+        check(&format!("{{{{define \"x\"}}}}{call}{invoke}{{{{end}}}}{invoke}"), Err("exceeded"));
+        check(&"{{if 1}}".repeat(200), Err("levels of nesting"));
+    };
+    std::thread::Builder::new().stack_size(1 << 20).spawn(deepest).unwrap().join().unwrap();
     let long = "{{$x := \"ab\"}}{{range 16}}{{$x = print $x $x}}{{end}}".to_owned();
-    check(&(long + "{{range 9999}}{{if eq $x $x}}{{end}}{{end}}"), Err("execution limit"));
+    check(&(long + "{{range 9999}}{{if eq $x $x}}{{end}}{{end}}"), Err("10000000 steps"));
 }
 
 #[test]
@@ -131,5 +139,5 @@ fn invalid_templates_report_errors() {
     check("{{nope .kind}}", Err("function \"nope\" not defined"));
     check("{{.kind.x}}", Err("can't evaluate field x"));
     check("{{index .items 9}}", Err("out of range"));
-    check(&"{{if .kind}}".repeat(200), Err("too deep"));
+    check(&"{{if .kind}}".repeat(200), Err("levels of nesting"));
 }

@@ -1,14 +1,9 @@
 //! JSONPath evaluation. Models client-go/util/jsonpath/jsonpath.go, including its errors.
 
 use super::{Filter, Node, Slice};
+use crate::printers::printed_size;
 use orrery_api::{Value, patch};
-
-/// Maximum number of values visited: far more than any listing has, far fewer than nested ranges
-/// could visit.
-const STEPS_MAX: usize = 4_000_000;
-
-/// Maximum nesting depth of ranges.
-const DEPTH_MAX: usize = 100;
+use orrery_sim::budget::{Budget, check_depth};
 
 type Result<T> = std::result::Result<T, String>;
 type Values = Vec<Value>;
@@ -23,9 +18,13 @@ pub fn find(nodes: &[Node], value: &Value, is_strict: bool) -> Result<Vec<Values
         depth: 0,
         ends: 0,
         last_end: None,
-        steps_left: STEPS_MAX,
+        budget: Budget::default(),
     };
-    evaluator.find(0, value.clone())
+    let groups = evaluator.find(0, value.clone())?;
+    for value in groups.iter().flatten() {
+        evaluator.budget.allocate(printed_size(value)).map_err(|limit| limit.to_string())?;
+    }
+    Ok(groups)
 }
 
 /// The state of one evaluation.
@@ -40,7 +39,7 @@ struct Evaluator<'a> {
     ends: usize,
     /// The node index of the last `end`.
     last_end: Option<usize>,
-    steps_left: usize,
+    budget: Budget,
 }
 
 impl Evaluator<'_> {
@@ -58,9 +57,7 @@ impl Evaluator<'_> {
             if self.ranges_begun > 0 {
                 self.ranges_begun -= 1;
                 self.depth += 1;
-                if self.depth > DEPTH_MAX {
-                    return Err("template is nested too deeply".into());
-                }
+                check_depth(self.depth).map_err(|limit| limit.to_string())?;
                 let is_empty = found.is_empty();
                 for value in found {
                     all.extend(self.find(at + 1, value)?);
@@ -80,8 +77,17 @@ impl Evaluator<'_> {
     }
 
     fn walk(&mut self, input: &[Value], node: &Node) -> Result<Values> {
-        let found = match node {
-            Node::Text(text) => vec![text.as_str().into()],
+        self.spend_steps(1 + input.len())?;
+        if matches!(node, Node::Slice(_) | Node::Wildcard) {
+            for value in input {
+                self.spend_steps(value.as_map().map_or(value.items().len(), |it| it.len()))?;
+            }
+        }
+        Ok(match node {
+            Node::Text(text) => {
+                self.spend_steps(text.len() / 16)?;
+                vec![text.as_str().into()]
+            }
             Node::Path(nodes) => self.path(input, nodes)?,
             Node::Field(name) => {
                 let found: Values = input.iter().filter_map(|value| field(value, name)).collect();
@@ -104,18 +110,15 @@ impl Evaluator<'_> {
             }
             Node::Literal(value) => vec![value.clone(); input.len()],
             Node::Identifier(identifier) => self.eval_identifier(input, identifier)?,
-        };
-        self.spend_steps(1 + found.len())?;
-        Ok(found)
+        })
     }
 
     fn spend_steps(&mut self, amount: usize) -> Result<()> {
-        let left = self.steps_left.checked_sub(amount);
-        self.steps_left = left.ok_or("template exceeds the execution limit")?;
-        Ok(())
+        self.budget.step(amount as u64).map_err(|limit| limit.to_string())
     }
 
     fn path(&mut self, input: &[Value], nodes: &[Node]) -> Result<Values> {
+        self.spend_steps(input.len())?;
         let mut current = input.to_vec();
         for node in nodes {
             current = self.walk(&current, node)?;

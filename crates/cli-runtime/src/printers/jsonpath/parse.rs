@@ -3,17 +3,13 @@
 use super::{Filter, Node, Slice};
 use crate::printers::code_point;
 use orrery_api::Value;
-
-/// Maximum nesting depth of paths inside filters and unions.
-const DEPTH_MAX: usize = 20;
+use orrery_sim::budget::check_depth;
 
 type Result<T> = std::result::Result<T, String>;
 
 /// Parses a template.
 pub fn template(text: &str, depth: usize) -> Result<Vec<Node>> {
-    if depth > DEPTH_MAX {
-        return Err("template is nested too deeply".into());
-    }
+    check_depth(depth).map_err(|limit| limit.to_string())?;
     let mut nodes = Vec::new();
     let mut rest = text;
     while let Some(at) = rest.find('{') {

@@ -115,8 +115,17 @@ fn invalid_templates_are_rejected() {
 
 #[test]
 fn work_is_bounded() {
-    check_error(&"{range .items[*]}".repeat(40), "template exceeds the execution limit");
-    check_error(&"{range .none[*]}".repeat(20_000), "template is nested too deeply");
+    check_error(
+        &"{range .items[*]}".repeat(40),
+        "simulation limit exceeded: more than 10000000 steps",
+    );
+    check_error(
+        &"{range .none[*]}".repeat(20_000),
+        "simulation limit exceeded: more than 100 levels of nesting",
+    );
+    let copies =
+        format!("{{['items'{}]{}}}", ",'items'".repeat(2000), format!("[0{}]", ",0".repeat(500)));
+    check_error(&copies, "simulation limit exceeded: more than 32 MiB of data");
 }
 
 #[test]
