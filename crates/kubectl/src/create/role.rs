@@ -250,7 +250,7 @@ fn validate_non_resource_urls(paths: &[String], verbs: &[String]) -> Result<(), 
         if !path.starts_with('/') {
             return Err(Error::plain("nonResourceURL should start with /"));
         }
-        if path[..path.len() - 1].contains('*') {
+        if path.strip_suffix('*').unwrap_or(path).contains('*') {
             return Err(Error::plain(
                 "nonResourceURL only supports wildcard matches when '*' is at the end",
             ));
