@@ -23,6 +23,10 @@ use orrery_workload::{self as workload, ContainerConfig, Disks, expanded};
 /// The default `$PATH`.
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
+/// The maximum number of bytes that the `$(VAR)` references of one container expand to. Models
+/// Linux's `ARG_MAX`, which limits the arguments and environment of a process.
+const ARG_MAX: usize = 2 << 20;
+
 /// Returns the pod's FQDN, or its hostname if it has no subdomain.
 fn fqdn(pod: &Typed<Pod>, hostname: &Str) -> Str {
     match pod.spec.subdomain.as_str() {
@@ -45,12 +49,7 @@ pub fn build_process_env(
 ) -> ContainerConfig {
     let (pod, config) = (&worker.pod, &host.config);
     let container = container_at(&pod.spec, at);
-    let runtime = host.runtime.pod(worker.uid());
-    let octet = runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet);
-    let address = match octet {
-        Some(octet) => host.runtime.address(octet),
-        None => config.address.clone(),
-    };
+    let address = pod_address(worker, host);
     let hostname = hostname(pod, config);
     let inputs = worker.container_inputs(at, host);
     let builder = ContainerEnvBuilder {
@@ -62,7 +61,8 @@ pub fn build_process_env(
         locations: &worker.locations,
         started,
     };
-    let env = builder.env_vars(&hostname);
+    // `verify_references` has kept a container whose references are too large from starting.
+    let env = builder.env_vars(&hostname).unwrap_or_default();
     let mounted = ContainerInputs { objects: worker.mounted_objects(host), ..inputs.clone() };
     let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
     let fqdn = fqdn(pod, &hostname);
@@ -95,6 +95,51 @@ pub fn build_process_env(
         message: (message.into(), policy == "FallbackToLogsOnError"),
         place: identity,
     }
+}
+
+fn pod_address(worker: &PodWorker, host: &Host) -> Str {
+    let runtime = host.runtime.pod(worker.uid());
+    match runtime.and_then(|runtime| runtime.sandbox.as_ref()?.octet) {
+        Some(octet) => host.runtime.address(octet),
+        None => host.config.address.clone(),
+    }
+}
+
+/// Returns an error message if the `$(VAR)` references of container `at` exceed [`ARG_MAX`].
+pub fn verify_references(worker: &PodWorker, at: usize, host: &Host, now: Time) -> Option<String> {
+    let (pod, config) = (&worker.pod, &host.config);
+    let container = container_at(&pod.spec, at);
+    let values = items(container, "env").iter().map(|entry| entry.at("value").text());
+    values.chain(texts_to_expand(container)).find(|text| text.contains("$("))?;
+    let objects = host.objects.snapshot(&worker.object_refs);
+    let builder = ContainerEnvBuilder {
+        pod,
+        container,
+        inputs: &ContainerInputs { objects, ..worker.container_inputs(at, host) },
+        address: &pod_address(worker, host),
+        config,
+        locations: &worker.locations,
+        started: now,
+    };
+    builder.env_vars(&hostname(pod, config)).is_none().then(|| {
+        format!("argument list too long: $(VAR) references expand to more than {ARG_MAX} bytes")
+    })
+}
+
+/// Returns the fields besides `env` in which `$(VAR)` references are expanded.
+fn texts_to_expand(container: &Container) -> impl Iterator<Item = &str> {
+    let args = container.command.iter().chain(container.args.iter()).map(Str::as_str);
+    args.chain(container.volume_mounts.iter().map(|mount| mount.at("subPathExpr").text()))
+}
+
+/// Subtracts the size of the values that `text` references from `bytes_left`. Returns `None` if
+/// they do not fit.
+fn charge_references(text: &str, vars: &[(Str, Str)], bytes_left: &mut usize) -> Option<()> {
+    for (name, _) in text.split("$(").skip(1).filter_map(|rest| rest.split_once(')')) {
+        let var = vars.iter().rev().find(|(known, _)| known == name);
+        *bytes_left = bytes_left.checked_sub(var.map_or(0, |(_, value)| value.len()))?;
+    }
+    Some(())
 }
 
 fn hostname(pod: &Typed<Pod>, config: &Config) -> Str {
@@ -210,7 +255,9 @@ impl ContainerEnvBuilder<'_> {
         ]
     }
 
-    fn env_vars(&self, hostname: &Str) -> Vec<(Str, Str)> {
+    /// Returns the variables, or `None` if the container's references exceed [`ARG_MAX`].
+    fn env_vars(&self, hostname: &Str) -> Option<Vec<(Str, Str)>> {
+        let mut bytes_left = ARG_MAX;
         let mut all = vec![("PATH".into(), PATH.into()), ("HOSTNAME".into(), hostname.clone())];
         all.extend(self.service_env_vars());
         for from in items(self.container, "envFrom") {
@@ -224,7 +271,11 @@ impl ContainerEnvBuilder<'_> {
         for entry in items(self.container, "env") {
             let name = Str::from(entry.at("name").text());
             let value = match entry.at("valueFrom") {
-                Value::Null => Some(expanded(entry.at("value").text(), &all).into()),
+                Value::Null => {
+                    let text = entry.at("value").text();
+                    charge_references(text, &all, &mut bytes_left)?;
+                    Some(expanded(text, &all).into())
+                }
                 from => self.value_from(from),
             };
             all.extend(value.map(|value| (name, value)));
@@ -233,9 +284,12 @@ impl ContainerEnvBuilder<'_> {
         if !all.iter().any(|(name, _)| name == "HOME") {
             all.push(("HOME".into(), if is_root { "/root" } else { "/" }.into()));
         }
+        for text in texts_to_expand(self.container) {
+            charge_references(text, &all, &mut bytes_left)?;
+        }
         // The last definition of a name wins.
         let is_last = |at: &usize| !all[at + 1..].iter().any(|(name, _)| *name == all[*at].0);
-        (0..all.len()).filter(is_last).map(|at| all[at].clone()).collect()
+        Some((0..all.len()).filter(is_last).map(|at| all[at].clone()).collect())
     }
 
     /// Returns the variables for the Services that existed when the container started. Models
