@@ -1,6 +1,6 @@
 //! `orrery serve`: the requests that it refuses, and its certificates.
 
-use std::io::{BufBufReader, Write as _};
+use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
 use std::process::Command;
 use std::sync::Arc;
