@@ -2,7 +2,7 @@
 //!
 //! Models as much of a file system as is used alongside kubectl. Permissions are not enforced,
 //! except that only root may remove system directories or give a file to another user. Invariant:
-//! the parent of every entry is a directory, and there are at most [`FILES_MAX`] files and
+//! the parent of every entry is a directory, and there are at most `FILES_MAX` files and
 //! directories holding at most [`BYTES_MAX`] bytes.
 
 use std::sync::Arc;
@@ -10,7 +10,8 @@ use std::sync::Arc;
 use orrery_api::Str;
 use orrery_programs::Files as _;
 use orrery_programs::files::{
-    Entry, FileKind, FsError, VirtualFiles, absolute_path, parent_dir, resolve_symlinks, walk,
+    Entry, FileKind, FsError, VirtualFiles, absolute_path, check_limits, parent_dir,
+    resolve_symlinks, walk,
 };
 use orrery_sim::{Map, Time};
 
@@ -24,19 +25,18 @@ pub const ROOT: u32 = 0;
 /// Directories that only [`ROOT`] may remove.
 const PROTECTED_DIRS: [&str; 4] = ["/etc", "/home", HOME, "/tmp"];
 
-/// Maximum number of files and directories.
-const FILES_MAX: usize = 2000;
 /// Maximum total size of stored file contents, in bytes.
 const BYTES_MAX: u64 = 64 << 20;
-/// Maximum path length, in bytes.
-const PATH_MAX: usize = 4096;
+const DISK_FULL: FsError = FsError::Limit(
+    "No space left on device (simulation limit exceeded: more than 64 MiB of files)",
+);
 
 static EMPTY: Str = Str::new_static("");
 
 /// Returns the number of content bytes stored for an entry. A file that records only its length
 /// stores none.
 fn stored_bytes(entry: &Entry) -> u64 {
-    if let FileKind::Text(text) = &entry.kind { text.len() as u64 } else { 0 }
+    entry.kind.stored_bytes()
 }
 
 /// A machine's file system.
@@ -113,7 +113,7 @@ impl Files {
 
     /// Returns all stored entries with their absolute paths.
     pub fn all(&self) -> impl Iterator<Item = (Str, Entry)> + '_ {
-        self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone()))
+        self.entries.iter().map(|(path, entry)| (path.clone(), entry.clone().joined()))
     }
 
     /// Replaces all stored entries after an external change.
@@ -153,10 +153,7 @@ impl Files {
         if name == "/dev/null" {
             return Some(&EMPTY);
         }
-        match &self.stored_entry(&self.path(name)).filter(|_| !name.ends_with('/'))?.kind {
-            FileKind::Text(text) => Some(text),
-            _ => None,
-        }
+        self.stored_entry(&self.path(name)).filter(|_| !name.ends_with('/'))?.kind.text()
     }
 
     /// Returns whether `name` is a directory.
@@ -171,10 +168,7 @@ impl Files {
 
     /// Returns the contents of all text files.
     pub fn texts(&self) -> impl Iterator<Item = &Str> {
-        self.entries.values().filter_map(|entry| match &entry.kind {
-            FileKind::Text(text) => Some(text),
-            _ => None,
-        })
+        self.entries.values().filter_map(|entry| entry.kind.text())
     }
 
     /// Returns the text files under a directory, recursively, with paths relative to it.
@@ -249,13 +243,12 @@ impl Files {
         let before = self.entries.get(path);
         let bytes =
             (self.bytes - before.map_or(0, stored_bytes)).saturating_add(stored_bytes(&entry));
-        let has_slot = before.is_some() || self.entries.len() < FILES_MAX;
-        match () {
-            () if !dir.is_dir() => return Err(FsError::NotDir),
-            () if !has_slot || bytes > BYTES_MAX || path.len() > PATH_MAX => {
-                return Err(FsError::NoSpace);
-            }
-            () => {}
+        if !dir.is_dir() {
+            return Err(FsError::NotDir);
+        }
+        check_limits(path, &entry, self.entries.len() - usize::from(before.is_some()))?;
+        if bytes > BYTES_MAX {
+            return Err(DISK_FULL);
         }
         let others = self.used.saturating_sub(before.map_or(0, Entry::size));
         let free = self.capacity.saturating_sub(others);
@@ -276,7 +269,7 @@ impl Files {
 }
 
 impl orrery_programs::Files for Files {
-    fn entry(&self, path: &str) -> Result<Entry, FsError> {
+    fn stat(&self, path: &str) -> Result<Entry, FsError> {
         if path == "/dev/null" {
             return Ok(Entry::text(EMPTY.clone()).with_mode(0o666));
         }
@@ -299,13 +292,13 @@ impl orrery_programs::Files for Files {
         let direct = inside.filter(|(name, _)| !name.is_empty() && !name.contains('/'));
         let mut all: Map<Str, Entry> =
             self.virtual_files.iter().flat_map(|files| files.list(&dir)).collect();
-        direct.for_each(|(name, entry)| _ = all.insert(name.into(), entry.clone()));
+        direct.for_each(|(name, entry)| _ = all.insert(name.into(), entry.clone().joined()));
         Ok(all.iter().map(|(name, entry)| (name.clone(), entry.clone())).collect())
     }
 
     fn write(&mut self, path: &str, kind: FileKind) -> Result<(), FsError> {
         let path = &self.resolve_links(path)?;
-        match self.entry(path) {
+        match self.stat(path) {
             _ if path == "/dev/null" => Ok(()),
             Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
             Ok(entry) => self.insert(path, Entry { kind, ..entry }),
@@ -374,6 +367,7 @@ impl orrery_programs::Files for Files {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use orrery_programs::files::{FILES_MAX, PATH_MAX};
     use orrery_programs::shell::expand_glob;
 
     fn files(names: &[&str]) -> Files {
@@ -424,19 +418,20 @@ mod tests {
         let walked: Vec<String> = walk(&files, HOME).into_iter().map(|(path, _)| path).collect();
         assert_eq!(walked.join(" "), ".hidden a a/x.yaml a/y a/y/z.yaml a-b b.yaml");
         let check = |pattern: &str, found: &str| {
-            assert_eq!(expand_glob(&files, HOME, pattern).join(" "), found, "{pattern}");
+            assert_eq!(expand_glob(&files, HOME, pattern).unwrap().join(" "), found, "{pattern}");
         };
         check("*", "a a-b b.yaml");
         check("*/*.yaml", "a/x.yaml");
         check("./a/*", "./a/x.yaml ./a/y");
         check("*/nope", "");
-        check(&"*/../".repeat(20), "");
+        check(&"*/../".repeat(20), &"a/../".repeat(20));
     }
 
     #[test]
     fn entry_count_and_total_size_are_bounded() {
         let mut files = Files::default();
-        assert_eq!(files.clone().put(&"a/".repeat(PATH_MAX), "".into()), Err(FsError::NoSpace));
+        assert!(files.clone().put(&"a/".repeat(PATH_MAX), "".into()).is_err());
+        assert!(DISK_FULL.message().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
         (0..2 * FILES_MAX).for_each(|at| _ = files.put(&format!("/tmp/{at}"), "".into()));
         assert!(files.entries.len() <= FILES_MAX);
         let large = Str::from("x".repeat(4 << 20));

@@ -110,7 +110,8 @@ fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(
     }
     let names = match env.files.has(name) {
         true => vec![name.to_owned()],
-        false => expand_glob(&env.files, &env.files.cwd, name),
+        false => expand_glob(&env.files, &env.files.cwd, name)
+            .map_err(|limit| Error::plain(limit.to_string()))?,
     };
     if names.is_empty() {
         return Err(Error::plain(format!("the path {} does not exist", quote(name))));

@@ -2,8 +2,20 @@
 //!
 //! Models the results and errors of the file system calls, with libc's error messages.
 
+use std::sync::{Arc, OnceLock};
+
 use orrery_api::Str;
 use orrery_sim::Time;
+use orrery_sim::budget::check_size;
+
+/// Maximum number of files and directories in a file system.
+pub const FILES_MAX: usize = 5000;
+/// Maximum path length, in bytes.
+pub const PATH_MAX: usize = 4096;
+/// Size in bytes up to which appending copies a file.
+const COPIED_BYTES: usize = 4 << 10;
+/// Size in bytes from which a piece of a file is never copied again.
+const PIECE_BYTES: usize = 1 << 20;
 
 /// A file, directory or symlink with its metadata.
 #[derive(Clone, PartialEq, Debug)]
@@ -29,6 +41,89 @@ pub enum FileKind {
     Dir,
     /// A symlink with its target.
     Link(Str),
+    /// A regular file that has been appended to. [`Files::entry`] and [`Files::list`] return it as
+    /// [`FileKind::Text`].
+    Pieces(Arc<Pieces>),
+}
+
+/// The content of a file, stored so that appending takes amortized constant time for each byte.
+#[derive(Debug)]
+pub struct Pieces {
+    all: Vec<Str>,
+    joined: OnceLock<Str>,
+}
+
+impl PartialEq for Pieces {
+    fn eq(&self, other: &Self) -> bool {
+        self.all == other.all
+    }
+}
+
+impl FileKind {
+    /// Returns the stored content of a regular file.
+    pub fn text(&self) -> Option<&Str> {
+        match self {
+            Self::Text(text) => Some(text),
+            Self::Pieces(pieces) => Some(pieces.joined.get_or_init(|| pieces.all.concat().into())),
+            _ => None,
+        }
+    }
+
+    /// Returns the stored content of a regular file, without joining it.
+    pub fn pieces(&self) -> &[Str] {
+        match self {
+            Self::Text(text) => std::slice::from_ref(text),
+            Self::Pieces(pieces) => &pieces.all,
+            _ => &[],
+        }
+    }
+
+    /// Returns the number of content bytes stored.
+    pub fn stored_bytes(&self) -> u64 {
+        self.pieces().iter().map(|piece| piece.len() as u64).sum()
+    }
+
+    /// Reads a regular file. One of which only the size is stored consists of zeros.
+    pub fn read(&self) -> Result<Str, FsError> {
+        match self {
+            Self::Bytes(len) => {
+                let len = usize::try_from(*len).unwrap_or(usize::MAX);
+                check_size(len).map_err(|_| FsError::TOO_LARGE)?;
+                Ok("\0".repeat(len).into())
+            }
+            Self::Dir => Err(FsError::IsDir),
+            kind => kind.text().cloned().ok_or(FsError::NotFound),
+        }
+    }
+
+    /// Returns a regular file with `text` added to its end.
+    fn appended(&self, text: &str) -> Result<Self, FsError> {
+        let mut all = match self {
+            Self::Pieces(pieces) => pieces.all.clone(),
+            kind => vec![kind.read()?],
+        };
+        // Pieces of similar size merge, so there are few, and a byte is copied only a few times.
+        let mut last = text.to_owned();
+        let merged_bytes = |last: &str| (2 * last.len()).clamp(COPIED_BYTES, PIECE_BYTES);
+        while let Some(piece) = all.pop_if(|piece| piece.len() < merged_bytes(&last)) {
+            last.insert_str(0, &piece);
+        }
+        if all.is_empty() {
+            return Ok(Self::Text(last.into()));
+        }
+        all.push(last.into());
+        Ok(Self::Pieces(Arc::new(Pieces { all, joined: OnceLock::new() })))
+    }
+}
+
+/// Checks the limits that all file systems share, before `entry` is stored at `path` beside
+/// `others` other entries.
+pub fn check_limits(path: &str, entry: &Entry, others: usize) -> Result<(), FsError> {
+    match () {
+        () if path.len() > PATH_MAX => Err(FsError::NAME_TOO_LONG),
+        () if others >= FILES_MAX => Err(FsError::TOO_MANY_FILES),
+        () => check_size(entry.kind.stored_bytes() as usize).map_err(|_| FsError::TOO_LARGE),
+    }
 }
 
 /// A file system error (errno).
@@ -45,6 +140,8 @@ pub enum FsError {
     NoSpace,
     Busy,
     SymlinkLoop,
+    /// A limit of the simulation, with the message that names it.
+    Limit(&'static str),
 }
 
 impl std::fmt::Display for FsError {
@@ -56,6 +153,12 @@ impl std::fmt::Display for FsError {
 impl std::error::Error for FsError {}
 
 impl FsError {
+    const NAME_TOO_LONG: Self = Self::Limit("File name too long");
+    const TOO_LARGE: Self =
+        Self::Limit("File too large (simulation limit exceeded: more than 32 MiB of data)");
+    const TOO_MANY_FILES: Self =
+        Self::Limit("No space left on device (simulation limit exceeded: more than 5000 files)");
+
     /// Returns the `strerror` message.
     pub fn message(self) -> &'static str {
         match self {
@@ -70,6 +173,7 @@ impl FsError {
             Self::NoSpace => "No space left on device",
             Self::Busy => "Device or resource busy",
             Self::SymlinkLoop => "Too many levels of symbolic links",
+            Self::Limit(message) => message,
         }
     }
 }
@@ -89,6 +193,11 @@ impl Entry {
         Self { mode, ..self }
     }
 
+    /// Converts [`FileKind::Pieces`] to [`FileKind::Text`].
+    pub fn joined(self) -> Self {
+        Self { kind: self.kind.text().cloned().map_or(self.kind, FileKind::Text), ..self }
+    }
+
     pub fn is_dir(&self) -> bool {
         self.kind == FileKind::Dir
     }
@@ -106,6 +215,7 @@ impl Entry {
         match &self.kind {
             FileKind::Text(text) | FileKind::Link(text) => text.len() as u64,
             FileKind::Bytes(len) => *len,
+            FileKind::Pieces(_) => self.kind.stored_bytes(),
             FileKind::Dir => 4096,
         }
     }
@@ -113,8 +223,19 @@ impl Entry {
 
 /// A file system, addressed by absolute paths such as `/etc/hosts`.
 pub trait Files {
+    /// Returns the entry at `path` as it is stored, following symlinks.
+    fn stat(&self, path: &str) -> Result<Entry, FsError>;
+
     /// Returns the entry at `path`, following symlinks.
-    fn entry(&self, path: &str) -> Result<Entry, FsError>;
+    fn entry(&self, path: &str) -> Result<Entry, FsError> {
+        self.stat(path).map(Entry::joined)
+    }
+
+    /// Appends to a file, which is created if it does not exist.
+    fn append(&mut self, path: &str, text: &str) -> Result<(), FsError> {
+        let before = self.stat(path).map_or(FileKind::Text(Str::default()), |entry| entry.kind);
+        self.write(path, before.appended(text)?)
+    }
 
     /// Lists a directory, sorted by name, without following symlinks.
     fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, FsError>;
@@ -209,14 +330,12 @@ pub fn read_link(files: &dyn Files, path: &str) -> Option<Str> {
 
 /// Lists `dir` recursively in pre-order, with paths relative to `dir`.
 pub fn walk(files: &dyn Files, dir: &str) -> Vec<(String, Entry)> {
-    /// Maximum number of entries returned.
-    const ENTRIES_MAX: usize = 10_000;
     let entries = |dir: &str, start: &str| {
         let children = files.list(dir).unwrap_or_default().into_iter().rev();
         children.map(|(name, entry)| (format!("{start}{name}"), entry)).collect::<Vec<_>>()
     };
     let (mut found, mut stack) = (Vec::new(), entries(dir, ""));
-    while let Some((path, entry)) = stack.pop().filter(|_| found.len() < ENTRIES_MAX) {
+    while let Some((path, entry)) = stack.pop() {
         if entry.is_dir() {
             let root = dir.trim_end_matches('/');
             stack.extend(entries(&format!("{root}/{path}"), &format!("{path}/")));
@@ -224,4 +343,31 @@ pub fn walk(files: &dyn Files, dir: &str) -> Vec<(String, Entry)> {
         found.push((path, entry));
     }
     found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_sim::budget::Exceeded;
+
+    #[test]
+    fn appending_keeps_few_pieces_and_shares_the_large_ones() {
+        let (mut kind, mut expected) = (FileKind::Text(Str::default()), String::new());
+        for line in (0..30_000).map(|at| format!("{at:099}\n")) {
+            let next = kind.appended(&line).unwrap();
+            if let Some(first) = kind.pieces().first().filter(|it| it.len() >= PIECE_BYTES) {
+                assert_eq!(first.as_ptr(), next.pieces()[0].as_ptr());
+            }
+            assert!(next.pieces().len() < 20);
+            kind = next;
+            expected += &line;
+        }
+        assert!(kind.read().unwrap() == expected);
+    }
+
+    #[test]
+    fn messages_name_the_limits() {
+        assert!(FsError::TOO_LARGE.message().contains(&Exceeded::Bytes.to_string()));
+        assert!(FsError::TOO_MANY_FILES.message().contains(&format!(" {FILES_MAX} files")));
+    }
 }

@@ -5,7 +5,7 @@
 //! environment (the user's workstation or a container), with its own files and additional programs.
 //!
 //! Invariant: work per simulated instant is bounded. Busy processes are throttled with exponential
-//! backoff, and no buffer exceeds [`BYTES_MAX`].
+//! backoff, and a command that buffers more than [`BYTES_MAX`] fails.
 
 pub mod files;
 pub mod getopt;
@@ -26,15 +26,21 @@ use self::shell::Shell;
 pub use self::tools::file::parse_size;
 pub use self::tools::{names, split_args};
 use orrery_api::Str;
+pub use orrery_sim::budget::BYTES_MAX;
 use orrery_sim::{Duration, Time};
 
-/// Maximum size of any buffered string, in bytes.
-pub const BYTES_MAX: usize = 4 << 20;
+/// The bytes charged for each string of a list, besides its text.
+const ITEM_BYTES: usize = 24;
 
 /// Replaces every `from` with `to`. Returns `None` if the result could exceed [`BYTES_MAX`].
 pub fn replace_bounded(text: &str, from: &str, to: &str) -> Option<String> {
     let len = text.matches(from).count().saturating_mul(to.len()).saturating_add(text.len());
     (len <= BYTES_MAX).then(|| text.replace(from, to))
+}
+
+/// Returns the size of a list of strings in memory, the same on every platform.
+fn list_size(list: &[Str]) -> usize {
+    list.iter().fold(0, |size, text| size.saturating_add(ITEM_BYTES + text.len()))
 }
 
 /// An output stream of a program.

@@ -12,10 +12,11 @@ use super::process::{Kernel, Process, Task};
 use super::shell::state::Shell;
 use super::shell::work::Work;
 use orrery_api::Str;
+use orrery_sim::budget::Budget;
 use orrery_sim::{Duration, Time};
 
 /// Maximum number of processes; `fork` fails beyond it.
-const PROCESSES_MAX: usize = 100;
+pub const PROCESSES_MAX: usize = 100;
 
 /// The environment a process runs in and the channel that receives its output.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -415,6 +416,8 @@ impl Machine {
             free_slots: PROCESSES_MAX.saturating_sub(self.processes.len()),
             spawned: Vec::new(),
             signals: Vec::new(),
+            bytes: 0,
+            budget: Budget::default(),
         }
     }
 }

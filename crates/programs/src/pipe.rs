@@ -117,21 +117,26 @@ impl Pipes {
         }
     }
 
-    /// Writes to a pipe. Returns `false` if it has no readers.
+    /// Writes to a pipe. Returns `false` if it has no readers or has overflowed.
     pub fn write(&mut self, id: u32, text: &str) -> bool {
         let Some(pipe) = self.all.get_mut(&id) else { return false };
-        if pipe.readers.is_empty() {
+        if pipe.readers.is_empty() || pipe.text.len() > BYTES_MAX {
             return false;
         }
-        if pipe.text.len() + text.len() <= BYTES_MAX {
-            pipe.text.push_str(text);
-        }
+        pipe.text.push_str(text);
         true
+    }
+
+    /// Returns whether the pipe holds more than [`BYTES_MAX`], so that writes fail.
+    pub fn has_overflowed(&self, id: u32) -> bool {
+        self.all.get(&id).is_some_and(|pipe| pipe.text.len() > BYTES_MAX)
     }
 
     /// Returns whether a writer can proceed without blocking.
     pub fn has_capacity(&self, id: u32) -> bool {
-        self.all.get(&id).is_none_or(|pipe| !pipe.is_bounded || pipe.text.len() < CAPACITY)
+        self.all.get(&id).is_none_or(|pipe| {
+            !pipe.is_bounded || pipe.text.len() - pipe.at < CAPACITY || pipe.readers.is_empty()
+        })
     }
 
     /// Returns whether the pipe has no writers.
@@ -170,8 +175,8 @@ impl Pipes {
         };
         let line = rest[..len].to_owned();
         pipe.at += len;
-        if pipe.at == pipe.text.len() {
-            (pipe.at, pipe.text) = (0, String::new());
+        if 2 * pipe.at >= pipe.text.len() {
+            (pipe.at, pipe.text) = (0, pipe.text[pipe.at..].to_owned());
         }
         Some(line)
     }

@@ -13,10 +13,14 @@ use super::pipe::Pipes;
 use super::shell::BackgroundJob;
 use super::shell::state::Shell;
 use super::shell::work::Work;
-use super::{BYTES_MAX, Stream, World};
+use super::{Stream, World};
 use crate::files::{FileKind, FsError};
 use orrery_api::Str;
+use orrery_sim::budget::{Budget, Exceeded};
 use orrery_sim::{Duration, Time};
+
+/// Size in bytes up to which the writes of an endless program grow, like a stdio buffer.
+const FLOOD_BYTES: usize = 32 << 10;
 
 /// The machine state available to a process during its time slice.
 pub struct Kernel<'a> {
@@ -30,6 +34,10 @@ pub struct Kernel<'a> {
     pub spawned: Vec<Process>,
     /// Signals to deliver after this time slice, by PID.
     pub signals: Vec<(u32, Str)>,
+    /// The bytes expanded or written during this step.
+    pub bytes: usize,
+    /// The depth of commands that start other commands during this step, such as `env`.
+    pub budget: Budget,
 }
 
 /// The result of one step.
@@ -51,7 +59,7 @@ pub struct Process {
     /// The foreground task, if any.
     pub task: Option<Task>,
     pub io: Io,
-    /// Whether a write to stdout failed with ENOSPC, which makes the current program fail.
+    /// Whether a write to stdout failed for lack of space, which makes the current program fail.
     has_write_error: bool,
     /// The stdin pipe before any redirection.
     pub original_stdin: Option<u32>,
@@ -61,6 +69,9 @@ pub struct Process {
     pub steady_loop: Option<(Duration, u64)>,
     /// A hash of the command substitution output in the current loop iteration.
     pub substitution_hash: u64,
+    /// The stack height of each enclosing command, and the bytes that it and those below it have
+    /// expanded.
+    pub expanded_bytes: Vec<(usize, usize)>,
     /// Trapped signals whose handlers have not run yet.
     pending_signals: Vec<Str>,
     /// The exit status, once the process has been killed.
@@ -70,9 +81,9 @@ pub struct Process {
 /// A foreground program or wait that can block.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Task {
-    /// A standard utility: its argv, the stdin read so far (`None` until requested) and the number
-    /// of bytes already printed.
-    Tool(Arc<[Str]>, Option<String>, usize),
+    /// A standard utility: its argv, the stdin read so far (`None` until requested), the number of
+    /// bytes already printed and the number of bytes of stdin that it has not run on yet.
+    Tool(Arc<[Str]>, Option<String>, usize, usize),
     /// Exits at this time with this code.
     SleepUntil(Time, i32),
     /// Runs until signaled. Holds the shutdown delay and exit code if the program handles signals.
@@ -137,6 +148,7 @@ impl Process {
             steady_loop: None,
             has_write_error: false,
             substitution_hash: 0,
+            expanded_bytes: Vec::new(),
             pending_signals: Vec::new(),
             exit_status: None,
         }
@@ -170,7 +182,7 @@ impl Process {
         }
         match &self.task {
             // A utility that has not requested stdin does not block on it.
-            None | Some(Task::Flood(_) | Task::Tool(_, None, _)) => true,
+            None | Some(Task::Flood(_) | Task::Tool(_, None, ..) | Task::Tool(.., 1..)) => true,
             Some(Task::SleepUntil(time, _) | Task::OomKill(time)) => *time <= now,
             Some(Task::Forever(_) | Task::External) => false,
             Some(Task::FollowFile(_, _, then)) => *then != version,
@@ -253,7 +265,7 @@ impl Process {
     /// reading commands.
     pub fn blocked_on(&self, pipe: u32) -> Option<bool> {
         let waits = match &self.task {
-            Some(Task::Tool(_, input, _)) => input.is_some(),
+            Some(Task::Tool(_, input, ..)) => input.is_some(),
             Some(Task::ReadVars(_) | Task::ShellInput | Task::ProgramInput) => true,
             Some(Task::BufferStdin(..) | Task::Xargs(..)) => true,
             _ => false,
@@ -285,35 +297,42 @@ impl Process {
         if text.is_empty() {
             return;
         }
+        kernel.bytes = kernel.bytes.saturating_add(text.len());
         let sink = if stream == Stream::Out { &self.io.out } else { &self.io.err };
         match sink {
             Sink::Null => {}
             Sink::Out => kernel.world.print(Stream::Out, text),
             Sink::Err => kernel.world.print(Stream::Err, text),
             Sink::Pipe(id) => {
-                if !kernel.pipes.write(*id, text) {
+                if !kernel.pipes.write(*id, text) && self.exit_status.is_none() {
                     self.exit_status = Some(ExitStatus { code: 141, is_oom_killed: false });
-                }
-            }
-            Sink::File(path) => {
-                let before = match kernel.world.entry(path).map(|entry| entry.kind) {
-                    Ok(FileKind::Text(text)) => text,
-                    _ => Str::default(),
-                };
-                if before.len() + text.len() <= BYTES_MAX {
-                    let content = Str::from(before.to_string() + text);
-                    let is_full =
-                        kernel.world.write(path, FileKind::Text(content)) == Err(FsError::NoSpace);
-                    if is_full && stream == Stream::Out && !self.has_write_error {
-                        self.has_write_error = true;
-                        self.print_error(
-                            kernel,
-                            &format!("write error: {}", FsError::NoSpace.message()),
-                        );
+                    if kernel.pipes.has_overflowed(*id) {
+                        self.print_error(kernel, &format!("write error: {}", Exceeded::Bytes));
                     }
                 }
             }
+            Sink::File(path) => {
+                let written = kernel.world.append(path, text);
+                if let Err(error @ (FsError::NoSpace | FsError::Limit(_))) = written
+                    && stream == Stream::Out
+                    && !self.has_write_error
+                {
+                    self.has_write_error = true;
+                    self.print_error(kernel, &format!("write error: {error}"));
+                }
+            }
         }
+    }
+
+    /// Prints the limit that the shell has exceeded, and aborts its command line or script.
+    pub fn abort(&mut self, limit: &str, kernel: &mut Kernel<'_>) {
+        self.print_error(kernel, limit);
+        self.task = None;
+        self.expanded_bytes.clear();
+        if !self.unwind(Work::is_prompt, kernel) {
+            self.exit(2);
+        }
+        self.shell.code = 2;
     }
 
     /// Prints a shell error (`sh: …`) to stderr.
@@ -329,6 +348,9 @@ impl Process {
         }
         if self.task.is_none() && std::mem::take(&mut self.has_write_error) {
             self.shell.code = 1;
+        }
+        if let Some(limit) = self.shell.exceeded.take() {
+            self.abort(&limit, kernel);
         }
         // The process yields so that the signals it sent are delivered first.
         if !kernel.signals.is_empty() {
@@ -348,6 +370,9 @@ impl Process {
             self.task = None;
             self.work.push(Work::source(script));
             return Flow::Continue;
+        }
+        if !self.io.output_pipes().all(|id| kernel.pipes.has_capacity(id)) {
+            return Flow::Blocked;
         }
         if let Some(task) = self.task.take() {
             return self.resume_task(task, kernel);
@@ -371,14 +396,11 @@ impl Process {
         match task {
             Task::SleepUntil(time, code) if time <= now => self.finish(code),
             Task::OomKill(time) if time <= now => return self.oom_kill(kernel),
-            Task::Tool(argv, input, printed) => {
-                return self.run_tool((argv, input, printed), kernel);
+            Task::Tool(argv, input, printed, unseen) => {
+                return self.run_tool((argv, input, printed, unseen), kernel);
             }
             Task::FollowFile(path, at, _) => return self.print_appended(path, at, kernel),
-            Task::Flood(line) => {
-                self.print(kernel, Stream::Out, &line);
-                self.task = Some(Task::Flood(line));
-            }
+            Task::Flood(text) => self.flood(text, kernel),
             Task::WaitChildren(ids) if !ids.iter().all(|id| kernel.exited.contains_key(id)) => {
                 self.task = Some(Task::WaitChildren(ids));
                 return Flow::Blocked;
@@ -414,6 +436,15 @@ impl Process {
         Flow::Continue
     }
 
+    /// Prints `text` and continues with it, unless the write fails.
+    fn flood(&mut self, text: Str, kernel: &mut Kernel<'_>) {
+        self.print(kernel, Stream::Out, &text);
+        let grows =
+            text.len() < FLOOD_BYTES && matches!(self.io.out, Sink::File(_) | Sink::Pipe(_));
+        let text = if grows { text.repeat(2).into() } else { text };
+        self.task = (!self.has_write_error).then_some(Task::Flood(text));
+    }
+
     /// OOM-kills the current program. Its shell continues if it has more to do.
     fn oom_kill(&mut self, kernel: &mut Kernel<'_>) -> Flow {
         if self.is_last_command() {
@@ -427,14 +458,16 @@ impl Process {
     /// Prints the data appended to a file since offset `at`.
     fn print_appended(&mut self, path: Str, at: usize, kernel: &mut Kernel<'_>) -> Flow {
         let version = kernel.world.version();
-        let text = match kernel.world.entry(&path).map(|entry| entry.kind) {
-            Ok(FileKind::Text(text)) => text,
-            _ => Str::default(),
-        };
+        let kind = kernel.world.stat(&path).map_or(FileKind::Dir, |entry| entry.kind);
+        let len = kind.stored_bytes() as usize;
         // A truncated file is read from the start.
-        let from = if at > text.len() { 0 } else { at };
-        self.print(kernel, Stream::Out, text.get(from..).unwrap_or_default());
-        self.task = Some(Task::FollowFile(path, text.len(), version));
+        let (mut from, mut text) = (if at > len { 0 } else { at }, String::new());
+        for piece in kind.pieces() {
+            text += piece.get(from..).unwrap_or_default();
+            from = from.saturating_sub(piece.len());
+        }
+        self.print(kernel, Stream::Out, &text);
+        self.task = Some(Task::FollowFile(path, len, version));
         Flow::Blocked
     }
 }

@@ -1,8 +1,10 @@
 //! Tests that run scripts in a fake world and check their output, duration and exit code.
 
+mod limits;
+
 use std::collections::BTreeMap;
 
-use super::files::{Entry, FileKind, Files, FsError};
+use super::files::{Entry, FileKind, Files, FsError, check_limits};
 use super::machine::Input;
 use super::shell::{Dialect, Shell};
 use super::{Attachment, Flavour, Machine, ProcessEnv, ProgramState, Stream, World};
@@ -33,7 +35,7 @@ impl FakeWorld {
 }
 
 impl Files for FakeWorld {
-    fn entry(&self, path: &str) -> Result<Entry, FsError> {
+    fn stat(&self, path: &str) -> Result<Entry, FsError> {
         self.files.get(path).cloned().ok_or(FsError::NotFound)
     }
 
@@ -42,7 +44,7 @@ impl Files for FakeWorld {
         let children = self.files.iter().filter_map(|(path, entry)| {
             let name =
                 path.strip_prefix(&start).filter(|it| !it.is_empty() && !it.contains('/'))?;
-            Some((Str::from(name), entry.clone()))
+            Some((Str::from(name), entry.clone().joined()))
         });
         if self.entry(path)?.is_dir() { Ok(children.collect()) } else { Err(FsError::NotDir) }
     }
@@ -50,8 +52,10 @@ impl Files for FakeWorld {
     fn write(&mut self, path: &str, kind: FileKind) -> Result<(), FsError> {
         let dir = path.rsplit_once('/').map_or("/", |(it, _)| if it.is_empty() { "/" } else { it });
         self.entry(dir)?;
+        let entry = Entry { kind, ..Entry::text("") }.with_mode(0o755);
+        check_limits(path, &entry, self.files.len())?;
         self.version += 1;
-        self.files.insert(path.to_owned(), Entry { kind, ..Entry::text("") });
+        self.files.insert(path.to_owned(), entry);
         Ok(())
     }
 

@@ -47,7 +47,6 @@ pub fn complete(line: &str, source: &dyn CompletionSource) -> Completion {
     options.retain(|option| option.starts_with(prefix));
     options.shared_sort();
     options.dedup();
-    options.truncate(OPTIONS_MAX);
     let head = &line[..line.len() - prefix.len()];
     match &options[..] {
         [] => Completion { line: line.to_owned(), options },
@@ -55,7 +54,11 @@ pub fn complete(line: &str, source: &dyn CompletionSource) -> Completion {
             let space = if one.ends_with(['=', '/', ',']) { "" } else { " " };
             Completion { line: format!("{head}{one}{space}"), options: Vec::new() }
         }
-        many => Completion { line: format!("{head}{}", common_prefix(many)), options },
+        many => {
+            let line = format!("{head}{}", common_prefix(many));
+            options.truncate(OPTIONS_MAX);
+            Completion { line, options }
+        }
     }
 }
 

@@ -53,7 +53,7 @@ use world::{NetCall, Workstation};
 /// The workstation's shell prompt.
 pub const PROMPT: &str = "$ ";
 /// Maximum number of queued lines.
-const QUEUED_MAX: usize = 100;
+const QUEUED_MAX: usize = 10_000;
 /// The line that stands for Ctrl+D.
 const EOF_LINE: &str = "^D";
 /// The API server's URL in the kubeconfig.
@@ -302,10 +302,13 @@ impl Terminal {
                 let has_reader =
                     self.is_in_container() || self.machine.awaits_input(self.shell).is_some();
                 let splits_lines = has_reader && !is_workstation_command(&line);
-                for line in line.split(|c| c == '\n' && splits_lines) {
-                    if self.queued.len() < QUEUED_MAX {
-                        self.queued.push(line.into());
-                    }
+                let lines = line.split(|c| c == '\n' && splits_lines);
+                if self.queued.len() + lines.clone().count() > QUEUED_MAX {
+                    self.world.print_error(&format!(
+                        "input ignored: simulation limit exceeded: more than {QUEUED_MAX} lines\n"
+                    ));
+                } else {
+                    lines.for_each(|line| _ = self.queued.push(line.into()));
                 }
             }
             Input::Interrupt => self.interrupt(now, out),

@@ -163,7 +163,15 @@ impl Workstation {
         let (env_id, name) = self.find(name);
         let files = self.files_at_mut(env_id);
         let path = files.path(name);
-        _ = if text.is_empty() { files.remove(&path) } else { files.put(&path, text) };
+        let saved = if text.is_empty() { files.remove(&path) } else { files.put(&path, text) };
+        if let Err(error @ (FsError::NoSpace | FsError::Limit(_))) = saved {
+            self.print_error(&format!("{name}: {error}\n"));
+        }
+    }
+
+    /// Prints an error of the terminal itself.
+    pub fn print_error(&mut self, text: &str) {
+        self.screen.print(&OutputChunk { stream: Stream::Err, text: text.into() });
     }
 
     /// Checks that an editor's arguments name a file and not a directory.
@@ -216,8 +224,8 @@ impl Workstation {
 }
 
 impl programs::Files for Workstation {
-    fn entry(&self, path: &str) -> Result<Entry, FsError> {
-        self.files_at(self.current_env_id).entry(path)
+    fn stat(&self, path: &str) -> Result<Entry, FsError> {
+        self.files_at(self.current_env_id).stat(path)
     }
 
     fn list(&self, path: &str) -> Result<Vec<(Str, Entry)>, FsError> {

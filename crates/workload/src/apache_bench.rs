@@ -71,7 +71,7 @@ impl ApacheBench {
                 url = Some(*arg);
                 continue;
             };
-            let (name, value) = flag.split_at(flag.len().min(1));
+            let (name, value) = flag.split_at(flag.ceil_char_boundary(1));
             let is_switch =
                 matches!(name, "q" | "k" | "d" | "S" | "l" | "r" | "i" | "V" | "h" | "w");
             let value = match value {

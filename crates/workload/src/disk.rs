@@ -1,19 +1,19 @@
 //! Volume contents, and the size limits shared with a container's writable layer.
 //!
 //! Models the file systems that containers see. Invariant: a disk is cloned in constant time, and
-//! holds no more than [`FILES_MAX`] files and [`BYTES_MAX`] bytes of text.
+//! holds no more than `FILES_MAX` files and [`BYTES_MAX`] bytes of text.
 
 use std::fmt;
 use std::sync::Arc;
 
 use orrery_api::Str;
-use orrery_programs::files::{Entry, FileKind, FsError, resolve_symlinks};
+use orrery_programs::files::{Entry, FileKind, FsError, check_limits, resolve_symlinks};
 use orrery_sim::{Map, Time};
 
-/// Maximum number of files on a disk.
-const FILES_MAX: usize = 5000;
 /// Maximum bytes of text on a disk.
 const BYTES_MAX: u64 = 8 << 20;
+const DISK_FULL: FsError =
+    FsError::Limit("No space left on device (simulation limit exceeded: more than 8 MiB of files)");
 
 /// A file system: entries by path relative to its root, without a leading slash.
 #[derive(Clone, PartialEq, Debug)]
@@ -171,23 +171,23 @@ impl Disks {
 /// Returns the bytes that an entry occupies.
 fn occupied_bytes(entry: &Entry) -> u64 {
     match &entry.kind {
-        FileKind::Text(_) | FileKind::Bytes(_) => entry.size(),
+        FileKind::Text(_) | FileKind::Pieces(_) | FileKind::Bytes(_) => entry.size(),
         FileKind::Dir | FileKind::Link(_) => 0,
     }
 }
 
-/// Returns whether `entry` fits at `path` within the simulator's own limits. A file with only a
+/// Checks that `entry` fits at `path` within the simulator's own limits. A file with only a
 /// length and no contents does not count toward the byte limit.
-pub fn has_capacity<'a>(
+pub fn check_capacity<'a>(
     all: impl Iterator<Item = (&'a Str, &'a Entry)> + Clone,
     path: &str,
     entry: &Entry,
-) -> bool {
-    let text =
-        |entry: &Entry| if let FileKind::Text(text) = &entry.kind { text.len() as u64 } else { 0 };
+) -> Result<(), FsError> {
     let others = all.filter(|(other_path, _)| *other_path != path);
-    let texts = others.clone().map(|(_, entry)| text(entry)).sum::<u64>();
-    others.count() < FILES_MAX && (text(entry) == 0 || texts + text(entry) <= BYTES_MAX)
+    check_limits(path, entry, others.clone().count())?;
+    let bytes = entry.kind.stored_bytes();
+    let total = others.fold(bytes, |total, (_, entry)| total + entry.kind.stored_bytes());
+    if bytes == 0 || total <= BYTES_MAX { Ok(()) } else { Err(DISK_FULL) }
 }
 
 impl Disk {
@@ -294,7 +294,7 @@ impl Disk {
             self.entries.range::<_, Str>(from..).take_while(|(path, _)| path.starts_with(&start));
         let children = below.filter_map(|(path, entry)| {
             let name = &path[start.len()..];
-            (!name.is_empty() && !name.contains('/')).then(|| (name.into(), entry.clone()))
+            (!name.is_empty() && !name.contains('/')).then(|| (name.into(), entry.clone().joined()))
         });
         children.collect()
     }
@@ -311,9 +311,7 @@ impl Disk {
         let others = self.bytes - self.entries.get(path.as_str()).map_or(0, occupied_bytes);
         let capacity =
             self.limit.filter(|_| self.is_memory).map(|limit| limit.saturating_sub(others));
-        if !has_capacity(self.entries.iter(), &path, &entry) {
-            return Err(FsError::NoSpace);
-        }
+        check_capacity(self.entries.iter(), &path, &entry)?;
         self.version += 1;
         let (entry, written) = match capacity {
             // The part that fits is still written.
@@ -368,6 +366,11 @@ mod tests {
         );
         assert_eq!(disk.entry("a/b").map(|entry| &entry.kind), Some(&FileKind::Text("x".into())));
         assert!(disk.entry("nope").is_none());
+    }
+
+    #[test]
+    fn the_message_names_the_limit() {
+        assert!(DISK_FULL.message().contains(&format!(" {} MiB", BYTES_MAX >> 20)));
     }
 
     #[test]

@@ -107,7 +107,8 @@ fn files_do_not_grow_without_bound() {
     for dir in ["/tmp", "/data"] {
         let fill = format!("for i in $(seq 12); do echo $x > {dir}/$i; done; cat {dir}/12");
         let (text, _) = fixture.exec("c", &format!("{double}; {fill}"));
-        let full = "sh: write error: No space left on device\n";
+        let full = "sh: write error: No space left on device (simulation limit exceeded: more than \
+                    8 MiB of files)\n";
         assert!(text.starts_with(full), "{dir} is full by then");
         assert_eq!(text.replace(full, ""), "", "the last file of {dir} is empty");
     }

@@ -5,7 +5,7 @@
 use super::call::OutboundCalls;
 use super::container::{ContainerInstance, ExecOutput};
 use super::container_config::Mount;
-use super::disk::{Disks, has_capacity};
+use super::disk::{Disks, check_capacity};
 use super::images;
 use super::launch;
 use orrery_api::Str;
@@ -236,8 +236,8 @@ impl View<'_> {
                     .writable_layer
                     .iter()
                     .filter_map(|(path, it)| Some((path, it.as_ref()?)));
-                if entry.as_ref().is_some_and(|entry| !has_capacity(changed, path, entry)) {
-                    return Err(FsError::NoSpace);
+                if let Some(entry) = &entry {
+                    check_capacity(changed, path, entry)?;
                 }
                 match entry {
                     // Only files of the image need a whiteout.
@@ -259,7 +259,7 @@ impl View<'_> {
 }
 
 impl Files for View<'_> {
-    fn entry(&self, path: &str) -> Result<Entry, FsError> {
+    fn stat(&self, path: &str) -> Result<Entry, FsError> {
         let path = self.resolve(path)?;
         let found = match self.backing(&path) {
             Backing::Disk(id, path, _) => {
@@ -317,14 +317,14 @@ impl Files for View<'_> {
                 Backing::Rootfs => self.rootfs_entry(&path)?,
                 Backing::Disk(..) => self.entry(&path).ok()?,
             };
-            Some((name, entry))
+            Some((name, entry.joined()))
         });
         Ok(found.collect())
     }
 
     fn write(&mut self, path: &str, kind: FileKind) -> Result<(), FsError> {
         let path = &self.resolve(path)?;
-        let entry = match self.entry(path) {
+        let entry = match self.stat(path) {
             Ok(entry) if entry.is_dir() => return Err(FsError::IsDir),
             Ok(entry) if !self.is_permitted(&entry, 2) => return Err(FsError::PermissionDenied),
             Ok(entry) => Entry { kind, modified: self.now, ..entry },

@@ -13,6 +13,8 @@ use orrery_sim::{Duration, Time};
 const TIME_SLICE: u32 = 500;
 /// Maximum number of steps per simulated instant.
 const STEPS_MAX: u32 = 20_000;
+/// Bytes expanded or written that count as one more step.
+const STEP_BYTES: usize = 4 << 10;
 /// Initial and maximum delay for throttling busy processes.
 const BACKOFF: (Duration, Duration) = (Duration::from_millis(10), Duration::from_secs(3600));
 /// Maximum number of unreaped exit statuses kept.
@@ -36,7 +38,7 @@ impl Machine {
             let mut steps = 0;
             while matches!(flow, Flow::Continue) && steps < TIME_SLICE {
                 flow = process.step(&mut kernel);
-                steps += 1;
+                steps += 1 + (std::mem::take(&mut kernel.bytes) / STEP_BYTES) as u32;
             }
             let Kernel { spawned, signals, .. } = kernel;
             if let Flow::Exited(status) = flow {

@@ -24,6 +24,9 @@ pub struct Reach {
     is_quiet: bool,
 }
 
+/// Maximum number of replies that `ping` prints.
+const PINGS_MAX: u32 = 100_000;
+
 impl Reach {
     /// Parses the arguments, or returns an error message.
     pub fn parse(program: &str, args: &[&str]) -> Result<Self, &'static str> {
@@ -40,7 +43,9 @@ impl Reach {
         if program == "ping" {
             return match reach.count {
                 0 => Err("endless ping is not simulated; set a count with -c"),
-                _ => Ok(reach),
+                1..=PINGS_MAX => Ok(reach),
+                _ if reach.is_quiet => Ok(reach),
+                _ => Err("simulation limit exceeded: more than 100000 packets"),
             };
         }
         let port =
@@ -86,7 +91,7 @@ impl Reach {
         let mut text = format!("PING {host} ({ip}): 56 data bytes\n");
         if !self.is_quiet {
             let line = |at| format!("64 bytes from {ip}: seq={at} ttl=62 time=0.100 ms\n");
-            text.extend((0..received.min(1000)).map(line));
+            text.extend((0..received).map(line));
         }
         let lost = if received == 0 { 100 } else { 0 };
         text += &format!(

@@ -5,15 +5,19 @@
 use std::sync::Arc;
 
 use super::{Flow, Kernel, Process, Task};
-use crate::BYTES_MAX;
-use crate::tools::{Call, find_tool};
+use crate::tools::{Call, check_lines, find_tool};
+use crate::{BYTES_MAX, Stream};
 use orrery_api::Str;
+use orrery_sim::budget::Exceeded;
+
+/// Size of stdin in bytes up to which a utility runs whenever more arrives.
+const EAGER_BYTES: usize = 64 << 10;
 
 impl Process {
     /// Runs a standard utility, which takes no simulated time, on the stdin available so far.
     pub(super) fn run_tool(
         &mut self,
-        (argv, mut input, mut printed): (Arc<[Str]>, Option<String>, usize),
+        (argv, mut input, mut printed, mut unseen): (Arc<[Str]>, Option<String>, usize, usize),
         kernel: &mut Kernel<'_>,
     ) -> Flow {
         let name = argv[0].rsplit('/').next().unwrap_or_default().to_owned();
@@ -22,13 +26,21 @@ impl Process {
             return Flow::Continue;
         };
         loop {
+            let is_eof = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
             if let Some(text) = &mut input {
-                text.push_str(&self.take_input(kernel));
-                if text.len() > BYTES_MAX {
-                    return self.oom_kill(kernel);
+                let more = self.take_input(kernel);
+                text.push_str(&more);
+                unseen += more.len();
+                // While input keeps coming, it doubles between runs, so the total time is linear.
+                let (is_flowing, len) = (!is_eof && !more.is_empty(), text.len());
+                if is_flowing && (EAGER_BYTES..=BYTES_MAX).contains(&len) && 2 * unseen < len {
+                    self.task = Some(Task::Tool(argv, input, printed, unseen));
+                    return Flow::Blocked;
+                }
+                if let Err(limit) = check_lines(&name, text) {
+                    return self.kill_at_limit(&name, limit.message(), kernel);
                 }
             }
-            let is_eof = self.io.input.is_none_or(|id| kernel.pipes.is_closed(id));
             // The utility sees only complete lines until EOF.
             let available = input.as_deref().map(|text| match is_eof {
                 true => text,
@@ -44,7 +56,12 @@ impl Process {
                 is_done_reading: false,
             };
             let outcome = tool(&mut call);
+            let is_too_long = call.is_output_full();
             let Call { output, is_done_reading, .. } = call;
+            if is_too_long || !is_done_reading && input.as_ref().map_or(0, String::len) > BYTES_MAX
+            {
+                return self.kill_at_limit(&name, &Exceeded::Bytes.to_string(), kernel);
+            }
             if outcome.is_err() && input.is_none() {
                 input = Some(String::new());
                 continue;
@@ -60,13 +77,19 @@ impl Process {
                 printed = printed.max(offset);
             }
             if input.is_some() && !is_eof && !is_done_reading {
-                self.task = Some(Task::Tool(argv, input, printed));
+                self.task = Some(Task::Tool(argv, input, printed, 0));
                 return Flow::Blocked;
             }
             kernel.pipes.consume_eof(self.io.input.filter(|_| input.is_some()));
             self.finish(outcome.unwrap_or(1));
             return Flow::Continue;
         }
+    }
+
+    /// Prints the limit that a program has exceeded, and kills it as if it were out of memory.
+    fn kill_at_limit(&mut self, name: &str, limit: &str, kernel: &mut Kernel<'_>) -> Flow {
+        self.print(kernel, Stream::Err, &format!("{name}: {limit}\n"));
+        self.oom_kill(kernel)
     }
 
     fn take_input(&self, kernel: &mut Kernel<'_>) -> String {
@@ -82,7 +105,11 @@ impl Process {
         kernel: &mut Kernel<'_>,
     ) -> Flow {
         text += &self.take_input(kernel);
-        if self.io.input.is_some_and(|id| !kernel.pipes.is_closed(id)) && text.len() < BYTES_MAX {
+        if text.len() > BYTES_MAX {
+            let name = argv.first().filter(|_| !is_xargs).map_or("xargs", Str::as_str);
+            return self.kill_at_limit(name, &Exceeded::Bytes.to_string(), kernel);
+        }
+        if self.io.input.is_some_and(|id| !kernel.pipes.is_closed(id)) {
             let task = if is_xargs { Task::Xargs } else { Task::BufferStdin };
             self.task = Some(task(argv, text));
             return Flow::Blocked;

@@ -4,6 +4,9 @@
 //!
 //! Invariant: nesting depth is bounded, and no expression panics.
 
+use orrery_api::Str;
+use orrery_sim::budget::Budget;
+
 /// The variables that an expression can read and assign.
 pub trait Variables {
     /// Returns the value of a variable.
@@ -11,9 +14,6 @@ pub trait Variables {
     /// Assigns a variable.
     fn put(&mut self, name: &str, value: i64);
 }
-
-/// Maximum nesting depth of an expression.
-const DEPTH_MAX: u32 = 32;
 
 /// Binary operators by precedence, lowest first.
 const PRECEDENCE: [&[&str]; 10] = [
@@ -30,8 +30,8 @@ const PRECEDENCE: [&[&str]; 10] = [
 ];
 
 /// Evaluates an expression, or returns an error message.
-pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, &'static str> {
-    let mut evaluator = ArithmeticEvaluator { rest: text, vars, depth: 0 };
+pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, Str> {
+    let mut evaluator = ArithmeticEvaluator { rest: text, vars, budget: Budget::default() };
     evaluator.rest = evaluator.rest.trim_start();
     if evaluator.rest.is_empty() {
         return Ok(0);
@@ -43,12 +43,12 @@ pub fn evaluate(text: &str, vars: &mut dyn Variables) -> Result<i64, &'static st
     if evaluator.rest.trim().is_empty() { Ok(value) } else { Err(SYNTAX) }
 }
 
-const SYNTAX: &str = "arithmetic syntax error";
+const SYNTAX: Str = Str::new_static("arithmetic syntax error");
 
 struct ArithmeticEvaluator<'a> {
     rest: &'a str,
     vars: &'a mut dyn Variables,
-    depth: u32,
+    budget: Budget,
 }
 
 impl ArithmeticEvaluator<'_> {
@@ -61,11 +61,12 @@ impl ArithmeticEvaluator<'_> {
         found.is_some()
     }
 
-    fn assignment(&mut self) -> Result<i64, &'static str> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err("nesting is too deep");
-        }
+    fn enter(&mut self) -> Result<(), Str> {
+        self.budget.enter().map_err(|limit| limit.to_string().into())
+    }
+
+    fn assignment(&mut self) -> Result<i64, Str> {
+        self.enter()?;
         self.rest = self.rest.trim_start();
         let len = operand_len(self.rest);
         let (name, after) = self.rest.split_at(len);
@@ -87,11 +88,11 @@ impl ArithmeticEvaluator<'_> {
             }
             None => self.ternary()?,
         };
-        self.depth -= 1;
+        self.budget.leave();
         Ok(value)
     }
 
-    fn ternary(&mut self) -> Result<i64, &'static str> {
+    fn ternary(&mut self) -> Result<i64, Str> {
         let condition = self.level(0)?;
         if !self.eat("?") {
             return Ok(condition);
@@ -104,7 +105,7 @@ impl ArithmeticEvaluator<'_> {
         Ok(if condition != 0 { then } else { otherwise })
     }
 
-    fn level(&mut self, level: usize) -> Result<i64, &'static str> {
+    fn level(&mut self, level: usize) -> Result<i64, Str> {
         let Some(operators) = PRECEDENCE.get(level) else { return self.atom() };
         let mut left = self.level(level + 1)?;
         loop {
@@ -126,17 +127,14 @@ impl ArithmeticEvaluator<'_> {
         }
     }
 
-    fn atom(&mut self) -> Result<i64, &'static str> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX {
-            return Err("nesting is too deep");
-        }
+    fn atom(&mut self) -> Result<i64, Str> {
+        self.enter()?;
         let value = self.unary()?;
-        self.depth -= 1;
+        self.budget.leave();
         Ok(value)
     }
 
-    fn unary(&mut self) -> Result<i64, &'static str> {
+    fn unary(&mut self) -> Result<i64, Str> {
         if self.eat("(") {
             let value = self.assignment()?;
             return if self.eat(")") { Ok(value) } else { Err(SYNTAX) };
@@ -163,7 +161,7 @@ impl ArithmeticEvaluator<'_> {
         }
         let operand = self.operand()?;
         if operand.starts_with(|c: char| c.is_ascii_digit()) {
-            return number(&operand).ok_or("value too great for base");
+            return number(&operand).ok_or(Str::new_static("value too great for base"));
         }
         let value = self.value(&operand);
         for (token, step) in [("++", 1), ("--", -1)] {
@@ -174,7 +172,7 @@ impl ArithmeticEvaluator<'_> {
         Ok(value)
     }
 
-    fn operand(&mut self) -> Result<String, &'static str> {
+    fn operand(&mut self) -> Result<String, Str> {
         let rest = self.rest.trim_start().trim_start_matches('$');
         let (operand, rest) = rest.split_at(operand_len(rest));
         self.rest = rest;
@@ -206,8 +204,8 @@ fn number(text: &str) -> Option<i64> {
     Some(value.wrapping_mul(sign))
 }
 
-fn apply(operator: &str, left: i64, right: i64) -> Result<i64, &'static str> {
-    const DIVISION_BY_ZERO: &str = "division by 0 (error token is \"0\")";
+fn apply(operator: &str, left: i64, right: i64) -> Result<i64, Str> {
+    const DIVISION_BY_ZERO: Str = Str::new_static("division by 0 (error token is \"0\")");
     Ok(match operator {
         "||" => i64::from(left != 0 || right != 0),
         "&&" => i64::from(left != 0 && right != 0),
@@ -237,6 +235,7 @@ mod tests {
     use std::collections::BTreeMap;
 
     use super::*;
+    use orrery_sim::budget::Exceeded;
 
     impl Variables for BTreeMap<String, i64> {
         fn get(&self, name: &str) -> String {
@@ -251,7 +250,7 @@ mod tests {
     fn expressions_are_evaluated() {
         let mut vars = BTreeMap::from([("i".to_owned(), 4)]);
         let mut check = |text: &str, expected: Result<i64, &str>| {
-            assert_eq!(evaluate(text, &mut vars), expected, "{text}");
+            assert_eq!(evaluate(text, &mut vars), expected.map_err(Str::from), "{text}");
         };
         check("1 + 2 * 3", Ok(7));
         check("(1+2)*3 - -1", Ok(10));
@@ -262,10 +261,10 @@ mod tests {
         check("i > 3 ? 10 : 20", Ok(10));
         check("1 << 4 | 1", Ok(17));
         check("$i/0", Err("division by 0 (error token is \"0\")"));
-        check("1 +", Err(SYNTAX));
+        check("1 +", Err(&SYNTAX));
         check("", Ok(0));
-        check(&"(".repeat(10_000), Err("nesting is too deep"));
-        check(&"!".repeat(10_000), Err("nesting is too deep"));
+        check(&"(".repeat(10_000), Err(&Exceeded::Depth.to_string()));
+        check(&"!".repeat(10_000), Err(&Exceeded::Depth.to_string()));
         check("9223372036854775807 + 1", Ok(i64::MIN));
     }
 }

@@ -1,60 +1,58 @@
 //! Brace expansion: `{a,b}` and `{1..5}`.
 //!
 //! Models brace expansion in bash.
-//!
-//! Invariant: one word expands to at most [`WORDS_MAX`] words.
 
 use super::ast::{Part, Word};
-
-/// Maximum number of words that one word expands to.
-const WORDS_MAX: usize = 10_000;
-/// Maximum nesting depth of braces.
-const DEPTH_MAX: u32 = 8;
+use crate::ITEM_BYTES;
+use crate::tools::echo::pad;
+use orrery_sim::budget::{Budget, Exceeded};
 
 /// Expands the braces in the unquoted parts of a word.
-pub fn expand_word(word: &Word) -> Vec<Word> {
-    let has_braces = |part: &Part| matches!(part, Part::Plain(text) if text.contains('{'));
-    if !word.iter().any(has_braces) {
-        return vec![word.clone()];
-    }
+pub fn expand_word(word: &Word, budget: &mut Budget) -> Result<Vec<Word>, Exceeded> {
     let mut all = vec![Word::new()];
+    let mut size = 0;
     for part in word {
+        size += ITEM_BYTES;
         let expansions = match part {
-            Part::Plain(text) => expand_text(text, 0),
-            _ => Vec::new(),
+            Part::Plain(text) if text.contains('{') => expand_text(text, budget)?,
+            _ => {
+                budget.allocate((all.len() - 1) * ITEM_BYTES)?;
+                all.iter_mut().for_each(|word| word.push(part.clone()));
+                continue;
+            }
         };
-        if expansions.is_empty() {
-            all.iter_mut().for_each(|word| word.push(part.clone()));
-            continue;
+        budget.allocate(all.len().saturating_mul(expansions.len()).saturating_mul(size))?;
+        let parts: Word = expansions.iter().map(|text| Part::Plain(text.as_str().into())).collect();
+        let mut product = Vec::new();
+        for word in &all {
+            product.extend(parts.chunks(1).map(|part| [word, part].concat()));
         }
-        let with = |word: &Word, text: &String| {
-            let mut word = word.clone();
-            word.push(Part::Plain(text.as_str().into()));
-            word
-        };
-        let product =
-            all.iter().flat_map(|word| expansions.iter().map(move |text| with(word, text)));
-        all = product.take(WORDS_MAX).collect();
+        all = product;
     }
-    all
+    Ok(all)
 }
 
 /// Expands the braces in unquoted text.
-fn expand_text(text: &str, depth: u32) -> Vec<String> {
-    let group = text.match_indices('{').find_map(|(at, _)| {
-        let (inner, after) = split_at_close(&text[at + 1..])?;
-        Some((&text[..at], alternatives(inner)?, after))
-    });
-    let Some((start, alternatives, after)) = group.filter(|_| depth < DEPTH_MAX) else {
-        return vec![text.to_owned()];
-    };
-    let suffixes = expand_text(after, depth + 1);
-    let inner = alternatives.iter().flat_map(|choice| expand_text(choice, depth + 1));
-    let all = inner.flat_map(|inner| {
-        let join = |end: &String| format!("{start}{inner}{end}");
-        suffixes.iter().map(join).collect::<Vec<_>>()
-    });
-    all.take(WORDS_MAX).collect()
+fn expand_text(text: &str, budget: &mut Budget) -> Result<Vec<String>, Exceeded> {
+    for (at, _) in text.match_indices('{') {
+        let group = split_at_close(&text[at + 1..]);
+        budget.step(group.map_or(text.len() - at, |(inner, _)| inner.len()) as u64)?;
+        let Some((inner, after)) = group else { continue };
+        let Some(alternatives) = alternatives(inner, budget) else { continue };
+        budget.enter()?;
+        let (suffixes, mut all) = (expand_text(after, budget)?, Vec::new());
+        for alternative in alternatives? {
+            for inner in expand_text(&alternative, budget)? {
+                for suffix in &suffixes {
+                    budget.allocate(ITEM_BYTES + at + inner.len() + suffix.len())?;
+                    all.push([&text[..at], &inner, suffix].concat());
+                }
+            }
+        }
+        budget.leave();
+        return Ok(all);
+    }
+    Ok(vec![text.to_owned()])
 }
 
 /// Splits at the matching closing brace.
@@ -71,9 +69,10 @@ fn split_at_close(text: &str) -> Option<(&str, &str)> {
     None
 }
 
-fn alternatives(inner: &str) -> Option<Vec<String>> {
+/// Lists the alternatives of a group, or returns `None` if its braces are literal.
+fn alternatives(inner: &str, budget: &mut Budget) -> Option<Result<Vec<String>, Exceeded>> {
     if let Some((from, to)) = inner.split_once("..") {
-        return range(from, to);
+        return range(from, to, budget);
     }
     let (mut all, mut depth, mut start) = (Vec::new(), 0, 0);
     for (at, c) in inner.char_indices() {
@@ -88,10 +87,10 @@ fn alternatives(inner: &str) -> Option<Vec<String>> {
         }
     }
     all.push(inner[start..].to_owned());
-    (all.len() > 1).then_some(all)
+    (all.len() > 1).then_some(Ok(all))
 }
 
-fn range(from: &str, to: &str) -> Option<Vec<String>> {
+fn range(from: &str, to: &str, budget: &mut Budget) -> Option<Result<Vec<String>, Exceeded>> {
     let (to, step) = match to.split_once("..") {
         Some((to, step)) => (to, step.parse::<i64>().ok()?.unsigned_abs().max(1)),
         None => (to, 1),
@@ -104,7 +103,8 @@ fn range(from: &str, to: &str) -> Option<Vec<String>> {
         (Ok(from), Ok(to)) => (from, to, false),
         _ => (letter(from)? as i64, letter(to)? as i64, true),
     };
-    let count = (last.abs_diff(first) / step).min(WORDS_MAX as u64 - 1) as i64 + 1;
+    let count =
+        usize::try_from(last.abs_diff(first) / step).unwrap_or(usize::MAX).saturating_add(1);
     let sign = if last < first { -1 } else { 1 };
     let width =
         if from.starts_with('0') || to.starts_with('0') { from.len().max(to.len()) } else { 0 };
@@ -112,10 +112,11 @@ fn range(from: &str, to: &str) -> Option<Vec<String>> {
         let value = first.wrapping_add((sign * at).wrapping_mul(step as i64));
         match u8::try_from(value) {
             Ok(byte) if is_letter => char::from(byte).to_string(),
-            _ => format!("{value:0width$}"),
+            _ => pad(&value.to_string(), width, "0"),
         }
     };
-    Some((0..count).map(format_item).collect())
+    let allocated = budget.allocate(count.saturating_mul(ITEM_BYTES + width));
+    Some(allocated.map(|()| (0..count as i64).map(format_item).collect()))
 }
 
 #[cfg(test)]
@@ -124,8 +125,9 @@ mod tests {
 
     #[test]
     fn braces() {
+        let expand = |text: &str| expand_text(text, &mut Budget::default());
         let check =
-            |text: &str, expected: &str| assert_eq!(expand_text(text, 0).join(" "), expected);
+            |text: &str, expected: &str| assert_eq!(expand(text).unwrap().join(" "), expected);
         check("nginx{1..3}", "nginx1 nginx2 nginx3");
         check("{a,b}{1,2}c", "a1c a2c b1c b2c");
         check("{a,b{1,2}}", "a b1 b2");
@@ -133,9 +135,8 @@ mod tests {
         check("{01..10..4}", "01 05 09");
         check("{a..e..2}", "a c e");
         check("{} {a {", "{} {a {");
-        assert!(expand_text("{1..99999999999}", 0).len() <= WORDS_MAX);
-        let all = format!("{{{}..{}}}", i64::MIN, i64::MAX);
-        assert_eq!(expand_text(&all, 0).len(), WORDS_MAX);
-        assert!(expand_text(&"{a,b}".repeat(40), 0).len() <= WORDS_MAX);
+        assert_eq!(expand(&format!("{{{}..{}}}", i64::MIN, i64::MAX)), Err(Exceeded::Bytes));
+        assert_eq!(expand(&"{a,b}".repeat(40)), Err(Exceeded::Bytes));
+        assert_eq!(expand(&"{1..1}".repeat(200)), Err(Exceeded::Depth));
     }
 }

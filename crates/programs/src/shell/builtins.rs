@@ -53,6 +53,7 @@ impl Process {
                 return true;
             }
             "." | "source" => return self.source_file(args, kernel),
+            "exec" if args.is_empty() => {}
             "exec" => {
                 self.exit(0);
                 self.shell.traps = orrery_sim::Map::new();
@@ -83,7 +84,11 @@ impl Process {
             "let" => {
                 let mut value = 0;
                 for expression in args {
-                    value = super::arithmetic::evaluate(expression, &mut self.shell).unwrap_or(0);
+                    let result = super::arithmetic::evaluate(expression, &mut self.shell);
+                    value = result.unwrap_or_else(|reason| {
+                        self.print_error(kernel, &format!("let: {expression}: {reason}"));
+                        0
+                    });
                 }
                 code = i32::from(value == 0);
             }
@@ -109,7 +114,7 @@ impl Process {
 
     /// Implements `break` and `continue` across `count` loops.
     fn break_or_continue(&mut self, is_break: bool, count: u32, kernel: &mut Kernel<'_>) {
-        for left in (0..count.clamp(1, 100)).rev() {
+        for left in (0..count.max(1)).rev() {
             if !self.unwind(is_loop, kernel) {
                 return;
             }
@@ -161,11 +166,11 @@ impl Process {
     fn command_builtin(&mut self, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let flag = args.first().map_or("", Str::as_str);
         if !matches!(flag, "-v" | "-V") {
-            match args.split_first() {
-                Some((name, rest)) if self.run_builtin(name, rest, kernel) => {}
-                Some(_) => self.run_program(args, kernel),
-                None => self.shell.code = 0,
-            }
+            self.nested(args, kernel, |process, argv, kernel| {
+                if !process.run_builtin(&argv[0], &argv[1..], kernel) {
+                    process.run_program(argv, kernel);
+                }
+            });
             return true;
         }
         self.shell.code = 0;
@@ -335,6 +340,7 @@ impl Process {
         }
         for arg in args {
             match arg.split_once('=') {
+                Some(_) if !self.shell.has_room_for(arg.len()) => break,
                 Some((name, value)) => {
                     self.shell.aliases.insert(name.into(), value.into());
                 }
@@ -364,6 +370,7 @@ impl Process {
             };
             match handler.as_str() {
                 "-" => _ = self.shell.traps.remove(name),
+                handler if !self.shell.has_room_for(name.len() + handler.len()) => return,
                 handler => _ = self.shell.traps.insert(name.into(), handler.into()),
             }
         }

@@ -2,6 +2,8 @@
 //!
 //! Models POSIX sh (2.9.1): functions, builtins, installed programs and scripts.
 
+mod streams;
+
 use std::sync::Arc;
 
 use super::ast::{Dialect, Node, Script};
@@ -9,14 +11,14 @@ use super::expand::{ExpandError, ExpandedCommand, Expander, RedirectTarget};
 use super::lex::is_name;
 use super::state::{Shell, Var};
 use super::work::Work;
-use crate::files::{FileKind, FsError, absolute_path};
+use crate::files::{FileKind, absolute_path};
 use crate::glob;
-use crate::machine::Sink;
 use crate::process::{Kernel, Process, Task};
 use crate::tools::{find_tool, split_args};
-use crate::{Flavour, ProgramState, Stream, World};
+use crate::{BYTES_MAX, Flavour, ProgramState, Stream};
 use orrery_api::Str;
 use orrery_sim::Duration;
+use orrery_sim::budget::Exceeded;
 
 /// Utilities that are built into the shell, so they work even when not installed.
 const BUILTIN_TOOLS: [&str; 8] = ["[", "[[", "echo", "false", "printf", "pwd", "test", "true"];
@@ -41,9 +43,23 @@ impl Process {
         &mut self,
         script: &Script,
         results: &[Str],
-        world: &dyn World,
+        kernel: &mut Kernel<'_>,
     ) -> Result<Expansion, ExpandError> {
-        let mut expander = Expander { shell: &mut self.shell, files: world, results, used: 0 };
+        let (shell, files) = (&mut self.shell, &*kernel.world);
+        let mut expander = Expander { shell, files, results, used: 0, bytes: 0 };
+        let expansion = Self::expand_with(&mut expander, script);
+        let bytes = expander.bytes;
+        kernel.bytes = kernel.bytes.saturating_add(bytes);
+        // A recursive function keeps what each of its levels has expanded.
+        let (height, levels) = (self.work.len(), &mut self.expanded_bytes);
+        while levels.pop_if(|(at, _)| *at > height).is_some() {}
+        let sibling = levels.pop_if(|(at, _)| *at == height).map_or(0, |(_, bytes)| bytes);
+        let total = levels.last().map_or(0, |(_, bytes)| *bytes).saturating_add(bytes);
+        levels.push((height, total.max(sibling)));
+        if total > 4 * BYTES_MAX { Err(Exceeded::Bytes.into()) } else { expansion }
+    }
+
+    fn expand_with(expander: &mut Expander<'_>, script: &Script) -> Result<Expansion, ExpandError> {
         match &**script {
             Node::Simple(words, redirects, _) => {
                 expander.simple(words, redirects).map(Expansion::Command)
@@ -141,118 +157,12 @@ impl Process {
         self.run_argv(&argv, kernel);
     }
 
-    /// Applies redirections. Prints an error and returns `false` if one fails.
-    fn redirect(&mut self, targets: &[RedirectTarget], kernel: &mut Kernel<'_>) -> bool {
-        let mut io = self.io.clone();
-        for target in targets {
-            let done = match target {
-                RedirectTarget::Duplicate(stream, other) => {
-                    let sink = if *other == 2 { io.err.clone() } else { io.out.clone() };
-                    *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
-                    Ok(())
-                }
-                RedirectTarget::To(stream, path, append) => {
-                    self.open_output(path, *append, kernel).map(|sink| {
-                        *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
-                    })
-                }
-                RedirectTarget::Both(path, append) => {
-                    self.open_output(path, *append, kernel).map(|sink| {
-                        (io.out, io.err) = (sink.clone(), sink);
-                    })
-                }
-                RedirectTarget::Text(text) => {
-                    io.input = Some(kernel.pipes.open_with_text(text.clone(), self.id));
-                    Ok(())
-                }
-                RedirectTarget::From(path) => {
-                    self.open_input(path, kernel).map(|source| io.input = source)
-                }
-            };
-            if let Err(message) = done {
-                self.print_error(kernel, &message);
-                self.shell.code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
-                return false;
-            }
-        }
-        self.io = io;
-        true
-    }
-
-    fn open_output(
-        &self,
-        name: &str,
-        append: bool,
-        kernel: &mut Kernel<'_>,
-    ) -> Result<Sink, String> {
-        match name {
-            "/dev/null" => return Ok(Sink::Null),
-            "/dev/stdout" | "/proc/1/fd/1" | "/proc/self/fd/1" | "/dev/tty" => {
-                return Ok(Sink::Out);
-            }
-            "/dev/stderr" | "/proc/1/fd/2" | "/proc/self/fd/2" => return Ok(Sink::Err),
-            _ => {}
-        }
-        let path = absolute_path(&self.shell.cwd, name);
-        let before = kernel.world.entry(&path);
-        let created = match &before {
-            Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
-            Ok(entry) if append => kernel.world.write(&path, entry.kind.clone()),
-            _ => kernel.world.write(&path, FileKind::Text(Str::default())),
-        };
-        created.map_err(|error| match (self.shell.dialect, error) {
-            (Dialect::Ash, FsError::NotFound) => {
-                format!("can't create {name}: nonexistent directory")
-            }
-            (Dialect::Ash, error) => format!("can't create {name}: {}", error.message()),
-            (Dialect::Dash, FsError::NotFound) => {
-                format!("cannot create {name}: Directory nonexistent")
-            }
-            (Dialect::Dash, error) => format!("cannot create {name}: {}", error.message()),
-            (_, error) => format!("{name}: {}", error.message()),
-        })?;
-        Ok(Sink::File(path.into()))
-    }
-
-    fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
-        if name == "/dev/null" {
-            return Ok(None);
-        }
-        if matches!(name, "/dev/stdin" | "/dev/tty") {
-            return Ok(self.io.input);
-        }
-        let path = absolute_path(&self.shell.cwd, name);
-        let text = match self.shell.read_fd_file(name) {
-            Some(text) => Ok(text.clone()),
-            None => match kernel.world.entry(&path).map(|entry| entry.kind) {
-                Ok(FileKind::Text(text)) => Ok(text),
-                Ok(FileKind::Dir) => Err(FsError::IsDir),
-                Ok(_) => Ok(Str::default()),
-                Err(error) => Err(error),
-            },
-        };
-        let text = text.map_err(|error| match (self.shell.dialect, error) {
-            (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file"),
-            (Dialect::Ash, error) => format!("can't open {name}: {}", error.message()),
-            (Dialect::Dash, FsError::NotFound) => format!("cannot open {name}: No such file"),
-            (Dialect::Dash, error) => format!("cannot open {name}: {}", error.message()),
-            (_, error) => format!("{name}: {}", error.message()),
-        })?;
-        Ok(Some(kernel.pipes.open_with_text(text.to_string(), self.id)))
-    }
-
     /// Runs `argv`: expands aliases, then tries functions, builtins and programs.
     pub fn run_argv(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
-        /// Maximum number of successive alias expansions.
-        const ALIASES_MAX: usize = 8;
-        let mut argv = argv.to_vec();
-        for _ in 0..ALIASES_MAX {
-            let replacement =
-                argv.first().and_then(|name| self.shell.aliases.get(name)).map(split_args);
-            let Some(replacement) = replacement.filter(|it| it.first() != argv.first()) else {
-                break;
-            };
-            argv.splice(..1, replacement);
+        let (mut argv, mut aliases) = (argv.to_vec(), self.shell.aliases.clone());
+        // An alias is not expanded again within its own replacement.
+        while let Some(replacement) = argv.first().and_then(|name| aliases.remove(name)) {
+            argv.splice(..1, split_args(replacement));
         }
         let argv = &argv[..];
         let Some((name, args)) = argv.split_first() else { return };
@@ -268,6 +178,28 @@ impl Process {
 
     /// Runs an installed program or an executable script.
     pub fn run_program(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
+        self.nested(argv, kernel, Self::search_and_run);
+    }
+
+    /// Calls `run`, unless `argv` is empty or too many commands have started one another.
+    pub fn nested(
+        &mut self,
+        argv: &[Str],
+        kernel: &mut Kernel<'_>,
+        run: fn(&mut Self, &[Str], &mut Kernel<'_>),
+    ) {
+        self.shell.code = if argv.is_empty() { 0 } else { self.shell.code };
+        let Some(name) = argv.first() else { return };
+        if let Err(limit) = kernel.budget.enter() {
+            self.print_error(kernel, &format!("{name}: {limit}"));
+            self.shell.code = 126;
+            return;
+        }
+        run(self, argv, kernel);
+        kernel.budget.leave();
+    }
+
+    fn search_and_run(&mut self, argv: &[Str], kernel: &mut Kernel<'_>) {
         let name = &argv[0];
         let basename = name.rsplit('/').next().unwrap_or_default().to_owned();
         let is_path = name.contains('/');
@@ -290,7 +222,7 @@ impl Process {
                 && argv.get(1).is_some_and(|it| it.contains("hosts"))
                 || kernel.world.overrides_program(&basename);
             if find_tool(&basename).is_some() && !is_overridden || basename == "[[" {
-                self.task = Some(Task::Tool(argv.into(), None, 0));
+                self.task = Some(Task::Tool(argv.into(), None, 0, 0));
                 return;
             }
         }

@@ -4,7 +4,7 @@
 //! substitutions, field splitting, pathname expansion. A command substitution
 //! [suspends](ExpandError::NeedsOutput) the expansion, which restarts once the output is known.
 //!
-//! Invariant: the total size of the expanded words is roughly bounded by [`BYTES_MAX`].
+//! Invariant: the total size of the expanded words is bounded by the shared budget.
 
 use std::sync::Arc;
 
@@ -12,10 +12,12 @@ use super::arithmetic;
 use super::ast::{ParamOp, Part, Redirect, Script, Value, Word};
 use super::brace;
 use super::lex::is_name;
+use super::pathname::expand_glob;
 use super::state::{Shell, Var};
-use crate::files::{Files, absolute_path};
-use crate::{BYTES_MAX, glob};
+use crate::files::Files;
+use crate::{ITEM_BYTES, glob, list_size};
 use orrery_api::Str;
+use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// The reason an expansion did not complete.
 pub enum ExpandError {
@@ -23,6 +25,13 @@ pub enum ExpandError {
     NeedsOutput(Script),
     /// The expansion failed with this message.
     Fail(String),
+    Exceeded(Exceeded),
+}
+
+impl From<Exceeded> for ExpandError {
+    fn from(limit: Exceeded) -> Self {
+        Self::Exceeded(limit)
+    }
 }
 
 type Result<T> = std::result::Result<T, ExpandError>;
@@ -54,6 +63,8 @@ pub struct Expander<'a> {
     /// The output of the command substitutions run so far, in order.
     pub results: &'a [Str],
     pub used: usize,
+    /// The bytes expanded so far.
+    pub bytes: usize,
 }
 
 /// A field under construction, as text and as a glob pattern.
@@ -94,6 +105,11 @@ enum Content {
 }
 
 impl Expander<'_> {
+    fn allocate(&mut self, bytes: usize) -> Result<()> {
+        self.bytes = self.bytes.saturating_add(bytes);
+        Ok(check_size(self.bytes)?)
+    }
+
     /// Expands a simple command.
     pub fn simple(&mut self, words: &[Word], redirects: &[Redirect]) -> Result<ExpandedCommand> {
         let mut command = ExpandedCommand::default();
@@ -101,7 +117,7 @@ impl Expander<'_> {
         while let Some((name, append, value)) = words.get(at).and_then(assignment) {
             let value = self.assignment_value(&name, append, &value)?;
             // Each assignment is visible to the following ones.
-            self.shell.vars.insert(name.clone(), value.clone());
+            self.shell.put(name.clone(), value.clone());
             command.assignments.push((name, value));
             at += 1;
         }
@@ -165,7 +181,7 @@ impl Expander<'_> {
         /// Declaration builtins, whose assignment arguments are not field-split.
         const DECLARATIONS: [&str; 6] =
             ["alias", "declare", "export", "local", "readonly", "typeset"];
-        let (mut all, mut bytes): (Vec<Str>, usize) = (Vec::new(), 0);
+        let (mut all, mut budget): (Vec<Str>, _) = (Vec::new(), Budget::default());
         for word in words {
             let is_declaration =
                 all.first().is_some_and(|name| DECLARATIONS.contains(&name.as_str()));
@@ -174,19 +190,16 @@ impl Expander<'_> {
                 continue;
             }
             let expanded = match self.shell.dialect.is_bash() {
-                true => brace::expand_word(word),
+                true => brace::expand_word(word, &mut budget)?,
                 false => vec![word.clone()],
             };
             for word in &expanded {
                 for field in self.fields(word)? {
                     let found = match field.is_pattern {
-                        true => expand_glob(self.files, &self.shell.cwd, &field.pattern),
+                        true => expand_glob(self.files, &self.shell.cwd, &field.pattern)?,
                         false => Vec::new(),
                     };
-                    bytes += field.text.len() + 1;
-                    if bytes > BYTES_MAX {
-                        return Err(ExpandError::Fail("argument list too long".to_owned()));
-                    }
+                    self.allocate(found.iter().map(|path| ITEM_BYTES + path.len()).sum())?;
                     match found.is_empty() {
                         true => all.push(field.text.into()),
                         false => all.extend(found.into_iter().map(Str::from)),
@@ -204,14 +217,20 @@ impl Expander<'_> {
             match part {
                 Part::Plain(text) => {
                     let text = if at == 0 { self.expand_tilde(text) } else { text.to_string() };
+                    self.allocate(text.len())?;
                     current.get_or_insert_default().add(&text, false);
                 }
-                Part::Quoted(text) => current.get_or_insert_default().add(text, true),
+                Part::Quoted(text) => {
+                    self.allocate(text.len())?;
+                    current.get_or_insert_default().add(text, true);
+                }
                 Part::Value(value, is_quoted) => match (self.value(value)?, is_quoted) {
                     (Content::One(text), true) => {
                         current.get_or_insert_default().add(&text, true);
                     }
-                    (Content::One(text), false) => split_fields(&text, &mut current, &mut done),
+                    (Content::One(text), false) => {
+                        self.split_fields(&text, &mut current, &mut done)?
+                    }
                     (Content::Many(all), _) => {
                         for (at, text) in all.iter().enumerate() {
                             if at > 0 {
@@ -219,7 +238,7 @@ impl Expander<'_> {
                             }
                             match is_quoted {
                                 true => current.get_or_insert_default().add(text, true),
-                                false => split_fields(text, &mut current, &mut done),
+                                false => self.split_fields(text, &mut current, &mut done)?,
                             }
                         }
                     }
@@ -228,6 +247,26 @@ impl Expander<'_> {
         }
         done.extend(current);
         Ok(done)
+    }
+
+    /// Performs field splitting on `text`, continuing the `current` field.
+    fn split_fields(
+        &mut self,
+        text: &str,
+        current: &mut Option<Field>,
+        done: &mut Vec<Field>,
+    ) -> Result<()> {
+        let mut pieces = text.split([' ', '\t', '\n']).peekable();
+        while let Some(piece) = pieces.next() {
+            if !piece.is_empty() {
+                self.allocate(ITEM_BYTES)?;
+                current.get_or_insert_default().add(piece, false);
+            }
+            if pieces.peek().is_some() {
+                done.extend(current.take());
+            }
+        }
+        Ok(())
     }
 
     /// Performs tilde expansion.
@@ -247,9 +286,6 @@ impl Expander<'_> {
                     Content::One(text) => all.push_str(&text),
                     Content::Many(texts) => all.push_str(&texts.join(" ")),
                 },
-            }
-            if all.len() > BYTES_MAX {
-                return Err(ExpandError::Fail("argument list too long".to_owned()));
             }
         }
         Ok(all)
@@ -281,7 +317,17 @@ impl Expander<'_> {
             .map_err(|reason| ExpandError::Fail(format!("{}: {reason}", text.trim())))
     }
 
+    /// Expands a parameter or substitution, and charges its size.
     fn value(&mut self, value: &Value) -> Result<Content> {
+        let content = self.content(value)?;
+        self.allocate(match &content {
+            Content::One(text) => text.len(),
+            Content::Many(texts) => list_size(texts),
+        })?;
+        Ok(content)
+    }
+
+    fn content(&mut self, value: &Value) -> Result<Content> {
         Ok(Content::One(match value {
             Value::CommandSubst(script) => self.output(script)?.trim_end_matches('\n').to_owned(),
             Value::ProcessSubst(script) => {
@@ -368,10 +414,8 @@ impl Expander<'_> {
                 let count = if *all { 0 } else { 1 };
                 match regex_lite::Regex::new(&format!("(?s){source}")) {
                     Ok(regex) if !source.is_empty() => {
-                        let hits = regex.find_iter(&value).count();
-                        if hits.saturating_mul(to.len()) > BYTES_MAX {
-                            return Err(ExpandError::Fail("argument list too long".to_owned()));
-                        }
+                        let hits = if *all { regex.find_iter(&value).count() } else { 1 };
+                        check_size(hits.saturating_mul(to.len()))?;
                         let with = regex_lite::NoExpand(&to);
                         regex.replacen(&value, count, with).into_owned()
                     }
@@ -402,19 +446,6 @@ fn find(source: &str, text: &str) -> Option<(usize, usize)> {
     regex.find(text).map(|found| (found.start(), found.end()))
 }
 
-/// Performs field splitting on `text`, continuing the `current` field.
-fn split_fields(text: &str, current: &mut Option<Field>, done: &mut Vec<Field>) {
-    let mut pieces = text.split([' ', '\t', '\n']).peekable();
-    while let Some(piece) = pieces.next() {
-        if !piece.is_empty() {
-            current.get_or_insert_default().add(piece, false);
-        }
-        if pieces.peek().is_some() {
-            done.extend(current.take());
-        }
-    }
-}
-
 /// Splits an assignment word into the name, whether it appends (`+=`), and the value.
 pub fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
     let (first, rest) = word.split_first()?;
@@ -427,39 +458,6 @@ pub fn assignment(word: &Word) -> Option<(Str, bool, Word)> {
     let value = (!value.is_empty()).then(|| Part::Plain(value.into()));
     is_name(name)
         .then(|| (name.into(), append, value.into_iter().chain(rest.iter().cloned()).collect()))
-}
-
-/// Performs pathname expansion: returns the paths that match `pattern`, in order.
-pub fn expand_glob(files: &dyn Files, cwd: &str, pattern: &str) -> Vec<String> {
-    /// Maximum number of path components with wildcards. `MATCHES_MAX` limits the results.
-    const PATTERNS_MAX: usize = 8;
-    const MATCHES_MAX: usize = 1000;
-    let mut found = vec![String::new()];
-    let parts: Vec<&str> = pattern.split('/').collect();
-    if parts.iter().filter(|part| glob::is_pattern(part)).count() > PATTERNS_MAX {
-        return Vec::new();
-    }
-    for (at, part) in parts.iter().enumerate() {
-        let slash = if at + 1 < parts.len() { "/" } else { "" };
-        if !glob::is_pattern(part) {
-            found.iter_mut().for_each(|start| *start += &format!("{part}{slash}"));
-            continue;
-        }
-        let mut next = Vec::new();
-        for start in &found {
-            let children = files.list(&absolute_path(cwd, start)).unwrap_or_default();
-            next.extend(children.into_iter().filter_map(|(name, entry)| {
-                let is_hidden = name.starts_with('.') && !part.starts_with('.');
-                let has_right_type = slash.is_empty() || entry.is_dir();
-                let is_match = !is_hidden && has_right_type && glob::matches(part, &name);
-                is_match.then(|| format!("{start}{name}{slash}"))
-            }));
-        }
-        next.truncate(MATCHES_MAX);
-        found = next;
-    }
-    found.retain(|name| files.entry(&absolute_path(cwd, name)).is_ok());
-    found
 }
 
 impl arithmetic::Variables for Shell {

@@ -10,7 +10,7 @@ use crate::process::{Kernel, Process, Task};
 use orrery_api::Str;
 use orrery_sim::Map;
 
-/// Maximum size of the job table.
+/// Maximum size of the job table. Beyond it, the oldest finished job is forgotten.
 const JOBS_MAX: usize = 1000;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -25,11 +25,13 @@ pub struct BackgroundJob {
 
 impl Process {
     /// Adds a background job and returns its job number.
-    pub fn add_job(&mut self, id: u32, text: Str) -> u32 {
+    pub fn add_job(&mut self, id: u32, text: Str, kernel: &Kernel<'_>) -> u32 {
         let number = self.background_jobs.last().map_or(1, |last| last.number + 1);
         self.background_jobs.push(BackgroundJob { number, id, text });
         if self.background_jobs.len() > JOBS_MAX {
-            self.background_jobs.remove(0);
+            let has_ended = |job: &BackgroundJob| kernel.exited.contains_key(&job.id);
+            let oldest = self.background_jobs.iter().position(has_ended);
+            self.background_jobs.remove(oldest.unwrap_or(0));
         }
         number
     }
@@ -74,7 +76,7 @@ impl Process {
             && let [id] = ids[..]
         {
             self.task = None;
-            self.add_job(id, text);
+            self.add_job(id, text, kernel);
             return None;
         }
         let rest = self.work.iter().rposition(Work::is_prompt).map_or(0, |at| at + 1);
@@ -86,7 +88,7 @@ impl Process {
         kernel.pipes.inherit_readers(self.id, id);
         self.task = None;
         self.unwind(Work::is_prompt, kernel);
-        self.add_job(id, text);
+        self.add_job(id, text, kernel);
         Some(detached)
     }
 

@@ -7,9 +7,10 @@
 use super::ast::{Dialect, ParamOp, Part, Script, Value, Word};
 use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
+use orrery_sim::budget::Budget;
 
-/// Maximum nesting depth of a script.
-const DEPTH_MAX: u32 = 60;
+/// The bytes charged for the syntax tree of a word, a quotation or an expansion.
+const NODE_BYTES: usize = 128;
 /// Characters that end an unquoted word.
 const METACHARACTERS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
 
@@ -29,7 +30,7 @@ pub struct ShellParser<'a> {
     pub has_open_heredoc: bool,
     /// The offset up to which lines have been counted, and its line number.
     pub line_cache: (usize, u32),
-    depth: u32,
+    budget: Budget,
 }
 
 /// A word under construction.
@@ -56,8 +57,8 @@ impl WordBuilder {
 }
 
 impl<'a> ShellParser<'a> {
-    /// Creates a parser for `text`, which is nested `depth` levels deep.
-    pub fn new(text: &'a str, dialect: Dialect, depth: u32) -> Self {
+    /// Creates a parser for `text`, with the budget that the enclosing text has used.
+    pub fn new(text: &'a str, dialect: Dialect, budget: Budget) -> Self {
         Self {
             text,
             at: 0,
@@ -65,7 +66,7 @@ impl<'a> ShellParser<'a> {
             heredoc_span: None,
             has_open_heredoc: false,
             line_cache: (0, 1),
-            depth,
+            budget,
         }
     }
 
@@ -90,15 +91,20 @@ impl<'a> ShellParser<'a> {
         line
     }
 
-    /// Increments the nesting depth, and fails beyond [`DEPTH_MAX`].
+    /// Increments the nesting depth.
     pub fn descend(&mut self) -> Result<(), SyntaxError> {
-        self.depth += 1;
-        if self.depth > DEPTH_MAX { Err(self.error(SyntaxErrorKind::TooDeep)) } else { Ok(()) }
+        self.budget.enter().map_err(|limit| self.error(SyntaxErrorKind::Exceeded(limit)))
+    }
+
+    /// Charges the budget for one node of the syntax tree.
+    fn allocate(&mut self) -> Result<(), SyntaxError> {
+        let allocated = self.budget.allocate(NODE_BYTES);
+        allocated.map_err(|limit| self.error(SyntaxErrorKind::Exceeded(limit)))
     }
 
     /// Decrements the nesting depth.
     pub fn ascend(&mut self) {
-        self.depth -= 1;
+        self.budget.leave();
     }
 
     /// Skips blanks, line continuations and comments.
@@ -140,6 +146,7 @@ impl<'a> ShellParser<'a> {
 
     /// Parses a word. Returns an empty word if none is next.
     pub fn word(&mut self) -> Result<Word, SyntaxError> {
+        self.allocate()?;
         let mut word = WordBuilder::default();
         if self.dialect.is_bash() && self.eat("<(") {
             let script = self.nested_script()?;
@@ -148,7 +155,9 @@ impl<'a> ShellParser<'a> {
         while let Some(c) = self.rest().chars().next() {
             if c == '(' && word.parts.is_empty() && self.starts_array(&word.plain) {
                 self.at += 1;
+                self.descend()?;
                 let list = Value::Array(self.array_literal()?);
+                self.ascend();
                 word.push(Part::Value(list, true));
             } else if c == '<'
                 && let Some(len) = self.placeholder_len(&word)
@@ -200,6 +209,9 @@ impl<'a> ShellParser<'a> {
 
     /// Parses the word part that begins with `c`, outside quotes.
     fn word_part(&mut self, word: &mut WordBuilder, c: char) -> Result<(), SyntaxError> {
+        if matches!(c, '\'' | '"' | '\\') {
+            self.allocate()?;
+        }
         match c {
             '\'' => {
                 self.at += 1;
@@ -309,6 +321,7 @@ impl<'a> ShellParser<'a> {
 
     /// Parses an expansion that begins with `$` or a backquote.
     fn value(&mut self, word: &mut WordBuilder, is_quoted: bool) -> Result<(), SyntaxError> {
+        self.allocate()?;
         if self.eat("`") {
             let script = self.backquoted()?;
             word.push(Part::Value(Value::CommandSubst(script), is_quoted));
@@ -344,7 +357,7 @@ impl<'a> ShellParser<'a> {
 
     /// Parses embedded text as if it were double-quoted, except that `"` is literal.
     pub fn quoted_text(&self, text: &str) -> Result<Word, SyntaxError> {
-        let mut parser = ShellParser::new(text, self.dialect, self.depth);
+        let mut parser = ShellParser::new(text, self.dialect, self.budget.clone());
         parser.descend()?;
         let mut word = WordBuilder::default();
         parser.quoted(&mut word, None)?;
@@ -374,7 +387,7 @@ impl<'a> ShellParser<'a> {
             }
         }
         self.descend()?;
-        let script = ShellParser::new(&inner, self.dialect, self.depth).script()?;
+        let script = ShellParser::new(&inner, self.dialect, self.budget.clone()).script()?;
         self.ascend();
         Ok(script)
     }

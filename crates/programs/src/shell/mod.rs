@@ -13,6 +13,7 @@ mod expand;
 mod jobs;
 pub mod lex;
 mod parse;
+mod pathname;
 mod redirect;
 mod remote;
 pub mod state;
@@ -22,9 +23,9 @@ pub mod work;
 
 pub use self::ast::{Dialect, Node, Script};
 pub use self::builtins::names;
-pub use self::expand::expand_glob;
 pub use self::jobs::BackgroundJob;
 pub use self::parse::parse_interactive;
+pub use self::pathname::expand_glob;
 pub use self::state::{Shell, Var};
 pub use self::syntax_error::SyntaxError;
 pub use self::timed::parse_duration;

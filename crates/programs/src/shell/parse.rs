@@ -9,6 +9,7 @@ use super::ast::{Connector, Dialect, Node, Part, Redirect, Script};
 use super::lex::{ShellParser, is_name};
 use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
+use orrery_sim::budget::Budget;
 
 /// Tokens that end a list when they appear in command position.
 const CLOSING: [&str; 9] = ["do", "done", "then", "else", "elif", "fi", "}", "esac", ";;"];
@@ -17,13 +18,13 @@ const OPERATORS: [&str; 9] = ["&&", "||", ";;", "&", "|", ";", "\n", "(", ")"];
 
 /// Parses a complete script.
 pub fn parse(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
-    ShellParser::new(text, dialect, 0).script()
+    ShellParser::new(text, dialect, Budget::default()).script()
 }
 
 /// Parses interactive input. An unterminated here-document is an error, so that the shell prompts
 /// for more.
 pub fn parse_interactive(text: &str, dialect: Dialect) -> Result<Script, SyntaxError> {
-    let mut parser = ShellParser::new(text, dialect, 0);
+    let mut parser = ShellParser::new(text, dialect, Budget::default());
     let script = parser.script()?;
     if parser.has_open_heredoc {
         Err(parser.error(SyntaxErrorKind::UnexpectedEof("")))
@@ -42,7 +43,7 @@ pub fn next_line(
     from: SourcePos,
     dialect: Dialect,
 ) -> Result<Option<(Script, SourcePos)>, SyntaxError> {
-    let mut parser = ShellParser::new(text, dialect, 0);
+    let mut parser = ShellParser::new(text, dialect, Budget::default());
     (parser.at, parser.line_cache) = (from.0, from);
     parser.skip_linebreaks();
     let start = parser.at;

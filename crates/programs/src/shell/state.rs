@@ -8,12 +8,15 @@ use std::sync::Arc;
 
 use super::ast::{Dialect, Script};
 use super::lex::is_name;
-use crate::BYTES_MAX;
+use crate::{BYTES_MAX, list_size};
 use orrery_api::Str;
+use orrery_sim::budget::Exceeded;
 use orrery_sim::{Fingerprint, Map};
 
 /// Maximum number of variables.
 const VARIABLES_MAX: usize = 10_000;
+/// Size in bytes up to which the count of variables alone bounds their total size.
+const SMALL_VARIABLE_BYTES: usize = BYTES_MAX / VARIABLES_MAX;
 /// Path prefix of process substitutions (`<(…)`).
 const DEV_FD: &str = "/dev/fd/";
 
@@ -74,6 +77,8 @@ pub struct Shell {
     pub random_count: u32,
     /// The output of each process substitution.
     pub fd_files: Vec<Str>,
+    /// The message of a limit that the state has exceeded, until the shell aborts with it.
+    pub exceeded: Option<Str>,
 }
 
 impl Shell {
@@ -132,17 +137,42 @@ impl Shell {
         self.put(name.into(), var);
     }
 
-    /// Stores a variable, unless it exceeds the count or size limit.
+    /// Stores a variable, or records the limit that it exceeds.
     pub fn put(&mut self, name: Str, var: Var) {
-        let before = self.vars.get(&name);
-        let is_exported = var.is_exported || before.is_some_and(|before| before.is_exported);
-        let fits = before.is_some() || self.vars.len() < VARIABLES_MAX;
-        if fits && var.text.len() <= BYTES_MAX {
-            if name == "RANDOM" {
-                self.random_count = 0;
-            }
-            self.vars.insert(name, Var { is_exported, ..var });
+        let size = |name: &Str, var: &Var| {
+            name.len() + var.list.as_deref().map_or(var.text.len(), list_size)
+        };
+        let others = self.vars.iter().filter(|(other, _)| **other != name);
+        let (before, bytes) = (self.vars.get(&name), size(&name, &var));
+        if before.is_none() && self.vars.len() >= VARIABLES_MAX {
+            let limit = format!("simulation limit exceeded: more than {VARIABLES_MAX} variables");
+            self.exceeded = Some(limit.into());
+            return;
         }
+        let is_exported = var.is_exported || before.is_some_and(|before| before.is_exported);
+        if bytes > SMALL_VARIABLE_BYTES
+            && !self.fits(others.fold(bytes, |bytes, (name, var)| bytes + size(name, var)))
+        {
+            return;
+        }
+        if name == "RANDOM" {
+            self.random_count = 0;
+        }
+        self.vars.insert(name, Var { is_exported, ..var });
+    }
+
+    /// Returns whether a part of the state may take this many bytes, and records the limit if not.
+    fn fits(&mut self, bytes: usize) -> bool {
+        if bytes > BYTES_MAX {
+            self.exceeded = Some(Exceeded::Bytes.to_string().into());
+        }
+        bytes <= BYTES_MAX
+    }
+
+    /// Returns whether one more alias or trap of this size fits, and records the limit if not.
+    pub fn has_room_for(&mut self, bytes: usize) -> bool {
+        let all = self.aliases.iter().chain(&self.traps);
+        self.fits(all.fold(bytes, |bytes, (name, text)| bytes + name.len() + text.len()))
     }
 
     /// Marks a variable as exported.
@@ -159,7 +189,9 @@ impl Shell {
 
     /// Stores the output of a process substitution and returns its `/dev/fd` path.
     pub fn add_fd_file(&mut self, text: Str) -> String {
-        self.fd_files.push(text);
+        if self.fits(list_size(&self.fd_files) + text.len()) {
+            self.fd_files.push(text);
+        }
         format!("{DEV_FD}{}", 62 + self.fd_files.len())
     }
 

@@ -2,6 +2,7 @@
 
 use super::ast::Dialect;
 use orrery_api::Str;
+use orrery_sim::budget::Exceeded;
 
 /// A syntax error in a script.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,8 +22,8 @@ pub enum SyntaxErrorKind {
     UnexpectedEof(&'static str),
     /// A quote or bracket lacks this closing character.
     Unclosed(char),
-    /// The nesting limit is exceeded.
-    TooDeep,
+    /// The script is too deep or too large.
+    Exceeded(Exceeded),
 }
 
 impl SyntaxError {
@@ -38,10 +39,7 @@ impl SyntaxError {
             Dialect::Dash => format!("{name}: {line}: Syntax error: "),
         };
         let detail = match (&self.kind, dialect) {
-            (SyntaxErrorKind::TooDeep, Dialect::Interactive | Dialect::Bash) => {
-                "syntax error: nesting is too deep".to_owned()
-            }
-            (SyntaxErrorKind::TooDeep, _) => "nesting is too deep".to_owned(),
+            (SyntaxErrorKind::Exceeded(limit), _) => limit.to_string(),
             (SyntaxErrorKind::Unexpected(token), Dialect::Interactive | Dialect::Bash) => {
                 format!("syntax error near unexpected token `{}'", token_name(token))
             }

@@ -6,9 +6,10 @@ use super::work::Work;
 use crate::files::{FileKind, absolute_path};
 use crate::process::{Kernel, Process, Task};
 use crate::tools::split_args;
-use crate::{Flavour, Stream, replace_bounded};
+use crate::{Flavour, ITEM_BYTES, Stream, list_size, replace_bounded};
 use orrery_api::Str;
 use orrery_sim::Duration;
+use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
@@ -62,7 +63,8 @@ impl Process {
             "watch" => self.watch(args, kernel),
             "yes" => {
                 let line = if args.is_empty() { "y".to_owned() } else { args.join(" ") };
-                self.task = Some(Task::Flood((line + "\n").repeat(10).into()));
+                let count = if line.len() < 100 { 10 } else { 1 };
+                self.task = Some(Task::Flood((line + "\n").repeat(count).into()));
             }
             "tail" if args.iter().any(|arg| arg.starts_with(['-']) && arg.contains(['f', 'F'])) => {
                 self.follow_file(args, kernel);
@@ -158,12 +160,10 @@ impl Process {
 
     /// Implements `xargs [-r] [-n N] [-I REPLACE] COMMAND`, with `text` as its stdin.
     pub fn run_xargs(&mut self, args: &[Str], text: &str, kernel: &mut Kernel<'_>) {
-        /// Maximum number of commands run.
-        const COMMANDS_MAX: usize = 1000;
         let (mut rest, mut max_args, mut placeholder, mut no_run_if_empty) =
             (args.iter().peekable(), None, None, false);
         while let Some(flag) = rest.next_if(|arg| arg.starts_with('-')) {
-            let (option, value) = flag.split_at(flag.len().min(2));
+            let (option, value) = flag.split_at(flag.ceil_char_boundary(2));
             let mut value = || match value {
                 "" => rest.next().cloned().unwrap_or_default(),
                 value => Str::from(value),
@@ -181,40 +181,49 @@ impl Process {
         let command: Vec<Str> = rest.cloned().collect();
         let command = if command.is_empty() { vec!["echo".into()] } else { command };
         self.shell.code = 0;
-        let commands: Vec<Vec<Str>> = match placeholder {
-            Some(placeholder) => {
-                let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
-                let with = |line: &str| {
-                    command
-                        .iter()
-                        .map(|arg| replace_bounded(arg, &placeholder, line).map(Str::from))
-                        .collect()
-                };
-                let Some(commands) = lines.map(with).take(COMMANDS_MAX).collect() else {
-                    self.print(kernel, Stream::Err, "xargs: argument line too long\n");
-                    self.shell.code = 1;
-                    return;
-                };
-                commands
+        if no_run_if_empty && text.trim().is_empty() {
+            return;
+        }
+        match xargs_commands(&command, text, placeholder.as_deref(), max_args) {
+            Ok(commands) => self.work.push(Work::Commands(commands.into())),
+            Err(limit) => {
+                self.print(kernel, Stream::Err, &format!("xargs: {limit}\n"));
+                self.shell.code = 1;
             }
-            None => {
-                let items = split_args(text.replace(['"', '\''], ""));
-                if items.is_empty() && no_run_if_empty {
-                    return;
-                }
-                let all = |items: &[Str]| [&command[..], items].concat();
-                match items.is_empty() {
-                    true => vec![command.clone()],
-                    false => items
-                        .chunks(max_args.unwrap_or(5000).max(1))
-                        .map(all)
-                        .take(COMMANDS_MAX)
-                        .collect(),
-                }
-            }
-        };
-        self.work.push(Work::Commands(commands.into()));
+        }
     }
+}
+
+/// Builds the commands that `xargs` runs for the input `text`.
+fn xargs_commands(
+    command: &[Str],
+    text: &str,
+    placeholder: Option<&str>,
+    max_args: Option<usize>,
+) -> Result<Vec<Vec<Str>>, Exceeded> {
+    let (mut commands, mut budget) = (Vec::new(), Budget::default());
+    if let Some(placeholder) = placeholder {
+        for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
+            let mut argv = Vec::new();
+            for arg in command {
+                let arg = replace_bounded(arg, placeholder, line).ok_or(Exceeded::Bytes)?;
+                budget.allocate(ITEM_BYTES + arg.len())?;
+                argv.push(arg.into());
+            }
+            commands.push(argv);
+        }
+        return Ok(commands);
+    }
+    check_size(text.split_whitespace().count().saturating_mul(ITEM_BYTES))?;
+    let items = split_args(text.replace(['"', '\''], ""));
+    if items.is_empty() {
+        return Ok(vec![command.to_vec()]);
+    }
+    for items in items.chunks(max_args.unwrap_or(5000).max(1)) {
+        budget.allocate(list_size(command))?;
+        commands.push([command, items].concat());
+    }
+    Ok(commands)
 }
 
 /// Parses the arguments of `sleep`; `Ok(None)` is forever. An error holds the invalid argument, or

@@ -15,6 +15,7 @@ use crate::machine::{Attachment, Io};
 use crate::process::{Kernel, Process, Task};
 use crate::{BYTES_MAX, Stream};
 use orrery_api::{Str, channel};
+use orrery_sim::budget::Exceeded;
 use orrery_sim::{Duration, Fingerprint, Time};
 
 /// Stack size beyond which the shell aborts with a recursion error.
@@ -126,8 +127,8 @@ impl Process {
     /// Starts executing a script.
     pub fn begin(&mut self, script: &Script, kernel: &mut Kernel<'_>) {
         if self.work.len() > WORK_MAX {
-            self.print_error(kernel, "maximum recursion depth exceeded");
-            return self.exit(2);
+            let limit = format!("simulation limit exceeded: more than {WORK_MAX} pending commands");
+            return self.abort(&format!("maximum recursion depth exceeded ({limit})"), kernel);
         }
         match &**script {
             Node::List(_) => self.work.push(Work::List(script.clone(), 0)),
@@ -149,7 +150,7 @@ impl Process {
             Node::Background(inner, text) => {
                 let io = Io { input: None, ..self.io.clone() };
                 if let Some(id) = self.fork(inner, io, text, kernel) {
-                    let number = self.add_job(id, text.clone());
+                    let number = self.add_job(id, text.clone(), kernel);
                     if matches!(self.work.first(), Some(Work::AwaitScript)) {
                         self.print(kernel, Stream::Out, &format!("[{number}] {id}\n"));
                     }
@@ -213,6 +214,10 @@ impl Process {
                 self.begin(body, kernel);
             }
             Work::Expand(script, results) => self.expand(&script, results, kernel),
+            Work::CollectOutput(pipe) if kernel.pipes.has_overflowed(pipe) => {
+                kernel.pipes.close_reader(pipe, self.id);
+                self.abort(&Exceeded::Bytes.to_string(), kernel);
+            }
             Work::CollectOutput(pipe) => {
                 let text = Str::from(kernel.pipes.take(pipe).replace('\0', ""));
                 kernel.pipes.close_reader(pipe, self.id);
@@ -273,6 +278,7 @@ impl Process {
     /// Reports finished jobs, discards unread input and waits for the next submitted script.
     fn await_script(&mut self, kernel: &mut Kernel<'_>) {
         self.report_jobs(false, kernel);
+        self.shell.fd_files.clear();
         if let Some(id) = self.original_stdin {
             kernel.pipes.take(id);
             kernel.pipes.reopen(id);
@@ -438,7 +444,12 @@ impl Process {
             self.shell.line = *line;
         }
         let before = self.shell.clone();
-        match self.expand_node(script, &results, &*kernel.world) {
+        match self.expand_node(script, &results, kernel) {
+            // The next step aborts.
+            _ if self.shell.exceeded.is_some() => {}
+            Err(super::expand::ExpandError::Exceeded(limit)) => {
+                self.abort(&limit.to_string(), kernel)
+            }
             Ok(expansion) => {
                 self.execute(script, expansion, (&before, !results.is_empty()), kernel)
             }

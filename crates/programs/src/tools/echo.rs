@@ -3,8 +3,8 @@
 //! Models the builtins of bash and BusyBox.
 
 use super::{Call, ToolResult};
-use crate::BYTES_MAX;
 use orrery_api::Str;
+use orrery_sim::budget::check_size;
 
 /// Implements `echo [-neE] [TEXT]...`.
 pub fn echo(call: &mut Call<'_>) -> ToolResult {
@@ -73,8 +73,6 @@ pub fn printf(call: &mut Call<'_>) -> ToolResult {
 
 /// Formats values like `printf`, repeating the format until all are consumed.
 pub fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
-    /// Output size in bytes beyond which the format is no longer repeated.
-    const LEN_MAX: usize = 1 << 20;
     let (format, _) = unescape(format);
     let (mut out, mut left) = (String::new(), values.iter());
     loop {
@@ -96,22 +94,39 @@ pub fn sprintf(format: &str, values: &[Str]) -> Result<String, String> {
             }
             let value = left.next().map_or("", Str::as_str);
             out.push_str(&format_conversion(spec, kind, value)?);
+            check_len(out.len())?;
         }
         out.push_str(rest);
+        check_len(out.len())?;
         // A format without conversions is printed once.
-        if left.len() == 0 || left.len() == before || out.len() > LEN_MAX {
+        if left.len() == 0 || left.len() == before {
             return Ok(out);
         }
     }
 }
 
+fn check_len(len: usize) -> Result<usize, String> {
+    check_size(len).map(|()| len).map_err(|limit| limit.to_string())
+}
+
+/// Pads `text` on the left to `width` characters. `format!` panics on widths beyond 65,535.
+pub fn pad(text: &str, width: usize, fill: &str) -> String {
+    let (sign, digits) = text.split_at(usize::from(fill == "0" && text.starts_with(['-', '+'])));
+    [sign, &fill.repeat(width.saturating_sub(text.chars().count())), digits].concat()
+}
+
 /// Formats one value for a conversion such as `%-5s` or `%.2f`.
 fn format_conversion(spec: &str, kind: char, value: &str) -> Result<String, String> {
-    const WIDTH_MAX: usize = 1000;
+    /// The number of decimal places after which every `f64` has only zeros.
+    const EXACT_PLACES: usize = 1074;
+    let parse_len = |digits: &str, default| match digits.bytes().all(|b| b.is_ascii_digit()) {
+        true if !digits.is_empty() => check_len(digits.parse().unwrap_or(usize::MAX)),
+        _ => Ok(default),
+    };
     let (flags, size) =
         spec.split_at(spec.find(|c| "123456789.".contains(c)).unwrap_or(spec.len()));
     let (width, precision) = size.split_once('.').unwrap_or((size, ""));
-    let width = width.parse().unwrap_or(0).min(WIDTH_MAX);
+    let width = parse_len(width, 0)?;
     let number = || match value.parse::<f64>() {
         Ok(number) => Ok(number),
         Err(_) if value.is_empty() => Ok(0.0),
@@ -130,30 +145,26 @@ fn format_conversion(spec: &str, kind: char, value: &str) -> Result<String, Stri
         'X' => format!("{:X}", number()? as i64),
         'o' => format!("{:o}", number()? as i64),
         'f' | 'F' | 'g' | 'e' => {
-            let precision = precision.parse().unwrap_or(6).min(WIDTH_MAX);
-            format!("{:.precision$}", number()?)
+            let precision = parse_len(precision, 6)?;
+            let places = precision.min(EXACT_PLACES);
+            format!("{:.places$}", number()?) + &"0".repeat(precision - places)
         }
         other => return Err(format!("%{other}: invalid directive")),
     };
     let text =
         if flags.contains('+') && !text.starts_with('-') { format!("+{text}") } else { text };
     Ok(match () {
-        () if flags.contains('-') => format!("{text:<width$}"),
-        () if flags.contains('0') && !matches!(kind, 's' | 'c') => {
-            let (sign, digits) = match text.strip_prefix('-') {
-                Some(digits) => ("-", digits),
-                None => ("", &*text),
-            };
-            format!("{sign}{digits:0>width$}", width = width.saturating_sub(sign.len()))
+        () if flags.contains('-') => {
+            let blanks = " ".repeat(width.saturating_sub(text.chars().count()));
+            text + &blanks
         }
-        () => format!("{text:>width$}"),
+        () if flags.contains('0') && !matches!(kind, 's' | 'c') => pad(&text, width, "0"),
+        () => pad(&text, width, " "),
     })
 }
 
 /// Implements `seq [FIRST [STEP]] LAST`.
 pub fn seq(call: &mut Call<'_>) -> ToolResult {
-    /// Maximum count of numbers printed.
-    const COUNT_MAX: usize = 100_000;
     let mut args = call.args.iter().map(Str::as_str).peekable();
     let mut separator = "\n";
     let mut equal_width = false;
@@ -171,21 +182,22 @@ pub fn seq(call: &mut Call<'_>) -> ToolResult {
         [] => return call.fail(1, "missing operand\nTry 'seq --help' for more information."),
         _ => return call.fail(1, "invalid argument"),
     };
-    let mut all = Vec::new();
-    let mut at = first;
-    let count = COUNT_MAX.min(BYTES_MAX / separator.len().max(1));
-    while (step > 0 && at <= last || step < 0 && at >= last) && all.len() < count {
-        all.push(at.to_string());
-        let Some(next) = at.checked_add(step) else { break };
-        at = next;
+    if first != last && (first < last) != (step > 0) {
+        return Ok(0);
     }
-    if equal_width {
-        let width = all.iter().map(String::len).max().unwrap_or(0);
-        all.iter_mut().for_each(|number| *number = format!("{number:0>width$}"));
+    let steps = last.abs_diff(first) / step.unsigned_abs();
+    let nth = |at: u64| first.wrapping_add((at as i64).wrapping_mul(step)).to_string();
+    let width = nth(0).len().max(nth(steps).len());
+    let len = steps.saturating_mul((width + separator.len()) as u64);
+    if let Err(limit) = check_len(usize::try_from(len).unwrap_or(usize::MAX)) {
+        return call.fail(1, &limit);
     }
-    if !all.is_empty() {
-        call.print(all.join(separator) + "\n");
+    let mut out = String::new();
+    for at in 0..=steps {
+        out += &if equal_width { pad(&nth(at), width, "0") } else { nth(at) };
+        out += if at < steps { separator } else { "\n" };
     }
+    call.print(out);
     Ok(0)
 }
 
@@ -206,6 +218,6 @@ mod tests {
         check("%d", &["-12"], "-12");
         check("%s", &[], "");
         assert!(sprintf("%d", &["x".into()]).is_err());
-        assert!(sprintf("%999999999s", &["x".into()]).is_ok());
+        assert!(sprintf("%999999999s", &["x".into()]).is_err());
     }
 }

@@ -3,7 +3,7 @@
 //! Models coreutils and BusyBox.
 
 use super::{Args, Call, ToolResult};
-use crate::files::{FileKind, FsError, read_link, walk};
+use crate::files::{FILES_MAX, FileKind, FsError, read_link, walk};
 use orrery_api::Str;
 
 /// Prints `cannot ACTION 'NAME': ERROR`, in GNU or BusyBox wording.
@@ -367,7 +367,7 @@ fn apply_symbolic_mode(mode: u16, text: &str) -> u16 {
 /// Implements `mktemp [-d]`.
 pub fn mktemp(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "pt");
-    for at in 0..1000 {
+    for at in 0..=FILES_MAX {
         let path = format!("/tmp/tmp.{at:06}");
         if call.world.entry(&path).is_ok() {
             continue;
@@ -387,6 +387,14 @@ pub fn mktemp(call: &mut Call<'_>) -> ToolResult {
     call.fail(1, FsError::NoSpace.message())
 }
 
+/// Reads a file, leaving one of which only the size is stored as it is.
+fn read_kind(call: &Call<'_>, name: &str) -> Result<FileKind, FsError> {
+    match call.world.stat(&call.path(name)).map(|entry| entry.kind) {
+        Ok(kind @ FileKind::Bytes(_)) => Ok(kind),
+        _ => call.read(name).map(FileKind::Text),
+    }
+}
+
 /// Implements `dd if=FILE of=FILE bs=N count=N`.
 pub fn dd(call: &mut Call<'_>) -> ToolResult {
     let value = |name: &str| {
@@ -399,8 +407,8 @@ pub fn dd(call: &mut Call<'_>) -> ToolResult {
     let is_endless = matches!(from.as_deref(), Some("/dev/zero" | "/dev/urandom" | "/dev/random"));
     let kind = match from.as_deref() {
         _ if is_endless => FileKind::Bytes(block.saturating_mul(count.unwrap_or(u64::MAX / block))),
-        Some(name) => match call.read(name) {
-            Ok(text) => FileKind::Text(text),
+        Some(name) => match read_kind(call, name) {
+            Ok(kind) => kind,
             Err(error) => {
                 return call.fail(1, &format!("can't open '{name}': {}", error.message()));
             }
@@ -413,14 +421,21 @@ pub fn dd(call: &mut Call<'_>) -> ToolResult {
         _ => 0,
     };
     let (mut written, mut code) = (requested, 0);
-    if let Some(to) = to.filter(|to| to != "/dev/null") {
+    if to.is_none() {
+        match kind.read() {
+            Ok(text) => call.print(text),
+            Err(error) => {
+                return call.fail(1, &format!("error writing 'standard output': {error}"));
+            }
+        }
+    } else if let Some(to) = to.filter(|to| to != "/dev/null") {
         let path = call.path(&to);
         if let Err(error) = call.world.write(&path, kind) {
             // A failed write leaves the part that fit in the file.
             written = call.world.entry(&path).map_or(0, |entry| entry.size());
             code = 1;
             match error {
-                FsError::NoSpace => {
+                FsError::NoSpace | FsError::Limit(_) => {
                     call.print_error(&format!("error writing '{to}': {}", error.message()))
                 }
                 error => call.print_error(&format!("can't open '{to}': {}", error.message())),
@@ -430,7 +445,8 @@ pub fn dd(call: &mut Call<'_>) -> ToolResult {
             }
         }
     }
-    let (read, out) = (requested.min(written + block).div_ceil(block), written.div_ceil(block));
+    let (read, out) =
+        (requested.min(written.saturating_add(block)).div_ceil(block), written.div_ceil(block));
     let text = format!(
         "{read}+0 records in\n{out}+0 records out\n{written} bytes ({}) copied, 0.010000 seconds, \
          {}/s\n",

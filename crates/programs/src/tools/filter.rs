@@ -2,9 +2,10 @@
 //!
 //! Models coreutils and BusyBox.
 
-use super::{Args, Call, ToolResult};
+use super::{Args, Call, ToolResult, count_lines};
 use crate::files::FileKind;
 use orrery_api::{Str, base64 as coding};
+use orrery_sim::budget::{Budget, Exceeded, check_size};
 
 /// Implements `cat [-n] [FILE]...`.
 pub fn cat(call: &mut Call<'_>) -> ToolResult {
@@ -13,6 +14,9 @@ pub fn cat(call: &mut Call<'_>) -> ToolResult {
     let names = if args.operands.is_empty() { vec!["-"] } else { args.operands.clone() };
     let mut number = 0;
     for name in names {
+        if call.is_output_full() {
+            break;
+        }
         let text = match name {
             "-" => call.stdin_so_far()?.to_owned(),
             name => match call.file_contents(&[name], true)? {
@@ -70,11 +74,8 @@ fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
             let gap = if at > 0 { "\n" } else { "" };
             call.print(format!("{gap}==> {name} <==\n"));
         }
-        let pieces: Vec<&str> = match by_bytes {
-            true => text.split_inclusive(|_| true).collect(),
-            false => text.split_inclusive('\n').collect(),
-        };
-        let len = pieces.len();
+        let is_end = |c: char| by_bytes || c == '\n';
+        let len = text.split_inclusive(is_end).count();
         call.is_done_reading |= streaming && len >= count;
         let range = match is_head {
             true if amount.starts_with('-') => 0..len.saturating_sub(count),
@@ -82,7 +83,8 @@ fn head_or_tail(call: &mut Call<'_>) -> ToolResult {
             false if amount.starts_with('+') => count.saturating_sub(1).min(len)..len,
             false => len.saturating_sub(count)..len,
         };
-        call.print(pieces[range].concat());
+        let offset = |count| text.split_inclusive(is_end).take(count).map(str::len).sum::<usize>();
+        call.print(&text[offset(range.start)..offset(range.end)]);
     }
     Ok(i32::from(!all_read))
 }
@@ -129,14 +131,24 @@ pub fn cut(call: &mut Call<'_>) -> ToolResult {
 /// Implements `tr [-dsc] SET1 [SET2]`.
 pub fn tr(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "");
-    let Some(from) = args.operands.first().map(|text| expand_set(text)) else {
+    let Some(from) = args.operands.first() else {
         return call.fail(1, "missing operand\nTry 'tr --help' for more information.");
     };
-    let to = args.operands.get(1).map(|text| expand_set(text)).unwrap_or_default();
+    let to = args.operands.get(1).copied().unwrap_or_default();
+    let (Ok(from), Ok(to)) = (expand_set(from), expand_set(to)) else {
+        return call.fail(1, &Exceeded::Bytes.to_string());
+    };
     let text = call.stdin_so_far()?;
+    // A step searches 256 characters of a set.
+    let steps = (from.len().max(to.len()) / 256) as u64 * text.len() as u64;
+    if let Err(limit) = Budget::default().step(steps) {
+        return call.fail(1, &limit.to_string());
+    }
+    let (complements, deletes, squeezes) =
+        (args.has('c') || args.has('C'), args.has('d'), args.has('s'));
     let position = |c: char| {
         let found = from.iter().position(|known| *known == c);
-        match args.has('c') || args.has('C') {
+        match complements {
             true => found.is_none().then_some(usize::MAX),
             false => found,
         }
@@ -145,14 +157,14 @@ pub fn tr(call: &mut Call<'_>) -> ToolResult {
     let (mut out, mut last) = (String::new(), None);
     for c in text.chars() {
         let found = position(c);
-        if args.has('d') && found.is_some() {
+        if deletes && found.is_some() {
             continue;
         }
         let c = match found {
             Some(at) if !to.is_empty() => to.get(at).or(to.last()).copied().unwrap_or(c),
             _ => c,
         };
-        if args.has('s') && last == Some(c) && squeezed.contains(&c) {
+        if squeezes && last == Some(c) && squeezed.contains(&c) {
             continue;
         }
         last = Some(c);
@@ -163,7 +175,7 @@ pub fn tr(call: &mut Call<'_>) -> ToolResult {
 }
 
 /// Expands the classes, escapes and ranges of a `tr` set.
-fn expand_set(text: &str) -> Vec<char> {
+fn expand_set(text: &str) -> Result<Vec<char>, Exceeded> {
     const CLASSES: [(&str, &str); 6] = [
         ("[:lower:]", "a-z"),
         ("[:upper:]", "A-Z"),
@@ -176,10 +188,11 @@ fn expand_set(text: &str) -> Vec<char> {
     let text = text.replace("\\n", "\n").replace("\\t", "\t").replace("\\r", "\r");
     let chars: Vec<char> = text.replace("\\\\", "\\").chars().collect();
     let (mut all, mut at) = (Vec::new(), 0);
-    while at < chars.len() && all.len() < 1000 {
+    while at < chars.len() {
+        check_size(all.len() * size_of::<char>())?;
         match (chars.get(at + 1), chars.get(at + 2)) {
             (Some('-'), Some(end)) if chars[at] <= *end => {
-                all.extend((chars[at]..=*end).take(1000));
+                all.extend(chars[at]..=*end);
                 at += 3;
             }
             _ => {
@@ -188,7 +201,7 @@ fn expand_set(text: &str) -> Vec<char> {
             }
         }
     }
-    all
+    Ok(all)
 }
 
 /// Implements `wc [-lwcm] [FILE]...`.
@@ -217,12 +230,8 @@ pub fn wc(call: &mut Call<'_>) -> ToolResult {
         format!("{counts}{space}{name}\n")
     };
     for (name, text) in &texts {
-        let counts = [
-            text.matches('\n').count(),
-            text.split_whitespace().count(),
-            text.chars().count(),
-            text.len(),
-        ];
+        let counts =
+            [count_lines(text), text.split_whitespace().count(), text.chars().count(), text.len()];
         (0..4).for_each(|at| totals[at] += counts[at]);
         call.print(line(counts, name));
     }
@@ -239,18 +248,16 @@ pub fn tee(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
     for name in &args.operands {
         let path = call.path(name);
-        let before = match args.has('a') && call.input.is_some_and(|(_, is_all)| is_all) {
-            true => call.read(name).unwrap_or_default(),
-            false => Str::default(),
-        };
         // `tee` is rerun as input arrives, so it appends only once, at EOF.
         let waits = args.has('a') && call.input.is_some_and(|(_, is_all)| !is_all);
         if waits {
             continue;
         }
-        if let Err(error) =
-            call.world.write(&path, FileKind::Text((before.to_string() + text).into()))
-        {
+        let written = match args.has('a') {
+            true => call.world.append(&path, text),
+            false => call.world.write(&path, FileKind::Text(text.into())),
+        };
+        if let Err(error) = written {
             call.print_fs_error(name, error);
             code = 1;
         }

@@ -72,10 +72,10 @@ fn format_matches(
     let mut out = String::new();
     let (mut last, mut next) = (None, 0);
     for (at, line) in lines.iter().enumerate() {
-        while hits.get(next).is_some_and(|hit| hit + after < at) {
+        while hits.get(next).is_some_and(|hit| hit.saturating_add(after) < at) {
             next += 1;
         }
-        if hits.get(next).is_none_or(|hit| *hit > at + before) {
+        if hits.get(next).is_none_or(|hit| *hit > at.saturating_add(before)) {
             continue;
         }
         // `--` separates groups of lines that are not adjacent.
@@ -134,7 +134,7 @@ fn pattern(
     let is_fixed = args.has('F') || program == "fgrep";
     let extended = args.has('E') || args.has('P') || is_fixed || program == "egrep";
     let one = |pattern: &&str| match is_fixed {
-        true => pattern.chars().flat_map(|c| ['\\', c]).collect(),
+        true => regex_lite::escape(pattern),
         false => (*pattern).to_owned(),
     };
     let separator = if extended { "|" } else { "\\|" };

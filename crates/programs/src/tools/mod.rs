@@ -24,8 +24,14 @@ mod time;
 use super::files::{FileKind, FsError, absolute_path};
 use super::getopt::Args;
 use super::shell::state::Shell;
-use super::{Flavour, Stream, World};
+use super::{BYTES_MAX, Flavour, Stream, World};
 use orrery_api::Str;
+use orrery_sim::budget::Exceeded;
+
+/// Maximum number of lines in an input of a utility that keeps a record for each.
+const LINES_MAX: usize = 2_000_000;
+const TOO_MANY_LINES: FsError =
+    FsError::Limit("simulation limit exceeded: more than 2000000 lines");
 
 /// The error that a utility returns when it needs more stdin before it can print.
 pub struct NeedsInput;
@@ -138,6 +144,19 @@ pub fn names() -> impl Iterator<Item = &'static str> {
     TOOLS.iter().map(|(name, _)| *name)
 }
 
+/// Checks the number of lines in an input of the utility `name`.
+pub fn check_lines(name: &str, text: &str) -> Result<(), FsError> {
+    const UNLIMITED: [&str; 10] =
+        ["base64", "cat", "dd", "head", "md5sum", "sha256sum", "tail", "tee", "tr", "wc"];
+    let is_limited = text.len() > LINES_MAX && !UNLIMITED.contains(&name);
+    if is_limited && count_lines(text) > LINES_MAX { Err(TOO_MANY_LINES) } else { Ok(()) }
+}
+
+/// Counts the newlines in `text`.
+fn count_lines(text: &str) -> usize {
+    text.bytes().filter(|byte| *byte == b'\n').count()
+}
+
 /// Splits text into arguments at whitespace, without quoting or expansion.
 pub fn split_args(text: impl AsRef<str>) -> Vec<Str> {
     text.as_ref().split_whitespace().map(Str::from).collect()
@@ -147,9 +166,18 @@ impl<'a> Call<'a> {
     /// Prints to stdout.
     pub fn print(&mut self, text: impl Into<String>) {
         let text = text.into();
-        if !text.is_empty() {
-            self.output.push((Stream::Out, text));
+        if text.is_empty() || self.is_output_full() {
+            return;
         }
+        match self.output.last_mut() {
+            Some((Stream::Out, last)) => last.push_str(&text),
+            _ => self.output.push((Stream::Out, text)),
+        }
+    }
+
+    /// Returns whether the output exceeds [`BYTES_MAX`], which makes the utility fail.
+    pub fn is_output_full(&self) -> bool {
+        self.output.iter().map(|(_, text)| text.len()).sum::<usize>() > BYTES_MAX
     }
 
     /// Prints a line to stderr, prefixed with the program name.
@@ -179,18 +207,16 @@ impl<'a> Call<'a> {
 
     /// Reads a file.
     pub fn read(&self, name: &str) -> Result<Str, FsError> {
-        if let Some(text) = self.shell.read_fd_file(name) {
-            return Ok(text.clone());
-        }
-        if name == "/dev/null" {
-            return Ok(Str::default());
-        }
-        match self.world.entry(&self.path(name))?.kind {
-            FileKind::Text(text) => Ok(text),
-            FileKind::Bytes(_) => Ok(Str::default()),
-            FileKind::Dir => Err(FsError::IsDir),
-            FileKind::Link(_) => Err(FsError::NotFound),
-        }
+        let text = match self.shell.read_fd_file(name) {
+            Some(text) => text.clone(),
+            None if name == "/dev/null" => Str::default(),
+            None => match self.world.entry(&self.path(name))?.kind {
+                // Zeros hold no text to find, and a recursive search meets many large binaries.
+                FileKind::Bytes(_) if self.name.ends_with("grep") => Str::default(),
+                kind => kind.read()?,
+            },
+        };
+        check_lines(self.name, &text).map(|()| text)
     }
 
     /// Returns the stdin read so far.
@@ -216,13 +242,21 @@ impl<'a> Call<'a> {
             return Ok((vec![(String::new(), read(self)?.into())], true));
         }
         let (mut file_contents, mut all_read) = (Vec::new(), true);
+        let mut bytes = 0;
         for name in names {
-            if matches!(*name, "-" | "/dev/stdin") {
-                file_contents.push((String::new(), read(self)?.into()));
-                continue;
+            if bytes > BYTES_MAX {
+                self.print_error(&Exceeded::Bytes.to_string());
+                return Ok((Vec::new(), false));
             }
-            match self.read(name) {
-                Ok(text) => file_contents.push(((*name).to_owned(), text)),
+            let (label, text) = match *name {
+                "-" | "/dev/stdin" => ("", Ok(read(self)?.into())),
+                name => (name, self.read(name)),
+            };
+            match text {
+                Ok(text) => {
+                    bytes += text.len();
+                    file_contents.push((label.to_owned(), text));
+                }
                 Err(error) => {
                     all_read = false;
                     let reason = error.message();
@@ -253,5 +287,10 @@ mod tests {
     fn tools_are_sorted_and_found() {
         assert!(TOOLS.is_sorted_by(|a, b| a.0 < b.0));
         assert!(find_tool("grep").is_some() && find_tool("grap").is_none());
+    }
+
+    #[test]
+    fn the_message_names_the_line_limit() {
+        assert!(TOO_MANY_LINES.message().contains(&format!(" {LINES_MAX} lines")));
     }
 }

@@ -4,9 +4,9 @@
 //! POSIX ustar, so real clients can read them. Compression flags are ignored.
 
 use super::{Args, Call, ToolResult};
-use crate::BYTES_MAX;
 use crate::files::{Entry, FileKind, FsError, walk};
 use orrery_api::Str;
+use orrery_sim::budget::check_size;
 
 /// The archive block size in bytes.
 const BLOCK: usize = 512;
@@ -74,9 +74,8 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
                 _ => entry,
             };
             listed += &format!("{name}\n");
-            append_member(&mut text, &name, &entry);
-            if text.len() > BYTES_MAX {
-                return call.fail(2, "the archive is too large");
+            if let Err(reason) = append_member(&mut text, &name, &entry) {
+                return call.fail(2, &format!("{name}: {reason}"));
             }
         }
     }
@@ -96,24 +95,21 @@ fn pack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, archive: Option<String>
 }
 
 /// Appends a file or directory to an archive.
-fn append_member(text: &mut String, name: &str, entry: &Entry) {
+fn append_member(text: &mut String, name: &str, entry: &Entry) -> Result<(), String> {
     let body = match &entry.kind {
-        FileKind::Text(text) => text.to_string(),
-        FileKind::Bytes(len) => "\0".repeat(usize::try_from(*len).unwrap_or(0).min(BYTES_MAX)),
-        FileKind::Dir | FileKind::Link(_) => String::new(),
+        FileKind::Dir | FileKind::Link(_) => Str::default(),
+        kind => kind.read().map_err(FsError::message)?,
     };
     let is_dir = entry.is_dir();
     let name = if is_dir { format!("{name}/") } else { name.to_owned() };
     // A name over 100 bytes is split across the prefix and name fields.
-    let split = (name.len() > 100).then(|| name[..name.len().min(155)].rfind('/')).flatten();
-    let (prefix, name) = split.map_or(("", &*name), |at| (&name[..at], &name[at + 1..]));
-    let field = |text: &str, width: usize| {
-        let mut end = text.len().min(width);
-        while !text.is_char_boundary(end) {
-            end -= 1;
-        }
-        text[..end].to_owned() + &"\0".repeat(width - end)
+    let fits = |at: &usize| (1..=155).contains(at) && (1..=100).contains(&(name.len() - at - 1));
+    let (prefix, name) = match name.match_indices('/').map(|(at, _)| at).rfind(fits) {
+        _ if name.len() <= 100 => ("", &*name),
+        Some(at) => (&name[..at], &name[at + 1..]),
+        None => return Err("file name is too long (max 100 bytes after a prefix of 155)".into()),
     };
+    let field = |text: &str, width: usize| text.to_owned() + &"\0".repeat(width - text.len());
     let octal = |number: u64, width: usize| format!("{number:0width$o}\0");
     let Entry { mode, owner, group, modified, .. } = entry;
     let before = field(name, 100)
@@ -133,10 +129,12 @@ fn append_member(text: &mut String, name: &str, entry: &Entry) {
     let checksum: u64 = before.bytes().chain(after.bytes()).map(u64::from).sum::<u64>() + 8 * 32;
     *text += &format!("{before}{checksum:06o}\0 {after}{body}");
     *text += &"\0".repeat(body.len().next_multiple_of(BLOCK) - body.len());
+    check_size(text.len()).map_err(|limit| limit.to_string())
 }
 
-/// Parses an archive into the name, mode and content of each file and directory.
-fn members(text: &str) -> Vec<(String, u16, FileKind)> {
+/// Parses an archive into the name, mode and content of each file and directory. Returns `None` if
+/// it ends within a file.
+fn members(text: &str) -> Option<Vec<(String, u16, FileKind)>> {
     let (mut rest, mut all) = (text.as_bytes(), Vec::new());
     while let Some((header, data)) =
         rest.split_at_checked(BLOCK).filter(|(header, _)| header[0] != 0)
@@ -147,10 +145,10 @@ fn members(text: &str) -> Vec<(String, u16, FileKind)> {
             String::from_utf8_lossy(&bytes[..end]).trim().to_owned()
         };
         let octal = |from, width| usize::from_str_radix(&field(from, width), 8).unwrap_or(0);
-        let size = octal(124, 12).min(data.len());
+        let size = octal(124, 12);
         let (prefix, name) = (field(345, 155), field(0, 100));
         let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
-        let body = String::from_utf8_lossy(&data[..size]);
+        let body = String::from_utf8_lossy(data.get(..size)?);
         match header[156] {
             b'5' => all.push((name, octal(100, 8) as u16, FileKind::Dir)),
             b'0' | 0 => {
@@ -161,12 +159,13 @@ fn members(text: &str) -> Vec<(String, u16, FileKind)> {
         }
         rest = data.get(size.next_multiple_of(BLOCK)..).unwrap_or_default();
     }
-    all
+    Some(all)
 }
 
 fn unpack(call: &mut Call<'_>, args: &Args<'_>, cwd: &str, text: &str) -> ToolResult {
     let mut code = 0;
-    for (name, mode, kind) in members(text) {
+    let Some(members) = members(text) else { return call.fail(2, "Unexpected EOF in archive") };
+    for (name, mode, kind) in members {
         let short = name.trim_end_matches('/');
         let is_selected = |operand: &&str| {
             short

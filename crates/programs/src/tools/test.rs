@@ -21,33 +21,34 @@ pub fn test(call: &mut Call<'_>) -> ToolResult {
         (Some(mark), Some((last, rest))) if *last == mark => rest,
         (Some(mark), _) => return call.fail(2, &format!("missing `{mark}'")),
     };
-    match eval_expression(call, args) {
+    match eval_expression(call, args, &[["-o", "||"], ["-a", "&&"]]) {
         Ok(holds) => Ok(i32::from(!holds)),
         Err(reason) => call.fail(2, &reason),
     }
 }
 
-fn eval_expression(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
-    // For `test` and `[`, `-o` and `-a` are connectives only with more than three arguments.
-    let find_operator = |args: &[&str], operators: [&str; 2]| {
-        let at = args.iter().position(|arg| operators.contains(arg)).filter(|at| *at > 0)?;
-        Some((at, args.len()))
+/// Evaluates operands joined by `connectives`, which are ordered from the lowest precedence.
+fn eval_expression(
+    call: &Call<'_>,
+    mut args: &[&str],
+    connectives: &[[&str; 2]],
+) -> Result<bool, String> {
+    let Some((operators, tighter)) = connectives.split_first() else {
+        let negations = args.iter().take_while(|arg| **arg == "!").count();
+        let negations = if negations == args.len() { 0 } else { negations };
+        return Ok(eval_primary(call, &args[negations..])? == negations.is_multiple_of(2));
     };
-    if args.len() > 3 || call.name == "[[" {
-        if let Some((at, _)) = find_operator(args, ["-o", "||"]) {
-            return Ok(
-                eval_expression(call, &args[..at])? || eval_expression(call, &args[at + 1..])?
-            );
+    let is_or = operators[0] == "-o";
+    // For `test` and `[`, three arguments are always one binary expression.
+    while (args.len() > 3 || call.name == "[[")
+        && let Some(at @ 1..) = args.iter().position(|arg| operators.contains(arg))
+    {
+        if eval_expression(call, &args[..at], tighter)? == is_or {
+            return Ok(is_or);
         }
-        if let Some((at, _)) = find_operator(args, ["-a", "&&"]) {
-            return Ok(
-                eval_expression(call, &args[..at])? && eval_expression(call, &args[at + 1..])?
-            );
-        }
+        args = &args[at + 1..];
     }
-    let negations = args.iter().take_while(|arg| **arg == "!").count();
-    let negations = if negations == args.len() { 0 } else { negations };
-    Ok(eval_primary(call, &args[negations..])? == negations.is_multiple_of(2))
+    eval_expression(call, args, tighter)
 }
 
 fn eval_primary(call: &Call<'_>, args: &[&str]) -> Result<bool, String> {
@@ -109,6 +110,8 @@ fn eval_binary(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Resu
         }
         "=" | "==" => left == right,
         "!=" => left != right,
+        "-a" => !left.is_empty() && !right.is_empty(),
+        "-o" => !left.is_empty() || !right.is_empty(),
         "<" => left < right,
         ">" => left > right,
         "-nt" => mtime(left) > mtime(right),
@@ -154,7 +157,7 @@ pub fn expr(call: &mut Call<'_>) -> ToolResult {
             match crate::shell::arithmetic::evaluate(&text, &mut vars) {
                 Ok(value) => value.to_string(),
                 Err(_) if args.len() == 1 => args[0].to_owned(),
-                Err(_) => return call.fail(2, "syntax error"),
+                Err(reason) => return call.fail(2, reason.trim_start_matches("arithmetic ")),
             }
         }
     };

@@ -3,7 +3,7 @@
 //! Models the subshell environments of POSIX sh.
 
 use super::Work;
-use crate::machine::{Io, Sink};
+use crate::machine::{Io, PROCESSES_MAX, Sink};
 use crate::process::{Kernel, Process, Task};
 use crate::shell::ast::Script;
 use orrery_sim::Map;
@@ -48,7 +48,8 @@ impl Process {
         kernel: &mut Kernel<'_>,
     ) -> Option<u32> {
         if kernel.free_slots <= kernel.spawned.len() {
-            self.print_error(kernel, "fork: Resource temporarily unavailable");
+            let limit = format!("simulation limit exceeded: more than {PROCESSES_MAX} processes");
+            self.print_error(kernel, &format!("fork: Resource temporarily unavailable ({limit})"));
             self.exit(254);
             return None;
         }

@@ -1,0 +1,107 @@
+//! Applies redirections to the standard streams of a process.
+//!
+//! Models the redirections of POSIX sh (2.7).
+
+use crate::files::{FileKind, FsError, absolute_path};
+use crate::machine::Sink;
+use crate::process::{Kernel, Process};
+use crate::shell::ast::Dialect;
+use crate::shell::expand::RedirectTarget;
+use orrery_api::Str;
+
+impl Process {
+    /// Applies redirections. Prints an error and returns `false` if one fails.
+    pub(super) fn redirect(&mut self, targets: &[RedirectTarget], kernel: &mut Kernel<'_>) -> bool {
+        let mut io = self.io.clone();
+        for target in targets {
+            let done = match target {
+                RedirectTarget::Duplicate(stream, other) => {
+                    let sink = if *other == 2 { io.err.clone() } else { io.out.clone() };
+                    *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
+                    Ok(())
+                }
+                RedirectTarget::To(stream, path, append) => {
+                    self.open_output(path, *append, kernel).map(|sink| {
+                        *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
+                    })
+                }
+                RedirectTarget::Both(path, append) => {
+                    self.open_output(path, *append, kernel).map(|sink| {
+                        (io.out, io.err) = (sink.clone(), sink);
+                    })
+                }
+                RedirectTarget::Text(text) => {
+                    io.input = Some(kernel.pipes.open_with_text(text.clone(), self.id));
+                    Ok(())
+                }
+                RedirectTarget::From(path) => {
+                    self.open_input(path, kernel).map(|source| io.input = source)
+                }
+            };
+            if let Err(message) = done {
+                self.print_error(kernel, &message);
+                self.shell.code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
+                return false;
+            }
+        }
+        self.io = io;
+        true
+    }
+
+    fn open_output(
+        &self,
+        name: &str,
+        append: bool,
+        kernel: &mut Kernel<'_>,
+    ) -> Result<Sink, String> {
+        match name {
+            "/dev/null" => return Ok(Sink::Null),
+            "/dev/stdout" | "/proc/1/fd/1" | "/proc/self/fd/1" | "/dev/tty" => {
+                return Ok(Sink::Out);
+            }
+            "/dev/stderr" | "/proc/1/fd/2" | "/proc/self/fd/2" => return Ok(Sink::Err),
+            _ => {}
+        }
+        let path = absolute_path(&self.shell.cwd, name);
+        let before = kernel.world.stat(&path);
+        let created = match &before {
+            Ok(entry) if entry.is_dir() => Err(FsError::IsDir),
+            Ok(entry) if append => kernel.world.write(&path, entry.kind.clone()),
+            _ => kernel.world.write(&path, FileKind::Text(Str::default())),
+        };
+        created.map_err(|error| match (self.shell.dialect, error) {
+            (Dialect::Ash, FsError::NotFound) => {
+                format!("can't create {name}: nonexistent directory")
+            }
+            (Dialect::Ash, error) => format!("can't create {name}: {}", error.message()),
+            (Dialect::Dash, FsError::NotFound) => {
+                format!("cannot create {name}: Directory nonexistent")
+            }
+            (Dialect::Dash, error) => format!("cannot create {name}: {}", error.message()),
+            (_, error) => format!("{name}: {}", error.message()),
+        })?;
+        Ok(Sink::File(path.into()))
+    }
+
+    fn open_input(&self, name: &str, kernel: &mut Kernel<'_>) -> Result<Option<u32>, String> {
+        if name == "/dev/null" {
+            return Ok(None);
+        }
+        if matches!(name, "/dev/stdin" | "/dev/tty") {
+            return Ok(self.io.input);
+        }
+        let path = absolute_path(&self.shell.cwd, name);
+        let text = match self.shell.read_fd_file(name) {
+            Some(text) => Ok(text.clone()),
+            None => kernel.world.entry(&path).and_then(|entry| entry.kind.read()),
+        };
+        let text = text.map_err(|error| match (self.shell.dialect, error) {
+            (Dialect::Ash, FsError::NotFound) => format!("can't open {name}: no such file"),
+            (Dialect::Ash, error) => format!("can't open {name}: {}", error.message()),
+            (Dialect::Dash, FsError::NotFound) => format!("cannot open {name}: No such file"),
+            (Dialect::Dash, error) => format!("cannot open {name}: {}", error.message()),
+            (_, error) => format!("{name}: {}", error.message()),
+        })?;
+        Ok(Some(kernel.pipes.open_with_text(text.to_string(), self.id)))
+    }
+}
