@@ -32,7 +32,8 @@ wait 20s
 fn a_request_is_traced_hop_by_hop() {
     let trace = hops("$ kubectl exec box -- wget -qO- http://web\n");
     let find = |needle: &str| trace.iter().position(|hop| hop.contains(needle));
-    let route = ["web.default.svc.cluster.local is 10.", "-j KUBE-SVC-", "-j DNAT", "answers 200"];
+    let route =
+        ["web.default.svc.cluster.local is 10.", "-j KUBE-SVC-", "-j DNAT", "responds with 200"];
     let route = route.map(|hop| find(hop).unwrap_or_else(|| panic!("no {hop} in {trace:#?}")));
     assert!(route.is_sorted(), "{trace:#?}");
 }

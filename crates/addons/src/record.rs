@@ -86,15 +86,15 @@ impl fmt::Display for RecordKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let kind = |resource: &Resource| resource.info().singular;
         match self {
-            Self::Started => f.write_str("knows the cluster and begins to work"),
-            Self::Synced((resource, key)) => write!(f, "looks after {} {key}", kind(resource)),
+            Self::Started => f.write_str("caches are synced; starting workers"),
+            Self::Synced((resource, key)) => write!(f, "reconciles {} {key}", kind(resource)),
             Self::Event(EventSpec { object, is_warning, reason, message }) => {
                 let ObjectReference { kind, name, .. } = object;
                 let severity = if *is_warning { "Warning" } else { "Normal" };
                 write!(f, "event about {kind} {name}: {severity} {reason}: {message}")
             }
             Self::Failed((resource, key), error) => {
-                write!(f, "cannot look after {} {key}: {error}", kind(resource))
+                write!(f, "failed to reconcile {} {key}: {error}", kind(resource))
             }
             Self::Served(verdict) => verdict.fmt(f),
         }

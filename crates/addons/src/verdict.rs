@@ -32,25 +32,25 @@ impl fmt::Display for RoutingVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Routed(rule, service, to) => {
-                write!(f, "{rule} leads to Service {service}, of which {to} is asked")
+                write!(f, "{rule} routes to Service {service}, endpoint {to}")
             }
-            Self::Redirected(rule, to) => write!(f, "{rule} sends on to {to}"),
+            Self::Redirected(rule, to) => write!(f, "{rule} redirects to {to}"),
             Self::NoHost(kind, host) if host.is_empty() => {
-                write!(f, "no {kind} has a rule for requests that name no host")
+                write!(f, "no {kind} has a rule for requests without a host")
             }
             Self::NoHost(kind, host) => write!(f, "no {kind} has a rule for host {host}"),
             Self::NoPath(kind, host, path) => {
-                write!(f, "no rule that an {kind} has for host {host} fits {path}")
+                write!(f, "no {kind} rule for host {host} matches {path}")
             }
             Self::NoService(rule, service) => {
-                write!(f, "{rule} leads to Service {service}, which there is not")
+                write!(f, "{rule} routes to Service {service}, which does not exist")
             }
             Self::NoEndpoints(rule, service) => {
-                write!(f, "{rule} leads to Service {service}, behind which nobody is ready")
+                write!(f, "{rule} routes to Service {service}, which has no ready endpoints")
             }
-            Self::InvalidRule(rule, reason) => write!(f, "{rule} cannot be followed: {reason}"),
-            Self::ServedLocally => f.write_str("it says what it knows"),
-            Self::Starting => f.write_str("it has just started and does not know the cluster yet"),
+            Self::InvalidRule(rule, reason) => write!(f, "{rule} is invalid: {reason}"),
+            Self::ServedLocally => f.write_str("it responds directly"),
+            Self::Starting => f.write_str("it has just started and its cache has not synced yet"),
         }
     }
 }

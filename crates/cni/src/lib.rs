@@ -158,16 +158,12 @@ fn selects(policy: &Object, pod: &Object) -> bool {
 impl fmt::Display for Refusal {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let names: Vec<&str> = self.policies.iter().map(Key::name).collect();
-        let (noun, verb) = match names.len() {
-            1 => ("policy", "lets"),
-            _ => ("policies", "let"),
-        };
-        let (names, pod) = (names.join(" and "), self.pod.name());
-        match (self.way, self.is_closed) {
-            (Way::Into, true) => write!(f, "{noun} {names} {verb} nobody into {pod}"),
-            (Way::Into, false) => write!(f, "{noun} {names} {verb} only others into {pod}"),
-            (Way::OutOf, true) => write!(f, "{noun} {names} {verb} nothing out of {pod}"),
-            (Way::OutOf, false) => write!(f, "{noun} {names} {verb} {pod} talk only to others"),
+        let (names, pod) = (names.join(", "), self.pod.name());
+        let direction = if self.way == Way::Into { "ingress" } else { "egress" };
+        write!(f, "NetworkPolicy {names} blocked the connection: ")?;
+        match self.is_closed {
+            true => write!(f, "all {direction} is denied for {pod}"),
+            false => write!(f, "no {direction} rule for {pod} allows it"),
         }
     }
 }

@@ -70,7 +70,12 @@ kind: NetworkPolicy
 metadata: {name: deny-all, namespace: shop}
 spec: {podSelector: {}, policyTypes: [Ingress]}",
         &[
-            ("shop/web", "shop/db", 5432, "policy deny-all lets nobody into db"),
+            (
+                "shop/web",
+                "shop/db",
+                5432,
+                "NetworkPolicy deny-all blocked the connection: all ingress is denied for db",
+            ),
             ("shop/web", "other/web", 80, ""),
             ("shop/db", "shop/db", 5432, ""),
         ],
@@ -102,14 +107,26 @@ spec:
   egress: [{}]",
         &[
             ("shop/web", "shop/db", 5432, ""),
-            ("shop/web", "shop/db", 22, "policies deny-all and web-to-db let only others into db"),
+            (
+                "shop/web",
+                "shop/db",
+                22,
+                "NetworkPolicy deny-all, web-to-db blocked the connection: \
+                 no ingress rule for db allows it",
+            ),
             (
                 "other/web",
                 "shop/db",
                 5432,
-                "policies deny-all and web-to-db let only others into db",
+                "NetworkPolicy deny-all, web-to-db blocked the connection: \
+                 no ingress rule for db allows it",
             ),
-            ("shop/db", "203.0.113.9", 443, "policy deny-all lets nothing out of db"),
+            (
+                "shop/db",
+                "203.0.113.9",
+                443,
+                "NetworkPolicy deny-all blocked the connection: all egress is denied for db",
+            ),
             ("shop/web", "203.0.113.9", 443, ""),
         ],
     );
@@ -131,10 +148,28 @@ spec:
   - from: [{ipBlock: {cidr: 192.0.2.0/24, except: [192.0.2.128/25]}}]",
         &[
             ("other/web", "shop/web", 8080, ""),
-            ("other/web", "shop/web", 80, "policy from lets only others into web"),
-            ("shop/db", "shop/web", 8080, "policy from lets only others into web"),
+            (
+                "other/web",
+                "shop/web",
+                80,
+                "NetworkPolicy from blocked the connection: \
+                 no ingress rule for web allows it",
+            ),
+            (
+                "shop/db",
+                "shop/web",
+                8080,
+                "NetworkPolicy from blocked the connection: \
+                 no ingress rule for web allows it",
+            ),
             ("192.0.2.7", "shop/web", 80, ""),
-            ("192.0.2.200", "shop/web", 80, "policy from lets only others into web"),
+            (
+                "192.0.2.200",
+                "shop/web",
+                80,
+                "NetworkPolicy from blocked the connection: \
+                 no ingress rule for web allows it",
+            ),
         ],
     );
 }

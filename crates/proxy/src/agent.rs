@@ -60,9 +60,9 @@ impl fmt::Display for Record {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self::Wrote(services) = self;
         match &services[..] {
-            [] => f.write_str("wrote the rules of no Service"),
-            [one] => write!(f, "wrote the rules of {one}"),
-            many => write!(f, "wrote the rules of {} Services", many.len()),
+            [] => f.write_str("synced no Service rules"),
+            [one] => write!(f, "synced the rules of {one}"),
+            many => write!(f, "synced the rules of {} Services", many.len()),
         }
     }
 }

@@ -64,28 +64,28 @@ impl fmt::Display for CallError {
             }
             Self::Elsewhere(name, actual, searched) => write!(
                 f,
-                "Service {name} is in namespace {actual}, not in {searched}: it is called {name}.{actual}"
+                "Service {name} is in namespace {actual}, not in {searched}: use {name}.{actual}"
             ),
             Self::Nameless(name) => {
-                write!(f, "Service {name} has no address and no pod that is ready")
+                write!(f, "Service {name} has no cluster IP and no ready pods")
             }
-            Self::NoDns => f.write_str("no CoreDNS pod is ready: names cannot be looked up"),
-            Self::NoDnsFor(refusal) => write!(f, "names cannot be looked up: {refusal}"),
+            Self::NoDns => f.write_str("DNS lookup failed: no CoreDNS pod is ready"),
+            Self::NoDnsFor(refusal) => write!(f, "DNS lookup failed: {refusal}"),
             Self::NoSelector(name) => {
-                write!(f, "Service {name} selects no pods, and nobody has given it endpoints")
+                write!(f, "Service {name} has no selector and no endpoints")
             }
             Self::NoPods(name, labels) => {
                 let what = if labels.len() == 1 { "that label" } else { "those labels" };
                 write!(f, "Service {name} selects {}, and no pod has {what}", labels.join(","))
             }
             Self::NotReady(name, pod) => {
-                write!(f, "Service {name} leads to {pod}, which is not ready")
+                write!(f, "Service {name} has no ready endpoints: {pod} is not ready")
             }
             Self::NoneReady(name, pods) => {
-                write!(f, "Service {name} leads to {pods} pods, and none of them is ready")
+                write!(f, "Service {name} has no ready endpoints: none of its {pods} pods is ready")
             }
             Self::Lagging(node, name) => {
-                write!(f, "{node} has not heard yet who is behind Service {name}")
+                write!(f, "{node} has not synced the endpoints of Service {name} yet")
             }
             Self::NoPort(name, port, ports) => {
                 write!(f, "Service {name} has no port {port}; it has {}", ports.join(", "))
@@ -95,16 +95,18 @@ impl fmt::Display for CallError {
             Self::NoMachineAt(ip) => write!(f, "no machine has the address {ip}"),
             Self::Unannounced(name, ip) => write!(
                 f,
-                "no node answers for {ip}, the address of Service {name}: a speaker of the balancer \
-                 has to run, and to announce the pool"
+                "no node answers for {ip}, the address of Service {name}: a MetalLB speaker must \
+                 be running and advertise the pool"
             ),
             Self::Closed(port, pod) => write!(f, "nothing listens on {port} in {pod}"),
             Self::ClosedAt(port, ip) => write!(f, "nothing listens on {port} at {ip}"),
-            Self::NoEcho(ip) => write!(f, "{ip} belongs to a Service, which answers no ping"),
+            Self::NoEcho(ip) => {
+                write!(f, "{ip} belongs to a Service, which does not respond to ping")
+            }
             Self::Policy(refusal) => refusal.fmt(f),
             Self::Inside(ip) => write!(f, "{ip} can be reached only from within the cluster"),
             Self::NoRoute(node) => write!(f, "the cloud has no route to the pods of {node}"),
-            Self::Silent(node) => write!(f, "{node} does not answer"),
+            Self::Silent(node) => write!(f, "{node} is not responding"),
         }
     }
 }

@@ -42,7 +42,7 @@ impl fmt::Display for Hop {
             Self::Found(name, ip) => write!(f, "{name} is {ip}"),
             Self::Rule(rule) => write!(f, "rule {rule}"),
             Self::Reached(pod, port) => write!(f, "to port {port} of {pod}"),
-            Self::Answered(pod, code) => write!(f, "{pod} answers {code}"),
+            Self::Answered(pod, code) => write!(f, "{pod} responds with {code}"),
             Self::Failed(error) => error.fmt(f),
         }
     }

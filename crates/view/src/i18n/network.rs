@@ -173,12 +173,12 @@ mod tests {
         check(row(20, 0, succeeded()), "20 requests, all succeeded", "요청 20개, 모두 성공");
         let failed = || {
             RequestOutcome::Failed(
-                ["node-2 does not answer", "node-2가 응답하지 않습니다"].map(Into::into),
+                ["node-2 is not responding", "node-2가 응답하지 않습니다"].map(Into::into),
             )
         };
         check(
             row(20, 6, failed()),
-            "6 of 20 requests: node-2 does not answer",
+            "6 of 20 requests: node-2 is not responding",
             "요청 20개 중 6개: node-2가 응답하지 않습니다",
         );
         assert_eq!(Lang::Ko.request_endpoints("", "10.0.0.1:30080"), "내 컴퓨터 → 10.0.0.1:30080");

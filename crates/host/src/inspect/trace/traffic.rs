@@ -9,7 +9,6 @@ use orrery_addons::{self as addons, RoutingVerdict};
 use orrery_cluster::{CallError, Component, Hop, Session};
 use orrery_cni::{Refusal, Way};
 use orrery_sim::{HostId, RecordId};
-use orrery_view::i18n::Lang;
 use orrery_view::i18n::josa::Josa;
 use orrery_view::walkthrough::TraceStep;
 
@@ -111,7 +110,7 @@ pub fn hop_step(host: &SmolStr, hop: &Hop) -> TraceStep {
         Hop::Rule(rule) => TraceStep::Forwarded(host.clone(), vec![rule.as_str().into()]),
         Hop::Reached(pod, port) => TraceStep::Delivered(pod.as_str().into(), *port),
         Hop::Answered(server, code) => TraceStep::Responded(server.as_str().into(), *code),
-        Hop::Failed(error) => TraceStep::NoResponse([english(error), korean(error)]),
+        Hop::Failed(error) => TraceStep::NoResponse([error.to_smolstr(), korean(error)]),
     }
 }
 
@@ -133,7 +132,7 @@ fn korean(error: &CallError) -> SmolStr {
         }
         CallError::NoDns => "준비된 CoreDNS 파드가 없어 DNS 조회에 실패했습니다".into(),
         CallError::NoDnsFor(refusal) => {
-            format_smolstr!("DNS 조회에 실패했습니다. {}", policy(refusal, Lang::Ko))
+            format_smolstr!("DNS 조회에 실패했습니다. {}", policy(refusal))
         }
         CallError::NoSelector(name) => {
             format_smolstr!("서비스 {name}에 셀렉터가 없고, 엔드포인트도 지정되지 않았습니다")
@@ -172,7 +171,7 @@ fn korean(error: &CallError) -> SmolStr {
             let ip = topic(&ip.to_string());
             format_smolstr!("{ip} 서비스 IP라서 ping에 응답하지 않습니다")
         }
-        CallError::Policy(refusal) => policy(refusal, Lang::Ko),
+        CallError::Policy(refusal) => policy(refusal),
         CallError::Inside(ip) => {
             let ip = topic(&ip.to_string());
             format_smolstr!("{ip} 클러스터 안에서만 접근할 수 있는 주소입니다")
@@ -184,32 +183,14 @@ fn korean(error: &CallError) -> SmolStr {
     }
 }
 
-/// Returns why a call failed, in English.
-fn english(error: &CallError) -> SmolStr {
-    match error {
-        CallError::Policy(refusal) => policy(refusal, Lang::En),
-        CallError::NoDnsFor(refusal) => {
-            format_smolstr!("DNS lookup failed: {}", policy(refusal, Lang::En))
-        }
-        other => other.to_smolstr(),
-    }
-}
-
-fn policy(refusal: &Refusal, lang: Lang) -> SmolStr {
+/// Describes a NetworkPolicy refusal in Korean.
+fn policy(refusal: &Refusal) -> SmolStr {
     let names: Vec<&str> = refusal.policies.iter().map(|key| key.name()).collect();
-    let (names, pod) = (names.join(", "), refusal.pod.name());
+    let (names, pod) = (Josa::Subject.join(&names.join(", ")), refusal.pod.name());
     let way = if refusal.way == Way::Into { "ingress" } else { "egress" };
-    let error = match (lang, refusal.is_closed) {
-        (Lang::En, true) => format!("all {way} is denied for {pod}"),
-        (Lang::En, false) => format!("no {way} rule for {pod} allows it"),
-        (Lang::Ko, true) => format!("{pod}의 {way} 트래픽은 모두 차단됩니다"),
-        (Lang::Ko, false) => format!("{pod}의 {way} 허용 규칙과 일치하지 않습니다"),
+    let reason = match refusal.is_closed {
+        true => "트래픽은 모두 차단됩니다",
+        false => "허용 규칙과 일치하지 않습니다",
     };
-    match lang {
-        Lang::En => format_smolstr!("NetworkPolicy {names} blocked the connection: {error}"),
-        Lang::Ko => {
-            let names = Josa::Subject.join(&names);
-            format_smolstr!("네트워크 폴리시 {names} 연결을 차단했습니다. {error}")
-        }
-    }
+    format_smolstr!("네트워크 폴리시 {names} 연결을 차단했습니다. {pod}의 {way} {reason}")
 }
