@@ -367,7 +367,10 @@ fn interpret(view: &mut View<'_>, argv: &[Str], args: &[&str]) -> ProgramState {
             false => start_server(view, &argv[0], &argv[1..]),
         };
     }
-    let text = startup::one_liner_output(argv);
+    let text = match startup::one_liner_output(argv) {
+        Ok(text) => text,
+        Err(error) => return done(1, error),
+    };
     if text.len() < 200 {
         return done(0, text);
     }

@@ -56,17 +56,24 @@ pub fn hello_world() -> &'static str {
 }
 
 /// Returns the output of an interpreter one-liner: a string literal or digits of pi.
-pub fn one_liner_output(argv: &[Str]) -> String {
-    let Some(line) = argv.last() else { return String::new() };
+pub fn one_liner_output(argv: &[Str]) -> Result<String, String> {
+    let Some(line) = argv.last() else { return Ok(String::new()) };
     let inner = |start: &str| line.split_once(start).and_then(|(_, rest)| rest.split_once(')'));
     if let Some((digits, _)) = inner("bpi(") {
-        return pi(digits.trim().parse().unwrap_or(0)) + "\n";
+        return match digits.trim().parse().unwrap_or(0) {
+            digits @ 0..=PI_DIGITS_MAX => Ok(pi(digits) + "\n"),
+            _ => {
+                Err(format!("simulation limit exceeded: more than {PI_DIGITS_MAX} digits of pi\n"))
+            }
+        };
     }
     let argument = inner("print(").or_else(|| inner("console.log("));
-    let Some((text, _)) = argument else { return String::new() };
+    let Some((text, _)) = argument else { return Ok(String::new()) };
     let quoted = ["\"", "'"].iter().find_map(|mark| text.strip_prefix(mark)?.strip_suffix(mark));
-    quoted.map(|text| format!("{text}\n")).unwrap_or_default()
+    Ok(quoted.map(|text| format!("{text}\n")).unwrap_or_default())
 }
+
+const PI_DIGITS_MAX: usize = 5000;
 
 const HELLO: &str = "\nHello from Docker!\nThis message shows that your installation appears to be \
                      working correctly.\n\n";
@@ -225,10 +232,8 @@ pub fn slash_timestamp(time: Time) -> String {
 /// Returns pi to `digits` significant digits, as the Job of the Kubernetes docs prints it. Models
 /// Perl's `bpi`, using the spigot algorithm of Rabinowitz and Wagon.
 fn pi(digits: usize) -> String {
-    const DIGITS_MAX: usize = 5000;
     /// Extra digits computed, since a carry may still turn trailing nines into zeros.
     const HELD_MAX: usize = 20;
-    let digits = digits.min(DIGITS_MAX);
     let len = (digits + HELD_MAX) * 10 / 3 + 2;
     let mut remainders = vec![2_u64; len];
     let (mut out, mut nines, mut held): (String, usize, Option<u64>) = (String::new(), 0, None);
@@ -296,10 +301,11 @@ mod tests {
     fn one_liners_print_literals_and_pi() {
         let check = |argv: &[&str], expected: &str| {
             let argv: Vec<Str> = argv.iter().map(|arg| Str::from(*arg)).collect();
-            assert_eq!(one_liner_output(&argv), expected, "{argv:?}");
+            assert_eq!(one_liner_output(&argv).unwrap(), expected, "{argv:?}");
         };
         check(&["perl", "-Mbignum=bpi", "-wle", "print bpi(6)"], "3.14159\n");
         check(&["python", "-c", "print('hi there')"], "hi there\n");
         check(&["python", "-c", "print(1 + 1)"], "");
+        assert!(one_liner_output(&["print bpi(5001)".into()]).is_err());
     }
 }
