@@ -19,7 +19,7 @@ use orrery_api::rpc::{Call, ListMeta, Request, ResponseBody};
 use orrery_api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
-use orrery_sim::{Address, Duration, Time};
+use orrery_sim::{Address, Duration, Rng, Time};
 
 /// An in-flight request.
 #[derive(Clone, Debug)]
@@ -54,6 +54,8 @@ pub struct RequestJob {
     pub(super) creates: bool,
     /// The priority level, set once the request has been classified.
     pub(super) priority_level: Option<Str>,
+    /// The generator of a create, kept so that a retry gets the same name.
+    creation_rng: Option<Rng>,
 }
 
 /// The step that a request is waiting on.
@@ -113,6 +115,7 @@ impl RequestJob {
             form: None,
             creates: false,
             priority_level: None,
+            creation_rng: None,
         }
     }
 
@@ -177,8 +180,8 @@ impl Apiserver {
                 self.finish(job, page.map(|page| ResponseBody::Http(Arc::new(page))), out);
             }
             Call::Token { key, asked: token_request } => {
-                let body =
-                    tokens::create_token(&self.cache, key, token_request, out.now(), &mut self.rng);
+                let rng = self.rng.at(out.now());
+                let body = tokens::create_token(&self.cache, key, token_request, out.now(), rng);
                 self.finish(job, body.map(ResponseBody::Value), out);
             }
             Call::Discover => {
@@ -241,7 +244,8 @@ impl Apiserver {
                 if should_retry {
                     job.attempts += 1;
                     job.state = JobState::Lookup(resource, key, current);
-                    let delay = ACCOUNT_RETRY_DELAY + self.rng.up_to(ACCOUNT_RETRY_DELAY);
+                    let delay =
+                        ACCOUNT_RETRY_DELAY + self.rng.at(out.now()).up_to(ACCOUNT_RETRY_DELAY);
                     let id = self.park(job);
                     return out.timer(delay, Timer::Retry(id));
                 }

@@ -19,6 +19,7 @@ mod cache;
 mod compaction;
 mod component_status;
 mod connect;
+mod creations;
 mod custom;
 mod escalation;
 mod event_lease;
@@ -66,6 +67,7 @@ use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
 
 pub use admission::pod_limit::PODS_MAX;
+pub use creations::Creations;
 pub use options::{ADMISSION_PLUGINS, Options, Range};
 pub use record::{CompletedRequest, Record, RequestInfo};
 pub use stages::{Stage, Stages};
@@ -218,6 +220,7 @@ pub type Out = Outbox<Message, Timer, Record>;
 pub struct Apiserver {
     settings: Arc<Settings>,
     rng: Rng,
+    creations: Creations,
     phase: CachePhase,
     /// The time of the latest reconnect timer.
     reconnect_at: Time,
@@ -282,6 +285,7 @@ impl Apiserver {
             identity: ServerIdentity::new(&settings.host.0, &rng),
             settings: Arc::new(settings),
             rng,
+            creations: Creations::default(),
             phase: CachePhase::Loading,
             reconnect_at: Time::default(),
             cache: WatchCache::default(),
@@ -302,6 +306,11 @@ impl Apiserver {
             authz_cache: AuthzCache::default(),
             aggregated: aggregation::AggregatedApis::default(),
         }
+    }
+
+    /// Exchanges the creation counters, which the apiservers of a cluster share.
+    pub fn swap_creations(&mut self, creations: &mut Creations) {
+        std::mem::swap(&mut self.creations, creations);
     }
 
     /// Returns whether etcd is responsive and bootstrap has completed. Models /readyz.

@@ -57,8 +57,8 @@ pub struct LookupResult {
 /// The context for planning a write.
 pub struct WriteContext<'a> {
     pub now: Time,
-    /// The source of generated names and UIDs.
-    pub rng: &'a mut Rng,
+    /// The generator for this object. Each purpose splits off its own.
+    pub rng: Rng,
     pub cache: &'a WatchCache,
     /// Objects read from etcd because the cache missed or was stale.
     pub lookups: &'a [LookupResult],

@@ -131,8 +131,8 @@ impl Apiserver {
             self.send_frames(id, [WatchEvent::Bookmark(now)].into(), frame, out);
         }
         let requested = form.as_ref().and_then(|form| form.watch_timeout());
-        let timeout =
-            requested.unwrap_or_else(|| MIN_WATCH_TIMEOUT + self.rng.up_to(MIN_WATCH_TIMEOUT));
+        let mut rng = self.rng.nth(resource.info().plural, out.now().as_micros());
+        let timeout = requested.unwrap_or_else(|| MIN_WATCH_TIMEOUT + rng.up_to(MIN_WATCH_TIMEOUT));
         out.timer(timeout, Timer::EndWatch(id));
         if bookmarks && timeout >= LAST_BOOKMARK_LEAD {
             out.timer(timeout - LAST_BOOKMARK_LEAD, Timer::LastBookmark(id));

@@ -89,7 +89,7 @@ impl Elector {
         rng: &mut Rng,
     ) -> (ElectorStep, Duration) {
         let now = out.now();
-        let delay = self.retry_delay(rng);
+        let delay = self.retry_delay(&mut rng.nth("leader election retry", now.as_secs()));
         if self.leading && now.since(self.renewed) >= self.election.renew_deadline {
             self.leading = false;
             return (ElectorStep::Lost, delay);

@@ -226,7 +226,8 @@ impl Informer {
         }
         let delay = INITIAL_BACKOFF.saturating_mul(1 << self.failures.min(6)).min(MAX_BACKOFF);
         self.failures += 1;
-        Progress::Retry(delay + rng.up_to(delay))
+        let mut jitter = rng.nth(self.selection.resource.info().plural, self.failures.into());
+        Progress::Retry(delay + jitter.up_to(delay))
     }
 
     /// Handles the end of a watch: restarts at once after a normal close, or backs off after an

@@ -86,6 +86,8 @@ impl Cluster {
             balancer: Arc::new(balancer),
             balancer_address,
             terminal: Arc::new(terminal),
+            creations: orrery_apiserver::Creations::default(),
+            drills_started: 0,
             outside: Outside::default(),
             outboxes: Outboxes::default(),
             topology: Arc::new(topology),
@@ -97,6 +99,7 @@ impl Cluster {
 
     /// Schedules every component's start, with jitter because machines do not boot simultaneously.
     fn schedule_startup(&mut self, sink: &mut impl Sink) {
+        // The order of these draws decides the first etcd leader. Add new ones at the end.
         let mut rng = self.rng.split("switching on");
         let mut jittered =
             |millis: u64| Duration::from_millis(millis) + rng.up_to(Duration::from_millis(300));

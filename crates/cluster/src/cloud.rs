@@ -208,7 +208,7 @@ impl Cluster {
     /// Picks the backend for a new connection to the cloud load balancer at `ip`.
     pub(super) fn pick_cloud_backend(&self, ip: Ipv4Addr) -> Option<HostId> {
         let healthy = self.healthy_behind(self.cloud()?.balancer_at(ip)?);
-        let mut rng = self.rng.split(&format!("balancing at {}", self.position));
+        let mut rng = self.rng.nth("cloud load balancer", self.now.as_micros());
         healthy.get(rng.below(healthy.len().max(1) as u64) as usize).copied()
     }
 

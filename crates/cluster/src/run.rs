@@ -126,7 +126,9 @@ impl Cluster {
     run!(run_apiserver, apiserver, at: u8, apiserver::Input, Component::Apiserver(at),
     |cluster, input, out| {
         if let Some(apiserver) = cluster.apiservers[usize::from(at)].get_mut() {
+            apiserver.swap_creations(&mut cluster.creations);
             apiserver.handle(input, out);
+            apiserver.swap_creations(&mut cluster.creations);
         }
     },
     EffectAdapter {

@@ -212,8 +212,11 @@ impl Host {
     }
 
     /// Adds random jitter to `wait`, so that retries do not coincide.
-    pub fn jittered(&mut self, wait: Duration) -> Duration {
-        wait + self.rng.up_to(wait * JITTER.0 / JITTER.1)
+    pub fn jittered(&self, wait: Duration, pod: Uid, now: Time) -> Duration {
+        wait + self
+            .rng
+            .nth("pod sync", pod.0 as u64 ^ now.as_secs())
+            .up_to(wait * JITTER.0 / JITTER.1)
     }
 
     /// Returns whether the pod network is ready at `now`.

@@ -58,7 +58,7 @@ impl PodWorker {
     pub fn on_object_changed(&mut self, host: &mut Host, out: &mut Out) {
         const RESYNC: Duration = Duration::from_secs(60);
         if self.mounted_objects.is_some() && self.refresh_due.is_none() {
-            self.refresh_due = Some(out.now() + host.jittered(RESYNC));
+            self.refresh_due = Some(out.now() + host.jittered(RESYNC, self.pod.uid(), out.now()));
             self.arm_timer(host, out);
         }
     }

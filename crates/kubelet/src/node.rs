@@ -198,7 +198,7 @@ impl NodeAgent {
         self.renew(host, out);
         self.update_status(host, out);
         self.garbage_collect(host, out);
-        HEARTBEAT + host.rng.up_to(HEARTBEAT_JITTER)
+        HEARTBEAT + host.rng.nth("heartbeat", out.now().as_secs()).up_to(HEARTBEAT_JITTER)
     }
 
     /// Emits `ContainerGCFailed` once per period while the runtime is down. Models
@@ -294,7 +294,10 @@ impl NodeAgent {
         // time.
         let half = STATUS_REPORT_INTERVAL / 2;
         self.report_due = match is_changed {
-            true => now + half + host.rng.up_to(STATUS_REPORT_INTERVAL),
+            true => {
+                now + half
+                    + host.rng.nth("node status", now.as_secs()).up_to(STATUS_REPORT_INTERVAL)
+            }
             false => now + STATUS_REPORT_INTERVAL,
         };
         if transitions.contains(&"NodeReady") {

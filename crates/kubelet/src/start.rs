@@ -48,7 +48,8 @@ impl PodWorker {
     /// Begins the pull of a pod that has reached the front of the queue.
     pub(super) fn begin_pull(&mut self, pulling: Box<PullRequest>, host: &mut Host, out: &mut Out) {
         let costs = &host.config.costs;
-        let latency = costs.registry_latency + host.rng.up_to(costs.registry_jitter);
+        let mut rng = host.rng.keyed("image pull", &pulling.reference.full());
+        let latency = costs.registry_latency + rng.up_to(costs.registry_jitter);
         let bandwidth = costs.registry_bytes_per_second;
         let pull = host.runtime.images.plan(&pulling.reference, latency, bandwidth);
         let duration = pull.takes;
@@ -288,7 +289,8 @@ impl PodWorker {
             self.object_refs.extend(new);
             return self.begin_step(WorkerStep::AwaitObjects(at, image), CACHE_POLL_INTERVAL, out);
         };
-        match missing.or_else(|| container_env::verify_run_as_non_root(&self.pod, container)) {
+        let error = missing.or_else(|| container_env::verify_run_as_non_root(&self.pod, container));
+        match error.or_else(|| container_env::verify_references(self, at, host, out.now())) {
             Some(error) => {
                 let text = format!("Error: {error}");
                 host.warning(out, &self.container_reference(at), "Failed", text);

@@ -46,7 +46,7 @@ impl PodWorker {
         if host.runtime.stopped_at.is_some() {
             // Without a runtime, no container can be started or stopped.
             self.sync_state.end(now, host.relist_after(now));
-            self.sync_due = Some(now + host.jittered(RETRY));
+            self.sync_due = Some(now + host.jittered(RETRY, self.pod.uid(), now));
             return;
         }
         if !self.pod.spec.host_network && !host.is_network_ready(now) {
@@ -54,7 +54,7 @@ impl PodWorker {
             let message = format!("network is not ready: {NETWORK_NOT_READY}");
             host.warning(out, &self.reference(), "NetworkNotReady", message);
             self.sync_state.end(now, host.relist_after(now));
-            self.sync_due = Some(now + host.jittered(RETRY_TRANSIENT));
+            self.sync_due = Some(now + host.jittered(RETRY_TRANSIENT, self.pod.uid(), now));
             return;
         }
         if self.needs_mount {
@@ -277,7 +277,7 @@ impl PodWorker {
                 Retry::Later => RETRY,
             };
             // Upstream checks its work queue once a second.
-            let at = now + host.jittered(wait);
+            let at = now + host.jittered(wait, self.pod.uid(), now);
             host.relist_after(at)
         });
         self.sync_due = next.or(retry_at);

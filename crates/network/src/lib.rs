@@ -251,7 +251,7 @@ impl<P> Network<P> {
                 false => Verdict::Stuck(self.mark_stuck(depart, from, to)),
             };
         }
-        let latency = match self.latency(from.host, through, to.host) {
+        let latency = match self.latency(depart, from.host, through, to.host) {
             Some(latency) => latency,
             None if lossy => return Verdict::Lost,
             None => self.base_latency(from.host, to.host) + self.costs.retransmission,
@@ -377,20 +377,26 @@ impl<P> Network<P> {
     }
 
     /// Samples a packet's latency. Returns `None` if a rule drops the packet.
-    fn latency(&mut self, from: HostId, through: Option<HostId>, to: HostId) -> Option<Duration> {
+    fn latency(
+        &mut self,
+        now: Time,
+        from: HostId,
+        through: Option<HostId>,
+        to: HostId,
+    ) -> Option<Duration> {
         match through {
-            Some(middle) => Some(self.hop(from, middle)? + self.hop(middle, to)?),
-            None => self.hop(from, to),
+            Some(middle) => Some(self.hop(now, from, middle)? + self.hop(now, middle, to)?),
+            None => self.hop(now, from, to),
         }
     }
 
-    fn hop(&mut self, from: HostId, to: HostId) -> Option<Duration> {
+    fn hop(&mut self, now: Time, from: HostId, to: HostId) -> Option<Duration> {
         if from == to {
             return Some(self.costs.loopback);
         }
         let costs = self.costs.clone();
         let host = Arc::make_mut(&mut self.hosts[usize::from(from.0)]);
-        let mut latency = costs.link + host.rng.up_to(costs.link_jitter);
+        let mut latency = costs.link + host.rng.at(now).up_to(costs.link_jitter);
         for (_, rule) in self.rules.iter().filter(|(_, rule)| rule.ends.covers(from, to)) {
             match rule.action {
                 Action::Cut => {}

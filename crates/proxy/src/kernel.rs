@@ -37,7 +37,7 @@ impl Kernel {
 
     /// Returns a random number in `0..n`.
     pub(super) fn random_below(&mut self, n: u64) -> u64 {
-        self.rng.below(n)
+        self.rng.at(self.now).below(n)
     }
 
     /// Returns whether `client` was added to `list` or refreshed within the last `seconds`.

@@ -145,7 +145,9 @@ impl Work {
         self.cache.arrange();
         let listers = env.informers.listers();
         let ctx = Ctx { pod: &queued.pod, cache: &self.cache, listers };
-        let outcome = self.algorithm.schedule(ctx, &self.nominations, env.rng);
+        // Ties depend on the pod alone, whichever scheduler leads.
+        let mut rng = env.rng.shared().nth("scheduling", queued.pod.uid().0 as u64);
+        let outcome = self.algorithm.schedule(ctx, &self.nominations, &mut rng);
         let message = message(&outcome);
         let (attempt, recent) = (queued.attempts, &mut self.recent);
         let decision = Decision::of(&ctx, &outcome, attempt, message.as_ref(), recent);

@@ -1,7 +1,7 @@
 //! The resource budget of every interpreter and parser that runs user input.
 //!
-//! Invariant: input that exceeds the budget fails with [`Exceeded`], which names the limit. A result
-//! is never truncated silently.
+//! Invariant: input that exceeds the budget fails with [`Exceeded`], which names the limit. A
+//! result is never truncated silently.
 
 use std::fmt;
 

@@ -3,16 +3,21 @@
 use rand_pcg::Pcg64Mcg;
 use rand_pcg::rand_core::Rng as _;
 
-use super::{Duration, Fingerprint};
+use super::{Duration, Fingerprint, Time};
 
 /// A seeded generator of random integers.
 ///
-/// Each component has its own generator, [split](Rng::split) off by name, so adding a pod does not
-/// change the random numbers of other components. Floating-point numbers are avoided because their
-/// last digits differ between machines.
+/// Invariant: a draw depends on the seed, its purpose and its subject, so that an unrelated change
+/// to the engine does not change it. Code therefore derives a generator for each decision, with
+/// [`Rng::keyed`], [`Rng::nth`] or [`Rng::at`], and keeps a stream only for one purpose and
+/// subject. Floating-point numbers are avoided because their last digits differ between machines.
 #[derive(Clone, Debug)]
 pub struct Rng {
+    /// The seed of the generator that this one was derived from first.
+    root: u64,
     seed: u64,
+    /// The time of the last call to [`Rng::at`].
+    restarted: Option<Time>,
     stream: Pcg64Mcg,
 }
 
@@ -20,7 +25,7 @@ impl Rng {
     /// Creates the generator for `seed`.
     pub fn new(seed: u64) -> Self {
         let state = u128::from(seed) << 64 | u128::from(seed ^ 0x9e37_79b9_7f4a_7c15);
-        Self { seed, stream: Pcg64Mcg::new(state) }
+        Self { root: seed, seed, restarted: None, stream: Pcg64Mcg::new(state) }
     }
 
     /// Derives a generator named `label`. The result depends only on the seed and the label, not on
@@ -29,10 +34,10 @@ impl Rng {
         let mut hash = Fingerprint::new();
         hash.u64(self.seed);
         hash.str(label);
-        Self::new(hash.finish())
+        Self { root: self.root, ..Self::new(hash.finish()) }
     }
 
-    /// Returns the generator for one `purpose` and `subject`, such as a name's suffix and its prefix.
+    /// Returns the generator for one `purpose` and `subject`, such as a name and its prefix.
     ///
     /// Its numbers depend only on the seed and the arguments, so other draws do not change them.
     pub fn keyed(&self, purpose: &str, subject: &str) -> Self {
@@ -45,7 +50,21 @@ impl Rng {
         hash.u64(self.seed);
         hash.str(purpose);
         hash.u64(n);
-        Self::new(hash.finish())
+        Self { root: self.root, ..Self::new(hash.finish()) }
+    }
+
+    /// Returns the generator that all components of a cluster were derived from. Decisions that use
+    /// it do not depend on which replica makes them.
+    pub fn shared(&self) -> Self {
+        Self::new(self.root)
+    }
+
+    /// Restarts the stream at each new time, so that only earlier draws at `now` affect the next.
+    pub fn at(&mut self, now: Time) -> &mut Self {
+        if self.restarted.replace(now) != Some(now) {
+            self.stream = self.nth("", now.as_micros()).stream;
+        }
+        self
     }
 
     pub fn next_u64(&mut self) -> u64 {
@@ -73,6 +92,21 @@ impl Rng {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn derived_generators_ignore_earlier_draws() {
+        let (mut quiet, mut busy) = (Rng::new(7).split("a"), Rng::new(7).split("a"));
+        busy.at(Time::from_secs(1)).next_u64();
+        let first = |mut rng: Rng| rng.next_u64();
+        assert_eq!(first(quiet.keyed("name", "web-")), first(busy.keyed("name", "web-")));
+        assert_ne!(first(quiet.keyed("name", "web-")), first(quiet.keyed("uid", "web-")));
+        assert_ne!(first(quiet.nth("name", 1)), first(quiet.nth("name", 2)));
+        assert_eq!(first(quiet.shared()), first(Rng::new(7).split("b").shared()));
+        let now = Time::from_secs(2);
+        let drawn = quiet.at(now).next_u64();
+        assert_eq!(drawn, busy.at(now).next_u64());
+        assert_ne!(drawn, busy.at(now).next_u64());
+    }
 
     #[test]
     fn split_depends_on_seed_and_label_alone() {

@@ -45,8 +45,8 @@ impl Served {
 }
 
 /// The interned custom resources, which let a `Resource` fit in four bytes. An ID is a hash of the
-/// resource's identity, so it does not depend on registration order and this global state is not
-/// observable. Entries are never freed, like those of the built-in table.
+/// resource's identity, so it does not depend on registration order unless two hashes collide.
+/// Entries are never freed, like those of the built-in table.
 static INTERNED: RwLock<VecMap<u32, &'static ResourceInfo>> = RwLock::new(VecMap::new());
 
 /// The verbs of custom resources, in discovery order.

@@ -19,8 +19,8 @@ use orrery_sim::{Fingerprint, VecMap};
 pub struct Uid(pub u128);
 
 /// The interned non-UUID strings, by ID. An ID is a hash of its string, so it does not depend on
-/// insertion order and this global state is not observable. Such strings come from users and are
-/// rare; they are never freed.
+/// insertion order; only a full table can be observed. Such strings come from users and are rare;
+/// they are never freed.
 static INTERNED: RwLock<InternTable> =
     RwLock::new(InternTable { strings: VecMap::new(), bytes: 0 });
 

@@ -47,9 +47,14 @@ impl Apiserver {
             self.park(job);
             return;
         };
+        let mut draw = |creates| self.creations.rng_for(&job.call, creates, &self.rng);
+        let rng = match current {
+            Some(_) => draw(false),
+            None => job.creation_rng.get_or_insert_with(|| draw(true)).clone(),
+        };
         let mut ctx = WriteContext {
             now: out.now(),
-            rng: &mut self.rng,
+            rng,
             cache: &self.cache,
             lookups: &job.lookups,
             webhook_results: &job.webhook_results,

@@ -156,12 +156,13 @@ fn fill_metadata(
     ] {
         meta.make_map().remove(unset);
     }
-    let uid = Uid::random(ctx.rng.next_u64(), ctx.rng.next_u64());
+    let mut rng = ctx.rng.split("uid");
+    let uid = Uid::random(rng.next_u64(), rng.next_u64());
     *meta.entry("uid") = uid.to_string().into();
     *meta.entry("creationTimestamp") = Timestamp::at(ctx.now).to_string().into();
     let base = Str::from(meta.at("generateName").text());
     if meta.at("name").text().is_empty() && !base.is_empty() {
-        *meta.entry("name") = names::generate(&base, ctx.rng).into();
+        *meta.entry("name") = names::generate(&base, &mut ctx.rng.split("name")).into();
     }
     Ok(())
 }

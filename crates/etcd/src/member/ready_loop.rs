@@ -86,7 +86,8 @@ impl<V: StoredValue> Member<V> {
             }
             if ready.must_sync {
                 let costs = &self.settings.costs;
-                let fsync = costs.fsync + self.rng.up_to(costs.fsync_jitter);
+                let fsync = costs.fsync
+                    + self.rng.nth("fsync", out.now().as_micros()).up_to(costs.fsync_jitter);
                 out.timer(fsync + self.disk_faults.extra_fsync_latency, Timer::Persisted);
                 self.persisting = Some(ready);
             } else {

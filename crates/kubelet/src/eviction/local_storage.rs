@@ -27,7 +27,8 @@ impl PodWorker {
             || all_containers(spec)
                 .any(|container| container.resources.limits.get(EPHEMERAL_STORAGE).is_some());
         if has_limit && self.storage_due.is_none() {
-            self.storage_due = Some(out.now() + PERIOD + host.rng.up_to(PERIOD / 6));
+            let mut rng = host.rng.keyed("storage check", self.pod.name());
+            self.storage_due = Some(out.now() + PERIOD + rng.up_to(PERIOD / 6));
         }
     }
 
