@@ -1,10 +1,10 @@
 //! Golden test of the record hash: a fixed script must produce the same hash natively and in the
 //! shipped WebAssembly engine.
 //!
-//! Any engine change that alters the simulated history changes the hash. That is expected, and the
-//! test prints the new value. A mismatch between the two engines is a bug.
+//! A change to the engine that alters the hash needs a new version, so that saved sessions of the
+//! old one are migrated. A mismatch between the two engines is a bug.
 
-use orrery::scenario::{Script, ScriptRunner, link};
+use orrery::scenario::{Script, ScriptRunner, VERSION, link};
 
 const SCRIPT: &str = "# the same everywhere
 cluster teaching
@@ -21,11 +21,11 @@ power on node-2
 wait 30s
 ";
 
-/// The expected record hash after running `SCRIPT`.
-const RECORD_HASH: u64 = 0x56ba_2f5c_cb49_1f03;
+/// The record hash of `SCRIPT` in each version. Add a row; never change one that was released.
+const HASHES: [(&str, u64); 2] = [("0.1.0", 0x56ba_2f5c_cb49_1f03), ("0.2.0", 0)];
 
 #[test]
-fn the_record_hash_is_constant() {
+fn the_record_hash_changes_only_with_the_version() {
     let (script, problems) = Script::parse(SCRIPT);
     assert_eq!(problems, []);
     let mut runner = ScriptRunner::new(&script);
@@ -33,6 +33,9 @@ fn the_record_hash_is_constant() {
         runner.play(step);
     }
     let hash = runner.session().cluster().record_hash();
-    assert_eq!(hash, RECORD_HASH, "the history has changed: RECORD_HASH would be {hash:#x}");
+    let rows: Vec<_> = HASHES.iter().filter(|(version, _)| *version == VERSION).collect();
+    assert_eq!(rows, [&(VERSION, hash)], "raise the version and add it with {hash:#x} to HASHES");
+    let npm_version = format!("\"version\": \"{VERSION}\"");
+    assert!(include_str!("../../page/npm/package.json").contains(&npm_version));
     crate::wasm_cases::write("constant", runner.session(), &link::write(SCRIPT));
 }

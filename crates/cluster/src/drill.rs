@@ -1,6 +1,6 @@
 //! Troubleshooting drills: inject a hidden fault into a machine for the user to find.
 //!
-//! Invariant: the fault is derived from the seed and the current moment, so a link replays it
+//! Invariant: a session stores the fault as a hash, so a link replays it in any version
 //! without revealing it. Whether it is fixed is determined from the machine's state, however the
 //! user fixed it.
 
@@ -16,7 +16,7 @@ use orrery_api::{Key, Resource};
 use orrery_machines::diagnosis::{self, Finding, ProblemKind};
 use orrery_machines::drills::{DRILLS, Drill};
 use orrery_machines::tools::{Effect, ToolResult};
-use orrery_sim::{HostId, RecordId};
+use orrery_sim::{HostId, RecordId, SharedSort};
 
 /// A user action on a drill.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -25,6 +25,8 @@ pub enum DrillAction {
     Any,
     /// Injects the named fault into the first eligible machine.
     Named(String),
+    /// Injects the fault that `Any` drew when the session was recorded, identified by its hash.
+    Drawn(u32),
     /// Reveals the fault.
     Reveal,
     /// Ends the drill, reverting the fault if it is still present.
@@ -39,6 +41,8 @@ pub struct Exercise {
 
     /// Whether the user has revealed the fault.
     pub is_revealed: bool,
+    /// The hash that [`DrillAction::Drawn`] stores.
+    hash: u32,
     undo_effects: Vec<Effect>,
 }
 
@@ -74,39 +78,61 @@ impl Cluster {
         if let Some(last) = self.exercise.take().filter(|it| !self.is_well(it.host)) {
             self.apply_drill_effects(last.host, last.undo_effects.clone(), record, sink);
         }
-        let mut rng = self.rng.split(&format!("drill at {}", record.0));
-        let (first, host_pick) = match action {
-            DrillAction::Any => {
-                (rng.below(DRILLS.len() as u64) as usize, rng.below(1 << 16) as usize)
-            }
-            _ => (0, 0),
-        };
-        let is_selected = |drill: &&Drill| {
-            *action == DrillAction::Any || *action == DrillAction::Named(drill.name.to_owned())
-        };
-        for drill in DRILLS.iter().cycle().skip(first).take(DRILLS.len()).filter(is_selected) {
-            let Some(host) = self.pick_target(drill, host_pick) else { continue };
+        for (drill, host) in self.drill_candidates(action) {
             self.init_host_files(host);
             if let Some([fault_effects, undo_effects]) =
                 self.inspect_machine(host, |ctx| drill.effects(ctx)).flatten()
             {
-                self.exercise = Some(Exercise { host, is_revealed: false, undo_effects }.into());
+                let hash = self.drill_hash(drill, host);
+                self.exercise =
+                    Some(Exercise { host, is_revealed: false, hash, undo_effects }.into());
+                self.drills_started += 1;
                 return self.apply_drill_effects(host, fault_effects, record, sink);
             }
         }
     }
 
-    /// Picks a machine that is eligible for a fault.
-    fn pick_target(&self, drill: &Drill, host_pick: usize) -> Option<HostId> {
+    /// Returns the fault that `drill any` would inject now, in the form that a session stores.
+    pub(super) fn draw_drill(&self) -> DrillAction {
+        let mut trial = self.clone();
+        trial.drill(&DrillAction::Any, RecordId::NONE, &mut ());
+        trial.exercise.map_or(DrillAction::Any, |exercise| DrillAction::Drawn(exercise.hash))
+    }
+
+    /// Returns the faults and machines that an action may choose, in order of preference.
+    fn drill_candidates(&self, action: &DrillAction) -> Vec<(&'static Drill, HostId)> {
+        let hosts = |drill: &'static Drill| {
+            let eligible = move |host: &HostId| self.is_eligible(drill, *host);
+            self.topology.hosts().filter(eligible).map(move |host| (drill, host))
+        };
+        let mut candidates: Vec<_> = DRILLS.iter().flat_map(hosts).collect();
+        match action {
+            DrillAction::Named(name) => candidates.retain(|(drill, _)| drill.name == name),
+            DrillAction::Reveal | DrillAction::Undo => candidates.clear(),
+            // Each fault has its own rank, so adding a drill does not reorder the others.
+            DrillAction::Any | DrillAction::Drawn(_) => {
+                candidates.shared_sort_by_key(|(drill, host)| {
+                    let hash = self.drill_hash(drill, *host);
+                    let rank = self.rng.nth(drill.name, self.drills_started).next_u64();
+                    (*action != DrillAction::Drawn(hash), rank, hash)
+                });
+            }
+        }
+        candidates
+    }
+
+    /// Hashes a fault and its machine with the seed and the number of drills so far.
+    fn drill_hash(&self, drill: &Drill, host: HostId) -> u32 {
+        let rng = self.rng.keyed(drill.name, self.topology.name(host));
+        rng.nth("drill", self.drills_started).next_u64() as u32
+    }
+
+    fn is_eligible(&self, drill: &Drill, host: HostId) -> bool {
         let is_manual_install =
             drill.is_for_masters() && self.config.installer == Installer::Manual;
-        let is_eligible = |host: &HostId| {
-            self.topology.is_master(*host) == drill.is_for_masters()
-                && self.network.is_up(*host)
-                && (is_manual_install || self.kubelet(*host).is_some())
-        };
-        let all: Vec<HostId> = self.topology.hosts().filter(is_eligible).collect();
-        all.get(host_pick.checked_rem(all.len())?).copied()
+        self.topology.is_master(host) == drill.is_for_masters()
+            && self.network.is_up(host)
+            && (is_manual_install || self.kubelet(host).is_some())
     }
 
     fn apply_drill_effects(
@@ -133,6 +159,7 @@ impl fmt::Display for DrillAction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Any => "any",
+            Self::Drawn(hash) => return write!(f, "any-{hash:08x}"),
             Self::Named(name) => name,
             Self::Reveal => "reveal",
             Self::Undo => "undo",
@@ -145,6 +172,9 @@ impl FromStr for DrillAction {
 
     fn from_str(token: &str) -> Result<Self, String> {
         let names = DRILLS.map(|drill| drill.name);
+        if let Some(Ok(hash)) = token.strip_prefix("any-").map(|hex| u32::from_str_radix(hex, 16)) {
+            return Ok(Self::Drawn(hash));
+        }
         match token {
             "any" => Ok(Self::Any),
             "reveal" => Ok(Self::Reveal),

@@ -80,7 +80,9 @@ pub use external_clients::{ExternalEvent, ExternalPayload, LINES_MAX, Outside};
 pub use logs::{LogLine, LogStore, Search};
 pub use origin::{Origin, Writer, led_to, request_for};
 pub use record::Record;
-pub use session::{Branch, BranchId, IssuedCommand, Limit, Session, Stepped};
+pub use session::{
+    Branch, BranchId, Context, IssuedCommand, Limit, NamedObject, Session, Stepped, split_names,
+};
 pub use summary::{PayloadSummary, StoreVerb, Summary};
 pub use topology::{Component, Topology, port};
 pub use traffic::{CallError, Hop};
@@ -177,6 +179,9 @@ pub struct Cluster {
     balancer: Arc<LoadBalancer>,
     balancer_address: Address,
     terminal: Arc<Terminal>,
+    /// Lent to the apiserver that is running, so that all of them generate the same names.
+    creations: orrery_apiserver::Creations,
+    drills_started: u64,
     outside: Outside,
     outboxes: Outboxes,
 }

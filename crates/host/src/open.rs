@@ -76,8 +76,10 @@ impl DocumentLoader {
             apply_script("manifest.yaml", &unescape(manifest), seed)
         } else if let Some(name) = hash.strip_prefix("example=") {
             let name = unescape(name);
+            // Prose often continues right after a link, with `)` or a Korean particle.
+            let trimmed = name.trim_end_matches(|c: char| !c.is_ascii_alphanumeric());
             let example =
-                library.named(&name).ok_or_else(|| OpenError::UnknownExample(name.into()))?;
+                library.named(trimmed).ok_or_else(|| OpenError::UnknownExample(name.into()))?;
             match example.name.ends_with(SCRIPT) {
                 true => example.text,
                 false => apply_script(&example.name, &example.text, seed),
@@ -260,7 +262,15 @@ impl EngineHost {
 
     /// Displays or stashes the session of a loaded document.
     fn finish_load(&mut self, loader: DocumentLoader) {
-        let LoadStage::Replaying { runner, script, .. } = loader.stage else { return };
+        let LoadStage::Replaying { mut runner, mut script, .. } = loader.stage else { return };
+        for text in [&mut script.desk.selected, &mut script.desk.typing] {
+            *text = runner.rebind(text);
+        }
+        let version = script.title.strip_prefix("Orrery ").unwrap_or(&script.title).into();
+        let notice = match loader.differs || script.other_version().is_some() {
+            _ if runner.redraws_drill() => Some(OpenError::DrillMayDiffer(version)),
+            differs => differs.then_some(OpenError::ReplayDiffers(version)),
+        };
         let lesson = Lesson::of(&script, &runner);
         let session = runner.into_session();
         let seed = session.cluster().config().seed;
@@ -281,12 +291,11 @@ impl EngineHost {
             self.stashed = Some(StashedCluster::Document(script.desk.aside));
         }
         self.out.push(Change::Seed(seed));
-        let version = script.title.strip_prefix("Orrery ").unwrap_or(&script.title);
         self.out.push(Change::Opened(OpenResult {
             is_loaded: true,
             files,
             terminal_input: script.desk.typing,
-            error: loader.differs.then(|| OpenError::ReplayDiffers(version.into())),
+            error: notice,
         }));
         if let Some(imported) = loader.imported {
             self.out.push(Change::Notice(Notice::Imported(imported)));

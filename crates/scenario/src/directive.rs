@@ -18,7 +18,7 @@ pub fn action(
     tokens: &mut Tokens<'_>,
 ) -> Result<Action, ScriptError> {
     let action = match name.text {
-        "wait" => Action::Wait(tokens.require("a duration")?.duration()?),
+        "wait" => parse_wait(tokens)?,
         "step" => parse_step(false, tokens)?,
         "back" => parse_step(true, tokens)?,
         "expect" => expect(tokens)?,
@@ -247,8 +247,19 @@ const DIRECTIVES: &str = "\
     cluster, masters, master, spares, nodes, node, image, dns, seed, started, addon, $, |, ~, \
     expect, file, on, type, interrupt, wait, step, back, power, stop, start, cut, isolate, \
     partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
-    cloud, http, send, hang-up, beat, >, show, goal, text, at, branch, here, beat-at, select, \
+    cloud, http, send, hang-up, beat, >, show, goal, text, at, branch, here, context, beat-at, select, \
     draft, typing or stash";
+
+/// The longest `wait`. An idle cluster simulates an hour in a few seconds.
+const WAIT_HOURS_MAX: u64 = 24;
+
+fn parse_wait(tokens: &mut Tokens<'_>) -> Result<Action, ScriptError> {
+    let token = tokens.require("a duration")?;
+    match token.duration()? {
+        duration if duration.as_secs() <= WAIT_HOURS_MAX * 3600 => Ok(Action::Wait(duration)),
+        _ => Err(token.error(format!("simulation limit exceeded: wait at most {WAIT_HOURS_MAX}h"))),
+    }
+}
 
 /// Parses etcd flags; omitted ones keep their defaults.
 fn tuning(tokens: &mut Tokens<'_>, anyway: bool) -> Result<Tuning, ScriptError> {

@@ -5,7 +5,7 @@
 
 use super::directive::STANDALONE_COMPONENTS;
 use super::run::WARM_UP;
-use super::{LessonStep, external, lesson, setup};
+use super::{LessonStep, VERSION, context, external, lesson, library, setup};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Component, Moment, Session, Time, Topology};
 
@@ -39,7 +39,7 @@ pub enum OpenPosition {
 pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -> String {
     let cluster = session.cluster();
     let (start, topology) = (cluster.config().start, cluster.topology());
-    let mut out = format!("# Orrery {}\n", env!("CARGO_PKG_VERSION"));
+    let mut out = format!("# Orrery {VERSION}\n");
     out += &setup::written(cluster.config());
     for branch in session.branches() {
         let mut last = Moment { position: 0, time: start };
@@ -54,9 +54,11 @@ pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -
         for given in own_commands {
             last = given.at;
             let command = command(&given.command, topology);
+            out.extend(given.context.as_deref().map(context::serialize));
             out += &format!("at {} {command}\n", moment(start, given.at));
         }
         if branch.head() != last {
+            out.extend(branch.is_busy_at_head().then_some("context busy\n"));
             out += &format!("at {}\n", moment(start, branch.head()));
         }
     }
@@ -67,7 +69,7 @@ pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -
     }
     for (name, text) in &workspace.drafts {
         let text =
-            text.as_ref().map_or_else(String::new, |text| format!(" {}", escape::text(text)));
+            text.as_ref().map_or_else(String::new, |text| format!(" {}", library::serialize(text)));
         out += &format!("draft {}{text}\n", escape::escape_token(name));
     }
     if !workspace.typing.is_empty() {
@@ -83,7 +85,7 @@ pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -
 pub fn applied(name: &str, manifest: &str) -> String {
     // The shell would split a name that contains whitespace.
     let name = name.replace(char::is_whitespace, "-");
-    let text = escape::text(manifest);
+    let text = library::serialize(manifest);
     format!("file {} {text}\n$ kubectl apply -f {name}\n", escape::escape_token(&name))
 }
 
@@ -156,7 +158,7 @@ fn command(command: &Command, topology: &Topology) -> String {
             return format!("{keyword} {line}");
         }
         Command::Write { name, text } => {
-            return format!("file {} {}", escape::escape_token(name), escape::text(text));
+            return format!("file {} {}", escape::escape_token(name), library::serialize(text));
         }
         Command::PowerOff { host: name } => format!("power off {}", host(name)),
         Command::PowerOn { host: name } => format!("power on {}", host(name)),

@@ -27,7 +27,7 @@
 //! not wait for a running command:
 //!
 //! ```text
-//! # Orrery 0.1.0                             the version that wrote the script
+//! # Orrery 0.2.0                             the version that wrote the script
 //! at 21.3s#10432 $ kubectl get pods          performs an action at this moment
 //! at 65.2s#20111                             without an action: the branch ran until then
 //! branch 0 30s#9000                          starts a branch that forks from branch 0
@@ -53,13 +53,16 @@
 
 mod addons;
 mod cloud;
+mod context;
 mod directive;
 mod document;
 mod external;
 mod goal;
 mod lesson;
+mod library;
 pub mod link;
 mod manifests;
+mod migration;
 pub mod network;
 mod normalise;
 mod parse;
@@ -70,7 +73,7 @@ mod transcript;
 
 use std::time::Duration;
 
-use orrery_cluster::{BranchId, Command, Config, Moment, StepSize};
+use orrery_cluster::{BranchId, Command, Config, Context, Moment, StepSize};
 
 pub use addons::addon_names;
 pub use goal::Goal;
@@ -84,6 +87,9 @@ pub use parse::Reader;
 pub use run::{ScriptRunner, run};
 pub use setup::written as cluster;
 pub use transcript::{Played, Transcript, Verdict};
+
+/// The engine's version. It changes whenever the same script would give another record.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// A parsed script.
 #[derive(Clone, Debug)]
@@ -99,6 +105,8 @@ pub struct Script {
     pub beats: Vec<LessonStep>,
     /// The author's workspace state.
     pub desk: Workspace,
+    /// The recorded contexts of `at` steps, by line number in ascending order.
+    pub contexts: Vec<(usize, Context)>,
 }
 
 /// One directive or comment of a script.
@@ -211,6 +219,12 @@ impl Script {
     /// Parses a script. If there are errors, the valid part is still returned.
     pub fn parse(text: &str) -> (Self, Vec<ScriptError>) {
         parse::parse(text)
+    }
+
+    /// Returns the version that saved this session, unless it is this version or none is named.
+    pub fn other_version(&self) -> Option<&str> {
+        let is_version = |text: &&str| text.starts_with(|c: char| c.is_ascii_digit());
+        self.title.strip_prefix("Orrery ").filter(is_version).filter(|it| *it != VERSION)
     }
 
     /// Returns the approximate simulated duration.

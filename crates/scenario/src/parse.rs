@@ -12,9 +12,11 @@ use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::tokens::{Token, Tokens};
-use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, external, lesson};
+use super::{
+    Action, LessonStep, Script, ScriptError, Step, Workspace, context, external, lesson, library,
+};
 use orrery_bundle::escape;
-use orrery_cluster::{Command, Topology};
+use orrery_cluster::{Command, Context, Topology};
 
 /// Parses a script and returns it with its errors.
 pub fn parse(text: &str) -> (Script, Vec<ScriptError>) {
@@ -45,6 +47,7 @@ pub struct Reader {
     lesson_steps: Vec<LessonStep>,
     /// The lesson text, per language.
     translations: Vec<lesson::Translation>,
+    contexts: Vec<(usize, Context)>,
 }
 
 impl Reader {
@@ -63,6 +66,7 @@ impl Reader {
             branches: 1,
             lesson_steps: Vec::new(),
             translations: Vec::new(),
+            contexts: Vec::new(),
         }
     }
 
@@ -89,7 +93,14 @@ impl Reader {
         let title = title.unwrap_or_default().trim().to_owned();
         let mut titles = [title.clone(), title.clone()];
         let Self {
-            setup, mut steps, workspace, mut lesson_steps, translations, mut errors, ..
+            setup,
+            mut steps,
+            workspace,
+            mut lesson_steps,
+            translations,
+            mut errors,
+            contexts,
+            ..
         } = self;
         if setup.is_drill {
             let first = steps.iter().position(|step| !step.action.is_preparation());
@@ -127,6 +138,7 @@ impl Reader {
                 steps,
                 beats: lesson_steps,
                 desk: workspace,
+                contexts,
             },
             errors,
         )
@@ -244,6 +256,10 @@ impl Reader {
                 let host = topology.host(name.text);
                 let host = host.ok_or_else(|| name.error("there is no such machine"))?;
                 self.on = (host != topology.user_host()).then(|| name.text.to_owned());
+                Action::Tell
+            }
+            "context" => {
+                self.contexts.push((lines.line + 1, context::parse(tokens)?));
                 Action::Tell
             }
             "http" => Action::Do(request(tokens, lines)?),
@@ -410,6 +426,10 @@ fn text(
     lines: &mut Lines<'_>,
 ) -> Result<String, ScriptError> {
     let mark = tokens.require("<<EOF")?;
+    if let Some(hash) = mark.strip_prefix("library=") {
+        let error = || hash.error("unknown library manifest; a newer version may have it");
+        return library::find(hash.text).map(str::to_owned).ok_or_else(error);
+    }
     if mark.text != "<<EOF" {
         return Err(mark.error("<<EOF is needed"));
     }

@@ -3,11 +3,14 @@
 //! Invariant: a command starts only after the previous one has finished, so that a transcript reads
 //! as if one user had typed it line by line.
 
+mod other_version;
+
 use std::time::Duration;
 
+use super::migration::Migration;
 use super::transcript::{Played, Transcript, Verdict};
 use super::{Action, Goal, Script, Step, common_lines, first_difference};
-use orrery_cluster::{Command, Limit, Moment, Session, StepSize, Stepped, Time};
+use orrery_cluster::{Command, Context, Limit, Moment, Session, StepSize, Stepped, Time};
 use orrery_terminal::Stream;
 
 /// Time that a cluster runs before the first command: enough for every node to be ready, as in the
@@ -44,6 +47,10 @@ pub struct ScriptRunner {
     lesson_step_starts: Vec<(usize, Moment)>,
     /// The goal being waited for.
     awaited: Option<Goal>,
+    /// The recorded contexts, by line number.
+    contexts: Vec<(usize, Context)>,
+    /// Set for a session that another version saved.
+    migration: Option<Migration>,
 }
 
 /// The state of the step in progress.
@@ -62,6 +69,8 @@ enum RunState {
     Stepping { back: bool, left: u32, step_size: StepSize, until: Time, events: u64 },
     /// Seeking to another moment.
     Seeking,
+    /// Waiting for the terminal to become idle, until this time at most.
+    AwaitingIdle(Time),
     /// Waiting for a goal: the deadline and the time of the next poll.
     AwaitingGoal(Time, Time),
 }
@@ -96,6 +105,8 @@ impl ScriptRunner {
             verdict,
             lesson_step_starts: Vec::new(),
             awaited: None,
+            contexts: script.contexts.clone(),
+            migration: script.other_version().map(Migration::new),
         }
     }
 
@@ -154,7 +165,7 @@ impl ScriptRunner {
                 let found = self.output.lines().next().map(Into::into);
                 played.verdict = Verdict::Differs { expected: Some(expected), found };
             }
-            Action::Stand { record: Some(record), .. } => {
+            Action::Stand { record: Some(record), .. } if self.migration.is_none() => {
                 let found = self.session.cluster().record_hash();
                 let display = |hash: u64| Some(format!("record={hash:016x}"));
                 let differs =
@@ -174,6 +185,9 @@ impl ScriptRunner {
             step.action,
             Action::Tell | Action::At { .. } | Action::Branch { .. } | Action::Stand { .. }
         );
+        if is_declarative && step.action != Action::Tell && self.migration.is_some() {
+            return self.migrate(step);
+        }
         if !is_declarative && self.catch_up() {
             return false;
         }
@@ -187,7 +201,7 @@ impl ScriptRunner {
             Action::Run { line, .. } => self.type_line(line),
             Action::Do(command) => self.session.execute(command.clone()),
             Action::At { moment, command } => {
-                self.session.note(*moment, command.clone());
+                self.session.note_with_context(*moment, command.clone(), self.context(step));
                 self.has_scheduled = true;
             }
             Action::Branch { parent, moment, undone } => {
@@ -252,6 +266,7 @@ impl ScriptRunner {
                 self.continue_step(back, left, step_size, (until, events), events_max);
             }
             RunState::AwaitingGoal(until, next_poll) => self.wait_for(until, next_poll, events_max),
+            RunState::AwaitingIdle(until) => self.wait_until_idle(until, events_max),
             RunState::Seeking => {
                 if self.session.seek_on(events_max) {
                     self.state = RunState::Idle;
@@ -367,7 +382,9 @@ impl ScriptRunner {
         script
             .beats
             .iter()
-            .map(|lesson_step| lesson_step.at.or_else(|| ends.next()).unwrap_or(now))
+            .map(|lesson_step| {
+                self.converted(lesson_step.at).or_else(|| ends.next()).unwrap_or(now)
+            })
             .collect()
     }
 

@@ -141,6 +141,8 @@ pub enum OpenError {
     TooLong,
     /// The document opened, but its replay differs from that of this version, which saved it.
     ReplayDiffers(SmolStr),
+    /// The same, and that version did not record which fault its random drill injected.
+    DrillMayDiffer(SmolStr),
     /// The requested cluster is invalid; holds the reason.
     InvalidCluster(SmolStr),
     /// The user interrupted a slow open.

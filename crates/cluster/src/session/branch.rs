@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use super::super::{Cluster, Command, Record};
-use super::BranchId;
+use super::{BranchId, Context};
 use orrery_sim::Time;
 use orrery_timeline::{Moment, Timeline};
 
@@ -22,6 +22,8 @@ pub struct Branch {
     pub(super) checkpoints: Vec<Checkpoint>,
     /// The furthest moment reached.
     pub(super) head: Moment,
+    /// Whether a command line was running at the head.
+    pub(super) is_busy_at_head: bool,
 }
 
 /// A command and the moment it was issued.
@@ -30,6 +32,8 @@ pub struct IssuedCommand {
     /// The time and event position.
     pub at: Moment,
     pub command: Arc<Command>,
+    /// `None` if the context is the default one, as it is for most commands.
+    pub context: Option<Arc<Context>>,
 }
 
 /// A snapshot of the cluster to replay from.
@@ -106,6 +110,11 @@ impl Branch {
         self.head
     }
 
+    /// Returns whether a command line was running at the head.
+    pub fn is_busy_at_head(&self) -> bool {
+        self.is_busy_at_head
+    }
+
     /// Returns all commands, including those inherited from the parent.
     pub fn commands(&self) -> &[IssuedCommand] {
         &self.commands
@@ -130,7 +139,7 @@ impl Branch {
 
     /// Moves the head forward to `moment`, unless it is already further.
     pub(super) fn advance_head(&mut self, moment: Moment) {
-        if moment.position > self.head.position || moment.time > self.head.time {
+        if (moment.time, moment.position) > (self.head.time, self.head.position) {
             self.head = moment;
         }
     }

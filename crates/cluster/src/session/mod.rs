@@ -4,23 +4,25 @@
 //! so far, and checkpoints. Seeking restores the nearest checkpoint and replays. A command issued
 //! in the past starts a new branch and preserves the old future.
 //!
-//! A saved session is loaded with [`Session::note`] and replayed only on demand. Another engine
-//! version may count events differently, so a command runs at its event position or at its time,
-//! whichever comes first.
+//! A saved session is loaded with [`Session::note`] and replayed only on demand. A command runs
+//! at its time. Its event position only orders it among the events of that same time.
 //!
 //! Invariant: all branches together use about one branch's memory budget. The least recently used
 //! ones keep only their commands, and the rest is rebuilt when the user returns to them.
 
 mod branch;
+mod context;
+mod loading;
 
 use std::sync::Arc;
 
-use super::{Cluster, Command, Config, Record};
+use super::{Cluster, Command, Config, DrillAction, Record};
 use branch::{CHECKPOINT_WEIGHT, Checkpoint, checkpoints_max};
 use orrery_sim::{Duration, Time};
 use orrery_timeline::{Moment, StepSize, Timeline};
 
 pub use branch::{Branch, IssuedCommand};
+pub use context::{Context, NamedObject, split_names};
 
 /// The index of a branch, in creation order.
 pub type BranchId = usize;
@@ -70,8 +72,6 @@ pub enum Stepped {
 
 /// The number of commands that one call may replay, unless its event limit is higher.
 const REPLAY_BATCH: u64 = 128;
-/// Maximum number of commands in a loaded session, counting shared ones once per branch.
-const LOADED_COMMANDS_MAX: usize = 1_000_000;
 /// The approximate memory budget for the records of all branches.
 const RECORD_BYTES_MAX: usize = 40 << 20;
 
@@ -89,6 +89,7 @@ impl Session {
             timeline,
             checkpoints: vec![checkpoint],
             head: cluster.moment(),
+            is_busy_at_head: false,
         };
         Self {
             branches: vec![branch],
@@ -139,9 +140,16 @@ impl Session {
         if !self.is_at_head() {
             self.branch_off();
         }
+        let command = match command {
+            Command::Drill { deed: DrillAction::Any } => {
+                Command::Drill { deed: self.cluster.draw_drill() }
+            }
+            command => command,
+        };
         let (at, command) = (self.cluster.moment(), Arc::new(command));
+        let context = stored(self.cluster.context_of(&command));
         let branch = &mut self.branches[self.active];
-        branch.commands.push(IssuedCommand { at, command: command.clone() });
+        branch.commands.push(IssuedCommand { at, command: command.clone(), context });
         self.applied = branch.commands.len();
         self.cluster.execute(&command, &mut branch.timeline);
         branch.head = self.cluster.moment();
@@ -266,40 +274,6 @@ impl Session {
         self.seek_exact(branch, moment, undone)
     }
 
-    /// Extends the last branch to `moment` and appends `command` there, without replaying.
-    pub fn note(&mut self, moment: Moment, command: Option<Command>) {
-        let branch = self.branches.last_mut().expect("there are branches");
-        if moment.time >= branch.head.time {
-            branch.head = moment;
-        }
-        let at = branch.head;
-        branch
-            .commands
-            .extend(command.map(|command| IssuedCommand { at, command: Arc::new(command) }));
-    }
-
-    /// Adds a branch that forks from `parent` at `moment`, without the last `undone` commands of
-    /// that moment. Returns `false` if `parent` does not exist or the command limit would be
-    /// exceeded.
-    pub fn note_branch(&mut self, parent: BranchId, moment: Moment, undone: usize) -> bool {
-        let Some(old) = self.branches.get(parent) else { return false };
-        let shared = old.issued_by(moment).saturating_sub(undone);
-        let total: usize = self.branches.iter().map(|branch| branch.commands.len()).sum();
-        if total + shared > LOADED_COMMANDS_MAX {
-            return false;
-        }
-        self.branches.push(Branch {
-            last_active: 0,
-            parent: Some((parent, moment)),
-            shared,
-            commands: old.commands[..shared].to_vec(),
-            timeline: Timeline::new(RECORD_BYTES_MAX),
-            checkpoints: Vec::new(),
-            head: moment,
-        });
-        true
-    }
-
     /// Returns all commands of the active branch, including inherited ones.
     pub fn commands(&self) -> &[IssuedCommand] {
         &self.branches[self.active].commands
@@ -345,6 +319,14 @@ impl Session {
     /// Advances toward `target` by at most `events_max` events, replaying commands at their
     /// positions. Returns the number of events handled and whether the target was reached.
     fn advance(&mut self, target: Target, events_max: u64) -> (u64, bool) {
+        let progress = self.handle_events(target, events_max);
+        if self.is_at_head() {
+            self.branches[self.active].is_busy_at_head = self.cluster.terminal().busy();
+        }
+        progress
+    }
+
+    fn handle_events(&mut self, target: Target, events_max: u64) -> (u64, bool) {
         let (mut handled, mut replayed) = (0, 0);
         loop {
             if self.replay_next_command(target) {
@@ -354,7 +336,9 @@ impl Session {
                 }
                 continue;
             }
-            if self.cluster.moment().position >= target.moment.position {
+            // An exact target is reached by its time, even if its event count is too low.
+            let is_early = target.applied.is_some() && self.has_event_before(target.moment.time);
+            if self.cluster.moment().position >= target.moment.position && !is_early {
                 self.arrive(target);
                 return (handled, true);
             }
@@ -391,6 +375,10 @@ impl Session {
         }
     }
 
+    fn has_event_before(&self, time: Time) -> bool {
+        self.cluster.next_event().is_some_and(|next| next < time)
+    }
+
     /// Advances the clock to `time` or to the next event, whichever comes first.
     fn advance_clock(&mut self, time: Time) {
         self.cluster.advance_clock(self.cluster.next_event().map_or(time, |next| next.min(time)));
@@ -407,7 +395,8 @@ impl Session {
             None => (*at, here.position < target.moment.position),
         };
         let happens_later = || self.cluster.next_event().is_none_or(|next| next > at.time);
-        let is_due = || here.position >= at.position || happens_later();
+        let is_due =
+            || here.position >= at.position && !self.has_event_before(at.time) || happens_later();
         if !is_wanted || at.time > target.moment.time || !is_due() {
             return false;
         }
@@ -415,6 +404,7 @@ impl Session {
         let branch = &mut self.branches[self.active];
         let applied = &mut branch.commands[self.applied];
         applied.at = self.cluster.moment();
+        applied.context = stored(self.cluster.context_of(&applied.command));
         self.applied += 1;
         self.cluster.execute(&applied.command.clone(), &mut branch.timeline);
         true
@@ -436,6 +426,7 @@ impl Session {
             timeline,
             checkpoints: old.checkpoints.iter().filter(before).cloned().collect(),
             head: here,
+            is_busy_at_head: false,
         };
         self.branches.push(branch);
         self.activate(self.branches.len() - 1);
@@ -466,13 +457,19 @@ impl Session {
 
     /// Restores an evicted branch from the branch that shares the most history with it.
     fn restore_branch(&mut self, branch: BranchId) {
-        let commands = &self.branches[branch].commands;
+        let Branch { commands, head, .. } = &self.branches[branch];
         if !self.branches[branch].checkpoints.is_empty() {
             return;
         }
         let common = |other: &Branch| -> Vec<Checkpoint> {
             let points = other.checkpoints.iter();
-            points.take_while(|point| point.is_valid_for(other, commands)).cloned().collect()
+            // A checkpoint after the head would be invalid once a command is appended.
+            let is_valid = |point: &&Checkpoint| {
+                let at = point.cluster.moment();
+                (at.time, at.position) <= (head.time, head.position)
+                    && point.is_valid_for(other, commands)
+            };
+            points.take_while(is_valid).cloned().collect()
         };
         let position = |points: &[Checkpoint]| points.last().map(|it| it.cluster.moment().position);
         let pasts = self.branches.iter().map(|other| (common(other), &other.timeline));
@@ -483,6 +480,11 @@ impl Session {
         timeline.cut(last.cluster.next_record());
         (self.branches[branch].checkpoints, self.branches[branch].timeline) = (points, timeline);
     }
+}
+
+/// Returns a context in the form that a command stores.
+fn stored(context: Context) -> Option<Arc<Context>> {
+    (context != Context::default()).then(|| Arc::new(context))
 }
 
 impl Target {

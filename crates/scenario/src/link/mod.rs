@@ -83,10 +83,11 @@ pub fn read(hash: &str) -> Result<DecodedLink, Unreadable> {
         let newer = || Unreadable::Newer(format!("s{number}"));
         return Err(if is_newer { newer() } else { Unreadable::Damaged });
     };
-    let (bytes, is_complete) = decoded(data);
+    // The stream marks its own end, so text after the link, such as `)`, is ignored.
+    let bytes = decoded(data);
     let (mut text, stream_ended) = inflated(&bytes)?;
     let valid = std::str::from_utf8(&text).map_or_else(|error| error.valid_up_to(), str::len);
-    let is_complete = stream_ended && is_complete && valid == text.len();
+    let is_complete = stream_ended && valid == text.len();
     text.truncate(valid);
     match String::from_utf8(text) {
         Ok(text) if is_complete || !text.is_empty() => {
@@ -134,15 +135,13 @@ fn inflated(data: &[u8]) -> Result<(Vec<u8>, bool), Unreadable> {
     }
 }
 
-/// Decodes base64url up to the first invalid character, and returns whether all of the text was
-/// used.
-fn decoded(text: &str) -> (Vec<u8>, bool) {
-    let text = text.trim_end_matches('=');
+/// Decodes base64url up to the first invalid character.
+fn decoded(text: &str) -> Vec<u8> {
     let is_base64 = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_');
     let end = text.find(|c| !is_base64(c)).unwrap_or(text.len());
     // A single trailing character does not encode a byte.
     let usable = if end % 4 == 1 { end - 1 } else { end };
-    (base64::decode_url(&text[..usable]).unwrap_or_default(), usable == text.len())
+    base64::decode_url(&text[..usable]).unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -20,8 +20,11 @@ fn in_english(error: &OpenError) -> String {
         OpenError::UnknownExample(name) => format!("Example {name} was not found."),
         OpenError::TooLong => "This is too large to open.".to_owned(),
         OpenError::ReplayDiffers(version) => format!(
-            "This was saved with version {version}. It replays here, but some results differ."
+            "This was saved with version {version}. Timings and generated names may differ."
         ),
+        OpenError::DrillMayDiffer(version) => {
+            format!("This was saved with version {version}. The drill may inject another fault.")
+        }
         OpenError::InvalidCluster(reason) => format!("Cannot create the cluster: {reason}."),
         OpenError::Interrupted => "Canceled. Your cluster is unchanged.".to_owned(),
     }
@@ -42,8 +45,11 @@ fn in_korean(error: &OpenError) -> String {
         OpenError::UnknownExample(name) => format!("이름이 {name}인 예제가 없습니다."),
         OpenError::TooLong => "내용이 너무 길어 열 수 없습니다.".to_owned(),
         OpenError::ReplayDiffers(version) => format!(
-            "{version} 버전에서 저장한 내용입니다. 이 버전에서도 재생되지만 일부 결과가 다릅니다."
+            "{version} 버전에서 저장한 내용입니다. 타이밍과 자동 생성된 이름이 다를 수 있습니다."
         ),
+        OpenError::DrillMayDiffer(version) => {
+            format!("{version} 버전에서 저장한 내용입니다. 다른 장애가 주입될 수 있습니다.")
+        }
         OpenError::InvalidCluster(reason) => format!("클러스터를 만들 수 없습니다. {reason}"),
         OpenError::Interrupted => "중단했습니다. 기존 클러스터는 그대로입니다.".to_owned(),
     }

@@ -1,0 +1,233 @@
+//! Replays a session that another engine version saved, and so converts it to this version.
+//!
+//! Event counts and generated names mean nothing across versions. Each command is issued again at
+//! its time, after the command line that it followed has ended, and with stale names replaced.
+//!
+//! Invariant: the result is an ordinary session, which saves and replays like any other.
+
+use std::time::Duration;
+
+use super::Action;
+use orrery_api::Str;
+use orrery_cluster::{
+    BranchId, Cluster, Command, Context, DrillAction, Moment, Session, Time, split_names,
+};
+
+/// The only version whose sessions have no `context` directives.
+const WITHOUT_CONTEXTS: &str = "0.1.0";
+/// The longest wait for a command line that is known to have ended.
+const WAIT_MAX: Duration = Duration::from_secs(600);
+/// Without contexts, a running line counts as one that had ended if it ends this soon. The limits
+/// are for the next line, and for anything else.
+const GUESS_BEFORE_LINE: Duration = Duration::from_secs(2);
+const GUESS_BEFORE_OTHER: Duration = Duration::from_millis(20);
+/// After a delayed command, the gap to the next one is preserved up to this length.
+const GAP_MAX: Duration = Duration::from_secs(1);
+
+/// What the runner must do before it offers the same step again.
+pub(super) enum Pending {
+    Seek,
+    Play(Time),
+    /// Play until the terminal is idle, but not past this time.
+    Idle(Time),
+}
+
+/// The state of a conversion.
+#[derive(Clone, Debug)]
+pub(super) struct Migration {
+    has_contexts: bool,
+    /// One entry per branch of the session.
+    branches: Vec<SavedBranch>,
+    /// The number of the current step's phases that are done.
+    phase: u8,
+    /// Whether a `drill any` does not record its fault.
+    pub redraws_drill: bool,
+}
+
+/// A branch as the other version saved it.
+#[derive(Clone, Debug, Default)]
+struct SavedBranch {
+    /// The saved moment of each command.
+    commands: Vec<Moment>,
+    head: Option<Moment>,
+    /// Each stale name with its replacement, and the index of the first command that used it.
+    names: Vec<(Str, Str, usize)>,
+}
+
+impl Migration {
+    pub fn new(version: &str) -> Self {
+        let (has_contexts, branches) = (version != WITHOUT_CONTEXTS, vec![SavedBranch::default()]);
+        Self { has_contexts, branches, phase: 0, redraws_drill: false }
+    }
+
+    /// Advances an `at`, `branch` or `here` step. Returns `Ok(None)` when it is complete, and an
+    /// error if the session has too many commands for another branch.
+    pub fn advance(
+        &mut self,
+        session: &mut Session,
+        action: &Action,
+        context: &Context,
+    ) -> Result<Option<Pending>, ()> {
+        // A `back` in a hand-edited script can add branches.
+        self.branches.resize(session.branches().len(), SavedBranch::default());
+        let last = self.branches.len() - 1;
+        let phase = self.phase;
+        self.phase += 1;
+        match (action, phase) {
+            (Action::At { .. }, 0) if session.active() != last => session.switch(last),
+            (Action::At { .. }, 0) => session.seek_head(),
+            (Action::At { moment, .. }, 1) => {
+                let issued = self.branches[last].commands.len();
+                return Ok(Some(Pending::Play(self.time_of(session, last, issued, *moment))));
+            }
+            (Action::At { command, .. }, 2) => {
+                return Ok(Some(Pending::Idle(self.deadline(session, command.as_ref(), context))));
+            }
+            (Action::At { moment, command }, _) => {
+                self.branches[last].head = Some(*moment);
+                if let Some(command) = command {
+                    let command = self.convert(command, session.cluster(), context);
+                    self.branches[last].commands.push(*moment);
+                    session.execute(command);
+                }
+                return self.complete();
+            }
+            (
+                Action::Branch { parent: branch, moment, undone }
+                | Action::Stand { branch, moment, undone, .. },
+                0,
+            ) => self.seek(session, *branch, *moment, *undone),
+            (Action::Branch { parent, .. }, 1) => {
+                self.phase = 0;
+                self.fork(session, *parent)?;
+                self.phase = 2;
+            }
+            _ => return self.complete(),
+        }
+        Ok(Some(Pending::Seek))
+    }
+
+    fn complete(&mut self) -> Result<Option<Pending>, ()> {
+        self.phase = 0;
+        Ok(None)
+    }
+
+    /// Converts a saved time that follows the first `issued` commands of a branch.
+    fn time_of(&self, session: &Session, branch: BranchId, issued: usize, saved: Moment) -> Time {
+        let previous = issued.checked_sub(1).and_then(|index| {
+            let now = session.branches()[branch].commands().get(index)?.at.time;
+            let gap =
+                saved.time.since(self.branches[branch].commands.get(index)?.time.min(saved.time));
+            Some(now + gap.min(GAP_MAX))
+        });
+        previous.map_or(saved.time, |earliest| earliest.max(saved.time))
+    }
+
+    /// Returns until when `command` waits for the running command line.
+    fn deadline(&self, session: &Session, command: Option<&Command>, context: &Context) -> Time {
+        let now = session.cluster().now();
+        let limit = match command {
+            _ if is_idle(session.cluster()) || context.is_busy => return now,
+            _ if self.has_contexts => return now + WAIT_MAX,
+            Some(Command::Interrupt) => return now,
+            Some(Command::Type { .. }) => now + GUESS_BEFORE_LINE,
+            _ => now + GUESS_BEFORE_OTHER,
+        };
+        let mut trial = session.cluster().clone();
+        while !is_idle(&trial) && trial.step(limit, &mut ()) {}
+        if is_idle(&trial) { limit } else { now }
+    }
+
+    /// Starts a seek to a saved moment, without the last `undone` commands of that moment.
+    pub fn seek(&self, session: &mut Session, branch: BranchId, saved: Moment, undone: usize) {
+        let (Some(old), Some(new)) = (self.branches.get(branch), session.branches().get(branch))
+        else {
+            return;
+        };
+        let is_issued = |at: &&Moment| (at.time, at.position) <= (saved.time, saved.position);
+        let issued = old.commands.iter().take_while(is_issued).count().saturating_sub(undone);
+        let time = self.time_of(session, branch, issued, saved);
+        let moment = match new.commands().get(issued) {
+            Some(next) if next.at.time <= time => next.at,
+            None if old.head == Some(saved) => new.head(),
+            _ => Moment { position: u64::MAX, time },
+        };
+        let undone = new.issued_by(moment).saturating_sub(issued);
+        session.seek_exact(branch, moment, undone);
+    }
+
+    /// Starts a branch at the session's current moment on `parent`.
+    fn fork(&mut self, session: &mut Session, parent: BranchId) -> Result<(), ()> {
+        let (here, shared) = (session.cluster().moment(), session.done().len());
+        let issued = session.branches().get(parent).ok_or(())?.issued_by(here);
+        if !session.note_branch(parent, here, issued.saturating_sub(shared)) {
+            return Err(());
+        }
+        let mut branch = SavedBranch { head: None, ..self.branches[parent].clone() };
+        branch.commands.truncate(shared);
+        branch.names.retain(|(.., command)| *command < shared);
+        self.branches.push(branch);
+        session.switch(self.branches.len() - 1);
+        Ok(())
+    }
+
+    /// Replaces the stale names in a command. A command line names them in a comment.
+    fn convert(&mut self, command: &Command, cluster: &Cluster, context: &Context) -> Command {
+        let (branch, context) = (self.branches.len() - 1, self.has_contexts.then_some(context));
+        match command {
+            Command::Type { line } => {
+                let (new, stale) = self.rebind(line, branch, cluster, context);
+                let note = format!("# was {} when this session was saved", stale.join(", "));
+                // A line that continues on the next one cannot take a comment.
+                let is_open = |quote: char| new.matches(quote).count() % 2 == 1;
+                let continues = new.ends_with('\\') || is_open('"') || is_open('\'');
+                let line = match new.contains('\n') {
+                    _ if stale.is_empty() || continues => new,
+                    true => format!("{note}\n{new}"),
+                    false => format!("{new} {note}"),
+                };
+                Command::Type { line }
+            }
+            Command::Finish { prefix, code } => {
+                let (prefix, _) = self.rebind(prefix, branch, cluster, context);
+                Command::Finish { prefix, code: *code }
+            }
+            other => {
+                self.redraws_drill |= *other == Command::Drill { deed: DrillAction::Any };
+                other.clone()
+            }
+        }
+    }
+
+    /// Returns `text` with its stale names replaced, and those names. With a `context`, only the
+    /// names that it lists are looked up.
+    pub fn rebind<'a>(
+        &mut self,
+        text: &'a str,
+        branch: BranchId,
+        cluster: &Cluster,
+        context: Option<&Context>,
+    ) -> (String, Vec<&'a str>) {
+        let (mut out, mut stale) = (String::new(), Vec::new());
+        let Some(branch) = self.branches.get_mut(branch) else { return (text.to_owned(), stale) };
+        for part in split_names(text) {
+            let recorded = context.map(|it| it.objects.iter().find(|object| object.name == part));
+            if recorded != Some(None) && branch.names.iter().all(|(old, ..)| old != part) {
+                let taken: Vec<&str> = branch.names.iter().map(|(_, new, _)| &**new).collect();
+                let new = cluster.counterpart(part, recorded.flatten(), &taken);
+                branch.names.extend(new.map(|new| (part.into(), new, branch.commands.len())));
+            }
+            let new = branch.names.iter().find(|(old, ..)| old == part).map(|(_, new, _)| &**new);
+            out += new.unwrap_or(part);
+            if new.is_some() && !stale.contains(&part) {
+                stale.push(part);
+            }
+        }
+        (out, stale)
+    }
+}
+
+/// Returns whether the terminal waits for the user, at a prompt or in the editor.
+pub(super) fn is_idle(cluster: &Cluster) -> bool {
+    !cluster.terminal().busy() || cluster.terminal().editing().is_some()
+}
