@@ -18,6 +18,7 @@ mod links;
 mod manifest;
 mod manifest_conformance;
 mod manual;
+mod manual_limits;
 mod network_conformance;
 mod network_simulation;
 mod raft_conform;

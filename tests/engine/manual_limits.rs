@@ -1,0 +1,351 @@
+//! Generates the size limits in `docs/limits.md` from the constants in the source.
+//!
+//! It reads the source text, so that the constants can stay private.
+
+use std::fmt::Write;
+use std::fs;
+
+use orrery_testkit::checkout;
+
+const BEGIN: &str =
+    "<!-- Generated from the code: ORRERY_REWRITE=1 cargo test --test engine manual_limits:: -->\n";
+const END: &str = "<!-- End of the generated part -->\n";
+
+/// The sections and their rows. A row has two lines: `FILE CONSTANT UNIT`, and
+/// `DESCRIPTION | WHAT HAPPENS BEYOND IT`. [`format_value`] lists the units.
+const SECTIONS: [(&str, &str); 8] = [
+    ("Clusters", CLUSTERS),
+    ("Manifests and the API", MANIFESTS),
+    ("History, scripts and links", SCRIPTS),
+    ("Shell and tools", TOOLS),
+    ("Terminal, files and logs", FILES),
+    ("Pods and traffic", PODS),
+    ("`orrery serve`", SERVE),
+    ("Views", VIEWS),
+];
+
+const CLUSTERS: &str = "\
+crates/cluster/src/portable/import.rs MASTERS_MAX count
+    Masters in an import | The others become workers
+crates/view/src/document.rs WORKERS_MAX count
+    Workers in **New cluster…** and `orrery serve` | Not accepted
+crates/scenario/src/setup.rs WORKERS_MAX count
+    Workers in a script | Parse error
+crates/scenario/src/setup.rs ZONES_MAX count
+    Zones in a script | Parse error
+crates/scenario/src/setup.rs IMAGES_MAX count
+    Preloaded images in a script | Parse error
+crates/scenario/src/setup.rs MEMBERS_MAX count
+    etcd members in `cluster etcd` | Parse error
+crates/view/src/raft/mod.rs MEMBERS_MAX count
+    etcd members in the Raft sandbox | Not accepted
+crates/apiserver/src/admission/pod_limit.rs PODS_MAX count
+    Pods in a cluster, or replicas of one workload | The API server answers Forbidden
+page/src/dialogs.rs REPLICAS_MAX count
+    Replicas in the **Scale** dialog | Use `kubectl scale`
+crates/cloud/src/disk.rs QUOTA GiB
+    Cloud disks, in total | Provisioning fails";
+
+const MANIFESTS: &str = "\
+crates/manifest/src/read/mod.rs BYTES_MAX bytes
+    Manifest, also with its YAML aliases expanded | Error
+crates/sim/src/budget.rs DEPTH_MAX levels
+    Nesting of a manifest | Error
+crates/kubectl/src/manifests.rs MAX_LIST_DEPTH levels
+    Nesting of `List` objects | Deeper lists are not unpacked
+crates/kubectl/src/kustomize/resmap.rs MAX_RESOURCES count
+    Resources in a kustomization | Error
+crates/kubectl/src/kustomize/target.rs MAX_DIRS count
+    Directories in a kustomization | Error
+crates/kubectl/src/kustomize/target.rs MAX_DEPTH levels
+    Nesting of kustomizations | Error
+crates/kubectl/src/kustomize/merge.rs MAX_LIST_ITEMS count
+    Items of a list that Kustomize merges | Error
+crates/api/src/patch/json.rs OPERATIONS_MAX count
+    Operations in a JSON patch | The request fails
+crates/api/src/patch/json.rs COPIED_MAX bytes
+    Data that a JSON patch copies | The request fails
+crates/api/src/decode/mod.rs UNKNOWN_MAX count
+    Unknown fields reported for one object | The rest are not reported
+crates/api/src/diff.rs COMPARISONS_MAX count
+    Pairs of lines that `diff` and `kubectl diff` compare | The rest is shown as changed
+crates/apiserver/src/custom/schema.rs DEPTH_MAX levels
+    Nesting of a custom resource's schema | Deeper levels are skipped
+crates/apiserver/src/aggregation/discovery.rs RESOURCES_MAX count
+    Resources of an aggregated API | The rest are not served
+crates/api/src/rbac.rs MAX_PERMISSIONS count
+    Permissions in one RBAC escalation check | Further rules count as not held
+crates/apiserver/src/cache.rs HISTORY_MAX count
+    Changes kept for watches that start in the past | The client must list again
+crates/cel/src/lib.rs STEPS_MAX steps
+    Evaluation of the CEL in one policy or schema | Error: cost limit exceeded
+crates/cel/src/parse.rs DEPTH_MAX levels
+    Nesting of a CEL expression | It does not compile
+crates/cel/src/parse.rs HEIGHT_MAX count
+    Chained operators and selections in CEL | It does not compile
+crates/cel/src/strings.rs PATTERN_BYTES_MAX bytes
+    Compiled regular expression in CEL | Error
+crates/apiserver/src/custom/validate.rs PATTERN_BYTES_MAX bytes
+    Compiled `pattern` of a schema | The pattern is not enforced";
+
+const SCRIPTS: &str = "\
+crates/cluster/src/session/mod.rs RECORD_BYTES_MAX bytes
+    Events in memory, across all branches (approximate) | Rewinding replays the rest
+crates/cluster/src/session/branch.rs CHECKPOINTS_MAX count
+    Checkpoints in memory; fewer in large clusters | Rewinding replays further
+crates/cluster/src/session/loading.rs LOADED_COMMANDS_MAX count
+    Commands in a script or link, counting shared ones once per branch | The next branch fails
+crates/scenario/src/link/mod.rs TEXT_MAX bytes
+    Script opened in the page, or decoded from a link | It does not open
+crates/host/src/open.rs STEPS_MAX count
+    Directives of a script opened in the page | It does not open
+page/src/workspace/persist.rs HASH_MAX characters
+    Session in the address bar | It moves to the tab's session storage; use **Share** to keep it
+crates/view/src/share.rs SAFE_LINK_CHARS characters
+    Shared link | **Share** warns that chat apps may truncate it
+page/src/workspace/files.rs FILES_MAX count
+    Files opened at once | The rest are skipped
+page/src/workspace/files.rs BYTES_MAX bytes
+    File opened in the page | It is skipped
+crates/scenario/src/directive.rs WAIT_HOURS_MAX hours
+    One `wait` | Parse error
+crates/scenario/src/run.rs COMMAND_MAX seconds
+    One command in a script | It is interrupted
+crates/scenario/src/run.rs GOAL_MAX seconds
+    One goal in a script | The goal fails
+crates/host/src/work.rs STEP_MAX seconds
+    One step forward in the page | The search for the next step ends
+crates/scenario/src/migration.rs WAIT_MAX seconds
+    Wait for the previous line, in a session of another version | The next action runs anyway
+crates/cluster/src/session/context.rs NAMES_MAX count
+    Generated names recorded for one saved command | Another version does not bind the rest
+page/src/embed/api.rs TEXT_MAX bytes
+    Text passed to an embedded cluster | Error
+page/src/embed/api.rs STEPS_MAX count
+    Steps in one call to an embedded cluster | Error";
+
+const TOOLS: &str = "\
+crates/sim/src/budget.rs DEPTH_MAX levels
+    Nesting in the shell, `jq`, `awk`, `test`, JSONPath and Go templates | The command fails
+crates/sim/src/budget.rs STEPS_MAX steps
+    Work of one `jq`, `awk`, `sed` or output template | The command fails
+crates/sim/src/budget.rs BYTES_MAX bytes
+    Data that one command builds | The command fails
+crates/programs/src/tools/mod.rs LINES_MAX lines
+    Input of a tool that keeps every line, such as `sort` | The command fails
+crates/programs/src/shell/state.rs VARIABLES_MAX count
+    Shell variables | The assignment fails
+crates/programs/src/shell/work.rs WORK_MAX count
+    Pending commands of a shell, as in recursive functions | The shell aborts
+crates/programs/src/shell/jobs.rs JOBS_MAX count
+    Jobs of a shell | The oldest finished job is forgotten
+crates/programs/src/machine.rs PROCESSES_MAX count
+    Processes in the terminal or in one pod | `fork` fails
+crates/programs/src/regex.rs CAPTURES_MAX count
+    Capturing groups in a regular expression | Later groups do not capture
+crates/cli-runtime/src/printers/go_template/format.rs WIDTH_MAX characters
+    Width in a Go template's `printf` | The command fails
+crates/programs/src/net/reach.rs PINGS_MAX count
+    Packets of `ping` without `-q` | The command fails
+crates/workload/src/apache_bench.rs REQUESTS_MAX count
+    Requests of `ab` | The command fails
+crates/workload/src/apache_bench.rs CONCURRENCY_MAX count
+    Concurrency of `ab` | The command fails
+crates/workload/src/startup.rs PI_DIGITS_MAX count
+    Digits of pi from Perl's `bpi` | The container fails";
+
+const FILES: &str = "\
+crates/view/src/console.rs LINES_MAX lines
+    Terminal scrollback in the page | The oldest are dropped
+crates/cli-runtime/src/screen.rs LINES_MAX lines
+    Terminal scrollback in a script | The oldest are dropped
+crates/terminal/src/lib.rs QUEUED_MAX lines
+    Input pasted or typed ahead | The input is refused
+crates/terminal/src/completion.rs OPTIONS_MAX count
+    Completions offered | The rest are not shown
+crates/programs/src/files.rs FILES_MAX count
+    Files and directories in the terminal, or in one machine, container or volume | The write fails
+crates/sim/src/budget.rs BYTES_MAX bytes
+    One file | The write fails
+crates/cli-runtime/src/files.rs BYTES_MAX bytes
+    Text in all files of the terminal, or of one machine | No space left on device
+crates/workload/src/disk.rs BYTES_MAX bytes
+    Text in all files of one container or volume | No space left on device
+crates/programs/src/files.rs PATH_MAX bytes
+    Path of a file | The write fails
+crates/programs/src/files.rs LINKS_MAX count
+    Symbolic links followed in one path | The path does not resolve
+crates/machines/src/tools/containers.rs UNMANAGED_MAX count
+    Containers started with `docker`, `nerdctl` or `ctr` on one machine | The command fails
+crates/machines/src/systemd.rs ARGS_MAX count
+    Arguments of a systemd unit's command | The rest are ignored
+crates/workload/src/container.rs LOG_MAX bytes
+    Log of one container | The oldest lines are dropped
+crates/cluster/src/logs.rs LINES_MAX lines
+    Log collector | The oldest are dropped
+crates/cluster/src/logs.rs BYTES_MAX bytes
+    Text in the log collector | The oldest lines are dropped
+crates/apiserver/src/audit.rs LINES_MAX requests
+    Audit log of the running API server | The oldest are dropped";
+
+const PODS: &str = "\
+crates/kubelet/src/container_env.rs ARG_MAX bytes
+    Expansion of a container's `$(VAR)` references | The container fails: argument list too long
+crates/kubelet/src/configmap_secret.rs OBJECTS_MAX count
+    Objects, such as ConfigMaps and Secrets, that one pod refers to | The rest are not watched
+crates/kubelet/src/server/mod.rs STREAMS_MAX count
+    Open requests to one kubelet, such as `logs` and `exec` | Status 429
+crates/kubelet/src/server/exec.rs INPUT_MAX bytes
+    Buffered input of `kubectl exec` | Further input is not delivered
+crates/kubelet/src/server/forward.rs BUFFER_MAX bytes
+    Request through `kubectl port-forward` | It is rejected
+crates/addons/src/http.rs PROXY_HOPS_MAX count
+    Ingress and Gateway proxies that one request passes | Status 502
+crates/addons/src/http.rs PROXY_PATH_BYTES_MAX bytes
+    Path of a proxied request | Status 502";
+
+const SERVE: &str = "\
+crates/cluster/src/external_clients.rs LINES_MAX count
+    Connections | No more are served
+src/serve/connection.rs HEADER_BYTES_MAX bytes
+    Request line and headers | Status 431
+crates/manifest/src/read/mod.rs BYTES_MAX bytes
+    Request body | Status 413
+src/serve/connection.rs BODY_TIMEOUT seconds
+    Real time to send a body | The request fails
+src/serve/connection.rs REQUEST_TIMEOUT seconds
+    Real time until a response starts | The request fails
+src/serve/protobuf/mod.rs DEPTH_MAX levels
+    Nesting of a protobuf body | The request fails
+src/serve/bridge.rs CHUNKS_MAX chunks
+    Unread output of one response | The client is disconnected
+crates/cluster/src/external_clients.rs BYTES_MAX bytes
+    Buffered responses of all clients | The oldest are dropped
+src/serve/websocket.rs MESSAGE_MAX bytes
+    WebSocket message from a client | The connection closes
+src/serve/spdy/frame.rs FRAME_MAX bytes
+    SPDY frame of a `port-forward` | The tunnel closes
+src/serve/spdy/headers.rs BLOCK_MAX bytes
+    SPDY header block | The tunnel closes
+src/serve/spdy/mod.rs CONNECTIONS_MAX count
+    Connections of one `port-forward` | The new one is closed
+src/serve/spdy/mod.rs HALF_OPEN_MAX count
+    Half-open connections of one `port-forward` | The oldest is closed
+src/serve/line_discipline.rs LINE_MAX bytes
+    Line typed in `exec -it` | Further keys are ignored";
+
+const VIEWS: &str = "\
+crates/host/src/panels/tables.rs ROWS_MAX rows
+    Tables tab, at a time | The rest are not shown
+crates/host/src/panels/usage.rs NODES_MAX nodes
+    Usage tab, at a time | The rest are not shown
+crates/host/src/panels/logs.rs LINES_MAX lines
+    Logs tab | Only the latest matches are shown
+crates/cluster/src/logs.rs CONTAINERS_MAX containers
+    Search in the Logs tab without a collector | The rest are not searched
+crates/host/src/panels/cloud.rs ROWS_MAX rows
+    Cloud tab | The rest are not shown
+crates/host/src/panels/machine.rs CONTAINERS_MAX containers
+    Machine panel | The rest are not shown
+crates/view/src/network/grid.rs COLUMNS_MAX columns
+    Nodes in the Network view | The last column holds the rest
+crates/host/src/network/grid.rs REQUESTS_MAX rows
+    Requests in the Network view | The rest are not shown
+crates/host/src/network/grid.rs RULE_SERVICES_MAX count
+    Services whose rules are listed for a node | The rest are not shown
+crates/host/src/inspect/causes.rs CAUSES_MAX count
+    Causes shown for an event | The middle of the chain is left out
+page/src/compare.rs ROWS_MAX rows
+    Differences in a branch comparison | The rest are not shown
+crates/host/src/editor.rs DIAGNOSTICS_MAX count
+    Errors and warnings in the editor | The rest are not shown";
+
+/// Evaluates integers with `*` and `<<`, round floats such as `5e6`, and `Duration::from_secs`.
+fn evaluate(expression: &str) -> Option<u64> {
+    let text = expression.trim();
+    if let Some(seconds) = text.strip_prefix("Duration::from_secs(") {
+        return evaluate(seconds.strip_suffix(')')?);
+    }
+    if let Some((value, bits)) = text.rsplit_once("<<") {
+        return evaluate(value)?.checked_mul(2u64.checked_pow(evaluate(bits)?.try_into().ok()?)?);
+    }
+    if let Some((left, right)) = text.split_once('*') {
+        return evaluate(left)?.checked_mul(evaluate(right)?);
+    }
+    let number = text.strip_suffix(".0").unwrap_or(text).replace('_', "");
+    let (digits, exponent) = number.split_once('e').unwrap_or((&number, "0"));
+    digits.parse::<u64>().ok()?.checked_mul(10u64.checked_pow(exponent.parse().ok()?)?)
+}
+
+/// Returns the value of the constant `name`, which `file` must define exactly once.
+fn constant(file: &str, name: &str) -> u64 {
+    let source = fs::read_to_string(checkout().join(file))
+        .unwrap_or_else(|error| panic!("cannot read {name} from {file}: {error}"));
+    let definitions: Vec<&str> = source.split(&format!("const {name}:")).skip(1).collect();
+    let [definition] = definitions[..] else {
+        panic!("{file} defines {name} {} times; update manual_limits.rs", definitions.len());
+    };
+    let definition = definition.split(';').next().unwrap();
+    let value = definition.split_once('=').and_then(|(_, expression)| evaluate(expression));
+    value.unwrap_or_else(|| panic!("cannot evaluate `const {name}:{definition}` in {file}"))
+}
+
+/// Formats a number with thousands separators.
+fn grouped(number: u64) -> String {
+    match number {
+        0..1000 => number.to_string(),
+        _ => format!("{},{:03}", grouped(number / 1000), number % 1000),
+    }
+}
+
+/// Formats a value. `count` has no unit, `bytes` and `seconds` are scaled, and any other unit is
+/// printed as it is.
+fn format_value(value: u64, unit: &str) -> String {
+    let scales: &[(u64, &str)] = match unit {
+        "count" => return grouped(value),
+        "bytes" => &[(1 << 20, "MiB"), (1_000_000, "MB"), (1 << 10, "KiB")],
+        "seconds" if value > 60 => &[(60, "minutes")],
+        _ => &[],
+    };
+    let scaled = scales.iter().copied().find(|(scale, _)| value.is_multiple_of(*scale));
+    let (scale, unit) = scaled.unwrap_or((1, unit));
+    format!("{} {unit}", grouped(value / scale))
+}
+
+fn tables() -> String {
+    let mut out = String::new();
+    for (title, rows) in SECTIONS {
+        write!(out, "\n### {title}\n\n| Item | Limit | Beyond it |\n|---|---|---|\n").unwrap();
+        for row in rows.lines().collect::<Vec<_>>().chunks(2) {
+            let source: Vec<&str> = row[0].split(' ').collect();
+            let texts = row.get(1).and_then(|line| line.trim().split_once(" | "));
+            let (&[file, name, unit], Some((item, beyond))) = (&source[..], texts) else {
+                panic!("malformed row: {row:?}");
+            };
+            let limit = format_value(constant(file, name), unit);
+            writeln!(out, "| {item} | {limit} | {beyond} |").unwrap();
+        }
+    }
+    out
+}
+
+#[test]
+fn the_size_limits_are_current() {
+    let path = checkout().join("docs/limits.md");
+    let page = fs::read_to_string(&path).unwrap();
+    let (before, rest) = page.split_once(BEGIN).expect("docs/limits.md lacks the first marker");
+    let (_, after) = rest.split_once(END).expect("docs/limits.md lacks the second marker");
+    let current = format!("{before}{BEGIN}{}\n{END}{after}", tables());
+    if std::env::var_os("ORRERY_REWRITE").is_some() {
+        return fs::write(path, current).unwrap();
+    }
+    let stale = orrery::api::diff::unified(&page, &current);
+    assert!(stale.is_empty(), "run with ORRERY_REWRITE=1 to update docs/limits.md:\n{stale}");
+}
+
+#[test]
+fn constant_expressions_are_evaluated() {
+    let values = ["1_000", "3 * 2 << 10", "Duration::from_secs(2 * 60)", "5e6", "1000.0"];
+    assert_eq!(values.map(evaluate), [1000, 6144, 120, 5_000_000, 1000].map(Some));
+    assert_eq!(["OTHER_MAX", "1 + 1", "1.5", "1 << 64"].map(evaluate), [None; 4]);
+}
