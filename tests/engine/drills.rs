@@ -91,7 +91,8 @@ fn cluster_recovers_after_a_corrupted_file_is_restored() {
             _ => format!("{before}\n\t: {{가 $X \\\n{after}"),
         };
         for text in [corrupted, text.to_string()] {
-            // The runtime creates a directory at the path of a missing file that it has to mount.
+            // Clear the path first: the container runtime may have created a directory there, as it
+            // does when a file to mount is missing.
             run(&mut session, &format!("ssh {machine} rm -rf {path}"));
             session.execute(Command::Write { name: format!("{machine}:{path}"), text });
             run(&mut session, &format!("ssh {machine} reboot"));

@@ -103,7 +103,7 @@ fn names_ties_the_first_leader_and_the_drill_are_frozen() {
         );
         format!("{} {}", drill.unwrap(), facts.split_whitespace().collect::<Vec<_>>().join(" "))
     };
-    let frozen = "FROZEN";
+    let frozen = "any-10040526 web-7957885594-gxmzp node-2 10.98.121.70 https://192.168.1.13:2379";
     assert_eq!(outcome(""), frozen);
     let unrelated = "$ kubectl create configmap a; kubectl create service clusterip b --tcp=80\n\
                      degrade master-1 master-2 delay=1ms\nwait 7s";

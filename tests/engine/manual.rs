@@ -166,7 +166,8 @@ fn every_directive_has_a_row_and_an_example() {
 fn links_between_pages_lead_to_files() {
     for (path, page) in pages() {
         let targets = page.split("](").skip(1).filter_map(|rest| rest.split([')', '#']).next());
-        for target in targets.filter(|target| !target.contains(':') && !target.starts_with("HOST")) {
+        for target in targets.filter(|target| !target.contains(':') && !target.starts_with("HOST"))
+        {
             assert!(path.with_file_name(target).exists(), "{}: {target}", path.display());
         }
     }

@@ -21,7 +21,7 @@ fn scenarios_produce_the_expected_output() {
         assert_eq!(problems, [], "{name}");
         let transcript = scenario::run(&script);
         count += 1;
-        if rewrite {
+        if rewrite && transcript.differences().next().is_some() {
             fs::write(&file, transcript.to_string()).expect("scripts can be written");
         }
         failures.extend(transcript.differences().map(|(_, text)| format!("{name}, {text}")));

@@ -10,7 +10,10 @@ use std::time::Duration;
 use super::migration::Migration;
 use super::transcript::{Played, Transcript, Verdict};
 use super::{Action, Goal, Script, Step, common_lines, first_difference};
-use orrery_cluster::{Command, Context, Limit, Moment, Session, StepSize, Stepped, Time};
+use orrery_api::types::Pod;
+use orrery_cluster::{
+    Cluster, Command, Context, Limit, Moment, Resource, Session, StepSize, Stepped, Time,
+};
 use orrery_terminal::Stream;
 
 /// Time that a cluster runs before the first command: enough for every node to be ready, as in the
@@ -60,6 +63,8 @@ enum RunState {
     Idle,
     /// Advancing time until this instant.
     Waiting(Time),
+    /// Waiting for the cluster to boot, at least until this time.
+    WarmingUp(Time),
     /// Running a command: its start time and number.
     Running(Time, u64),
     /// The command with this number has exited, and the step ends at this time.
@@ -95,7 +100,7 @@ impl ScriptRunner {
     pub fn switched_on(script: &Script) -> Self {
         let session = Session::new(script.config.clone());
         let ready = session.cluster().now() + WARM_UP;
-        let state = if script.is_timed() { RunState::Idle } else { RunState::Waiting(ready) };
+        let state = if script.is_timed() { RunState::Idle } else { RunState::WarmingUp(ready) };
         let (output, verdict) = (String::new(), Verdict::Unchecked);
         Self {
             session,
@@ -249,6 +254,7 @@ impl ScriptRunner {
     pub fn go_on(&mut self, events_max: u64) -> bool {
         match self.state {
             RunState::Idle => {}
+            RunState::WarmingUp(until) => self.warm_up(until, events_max),
             RunState::Waiting(until) => {
                 if self.advance_to(until, events_max) {
                     self.state = RunState::Idle;
@@ -274,6 +280,16 @@ impl ScriptRunner {
             }
         }
         matches!(self.state, RunState::Idle)
+    }
+
+    /// Advances to `until`, and then second by second while DNS is about to become ready.
+    fn warm_up(&mut self, until: Time, events_max: u64) {
+        if self.advance_to(until, events_max) {
+            let cluster = self.session.cluster();
+            let waits = until < cluster.config().start + 2 * WARM_UP && is_dns_starting(cluster);
+            let next = until + Duration::from_secs(1);
+            self.state = if waits { RunState::WarmingUp(next) } else { RunState::Idle };
+        }
     }
 
     /// Returns whether no event has been processed since the last action.
@@ -418,6 +434,16 @@ impl ScriptRunner {
             }
         }
     }
+}
+
+/// Returns whether CoreDNS runs but has not passed a readiness probe yet.
+fn is_dns_starting(cluster: &Cluster) -> bool {
+    let pods = cluster.collection(Resource::PODS).into_iter();
+    let pods = pods.flat_map(|pods| pods.in_namespace("kube-system"));
+    let mut dns = pods.filter(|pod| pod.name().starts_with("coredns-")).peekable();
+    let is_running =
+        dns.peek().and_then(|pod| pod.field("status.phase")).is_some_and(|it| it == "Running");
+    is_running && !dns.any(|pod| pod.get::<Pod>().is_some_and(Pod::is_ready))
 }
 
 /// Returns the verdict for a step that could not be performed.

@@ -1,5 +1,5 @@
-//! Parses and validates the query options of list, create, update and patch requests. `delete` has
-//! those of DELETE.
+//! Parses and validates the query options of list, create, update and patch requests. The `delete`
+//! module parses those of DELETE requests.
 //!
 //! Models the decoding of ListOptions, CreateOptions, UpdateOptions and PatchOptions of
 //! apimachinery/pkg/apis/meta, and their validation in meta/v1/validation and
