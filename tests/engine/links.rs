@@ -74,7 +74,8 @@ fn stored_links_open_to_their_state() {
 fn stored_links_survive_more_timers_more_draws_and_other_timing() {
     let perturbations = [
         "at 15s $ while true; do sleep 0.37; done &\n",
-        "at 15s $ kubectl create deployment other -n kube-public --image=nginx --replicas=2\n",
+        "at 15s $ kubectl create deployment other -n kube-public --image=nginx --replicas=0\n\
+         at 16s $ kubectl expose deployment other -n kube-public --port=80 --type=NodePort\n",
         "at 15s degrade master-1 master-2 delay=3ms\nat 15s degrade master-1 master-3 delay=2ms\n\
          at 15s degrade master-2 master-3 delay=4ms jitter=1ms\n",
     ];

@@ -40,7 +40,7 @@ crates/scenario/src/setup.rs MEMBERS_MAX count
 crates/view/src/raft/mod.rs MEMBERS_MAX count
     etcd members in the Raft sandbox | Not accepted
 crates/apiserver/src/admission/pod_limit.rs PODS_MAX count
-    Pods in a cluster, or replicas of one workload | The API server answers Forbidden
+    Pods in a cluster, or replicas of one workload | The API server responds with Forbidden
 page/src/dialogs.rs REPLICAS_MAX count
     Replicas in the **Scale** dialog | Use `kubectl scale`
 crates/cloud/src/disk.rs QUOTA GiB
@@ -86,7 +86,7 @@ crates/cel/src/parse.rs HEIGHT_MAX count
 crates/cel/src/strings.rs PATTERN_BYTES_MAX bytes
     Compiled regular expression in CEL | Error
 crates/apiserver/src/custom/validate.rs PATTERN_BYTES_MAX bytes
-    Compiled `pattern` of a schema | The pattern is not enforced";
+    Compiled `pattern` of a schema | The object is rejected";
 
 const SCRIPTS: &str = "\
 crates/cluster/src/session/mod.rs RECORD_BYTES_MAX bytes
@@ -196,7 +196,7 @@ crates/kubelet/src/configmap_secret.rs OBJECTS_MAX count
 crates/kubelet/src/server/mod.rs STREAMS_MAX count
     Open requests to one kubelet, such as `logs` and `exec` | Status 429
 crates/kubelet/src/server/exec.rs INPUT_MAX bytes
-    Buffered input of `kubectl exec` | Further input is not delivered
+    Buffered input of `kubectl exec` | The command fails
 crates/kubelet/src/server/forward.rs BUFFER_MAX bytes
     Request through `kubectl port-forward` | It is rejected
 crates/addons/src/http.rs PROXY_HOPS_MAX count

@@ -560,7 +560,7 @@ mod tests {
     #[test]
     fn slow_load_can_be_canceled() {
         let mut relay = page();
-        relay.send(Intent::Open("cluster teaching\nwait 8760h\n".into()));
+        relay.send(Intent::Open("cluster teaching\nwait 24h\n".into()));
         relay.send(Intent::Run("kubectl get pods".into()));
         for _ in 0..100 {
             assert!(relay.run(Duration::ZERO).busy);

@@ -18,7 +18,7 @@ const SERVICES: u32 = 0;
 /// The ConfigMap that every namespace has, and that is therefore not watched.
 pub const ROOT_CA: &str = "kube-root-ca.crt";
 /// The maximum number of objects watched for one pod.
-const OBJECTS_MAX: usize = 64;
+const OBJECTS_MAX: usize = 1000;
 
 pub type ObjectRef = (Resource, Key);
 

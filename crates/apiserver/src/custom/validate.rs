@@ -208,8 +208,8 @@ fn check_string(schema: &Value, field: &Field, text: &str, found: &mut Validatio
     } else if let Some(min) = min.filter(|min| length < *min) {
         let detail = format!("{field} in body should be at least {min} chars long");
         result.errors.invalid(field, text, detail);
-    } else if !pattern.is_empty() && !matches(pattern, text) {
-        result.errors.invalid(field, text, format!("{field} in body should match '{pattern}'"));
+    } else if let Some(detail) = pattern_error(pattern, text) {
+        result.errors.invalid(field, text, format!("{field} in body {detail}"));
     }
     found.merge_match(result);
     let format = formats::supported_format(schema);
@@ -223,11 +223,17 @@ fn check_string(schema: &Value, field: &Field, text: &str, found: &mut Validatio
     }
 }
 
-/// Returns whether `pattern` matches anywhere in `text`. An invalid pattern matches everything,
-/// because CRD validation has already rejected it.
-fn matches(pattern: &str, text: &str) -> bool {
-    let compiled = regex_lite::RegexBuilder::new(pattern).size_limit(PATTERN_BYTES_MAX).build();
-    compiled.map_or(true, |pattern| pattern.is_match(text))
+/// Returns why `text` fails `pattern`, which may match anywhere. A pattern that regex-lite cannot
+/// parse matches everything, because CRD validation has rejected those that Go cannot parse.
+fn pattern_error(pattern: &str, text: &str) -> Option<String> {
+    if pattern.is_empty() {
+        return None;
+    }
+    match regex_lite::RegexBuilder::new(pattern).size_limit(PATTERN_BYTES_MAX).build() {
+        Ok(regex) => (!regex.is_match(text)).then(|| format!("should match '{pattern}'")),
+        Err(error) => (error.to_string().contains("size limit"))
+            .then(|| "cannot be checked: simulation limit exceeded: pattern too large".to_owned()),
+    }
 }
 
 /// Maximum size of a compiled pattern.
@@ -638,5 +644,11 @@ mod tests {
             "{a: 1}",
             &["<nil>: Invalid value: \"\": \"spec\" must not validate the schema (not)"],
         );
+    }
+
+    #[test]
+    fn an_oversized_pattern_fails_instead_of_matching_everything() {
+        assert_eq!(super::pattern_error("^a+$", "aa"), None);
+        assert!(super::pattern_error("(a{999}){999}", "b").unwrap().contains("limit exceeded"));
     }
 }

@@ -18,7 +18,7 @@ use orrery_sim::Time;
 use orrery_workload::PodProcesses;
 
 /// The maximum number of buffered stdin bytes.
-const INPUT_MAX: usize = 1 << 20;
+const INPUT_MAX: usize = 8 << 20;
 /// The exit code after SIGKILL.
 const KILLED: i32 = 137;
 
@@ -31,6 +31,8 @@ pub struct ExecSession {
     input: String,
     /// True if stdin was closed and the process has yet to see that.
     is_stdin_closed: bool,
+    /// True if the client sent more stdin than fits the buffer, which ends the session.
+    has_overflowed: bool,
     has_terminal: bool,
     /// True if the user pressed Ctrl+C.
     is_interrupted: bool,
@@ -53,7 +55,7 @@ impl ExecSession {
     /// Returns whether there is input or output to handle, now or before `next_poll`.
     pub fn needs_poll(&self, inside: Option<&PodProcesses>, next_poll: Time) -> bool {
         let (Some(inside), Some(channel @ 1..)) = (inside, self.channel) else { return true };
-        let is_pressed = self.is_interrupted || self.has_eof;
+        let is_pressed = self.is_interrupted || self.has_eof || self.has_overflowed;
         let is_quiet = self.input.is_empty() && !self.is_stdin_closed && !is_pressed;
         let needs_prompt = self.has_terminal && !self.has_prompted && inside.awaits("", channel);
         !is_quiet
@@ -68,6 +70,7 @@ impl ExecSession {
             channel: None,
             input: options.input.as_ref().map(Str::to_string).unwrap_or_default(),
             is_stdin_closed: options.input.is_some() || !options.stdin,
+            has_overflowed: false,
             has_terminal: options.tty,
             is_interrupted: false,
             has_eof: false,
@@ -97,6 +100,7 @@ impl ExecSession {
                     self.has_eof = true;
                 }
             }
+            Some(STDIN) => self.has_overflowed = true,
             Some(CLOSE) if chars.next() == Some(STDIN) => self.is_stdin_closed = true,
             _ => {}
         }
@@ -175,6 +179,12 @@ impl Kubelet {
                 end_stream(client, out);
                 return StreamPoll::Done;
             }
+        }
+        if session.has_overflowed {
+            let reason = format!("simulation limit exceeded: more than {INPUT_MAX} bytes of stdin");
+            send_chunk(client, error_message(&reason), out);
+            end_stream(client, out);
+            return StreamPoll::Done;
         }
         let files_version = session.files_version;
         let (chunks, ended, next) = self.exchange_io(stream, &mut session, out);
@@ -334,5 +344,6 @@ mod tests {
         assert!(session.is_stdin_closed);
         session.on_client_message(&format!("\u{0}{}", "x".repeat(INPUT_MAX)));
         assert_eq!(session.input, "ab", "the stdin buffer is bounded");
+        assert!(session.has_overflowed);
     }
 }

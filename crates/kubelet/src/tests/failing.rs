@@ -61,7 +61,7 @@ fn a_misspelled_image_is_retried_with_backoff() {
         [
             "10.0 Pending: ContainerCreating",
             "11.0 Pending: ErrImagePull",
-            "23.0 Pending: ImagePullBackOff",
+            "24.0 Pending: ImagePullBackOff",
         ]
     );
     assert!(events[0].contains("Pulling image \"ngnix\""));

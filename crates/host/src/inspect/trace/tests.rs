@@ -94,11 +94,9 @@ fn traces_a_node_power_off() {
     let trace = trace(&[WEB, ("power off node-2", 400)]);
     let expected = "You stopped node-2
 The node lifecycle controller updates Node node-2
-The taint eviction controller deletes Pod coredns-8565d64c57-8qbhd
-The ReplicaSet controller creates Pod coredns-8565d64c57-tvs2g
-The Endpoints controller updates Endpoints kube-dns
-The EndpointSlice controller updates EndpointSlice kube-dns-ssjjb
-The scheduler assigns the Pod to node-1
+The taint eviction controller deletes Pod web-7957885594-gxmzp
+The ReplicaSet controller creates Pod web-7957885594-85m9m
+The scheduler assigns the Pod to node-3
 The kubelet starts the Pod
 The kubelet reports the Pod as Running";
     assert_eq!(captions(&trace), expected);
