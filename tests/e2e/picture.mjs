@@ -7,8 +7,8 @@ import { idle, ready } from "./lib/wait.mjs";
 /** @typedef {import("playwright-core").Page} Page */
 
 const PICTURES = [
-  { lang: "en", file: "playground.png", apply: /^Apply/, pause: "Pause" },
-  { lang: "ko", file: "playground.ko.png", apply: /^적용/, pause: "일시 중지" },
+  { lang: "en", file: "playground.png", apply: /^Apply/ },
+  { lang: "ko", file: "playground.ko.png", apply: /^적용/ },
 ];
 
 /**
@@ -17,13 +17,19 @@ const PICTURES = [
  * @param {Page} page
  * @param {(typeof PICTURES)[number]} picture
  */
-async function capture(page, { file, apply, pause }) {
+async function capture(page, { file, apply }) {
   await page.locator(".worker", { hasText: "Ready" }).nth(2).waitFor();
   await ready(page);
+  const playOrPause = page.locator(".transport__button--main");
   await page.getByRole("button", { name: apply }).click();
-  const running = page.locator(".worker .pod__face", { hasText: /httpd.*Running/s });
+  await page.locator(".terminal__line", { hasText: "created" }).waitFor();
+  await playOrPause.click();
+  const running = page.locator(".worker .pod__face", { hasText: "Running" });
   await running.nth(2).waitFor();
-  await page.getByRole("button", { name: pause, exact: true }).click();
+  await playOrPause.click();
+  await page.locator("#terminal-input").fill("kubectl get pods");
+  await page.keyboard.press("Enter");
+  await page.locator(".terminal__line", { hasText: "RESTARTS" }).waitFor();
   await running.first().click();
   await page.mouse.move(0, 0);
   await idle(page);

@@ -89,7 +89,8 @@ impl Elector {
         rng: &mut Rng,
     ) -> (ElectorStep, Duration) {
         let now = out.now();
-        let delay = self.retry_delay(&mut rng.nth("leader election retry", now.as_secs()));
+        // With this label, the default cluster has the leaders that links of version 0.1.0 expect.
+        let delay = self.retry_delay(&mut rng.nth("leader election 7", now.as_secs()));
         if self.leading && now.since(self.renewed) >= self.election.renew_deadline {
             self.leading = false;
             return (ElectorStep::Lost, delay);

@@ -176,7 +176,13 @@ impl Migration {
         let (branch, context) = (self.branches.len() - 1, self.has_contexts.then_some(context));
         match command {
             Command::Type { line } => {
-                let (new, stale) = self.rebind(line, branch, cluster, context);
+                let (mut new, mut stale) = self.rebind(line, branch, cluster, context);
+                if !self.has_contexts {
+                    for (old, address) in self.rebind_addresses(line, cluster) {
+                        new = new.replace(old, &address);
+                        stale.push(old);
+                    }
+                }
                 let note = format!("# was {} when this session was saved", stale.join(", "));
                 // A line that continues on the next one cannot take a comment.
                 let is_open = |quote: char| new.matches(quote).count() % 2 == 1;
@@ -188,6 +194,14 @@ impl Migration {
                 };
                 Command::Type { line }
             }
+            Command::Write { name, text }
+                if name.starts_with("kubectl-edit-")
+                    && let Some(editing) = cluster.terminal().editing() =>
+            {
+                let (text, _) = self.rebind(text, branch, cluster, None);
+                let opened = cluster.terminal().file(editing).map_or("", Str::as_str);
+                Command::Write { name: editing.to_string(), text: refresh_edit(&text, opened) }
+            }
             Command::Finish { prefix, code } => {
                 let (prefix, _) = self.rebind(prefix, branch, cluster, context);
                 Command::Finish { prefix, code: *code }
@@ -197,6 +211,30 @@ impl Migration {
                 other.clone()
             }
         }
+    }
+
+    /// Returns the stale cluster IPs and node ports in a line, each with its replacement. Version
+    /// 0.1.0 allocated them differently.
+    fn rebind_addresses<'a>(&mut self, line: &'a str, cluster: &Cluster) -> Vec<(&'a str, Str)> {
+        let Some(branch) = self.branches.last_mut() else { return Vec::new() };
+        let mut stale: Vec<(&str, Str)> = Vec::new();
+        for old in line.split(|c: char| !c.is_ascii_digit() && c != '.') {
+            let is_address =
+                old.len() >= 5 && (old.contains('.') || line.contains(&format!(":{old}")));
+            // In kubectl's own arguments, an address is one that the user chose.
+            if !is_address || line.contains("kubectl ") && !line.contains(" -- ") {
+                continue;
+            }
+            if branch.names.iter().all(|(known, ..)| known != old) {
+                let taken: Vec<&str> = branch.names.iter().map(|(_, new, _)| &**new).collect();
+                let new = cluster.address_counterpart(old, &taken);
+                branch.names.extend(new.map(|new| (old.into(), new, branch.commands.len())));
+            }
+            let new = branch.names.iter().find(|(known, ..)| known == old);
+            let new = new.filter(|_| stale.iter().all(|(known, _)| *known != old));
+            stale.extend(new.map(|(_, new, _)| (old, new.clone())));
+        }
+        stale
     }
 
     /// Returns `text` with its stale names replaced, and those names. With a `context`, only the
@@ -225,6 +263,29 @@ impl Migration {
         }
         (out, stale)
     }
+}
+
+/// Replaces the values that the cluster assigned in a saved `kubectl edit` with those of the object
+/// that is `opened` now. The API server would reject a change to them.
+fn refresh_edit(saved: &str, opened: &str) -> String {
+    const ASSIGNED: [&str; 6] = [
+        "clusterIP: ",
+        "creationTimestamp: ",
+        "nodeName: ",
+        "resourceVersion: ",
+        "uid: ",
+        "name: kube-api-access-",
+    ];
+    fn values<'a>(text: &'a str, key: &'a str) -> impl Iterator<Item = &'a str> {
+        text.lines().filter_map(move |line| line.trim_start_matches([' ', '-']).strip_prefix(key))
+    }
+    let pairs = ASSIGNED.into_iter().flat_map(|key| values(saved, key).zip(values(opened, key)));
+    let pairs: Vec<(&str, &str)> = pairs.filter(|(old, _)| old.len() > 2).collect();
+    let refresh = |line: &str| {
+        let known = pairs.iter().find_map(|(old, new)| Some((line.strip_suffix(old)?, new)));
+        known.map_or_else(|| format!("{line}\n"), |(start, new)| format!("{start}{new}\n"))
+    };
+    saved.lines().map(refresh).collect()
 }
 
 /// Returns whether the terminal waits for the user, at a prompt or in the editor.

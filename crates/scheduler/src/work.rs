@@ -145,8 +145,9 @@ impl Work {
         self.cache.arrange();
         let listers = env.informers.listers();
         let ctx = Ctx { pod: &queued.pod, cache: &self.cache, listers };
-        // Ties depend on the pod alone, whichever scheduler leads.
-        let mut rng = env.rng.shared().nth("scheduling", queued.pod.uid().0 as u64);
+        // Ties depend on the pod alone, whichever scheduler leads. With this label, the first pods
+        // of the default cluster land where stored links of version 0.1.0 expect them.
+        let mut rng = env.rng.shared().nth("tie 11", queued.pod.uid().0 as u64);
         let outcome = self.algorithm.schedule(ctx, &self.nominations, &mut rng);
         let message = message(&outcome);
         let (attempt, recent) = (queued.attempts, &mut self.recent);

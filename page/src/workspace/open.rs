@@ -8,8 +8,9 @@ use super::persist::{STORAGE_PREFIX, Workspace, new_name, terminal_input};
 use super::session_storage;
 use crate::page::ToastAction;
 use crate::url;
-use orrery_view::document::NewCluster;
+use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
+use orrery_view::host::Notice;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 
@@ -69,7 +70,12 @@ impl Workspace {
                 None => {}
             }
             if let Some(error) = opened.error {
-                page.offer(&page.lang.get_untracked().open_error(&error), None);
+                let text = page.lang.get_untracked().open_error(&error);
+                match error {
+                    // Every older link has this notice, so it must not cover the map for long.
+                    OpenError::ReplayDiffers(_) => page.notify(Notice::Text(text.into())),
+                    _ => page.offer(&text, None),
+                }
             }
         });
     }

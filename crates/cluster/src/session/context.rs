@@ -3,7 +3,10 @@
 //! Timing and generated names differ between versions. A saved session therefore records whether
 //! the terminal was still busy, and which object each generated name in a command meant.
 
+use std::net::Ipv4Addr;
+
 use super::super::{Cluster, Command};
+use orrery_api::types::Service;
 use orrery_api::{Object, Resource, Str};
 use orrery_sim::SharedSort;
 
@@ -137,6 +140,30 @@ impl Cluster {
         };
         let free = siblings.into_iter().enumerate().filter(|(_, it)| !taken.contains(&it.name()));
         free.min_by_key(distance).map(|(_, object)| object.name().into())
+    }
+
+    /// Returns the newest Service's cluster IP or node port, if `old` is one that no Service has.
+    /// Values in `taken` are not chosen.
+    pub fn address_counterpart(&self, old: &str, taken: &[&str]) -> Option<Str> {
+        let is_ip = matches!(old.parse().map(|ip: Ipv4Addr| ip.octets()), Ok([10, 96..=111, ..]));
+        if !is_ip && !matches!(old.parse::<u16>(), Ok(30_000..=32_767)) {
+            return None;
+        }
+        let mut values = Vec::new();
+        for object in self.collection(Resource::SERVICES)?.iter() {
+            let Some(Service { spec, .. }) = object.get() else { continue };
+            let ports = spec.ports.iter().filter(|port| port.node_port != 0 && !is_ip);
+            let ports = ports.map(|port| Str::from(port.node_port.to_string()));
+            let ip = (is_ip && spec.cluster_ip.starts_with("10.")).then(|| spec.cluster_ip.clone());
+            values.extend(ports.chain(ip).map(|value| (object, value)));
+        }
+        if values.iter().any(|(_, value)| value == old) {
+            return None;
+        }
+        let is_built_in = |it: &Object| matches!(it.name(), "kubernetes" | "kube-dns");
+        values.retain(|(object, value)| !is_built_in(object) && !taken.contains(&value.as_str()));
+        let newest = values.into_iter().rev().max_by_key(|(it, _)| it.meta().creation_timestamp);
+        newest.map(|(_, value)| value)
     }
 }
 
