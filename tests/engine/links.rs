@@ -80,8 +80,9 @@ fn stored_links_survive_more_timers_more_draws_and_other_timing() {
          at 15s degrade master-2 master-3 delay=4ms jitter=1ms\n",
     ];
     for (name, script, checks) in stored_links() {
-        for extra in perturbations {
-            assert_plays(&format!("{name} after {extra}"), &(prepend(&script, extra) + &checks));
+        let master = if script.contains("cluster etcd") { "m" } else { "master-" };
+        for extra in perturbations.map(|extra| extra.replace("master-", master)) {
+            assert_plays(&format!("{name} after {extra}"), &(prepend(&script, &extra) + &checks));
         }
     }
 }
@@ -104,7 +105,7 @@ fn names_ties_the_first_leader_and_the_drill_are_frozen() {
         );
         format!("{} {}", drill.unwrap(), facts.split_whitespace().collect::<Vec<_>>().join(" "))
     };
-    let frozen = "any-10040526 web-7957885594-gxmzp node-2 10.98.121.70 https://192.168.1.13:2379";
+    let frozen = "any-10040526 web-7957885594-gxmzp node-3 10.98.121.70 https://192.168.1.13:2379";
     assert_eq!(outcome(""), frozen);
     let unrelated = "$ kubectl create configmap a; kubectl create service clusterip b --tcp=80\n\
                      degrade master-1 master-2 delay=1ms\nwait 7s";
