@@ -123,8 +123,7 @@ fn work_is_bounded() {
         &"{range .none[*]}".repeat(20_000),
         "simulation limit exceeded: more than 100 levels of nesting",
     );
-    let copies =
-        format!("{{['items'{}]{}}}", ",'items'".repeat(2000), format!("[0{}]", ",0".repeat(500)));
+    let copies = format!("{{['items'{}][0{}]}}", ",'items'".repeat(2000), ",0".repeat(500));
     check_error(&copies, "simulation limit exceeded: more than 32 MiB of data");
 }
 

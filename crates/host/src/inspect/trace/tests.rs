@@ -94,8 +94,10 @@ fn traces_a_node_power_off() {
     let trace = trace(&[WEB, ("power off node-2", 400)]);
     let expected = "You stopped node-2
 The node lifecycle controller updates Node node-2
-The taint eviction controller deletes Pod web-7957885594-gxmzp
-The ReplicaSet controller creates Pod web-7957885594-85m9m
+The taint eviction controller deletes Pod coredns-8565d64c57-ssvsb
+The ReplicaSet controller creates Pod coredns-8565d64c57-g7n9v
+The Endpoints controller updates Endpoints kube-dns
+The EndpointSlice controller updates EndpointSlice kube-dns-zrc45
 The scheduler assigns the Pod to node-3
 The kubelet starts the Pod
 The kubelet reports the Pod as Running";
