@@ -23,7 +23,6 @@ for (const file of readdirSync(directory).filter((name) => name.endsWith(".link"
   test(`${file} opens to its state`, () =>
     playground.visit({ hash: `${read(file)})에서` }, async (page) => {
       await ready(page);
-      await page.locator(".terminal__line--prompt").first().waitFor();
       await idle(page);
       const lines = page.locator(".terminal__line");
       for (const { command, output } of checks(read(file.replace(".link", ".check")))) {
