@@ -1,4 +1,4 @@
-//! The `context` directive: what the next `at` or `here` of a saved session depended on.
+//! The `context` directive: what the `at` on the next line of a saved session depended on.
 //!
 //! `busy` means that a command line was still running. `object=RESOURCE/NAMESPACE/NAME/RANK/NODE`
 //! identifies the object behind a generated name. Only another engine version needs either.
