@@ -27,7 +27,7 @@
 //! not wait for a running command:
 //!
 //! ```text
-//! # Orrery 0.2.0                             the version that wrote the script
+//! # Orrery 0.3.0                             the version that wrote the script
 //! at 21.3s#10432 $ kubectl get pods          performs an action at this moment
 //! at 65.2s#20111                             without an action: the branch ran until then
 //! branch 0 30s#9000                          starts a branch that forks from branch 0
