@@ -28,9 +28,14 @@ pub async fn start(seed: u64, examples: String) -> Option<Remote> {
     Some(Remote::start(move |request| module.handle(request), seed, examples))
 }
 
-/// Waits for the bundle of `examples/`.
+/// Waits for the bundle of `examples/`, without the lessons.
 pub async fn examples() -> Option<String> {
     download("examples").await?.as_string()
+}
+
+/// Waits for the rest of that bundle, which downloads beside the engine.
+pub async fn lessons() -> Option<String> {
+    download("lessons").await?.as_string()
 }
 
 /// Waits for the field descriptions that `kubectl explain` prints.

@@ -84,12 +84,9 @@ fn mount_with(parent: HtmlElement, examples: Option<String>) -> UnmountHandle<im
 fn App(examples: Option<String>) -> impl IntoView {
     let params = url::read();
     let seed = params.seed.unwrap_or(DEFAULT_SEED);
-    let library = examples.as_deref().map_or(Ok(Library::default()), Library::parse);
-    let page = Page::new(&params, seed, library.clone().unwrap_or_default());
+    let library = examples.as_deref().map_or(Ok(Library::default()), Library::parse_manifests);
+    let page = Page::new(&params, seed, library.unwrap_or_default());
     provide_context(page);
-    if let Err(error) = library {
-        page.offer(&error, None);
-    }
     let document = url::document();
     let is_first_cluster =
         document.is_none() && (seed, params.masters, params.members) == (DEFAULT_SEED, None, None);
@@ -124,8 +121,12 @@ fn App(examples: Option<String>) -> impl IntoView {
     view! { <layout::Layout/> }.into_any()
 }
 
-/// Connects the engine once it has downloaded.
+/// Connects the engine once it and the lessons have downloaded.
 async fn connect(page: Page, seed: u64, examples: String) {
+    let examples = examples + &engine::lessons().await.unwrap_or_default();
+    if let Some(error) = Library::parse(&examples).err().filter(|_| !examples.is_empty()) {
+        page.offer(&error, None);
+    }
     let Some(remote) = engine::start(seed, examples).await else { return };
     // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.
     if let Some(descriptions) = engine::descriptions().await {

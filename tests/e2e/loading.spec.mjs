@@ -161,7 +161,7 @@ for (const file of ["engineWasm", "pageWasm"]) {
   }
 }
 
-for (const file of ["pageWasm", "pageScript", "engineScript", "examples"]) {
+for (const file of ["pageWasm", "pageScript", "engineScript", "examples", "lessons"]) {
   for (const [failure, fail] of Object.entries(failures)) {
     test(`Retry recovers from a failed download (${file}, ${failure})`, () => {
       const download = outage(files[file], fail);
@@ -209,11 +209,11 @@ test("the engine is downloaded once from a host that sends no cache headers", ()
   });
 });
 
-test("a lesson edited in the examples file appears in the library", () => {
+test("a lesson edited in the lessons file appears in the library", () => {
   const [title, edited] = ["Spreading a Deployment’s pods", "A lesson with an edited title"];
   let wasFound = false;
   const prepare = (page) =>
-    page.route(files.examples, async (route) => {
+    page.route(files.lessons, async (route) => {
       const response = await route.fetch();
       const text = await response.text();
       wasFound = text.includes(title);
@@ -221,7 +221,7 @@ test("a lesson edited in the examples file appears in the library", () => {
     });
   return playground.visit({ prepare, cold: false }, async (page) => {
     await ready(page);
-    assert.ok(wasFound, `the examples file contains "${title}"`);
+    assert.ok(wasFound, `the lessons file contains "${title}"`);
     await page.locator("#library").click();
     const lesson = page.getByRole("menuitem", { name: edited });
     await lesson.waitFor();

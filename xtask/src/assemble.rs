@@ -14,18 +14,24 @@ const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
 
-/// Adds the engine, its preview and the examples to the page in `dir`, and lists them in its
-/// `index.html`.
+/// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
+/// in its `index.html`.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
     let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
-    let mut add = |key: &str, extension: &str, content: &[u8]| {
-        let name = format!("{key}-{}.{extension}", digest(content));
+    let mut add = |stem: &str, extension: &str, content: &[u8]| {
+        let name = format!("{stem}-{}.{extension}", digest(content));
+        let key = stem.trim_start_matches("lazy/");
         attributes += &format!(" data-{key}=\"{name}\"");
         write(&dir.join(name), content)
     };
     let examples = orrery_bundle::pack_directory(&tools::root().join("examples"));
-    add("examples", "txt", examples.map_err(|error| error.to_string())?.as_bytes())?;
+    let examples = examples.map_err(|error| error.to_string())?;
+    // Only the engine can run a lesson, so the first paint does not wait for them.
+    let (lessons, manifests): (Vec<_>, Vec<_>) =
+        orrery_bundle::unpack(&examples).partition(|(path, _)| path.starts_with("lessons/"));
+    add("examples", "txt", orrery_bundle::pack(manifests).as_bytes())?;
+    add("lazy/lessons", "txt", orrery_bundle::pack(lessons).as_bytes())?;
     if let Some(preview) = &engine.preview {
         add("preview", "bin", &fs::read(preview).map_err(with_path(preview))?)?;
     }

@@ -33,11 +33,26 @@ impl Library {
     ///
     /// Names the line of the index that is malformed or lists a missing file.
     pub fn parse(bundle: &str) -> Result<Self, String> {
+        Self::parse_lines(bundle, |_| true)
+    }
+
+    /// Parses a bundle that lacks the lessons, which the page downloads later.
+    ///
+    /// # Errors
+    ///
+    /// Fails as [`Library::parse`] does.
+    pub fn parse_manifests(bundle: &str) -> Result<Self, String> {
+        let mut library = Self::parse_lines(bundle, |line| !line.ends_with(SCRIPT))?;
+        library.groups.retain(|group| !group.examples.is_empty());
+        Ok(library)
+    }
+
+    fn parse_lines(bundle: &str, is_wanted: fn(&str) -> bool) -> Result<Self, String> {
         let files: BTreeMap<&str, &str> = orrery_bundle::unpack(bundle).collect();
         let index = files.get(INDEX).ok_or_else(|| format!("examples/{INDEX} is missing"))?;
         let mut library = Self::default();
         for (at, line) in index.lines().map(str::trim).enumerate() {
-            if !line.is_empty() && !line.starts_with('#') {
+            if !line.is_empty() && !line.starts_with('#') && is_wanted(line) {
                 let added = library.add(line, &files);
                 added.map_err(|error| format!("examples/{INDEX}:{}: {error}", at + 1))?;
             }
@@ -142,6 +157,14 @@ mod tests {
         assert_eq!(library.first().unwrap().name, "pod.yaml");
         assert_eq!(library.manifests(), library.groups[1..]);
         assert_eq!(library.named("b"), None);
+    }
+
+    #[test]
+    fn manifests_are_listed_without_the_files_of_lessons() {
+        let index = "[lessons] | L | L\nlessons/a.case\n[works] | W | W\npod.yaml | P | P\n";
+        let bundle = orrery_bundle::pack([(INDEX, index), ("pod.yaml", "kind: Pod\n")]);
+        let library = Library::parse_manifests(&bundle).unwrap();
+        assert_eq!(library.groups, parse(index).unwrap().manifests());
     }
 
     #[test]

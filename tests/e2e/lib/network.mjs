@@ -7,6 +7,7 @@ export const files = {
   engineScript: /\/lazy\/engine-[^/]+\.js(\?|$)/,
   engineWasm: /\/lazy\/engine-[^/]+\.wasm(\?|$)/,
   examples: /\/examples-[^/]+\.txt(\?|$)/,
+  lessons: /\/lazy\/lessons-[^/]+\.txt(\?|$)/,
 };
 
 /** Holds back requests for `pattern` until `release()`. Pass `prepare` to `visit`. */
