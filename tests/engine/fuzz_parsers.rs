@@ -6,7 +6,7 @@ use orrery::api::labels::{FieldSelector, Selector};
 use orrery::api::{Path, Quantity, SigningRequest, Value, base64, der, parse_duration};
 use orrery::dns::{Corefile, KUBEADM, Resolver};
 use orrery::machines::Certificate;
-use orrery::manifest::{parse_json, read};
+use orrery::manifest::{artifacts, parse_json, read};
 use orrery::programs::regex::Regex;
 use orrery::programs::shell::{Dialect, parse_interactive};
 use orrery::scenario::{Script, link};
@@ -127,7 +127,9 @@ fn yaml_and_json() {
             "«{\"a\":»«[»«1,»\"«\\n»\",-1.«5»e3]}",
             JSON,
         ];
-        fuzz(&samples, MUTATIONS, |text| _ = (read(text), parse_json(text)));
+        fuzz(&samples, MUTATIONS, |text| {
+            _ = (read(text), parse_json(text), artifacts::replace(text, &artifacts::find(text)))
+        });
     });
 }
 

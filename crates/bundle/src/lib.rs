@@ -1,8 +1,10 @@
 //! Puts several text files into one: a directory into a bundle, a lesson's texts into its script.
 //!
-//! The page, the engine and the build all need this, so the crate has no dependencies.
+//! It also decodes the files that users bring. The page, the engine and the build all need this, so
+//! the crate has no dependencies.
 
 mod archive;
+pub mod encoding;
 pub mod escape;
 mod translations;
 

@@ -6,6 +6,7 @@
 //!
 //! Models sigs.k8s.io/yaml and apimachinery/pkg/util/yaml, which kubectl uses to parse and print.
 
+pub mod artifacts;
 mod complete;
 mod cursor;
 mod diagnose;

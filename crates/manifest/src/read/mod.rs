@@ -123,6 +123,7 @@ enum Mode<'a> {
 
 impl<'a> Documents<'a> {
     pub(super) fn new(text: &'a str) -> Self {
+        let text = text.strip_prefix('\u{feff}').unwrap_or(text);
         let mode = if text.len() > BYTES_MAX {
             Mode::TooLong
         } else if text.trim_start().starts_with('{') {
