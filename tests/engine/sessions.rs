@@ -99,6 +99,8 @@ fn command() -> impl Strategy<Value = Command> {
         6 => typed().prop_map(|line| Command::Type { line }),
         3 => (awkward_text(), awkward_text())
             .prop_map(|(name, text)| Command::Write { name, text }),
+        1 => (awkward_text(), awkward_text())
+            .prop_map(|(url, text)| Command::Download { url, outcome: Ok(text) }),
         4 => simple,
         1 => host().prop_map(|host| Command::PowerOff { host }),
         1 => host().prop_map(|host| Command::PowerOn { host }),

@@ -139,11 +139,16 @@ impl Screen {
         self.print(&OutputChunk { stream: Stream::Typed, text: "^C\n".into() });
     }
 
-    /// Records the end time and exit code of the last command.
-    pub fn end(&mut self, now: Time, code: i32) {
+    /// Completes the last line if its newline has not been printed.
+    pub fn end_line(&mut self) {
         if let Some(line) = self.partial_line.take() {
             self.push(line);
         }
+    }
+
+    /// Records the end time and exit code of the last command.
+    pub fn end(&mut self, now: Time, code: i32) {
+        self.end_line();
         let Some(mut command) = self.commands.last().cloned() else { return };
         command.ended = Some((now, code));
         self.commands.cut_back(self.commands.end() - 1);

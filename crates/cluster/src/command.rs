@@ -9,6 +9,7 @@ pub use super::etcd_actions::{MemberAction, MessageAction};
 use super::topology::Component;
 use orrery_api::HttpRequest;
 use orrery_etcd::Tuning;
+use orrery_terminal::DownloadError;
 
 /// A user action on the cluster.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -153,6 +154,13 @@ pub enum Command {
         /// The connection ID.
         line: u16,
     },
+    /// Supplies the outcome of a download from the real internet to the terminal.
+    Download {
+        /// The address, as the command line has it.
+        url: String,
+        /// The text of the file, or the reason why there is none.
+        outcome: Result<String, DownloadError>,
+    },
 }
 
 /// Formats the command as a shell-like line.
@@ -161,6 +169,10 @@ impl fmt::Display for Command {
         match self {
             Self::Type { line } => f.write_str(line),
             Self::Write { name, .. } => write!(f, "cat > {name}"),
+            Self::Download { url, outcome: Ok(_) } => write!(f, "download {url}"),
+            Self::Download { url, outcome: Err(error) } => {
+                write!(f, "download {url} failed={error}")
+            }
             Self::Interrupt => f.write_str("^C"),
             Self::PowerOff { host } => write!(f, "ssh {host} poweroff"),
             Self::PowerOn { host } => write!(f, "wake {host}"),

@@ -30,6 +30,7 @@ const BOOT_DELAY: Duration = Duration::from_secs(3);
 
 impl Cluster {
     /// Records and executes a user command.
+    // long: one arm for each command.
     pub fn execute(&mut self, command: &Arc<Command>, sink: &mut impl Sink) {
         let record = self.record(Causes::default(), Record::Command(command.clone()), sink);
         match &**command {
@@ -42,6 +43,10 @@ impl Cluster {
                 }
                 let (name, text) = (name.as_str().into(), text.as_str().into());
                 self.run_terminal(terminal::Input::File { name, text }, record, sink);
+            }
+            Command::Download { url, outcome } => {
+                let outcome = outcome.clone().map(Str::from);
+                self.run_terminal(terminal::Input::Download(url.into(), outcome), record, sink);
             }
             Command::Interrupt => self.run_terminal(terminal::Input::Interrupt, record, sink),
             Command::PowerOff { host } => {

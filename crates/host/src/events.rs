@@ -262,6 +262,7 @@ pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
         | Command::Message { .. }
         | Command::Http { .. }
         | Command::Input { .. }
+        | Command::Download { .. }
         | Command::HangUp { .. } => ActivityEvent::Ran(command.to_smolstr()),
     }
 }

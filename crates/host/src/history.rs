@@ -214,10 +214,10 @@ fn transitioned_component(record: &Record) -> Option<Component> {
     }
 }
 
-/// Returns the marker for a command; file writes and interrupts have none.
+/// Returns the marker for a command; file writes, downloads and interrupts have none.
 fn command_kind(command: &Command) -> Option<MarkerKind> {
     match command {
-        Command::Write { .. } | Command::Interrupt => None,
+        Command::Write { .. } | Command::Download { .. } | Command::Interrupt => None,
         Command::Type { .. } => Some(MarkerKind::Command),
         _ => Some(MarkerKind::Fault),
     }

@@ -3,6 +3,7 @@
 //! Models cli-runtime/pkg/resource visitor.go, mapper.go and kubectl's check of the fields that
 //! every object needs. Validation of field values is left to the server.
 
+use super::command::{self, ResolvedCommand};
 use super::error::Error;
 use super::flags::Flags;
 use super::kustomize;
@@ -24,6 +25,9 @@ pub struct Manifest {
     /// The name of the file.
     pub source: Str,
 }
+
+/// An address of `-f`, with its text or the error to print.
+pub type Download = (Str, Result<Str, Str>);
 
 /// Options for [`read`].
 #[derive(Clone, Copy, Debug)]
@@ -78,6 +82,30 @@ pub fn read(
     Ok((objects, single))
 }
 
+/// Returns whether a value of `-f` is an address rather than a path.
+pub fn is_url(name: &str) -> bool {
+    name.starts_with("http://") || name.starts_with("https://")
+}
+
+fn flags_of(args: &[String]) -> Option<Flags> {
+    match command::find(args) {
+        Ok(ResolvedCommand::Command(invocation)) => Some(invocation.flags),
+        _ => None,
+    }
+}
+
+/// Returns the values of `-f` in the arguments of kubectl.
+pub fn names(args: &[String]) -> Vec<String> {
+    flags_of(args).map(|flags| flags.list("filename").to_vec()).unwrap_or_default()
+}
+
+/// Returns the name and text of each file that `-f` selects and that can be read.
+pub(super) fn texts(args: &[String], env: &CommandEnv) -> Vec<(Str, Str)> {
+    let Some(flags) = flags_of(args) else { return Vec::new() };
+    let expand = |name: &String| expand_path(name, env, flags.is_given("recursive")).ok();
+    flags.list("filename").iter().filter_map(expand).flatten().collect()
+}
+
 /// Builds the kustomization in `dir` and reads its objects.
 fn read_kustomization(
     dir: &str,
@@ -104,9 +132,15 @@ fn expand_path(name: &str, env: &CommandEnv, is_recursive: bool) -> Result<Vec<(
         let text = env.stdin.clone().unwrap_or_default();
         return Ok(vec![(Str::new_static("STDIN"), text)]);
     }
-    if name.starts_with("http://") || name.starts_with("https://") {
-        let text = format!("unable to read URL {}, the simulation has no internet", quote(name));
-        return Err(Error::plain(text));
+    if is_url(name) {
+        return match env.downloads.iter().find(|(url, _)| url == name) {
+            Some((url, Ok(text))) => Ok(vec![(url.clone(), text.clone())]),
+            Some((_, Err(message))) => Err(Error::plain(message.as_str())),
+            None => Err(Error::plain(format!(
+                "unable to read URL {}, the simulation has no internet",
+                quote(name)
+            ))),
+        };
     }
     let names = match env.files.has(name) {
         true => vec![name.to_owned()],

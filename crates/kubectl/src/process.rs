@@ -12,6 +12,7 @@ use super::command::{self, ResolvedCommand};
 use super::config::{self, KubeConfig};
 use super::error::Error;
 use super::globals::Globals;
+use super::manifests::{self, Download};
 use super::output;
 use super::rediscover::Rediscover;
 use super::step::{CommandEnv, Ctx, InboundEvent, LocalListener, Next, Reply, Stop, WaitFor};
@@ -37,6 +38,7 @@ pub struct ProcessSpec {
     pub args: Vec<String>,
     /// Piped input, if any.
     pub stdin: Option<Str>,
+    pub downloads: Vec<Download>,
     pub files: Files,
     pub config: Arc<KubeConfig>,
     /// API server addresses, by their URL in a kubeconfig.
@@ -183,6 +185,11 @@ impl Process {
             self.client.send_stdin(out, |token| matches!(token, Token::Stream(_)), input);
         }
         input.is_some()
+    }
+
+    /// Returns the name and text of each file that `-f` selects.
+    pub fn manifests(&self) -> Vec<(Str, Str)> {
+        manifests::texts(&self.start.args, &self.env)
     }
 
     pub fn stdin(&self) -> Option<Str> {
@@ -400,6 +407,7 @@ fn prepare_command(
     let env = |globals| CommandEnv {
         files: spec.files.clone(),
         stdin: spec.stdin.clone(),
+        downloads: spec.downloads.clone(),
         config: kubeconfig.clone(),
         curl_fetch: spec.curl_fetch.clone(),
         ports_in_use: spec.ports_in_use.clone(),

@@ -419,6 +419,7 @@ mod tests {
         CommandEnv {
             files: Default::default(),
             stdin: None,
+            downloads: Vec::new(),
             config: Default::default(),
             globals: Default::default(),
             field_manager: Str::default(),

@@ -13,6 +13,7 @@ use super::config::KubeConfig;
 use super::error::{Error, Unreachable};
 use super::exec::Exec;
 use super::globals::Globals;
+use super::manifests::Download;
 use super::url;
 use orrery_api::rpc::{
     Call, FieldValidation, Part, Request, Response, ResponseBody, Selection, Table, WatchEvent,
@@ -58,6 +59,7 @@ pub struct CommandEnv {
     pub files: Files,
     /// Piped input, if any.
     pub stdin: Option<Str>,
+    pub downloads: Vec<Download>,
     pub config: Arc<KubeConfig>,
     /// The `curl` request being relayed, if any. Every response is then printed, including errors.
     pub curl_fetch: Option<Arc<orrery_programs::net::Fetch>>,

@@ -245,8 +245,8 @@ pub const STANDALONE_COMPONENTS: [(&str, Component); 4] = [
 
 const DIRECTIVES: &str = "\
     cluster, masters, master, spares, nodes, node, image, dns, seed, started, addon, $, |, ~, \
-    expect, file, on, type, interrupt, wait, step, back, power, stop, start, cut, isolate, \
-    partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
+    expect, file, download, on, type, interrupt, wait, step, back, power, stop, start, cut, \
+    isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
     cloud, http, send, hang-up, beat, >, show, goal, text, at, branch, here, context, beat-at, select, \
     draft, typing or stash";
 

@@ -7,7 +7,7 @@ use super::directive::STANDALONE_COMPONENTS;
 use super::run::WARM_UP;
 use super::{LessonStep, VERSION, context, external, lesson, library, setup};
 use orrery_bundle::escape;
-use orrery_cluster::{Command, Component, Moment, Session, Time, Topology};
+use orrery_cluster::{Command, Component, IssuedCommand, Moment, Session, Time, Topology};
 
 /// The UI state saved with a session.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -100,9 +100,12 @@ pub fn lesson_draft(session: &Session) -> String {
         0..100 => String::new(),
         millis => format!("wait {}\n", escape::time(millis as u64 / 100 * 100_000)),
     };
-    for given in session.done() {
+    // A `$` line runs to its end, so the files that it downloads must come first.
+    let is_download = |given: &&IssuedCommand| matches!(*given.command, Command::Download { .. });
+    let (downloads, others): (Vec<_>, Vec<_>) = session.done().iter().partition(is_download);
+    for given in downloads.into_iter().chain(others) {
         let command = command(&given.command, topology);
-        if !matches!(*given.command, Command::Write { .. }) {
+        if !matches!(*given.command, Command::Write { .. } | Command::Download { .. }) {
             let heading = command.lines().next().unwrap_or_default().trim_start_matches("$ ");
             out += &wait(last, given.at.time);
             out += &format!("\nbeat {heading}\n> Describe what happens here, and why.\n");
@@ -143,6 +146,7 @@ pub(super) fn moment(start: Time, Moment { position, time }: Moment) -> String {
 }
 
 /// Formats a command as a directive.
+// long: one arm for each command.
 fn command(command: &Command, topology: &Topology) -> String {
     let mut unknown = false;
     let mut host = |name: &String| {
@@ -159,6 +163,13 @@ fn command(command: &Command, topology: &Topology) -> String {
         }
         Command::Write { name, text } => {
             return format!("file {} {}", escape::escape_token(name), library::serialize(text));
+        }
+        Command::Download { url, outcome } => {
+            let outcome = match outcome {
+                Ok(text) => library::serialize(text),
+                Err(error) => format!("failed={error}"),
+            };
+            return format!("download {} {outcome}", escape::escape_token(url));
         }
         Command::PowerOff { host: name } => format!("power off {}", host(name)),
         Command::PowerOn { host: name } => format!("power on {}", host(name)),

@@ -82,6 +82,7 @@ pub use lesson::{LessonStep, LessonText, with_translations};
 pub use document::{OpenPosition, Workspace, applied, lesson_draft, write};
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
 pub use normalise::{common_lines, first_difference, normalise};
+pub use orrery_bundle::encoding::decode;
 pub use orrery_bundle::escape::{escape_token, unescape};
 pub use parse::Reader;
 pub use run::{ScriptRunner, run};
@@ -211,7 +212,10 @@ impl std::error::Error for ScriptError {}
 impl Action {
     /// Returns whether the action needs no running cluster: lesson text, setup, or writing a file.
     pub(crate) const fn is_preparation(&self) -> bool {
-        matches!(self, Self::Tell | Self::Beat(_) | Self::Do(Command::Write { .. }))
+        matches!(
+            self,
+            Self::Tell | Self::Beat(_) | Self::Do(Command::Write { .. } | Command::Download { .. })
+        )
     }
 }
 

@@ -79,9 +79,13 @@ fn masked(output: &str, mask: Mask) -> String {
 
 /// Returns the first differing line of two normalized outputs as (expected, found), with `None` for
 /// a side that has ended. Returns `None` if they are equal.
+///
+/// Real programs print none of the terminal's hints, so those count only if one is expected.
 pub fn first_difference(expected: &str, found: &str) -> Option<(Option<String>, Option<String>)> {
+    let is_hint = |line: &str| line.starts_with(orrery_terminal::HINT_PREFIX);
+    let has_hints = expected.lines().any(is_hint);
     let (expected, found) = (masked(expected, Mask::Elapsed), masked(found, Mask::Elapsed));
-    let (mut a, mut b) = (expected.lines(), found.lines());
+    let (mut a, mut b) = (expected.lines(), found.lines().filter(|it| has_hints || !is_hint(it)));
     loop {
         match (a.next(), b.next()) {
             (None, None) => return None,

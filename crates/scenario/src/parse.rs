@@ -4,6 +4,7 @@
 //! Invariant: every line belongs to one step or to a step's expected output. A [`Reader`] parses
 //! incrementally, so that the page stays responsive while it opens a long script.
 
+mod heredocs;
 mod lesson_directives;
 
 use std::sync::Arc;
@@ -12,9 +13,8 @@ use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::tokens::{Token, Tokens};
-use super::{
-    Action, LessonStep, Script, ScriptError, Step, Workspace, context, external, lesson, library,
-};
+use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, context, lesson};
+use heredocs::{download, file, request, text};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Context, Topology};
 
@@ -53,7 +53,7 @@ pub struct Reader {
 impl Reader {
     pub fn new(text: &str) -> Self {
         Self {
-            text: text.into(),
+            text: text.strip_prefix('\u{feff}').unwrap_or(text).into(),
             at: 0,
             line: 0,
             setup: Setup::new(),
@@ -262,6 +262,7 @@ impl Reader {
                 self.contexts.push((lines.line + 1, context::parse(tokens)?));
                 Action::Tell
             }
+            "download" => Action::Do(download(tokens, lines)?),
             "http" => Action::Do(request(tokens, lines)?),
             "at" => {
                 let moment = tokens.require("a time since the start")?.moment(start)?;
@@ -337,6 +338,7 @@ impl Reader {
         let Some(name) = tokens.next() else { return Ok(None) };
         let command = match name.text {
             "file" => file(tokens, lines)?,
+            "download" => download(tokens, lines)?,
             "http" => request(tokens, lines)?,
             _ => {
                 let config = &self.setup.config;
@@ -403,53 +405,6 @@ impl<'a> Lines<'a> {
         self.line += 1;
         line.lines().next()
     }
-}
-
-/// Parses the arguments of `file NAME <<EOF` and the file's contents.
-fn file(tokens: &mut Tokens<'_>, lines: &mut Lines<'_>) -> Result<Command, ScriptError> {
-    let name = tokens.require("the name of the file")?;
-    Ok(Command::Write { name: escape::unescape(name.text), text: text(name, tokens, lines)? })
-}
-
-/// Parses an external client's request after `http`.
-fn request(tokens: &mut Tokens<'_>, lines: &mut Lines<'_>) -> Result<Command, ScriptError> {
-    let first = tokens.clone().require("a connection number")?;
-    let request = external::request(tokens)?;
-    Ok(external::with_text(request, &text(first, tokens, lines)?))
-}
-
-/// Parses `<<EOF` and the heredoc below it, which belongs to `owner`. After `<<EOF %` the text is
-/// percent-encoded.
-fn text(
-    owner: Token<'_>,
-    tokens: &mut Tokens<'_>,
-    lines: &mut Lines<'_>,
-) -> Result<String, ScriptError> {
-    let mark = tokens.require("<<EOF")?;
-    if let Some(hash) = mark.strip_prefix("library=") {
-        let error = || hash.error("unknown library manifest; a newer version may have it");
-        return library::find(hash.text).map(str::to_owned).ok_or_else(error);
-    }
-    if mark.text != "<<EOF" {
-        return Err(mark.error("<<EOF is needed"));
-    }
-    let is_escaped = tokens.clone().next().is_some_and(|token| token.text == "%");
-    if is_escaped {
-        tokens.next();
-    }
-    tokens.end()?;
-    let mut text = String::new();
-    loop {
-        match lines.next() {
-            Some("EOF") => break,
-            Some(line) if is_escaped => escape::add_line(&mut text, line),
-            Some(line) => text.extend([line, "\n"]),
-            None => return Err(owner.error("unterminated heredoc: EOF is missing")),
-        }
-    }
-    // Writing an empty file would delete it.
-    let is_empty = text.is_empty() && !is_escaped;
-    Ok(if is_empty { "\n".to_owned() } else { text })
 }
 
 /// Parses an optional `undone=N`.

@@ -301,7 +301,7 @@ impl Clients {
 
     fn start(
         &mut self,
-        ClientLaunch { env_id, argv, input, .. }: ClientLaunch,
+        ClientLaunch { env_id, argv, input, downloads, .. }: ClientLaunch,
         shell: &Shell,
         machine: &mut Machine,
         world: &mut Workstation,
@@ -355,6 +355,7 @@ impl Clients {
         let start = ProcessSpec {
             args,
             stdin: input,
+            downloads,
             files,
             config,
             servers,
@@ -364,7 +365,9 @@ impl Clients {
             curl_fetch: curls,
             ports_in_use: world.served.iter().map(|served| served.port()).collect(),
         };
-        ClientProgram::Kubectl(kubectl::Process::start(start, now, out))
+        let process = kubectl::Process::start(start, now, out);
+        process.manifests().iter().for_each(|(name, text)| world.hints.check_manifest(name, text));
+        ClientProgram::Kubectl(process)
     }
 }
 

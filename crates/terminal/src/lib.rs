@@ -12,8 +12,10 @@
 mod clients;
 mod completion;
 mod curl;
+mod downloads;
 #[cfg(test)]
 mod etcdctl_tests;
+mod hints;
 mod host;
 mod program;
 mod sessions;
@@ -25,6 +27,8 @@ mod world;
 use std::sync::{Arc, OnceLock};
 
 pub use completion::{Completion, CompletionSource};
+pub use downloads::{DOWNLOAD_WAIT, DownloadError, Source};
+pub use hints::{HINT_PREFIX, Hint};
 pub use host::{HOME as ROOT_HOME, HOST_TOOLS, Host, HostRequest, HostResult, env_id_of, host_at};
 pub use orrery_cli_runtime::files::{Files, ROOT};
 pub use orrery_cli_runtime::record::Record;
@@ -35,6 +39,7 @@ pub use orrery_etcdctl::Hosts;
 pub use world::programs;
 
 use clients::{Client, Clients};
+use downloads::Downloads;
 use orrery_api::rpc::ToClient;
 use orrery_api::{Key, Resource, Stored, Str};
 use orrery_cli_runtime::files::HOME;
@@ -46,7 +51,7 @@ use orrery_etcdctl::snapshot::registry::{DATABASE, SnapshotFile};
 use orrery_programs::files::absolute_path;
 use orrery_programs::net::{NetRequest, NetResult};
 use orrery_programs::shell::{Dialect, parse_interactive};
-use orrery_programs::{Attachment, Machine};
+use orrery_programs::{Attachment, Machine, World as _};
 use orrery_sim::{Address, HostId, Log, Map, Time};
 use world::{NetCall, Workstation};
 
@@ -85,6 +90,8 @@ pub enum Input {
         /// The file's contents.
         text: Str,
     },
+    /// The download of this address ended.
+    Download(Str, Result<Str, DownloadError>),
     /// The user pressed Ctrl+C.
     Interrupt,
 }
@@ -100,6 +107,7 @@ pub struct Terminal {
     machine: Machine,
     /// The client programs that those processes wait for.
     clients: Clients,
+    downloads: Downloads,
     /// The process ID of the user's shell.
     shell: u32,
     /// Lines waiting to be run.
@@ -127,6 +135,7 @@ impl Terminal {
             shell: machine.open_shell(Attachment::default(), world::shell(variables)),
             machine,
             clients: Clients::new((SERVER, server), hosts),
+            downloads: Downloads::default(),
             queued: Log::default(),
             partial_command: None,
             current_command: None,
@@ -149,6 +158,11 @@ impl Terminal {
 
     pub fn screen(&self) -> &Screen {
         &self.world.screen
+    }
+
+    /// Returns the hint on the screen line with this number, if that line is one.
+    pub fn hint_at(&self, line: u64) -> Option<&Hint> {
+        self.world.hints.at(line)
     }
 
     /// Returns the text of a file, by a path relative to the home directory or `HOST:/PATH`.
@@ -255,21 +269,30 @@ impl Terminal {
     }
 
     /// Delivers the call results that are due.
-    fn deliver_call_results(&mut self, now: Time) {
+    fn deliver_call_results(&mut self, now: Time, out: &mut Out) {
         let is_due = |call: &mut NetCall| call.result.as_ref().is_some_and(|(at, _)| *at <= now);
         for call in self.world.inflight.extract_if(.., is_due).collect::<Vec<_>>() {
-            let Some((_, result)) = call.result.filter(|_| self.machine.is_external(call.id))
-            else {
-                continue;
-            };
-            let cwd = self.machine.shell(call.id).map(|shell| shell.cwd.clone());
-            let cwd = cwd.unwrap_or_default();
-            let (output, code) = call.request.render(&result, (&cwd, &mut self.world));
-            for (stream, text) in output {
-                self.machine.write_output(call.id, stream, &text, &mut self.world);
+            if self.machine.is_external(call.id)
+                && let Some(call) = self.download_call(call, out)
+                && let Some((_, result)) = &call.result
+            {
+                self.finish_call(&call, result);
             }
-            self.machine.finish(call.id, code);
         }
+    }
+
+    /// Prints the result of a call and ends its program.
+    fn finish_call(&mut self, call: &NetCall, result: &NetResult) {
+        let cwd = self.machine.shell(call.id).map(|shell| shell.cwd.clone());
+        let cwd = cwd.unwrap_or_default();
+        // Output files belong on the caller's machine, whichever process ran last.
+        let env_id = self.machine.env_id(call.id);
+        self.world.enter(Attachment { env_id, ..Attachment::default() });
+        let (output, code) = call.request.render(result, (&cwd, &mut self.world));
+        for (stream, text) in output {
+            self.machine.write_output(call.id, stream, &text, &mut self.world);
+        }
+        self.machine.finish(call.id, code);
     }
 
     /// Handles an input and runs everything that is due.
@@ -277,7 +300,8 @@ impl Terminal {
         self.home_files.take();
         self.world.files.now = now;
         self.world.hosts.values_mut().for_each(|host| host.files.now = now);
-        self.deliver_call_results(now);
+        self.deliver_call_results(now, out);
+        self.expire_downloads(now);
         self.deliver_host_results(now);
         match input {
             Input::Start | Input::Timer(MACHINE) => {}
@@ -311,6 +335,7 @@ impl Terminal {
                     lines.for_each(|line| _ = self.queued.push(line.into()));
                 }
             }
+            Input::Download(url, outcome) => self.receive_download(&url, &outcome),
             Input::Interrupt => self.interrupt(now, out),
         }
         self.run(now, out);
@@ -326,7 +351,11 @@ impl Terminal {
             let running = self.machine.processes(0).map(|(id, command)| (id, command.clone()));
             self.world.running = running.collect();
             self.machine.run(&mut self.world);
+            self.hold_launches(now, out);
             let is_busy = self.clients.reconcile(&mut self.machine, &mut self.world, out);
+            if !is_busy && !self.busy() {
+                self.world.hints.print(&mut self.world.screen);
+            }
             if !is_busy && !self.finish_command(now, out) && !self.run_next_line(now, out) {
                 break;
             }
@@ -388,11 +417,9 @@ impl Terminal {
                 if !is_foreground {
                     self.current_command = self.machine.bring_to_foreground(self.shell, id);
                 }
-                self.echo_command(
-                    now,
-                    &self.container_prompt().cloned().unwrap_or_default(),
-                    &line,
-                );
+                let prompt = self.container_prompt().cloned().unwrap_or_default();
+                self.echo_command(now, &prompt, &line);
+                self.world.hints.check_command(&line);
                 if let Some(client) = self.clients.get(id) {
                     client.program.type_line((line != EOF_LINE).then_some(&line), out);
                 }
@@ -400,6 +427,9 @@ impl Terminal {
             (None, Some(is_shell)) => {
                 let prompt = remote_prompt.as_deref().unwrap_or(PROMPT);
                 self.echo_command(now, if is_shell { prompt } else { "" }, &line);
+                if is_shell {
+                    self.world.hints.check_command(&line);
+                }
                 match line.as_str() {
                     EOF_LINE => self.machine.send_eof(self.shell),
                     line => self.machine.write(self.shell, &format!("{line}\n")),
@@ -437,6 +467,7 @@ impl Terminal {
             self.current_command = None;
             self.world.screen.end(now, 0);
         } else {
+            self.world.hints.check_command(&text);
             self.current_command = Some(text.as_str().into());
             self.machine.submit(self.shell, text.into());
         }

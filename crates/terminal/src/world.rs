@@ -7,12 +7,14 @@
 use std::net::Ipv4Addr;
 
 use super::curl;
+use super::hints::Hints;
 use super::host::{self, Host, HostRequest, HostRequests};
 use crate::tls;
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
 use orrery_cli_runtime::screen::{OutputChunk, Screen, Stream};
 use orrery_cli_runtime::text::Text;
+use orrery_kubectl::manifests::Download;
 use orrery_kubectl::step::LocalListener;
 use orrery_programs::files::{Entry, FileKind, FsError};
 use orrery_programs::net::{NetRequest, NetResult};
@@ -41,6 +43,8 @@ pub struct ClientLaunch {
     pub argv: Vec<Str>,
     /// The piped input.
     pub input: Option<Str>,
+    /// The outcomes so far of the addresses that it reads.
+    pub downloads: Vec<Download>,
 }
 
 /// A network request that a process is blocked on.
@@ -61,6 +65,7 @@ pub struct NetCall {
 #[derive(Clone, Debug)]
 pub struct Workstation {
     pub screen: Screen,
+    pub hints: Hints,
     /// The workstation's files.
     pub files: Files,
     /// Client programs waiting to be started.
@@ -100,6 +105,7 @@ impl Default for Workstation {
         };
         Self {
             screen: Screen::default(),
+            hints: Hints::default(),
             files: Files::default(),
             launches: Vec::new(),
             calls: Vec::new(),
@@ -360,6 +366,7 @@ impl programs::World for Workstation {
             env_id: self.current_env_id,
             argv: argv.to_vec(),
             input,
+            downloads: Vec::new(),
         });
         ProgramState::External
     }

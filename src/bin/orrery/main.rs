@@ -299,7 +299,9 @@ fn read_script(file: &Path) -> Result<Script, String> {
 
 /// Returns the script with the lesson texts from the Markdown files next to it appended.
 fn with_translations(file: &Path, text: &str) -> String {
-    scenario::with_translations(&file.to_string_lossy(), text, |name| fs::read_to_string(name).ok())
+    scenario::with_translations(&file.to_string_lossy(), text, |name| {
+        read_text(Path::new(name)).ok()
+    })
 }
 
 /// Parses `text` as a script. Errors are prefixed with the path of the file they occur in.
@@ -315,8 +317,12 @@ fn parse_script(file: &Path, text: &str) -> Result<Script, String> {
     Err(messages.collect::<Vec<_>>().join("\n"))
 }
 
+/// Reads a file in any encoding that kubectl accepts.
 fn read_text(file: &Path) -> Result<String, String> {
-    fs::read_to_string(file).map_err(|error| format!("{}: {error}", file.display()))
+    let bytes = fs::read(file).map_err(|error| format!("{}: {error}", file.display()))?;
+    scenario::decode(&bytes, &|_| None).ok_or_else(|| {
+        format!("{}: not a text file; save it as UTF-8, or as UTF-16 with a BOM", file.display())
+    })
 }
 
 /// Returns `path` if it is a file, or else all files below it that end in `.extension`, sorted.

@@ -1,6 +1,5 @@
 //! `orrery serve`: flag parsing and the startup message.
 
-use std::fs;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
@@ -97,7 +96,7 @@ fn parse_thousandths(text: &str) -> Option<u32> {
 
 /// Reads a manifest. Returns a file name that is safe in the simulated shell, and the content.
 fn read_manifest(path: &str) -> Result<(String, String), String> {
-    let text = fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
+    let text = super::read_text(Path::new(path))?;
     let name = Path::new(path).file_name().map_or(path.into(), |name| name.to_string_lossy());
     let sanitize = |c: char| if c.is_ascii_alphanumeric() || "-_.".contains(c) { c } else { '-' };
     Ok((name.chars().map(sanitize).collect(), text))

@@ -22,7 +22,7 @@ impl<'a> Loader<'a> {
     /// Creates the loader for the directory given on the command line.
     pub fn open(files: &'a Files, name: &str, is_unrestricted: bool) -> Result<Self, String> {
         if is_remote(name) {
-            return Err(no_internet_error(name));
+            return Err(remote_error(name));
         }
         let root = resolve_dir(files, name)?;
         Ok(Self { files, root, ancestors: Vec::new(), is_unrestricted })
@@ -31,7 +31,7 @@ impl<'a> Loader<'a> {
     /// Reads a file, enforcing the load restrictions.
     pub fn read(&self, name: &str) -> Result<Str, String> {
         if is_remote(name) {
-            return Err(no_internet_error(name));
+            return Err(remote_error(name));
         }
         let path = self.path(name);
         if let Some(error) = lstat_error(self.files, &path, &path) {
@@ -55,7 +55,7 @@ impl<'a> Loader<'a> {
             return Err("new root cannot be empty".to_owned());
         }
         if is_remote(name) {
-            return Err(no_internet_error(name));
+            return Err(remote_error(name));
         }
         if name.starts_with('/') {
             return Err(format!("new root '{name}' cannot be absolute"));
@@ -122,6 +122,10 @@ pub fn is_remote(name: &str) -> bool {
         || ["git@", "github.com/", "github.com:"].iter().any(|s| name.starts_with(s))
 }
 
-fn no_internet_error(name: &str) -> String {
-    format!("unable to read URL {}, the simulation has no internet", quote(name))
+fn remote_error(name: &str) -> String {
+    format!(
+        "unable to read URL {}: remote resources of a kustomization are not simulated; paste the \
+         files into the editor and list them by name",
+        quote(name)
+    )
 }

@@ -1,0 +1,258 @@
+//! Downloads from the real internet, for `kubectl -f URL`, `curl` and `wget`.
+//!
+//! The simulation never touches a network. A program that names an address waits for
+//! [`DOWNLOAD_WAIT`], during which the terminal's owner may supply the file as an input.
+//!
+//! Invariant: without that input the program fails, so no script or replay can cause a request.
+
+mod address;
+
+use std::fmt;
+use std::net::Ipv4Addr;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+pub use address::Source;
+
+use super::hints::Hint;
+use super::world::{ClientLaunch, NetCall};
+use super::{MACHINE, Terminal};
+use address::{LibraryManifest, is_github_page};
+use orrery_api::{HttpResponse, Str, quote};
+use orrery_cli_runtime::Out;
+use orrery_kubectl::manifests;
+use orrery_programs::net::{NetRequest, NetResult, reason_phrase};
+use orrery_sim::{Duration, Map, Set, Time};
+
+/// The simulated time for which a program waits for a download.
+pub const DOWNLOAD_WAIT: Duration = Duration::from_secs(1);
+/// The address that `wget` prints for a server on the internet, from the range for documentation.
+const SERVER_ADDRESS: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 1);
+
+/// The reason why a download failed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum DownloadError {
+    /// Nothing supplied the file in time.
+    Offline,
+    /// The address is not an https address on the internet.
+    Unsupported,
+    /// The user did not confirm the host.
+    Declined,
+    /// The request failed, or the server does not allow requests from other sites.
+    Unreachable,
+    Redirected,
+    TooLarge,
+    NotText,
+    /// The server responded with this error status.
+    Status(u16),
+}
+
+/// The errors by their keywords in a script.
+const KEYWORDS: [(&str, DownloadError); 7] = [
+    ("offline", DownloadError::Offline),
+    ("unsupported", DownloadError::Unsupported),
+    ("declined", DownloadError::Declined),
+    ("unreachable", DownloadError::Unreachable),
+    ("redirected", DownloadError::Redirected),
+    ("too-large", DownloadError::TooLarge),
+    ("not-text", DownloadError::NotText),
+];
+
+/// Formats the error as its keyword or status code.
+impl fmt::Display for DownloadError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Status(code) => write!(f, "{code}"),
+            _ => f.write_str(KEYWORDS.iter().find(|it| it.1 == *self).map_or("", |it| it.0)),
+        }
+    }
+}
+
+impl FromStr for DownloadError {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        let named = KEYWORDS.iter().find(|it| it.0 == text).map(|it| it.1);
+        named.or_else(|| text.parse().ok().map(Self::Status)).ok_or_else(|| {
+            format!("expected an HTTP status or one of {}", KEYWORDS.map(|it| it.0).join(", "))
+        })
+    }
+}
+
+impl DownloadError {
+    /// Returns the error that kubectl prints.
+    fn kubectl_message(self, url: &str) -> Str {
+        let reason = match self {
+            Self::Status(code) => {
+                let status = format!("{code} {}", reason_phrase(code));
+                format!("server reported {}, status code={code}", status.trim_end())
+            }
+            Self::Offline | Self::Unsupported => "the simulation has no internet".to_owned(),
+            Self::Declined => "the download was canceled".to_owned(),
+            _ => "the download failed".to_owned(),
+        };
+        format!("unable to read URL {}, {reason}", quote(url)).into()
+    }
+}
+
+type Outcome = Result<Str, DownloadError>;
+
+/// A program that needs a file from the internet.
+#[derive(Clone, Debug)]
+enum Program {
+    /// kubectl, which starts once each of its addresses has an outcome.
+    Kubectl(ClientLaunch),
+    /// `curl` or `wget`, whose host the cluster could not resolve.
+    Call(NetCall),
+}
+
+#[derive(Clone, Debug)]
+struct Waiting {
+    program: Program,
+    url: Str,
+    deadline: Time,
+}
+
+/// The files downloaded so far, and the programs that wait for one.
+#[derive(Clone, Debug, Default)]
+pub struct Downloads {
+    files: Map<Str, Str>,
+    /// The addresses that a program has read.
+    read: Set<Str>,
+    waiting: Vec<Waiting>,
+}
+
+/// Returns the address that a call reads, if a browser could fetch it.
+fn url_of(call: &NetCall) -> Option<Str> {
+    let NetRequest::Http(fetch) = &call.request else { return None };
+    let (host, request) = (&fetch.host, &fetch.request);
+    let port = if fetch.port == 443 { String::new() } else { format!(":{}", fetch.port) };
+    let mark = if request.query.is_empty() { "" } else { "?" };
+    let url = format!("https://{host}{port}{}{mark}{}", request.path, request.query);
+    (fetch.tls.0 && request.method == "GET" && Source::of(&url).is_some()).then(|| url.into())
+}
+
+impl Terminal {
+    /// Returns the address that a program has been waiting for the longest, if any.
+    pub fn awaited_download(&self) -> Option<&Str> {
+        self.downloads.waiting.first().map(|waiting| &waiting.url)
+    }
+
+    /// Stores a download and resumes the programs that wait for it.
+    pub(super) fn receive_download(&mut self, url: &Str, outcome: &Outcome) {
+        if let Ok(text) = outcome {
+            self.downloads.files.insert(url.clone(), text.clone());
+        }
+        let resumed = self.downloads.waiting.extract_if(.., |waiting| waiting.url == *url);
+        for Waiting { program, .. } in resumed.collect::<Vec<_>>() {
+            self.resume(program, url, outcome.clone());
+        }
+    }
+
+    /// Forgets the programs whose process has ended or was interrupted.
+    fn drop_abandoned_downloads(&mut self) {
+        self.downloads.waiting.retain(|waiting| match &waiting.program {
+            Program::Kubectl(ClientLaunch { id, .. }) | Program::Call(NetCall { id, .. }) => {
+                self.machine.is_external(*id)
+            }
+        });
+    }
+
+    /// Fails the programs whose wait is over.
+    pub(super) fn expire_downloads(&mut self, now: Time) {
+        self.drop_abandoned_downloads();
+        while let Some(first) = self.downloads.waiting.first().filter(|it| it.deadline <= now) {
+            self.receive_download(&first.url.clone(), &Err(DownloadError::Offline));
+        }
+    }
+
+    /// Holds back each kubectl that is about to start until its addresses have outcomes.
+    pub(super) fn hold_launches(&mut self, now: Time, out: &mut Out) {
+        self.drop_abandoned_downloads();
+        let mut ready = Vec::new();
+        while !self.world.launches.is_empty() {
+            for launch in std::mem::take(&mut self.world.launches) {
+                match missing_url(&launch) {
+                    Some(url) => self.download(Program::Kubectl(launch), url, now, out),
+                    None => ready.push(launch),
+                }
+            }
+        }
+        self.world.launches = ready;
+    }
+
+    /// Turns a call to an unknown host into a download, or returns it if it cannot be one.
+    pub(super) fn download_call(&mut self, call: NetCall, out: &mut Out) -> Option<NetCall> {
+        let Some((at, NetResult::UnknownHost)) = call.result else { return Some(call) };
+        let Some(url) = url_of(&call) else { return Some(call) };
+        self.download(Program::Call(call), url, at, out);
+        None
+    }
+
+    /// Resumes a program at once if the outcome is known, and otherwise makes it wait.
+    fn download(&mut self, program: Program, url: Str, now: Time, out: &mut Out) {
+        let outcome = if let Some(text) = self.downloads.files.get(&url) {
+            // The saved copy is what a user wants to delete, but it may be stale for anything else.
+            let deletes = |launch: &ClientLaunch| launch.argv.iter().any(|arg| arg == "delete");
+            if self.downloads.read.contains_key(&url)
+                && !matches!(&program, Program::Kubectl(launch) if deletes(launch))
+            {
+                self.world.hints.add(Hint::SavedCopy);
+            }
+            Ok(text.clone())
+        } else if let Some(manifest) = LibraryManifest::at(&url) {
+            self.world.hints.add(Hint::LibraryCopy(manifest.file));
+            Ok(manifest.text())
+        } else if Source::of(&url).is_none() {
+            Err(DownloadError::Unsupported)
+        } else {
+            let deadline = now + DOWNLOAD_WAIT;
+            out.timer_at(deadline, MACHINE);
+            return self.downloads.waiting.push(Waiting { program, url, deadline });
+        };
+        self.resume(program, &url, outcome);
+    }
+
+    fn resume(&mut self, program: Program, url: &Str, outcome: Outcome) {
+        match outcome {
+            Err(error) => self.world.hints.add(Hint::NotDownloaded(error)),
+            Ok(_) if is_github_page(url) => self.world.hints.add(Hint::GitHubPage),
+            Ok(_) => {}
+        }
+        if self.downloads.files.contains_key(url) {
+            self.downloads.read.add(url.clone());
+        }
+        match program {
+            Program::Kubectl(mut launch) => {
+                let outcome = outcome.map_err(|error| error.kubectl_message(url));
+                launch.downloads.push((url.clone(), outcome));
+                self.world.launches.push(launch);
+            }
+            Program::Call(call) => {
+                let response = |code, body| {
+                    let response = HttpResponse::new(code, "text/plain", body);
+                    NetResult::Response(SERVER_ADDRESS, Arc::new(response))
+                };
+                let result = match outcome {
+                    Ok(text) => response(200, text),
+                    Err(DownloadError::Status(code)) => response(code, Str::default()),
+                    Err(_) => NetResult::UnknownHost,
+                };
+                self.finish_call(&call, &result);
+            }
+        }
+    }
+}
+
+/// Returns the first address of a kubectl command that has no outcome yet.
+fn missing_url(launch: &ClientLaunch) -> Option<Str> {
+    let (program, args) = launch.argv.split_first()?;
+    if !program.ends_with("kubectl") || !args.iter().any(|arg| arg.contains("://")) {
+        return None;
+    }
+    let args: Vec<String> = args.iter().map(Str::to_string).collect();
+    let mut urls = manifests::names(&args).into_iter().filter(|name| manifests::is_url(name));
+    urls.find(|url| launch.downloads.iter().all(|(known, _)| known != url)).map(Str::from)
+}
