@@ -4,6 +4,7 @@
 use leptos::prelude::*;
 
 use crate::dom;
+use crate::download::DownloadDialog;
 use crate::export_import::ExportImportDialog;
 use crate::page::{Dialog, page};
 use crate::share::ShareDialog;
@@ -28,6 +29,9 @@ const LARGE: &str = "large";
 pub fn Dialogs() -> impl IntoView {
     let page = page();
     move || {
+        if let Some(request) = page.store.download.get() {
+            return Some(view! { <DownloadDialog request=request/> }.into_any());
+        }
         Some(match page.dialog.get()? {
             Dialog::Help => view! { <HelpDialog/> }.into_any(),
             Dialog::Scale(id, current) => view! { <ScaleDialog id=id current=current/> }.into_any(),

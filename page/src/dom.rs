@@ -1,6 +1,7 @@
 //! Thin wrappers around DOM and browser APIs.
 
-use js_sys::{Array, Function, Reflect};
+use js_sys::futures::JsFuture;
+use js_sys::{Array, Function, Object, Reflect, Uint8Array};
 use leptos::prelude::*;
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
@@ -125,6 +126,32 @@ pub fn load(path: &'static str, callback: impl FnOnce(JsValue) + 'static) {
     let failed = Closure::once_into_js(move || leptos::logging::log!("failed to load {path}"));
     // The promise takes both closures and calls one of them once.
     let _ = call(&promise, "then", &[&done, &failed]);
+}
+
+/// Decodes a file as kubectl does, and its comments from CP949 if they are not UTF-8. Returns
+/// `None` if it is not text.
+pub fn decode(bytes: &[u8]) -> Option<String> {
+    let constructor: Function = get(&window(), "TextDecoder").unchecked_into();
+    let arguments = Array::of2(&"euc-kr".into(), &object(&[("fatal", &true.into())]));
+    let cp949 = Reflect::construct(&constructor, &arguments).unwrap_or_default();
+    let legacy =
+        |comment: &[u8]| call(&cp949, "decode", &[&Uint8Array::from(comment)])?.as_string();
+    orrery_view::editor::decode(bytes, &legacy)
+}
+
+/// Awaits a promise. Returns `None` if it is rejected.
+pub async fn await_promise(promise: JsValue) -> Option<JsValue> {
+    JsFuture::from(promise.dyn_into::<js_sys::Promise>().ok()?).await.ok()
+}
+
+/// Builds a JavaScript object.
+pub fn object(fields: &[(&str, &JsValue)]) -> JsValue {
+    let object = Object::new();
+    for (name, value) in fields {
+        // Setting a property on a new object cannot fail.
+        let _ = Reflect::set(&object, &(*name).into(), value);
+    }
+    object.into()
 }
 
 /// Returns the property `name` of `object`, or `undefined` if it is missing or the getter throws.

@@ -20,6 +20,7 @@ mod console;
 mod derived;
 mod dialogs;
 mod dom;
+mod download;
 mod editor;
 mod embed;
 mod engine;

@@ -13,7 +13,8 @@ use smol_str::SmolStr;
 use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line};
-use orrery_view::editor::{Diagnostic, ExampleGroup};
+use orrery_view::download::DownloadRequest;
+use orrery_view::editor::{Correction, Diagnostic, ExampleGroup};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::host::Change;
 use orrery_view::inspector::InspectorView;
@@ -261,6 +262,10 @@ pub struct ViewStore {
     pub completion: RwSignal<Completion>,
     /// Diagnostics by file name.
     pub diagnostics: RwSignal<BTreeMap<SmolStr, Vec<Diagnostic>>>,
+    /// The correction of the file that was checked last.
+    pub correction: RwSignal<Option<Correction>>,
+    /// The download that the terminal waits for.
+    pub download: RwSignal<Option<DownloadRequest>>,
     /// The example library.
     pub examples: RwSignal<Vec<ExampleGroup>>,
     /// The cluster's random seed.
@@ -307,6 +312,8 @@ impl ViewStore {
             prompt: RwSignal::new(None),
             completion: RwSignal::new(Completion::default()),
             diagnostics: RwSignal::new(BTreeMap::new()),
+            correction: RwSignal::new(None),
+            download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
             seed: RwSignal::new(0),
             revision: RwSignal::new(0),
@@ -355,6 +362,8 @@ impl ViewStore {
             Change::Diagnostics(file, found) => self.diagnostics.update(|all| {
                 all.insert(file, found);
             }),
+            Change::Correction(correction) => set_if_changed(self.correction, correction),
+            Change::Download(request) => self.download.set(request),
             Change::Examples(examples) => self.examples.set(examples),
             Change::Seed(seed) => self.seed.set(seed),
             other @ (Change::Open(_) | Change::Opened(_) | Change::Notice(_)) => {

@@ -11,8 +11,11 @@ use orrery_cluster::{Cluster, Command, IssuedCommand, Session};
 use orrery_terminal::{self as terminal, Stream};
 use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line, LineKind, Piece};
 use orrery_view::editor::FileView;
+use orrery_view::host::Change;
+use orrery_view::i18n::Lang;
 use orrery_view::subject::Subject;
 
+use super::hints::korean_hint;
 use super::names::object_id;
 
 /// Maximum lines emitted per frame: a full screen at once would block the page for half a second.
@@ -70,10 +73,17 @@ impl Console {
             self.next = at + 1;
             self.last = Some((*last).clone());
             let mut typed = typed(session.done());
-            let mut view = |line| line_view(line, &mut typed);
-            let mut lines: Vec<Line> = new.iter().rev().map(|(_, line)| view(line)).collect();
-            lines.reverse();
-            self.pending.extend(lines);
+            let mut lines = Vec::new();
+            for (at, line) in new.iter().rev() {
+                match cluster.terminal().hint_at(*at) {
+                    Some(hint) => lines.extend([
+                        Line::plain(LineKind::Hint(Lang::Ko), &korean_hint(hint)),
+                        Line::plain(LineKind::Hint(Lang::En), line.text.as_str()),
+                    ]),
+                    None => lines.push(line_view(line, &mut typed)),
+                }
+            }
+            self.pending.extend(lines.into_iter().rev());
             // The page would discard any older lines immediately.
             self.pending.drain(..self.pending.len().saturating_sub(LINES_MAX));
         }
@@ -119,13 +129,13 @@ impl Console {
 }
 
 /// Returns the tab completion of a line.
-pub fn complete(cluster: &Cluster, typed: String) -> Completion {
+pub fn complete(cluster: &Cluster, typed: String) -> Change {
     let objects = |resource| {
         let all = cluster.collection(resource).into_iter().flat_map(|all| all.iter());
         all.map(|object| object.key()).collect()
     };
     let terminal::Completion { line, options } = cluster.terminal().complete(&typed, &objects);
-    Completion { typed, line, options }
+    Change::Console(ConsoleChange::Completion(Completion { typed, line, options }))
 }
 
 /// Returns whether a foreground program is running.

@@ -1,19 +1,54 @@
 //! Manifest diagnostics and completion for the editor.
 
-use smol_str::format_smolstr;
+use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
+use super::hints::korean_artifact;
 use orrery_api::quote;
 use orrery_manifest as manifest;
-use orrery_view::editor::{Caret, Diagnostic, Severity, Suggestion, Suggestions};
+use orrery_manifest::artifacts::{self, Artifact, Found};
+use orrery_view::editor::{Caret, Correction, Diagnostic, Severity, Suggestion, Suggestions};
 use orrery_view::i18n::josa::Josa;
 
 /// Maximum number of diagnostics reported.
 const DIAGNOSTICS_MAX: usize = 100;
 
 /// Returns the diagnostics for `text`. Reusing `diagnoser` between calls is faster.
+///
+/// Paste artifacts come first, because they cause many of the other problems.
 pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
-    let found = diagnoser.diagnose(text);
-    found.iter().take(DIAGNOSTICS_MAX).map(diagnostic).collect()
+    let found = artifacts::find(text);
+    let is_same_run = |a: &Found, b: &Found| {
+        a.span.from.line == b.span.from.line && a.artifact.is_like(&b.artifact)
+    };
+    let pasted = found.chunk_by(is_same_run).take(DIAGNOSTICS_MAX / 2).map(artifact_diagnostic);
+    let mut others = diagnoser.diagnose(text);
+    if found.iter().any(|found| found.artifact == Artifact::Template) {
+        for other in &mut others {
+            other.hint.take_if(|hint| *hint == manifest::Hint::Template);
+        }
+    }
+    pasted.chain(others.iter().map(diagnostic)).take(DIAGNOSTICS_MAX).collect()
+}
+
+/// Returns the text with its pasted characters replaced, if it has any.
+pub fn correction(file: &SmolStr, text: &str) -> Option<Correction> {
+    let mut found = artifacts::find(text);
+    found.retain(|found| found.replacement.is_some());
+    let first = caret(found.first()?.span.from);
+    let text = artifacts::replace(text, &found);
+    Some(Correction { file: file.clone(), text, count: found.len(), first })
+}
+
+/// Returns one diagnostic for a run of similar artifacts.
+fn artifact_diagnostic(run: &[Found]) -> Diagnostic {
+    let (first, last) = (&run[0], &run[run.len() - 1]);
+    let message = [first.artifact.to_smolstr(), korean_artifact(&first.artifact).into()];
+    let (from, to) = (caret(first.span.from), caret(last.span.to));
+    Diagnostic { from, to, severity: Severity::Warning, message }
+}
+
+const fn caret(at: manifest::Pos) -> Caret {
+    Caret { line: at.line, col: at.column }
 }
 
 /// Returns the completions at a caret position.
@@ -36,7 +71,6 @@ fn suggestion(item: &manifest::Completion) -> Suggestion {
 }
 
 fn diagnostic(found: &manifest::Diagnostic) -> Diagnostic {
-    let caret = |at: manifest::Pos| Caret { line: at.line, col: at.column };
     let severity = match (found.severity, &found.issue) {
         (_, manifest::Issue::NotSimulated(_)) => Severity::Note,
         (manifest::Severity::Error, _) => Severity::Error,

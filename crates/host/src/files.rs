@@ -17,6 +17,8 @@ impl EngineHost {
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
         let is_manifest = !is_on_machine(&file) || file.contains("/manifests/");
         let found = if is_manifest { editor::check(&mut self.diagnoser, text) } else { Vec::new() };
+        let correction = is_manifest.then(|| editor::correction(&file, text)).flatten();
+        self.out.push(Change::Correction(correction));
         self.out.push(Change::Diagnostics(file, found));
     }
 

@@ -5,8 +5,8 @@ use orrery_cluster::{Command, Config, Session};
 use orrery_scenario as scenario;
 use orrery_sim::{Duration, RecordId};
 use orrery_view::clock::{self, ClockView, Speed, StepSize};
-use orrery_view::console::ConsoleChange;
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
+use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Caret, Suggestions};
 use orrery_view::flight::StepView;
 use orrery_view::host::{Change, Host, Notice, Slice};
@@ -19,6 +19,7 @@ use orrery_view::subject::Subject;
 use super::activity::ActivityLog;
 use super::compare::BranchComparison;
 use super::console::{self, Console};
+use super::downloads::Consent;
 use super::history::{self, History};
 use super::inspect::Inspector;
 use super::names::instant;
@@ -63,6 +64,9 @@ pub struct EngineHost {
     pub(super) history: History,
     pub(super) activity: ActivityLog,
     pub(super) console: Console,
+    pub(super) consent: Consent,
+    /// The download that the page was asked for.
+    pub(super) download: Option<DownloadRequest>,
     pub(super) inspector: Inspector,
     pub(super) sandbox: RaftSandbox,
     pub(super) network: NetworkState,
@@ -107,6 +111,8 @@ impl EngineHost {
             history: History::default(),
             activity: ActivityLog::default(),
             console: Console::default(),
+            consent: Consent::default(),
+            download: None,
             inspector: Inspector::default(),
             sandbox: RaftSandbox::default(),
             network: NetworkState::default(),
@@ -139,11 +145,6 @@ impl EngineHost {
     pub(super) fn send_to_terminal(&mut self, command: Command) {
         self.execute(command);
         self.work.line_typed(self.session.cluster());
-    }
-
-    fn complete(&mut self, typed: String) {
-        let completion = console::complete(self.session.cluster(), typed);
-        self.out.push(Change::Console(ConsoleChange::Completion(completion)));
     }
 
     fn step(&mut self, step_size: StepSize, back: bool) {
@@ -375,14 +376,18 @@ impl Host for EngineHost {
             Intent::Apply { file, text } => self.apply(file, text),
             Intent::Drill(name) => self.drill(&name),
             Intent::Save { file, text } => self.save_file(file, text),
-            Intent::Run(line) => self.send_to_terminal(Command::Type { line }),
+            Intent::Run(line) => self.run_line(line),
+            Intent::Type(line) => self.type_line(line),
+            Intent::Downloaded { url, result } => self.finish_download(url, result),
             Intent::Open(text) => self.open(&text),
             Intent::CreateCluster(options) => self.new_cluster(&options),
             Intent::Masters(masters) => {
                 self.new_cluster(&NewCluster { masters, ..NewCluster::default() })
             }
             Intent::Import(text) => self.import(&text),
-            Intent::Complete(line) => self.complete(line),
+            Intent::Complete(line) => {
+                self.out.push(console::complete(self.session.cluster(), line))
+            }
             Intent::Interrupt if self.cancel_load() => {}
             Intent::Interrupt => self.send_to_terminal(Command::Interrupt),
             Intent::Fault(fault) => self.fault(&fault),
@@ -409,6 +414,9 @@ impl Host for EngineHost {
     fn run(&mut self, budget: Duration) -> Slice {
         if let Some(loader) = self.loader.take() {
             return self.run_load_slice(loader);
+        }
+        if self.wanted_download().is_some() {
+            return Slice { simulated: budget, ..Slice::default() };
         }
         let before = (self.work, self.session.cluster().moment());
         let slice = self.advance_autoplay(budget).unwrap_or_else(|| self.run_slice(budget));
@@ -441,6 +449,7 @@ impl Host for EngineHost {
             self.out.push(Change::Stream(self.activity.window(&self.session)));
         }
         self.emit_comparison();
+        self.emit_download();
         self.needs_full_update = false;
         std::mem::take(&mut self.out)
     }

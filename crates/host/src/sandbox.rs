@@ -99,6 +99,7 @@ impl EngineHost {
         self.history = History::default();
         self.activity.reset();
         self.console.reset();
+        self.consent = Default::default();
         self.inspector.reset();
         self.select(None);
         self.compare_with(None);

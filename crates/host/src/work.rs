@@ -186,6 +186,9 @@ fn working(busy: bool) -> Slice {
 
 fn play(session: &mut Session, budget: Duration) -> Slice {
     let before = session.cluster().now();
+    // The host must see a program wait for a download before that wait is over.
+    let is_busy = console::is_busy(session.cluster());
+    let budget = if is_busy { budget.min(orrery_terminal::DOWNLOAD_WAIT / 2) } else { budget };
     let handled = session.play(before + budget, SLICE_PLAYED);
     let simulated = session.cluster().now().since(before);
     // Many events can share one instant.

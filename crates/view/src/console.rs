@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use super::i18n::Lang;
 use super::subject::Subject;
 
 /// Maximum number of lines of scrollback.
@@ -17,6 +18,15 @@ pub enum LineKind {
     Output,
     /// Standard error.
     Error,
+    /// A hint of the terminal in this language. Each hint comes once per language.
+    Hint(Lang),
+}
+
+impl LineKind {
+    /// Returns whether a reader of `lang` sees a line of this kind.
+    pub fn is_shown_in(self, lang: Lang) -> bool {
+        self != Self::Hint(lang.other())
+    }
 }
 
 /// A span of a line.

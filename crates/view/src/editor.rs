@@ -5,6 +5,8 @@ use smol_str::SmolStr;
 
 use crate::interned::Label;
 
+pub use orrery_bundle::encoding::decode;
+
 /// The severity of a diagnostic, worst first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 pub enum Severity {
@@ -52,6 +54,17 @@ pub fn worst(diagnostics: &[Diagnostic]) -> Option<(Severity, usize)> {
     let worst = diagnostics.iter().map(|d| d.severity).min()?;
     let count = diagnostics.iter().filter(|d| d.severity == worst).count();
     Some((worst, count))
+}
+
+/// A file with its pasted characters replaced by the ones that were meant.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Correction {
+    pub file: SmolStr,
+    pub text: String,
+    /// The number of replacements.
+    pub count: usize,
+    /// The position of the first.
+    pub first: Caret,
 }
 
 /// The completions at a position.

@@ -13,7 +13,8 @@ use super::clock::{BranchId, BranchView, ClockView, Speed};
 use super::compare::Comparison;
 use super::console::ConsoleChange;
 use super::document::{OpenAt, OpenResult, SavedSession, Workspace};
-use super::editor::{Caret, Diagnostic, ExampleGroup, FileView, Suggestions};
+use super::download::DownloadRequest;
+use super::editor::{Caret, Correction, Diagnostic, ExampleGroup, FileView, Suggestions};
 use super::flight::{Flight, StepView};
 use super::i18n::Lang;
 use super::inspector::InspectorView;
@@ -111,6 +112,10 @@ pub enum Change {
     Console(ConsoleChange),
     /// A file's name and its diagnostics.
     Diagnostics(SmolStr, Vec<Diagnostic>),
+    /// The correction of the file that was checked last, if it needs one.
+    Correction(Option<Correction>),
+    /// The download that the terminal waits for, or `None` when the wait ends.
+    Download(Option<DownloadRequest>),
     Examples(Vec<ExampleGroup>),
     /// A file to open in the editor: the first one of a link, or that of `kubectl edit`.
     Open(FileView),

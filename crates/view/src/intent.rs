@@ -10,6 +10,7 @@ use smol_str::SmolStr;
 
 use super::clock::{BranchId, Speed, StepSize};
 use super::document::NewCluster;
+use super::download::DownloadFailure;
 use super::raft::{RaftAction, SandboxMembers};
 use super::story::Fault;
 use super::stream::StreamQuery;
@@ -78,6 +79,14 @@ pub enum Intent {
     Import(String),
     /// Runs a command line in the terminal.
     Run(String),
+    /// Runs a command line that the user typed. Only such a line can cause a download.
+    Type(String),
+    /// Reports the result of a [`DownloadRequest`](crate::download::DownloadRequest).
+    Downloaded {
+        /// The request's `url`.
+        url: String,
+        result: Result<String, DownloadFailure>,
+    },
     /// Requests tab completion for a command line.
     Complete(String),
     /// Interrupts the running command (Ctrl+C).
@@ -119,7 +128,13 @@ impl Intent {
     pub const fn is_command(&self) -> bool {
         matches!(
             self,
-            Self::Apply { .. } | Self::Run(_) | Self::Fault(_) | Self::Raft(_) | Self::Drill(_)
+            Self::Apply { .. }
+                | Self::Run(_)
+                | Self::Type(_)
+                | Self::Downloaded { .. }
+                | Self::Fault(_)
+                | Self::Raft(_)
+                | Self::Drill(_)
         )
     }
 

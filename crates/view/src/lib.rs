@@ -26,6 +26,7 @@ pub mod clock;
 pub mod compare;
 pub mod console;
 pub mod document;
+pub mod download;
 pub mod drawing;
 pub mod editor;
 pub mod embed;

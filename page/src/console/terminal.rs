@@ -67,7 +67,7 @@ pub fn Terminal() -> impl IntoView {
             >
                 <div class="terminal__lines">
                     <For
-                        each=move || lines.get()
+                        each=move || shown_lines(page)
                         key=|(number, _)| *number
                         children=|(_, line)| view! { <OutputLine line=line/> }
                     />
@@ -78,6 +78,13 @@ pub fn Terminal() -> impl IntoView {
             <OutputAnnouncer/>
         </div>
     }
+}
+
+/// Returns the terminal's lines, with each hint in the page's language.
+fn shown_lines(page: Page) -> Vec<(u64, Line)> {
+    let (mut lines, lang) = (page.store.lines.get(), page.lang.get());
+    lines.retain(|(_, line)| line.kind.is_shown_in(lang));
+    lines
 }
 
 /// The commands queued while the engine downloads and the cluster boots.
@@ -103,6 +110,7 @@ fn OutputLine(line: Line) -> impl IntoView {
         LineKind::Prompt => "terminal__line terminal__line--prompt",
         LineKind::Output => "terminal__line",
         LineKind::Error => "terminal__line terminal__line--error",
+        LineKind::Hint(_) => "terminal__line terminal__line--hint",
     };
     let traceable = match (line.kind, line.pieces.first()) {
         (LineKind::Prompt, Some(Piece { text, link: Some(subject) })) => {
@@ -186,7 +194,7 @@ fn Prompt(
             "Enter" => {
                 let line = typed();
                 history.update_value(|history| history.push(&line));
-                page.send(Intent::Run(line));
+                page.send(Intent::Type(line));
                 Some(String::new())
             }
             "ArrowUp" => history.try_update_value(|history| history.older(&typed())).flatten(),
@@ -329,17 +337,16 @@ fn OutputAnnouncer() -> impl IntoView {
     let seen = StoredValue::new(page.store.lines.with_untracked(|lines| last_number(lines)));
     let announcement = move || {
         let lines = page.store.lines.get();
+        let lang = page.lang.get_untracked();
         let before = seen.get_value();
         seen.set_value(last_number(&lines));
         let new = lines.iter().filter(|(number, line)| {
-            before.is_none_or(|before| *number > before) && line.kind != LineKind::Prompt
+            before.is_none_or(|before| *number > before)
+                && line.kind != LineKind::Prompt
+                && line.kind.is_shown_in(lang)
         });
         let new: Vec<String> = new.map(|(_, line)| line.text()).collect();
-        if new.len() > READ_ALOUD_MAX {
-            page.lang.get_untracked().lines_printed(new.len())
-        } else {
-            new.join("\n")
-        }
+        if new.len() > READ_ALOUD_MAX { lang.lines_printed(new.len()) } else { new.join("\n") }
     };
     view! { <div class="unseen" role="status">{announcement}</div> }
 }

@@ -9,7 +9,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
 use web_sys::HtmlElement;
 
-use crate::dom::{self, call};
+use crate::dom::{self, call, object};
 use orrery_view::editor::{Caret, Diagnostic, Suggestion, Suggestions};
 use orrery_view::i18n::{EDITOR_PHRASES, Lang};
 
@@ -135,13 +135,4 @@ fn phrases(lang: Lang) -> JsValue {
         let _ = Reflect::set(&table, &texts[0].into(), &(*lang.pick(texts)).into());
     }
     table.into()
-}
-
-fn object(fields: &[(&str, &JsValue)]) -> JsValue {
-    let object = Object::new();
-    for (name, value) in fields {
-        // Setting a property on a new object cannot fail.
-        let _ = Reflect::set(&object, &(*name).into(), value);
-    }
-    object.into()
 }

@@ -1,6 +1,8 @@
 //! The editor's text field: a plain text area at first, replaced by CodeMirror once that has
 //! loaded.
 
+mod correction;
+
 use leptos::html;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
@@ -42,20 +44,23 @@ pub fn Field(
         }
     };
     view! {
-        <div class="editor__field" node_ref=parent>
-            <textarea
-                node_ref=area
-                class="editor__area"
-                class:editor__area--off=has_rich
-                aria-label=t(Lang::editor_label)
-                spellcheck="false"
-                autocapitalize="off"
-                autocomplete="off"
-                wrap="off"
-                prop:value=text
-                on:input=move |event| changed.run(event_target_value(&event))
-                on:keydown=on_key
-            ></textarea>
+        <div class="editor__body">
+            <div class="editor__field" node_ref=parent>
+                <textarea
+                    node_ref=area
+                    class="editor__area"
+                    class:editor__area--off=has_rich
+                    aria-label=t(Lang::editor_label)
+                    spellcheck="false"
+                    autocapitalize="off"
+                    autocomplete="off"
+                    wrap="off"
+                    prop:value=text
+                    on:input=move |event| changed.run(event_target_value(&event))
+                    on:keydown=on_key
+                ></textarea>
+            </div>
+            <correction::CorrectionBar/>
         </div>
     }
 }

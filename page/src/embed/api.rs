@@ -160,7 +160,9 @@ fn exec(page: Page, port: MessagePort, id: f64, value: &JsValue) {
         }
         let printed = page.store.lines.with_untracked(|lines| {
             let new = lines.iter().filter(|(number, _)| Some(*number) > last);
-            let printed = new.filter(|(_, line)| line.kind != LineKind::Prompt);
+            let lang = page.lang.get_untracked();
+            let is_output = |kind: LineKind| kind != LineKind::Prompt && kind.is_shown_in(lang);
+            let printed = new.filter(|(_, line)| is_output(line.kind));
             printed.map(|(_, line)| line.text()).collect::<Vec<_>>().join("\n")
         });
         post(&port, &[("id", id.into()), ("value", printed.into())]);

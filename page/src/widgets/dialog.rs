@@ -27,7 +27,12 @@ pub fn Modal(
     on_cleanup(move || {
         let opener = opener.try_get_value().flatten();
         if let Some(opener) = opener.and_then(|opener| opener.get_attribute("id")) {
-            crate::dom::focus(&opener);
+            // Nothing outside the dialog can take the focus until the dialog has been removed.
+            request_animation_frame(move || {
+                if document().active_element() == document().body().map(Into::into) {
+                    crate::dom::focus(&opener);
+                }
+            });
         }
     });
     let close = t(Lang::close);

@@ -7,14 +7,13 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use js_sys::Array;
-use js_sys::futures::JsFuture;
+use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
+use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::Closure;
-use wasm_bindgen::{JsCast, JsValue};
 
 use super::Workspace;
-use crate::dom::{self, call, get};
+use crate::dom::{self, await_promise, call, get};
 use crate::page::LayoutPanel;
 use orrery_view::library;
 
@@ -169,9 +168,8 @@ fn is_script(name: &str, text: &str) -> bool {
 
 /// Reads a file, or returns `None` if it is not text.
 async fn read(file: &JsValue) -> Option<String> {
-    let text = await_promise(call(file, "text", &[])?).await?.as_string()?;
-    // Invalid UTF-8 decodes to U+FFFD.
-    (!text.contains(['\0', char::REPLACEMENT_CHARACTER])).then_some(text)
+    let buffer = await_promise(call(file, "arrayBuffer", &[])?).await?;
+    dom::decode(&Uint8Array::new(&buffer).to_vec())
 }
 
 /// Awaits a callback-style JavaScript method.
@@ -179,10 +177,6 @@ async fn await_callback(object: &JsValue, method: &str) -> Option<JsValue> {
     let deferred = call(&get(&window(), "Promise"), "withResolvers", &[])?;
     call(object, method, &[&get(&deferred, "resolve"), &get(&deferred, "reject")])?;
     await_promise(get(&deferred, "promise")).await
-}
-
-async fn await_promise(promise: JsValue) -> Option<JsValue> {
-    JsFuture::from(promise.dyn_into::<js_sys::Promise>().ok()?).await.ok()
 }
 
 fn list(values: &JsValue) -> Vec<JsValue> {

@@ -74,6 +74,7 @@ function policyFor(html) {
     `script-src 'self' 'wasm-unsafe-eval' ${digests.join(" ")}`,
     "style-src 'self' 'unsafe-inline'",
     "img-src 'self' data:",
+    "connect-src 'self' https:",
     "object-src 'none'",
     "base-uri 'self'",
   ].join("; ");

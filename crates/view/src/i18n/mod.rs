@@ -14,6 +14,7 @@ mod dashboards;
 mod deprecated;
 mod document;
 pub mod josa;
+mod manifests;
 mod network;
 mod panels;
 mod raft;

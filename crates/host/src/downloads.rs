@@ -1,0 +1,180 @@
+//! Downloads: asks the page for the file that a terminal program waits for, and records the result.
+//!
+//! Invariant: only a line that the user typed causes a request, and only at the head of a branch.
+//! Links, lessons, buttons and the embed API send other intents, and a replay finds the recorded
+//! result.
+
+use super::host::EngineHost;
+use orrery_cluster::Command;
+use orrery_terminal::{DownloadError, Source};
+use orrery_view::download::{DownloadFailure, DownloadRequest};
+use orrery_view::host::Change;
+
+/// Maximum number of typed lines that are remembered while they wait for their turn.
+const TYPED_MAX: usize = 100;
+
+/// The user's consent to downloads in the current session.
+#[derive(Default)]
+pub struct Consent {
+    /// The latest lines that the user typed.
+    typed: Vec<String>,
+    /// The hosts that the user has confirmed.
+    hosts: Vec<String>,
+}
+
+impl EngineHost {
+    /// Runs a line that the user typed.
+    pub(super) fn type_line(&mut self, line: String) {
+        let typed = &mut self.consent.typed;
+        typed.drain(..typed.len().saturating_sub(TYPED_MAX - 1));
+        typed.push(line.clone());
+        self.send_to_terminal(Command::Type { line });
+    }
+
+    /// Runs a line that a button or the embed API sent.
+    pub(super) fn run_line(&mut self, line: String) {
+        self.consent.typed.retain(|typed| *typed != line);
+        self.send_to_terminal(Command::Type { line });
+    }
+
+    /// Returns the download that the user's running line waits for. Time stands still meanwhile.
+    pub(super) fn wanted_download(&self) -> Option<DownloadRequest> {
+        let terminal = self.session.cluster().terminal();
+        let url = terminal.awaited_download()?.as_str();
+        let screen = terminal.screen();
+        let line = screen.command(screen.commands_end().checked_sub(1)?)?.typed.as_str();
+        let is_live = self.session.is_at_head() && !self.session.is_seeking() && terminal.busy();
+        if !is_live || self.loader.is_some() || self.consent.typed.iter().all(|it| it != line) {
+            return None;
+        }
+        let Source { host, url: source } = Source::of(url)?;
+        // An address that the line does not show may come from an alias or a job of an opened link.
+        let is_confirmed = self.consent.hosts.contains(&host) && line.contains(url);
+        let bytes_max = orrery_manifest::BYTES_MAX;
+        Some(DownloadRequest { url: url.to_owned(), source, host, is_confirmed, bytes_max })
+    }
+
+    /// Notifies the page if the wanted download has changed.
+    pub(super) fn emit_download(&mut self) {
+        let wanted = self.wanted_download();
+        if wanted != self.download {
+            self.download.clone_from(&wanted);
+            self.out.push(Change::Download(wanted));
+        }
+    }
+
+    /// Records the outcome of a download, unless its program has stopped waiting.
+    pub(super) fn finish_download(&mut self, url: String, result: Result<String, DownloadFailure>) {
+        let Some(wanted) = self.wanted_download().filter(|wanted| wanted.url == url) else {
+            return;
+        };
+        if result != Err(DownloadFailure::Declined) && !self.consent.hosts.contains(&wanted.host) {
+            self.consent.hosts.push(wanted.host);
+        }
+        let outcome = result.map_err(|failure| match failure {
+            DownloadFailure::Declined => DownloadError::Declined,
+            DownloadFailure::Unreachable => DownloadError::Unreachable,
+            DownloadFailure::Redirected => DownloadError::Redirected,
+            DownloadFailure::TooLarge => DownloadError::TooLarge,
+            DownloadFailure::NotText => DownloadError::NotText,
+            DownloadFailure::Status(code) => DownloadError::Status(code),
+        });
+        self.send_to_terminal(Command::Download { url, outcome });
+        // The line may ask for the same address again, which is a new request.
+        self.download = None;
+        self.out.push(Change::Download(None));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use orrery_cluster::Config;
+    use orrery_sim::Duration;
+    use orrery_view::document::{OpenAt, Workspace};
+    use orrery_view::host::Host;
+    use orrery_view::intent::{Intent, SeekTo};
+
+    const URL: &str = "https://example.org/dev.yaml";
+    const MANIFEST: &str = "apiVersion: v1\nkind: Namespace\nmetadata: {name: dev}\n";
+
+    fn apply(url: &str) -> String {
+        format!("kubectl apply -f {url}")
+    }
+
+    fn booted() -> EngineHost {
+        let mut host = EngineHost::new(Config::teaching(7));
+        while host.run(Duration::ZERO).busy {}
+        host
+    }
+
+    /// Sends an intent, runs until idle, and returns the requests that the page received.
+    fn send(host: &mut EngineHost, intent: Intent) -> Vec<DownloadRequest> {
+        host.send(intent);
+        let mut changes = host.changes();
+        while host.run(Duration::ZERO).busy {
+            changes.extend(host.changes());
+        }
+        let request = |change| if let Change::Download(request) = change { request } else { None };
+        changes.into_iter().chain(host.changes()).filter_map(request).collect()
+    }
+
+    fn downloaded(result: Result<&str, DownloadFailure>) -> Intent {
+        Intent::Downloaded { url: URL.into(), result: result.map(str::to_owned) }
+    }
+
+    fn output(host: &EngineHost) -> String {
+        let screen = host.session.cluster().terminal().screen();
+        screen.output(screen.commands_end() - 1)
+    }
+
+    #[test]
+    fn a_typed_line_downloads_once_and_replays_without_a_request() {
+        let mut host = booted();
+        let asked = send(&mut host, Intent::Type(apply(URL)));
+        assert!(matches!(&asked[..], [it] if it.host == "example.org" && !it.is_confirmed));
+        let waiting = host.save(&Workspace::default(), OpenAt::Current).hash;
+        let now = host.session.cluster().now();
+        host.send(Intent::Play);
+        host.run(Duration::from_secs(60));
+        assert_eq!(host.session.cluster().now(), now, "time stands still");
+        host.send(Intent::Pause);
+        assert_eq!(send(&mut host, downloaded(Ok(MANIFEST))), []);
+        assert_eq!(output(&host), "namespace/dev created\n");
+
+        let saved = host.save(&Workspace::default(), OpenAt::Current).hash;
+        for intent in [Intent::Seek(SeekTo::Start), Intent::Seek(SeekTo::Now), Intent::Open(saved)]
+        {
+            assert_eq!(send(&mut host, intent), []);
+        }
+        assert_eq!(output(&host), "namespace/dev created\n");
+        assert_eq!(send(&mut host, Intent::Open(waiting)), [], "a link saved while waiting");
+    }
+
+    #[test]
+    fn other_lines_fail_without_a_request() {
+        let mut host = booted();
+        let script = format!("cluster teaching\n$ {}\n", apply(URL));
+        for intent in [Intent::Run(apply(URL)), Intent::Open(script)] {
+            assert_eq!(send(&mut host, intent), []);
+            assert!(output(&host).contains("paste its text into the editor"), "{}", output(&host));
+        }
+        send(&mut host, Intent::Run(format!("sleep 6; {}", apply(URL))));
+        assert_eq!(send(&mut host, Intent::Type("ls".into())), [], "the user typed another line");
+    }
+
+    #[test]
+    fn a_confirmed_host_is_remembered_only_for_addresses_that_the_user_sees() {
+        let mut host = booted();
+        let mut is_confirmed = |line: String, failure| {
+            let asked = send(&mut host, Intent::Type(line));
+            send(&mut host, downloaded(Err(failure)));
+            asked[0].is_confirmed
+        };
+        assert!(!is_confirmed(apply(URL), DownloadFailure::Declined));
+        assert!(!is_confirmed(apply(URL), DownloadFailure::Status(404)));
+        assert!(is_confirmed(apply(URL), DownloadFailure::Unreachable));
+        let hidden = format!("name=dev; {}", apply("https://example.org/$name.yaml"));
+        assert!(!is_confirmed(hidden, DownloadFailure::Declined));
+    }
+}

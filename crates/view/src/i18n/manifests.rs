@@ -1,0 +1,26 @@
+//! Messages for downloading manifests and for correcting pasted ones.
+
+use super::{messages, phrases};
+
+messages! {
+    download_title = "Download this file?", "이 파일을 다운로드할까요?";
+    download_from = "Your browser will contact this host on the real internet:",
+        "브라우저가 실제 인터넷의 다음 호스트에 접속합니다.";
+    download_note =
+        "It sends no cookies or referrer. The file becomes part of this session and of links \
+         that you share.",
+        "쿠키와 리퍼러는 보내지 않습니다. 받은 파일은 이 세션과 공유 링크에 포함됩니다.";
+    download_confirm = "Download", "다운로드";
+    downloading = "Downloading…", "다운로드 중…";
+    replace_pasted = "Replace", "바꾸기";
+}
+
+phrases! {
+    /// The offer to replace lookalike characters.
+    pasted_characters(count: usize) =
+        match count {
+            1 => "1 pasted character needs replacing.".to_owned(),
+            _ => format!("{count} pasted characters need replacing."),
+        },
+        format!("붙여 넣은 특수 문자 {count}개를 바꿔야 합니다.");
+}

@@ -1,0 +1,110 @@
+//! The download dialog, and the page's only request to another site.
+//!
+//! Invariant: the request goes to the confirmed host and to no other, without credentials or a
+//! referrer. A browser hides the target of a redirect, so none is followed.
+
+use std::time::Duration;
+
+use js_sys::{Array, Function, Reflect, Uint8Array};
+use leptos::prelude::*;
+use wasm_bindgen::{JsCast, JsValue};
+
+use crate::dom::{self, await_promise, call, get};
+use crate::page::page;
+use crate::text::t;
+use crate::widgets::{Button, ButtonKind, Modal};
+use orrery_view::download::{DownloadFailure, DownloadRequest};
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+
+/// The time after which a download is given up.
+const TIMEOUT: Duration = Duration::from_secs(60);
+
+/// Asks the user to confirm the host, then fetches the file. Closing the dialog cancels.
+#[component]
+pub fn DownloadDialog(request: DownloadRequest) -> impl IntoView {
+    let page = page();
+    let DownloadRequest { url, source, host, is_confirmed, bytes_max } = request;
+    let constructor: Function = get(&window(), "AbortController").unchecked_into();
+    let controller = Reflect::construct(&constructor, &Array::new()).unwrap_or_default();
+    let state = StoredValue::new_local((url, source.clone(), controller));
+    let abort = move || state.try_with_value(|(.., controller)| call(controller, "abort", &[]));
+    on_cleanup(move || drop(abort()));
+    // The state is gone once the dialog has closed, and a late result is then dropped.
+    let finish = move |result| {
+        if let Some(url) = state.try_with_value(|(url, ..)| url.clone()) {
+            page.send(Intent::Downloaded { url, result });
+        }
+    };
+    let is_running = RwSignal::new(false);
+    let start = move || {
+        is_running.set(true);
+        set_timeout(move || drop(abort()), TIMEOUT);
+        let (_, source, controller) = state.get_value();
+        leptos::task::spawn_local(async move {
+            finish(fetch(&source, &get(&controller, "signal"), bytes_max).await);
+        });
+    };
+    if is_confirmed {
+        start();
+    }
+    let cancel = move || finish(Err(DownloadFailure::Declined));
+    let title = move || match is_running.get() {
+        true => page.lang.get().downloading().to_owned(),
+        false => page.lang.get().download_title().to_owned(),
+    };
+    view! {
+        <Modal title=Signal::derive(title) on_close=move |()| cancel()>
+            <div class="download">
+                <p>{t(Lang::download_from)}</p>
+                <p class="download__host">{host}</p>
+                <p class="dialog__command">{source}</p>
+                <p class="keys__note">{t(Lang::download_note)}</p>
+            </div>
+            <div class="dialog__foot">
+                <Button on_click=move |_| cancel()>{t(Lang::cancel)}</Button>
+                <Button kind=ButtonKind::Primary disabled=is_running on_click=move |_| start()>
+                    {t(Lang::download_confirm)}
+                </Button>
+            </div>
+        </Modal>
+    }
+}
+
+/// Fetches a text file, and stops reading as soon as it exceeds `bytes_max`.
+async fn fetch(url: &str, signal: &JsValue, bytes_max: usize) -> Result<String, DownloadFailure> {
+    let options = dom::object(&[
+        ("credentials", &"omit".into()),
+        ("referrerPolicy", &"no-referrer".into()),
+        ("redirect", &"manual".into()),
+        ("cache", &"no-store".into()),
+        ("signal", signal),
+    ]);
+    let response = invoke(&window(), "fetch", &[&url.into(), &options]).await?;
+    if get(&response, "type") == "opaqueredirect" {
+        return Err(DownloadFailure::Redirected);
+    }
+    let status = get(&response, "status").as_f64().unwrap_or_default() as u16;
+    if status != 200 {
+        return Err(DownloadFailure::Status(status));
+    }
+    let reader = call(&get(&response, "body"), "getReader", &[]).unwrap_or_default();
+    let mut bytes = Vec::new();
+    while let Ok(chunk) = get(&invoke(&reader, "read", &[]).await?, "value").dyn_into() {
+        if bytes.len() + Uint8Array::length(&chunk) as usize > bytes_max {
+            return Err(DownloadFailure::TooLarge);
+        }
+        bytes.extend(chunk.to_vec());
+    }
+    dom::decode(&bytes).ok_or(DownloadFailure::NotText)
+}
+
+/// Calls an asynchronous method of the Fetch API.
+async fn invoke(
+    object: &JsValue,
+    method: &str,
+    arguments: &[&JsValue],
+) -> Result<JsValue, DownloadFailure> {
+    let promise = call(object, method, arguments).unwrap_or_default();
+    await_promise(promise).await.ok_or(DownloadFailure::Unreachable)
+}
