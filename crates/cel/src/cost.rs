@@ -460,6 +460,10 @@ fn function<'a>(
         }
         "startsWith" | "endsWith" => (traversal_cost(first, 1.0), scalar),
         "isIP" | "isCIDR" | "isQuantity" | "isSemver" => (traversal_cost(first, 1.0), scalar),
+        "ip" if arguments.is_empty() => (1, scalar),
+        "containsIP" => (traversal_cost(first, 1.0).saturating_add(4), scalar),
+        "containsCIDR" => (traversal_cost(first, 1.0).saturating_add(7), scalar),
+        "isCanonical" => (traversal_cost(first, 2.0), scalar),
         "ip" | "cidr" | "quantity" | "semver" => (
             traversal_cost(first, 1.0),
             ValueInfo::computed(ValueKind::Other, Some(SizeEstimate::exactly(1))),

@@ -6,8 +6,8 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use super::eval::no_overload;
-use super::strings;
 use super::value::Val;
+use super::{addresses, strings};
 use orrery_api::{MicroTime, Quantity, parse_bool, parse_rfc3339};
 
 type EvalResult = Result<Val, String>;
@@ -79,7 +79,7 @@ const FUNCTIONS: [&str; 63] = [
     "uint",
 ];
 /// The continuation of `FUNCTIONS`.
-const MORE_FUNCTIONS: [&str; 10] = [
+const MORE_FUNCTIONS: [&str; 9] = [
     "escapeKey",
     "upperAscii",
     "value",
@@ -89,7 +89,6 @@ const MORE_FUNCTIONS: [&str; 10] = [
     "first",
     "last",
     "exists_one",
-    "isIP",
 ];
 
 /// Returns whether `name` is a function namespace, such as `math` in `math.abs(x)`.
@@ -99,7 +98,7 @@ pub fn is_namespace(name: &str) -> bool {
 
 /// Returns whether a function called `name` is declared.
 pub fn is_declared(name: &str) -> bool {
-    FUNCTIONS.contains(&name) || MORE_FUNCTIONS.contains(&name)
+    FUNCTIONS.contains(&name) || MORE_FUNCTIONS.contains(&name) || addresses::is_declared(name)
 }
 
 /// Calls a function. For a method, the first of `values` is the receiver.
@@ -159,7 +158,7 @@ fn function(name: &str, values: &[Val]) -> EvalResult {
             Quantity::parse(text).map(Val::Quantity).ok_or_else(|| INVALID_QUANTITY.into())
         }
         ("isQuantity", Val::Text(text)) => Ok(Val::Bool(Quantity::parse(text).is_some())),
-        ("isIP", Val::Text(text)) => Ok(Val::Bool(text.parse::<std::net::IpAddr>().is_ok())),
+        (_, Val::Text(text)) => addresses::function(name, text),
         _ => Err(no_overload()),
     }
 }
@@ -190,6 +189,8 @@ pub fn text(value: &Val) -> EvalResult {
             Ok(text) => Val::text(text),
             Err(_) => return Err("invalid UTF-8 in bytes, cannot convert to string".into()),
         },
+        Val::Ip(ip) => Val::text(ip.to_string()),
+        Val::Cidr(ip, prefix) => Val::text(format!("{ip}/{prefix}")),
         Val::Duration(nanos) => Val::text(format!("{}s", *nanos as f64 / 1e9)),
         Val::Timestamp(micros) => Val::text(MicroTime(*micros).to_string()),
         _ => return Err(no_overload()),
@@ -265,6 +266,9 @@ fn method(name: &str, values: &[Val]) -> EvalResult {
         Val::Text(_) if name != "size" => strings::call(name, values),
         Val::List(items) => list_method(name, items, arguments),
         Val::Quantity(receiver) => quantity_method(name, *receiver, arguments),
+        Val::Ip(ip) if arguments.is_empty() => addresses::ip_method(name, *ip),
+        Val::Cidr(ip, prefix) => addresses::cidr_method(name, (*ip, *prefix), arguments),
+        Val::Url(url) if arguments.is_empty() => addresses::url_method(name, url),
         Val::Optional(receiver) => optional_method(name, receiver.as_deref(), arguments),
         Val::Duration(nanos) => match name {
             "getHours" => Ok(Val::Int(nanos / 3_600_000_000_000)),

@@ -7,6 +7,7 @@
 //!
 //! Invariant: evaluation takes a bounded number of steps for any expression and any input.
 
+mod addresses;
 mod bounds;
 mod check;
 mod cost;

@@ -221,6 +221,8 @@ impl Parser<'_> {
                     at = self.peek().at;
                 }
                 match self.accept("(") {
+                    // `ip.isCanonical` is one name, and `ip` alone may be a variable.
+                    true if name == "isCanonical" => Node::Call(None, name, self.list(")")?),
                     true => Node::Call(Some(Box::new(expr)), name, self.list(")")?),
                     false => Node::Field(Box::new(expr), unescape(&name).into(), is_optional),
                 }

@@ -191,3 +191,20 @@ proptest::proptest! {
         let _ = run(&pieces.concat());
     }
 }
+
+#[test]
+fn evaluates_addresses_ranges_and_urls() {
+    for text in [
+        "ip('10.0.0.1').family() == 4 && ip('::1').isLoopback() && ip('8.8.8.8').isGlobalUnicast()",
+        "!isIP('::ffff:1.2.3.4') && !isIP('01.2.3.4') && !isCIDR('10.0.0.0/33') && isCIDR('::/0')",
+        "cidr('10.1.2.3/8').masked() == cidr('10.0.0.0/8') && cidr('10.1.2.3/8').prefixLength() == 8",
+        "cidr('10.0.0.0/8').containsIP('10.9.9.9') && !cidr('0.0.0.0/0').containsIP(ip('::'))",
+        "cidr('fe80::/10').containsCIDR('fe80::/64') && !cidr('fe80::/64').containsCIDR('fe80::/10')",
+        "ip.isCanonical('2001:db8::a') && !ip.isCanonical('2001:DB8::A')",
+        "url('https://u@[::1]:80/a b?c').getHostname() == '::1' && url('/a').getScheme() == ''",
+        "url('https://a.b:80/').getPort() == '80' && !isURL('../a') && !isURL('https://a:b:c/')",
+    ] {
+        assert_eq!(run(text), Ok(Val::Bool(true)), "{text}");
+    }
+    assert!(run("cidr('10.0.0.0')").is_err());
+}

@@ -1,9 +1,10 @@
 //! CEL runtime values.
 //!
-//! Models the types of cel-go, plus the Kubernetes quantity type. Maps of API objects are converted
-//! lazily: only the level being accessed becomes a [`Val`].
+//! Models the types of cel-go, plus the Kubernetes quantity, address and URL types. Maps of API
+//! objects are converted lazily: only the level being accessed becomes a [`Val`].
 
 use std::cmp::Ordering;
+use std::net::IpAddr;
 use std::sync::Arc;
 
 use orrery_api::{Fields, Quantity, Str, Value};
@@ -32,6 +33,10 @@ pub enum Val {
     Timestamp(i64),
     /// A Kubernetes resource quantity.
     Quantity(Quantity),
+    Ip(IpAddr),
+    /// An address and a prefix length.
+    Cidr(IpAddr, u32),
+    Url(Str),
     /// A deferred evaluation error, raised only when the field that holds it is selected.
     Error(Str),
     /// A CEL optional.
@@ -76,6 +81,9 @@ impl Val {
             | Self::Type(_)
             | Self::Duration(_)
             | Self::Timestamp(_)
+            | Self::Ip(_)
+            | Self::Cidr(..)
+            | Self::Url(_)
             | Self::Error(_) => return None,
         })
     }
@@ -106,6 +114,9 @@ impl Val {
             Self::Duration(_) => "google.protobuf.Duration",
             Self::Timestamp(_) => "google.protobuf.Timestamp",
             Self::Quantity(_) => "kubernetes.Quantity",
+            Self::Ip(_) => "net.IP",
+            Self::Cidr(..) => "net.CIDR",
+            Self::Url(_) => "kubernetes.URL",
             Self::Error(_) => "error",
             Self::Optional(_) => "optional_type",
         }
