@@ -15,6 +15,8 @@ const EXTENSIONS: [&str; 3] = [".conf", ".conflist", ".json"];
 const BIN_DIR: &str = "/opt/cni/bin";
 /// The file that flanneld writes and the flannel plugin reads.
 const FLANNEL_SUBNET_FILE: &str = "/run/flannel/subnet.env";
+/// The file that calico-node writes and the calico plugin reads.
+const CALICO_NODENAME_FILE: &str = "/var/lib/calico/nodename";
 
 /// Returns whether CNI is unconfigured, broken or working.
 pub fn cni_status(files: &dyn Files) -> Plugins {
@@ -38,6 +40,11 @@ pub fn cni_status(files: &dyn Files) -> Plugins {
         } else if kind == "flannel" && files.entry(FLANNEL_SUBNET_FILE).is_err() {
             format!(
                 "loadFlannelSubnetEnv failed: open {FLANNEL_SUBNET_FILE}: no such file or directory"
+            )
+        } else if kind == "calico" && files.entry(CALICO_NODENAME_FILE).is_err() {
+            format!(
+                "stat {CALICO_NODENAME_FILE}: no such file or directory: check that the calico/node \
+                 container is running and has mounted /var/lib/calico/"
             )
         } else {
             continue;

@@ -26,25 +26,26 @@ const CRICTL: &str = "runtime-endpoint: unix:///run/containerd/containerd.sock\n
     image-endpoint: unix:///run/containerd/containerd.sock\n";
 /// The CNI plugin binaries.
 const PLUGINS: [&str; 6] = ["bridge", "host-local", "loopback", "portmap", "ptp", "tuning"];
+/// The directories of every machine, besides the parents of its files.
+const DIRS: &str = "/bin /boot /dev/shm /etc/cni/net.d /etc/default /etc/ssl/certs \
+    /etc/systemd/system /home /lib/modules /media /mnt /opt /proc/sys/kernel /proc/sys/net /root \
+    /run/udev /sbin /srv /sys/class /sys/devices /sys/fs/bpf /sys/fs/cgroup /sys/kernel/debug \
+    /sys/kernel/security /sys/kernel/tracing /tmp /usr/bin /usr/lib/modules /usr/local/bin \
+    /usr/local/share/ca-certificates /usr/sbin /usr/share/ca-certificates /usr/src \
+    /var/lib/containerd /var/log/containers /var/log/journal /var/log/pods /var/tmp";
+/// The devices and other files that pods mount; their content is not simulated.
+const SPECIAL_FILES: &str = "/dev/kmsg /dev/net/tun /etc/localtime /etc/machine-id";
 
 /// Writes the files of a freshly installed machine.
 pub fn install(info: &MachineInfo, disk: &mut DiskBuilder) {
-    let dirs = [
-        "/etc/cni/net.d",
-        "/etc/default",
-        "/etc/systemd/system",
-        "/home",
-        "/mnt",
-        "/opt",
-        "/root",
-        "/srv",
-        "/tmp",
-        "/usr/bin",
-        "/var/lib/containerd",
-        "/var/log/containers",
-        "/var/log/pods",
-    ];
-    dirs.into_iter().for_each(|path| disk.dir(path, 0o755));
+    DIRS.split(' ').for_each(|path| disk.dir(path, 0o755));
+    let special =
+        SPECIAL_FILES.split(' ').chain([info.runtime.socket().trim_start_matches("unix://")]);
+    special.for_each(|path| disk.text(&path.replace("/var/run/", "/run/"), 0o660, ""));
+    disk.put(
+        "/var/run",
+        Entry { kind: FileKind::Link("../run".into()), ..Entry::text("") }.with_mode(0o777),
+    );
     let (name, ip) = (&info.name, &info.ip);
     let masters = info.masters.iter().filter(|(_, other)| other != ip);
     let masters: String = masters.map(|(name, ip)| format!("{ip}\t{name}\n")).collect();
