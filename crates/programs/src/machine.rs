@@ -381,6 +381,14 @@ impl Machine {
         }
     }
 
+    /// Ends a process with this status, whatever it is doing.
+    pub fn terminate(&mut self, id: u32, status: ExitStatus) {
+        self.backoff = None;
+        if let Some(process) = self.get_mut(id) {
+            process.exit_status = Some(status);
+        }
+    }
+
     /// Removes all processes of an environment immediately.
     pub fn clear(&mut self, env_id: u16) {
         let gone = |process: &Process| process.attachment.env_id == env_id;

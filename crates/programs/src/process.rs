@@ -75,7 +75,7 @@ pub struct Process {
     /// Trapped signals whose handlers have not run yet.
     pending_signals: Vec<Str>,
     /// The exit status, once the process has been killed.
-    exit_status: Option<ExitStatus>,
+    pub exit_status: Option<ExitStatus>,
 }
 
 /// A foreground program or wait that can block.

@@ -14,6 +14,12 @@ use orrery_sim::budget::{Budget, Exceeded, check_size};
 /// Programs that read to EOF before printing. They are OOM-killed on an endless file.
 const READ_TO_EOF: [&str; 5] = ["sort", "tac", "tail", "wc", "rev"];
 
+/// Returns whether `dd` copies an endless device to `/dev/null`.
+fn is_endless_copy(args: &[Str]) -> bool {
+    let has = |operand: &str| args.iter().any(|arg| arg.starts_with(operand));
+    (has("if=/dev/zero") || has("if=/dev/urandom")) && has("of=/dev/null") && !has("count=")
+}
+
 impl Process {
     /// Runs a blocking or wrapper program. Returns `false` if the command is neither.
     pub fn run_blocking(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
@@ -70,6 +76,9 @@ impl Process {
                 self.follow_file(args, kernel);
             }
             "cat" if is_endless => self.task = Some(Task::Flood("\0".repeat(1000).into())),
+            // These read for ever and print nothing, which keeps one CPU busy.
+            "md5sum" | "sha256sum" if is_endless => self.task = Some(Task::Flood(Str::default())),
+            "dd" if is_endless_copy(args) => self.task = Some(Task::Flood(Str::default())),
             _ if is_endless && READ_TO_EOF.contains(&name) => {
                 self.task = Some(Task::OomKill(now + Duration::from_millis(100)));
             }

@@ -9,6 +9,9 @@ use orrery_api::{Timestamp, parse_rfc3339};
 pub fn date(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "ds");
     let now = Timestamp::at(call.world.now());
+    if args.value('s').is_some() {
+        return call.fail(1, "setting the clock is not simulated");
+    }
     let time = match args.value('d') {
         None => now,
         Some(text) => match parse_date(text, now) {
