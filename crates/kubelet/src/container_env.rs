@@ -18,6 +18,7 @@ use orrery_api::types::{Container, Pod, Service};
 use orrery_api::{Key, Quantity, Resource, Str, Typed, Value, quote};
 use orrery_programs::{Flavour, ProcessEnv};
 use orrery_sim::Time;
+use orrery_workload::assumed::{self, Expectations};
 use orrery_workload::{self as workload, ContainerConfig, Disks, expanded};
 
 /// The default `$PATH`.
@@ -74,7 +75,6 @@ pub fn build_process_env(
         "" => "/dev/termination-log",
         path => path,
     };
-    let ports = container.ports.iter();
     let limit = container.resources.limits.get("memory").map(|limit| limit.value());
     ContainerConfig {
         name: container.name.clone(),
@@ -89,11 +89,16 @@ pub fn build_process_env(
         mounts,
         is_read_only: builder.security_setting("readOnlyRootFilesystem").as_bool() == Some(true),
         pods: host.runtime.prefix(),
-        ports: ports.filter_map(|port| u16::try_from(port.container_port).ok()).collect(),
+        ports: Expectations::ports(container, &pod.spec),
         cpu: container.resources.limits.get("cpu").and_then(|it| it.milli_value().try_into().ok()),
         memory: limit.and_then(|limit| u64::try_from(limit).ok()).filter(|limit| *limit > 0),
         message: (message.into(), policy == "FallbackToLogsOnError"),
         place: identity,
+        expected: Expectations::of(container, &pod.spec, pod.meta()),
+        dropped_capabilities: !builder.capabilities(),
+        host_ports: pod.spec.host_network.then(Vec::new),
+        // A container that had overrides when it started was never predicted.
+        ..ContainerConfig::default()
     }
 }
 
@@ -161,16 +166,29 @@ fn security_setting<'a>(pod: &'a Typed<Pod>, container: &'a Container, field: &s
         .unwrap_or(Value::null())
 }
 
+/// Returns the UID of a container's image. An unknown image is non-root if the pod requires that.
+fn image_user(pod: &Typed<Pod>, container: &Container) -> u32 {
+    let is_required = security_setting(pod, container, "runAsNonRoot").as_bool() == Some(true);
+    match is_required && workload::ResolvedImage::new(&container.image).is_assumed() {
+        true => assumed::NON_ROOT_USER,
+        false => workload::user(&container.image),
+    }
+}
+
 /// Returns an error message if the container violates `runAsNonRoot`. Models security_context.go
 /// verifyRunAsNonRoot.
 pub fn verify_run_as_non_root(pod: &Typed<Pod>, container: &Container) -> Option<String> {
     if security_setting(pod, container, "runAsNonRoot").as_bool() != Some(true) {
         return None;
     }
-    let reason = match security_setting(pod, container, "runAsUser").as_int() {
-        Some(0) => "container's runAsUser breaks non-root policy",
-        None if workload::user(&container.image) == 0 => {
-            "container has runAsNonRoot and image will run as root"
+    let user_name = workload::Image::find(&container.image).and_then(|it| it.list("user").get(1));
+    let reason = match (security_setting(pod, container, "runAsUser").as_int(), user_name) {
+        (Some(0), _) => "container's runAsUser breaks non-root policy".to_owned(),
+        (None, Some(name)) => format!(
+            "container has runAsNonRoot and image has non-numeric user ({name}), cannot verify user is non-root"
+        ),
+        (None, None) if image_user(pod, container) == 0 => {
+            "container has runAsNonRoot and image will run as root".to_owned()
         }
         _ => return None,
     };
@@ -201,12 +219,17 @@ impl ContainerEnvBuilder<'_> {
         security_setting(self.pod, self.container, field)
     }
 
+    fn capabilities(&self) -> u64 {
+        let is_privileged = self.security_setting("privileged").as_bool() == Some(true);
+        capabilities::bounding_set(self.security_setting("capabilities"), is_privileged)
+    }
+
     fn identity(&self, hostname: Str, fqdn: Str) -> ProcessEnv {
         let number = |value: &Value| value.as_int().and_then(|number| u32::try_from(number).ok());
         let image = &self.container.image;
         let flavor = workload::flavour(image);
         let user = number(self.security_setting("runAsUser"));
-        let image_user = workload::user(image);
+        let image_user = image_user(self.pod, self.container);
         let group = number(self.security_setting("runAsGroup")).unwrap_or(if user.is_some() {
             0
         } else {
@@ -236,12 +259,7 @@ impl ContainerEnvBuilder<'_> {
 
     /// Returns the paths and contents of the container's generated files under `/proc` and `/etc`.
     fn generated_files(&self, identity: &ProcessEnv) -> [(&'static str, String); 6] {
-        let is_privileged = self.security_setting("privileged").as_bool() == Some(true);
-        let status = capabilities::proc_status(
-            self.security_setting("capabilities"),
-            is_privileged,
-            identity,
-        );
+        let status = capabilities::proc_status(self.capabilities(), identity);
         [
             ("/proc/1/status", status.to_string()),
             ("/proc/self/status", status.to_string()),

@@ -13,7 +13,7 @@ use super::sync_loop::Kubelet;
 use super::{Config, Used};
 use orrery_api::types::{Container, Pod, ResourceList};
 use orrery_sim::SharedSort;
-use orrery_workload::{self as workload, usage};
+use orrery_workload::{self as workload, overrides, usage};
 
 /// Returns a container's `oom_score_adj`.
 pub fn oom_score_adj(pod: &Pod, container: &Container, config: &Config) -> i64 {
@@ -54,7 +54,11 @@ impl Kubelet {
                 let stress = usage::Stress::of(container).map_or(0, |it| it.bytes);
                 let limit = container.resources.limits.get("memory").filter(|it| it.value() > 0);
                 let limit = limit.map_or(u64::MAX, |it| it.value().unsigned_abs());
-                let bytes = limit.min(stress + usage::memory_of(&container.image));
+                let overridden =
+                    used.iter().find(|it| overrides::has_any(worker.pod.meta()) && is_match(it));
+                let bytes =
+                    overridden.map_or(stress + usage::memory_of(&container.image), |it| it.memory);
+                let bytes = limit.min(bytes);
                 let oom_score_adj = oom_score_adj(&worker.pod, container, &self.host.config);
                 let found = (oom_score(bytes, oom_score_adj, memory), worker.clone(), at, bytes);
                 running.extend(used.iter().any(is_match).then_some(found));

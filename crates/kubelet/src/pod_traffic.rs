@@ -15,6 +15,7 @@ use orrery_dns::Resolver;
 use orrery_programs::net::NetResult;
 use orrery_sim::VecMap;
 use orrery_workload as workload;
+use orrery_workload::assumed::Expectations;
 
 /// An outbound network call from a program in a container.
 #[derive(Clone, PartialEq, Debug)]
@@ -78,15 +79,32 @@ impl Kubelet {
     /// Returns the pod and container port behind a host port, through `hostNetwork` or `hostPort`.
     /// Models the portmap plugin.
     pub fn pod_at_port(&self, port: u16) -> Option<(Key, u16)> {
-        let mut pods = self.pods.objects().iter();
-        pods.find_map(|object| {
-            let pod = object.get::<Pod>().filter(|pod| !pod.is_terminal())?;
-            let mut ports = pod.spec.containers.iter().flat_map(|it| it.ports.iter());
-            let found = ports.find(|declared| match pod.spec.host_network {
-                true => declared.container_port == i32::from(port),
-                false => declared.host_port == i32::from(port),
-            })?;
-            Some((object.key(), u16::try_from(found.container_port).ok()?))
+        let pods = || {
+            let all = self.pods.objects().iter();
+            all.filter_map(|object| {
+                Some((object, object.get::<Pod>().filter(|pod| !pod.is_terminal())?))
+            })
+        };
+        // On the host's network, a program is reached at its port whether that is declared or not.
+        let listening = pods().find(|(object, pod)| {
+            let runtime = self.host.runtime.pod(object.uid()).filter(|_| pod.spec.host_network);
+            runtime.is_some_and(|runtime| runtime.ports().contains(&port))
+        });
+        listening.map(|(object, _)| (object.key(), port)).or_else(|| {
+            pods().find_map(|(object, pod)| {
+                let (mut containers, spec) = (pod.spec.containers.iter(), &pod.spec);
+                let inner = match spec.host_network {
+                    true => containers
+                        .any(|it| Expectations::ports(it, spec).contains(&port))
+                        .then_some(port)?,
+                    false => {
+                        let mut ports = containers.flat_map(|it| it.ports.iter());
+                        let found = ports.find(|declared| declared.host_port == i32::from(port))?;
+                        u16::try_from(found.container_port).ok()?
+                    }
+                };
+                Some((object.key(), inner))
+            })
         })
     }
 

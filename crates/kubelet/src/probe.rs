@@ -6,13 +6,13 @@
 //! Probe periods are counted from the pod's first sync, across container restarts, and start over
 //! whenever a probe is triggered manually.
 
-use super::container::resolve_port;
+mod handler;
+
+pub use self::handler::{Endpoint, Handler, ProbeResponse};
 use super::cri::ContainerId;
 use super::go_format::seconds;
 use orrery_api::types::Container;
-use orrery_api::{Codec, Str, Value};
 use orrery_sim::{Duration, Time};
-use orrery_workload as workload;
 
 /// The type of a probe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,18 +50,10 @@ struct Probe {
     last: bool,
     run: i64,
     next: Option<Time>,
-    /// The channel and deadline of an exec probe that is blocked on a network call.
+    /// The ID and deadline of an attempt that is blocked on a network call.
     pending: Option<(u32, Time)>,
     /// True if the result depends on something outside the container.
     depends_on_network: bool,
-}
-
-#[derive(Clone, PartialEq, Debug)]
-enum Handler {
-    Http { port: u16, path: Str },
-    Tcp(u16),
-    Grpc(u16),
-    Exec(Vec<Str>),
 }
 
 /// The outcome of one probe attempt.
@@ -71,49 +63,17 @@ enum ProbeOutcome {
     Failed(String),
     /// The probe could not be run, for this reason.
     Error(String),
-    /// The exec probe is still blocked on a network call.
+    /// The attempt is still blocked on a network call.
     Blocked,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ProbeRequest<'a> {
-    /// An HTTP GET of a port and path.
-    Http(u16, &'a str),
-    /// A TCP connection to a port.
-    Port(u16),
-    /// A command and its timeout.
-    Exec(&'a [Str], Duration),
-}
-
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ProbeResponse {
-    Success,
-    /// An HTTP status code.
-    Status(u16),
-    /// The connection was refused.
-    Refused,
-    /// The command failed with this output.
-    Failed(String),
-    TimedOut,
-    /// The command could not be run.
-    Error(String),
-    /// The command on this exec channel is blocked on a network call.
-    Pending(u32),
-}
-
-impl ProbeResponse {
-    /// Converts a command's exit code and output.
-    pub fn from_exit(code: i32, text: &str) -> Self {
-        if code == 0 { Self::Success } else { Self::Failed(text.trim_end().to_owned()) }
-    }
 }
 
 /// A container that can be probed.
 pub trait ProbeTarget {
-    fn respond(&mut self, request: ProbeRequest<'_>) -> ProbeResponse;
+    /// Runs one attempt of a probe.
+    fn respond(&mut self, handler: &Handler, timeout: Duration) -> ProbeResponse;
 
-    /// Polls an exec probe that was blocked on a network call. `timed_out` kills it.
-    fn poll_exec(&mut self, channel: u32, timed_out: bool) -> ProbeResponse;
+    /// Polls an attempt that was blocked on a network call. `timed_out` kills it.
+    fn poll(&mut self, handler: &Handler, id: u32, timed_out: bool) -> ProbeResponse;
 
     /// Returns the next time at which a response may change without outside influence.
     fn next_change(&self) -> Option<Time>;
@@ -224,10 +184,6 @@ impl Prober {
     /// Reschedules idle probes from `now` because the container's state changed.
     pub fn wake(&mut self, now: Time) {
         self.schedule_all(now);
-    }
-
-    pub fn has_exec_probe(&self) -> bool {
-        self.probes.iter().any(|probe| matches!(probe.handler, Handler::Exec(_)))
     }
 
     /// Triggers a failing readiness probe ahead of its period, on a pod sync. Models
@@ -352,33 +308,28 @@ impl Probe {
 
     fn attempt(&mut self, now: Time, target: &mut dyn ProbeTarget) -> ProbeOutcome {
         let pending = self.pending.take();
-        let request = match &self.handler {
-            Handler::Http { port, path } => ProbeRequest::Http(*port, path),
-            Handler::Tcp(port) | Handler::Grpc(port) => ProbeRequest::Port(*port),
-            Handler::Exec(argv) => ProbeRequest::Exec(argv, self.timeout),
-        };
-        let response = match (&request, target.has_injected_failure()) {
-            (_, false) => match pending {
-                Some((channel, until)) => target.poll_exec(channel, now >= until),
-                None => target.respond(request),
+        let response = match (&self.handler, target.has_injected_failure()) {
+            (handler, false) => match pending {
+                Some((id, until)) => target.poll(handler, id, now >= until),
+                None => target.respond(handler, self.timeout),
             },
-            (ProbeRequest::Http(..), true) => ProbeResponse::Status(503),
-            (ProbeRequest::Port(_), true) => ProbeResponse::Refused,
-            (ProbeRequest::Exec(..), true) => ProbeResponse::Failed(String::new()),
+            (Handler::Http { .. }, true) => ProbeResponse::Status(503),
+            (Handler::Tcp(_) | Handler::Grpc(_), true) => ProbeResponse::Refused,
+            (Handler::Exec(_) | Handler::UnknownPort(_), true) => {
+                ProbeResponse::Failed(String::new())
+            }
         };
+        let describe = |error| self.handler.describe(error, target.address(), self.timeout);
         match response {
             ProbeResponse::Success | ProbeResponse::Status(200..=399) => ProbeOutcome::Success,
             ProbeResponse::Status(code) => {
                 ProbeOutcome::Failed(format!("HTTP probe failed with statuscode: {code}"))
             }
-            ProbeResponse::Refused => ProbeOutcome::Failed(self.handler.refused(target.address())),
+            ProbeResponse::Refused
+            | ProbeResponse::TimedOut
+            | ProbeResponse::WrongProtocol
+            | ProbeResponse::UnknownHost => ProbeOutcome::Failed(describe(&response)),
             ProbeResponse::Failed(text) => ProbeOutcome::Failed(text),
-            ProbeResponse::TimedOut => {
-                let (command, secs) = (self.handler.command(), self.timeout.as_secs());
-                ProbeOutcome::Failed(format!(
-                    "command timed out: {command:?} timed out after {secs}s"
-                ))
-            }
             ProbeResponse::Error(error) => ProbeOutcome::Error(error),
             ProbeResponse::Pending(channel) => {
                 let until = pending.map_or(now + self.timeout, |(_, until)| until);
@@ -401,53 +352,11 @@ impl Probe {
     }
 }
 
-impl Handler {
-    fn load(spec: &Value, container: &Container) -> Option<Self> {
-        let port = |value: &Value| resolve_port(value, container);
-        let http = spec.at("httpGet");
-        if !http.is_null() {
-            let path = Str::load(http.at("path"));
-            return Some(Self::Http { port: port(http.at("port"))?, path });
-        }
-        if !spec.at("tcpSocket").is_null() {
-            return Some(Self::Tcp(port(spec.at_path(&["tcpSocket", "port"]))?));
-        }
-        if !spec.at("grpc").is_null() {
-            return Some(Self::Grpc(port(spec.at_path(&["grpc", "port"]))?));
-        }
-        let exec = spec.at_path(&["exec", "command"]);
-        (!exec.is_null()).then(|| Self::Exec(workload::listed(exec)))
-    }
-
-    /// Returns Go's error message for a refused connection.
-    fn refused(&self, address: &str) -> String {
-        match self {
-            Self::Http { port, path } => {
-                let slash = if path.starts_with('/') { "" } else { "/" };
-                format!(
-                    "Get \"http://{address}:{port}{slash}{path}\": dial tcp {address}:{port}: \
-                     connect: connection refused"
-                )
-            }
-            Self::Tcp(port) => format!("dial tcp {address}:{port}: connect: connection refused"),
-            Self::Grpc(port) => format!(
-                "timeout: failed to connect service \"{address}:{port}\" within 1s: context \
-                 deadline exceeded"
-            ),
-            Self::Exec(_) => String::new(),
-        }
-    }
-
-    /// Returns the exec command line; empty for other handlers.
-    fn command(&self) -> String {
-        if let Self::Exec(argv) = self { argv.join(" ") } else { String::new() }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::cri::Runtime;
+    use orrery_api::Value;
     use orrery_api::types::ContainerSettings;
 
     /// A server that accepts connections from second `ready` on and serves only `/`.
@@ -458,16 +367,16 @@ mod tests {
     }
 
     impl ProbeTarget for Server {
-        fn respond(&mut self, request: ProbeRequest<'_>) -> ProbeResponse {
-            match request {
+        fn respond(&mut self, handler: &Handler, _: Duration) -> ProbeResponse {
+            match handler {
                 _ if self.now < at(self.ready) => ProbeResponse::Refused,
-                ProbeRequest::Http(_, "/") | ProbeRequest::Port(_) => ProbeResponse::Success,
-                ProbeRequest::Http(..) => ProbeResponse::Status(404),
-                ProbeRequest::Exec(..) => ProbeResponse::TimedOut,
+                Handler::Http { request, .. } if request.path != "/" => ProbeResponse::Status(404),
+                Handler::Exec(_) => ProbeResponse::TimedOut,
+                _ => ProbeResponse::Success,
             }
         }
 
-        fn poll_exec(&mut self, _: u32, _: bool) -> ProbeResponse {
+        fn poll(&mut self, _: &Handler, _: u32, _: bool) -> ProbeResponse {
             ProbeResponse::TimedOut
         }
 

@@ -2,113 +2,14 @@
 //!
 //! Models pkg/kubelet/prober/prober_manager.go.
 
-use std::sync::Arc;
-
 use super::container;
-use super::cri::{Run, Runtime};
-use super::go_format::exec_error;
+use super::cri::Run;
 use super::host::{Host, Out};
-use super::probe::{ProbeKind, ProbeRequest, ProbeResponse, ProbeRound, ProbeTarget, Prober};
+use super::probe::{ProbeKind, ProbeRound, Prober};
+use super::probe_target::ProbedContainer;
 use super::record::ContainerRecord;
-use super::worker::{PodWorker, WorkerStage, container_at};
-use orrery_api::types::Uid;
-use orrery_api::{HttpRequest, Str};
+use super::worker::{PodWorker, WorkerStage};
 use orrery_sim::Time;
-use orrery_workload::{self as workload, Foreseen, Program};
-
-/// A running container as a probe target.
-struct ProbedContainer<'a> {
-    runtime: &'a mut Runtime,
-    pod: Uid,
-    name: &'a Str,
-    program: Arc<Program>,
-    started: Time,
-    /// The ports declared in the container's spec.
-    declared: Vec<u16>,
-    now: Time,
-    address: Str,
-    has_injected_failure: bool,
-}
-
-impl ProbedContainer<'_> {
-    fn listens(&mut self, port: u16) -> bool {
-        let now = self.now;
-        if !self.program.is_inside {
-            return self.program.listens(port, now.since(self.started), &self.declared);
-        }
-        let listens = self.runtime.with_interpreter(self.pod, now, |inside, disks| {
-            inside.any_view(disks).is_some_and(|view| view.listener(port).is_some())
-        });
-        listens == Some(true)
-    }
-}
-
-impl ProbeTarget for ProbedContainer<'_> {
-    fn respond(&mut self, probe: ProbeRequest<'_>) -> ProbeResponse {
-        match probe {
-            ProbeRequest::Port(port) => {
-                if self.listens(port) {
-                    ProbeResponse::Success
-                } else {
-                    ProbeResponse::Refused
-                }
-            }
-            ProbeRequest::Http(port, _) if !self.listens(port) => ProbeResponse::Refused,
-            ProbeRequest::Http(_, path) if !self.program.is_inside => {
-                ProbeResponse::Status(self.program.status_of(path))
-            }
-            ProbeRequest::Http(port, path) => {
-                let request = HttpRequest::get(path);
-                let response =
-                    self.runtime.with_interpreter(self.pod, self.now, |inside, disks| {
-                        let mut view = inside.any_view(disks)?;
-                        workload::visit(&mut view, port, &request, "")
-                    });
-                response
-                    .flatten()
-                    .map_or(ProbeResponse::Refused, |response| ProbeResponse::Status(response.code))
-            }
-            ProbeRequest::Exec(args, timeout) => {
-                let run = self.runtime.exec(self.pod, self.name, args, (self.now, timeout));
-                match run {
-                    Ok((Foreseen::Ends(outcome), _)) => {
-                        ProbeResponse::from_exit(outcome.code, &outcome.text)
-                    }
-                    Ok((Foreseen::Late, _)) => ProbeResponse::TimedOut,
-                    Ok((Foreseen::Asks, channel)) => ProbeResponse::Pending(channel),
-                    Err(error) => ProbeResponse::Error(exec_error(&error, self.now.as_micros())),
-                }
-            }
-        }
-    }
-
-    fn poll_exec(&mut self, channel: u32, timed_out: bool) -> ProbeResponse {
-        let poll =
-            |inside: &mut workload::PodProcesses, _: &mut _| inside.ended(channel, timed_out);
-        match self.runtime.with_interpreter(self.pod, self.now, poll).flatten() {
-            Some((code, text)) => ProbeResponse::from_exit(code, &text),
-            None if timed_out => ProbeResponse::TimedOut,
-            None => ProbeResponse::Pending(channel),
-        }
-    }
-
-    fn next_change(&self) -> Option<Time> {
-        if self.program.is_inside {
-            return self.runtime.next_change(self.pod);
-        }
-        let ready = self.started + self.program.ready_after;
-        let end = self.program.end.map(|(after, _)| self.started + after);
-        [Some(ready), end].into_iter().flatten().filter(|time| *time > self.now).min()
-    }
-
-    fn address(&self) -> &str {
-        &self.address
-    }
-
-    fn has_injected_failure(&self) -> bool {
-        self.has_injected_failure
-    }
-}
 
 impl PodWorker {
     /// Creates probers for newly started containers, and triggers the readiness probes of the
@@ -152,28 +53,14 @@ impl PodWorker {
 
     fn run_prober(&mut self, at: usize, host: &mut Host, now: Time) -> ProbeRound {
         let Some(mut prober) = self.caches[at].prober.take() else { return ProbeRound::default() };
-        if prober.has_exec_probe() {
-            self.start_interpreting(host);
-        }
         let name = &self.about.containers[at];
         let latest = host.runtime.pod(self.uid()).and_then(|runtime| runtime.latest(name));
         let latest = latest.filter(|latest| latest.id == prober.container());
         // The container may have exited, leaving nothing to probe.
-        let Some(Run::Running { program, started, .. }) = latest.map(|latest| &latest.run) else {
+        let Some(&Run::Running { started, .. }) = latest.map(|latest| &latest.run) else {
             return ProbeRound::default();
         };
-        let ports = container_at(&self.pod.spec, at).ports.iter();
-        let mut target = ProbedContainer {
-            program: program.clone(),
-            started: *started,
-            pod: self.uid(),
-            name,
-            declared: ports.filter_map(|port| u16::try_from(port.container_port).ok()).collect(),
-            now,
-            address: self.status_tracker.status().pod_ip.clone(),
-            has_injected_failure: self.has_injected_failure,
-            runtime: &mut host.runtime,
-        };
+        let mut target = ProbedContainer { worker: self, host, at, started, now };
         let round = prober.run_due(now, &mut target);
         self.caches[at].prober = Some(prober);
         round

@@ -18,8 +18,9 @@ use super::static_pods;
 use super::worker::{PodWorker, PullRequest, WorkerStep, container_at};
 use orrery_api::{Str, Value, quote};
 use orrery_programs::Input;
-use orrery_sim::Duration;
-use orrery_workload::{self as workload, Program};
+use orrery_sim::{Duration, Time};
+use orrery_workload::overrides::Overrides;
+use orrery_workload::{self as workload, ContainerConfig, Program};
 
 /// The interval for polling whether referenced objects have been fetched.
 pub(super) const CACHE_POLL_INTERVAL: Duration = Duration::from_millis(50);
@@ -117,30 +118,12 @@ impl PodWorker {
         let has_refs = !self.object_refs.is_empty();
         self.caches[at].objects_at_start =
             has_refs.then(|| host.objects.snapshot(&self.object_refs));
-        let known_program = match self.is_process {
-            true => Some(static_pods::program(&self.process_name())),
-            false => Program::known(container, &spec),
-        };
-        if let Some(program) = known_program {
-            host.runtime.start(self.uid(), &container.name, program.into(), out.now());
-            // Once one container of a pod is interpreted, all of them are.
-            if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
-                self.start_interpreting(host);
-            }
-        } else {
-            // The program may connect to the pod's other containers.
-            self.start_interpreting(host);
-            let process_env = self.process_env(at, host, out.now());
-            let args = workload::argv(container, &process_env.env);
-            let is_open = container.other("stdin").and_then(Value::as_bool) == Some(true);
-            let input = if is_open { Input::Open } else { Input::Null };
-            if let Err(error) = host.runtime.start_inside(self.uid(), process_env, &args, &input) {
-                let text = format!("Error: {error}");
-                host.warning(out, &self.container_reference(at), "Failed", text);
-                self.set_waiting(at, "RunContainerError", error.into(), Retry::Later, out);
-                self.on_runtime_change(host, out.now());
-                return;
-            }
+        if let Err(error) = self.start_program(at, host, out.now()) {
+            let text = format!("Error: {error}");
+            host.warning(out, &self.container_reference(at), "Failed", text);
+            self.set_waiting(at, "RunContainerError", error.into(), Retry::Later, out);
+            self.on_runtime_change(host, out.now());
+            return;
         }
         self.trace_container(out, at, ContainerRecord::Started);
         host.runtime.turns.push(ContainerEvent::Started(
@@ -165,6 +148,41 @@ impl PodWorker {
                 (false, false) => self.on_process(false, host, out),
             }
         }
+    }
+
+    /// Starts a container's program, predicted if possible. Fails with the runtime's message.
+    fn start_program(&self, at: usize, host: &mut Host, now: Time) -> Result<(), String> {
+        let spec = self.pod.spec.clone();
+        let container = container_at(&spec, at);
+        let known_program = match self.is_process {
+            true => Some(static_pods::program(&self.process_name())),
+            false => Program::predict(container, &spec, self.pod.meta()),
+        };
+        // A server on the host's network may find its port taken.
+        let host_ports = spec.host_network.then(|| host.runtime.host_ports(self.uid()));
+        let may_fail = |program: &Program| {
+            let taken = host_ports.as_deref().unwrap_or_default();
+            taken.iter().any(|port| program.listens(*port, program.ready_after, &[]))
+        };
+        let known_program = known_program.filter(|program| !may_fail(program));
+        if let Some(program) = known_program {
+            host.runtime.start(self.uid(), &container.name, program.into(), now);
+            // Once one container of a pod is interpreted, all of them are.
+            if host.runtime.pod(self.uid()).is_some_and(|pod| pod.inside().is_some()) {
+                self.start_interpreting(host);
+            }
+        } else {
+            // The program may connect to the pod's other containers.
+            self.start_interpreting(host);
+            let overrides = Overrides::of(container, &spec, self.pod.meta());
+            let process_env =
+                ContainerConfig { overrides, host_ports, ..self.process_env(at, host, now) };
+            let args = workload::argv(container, &process_env.env);
+            let is_open = container.other("stdin").and_then(Value::as_bool) == Some(true);
+            let input = if is_open { Input::Open } else { Input::Null };
+            host.runtime.start_inside(self.uid(), process_env, &args, &input)?;
+        }
+        Ok(())
     }
 
     /// Returns the name of a static pod's external process.
@@ -272,7 +290,8 @@ impl PodWorker {
     ) {
         let spec = self.pod.spec.clone();
         let container = container_at(&spec, at);
-        let needs_services = !self.is_process && Program::known(container, &spec).is_none();
+        let needs_services =
+            !self.is_process && Program::predict(container, &spec, self.pod.meta()).is_none();
         let missing = match self.is_static {
             true => Ok(None),
             false => configmap_secret::missing_in_env(&self.pod, container, &host.objects),

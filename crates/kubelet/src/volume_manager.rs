@@ -167,6 +167,9 @@ impl VolumeResolver<'_> {
         let entry = disks.get(MACHINE).and_then(|disk| disk.entry(path.trim_matches('/')));
         match (kind, entry.map(|entry| entry.is_dir())) {
             ("Directory", Some(true)) | ("File", Some(false)) => Ok(()),
+            // The simulated file system has no special files, so their paths identify them.
+            ("Socket", Some(false)) if path.ends_with(".sock") => Ok(()),
+            ("CharDevice", Some(false)) if path.starts_with("/dev/") => Ok(()),
             ("Directory", _) => Err("is not a directory"),
             ("File", _) => Err("is not a file"),
             ("Socket", _) => Err("is not a socket file"),

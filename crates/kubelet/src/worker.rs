@@ -30,7 +30,8 @@ use orrery_api::types::{Container, ObjectReference, Pod, PodCondition, Uid};
 use orrery_api::{Object, Str, Typed};
 use orrery_dns::Resolver;
 use orrery_sim::{Causes, Duration, Time};
-use orrery_workload::Program;
+use orrery_workload::assumed::Expectations;
+use orrery_workload::{Program, Serves};
 
 /// The state of one pod on the node.
 #[derive(Clone, Debug)]
@@ -214,10 +215,17 @@ impl PodWorker {
         }
         host.register_refs(&self.object_refs, out);
         let spec = &self.pod.spec;
-        let is_known = |container: &Container| Program::known(container, spec).is_some();
-        if !self.is_process && !container::all_containers(spec).all(is_known) {
+        // An unknown program without ports listens on the target ports of Services.
+        let needs_services = |container: &Container| {
+            Program::predict(container, spec, self.pod.meta()).is_none_or(|program| {
+                program.serves == Serves::Anything
+                    && Expectations::ports(container, spec).is_empty()
+            })
+        };
+        if !self.is_process && container::all_containers(spec).any(needs_services) {
             host.watch_services(out);
         }
+        self.report_invalid_overrides(host, out);
         self.on_wake(host, out);
     }
 
@@ -231,6 +239,7 @@ impl PodWorker {
         let is_same = old.generation == new.generation
             && old.labels == new.labels
             && old.annotations == new.annotations;
+        let has_new_annotations = old.annotations != new.annotations;
         if is_deleting && (grace_changed || !old.is_deleting()) {
             let grace = grace(new.deletion_grace_period_seconds);
             self.trace(out, PodRecord::Deleting);
@@ -239,6 +248,9 @@ impl PodWorker {
             self.trace(out, PodRecord::Updated);
             self.sync_container_list(host);
             self.request_sync(out.now());
+        }
+        if has_new_annotations {
+            self.update_overrides(before.meta(), host, out);
         }
         self.reconcile_status(host);
         self.on_wake(host, out);

@@ -7,7 +7,9 @@ use std::net::Ipv4Addr;
 
 use super::apache_bench::ApacheBench;
 use super::databases::DatabaseClient;
-use super::http;
+use super::http::{self, Reply};
+use super::listeners::LOOPBACK;
+use super::nginx::ServerCalls;
 use super::view::View;
 use orrery_programs::files::{FileKind, Files};
 use orrery_programs::net::{NetRequest, NetResult, lookup_hosts_file};
@@ -39,6 +41,8 @@ pub struct OutboundCalls {
     pub loads: BTreeMap<u32, ApacheBench>,
     /// Database clients waiting for a response or an input line, by process ID.
     pub clients: BTreeMap<u32, DatabaseClient>,
+    /// The calls that nginx makes to resolve and reach its upstream servers.
+    pub servers: ServerCalls,
 }
 
 impl View<'_> {
@@ -52,7 +56,7 @@ impl View<'_> {
     }
 
     /// Resolves a host without DNS: an IP literal, `localhost` or an `/etc/hosts` entry.
-    fn resolve_locally(&self, name: &str) -> Option<Ipv4Addr> {
+    pub(super) fn resolve_locally(&self, name: &str) -> Option<Ipv4Addr> {
         match name {
             "localhost" => Some(Ipv4Addr::LOCALHOST),
             _ => name.parse().ok().or_else(|| self.lookup_hosts(name)),
@@ -74,8 +78,19 @@ impl View<'_> {
         let ip = request.host().and_then(|host| self.resolve_locally(host));
         let pod_ip = self.container().config.place.address.parse();
         let from = pod_ip.unwrap_or(Ipv4Addr::UNSPECIFIED);
-        if let Some(here) = ip.filter(|ip| ip.is_loopback() || *ip == from) {
-            let result = self.serve_locally(&request, here);
+        // On the host's network, another pod or the machine itself may listen on the port.
+        let is_shared = self.container().config.host_ports.is_some()
+            && request.port().is_some_and(|port| self.listener(port).is_none());
+        if let Some(here) = ip.filter(|ip| (ip.is_loopback() || *ip == from) && !is_shared) {
+            let result = match self.serve_locally(&request, here) {
+                Ok(result) => result,
+                Err(reply) => {
+                    let (seat, number) = (self.attachment, *self.version);
+                    let call = Call { process, seat, number, want: request, ip, from };
+                    self.calls.servers.wait_for(reply, call);
+                    return ProgramState::External;
+                }
+            };
             let here = self.container().config.directory.clone();
             let (output, code) = request.render(&result, (&here, self));
             return ProgramState::Exited { output, code };
@@ -87,7 +102,7 @@ impl View<'_> {
     }
 
     /// Queues an outbound call and returns its number.
-    fn queue_call(
+    pub(super) fn queue_call(
         &mut self,
         process: u32,
         request: NetRequest,
@@ -136,17 +151,25 @@ impl View<'_> {
         self.send_load_requests(process, count)
     }
 
-    fn serve_locally(&mut self, request: &NetRequest, ip: Ipv4Addr) -> NetResult {
+    /// Serves a request to the pod's own address `ip`. Fails with the ID of the pending reply if
+    /// the server forwards the request.
+    pub(super) fn serve_locally(
+        &mut self,
+        request: &NetRequest,
+        ip: Ipv4Addr,
+    ) -> Result<NetResult, u32> {
         let port = request.port();
-        if port.is_some_and(|port| self.listener(port).is_none()) {
-            return NetResult::Refused(ip);
+        let client = if ip.is_loopback() { LOOPBACK.to_owned() } else { ip.to_string() };
+        if port.is_some_and(|port| self.listener_for(port, &client).is_none()) {
+            return Ok(NetResult::Refused(ip));
         }
         let (NetRequest::Http(fetch), Some(port)) = (request, port) else {
-            return NetResult::Reached(ip);
+            return Ok(NetResult::Reached(ip));
         };
-        match http::visit(self, port, &fetch.request, "127.0.0.1") {
-            Some(response) => NetResult::Response(ip, response.into()),
-            None => NetResult::Refused(ip),
+        match http::serve(self, port, &fetch.request, &client) {
+            Some(Reply::Ready(response)) => Ok(NetResult::Response(ip, response.into())),
+            Some(Reply::Pending(reply)) => Err(reply),
+            None => Ok(NetResult::Refused(ip)),
         }
     }
 }

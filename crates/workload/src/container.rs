@@ -4,13 +4,15 @@
 
 use std::sync::Arc;
 
+use super::assumed;
 use super::container_config::ContainerConfig;
-use super::launch;
-use super::usage::Meter;
+use super::listeners::Listener;
+use super::overrides::Overrides;
+use super::usage::{Meter, memory_of};
 use orrery_api::Str;
 use orrery_programs::files::Entry;
 use orrery_programs::shell::{Dialect, Shell, Var};
-use orrery_programs::{Flavour, ProcessEnv, Stream};
+use orrery_programs::{ExitStatus, Flavour, ProcessEnv, Stream};
 use orrery_sim::{Log, Map, Time};
 
 /// Maximum bytes of log kept. A real kubelet keeps ten million.
@@ -45,7 +47,19 @@ pub struct ContainerInstance {
     pub main_pid: u32,
     /// The attempt number, as in the CRI.
     pub attempt: u32,
-    pub listeners: Vec<launch::Listener>,
+    pub listeners: Vec<Listener>,
+    /// The time from which a program whose health checks are assumed passes them.
+    pub(super) assumed_ready_at: Option<Time>,
+    /// True if its program listens on the target port of any Service that selects the pod.
+    pub(super) follows_services: bool,
+    /// The current overrides, and the time at which they were set.
+    pub(super) overrides: (Overrides, Time),
+    /// The listeners of the `ports` override, which replace the program's own.
+    overridden_listeners: Option<Vec<Listener>>,
+    /// A scheduled exit of the main process.
+    pub(super) exit: Option<(Time, ExitStatus)>,
+    /// The next time at which its server responds differently without outside influence.
+    pub(super) changes_at: Option<Time>,
     /// The arguments its server was started with.
     pub(super) server_args: Vec<Str>,
     pub meter: Meter,
@@ -60,6 +74,83 @@ pub struct ContainerInstance {
 }
 
 impl ContainerInstance {
+    /// Creates a container that has not started its main process yet.
+    pub(super) fn new(attempt: u32, config: ContainerConfig, previous: Option<Self>) -> Self {
+        let (overrides, started) = (config.overrides.clone(), config.started);
+        let mut container = Self {
+            env: config.place.clone(),
+            writable_layer: Map::new(),
+            main_pid: 0,
+            attempt,
+            listeners: Vec::new(),
+            assumed_ready_at: None,
+            follows_services: false,
+            overrides: (Overrides::default(), started),
+            overridden_listeners: None,
+            exit: None,
+            changes_at: None,
+            server_args: Vec::new(),
+            meter: Meter::default(),
+            tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
+            log: Log::default(),
+            log_bytes: 0,
+            is_terminating: false,
+            previous: previous.map(|container| (container.attempt, container.log)),
+            config: Arc::new(config),
+        };
+        container.set_overrides(overrides, started);
+        container
+    }
+
+    /// Changes the container's behavior from `now` on.
+    pub(super) fn set_overrides(&mut self, new: Overrides, now: Time) {
+        if new == self.overrides.0 {
+            return;
+        }
+        if new.log != self.overrides.0.log && !new.log.is_empty() {
+            self.log(now, Stream::Out, &format!("{}\n", new.log.trim_end_matches('\n')));
+        }
+        let ready = self.config.started + assumed::TIMING.ready_after;
+        let listen =
+            |ports: &Vec<u16>| ports.iter().map(|it| assumed::listener(*it, ready)).collect();
+        self.overridden_listeners = new.ports.as_ref().map(listen);
+        let exit =
+            new.exit().map(|(after, code)| (after, ExitStatus { code, is_oom_killed: false }));
+        let idle = memory_of(&self.config.image);
+        let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
+        let oom = oom.map(|after| (after, ExitStatus { code: 137, is_oom_killed: true }));
+        let first = exit.into_iter().chain(oom).min_by_key(|(after, _)| *after);
+        self.exit = first.map(|(after, status)| (now + after, status));
+        self.overrides = (new, now);
+    }
+
+    /// Returns the end of the start-up time that an override sets.
+    pub(super) fn started_up_at(&self) -> Time {
+        self.config.started + self.overrides.0.startup
+    }
+
+    /// Returns the listeners that accept connections at `now`.
+    pub(super) fn active_listeners(&self, now: Time) -> impl Iterator<Item = &Listener> {
+        self.all_listeners().filter(move |listener| listener.since.max(self.started_up_at()) <= now)
+    }
+
+    /// Returns its listeners, including those that do not accept connections yet.
+    pub(super) fn all_listeners(&self) -> impl Iterator<Item = &Listener> {
+        self.overridden_listeners.as_ref().unwrap_or(&self.listeners).iter()
+    }
+
+    /// Returns the time of its next scheduled exit or change.
+    pub(super) fn next_timer(&self) -> Option<Time> {
+        self.exit.map(|(at, _)| at).into_iter().chain(self.changes_at).min()
+    }
+
+    /// Closes its sockets and cancels its timers, because its processes have ended.
+    pub(super) fn shut_down(&mut self) {
+        self.listeners.clear();
+        (self.overridden_listeners, self.exit, self.changes_at) = (None, None, None);
+        (self.assumed_ready_at, self.follows_services) = (None, false);
+    }
+
     /// Appends to the log and drops the oldest entries beyond `LOG_MAX`.
     pub fn log(&mut self, at: Time, stream: Stream, text: &str) {
         self.log_bytes += text.len();

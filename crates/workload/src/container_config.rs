@@ -2,7 +2,9 @@
 //!
 //! Models what pkg/kubelet/kubelet_pods.go and the runtime set up.
 
+use super::assumed::Expectations;
 use super::images::ResolvedImage;
+use super::overrides::Overrides;
 use orrery_api::Str;
 use orrery_programs::ProcessEnv;
 use orrery_sim::Time;
@@ -26,7 +28,7 @@ pub struct ContainerConfig {
     pub mounts: Vec<Mount>,
     /// `readOnlyRootFilesystem`: only mounts are writable.
     pub is_read_only: bool,
-    /// The ports declared in the container spec.
+    /// The ports that the manifest expects it to listen on.
     pub ports: Vec<u16>,
     /// The first three octets of the node's pod CIDR.
     pub pods: [u8; 3],
@@ -36,6 +38,26 @@ pub struct ContainerConfig {
     pub memory: Option<u64>,
     /// `terminationMessagePath`, and whether the policy is `FallbackToLogsOnError`.
     pub message: (Str, bool),
+    /// The manifest's other expectations of an unknown program.
+    pub expected: Expectations,
+    /// The behavior that annotations set when it started.
+    pub overrides: Overrides,
+    /// The mask of the capabilities that it lacks.
+    pub dropped_capabilities: u64,
+    /// On the host's network, the ports on which other pods listened when it started.
+    pub host_ports: Option<Vec<u16>>,
+}
+
+impl ContainerConfig {
+    /// Returns whether its processes have all capabilities of a mask. Only root has any.
+    pub fn is_capable(&self, mask: u64) -> bool {
+        self.place.uid == 0 && self.dropped_capabilities & mask == 0
+    }
+
+    /// Returns whether the container has a program. `is_main` marks the container's command.
+    pub fn has_program(&self, name: &str, is_main: bool) -> bool {
+        self.image.has(name, is_main) || self.image.base().is_none() && self.expected.names(name)
+    }
 }
 
 /// A volume mount.

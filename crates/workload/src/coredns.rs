@@ -5,7 +5,8 @@
 
 use std::sync::Arc;
 
-use super::launch::{Handler, failed, flag_value};
+use super::launch::{failed, flag_value};
+use super::listeners::Handler;
 use super::view::View;
 use orrery_api::Str;
 use orrery_dns::{Corefile, Server};

@@ -3,7 +3,8 @@
 //! Based on flannel 0.28. The node itself checks that the CNI plugin is configured and that the
 //! agent has written the plugin's subnet file.
 
-use super::launch::{Handler, failed, flag_value};
+use super::launch::{failed, flag_value};
+use super::listeners::Handler;
 use super::view::View;
 use orrery_api::{Str, klog};
 use orrery_manifest as manifest;

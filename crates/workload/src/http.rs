@@ -1,197 +1,163 @@
-//! HTTP responses of web servers, and the files their images ship.
-//!
-//! Paths follow the official images; the file contents are our own.
+//! HTTP requests to the servers in a pod.
 
 use std::fmt::Write;
 
-use super::databases;
-use super::images::ResolvedImage;
-use super::launch::Handler;
+use super::listeners::{Handler, Listener};
+use super::servers::option;
 use super::view::View;
-use super::{Reference, short_name};
+use super::{agnhost, databases, nginx};
 use orrery_api::{HttpRequest, HttpResponse, Timestamp};
-use orrery_programs::files::{FileKind, Files};
+use orrery_programs::Stream;
+use orrery_programs::files::{FileKind, Files, absolute_path};
 use orrery_programs::net::reason_phrase;
-use orrery_programs::{ProcessEnv, Stream};
 
-/// nginx's document root.
-const NGINX_ROOT: &str = "/usr/share/nginx/html";
-/// httpd's document root.
-const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
+/// The response body of a server whose responses are not known.
+const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
 
-const NGINX: &[(&str, &str)] = &[
-    (
-        "/etc/nginx/nginx.conf",
-        "user  nginx;\nworker_processes  auto;\n\nevents {\n    worker_connections  1024;\n}\n\n\
-         http {\n    include  mime.types;\n    include  conf.d/*.conf;\n}\n",
-    ),
-    ("/etc/nginx/mime.types", "types {\n    text/html  html;\n    text/css   css;\n}\n"),
-    (
-        "/etc/nginx/conf.d/default.conf",
-        "server {\n    listen       80;\n    server_name  localhost;\n\n    location / {\n        \
-         root   /usr/share/nginx/html;\n        index  index.html;\n    }\n}\n",
-    ),
-    (
-        "/usr/share/nginx/html/index.html",
-        "<!DOCTYPE html>\n<html>\n<head>\n<title>Welcome to nginx!</title>\n</head>\n<body>\n\
-         <h1>Welcome to nginx!</h1>\n<p>It serves, and waits for pages of yours.</p>\n\
-         </body>\n</html>\n",
-    ),
-    (
-        "/usr/share/nginx/html/50x.html",
-        "<!DOCTYPE html>\n<html>\n<head><title>Error</title></head>\n<body>\n<h1>An error occurred.</h1>\n\
-         </body>\n</html>\n",
-    ),
-];
-
-const HTTPD: &[(&str, &str)] = &[
-    (
-        "/usr/local/apache2/conf/httpd.conf",
-        "ServerRoot \"/usr/local/apache2\"\nListen 80\nDocumentRoot \"/usr/local/apache2/htdocs\"\n",
-    ),
-    ("/usr/local/apache2/htdocs/index.html", "<html><body><h1>It works!</h1></body></html>\n"),
-];
-
-/// Returns an image's commonly inspected files, by absolute path.
-pub fn files(image: &str) -> &'static [(&'static str, &'static str)] {
-    match Reference::parse(image).as_ref().map(short_name) {
-        Ok("nginx") => NGINX,
-        Ok("httpd") => HTTPD,
-        Ok("flannel-cni-plugin") => &[("/flannel", "\u{7f}ELF")],
-        _ => &[],
-    }
+/// A server's reply to a request.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Reply {
+    Ready(HttpResponse),
+    /// The server has forwarded the request. [`crate::PodProcesses::take_reply`] returns the
+    /// response for this ID once it has arrived.
+    Pending(u32),
 }
 
-/// Returns an image's directories other than the parents of its files.
-pub fn dirs(image: &str) -> &'static [&'static str] {
-    match Reference::parse(image).as_ref().map(short_name) {
-        Ok("nginx") => &["/var/cache/nginx"],
-        _ => &[],
-    }
-}
-
-/// The last patch release of each nginx minor version.
-const NGINX_RELEASES: [&str; 16] = [
-    "1.14.2", "1.15.12", "1.16.1", "1.17.10", "1.18.0", "1.19.10", "1.20.2", "1.21.6", "1.22.1",
-    "1.23.4", "1.24.0", "1.25.5", "1.26.3", "1.27.5", "1.28.0", "1.29.3",
-];
-
-/// Returns the nginx version in an image.
-pub fn version(image: &ResolvedImage) -> String {
-    let version = image.tag.split('-').next().unwrap_or_default();
-    let is_match = |release: &&&str| {
-        release.strip_prefix(version).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
-    };
-    let known = NGINX_RELEASES.iter().rev().find(is_match).filter(|_| !version.is_empty());
-    match known {
-        Some(release) => (*release).to_owned(),
-        None if version.starts_with(|c: char| c.is_ascii_digit()) => version.to_owned(),
-        None => "1.29.3".to_owned(),
-    }
-}
-
-/// Returns a server's default document root.
-pub fn root(server: &str) -> &'static str {
-    if server == "httpd" { HTTPD_ROOT } else { NGINX_ROOT }
-}
-
-/// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens. Web servers
-/// write an access log line unless `client` is empty.
+/// Serves a request whose sender does not wait for a forwarded response; see [`serve`].
 pub fn visit(
     view: &mut View<'_>,
     port: u16,
     request: &HttpRequest,
     client: &str,
 ) -> Option<HttpResponse> {
-    let (at, handler) = view.listener(port).map(|(at, listener)| (at, listener.handler.clone()))?;
+    Some(match serve(view, port, request, client)? {
+        Reply::Ready(response) => response,
+        Reply::Pending(_) => error_page(504, "nginx"),
+    })
+}
+
+/// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens for this
+/// client. Web servers write an access log line unless `client` is empty.
+pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str) -> Option<Reply> {
+    let (at, listener) = view.listener_for(port, client).map(|(at, it)| (at, it.clone()))?;
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
-    let reply =
-        matches!(handler, Handler::Other(_)).then(|| databases::serve(view, request, Some(client)));
-    let response = reply.flatten().unwrap_or_else(|| respond(view, &handler, request));
+    let reply = respond(view, &listener, request, client);
     let is_logged =
-        matches!(handler, Handler::Nginx(_) | Handler::StaticFiles(_, "httpd" | "nginx"));
-    if is_logged && !client.is_empty() {
-        let line =
-            log_line(request, &response, client, matches!(handler, Handler::Nginx(_)), view.now);
-        let now = view.now;
-        view.container_mut().log(now, Stream::Out, &line);
+        matches!(listener.handler, Handler::Nginx(_) | Handler::StaticFiles(_, "httpd"));
+    if is_logged && let Reply::Ready(response) = &reply {
+        log_access(
+            view,
+            request,
+            response,
+            (client, matches!(listener.handler, Handler::Nginx(_))),
+        );
     }
     let cpu_time = view.container().config.image.request;
     view.container_mut().meter.serve(cpu_time);
     view.attachment = attachment;
-    Some(response)
+    Some(reply)
 }
 
-fn respond(view: &View<'_>, handler: &Handler, request: &HttpRequest) -> HttpResponse {
-    let path = request.path.split('?').next().unwrap_or_default();
-    let host = &view.container().config.place.hostname;
-    let plain = |body: String| HttpResponse::new(200, "text/plain; charset=utf-8", body);
-    match handler {
-        Handler::Text(text) => plain(text.to_string()),
-        Handler::Other("hello-app") => {
-            plain(format!("Hello, world!\nVersion: 1.0.0\nHostname: {host}\n"))
-        }
-        Handler::Other(name) => plain(demo_body(view, name, path)),
-        // CoreDNS serves only DNS on this port.
-        Handler::Dns(_) => HttpResponse { code: 400, ..plain(String::new()) },
-        Handler::StaticFiles(dir, name) => serve_file(view, dir, path, name),
+/// Returns a plain text response.
+pub fn plain(code: u16, body: &str) -> HttpResponse {
+    HttpResponse::new(code, "text/plain; charset=utf-8", body)
+}
+
+fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, client: &str) -> Reply {
+    let (overrides, _) = &view.container().overrides;
+    if overrides.status.is_some() || overrides.response.is_some() {
+        let code = overrides.status.unwrap_or(200);
+        let body = overrides.response.as_deref().unwrap_or(reason_phrase(code));
+        return Reply::Ready(plain(code, &format!("{}\n", body.trim_end_matches('\n'))));
+    }
+    Reply::Ready(match &listener.handler {
         Handler::Nginx(site) => {
-            let server = format!("nginx/{}", version(&view.container().config.image));
-            let location = site.location(path);
-            match location.and_then(|location| location.fixed_response.clone()) {
-                Some((code, text)) if text.is_empty() => error_page(code, &server),
-                Some((code, text)) => HttpResponse { code, ..plain(text.to_string()) },
-                None => {
-                    let root = location
-                        .and_then(|location| location.root.clone())
-                        .unwrap_or(site.root.clone());
-                    serve_file(view, &root, path, &server)
-                }
-            }
+            return nginx::respond(view, (site, listener.port), request, client);
         }
-    }
+        Handler::Text(text) => plain(200, text),
+        Handler::Agnhost(command) => {
+            agnhost::respond(view, (command, listener.since), request, client)
+        }
+        // CoreDNS serves only DNS on this port.
+        Handler::Dns(_) => plain(400, ""),
+        Handler::StaticFiles(dir, server) => serve_file(view, dir, &request.path, server),
+        Handler::Other(name) => {
+            databases::serve(view, request, Some(client)).unwrap_or_else(|| {
+                let image = view.container().config.image.known().filter(|it| it.like() == *name);
+                let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);
+                plain(200, &render(view, template, request, client))
+            })
+        }
+    })
 }
 
-/// Returns the response body of a well-known demo server.
-fn demo_body(view: &View<'_>, name: &str, path: &str) -> String {
-    let config = &view.container().config;
-    let ProcessEnv { hostname: host, address, .. } = &config.place;
-    match name.rsplit('/').next().unwrap_or_default() {
-        "kubernetes-bootcamp" => {
-            let version = config.image.tag.trim_start_matches('v');
-            format!("Hello Kubernetes bootcamp! | Running on: {host} | v={version}\n")
+/// Fills in the placeholders of a `body` of the catalog.
+fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) -> String {
+    let (config, args) = (&view.container().config, &view.container().server_args);
+    let header = |(name, value): &(_, _)| format!("{name}: {value}\n");
+    let setting = |source: &str| match source.split_at_checked(1)? {
+        ("=", default) => Some(default.to_owned()),
+        ("-", _) => option(args, source).map(str::to_owned),
+        _ => view.env_var(source).map(ToString::to_string),
+    };
+    let value = |name: &str| match name {
+        "host" => Some(config.place.hostname.to_string()),
+        "ip" => Some(config.place.address.to_string()),
+        "client" => Some(client.to_owned()),
+        "method" => Some(request.method.to_string()),
+        "path" => Some(request.path.to_string()),
+        "headers" => Some(request.headers.iter().map(header).collect()),
+        "tag" => Some(config.image.tag.to_string()),
+        "version" => Some(config.image.tag.trim_start_matches('v').replace("latest", "1.0")),
+        _ => name.split('|').filter(|_| name.contains("|=")).find_map(setting),
+    };
+    let template = template.replace("\\n", "\n").replace("\\t", "\t");
+    let mut pieces = template.split('{');
+    let mut out = pieces.next().unwrap_or_default().to_owned();
+    for piece in pieces {
+        match piece.split_once('}').and_then(|(name, rest)| Some((value(name)?, rest))) {
+            Some((value, rest)) => out.extend([&value, rest]),
+            None => out.extend(["{", piece]),
         }
-        "whoami" => format!(
-            "Hostname: {host}\nIP: 127.0.0.1\nIP: ::1\nIP: {address}\nGET {path} HTTP/1.1\n"
-        ),
-        "echoserver" => format!("\n\nHostname: {host}\n\nRequest Information:\n\tpath={path}\n"),
-        "hpa-example" => "OK!".to_owned(),
-        "podinfo" => format!("{{\n  \"hostname\": \"{host}\",\n  \"message\": \"greetings\"\n}}\n"),
-        "webapp-color" => {
-            let color = view.env_var("APP_COLOR").map_or("red", |color| color.as_str());
-            format!("<body style=\"background: {color}\">\n<h1>Hello from {host}!</h1>\n</body>\n")
-        }
-        "agnhost" if path == "/hostname" || path == "/hostName" => host.to_string(),
-        _ => format!("{host} answers {path}\n"),
     }
+    out
+}
+
+/// Returns the file that a request path names below a document root. `..` cannot leave the root.
+pub fn file_path(root: &str, path: &str) -> String {
+    absolute_path("/", &format!("{root}{}", absolute_path("/", path)))
 }
 
 /// Serves a static file from a document root.
-fn serve_file(view: &View<'_>, dir: &str, path: &str, server: &str) -> HttpResponse {
-    let path = format!("{dir}{}", path.trim_end_matches('/'));
+fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
+    let file = file_path(root, path);
     let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
-    let (found, missing) = match kind(&path) {
-        Ok(FileKind::Dir) => (kind(&[&path, "/index.html"].concat()), 403),
-        found => (found, 404),
-    };
-    match found {
-        Ok(FileKind::Text(body)) => HttpResponse::new(200, "text/html", body),
-        _ => error_page(missing, server),
+    match (kind(&file), kind(&absolute_path(&file, "index.html"))) {
+        (Ok(FileKind::Text(body)), _) | (Ok(FileKind::Dir), Ok(FileKind::Text(body))) => {
+            HttpResponse::new(200, "text/html", body)
+        }
+        (Ok(FileKind::Dir), _) if server == "python" => {
+            listing(view, &file, "Directory listing for", path)
+        }
+        (Ok(FileKind::Dir), _) if server == "httpd" => listing(view, &file, "Index of", path),
+        _ => error_page(404, server),
     }
 }
 
-fn error_page(code: u16, server: &str) -> HttpResponse {
+/// Returns a page that lists a directory.
+pub fn listing(view: &View<'_>, dir: &str, title: &str, path: &str) -> HttpResponse {
+    let mut body =
+        format!("<html>\n<title>{title} {path}</title>\n<h1>{title} {path}</h1>\n<ul>\n");
+    for (name, entry) in view.list(dir).unwrap_or_default() {
+        let slash = if entry.is_dir() { "/" } else { "" };
+        _ = writeln!(body, "<li><a href=\"{name}{slash}\">{name}{slash}</a></li>");
+    }
+    HttpResponse::new(200, "text/html", body + "</ul>\n</html>\n")
+}
+
+/// Returns the page that a web server sends with an error or a redirect.
+pub fn error_page(code: u16, server: &str) -> HttpResponse {
     let text = format!("{code} {}", reason_phrase(code));
     let body = format!(
         "<html>\r\n<head><title>{text}</title></head>\r\n<body>\r\n<center><h1>{text}</h1></center>\r\n\
@@ -200,14 +166,18 @@ fn error_page(code: u16, server: &str) -> HttpResponse {
     HttpResponse::new(code, "text/html", body)
 }
 
-/// Formats an access log line.
-fn log_line(
+/// Writes an access log line for a request from `client`, unless that is empty. `has_agent` selects
+/// the combined log format.
+pub fn log_access(
+    view: &mut View<'_>,
     request: &HttpRequest,
     response: &HttpResponse,
-    client: &str,
-    has_agent: bool,
-    now: orrery_sim::Time,
-) -> String {
+    (client, has_agent): (&str, bool),
+) {
+    if client.is_empty() {
+        return;
+    }
+    let now = view.now;
     let time = Timestamp::at(now).common_log();
     let (method, path, agent) = (&request.method, &request.path, request.header("user-agent"));
     let agent = if agent.is_empty() { "-" } else { agent };
@@ -217,5 +187,5 @@ fn log_line(
     if has_agent {
         line.extend([" \"-\" \"", agent, "\" \"-\""]);
     }
-    line + "\n"
+    view.container_mut().log(now, Stream::Out, &(line + "\n"));
 }

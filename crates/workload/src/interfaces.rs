@@ -120,11 +120,13 @@ fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
         view.processes().into_iter().next().map(|(_, command)| program_of(&command).to_owned());
     let is_wanted = (has_flag(args, 'l') || has_flag(args, 'a'))
         && (has_flag(args, 't') || !has_flag(args, 'u'));
-    let all = view.containers.iter().flatten().flat_map(|container| container.listeners.iter());
-    let found = all.filter(|_| is_wanted).filter_map(|it| view.listener(it.port));
+    let found = view.listeners().filter(|_| is_wanted);
+    let host = |is_loopback| if is_loopback { super::LOOPBACK } else { "0.0.0.0" };
     let is_here = |at: usize| at == usize::from(view.attachment.env_id);
     found
-        .map(|(at, it)| (format!("0.0.0.0:{}", it.port), first.clone().filter(|_| is_here(at))))
+        .map(|(at, it)| {
+            (format!("{}:{}", host(it.is_loopback), it.port), first.clone().filter(|_| is_here(at)))
+        })
         .collect()
 }
 

@@ -8,10 +8,9 @@
 //! [`PodProcesses::foresee`] predicts the next externally visible event. Invariant: the pod needs
 //! no polling between those events.
 
+mod behavior;
 mod calls;
 mod channels;
-
-use std::sync::Arc;
 
 pub use channels::{Foreseen, Outcome};
 
@@ -19,14 +18,13 @@ use super::call::OutboundCalls;
 use super::container::{ContainerInstance, ExecOutput, LogEntry};
 use super::container_config::ContainerConfig;
 use super::disk::Disks;
-use super::usage::{self, Meter};
-use super::view;
 use super::view::View;
+use super::{assumed, usage, view};
 use orrery_api::Str;
 use orrery_programs::files::{Entry, FileKind, Files};
 use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{Attachment, ExitStatus, Input, Machine};
-use orrery_sim::{Duration, Log, Map, Time};
+use orrery_sim::{Duration, Log, Time};
 
 /// Maximum number of steps simulated for a prediction.
 const LOOKAHEAD_STEPS_MAX: u32 = 100;
@@ -111,27 +109,14 @@ impl PodProcesses {
             self.containers.push(None);
         }
         self.machine.clear(at as u16);
-        let previous =
-            self.containers[at].take().map(|container| (container.attempt, container.log));
-        let shell = ContainerInstance::shell(&config);
-        let env = config.place.clone();
-        let config = Arc::new(config);
-        self.containers[at] = Some(ContainerInstance {
-            env,
-            writable_layer: Map::new(),
-            main_pid: 0,
-            attempt,
-            listeners: Vec::new(),
-            server_args: Vec::new(),
-            meter: Meter::default(),
-            tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
-            log: Log::default(),
-            log_bytes: 0,
-            is_terminating: false,
-            previous,
-            config,
-        });
+        let (shell, is_unknown) =
+            (ContainerInstance::shell(&config), config.image.base().is_none());
+        self.containers[at] =
+            Some(ContainerInstance::new(attempt, config, self.containers[at].take()));
         let attachment = Attachment { env_id: at as u16, channel: 0 };
+        if is_unknown {
+            assumed::add_named_files(&mut self.view(attachment, disks).0, argv);
+        }
         if let Some(error) = self.mount_error(attachment, disks) {
             return Err(error);
         }
@@ -185,13 +170,13 @@ impl PodProcesses {
         disks: &mut Disks,
     ) -> Option<String> {
         let name = argv.first()?;
-        let image = self.containers[usize::from(attachment.env_id)].as_ref()?.config.image.clone();
+        let config = self.containers[usize::from(attachment.env_id)].as_ref()?.config.clone();
         let path = name.contains('/').then(|| name.to_string());
         let entry = path.and_then(|path| self.view(attachment, disks).0.entry(&path).ok());
         let error = match entry {
             Some(entry) if !entry.is_dir() && entry.mode & 0o111 != 0 => return None,
             Some(_) => "permission denied".to_owned(),
-            None if image.has(name, is_main) => return None,
+            None if config.has_program(name, is_main) => return None,
             None if name.contains('/') => format!("stat {name}: no such file or directory"),
             None => "executable file not found in $PATH".to_owned(),
         };
@@ -245,7 +230,7 @@ impl PodProcesses {
             let Some(end) = self.machine.take_exit_status(first) else { continue };
             let message = self.termination_message(at, end, disks);
             let Some(container) = &mut self.containers[at] else { continue };
-            container.listeners.clear();
+            container.shut_down();
             let time = self.now.max(container.config.started + RUN_MIN);
             let name = container.config.name.clone();
             self.machine.clear(at as u16);
@@ -270,7 +255,16 @@ impl PodProcesses {
 
     fn next(&self) -> Option<Time> {
         let signals = self.signals.iter().map(|(time, ..)| *time);
-        self.machine.next_wakeup().into_iter().chain(signals).min()
+        self.machine.next_wakeup().into_iter().chain(signals).chain(self.next_timer()).min()
+    }
+
+    fn next_timer(&self) -> Option<Time> {
+        self.containers.iter().flatten().filter_map(ContainerInstance::next_timer).min()
+    }
+
+    /// Returns whether nothing visible will happen until a file changes.
+    fn is_steady(&self, version: u64) -> bool {
+        self.signals.is_empty() && self.next_timer().is_none() && self.machine.is_steady(version)
     }
 
     /// Advances to `next`, delivers the signals that are due and runs the processes.
@@ -285,6 +279,12 @@ impl PodProcesses {
                 self.machine.signal(container.main_pid, signal, true);
             }
         }
+        for container in self.containers.iter_mut().flatten() {
+            if let Some((_, status)) = container.exit.take_if(|(at, _)| *at <= now) {
+                self.machine.terminate(container.main_pid, status);
+            }
+            self.version += u64::from(container.changes_at.take_if(|at| *at <= now).is_some());
+        }
         self.run(disks);
     }
 
@@ -297,6 +297,7 @@ impl PodProcesses {
             let Some(mut next) = self.next().filter(|next| *next <= until) else { break };
             if until.since(next) > FAST_FORWARD_THRESHOLD {
                 let version = self.files_version(disks);
+                let until = self.next_timer().map_or(until, |timer| timer.min(until));
                 self.machine.fast_forward(next, until, version);
                 next = self.next().unwrap_or(next).min(until);
             }
@@ -312,7 +313,7 @@ impl PodProcesses {
             return Some(ended.at);
         }
         let before = self.files_version(disks);
-        if self.signals.is_empty() && self.machine.is_steady(before) {
+        if self.is_steady(before) {
             return None;
         }
         let next = self.next()?;
@@ -330,7 +331,7 @@ impl PodProcesses {
             if !ahead.ended.is_empty() || !ahead.calls.pending.is_empty() || has_changed {
                 return Some(ahead.now);
             }
-            if ahead.signals.is_empty() && ahead.machine.is_steady(version) {
+            if ahead.is_steady(version) {
                 return None;
             }
         }
@@ -368,7 +369,7 @@ impl PodProcesses {
         self.signals.retain(|(_, index, _)| usize::from(*index) != at);
         self.ended.retain(|ended| ended.name != name);
         if let Some(container) = &mut self.containers[at] {
-            container.listeners.clear();
+            container.shut_down();
         }
     }
 
@@ -386,10 +387,11 @@ impl PodProcesses {
     /// Returns a container's CPU time and its memory usage in bytes.
     pub fn used(&self, name: &str, disks: &Disks) -> Option<(Duration, u64)> {
         let container = self.containers[self.at(name)?].as_ref()?;
-        Some((
-            container.meter.spent(container.config.cpu, self.now),
-            usage::memory(container, disks),
-        ))
+        let (idle, (overrides, since)) =
+            (usage::memory_of(&container.config.image), &container.overrides);
+        let memory = usage::memory(container, disks) - idle
+            + overrides.memory_after(idle, self.now.since(*since));
+        Some((container.meter.spent(container.config.cpu, self.now), memory))
     }
 
     /// Returns the bytes in a container's writable layer and log.

@@ -6,8 +6,7 @@
 
 use super::Disks;
 use super::container::ContainerInstance;
-use super::images::tag;
-use crate::Reference;
+use super::images::ResolvedImage;
 use orrery_sim::{Duration, Time};
 
 /// A container's cumulative CPU time.
@@ -72,48 +71,15 @@ impl Stress {
     }
 }
 
-/// Returns the last path component of an image name.
-fn base_name(image: &str) -> String {
-    let path = Reference::parse(image).map(|known| known.path.to_string()).unwrap_or_default();
-    path.rsplit('/').next().unwrap_or_default().to_owned()
-}
-
 /// Returns the CPU time of one request to an image's server.
 pub fn of_request(image: &str) -> Duration {
-    match base_name(image).as_str() {
-        // This image computes a million square roots per request.
-        "hpa-example" => Duration::from_micros(6000),
-        "nginx" | "httpd" => Duration::from_micros(60),
-        _ => Duration::from_micros(200),
-    }
+    ResolvedImage::new(image).request
 }
 
 /// Returns the idle memory usage of an image in bytes.
 pub fn memory_of(image: &str) -> u64 {
-    let kib: u64 = match base_name(image).as_str() {
-        "busybox" | "alpine" | "pause" => 280,
-        "nginx" if tag(image).contains("alpine") => 3_200,
-        "nginx" => 3_900,
-        "httpd" => 6_100,
-        "redis" => 3_600,
-        "memcached" => 2_000,
-        "postgres" => 27_000,
-        "mysql" => 450_000,
-        "mariadb" => 92_000,
-        "mongo" => 150_000,
-        "hpa-example" => 11_000,
-        "node" => 42_000,
-        "python" => 9_500,
-        "coredns" => 14_500,
-        "kube-proxy" => 17_000,
-        "metrics-server" => 21_000,
-        "etcd" => 48_000,
-        "kube-apiserver" => 260_000,
-        "kube-controller-manager" => 52_000,
-        "kube-scheduler" => 24_000,
-        _ => 12_000,
-    };
-    kib << 10
+    let kib = ResolvedImage::new(image).known().and_then(|image| image.number("memory"));
+    u64::from(kib.unwrap_or(12_000)) << 10
 }
 
 /// Returns a container's memory usage in bytes, including its tmpfs volumes.

@@ -3,6 +3,7 @@
 //! Models mounts, image layers and file permissions.
 
 use super::call::OutboundCalls;
+use super::capabilities::{CHOWN, DAC_OVERRIDE, FOWNER};
 use super::container::{ContainerInstance, ExecOutput};
 use super::container_config::Mount;
 use super::disk::{Disks, check_capacity};
@@ -45,6 +46,7 @@ const STANDARD_DIRS: [&str; 26] = [
     "/var/log",
     "/var/run",
 ];
+const OS_RELEASE: &str = "/etc/os-release";
 /// The device files of every container.
 const DEVICES: [&str; 5] =
     ["/dev/null", "/dev/stderr", "/dev/stdout", "/dev/termination-log", "/dev/zero"];
@@ -140,7 +142,8 @@ impl View<'_> {
         let find = |all: &[(&'static str, &'static str)]| {
             all.iter().find(|(known, _)| *known == path).map(|(_, text)| *text)
         };
-        if let Some(found) = known.or(find(&users)).or(find(config.image.files())) {
+        let os_release = config.image.os_release().filter(|_| path == OS_RELEASE);
+        if let Some(found) = known.or(find(&users)).or(find(config.image.files())).or(os_release) {
             return Some(text(found));
         }
         if DEVICES.contains(&path) {
@@ -158,10 +161,12 @@ impl View<'_> {
             || config.mounts.iter().any(|mount| is_above(&mount.at))
             || *config.directory == *path;
         if is_dir {
-            return Some(dir);
+            // An unknown image is built for its user.
+            let is_own = config.image.is_assumed() && path != "/" && *config.directory == *path;
+            return Some(Entry { owner: if is_own { config.place.uid } else { 0 }, ..dir });
         }
         let program = path.strip_prefix("/bin/").or(path.strip_prefix("/usr/bin/"))?;
-        config.image.has(program, false).then(|| text("\u{7f}ELF").with_mode(0o755))
+        config.image.has(program, false).then(|| text(images::BINARY).with_mode(0o755))
     }
 
     fn rootfs_entry(&self, path: &str) -> Option<Entry> {
@@ -173,7 +178,13 @@ impl View<'_> {
 
     /// Returns whether the container's user has this permission bit on the entry.
     fn is_permitted(&self, entry: &Entry, bit: u16) -> bool {
-        let ProcessEnv { uid: user, gid: group, groups, .. } = &self.container().config.place;
+        let config = &self.container().config;
+        let ProcessEnv { uid: user, gid: group, groups, .. } = &config.place;
+        if *user == 0 && !config.is_capable(DAC_OVERRIDE) {
+            // Without the capability, root is checked like any other user.
+            let as_other = Entry { owner: u32::from(entry.owner == 0), ..entry.clone() };
+            return as_other.allows((1, *group), groups, bit);
+        }
         entry.allows((*user, *group), groups, bit)
     }
 
@@ -295,7 +306,13 @@ impl Files for View<'_> {
             children.shared_sort_by(|a, b| a.0.cmp(&b.0));
             return Ok(children);
         }
-        names.extend(STANDARD_DIRS.iter().chain(&DEVICES).filter_map(|inner| first(inner)));
+        names.extend(
+            STANDARD_DIRS
+                .iter()
+                .chain(&DEVICES)
+                .chain(&[OS_RELEASE])
+                .filter_map(|inner| first(inner)),
+        );
         names.extend(config.image.dirs().iter().filter_map(|inner| first(inner)));
         names.extend(config.image.files().iter().filter_map(|(inner, _)| first(inner)));
         names.extend(
@@ -363,9 +380,8 @@ impl Files for View<'_> {
     fn set_mode(&mut self, path: &str, mode: u16) -> Result<(), FsError> {
         let path = &self.resolve(path)?;
         let entry = self.entry(path)?;
-        if !matches!(self.container().config.place.uid, 0)
-            && entry.owner != self.container().config.place.uid
-        {
+        let config = &self.container().config;
+        if !config.is_capable(FOWNER) && entry.owner != config.place.uid {
             return Err(FsError::PermissionDenied);
         }
         self.put(path, Some(Entry { mode, ..entry }))
@@ -374,7 +390,7 @@ impl Files for View<'_> {
     fn set_owner(&mut self, path: &str, owner: u32, group: u32) -> Result<(), FsError> {
         let path = &self.resolve(path)?;
         let (entry, user) = (self.entry(path)?, self.container().config.place.uid);
-        if user != 0 && (entry.owner, owner) != (user, user) {
+        if !self.container().config.is_capable(CHOWN) && (entry.owner, owner) != (user, user) {
             return Err(FsError::NotPermitted);
         }
         self.put(path, Some(Entry { owner, group, ..entry }))
@@ -409,7 +425,7 @@ impl World for View<'_> {
     }
 
     fn has_program(&self, program: &str) -> bool {
-        self.container().config.image.has(program, false)
+        self.container().config.has_program(program, false)
     }
 
     fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState {

@@ -240,9 +240,12 @@ impl Cluster {
         trace: &CallTrace,
         sink: &mut impl Sink,
     ) {
+        // A pod on the host's network shares the machine's loopback interface.
+        let target = self.kubelet(to).and_then(|kubelet| kubelet.pod(&pod)?.get::<Pod>());
+        let is_local = ip.is_loopback() && target.is_some_and(|pod| pod.spec.host_network);
         let options = ProxyOptions {
             port: port.to_string().into(),
-            from: source.ip.to_string().into(),
+            from: if is_local { Ipv4Addr::LOCALHOST } else { source.ip }.to_string().into(),
             request: Arc::new(fetch.request.clone()),
         };
         let name = Str::from(pod.name());

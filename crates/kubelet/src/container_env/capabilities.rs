@@ -35,8 +35,8 @@ const DEFAULT: u64 = 0xa804_25fb;
 /// The set of all capabilities.
 const ALL: u64 = 0x01ff_ffff_ffff;
 
-/// Returns the contents of `/proc/1/status` for a container with these settings.
-pub fn proc_status(capabilities: &Value, is_privileged: bool, identity: &ProcessEnv) -> Str {
+/// Returns the bounding set of a container with these settings.
+pub fn bounding_set(capabilities: &Value, is_privileged: bool) -> u64 {
     let bits = |list: &str| {
         let names = capabilities.at(list).items().iter().map(|name| name.text());
         let bit = |name: &str| {
@@ -46,7 +46,11 @@ pub fn proc_status(capabilities: &Value, is_privileged: bool, identity: &Process
         };
         names.fold(0, |all, name| all | bit(name))
     };
-    let bounding = if is_privileged { ALL } else { DEFAULT & !bits("drop") | bits("add") };
+    if is_privileged { ALL } else { DEFAULT & !bits("drop") | bits("add") }
+}
+
+/// Returns the contents of `/proc/1/status` for a container with this bounding set.
+pub fn proc_status(bounding: u64, identity: &ProcessEnv) -> Str {
     // Non-root processes start with no effective capabilities.
     let active = if identity.uid == 0 { bounding } else { 0 };
     let ProcessEnv { uid: user, gid: group, groups, .. } = identity;
@@ -71,8 +75,10 @@ mod tests {
         let list = |names: &[&str]| names.iter().copied().map(Value::from).collect::<Value>();
         let effective = |drop: &[&str], add: &[&str], user| {
             let settings = Value::map([("drop", list(drop)), ("add", list(add))]);
-            let text =
-                proc_status(&settings, false, &ProcessEnv { uid: user, ..ProcessEnv::default() });
+            let text = proc_status(
+                bounding_set(&settings, false),
+                &ProcessEnv { uid: user, ..ProcessEnv::default() },
+            );
             let line = text.lines().find_map(|line| line.strip_prefix("CapEff:\t"));
             line.unwrap().trim_start_matches('0').to_owned()
         };

@@ -37,7 +37,7 @@ pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
         let Some((files, mode)) = builder.files(volume) else { continue };
         if !disk.has_texts(&files) {
             has_changed = true;
-            host.runtime.disks.put(id, Disk::of_texts(&files, mode, now));
+            host.runtime.disks.put(id, written_disk(volume, &files, mode, now));
         }
     }
     has_changed
@@ -83,7 +83,7 @@ impl ContainerEnvBuilder<'_> {
             }
             if is_copy || disks.get(&id).is_none() {
                 let disk = match files {
-                    Some((files, mode)) => Disk::of_texts(&files, mode, self.started),
+                    Some((files, mode)) => written_disk(volume, &files, mode, self.started),
                     None => self.empty_disk(volume),
                 };
                 disks.put(id.clone(), disk);
@@ -174,6 +174,13 @@ impl ContainerEnvBuilder<'_> {
             _ => Vec::new(),
         }
     }
+}
+
+/// Creates the disk of a volume that the kubelet writes. All but a ConfigMap's are a tmpfs.
+fn written_disk(volume: &Value, files: &[(String, Str)], mode: u16, now: Time) -> Disk {
+    let mut disk = Disk::of_texts(files, mode, now);
+    disk.is_memory = volume.at("configMap").is_null();
+    disk
 }
 
 /// Selects a volume's files from an object's data: those in `items`, or all.

@@ -6,9 +6,10 @@
 use super::Reference;
 use std::fmt::Write as _;
 
-use super::catalog::{self, ALPINE_KILOBYTES, CatalogEntry, DEBIAN_KILOBYTES};
+use super::catalog::{self, ALPINE_KILOBYTES, DEBIAN_KILOBYTES};
 use orrery_api::Str;
 use orrery_sim::Fingerprint;
+use orrery_workload as workload;
 
 /// An image manifest.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -44,7 +45,7 @@ impl std::error::Error for PullError {}
 
 /// Resolves an image reference against its registry.
 pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
-    let entry = CatalogEntry::find(reference);
+    let entry = catalog::entry(reference);
     if let Some(name) = reference.official() {
         if !catalog::is_official(name) {
             return Err(access_denied(reference));
@@ -53,7 +54,7 @@ pub fn resolve(reference: &Reference) -> Result<Image, PullError> {
             return Err(not_found(reference));
         }
     } else if reference.tag.as_deref().is_some_and(|tag| catalog::lacks_version(entry, tag))
-        || entry.is_none() && reference.repository().starts_with("registry.k8s.io/kube-")
+        || catalog::is_misspelled_component(reference)
     {
         return Err(not_found(reference));
     }
@@ -81,7 +82,7 @@ pub fn digest_text(seed: u64) -> String {
     text
 }
 
-fn build_image(reference: &Reference, entry: Option<&CatalogEntry>) -> Image {
+fn build_image(reference: &Reference, entry: Option<workload::Image>) -> Image {
     let tag = reference.tag.as_deref().unwrap_or_default();
     let is_alpine = tag.contains("alpine");
     let total = total_kilobytes(reference, entry, is_alpine);
@@ -101,10 +102,10 @@ fn build_image(reference: &Reference, entry: Option<&CatalogEntry>) -> Image {
     Image { digest, layers }
 }
 
-fn total_kilobytes(reference: &Reference, entry: Option<&CatalogEntry>, is_alpine: bool) -> u64 {
-    match entry {
-        Some(entry) if is_alpine && entry.alpine_kilobytes != 0 => entry.alpine_kilobytes.into(),
-        Some(entry) => entry.kilobytes.into(),
+fn total_kilobytes(reference: &Reference, entry: Option<workload::Image>, is_alpine: bool) -> u64 {
+    let size = |field: &str| entry?.number(field);
+    match size("alpine-size").filter(|_| is_alpine).or(size("size")) {
+        Some(kilobytes) => kilobytes.into(),
         // Most application images are between 20 and 200 MB.
         None => 20_000 + Fingerprint::of_str(&reference.repository()) % 180_001,
     }

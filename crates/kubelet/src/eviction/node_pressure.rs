@@ -16,7 +16,7 @@ use crate::worker::{PodWorker, WorkerStage};
 use orrery_api::types::{Pod, PodCondition, Uid};
 use orrery_api::{Format, Key, Quantity, Str, Timestamp};
 use orrery_sim::Duration;
-use orrery_workload::{MACHINE, usage};
+use orrery_workload::{MACHINE, overrides, usage};
 
 /// The free memory below which pods are evicted. Models memory.available of evictionHard.
 const MEMORY_THRESHOLD: Quantity = Quantity::new(100 << 20, Format::BinarySi);
@@ -58,7 +58,8 @@ impl Kubelet {
         });
         let written: Vec<ContainerUsage> = written.collect();
         let is_stressed = workers().any(|worker| {
-            all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
+            overrides::has_any(worker.pod.meta())
+                || all_containers(&worker.pod.spec).any(|it| usage::Stress::of(it).is_some())
         });
         if memory > 0 && (is_stressed || self.host.runtime.disks.can_fill_memory()) {
             let used = self.used(now);

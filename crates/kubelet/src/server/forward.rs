@@ -12,6 +12,7 @@ use super::{
 use crate::Kubelet;
 use crate::host::Out;
 use orrery_api::{HttpRequest, HttpResponse, Str};
+use orrery_workload::{LOOPBACK, Reply};
 
 /// The maximum number of bytes buffered for an incomplete request.
 const BUFFER_MAX: usize = 1 << 20;
@@ -32,6 +33,9 @@ struct ForwardedConnection {
     /// Received bytes that have not been parsed yet.
     buffer: String,
     is_open: bool,
+    /// The ID of the reply that the pod's server is waiting for, and whether the connection is kept
+    /// alive after it.
+    pending: Option<(u32, bool)>,
 }
 
 /// The result of parsing the received bytes.
@@ -43,14 +47,15 @@ enum ParsedRequest {
     Invalid,
 }
 
-/// The source address of forwarded requests, which come from inside the pod.
-const LOOPBACK: &str = "127.0.0.1";
-
 impl PortForwardSession {
     /// Creates a session with one connection per port.
     pub fn new(ports: &[u16]) -> Self {
-        let conn =
-            |port: &u16| ForwardedConnection { port: *port, buffer: String::new(), is_open: true };
+        let conn = |port: &u16| ForwardedConnection {
+            port: *port,
+            buffer: String::new(),
+            is_open: true,
+            pending: None,
+        };
         Self { connections: ports.iter().map(conn).collect(), has_begun: false }
     }
 
@@ -70,7 +75,7 @@ impl Kubelet {
     pub(super) fn poll_port_forward(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
         let client = stream.client;
         // The buffers may be large, so the state is moved rather than cloned.
-        let work = std::mem::replace(&mut stream.kind, StreamKind::Port);
+        let work = std::mem::replace(&mut stream.kind, StreamKind::Port(None));
         let StreamKind::PortForward(mut session) = work else { return StreamPoll::Done };
         let begins = !std::mem::replace(&mut session.has_begun, true);
         if begins {
@@ -86,25 +91,13 @@ impl Kubelet {
                 send(data, &conn.port.to_le_bytes(), out);
                 send(data + 1, &conn.port.to_le_bytes(), out);
             }
-            if conn.is_open && !self.listens(stream.pod, conn.port, out.now()) {
+            if conn.is_open && !self.listens(stream.pod, (conn.port, LOOPBACK), out.now()) {
                 conn.is_open = false;
                 send(data + 1, refused_error(stream, conn.port).as_bytes(), out);
             }
-            while conn.is_open {
-                let (response, keep_alive) = match take_request(&mut conn.buffer) {
-                    ParsedRequest::Incomplete => break,
-                    ParsedRequest::Invalid => {
-                        (HttpResponse::new(400, TEXT_PLAIN, "400 Bad Request"), false)
-                    }
-                    ParsedRequest::Request(request, keep_alive) => {
-                        let Some(response) =
-                            self.send_http(stream.pod, conn.port, (&request, LOOPBACK), out)
-                        else {
-                            break;
-                        };
-                        (response, keep_alive)
-                    }
-                };
+            while conn.is_open
+                && let Some((response, keep_alive)) = self.next_response(stream, conn, out)
+            {
                 send(data, serialize_response(&response, keep_alive).as_bytes(), out);
                 conn.is_open = keep_alive;
             }
@@ -116,6 +109,35 @@ impl Kubelet {
             return StreamPoll::Done;
         }
         StreamPoll::Until(out.now() + POLL_INTERVAL)
+    }
+
+    /// Returns the response to a connection's next request, and whether the connection is kept
+    /// alive. The request comes from inside the pod.
+    fn next_response(
+        &mut self,
+        stream: &Stream,
+        conn: &mut ForwardedConnection,
+        out: &Out,
+    ) -> Option<(HttpResponse, bool)> {
+        let (reply, keep_alive) = match conn.pending.take() {
+            Some((id, keep_alive)) => (self.poll_reply(stream.pod, id, out.now())?, keep_alive),
+            None => match take_request(&mut conn.buffer) {
+                ParsedRequest::Incomplete => return None,
+                ParsedRequest::Invalid => {
+                    return Some((HttpResponse::new(400, TEXT_PLAIN, "400 Bad Request"), false));
+                }
+                ParsedRequest::Request(request, keep_alive) => {
+                    (self.send_http(stream.pod, conn.port, (&request, LOOPBACK), out)?, keep_alive)
+                }
+            },
+        };
+        match reply {
+            Reply::Ready(response) => Some((response, keep_alive)),
+            Reply::Pending(id) => {
+                conn.pending = Some((id, keep_alive));
+                None
+            }
+        }
     }
 }
 

@@ -71,7 +71,8 @@ struct Stream {
 enum StreamKind {
     Log(log::LogCursor),
     Exec(exec::ExecSession),
-    Port,
+    /// A request to a port, with the ID of the pending reply once the server has forwarded it.
+    Port(Option<u32>),
     PortForward(forward::PortForwardSession),
 }
 
@@ -104,7 +105,7 @@ impl Kubelet {
                 match &mut stream.kind {
                     StreamKind::Exec(running) => running.on_client_message(&text),
                     StreamKind::PortForward(all) => all.on_client_message(&text),
-                    StreamKind::Log(_) | StreamKind::Port => {}
+                    StreamKind::Log(_) | StreamKind::Port(_) => {}
                 }
                 self.poll_stream(number, out);
             }
@@ -195,7 +196,7 @@ impl Kubelet {
                     run.ok_or_else(|| (500, format!("container not found ({})", quote(name))))?;
                 (run.attempt, StreamKind::Exec(exec::ExecSession::new(options)))
             }
-            Connect::Proxy(_) => (0, StreamKind::Port),
+            Connect::Proxy(_) => (0, StreamKind::Port(None)),
             Connect::PortForward(ports) => {
                 (0, StreamKind::PortForward(forward::PortForwardSession::new(ports)))
             }
@@ -222,7 +223,7 @@ impl Kubelet {
                 StreamPoll::Until(out.now() + CACHE_POLL_INTERVAL)
             }
             StreamKind::Exec(_) => self.poll_exec(&mut stream, out),
-            StreamKind::Port => self.serve_proxy(&stream, out),
+            StreamKind::Port(_) => self.serve_proxy(&mut stream, out),
             StreamKind::PortForward(_) => self.poll_port_forward(&mut stream, out),
         };
         if let StreamPoll::Until(time) = flow {

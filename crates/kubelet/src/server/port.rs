@@ -5,29 +5,45 @@
 
 use std::sync::Arc;
 
-use super::{Stream, StreamPoll, respond};
+use super::{Stream, StreamKind, StreamPoll, respond};
 use crate::Kubelet;
 use crate::host::Out;
+use orrery_api::labels::Selector;
 use orrery_api::rpc::FromNode;
-use orrery_api::types::Uid;
-use orrery_api::{Connect, HttpRequest, HttpResponse, Key};
+use orrery_api::types::{ObjectMeta, Service, Uid};
+use orrery_api::{Codec, Connect, HttpRequest, Key, Object};
 use orrery_dns as dns;
-use orrery_sim::Time;
-use orrery_workload as workload;
+use orrery_sim::{Duration, Time};
+use orrery_workload::{self as workload, Reply};
 
 /// The source address of requests from apiservers.
 const CLIENT: &str = "10.244.0.1";
+/// The longest wait for a request that a server in the pod has forwarded.
+const REPLY_TIMEOUT: Duration = Duration::from_secs(130);
 
 impl Kubelet {
     /// Responds to a request for a pod's port, or refuses the connection.
-    pub(super) fn serve_proxy(&mut self, stream: &Stream, out: &mut Out) -> StreamPoll {
-        let Connect::Proxy(options) = &*stream.request.how else { return StreamPoll::Done };
-        let port = options.port.parse().ok();
+    pub(super) fn serve_proxy(&mut self, stream: &mut Stream, out: &mut Out) -> StreamPoll {
+        let (Connect::Proxy(options), StreamKind::Port(pending)) =
+            (&*stream.request.how, &mut stream.kind)
+        else {
+            return StreamPoll::Done;
+        };
         let from = if options.from.is_empty() { CLIENT } else { &options.from };
-        match port.and_then(|port| self.send_http(stream.pod, port, (&options.request, from), out))
-        {
-            Some(response) => respond(stream.client, response, out),
-            None => out.send(stream.client.0, FromNode::Refused(stream.client.1).into()),
+        let reply =
+            match *pending {
+                Some(id) => self.poll_reply(stream.pod, id, out.now()),
+                None => options.port.parse().ok().and_then(|port| {
+                    self.send_http(stream.pod, port, (&options.request, from), out)
+                }),
+            };
+        match reply {
+            Some(Reply::Ready(response)) => respond(stream.client, response, out),
+            Some(Reply::Pending(id)) if out.now() < stream.since + REPLY_TIMEOUT => {
+                *pending = Some(id);
+                return StreamPoll::Until(stream.since + REPLY_TIMEOUT);
+            }
+            _ => out.send(stream.client.0, FromNode::Refused(stream.client.1).into()),
         }
         StreamPoll::Done
     }
@@ -40,14 +56,21 @@ impl Kubelet {
         port: u16,
         (request, from): (&HttpRequest, &str),
         out: &Out,
-    ) -> Option<HttpResponse> {
-        if !self.listens(pod, port, out.now()) {
+    ) -> Option<Reply> {
+        if !self.listens(pod, (port, from), out.now()) {
             return None;
         }
-        let response = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
-            workload::visit(&mut inside.any_view(disks)?, port, request, from)
+        let reply = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {
+            workload::serve(&mut inside.any_view(disks)?, port, request, from)
         });
-        response.flatten()
+        reply.flatten()
+    }
+
+    /// Checks on a request that a pod's server has forwarded. Returns `None` if the pod is gone.
+    pub(super) fn poll_reply(&mut self, pod: Uid, id: u32, now: Time) -> Option<Reply> {
+        let response =
+            self.host.runtime.with_interpreter(pod, now, |inside, _| inside.take_reply(id))?;
+        Some(response.map_or(Reply::Pending(id), Reply::Ready))
     }
 
     /// Returns the CoreDNS server running in a pod, if any.
@@ -61,18 +84,39 @@ impl Kubelet {
     /// Returns whether the named pod listens on `port`.
     pub fn is_open(&mut self, key: &Key, port: u16, now: Time) -> bool {
         let found = self.workers.values().find(|worker| worker.about.pod == *key);
-        found.map(|worker| worker.uid()).is_some_and(|pod| self.listens(pod, port, now))
+        found.map(|worker| worker.uid()).is_some_and(|pod| self.listens(pod, (port, CLIENT), now))
     }
 
-    /// Returns whether a pod listens on `port`.
-    pub(super) fn listens(&mut self, pod: Uid, port: u16, now: Time) -> bool {
-        if self.workers.get(&pod).is_none_or(|worker| worker.has_injected_failure) {
+    /// Returns whether a pod accepts connections to a port from the address `client`.
+    pub(super) fn listens(&mut self, pod: Uid, (port, client): (u16, &str), now: Time) -> bool {
+        let Some(worker) = self.workers.get(&pod).filter(|worker| !worker.has_injected_failure)
+        else {
             return false;
-        }
-        self.start_interpreting(pod);
+        };
+        worker.start_interpreting(&mut self.host);
+        let services = self.host.objects.services();
+        let is_target = || {
+            let mut all =
+                services.into_iter().flat_map(|all| all.in_namespace(worker.pod.namespace()));
+            all.any(|service| targets(service, worker.pod.meta(), port))
+        };
         let listens = self.host.runtime.with_interpreter(pod, now, |inside, disks| {
-            inside.any_view(disks).is_some_and(|view| view.listener(port).is_some())
+            let mut view = inside.any_view(disks)?;
+            if view.listener(port).is_none() && is_target() {
+                view.listen_for_service(port);
+            }
+            Some(view.listener_for(port, client).is_some())
         });
-        listens == Some(true)
+        listens.flatten() == Some(true)
     }
+}
+
+/// Returns whether a Service sends traffic to this port of a pod.
+fn targets(service: &Object, pod: &ObjectMeta, port: u16) -> bool {
+    service.get::<Service>().is_some_and(|service| {
+        let spec = &service.spec;
+        !spec.selector.is_empty()
+            && Selector::from_map(&spec.selector).matches(&pod.labels)
+            && spec.ports.iter().any(|it| it.target_port.dump().as_int() == Some(port.into()))
+    })
 }

@@ -2,7 +2,8 @@
 
 use super::PodProcesses;
 use crate::apache_bench::NextAction;
-use crate::{Call, Disks};
+use crate::{Call, Disks, nginx};
+use orrery_api::HttpResponse;
 use orrery_programs::ProgramState;
 use orrery_programs::net::NetResult;
 
@@ -14,7 +15,7 @@ impl PodProcesses {
 
     /// Takes the new calls and marks them as in flight.
     pub fn take_calls(&mut self) -> Vec<Call> {
-        for call in &self.calls.pending {
+        for call in self.calls.pending.iter().filter(|call| call.process != nginx::NO_PROCESS) {
             if !self.calls.loads.contains_key(&call.process) {
                 self.inflight.retain(|(process, _)| *process != call.process);
             }
@@ -23,8 +24,21 @@ impl PodProcesses {
         std::mem::take(&mut self.calls.pending)
     }
 
+    /// Takes the response to a request for which [`crate::serve`] returned a pending reply.
+    pub fn take_reply(&mut self, id: u32) -> Option<HttpResponse> {
+        self.calls.servers.take_reply(id)
+    }
+
     /// Delivers the result of a call, if its process is still waiting for it.
     pub fn complete_call(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
+        if call.process == nginx::NO_PROCESS {
+            let mut view = self.view(call.seat, disks).0;
+            if let Some((waiting, result)) = nginx::complete_call(&mut view, call.number, result) {
+                self.inflight.push((waiting.process, waiting.number));
+                self.complete_call(&waiting, &result, disks);
+            }
+            return;
+        }
         let matching = self.inflight.extract_if(.., |it| *it == (call.process, call.number));
         if matching.count() == 0 || !self.machine.is_external(call.process) {
             return;

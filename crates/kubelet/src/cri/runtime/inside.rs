@@ -11,7 +11,7 @@ use orrery_api::Str;
 use orrery_api::types::Uid;
 use orrery_programs::Input;
 use orrery_sim::{Duration, Time};
-use orrery_workload::{Call, ContainerConfig, Disks, Foreseen, PodProcesses, Program};
+use orrery_workload::{Call, ContainerConfig, Disks, Foreseen, PodProcesses, Program, Serves};
 
 impl Runtime {
     /// Returns the pods whose programs are interpreted, and can therefore use memory and fill
@@ -130,6 +130,14 @@ impl Runtime {
         run.unwrap_or_else(|| Err("container not found".to_owned()))
     }
 
+    /// Returns the ports on which the pods of the host's network listen, except for one pod.
+    pub fn host_ports(&self, except: Uid) -> Vec<u16> {
+        let is_on_host =
+            |pod: &PodRuntime| pod.sandbox.as_ref().is_some_and(|it| it.octet.is_none());
+        let others = self.pods.iter().filter(|(uid, pod)| **uid != except && is_on_host(pod));
+        others.flat_map(|(_, pod)| pod.ports()).collect()
+    }
+
     /// Returns the pods that mount shared disks.
     pub fn sharing(&self) -> Vec<Uid> {
         self.pods.iter().filter(|(_, pod)| pod.has_shared_disks).map(|(uid, _)| *uid).collect()
@@ -145,6 +153,16 @@ impl PodRuntime {
     /// Returns the interpreter of the pod's programs, if it has one.
     pub fn inside(&self) -> Option<&PodProcesses> {
         self.inside.as_deref()
+    }
+
+    /// Returns the ports on which the pod's programs listen, except for predicted unknown programs.
+    pub fn ports(&self) -> Vec<u16> {
+        let programs = self.containers.iter().filter_map(|container| container.program());
+        let predicted = programs.flat_map(|program| match program.serves {
+            Serves::Pages(ports) | Serves::Ports(ports) => ports,
+            Serves::Nothing | Serves::Anything => &[],
+        });
+        predicted.copied().chain(self.inside.iter().flat_map(|inside| inside.ports())).collect()
     }
 
     fn with_interpreter<T>(

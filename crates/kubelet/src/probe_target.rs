@@ -1,0 +1,176 @@
+//! A running container as the target of its probes.
+//!
+//! A predicted program answers from its prediction, and any other from the pod's interpreter.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use super::go_format::exec_error;
+use super::host::Host;
+use super::probe::{Endpoint, Handler, ProbeResponse, ProbeTarget};
+use super::worker::{PodWorker, container_at};
+use orrery_api::{Str, quote};
+use orrery_sim::{Duration, Time};
+use orrery_workload::assumed::{self, Expectations};
+use orrery_workload::{
+    self as workload, Disks, Foreseen, Image, LOOPBACK, PodProcesses, Program, Protocol, Reply,
+    Serves,
+};
+
+/// Container `at` of a worker's pod, which has run since `started`.
+pub struct ProbedContainer<'a> {
+    pub worker: &'a PodWorker,
+    pub host: &'a mut Host,
+    pub at: usize,
+    pub started: Time,
+    pub now: Time,
+}
+
+impl ProbedContainer<'_> {
+    fn name(&self) -> &Str {
+        &self.worker.about.containers[self.at]
+    }
+
+    /// Returns the container's program, unless it is interpreted.
+    fn predicted(&self) -> Option<Arc<Program>> {
+        let program = self.host.runtime.pod(self.worker.uid())?.latest(self.name())?.program()?;
+        (!program.is_inside).then(|| program.clone())
+    }
+
+    fn interpret<T>(
+        &mut self,
+        act: impl FnOnce(&mut PodProcesses, &mut Disks) -> Option<T>,
+    ) -> Option<T> {
+        self.host.runtime.with_interpreter(self.worker.uid(), self.now, act).flatten()
+    }
+
+    /// Returns the client address that the pod sees, which is empty unless it is the loopback
+    /// address. Fails if the probe's `host` is not the pod.
+    fn client(&self, host: &str) -> Result<&'static str, ProbeResponse> {
+        let is_local = matches!(host, "localhost" | LOOPBACK | "::1");
+        let is_internal = !host.contains('.') || host.contains(".svc") || host.ends_with(".local");
+        match () {
+            () if host.is_empty() || host == self.address() => Ok(""),
+            // The kubelet connects from the node's network namespace.
+            () if is_local && self.worker.pod.spec.host_network => Ok(LOOPBACK),
+            () if is_local => Err(ProbeResponse::Refused),
+            () if is_internal && host.parse::<Ipv4Addr>().is_err() => {
+                Err(ProbeResponse::UnknownHost)
+            }
+            () => Err(ProbeResponse::Error(format!(
+                "probing another host ({}) is not simulated",
+                quote(host)
+            ))),
+        }
+    }
+
+    fn connect(&mut self, handler: &Handler, endpoint: &Endpoint) -> ProbeResponse {
+        let (client, port) = match self.client(&endpoint.host) {
+            Ok(client) => (client, endpoint.port),
+            Err(response) => return response,
+        };
+        let request =
+            if let Handler::Http { request, .. } = handler { Some(request) } else { None };
+        if let Some(program) = self.predicted() {
+            let container = container_at(&self.worker.pod.spec, self.at);
+            let expected = Expectations::ports(container, &self.worker.pod.spec);
+            if !program.listens(port, self.now.since(self.started), &expected) {
+                return ProbeResponse::Refused;
+            }
+            let image =
+                Image::find(&container.image).filter(|_| program.serves != Serves::Anything);
+            let protocol = image
+                .and_then(|it| Some(it.protocol(it.ports().iter().position(|it| *it == port)?)));
+            let status =
+                || ProbeResponse::Status(program.status_of(request.map_or("", |it| &it.path)));
+            return handler.handshake(protocol.unwrap_or(Protocol::Any)).unwrap_or_else(status);
+        }
+        let response = self.interpret(|inside, disks| {
+            let mut view = inside.any_view(disks)?;
+            let protocol = view.listener_for(port, client)?.1.protocol;
+            handler.handshake(protocol).or_else(|| {
+                Some(match workload::serve(&mut view, port, request?, client)? {
+                    Reply::Ready(response) => ProbeResponse::Status(response.code),
+                    Reply::Pending(id) => ProbeResponse::Pending(id),
+                })
+            })
+        });
+        response.unwrap_or(ProbeResponse::Refused)
+    }
+
+    /// Returns whether an unknown program is healthy, or `None` if the program is known.
+    fn assumed_health(&mut self) -> Option<bool> {
+        let name = self.name().clone();
+        match self.predicted().filter(|program| program.serves == Serves::Anything) {
+            Some(program) => Some(self.now >= self.started + program.ready_after),
+            None => {
+                self.worker.start_interpreting(self.host);
+                self.interpret(|inside, _| inside.assumed_health(&name))
+            }
+        }
+    }
+
+    fn exec(&mut self, args: &[Str], timeout: Duration) -> ProbeResponse {
+        if !assumed::is_plain_probe(args.iter().map(Str::as_str))
+            && let Some(is_healthy) = self.assumed_health()
+        {
+            return ProbeResponse::from_exit((!is_healthy).into(), "the application is not ready");
+        }
+        self.worker.start_interpreting(self.host);
+        let name = self.name().clone();
+        match self.host.runtime.exec(self.worker.uid(), &name, args, (self.now, timeout)) {
+            Ok((Foreseen::Ends(outcome), _)) => {
+                ProbeResponse::from_exit(outcome.code, &outcome.text)
+            }
+            Ok((Foreseen::Late, _)) => ProbeResponse::TimedOut,
+            Ok((Foreseen::Asks, channel)) => ProbeResponse::Pending(channel),
+            Err(error) => ProbeResponse::Error(exec_error(&error, self.now.as_micros())),
+        }
+    }
+}
+
+impl ProbeTarget for ProbedContainer<'_> {
+    fn respond(&mut self, handler: &Handler, timeout: Duration) -> ProbeResponse {
+        match handler {
+            Handler::Http { endpoint, .. } | Handler::Tcp(endpoint) | Handler::Grpc(endpoint) => {
+                self.connect(handler, endpoint)
+            }
+            Handler::Exec(args) => self.exec(args, timeout),
+            Handler::UnknownPort(name) => ProbeResponse::Error(format!(
+                "strconv.Atoi: parsing {}: invalid syntax",
+                quote(name)
+            )),
+        }
+    }
+
+    fn poll(&mut self, handler: &Handler, id: u32, timed_out: bool) -> ProbeResponse {
+        let response = self.interpret(|inside, _| match handler {
+            Handler::Exec(_) => inside
+                .ended(id, timed_out)
+                .map(|(code, text)| ProbeResponse::from_exit(code, &text)),
+            _ => inside.take_reply(id).map(|response| ProbeResponse::Status(response.code)),
+        });
+        response.unwrap_or(if timed_out {
+            ProbeResponse::TimedOut
+        } else {
+            ProbeResponse::Pending(id)
+        })
+    }
+
+    fn next_change(&self) -> Option<Time> {
+        let Some(program) = self.predicted() else {
+            return self.host.runtime.next_change(self.worker.uid());
+        };
+        let ready = self.started + program.ready_after;
+        let end = program.end.map(|(after, _)| self.started + after);
+        [Some(ready), end].into_iter().flatten().filter(|time| *time > self.now).min()
+    }
+
+    fn address(&self) -> &str {
+        &self.worker.status_tracker.status().pod_ip
+    }
+
+    fn has_injected_failure(&self) -> bool {
+        self.worker.has_injected_failure
+    }
+}

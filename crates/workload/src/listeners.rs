@@ -1,0 +1,123 @@
+//! Listening sockets of a pod's programs.
+
+use std::sync::Arc;
+
+use super::capabilities::NET_BIND_SERVICE;
+use super::coredns::CoreDns;
+use super::nginx::Site;
+use super::view::View;
+use orrery_api::Str;
+use orrery_sim::{Duration, Time};
+
+/// The address of a client in the same network namespace.
+pub const LOOPBACK: &str = "127.0.0.1";
+
+/// The protocol that a port speaks.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Protocol {
+    Http,
+    Https,
+    Grpc,
+    /// A protocol of its own, such as a database's.
+    Tcp,
+    /// Whatever the client speaks, because the program is unknown.
+    Any,
+}
+
+/// A listening socket.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Listener {
+    pub port: u16,
+    /// True if it is bound to 127.0.0.1, where only its own network namespace reaches it.
+    pub is_loopback: bool,
+    pub protocol: Protocol,
+    /// The time from which it accepts connections.
+    pub since: Time,
+    pub handler: Handler,
+}
+
+/// The source of a listener's responses.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Handler {
+    Nginx(Arc<Site>),
+    /// Static files: the document root and the server's name.
+    StaticFiles(Str, &'static str),
+    /// A fixed response body.
+    Text(Str),
+    /// DNS, served by CoreDNS.
+    Dns(CoreDns),
+    /// agnhost, with its subcommand.
+    Agnhost(&'static str),
+    /// Any other server, by name.
+    Other(&'static str),
+}
+
+/// The reason a program cannot listen on a port.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum BindError {
+    InUse,
+    /// The port is privileged, and the process lacks `NET_BIND_SERVICE`.
+    Denied,
+}
+
+impl BindError {
+    /// Returns the error's number and message.
+    pub fn errno(self) -> (u8, &'static str) {
+        match self {
+            Self::InUse => (98, "Address already in use"),
+            Self::Denied => (13, "Permission denied"),
+        }
+    }
+}
+
+/// Returns whether a listen address, with or without a port, is a loopback address.
+pub fn is_loopback(address: &str) -> bool {
+    ["127.", "localhost", "::1", "[::1]"].iter().any(|prefix| address.starts_with(prefix))
+}
+
+impl Listener {
+    /// Creates an HTTP listener on all addresses.
+    pub fn new(port: u16, since: Time, handler: Handler) -> Self {
+        Self { port, is_loopback: false, protocol: Protocol::Http, since, handler }
+    }
+}
+
+impl View<'_> {
+    /// Returns the pod's active listeners, each with the index of its container.
+    pub fn listeners(&self) -> impl Iterator<Item = (usize, &Listener)> {
+        let containers = self.containers.iter().enumerate();
+        let started = containers.filter_map(|(at, container)| Some((at, container.as_ref()?)));
+        started.flat_map(|(at, it)| it.active_listeners(self.now).map(move |it| (at, it)))
+    }
+
+    /// Returns the pod's active listener on `port`, with the index of its container.
+    pub fn listener(&self, port: u16) -> Option<(usize, &Listener)> {
+        self.listeners().find(|(_, listener)| listener.port == port)
+    }
+
+    /// Returns the listener that accepts a connection to `port` from the address `client`.
+    pub fn listener_for(&self, port: u16, client: &str) -> Option<(usize, &Listener)> {
+        let accepts = |it: &Listener| it.port == port && (!it.is_loopback || client == LOOPBACK);
+        self.listeners().find(|(_, listener)| accepts(listener))
+    }
+
+    /// Checks that the current container may listen on `port`. Only the host's network has
+    /// privileged ports, as with containerd's `enable_unprivileged_ports`.
+    pub(super) fn check_bind(&self, port: u16) -> Result<(), BindError> {
+        let config = &self.container().config;
+        let taken = config.host_ports.as_deref();
+        if self.listener(port).is_some() || taken.is_some_and(|taken| taken.contains(&port)) {
+            Err(BindError::InUse)
+        } else if taken.is_some() && port < 1024 && !config.is_capable(NET_BIND_SERVICE) {
+            Err(BindError::Denied)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Adds an HTTP listener on all addresses.
+    pub(super) fn listen(&mut self, port: u16, after: Duration, handler: Handler) {
+        let listener = Listener::new(port, self.now + after, handler);
+        self.container_mut().listeners.push(listener);
+    }
+}
