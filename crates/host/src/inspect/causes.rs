@@ -2,8 +2,8 @@
 //!
 //! Each record has its trigger, message by message, and each write permanently keeps the notable
 //! record that led to it. Two cases need more. A kubelet advances a pod on timers, so the chain
-//! goes to its previous action on that pod. An unreachable node sends nothing that could be a
-//! cause, so the chain goes to the fault injected on its host.
+//! goes to its previous action on that pod. Controllers also act on timers, for which
+//! `periodic` finds the cause.
 
 use crate::events::{self, describe};
 use crate::names::{id_from_store_key, instant, object_id, store_key};
@@ -20,8 +20,9 @@ use orrery_view::subject::ObjectId;
 use orrery_view::walkthrough::Step;
 
 use super::InspectContext;
+use super::periodic::Earlier;
 
-type Entry = timeline::Record<Record>;
+pub type Entry = timeline::Record<Record>;
 
 /// Maximum number of cause links followed.
 const HOPS_MAX: usize = 600;
@@ -29,6 +30,8 @@ const HOPS_MAX: usize = 600;
 const SEARCH_MAX: usize = 20_000;
 /// Maximum number of causes shown; a longer chain loses its middle.
 const CAUSES_MAX: usize = 16;
+/// Maximum length of a list of commands that is shown in full.
+const LINE_MAX: usize = 160;
 
 /// Returns the causes that led to `end`, oldest first.
 pub fn chain(ctx: InspectContext<'_>, end: RecordId) -> Vec<Step> {
@@ -67,21 +70,25 @@ pub fn user_action(causes: &[Step]) -> Option<&ActivityEvent> {
 
 /// Returns the record that led to `record`.
 fn cause_of(id: RecordId, record: &Entry, ctx: InspectContext<'_>) -> RecordId {
-    let records = ctx.session.timeline();
+    let (records, earlier) = (ctx.session.timeline(), Earlier { ctx, before: id });
+    let trigger = records.get(record.causes.trigger);
     let found = match &record.payload {
         Record::Etcd(_, etcd::Record::Written { key, revision, .. }) => {
-            let from = || records.writes(*revision).find(|write| write.record == id);
-            node_fault_cause(id, record, key, ctx)
-                .or_else(|| status_write_cause(id, record, key, ctx))
-                .or_else(|| from().map(|write| write.origin.after))
+            status_write_cause(id, record, key, ctx).or_else(|| {
+                let after = records.writes(*revision).find(|it| it.record == id)?.origin.after;
+                let object = id_from_store_key(key);
+                Some(object.map_or(after, |object| earlier.write_cause(record, &object, after)))
+            })
+        }
+        Record::Kubelet(..)
+            if trigger.is_some_and(|it| matches!(it.payload, Record::Command(_))) =>
+        {
+            None
         }
         Record::Kubelet(_, record) => previous_pod_action(id, record, ctx),
-        // The trigger of a scheduling cycle can be pruned while the pod still exists.
-        Record::Scheduler(_, scheduler::Record::Decided(decision))
-            if records.get(record.causes.trigger).is_none() =>
-        {
-            last_write(id, Resource::PODS, &decision.pod, ctx)
-        }
+        Record::Scheduler(_, scheduler::Record::Decided(decision)) => earlier
+            .decision_cause(record, decision)
+            .or_else(|| last_write(id, Resource::PODS, &decision.pod, ctx)),
         _ => None,
     };
     found.unwrap_or_else(|| led_to(record, records))
@@ -163,26 +170,6 @@ fn status_write_cause(
     })
 }
 
-/// Returns the fault behind a Node write by the node lifecycle controller.
-fn node_fault_cause(
-    id: RecordId,
-    record: &Entry,
-    key: &str,
-    ctx: InspectContext<'_>,
-) -> Option<RecordId> {
-    let node = id_from_store_key(key).filter(|id| id.kind == "Node")?.name;
-    let topology = ctx.session.cluster().topology();
-    let writer = events::writer(record, ctx.session.timeline(), topology);
-    if writer != Actor::Controller("node-lifecycle".into()) {
-        return None;
-    }
-    let is_fault = |record: &Entry| match &record.payload {
-        Record::Command(command) => disconnects_node(command, &node, topology),
-        _ => false,
-    };
-    find_last(id, ctx, is_fault)
-}
-
 /// Returns whether `command` can stop the heartbeats of `node`.
 pub fn disconnects_node(command: &Command, node: &str, topology: &Topology) -> bool {
     match command {
@@ -204,6 +191,11 @@ fn notable_event(record: &Entry, ctx: InspectContext<'_>) -> Option<ActivityEven
     match describe(record, ctx.session.timeline(), ctx.session.cluster()).event {
         // The chain already has the decision or action that this write stores.
         ActivityEvent::Updated(Actor::Scheduler | Actor::Kubelet(_), _) => None,
+        // A long list of commands would fill the panel, and its last one usually matters.
+        ActivityEvent::Ran(line) if line.len() > LINE_MAX => {
+            let last = line.rsplit_once(" && ").map(|(_, last)| format!("… && {last}").into());
+            Some(ActivityEvent::Ran(last.unwrap_or(line)))
+        }
         event => Some(event),
     }
 }

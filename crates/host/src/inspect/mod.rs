@@ -7,6 +7,7 @@ mod decision;
 pub mod logs;
 mod message;
 mod object;
+mod periodic;
 mod queues;
 mod summary;
 pub mod trace;
