@@ -57,7 +57,8 @@ impl PodDisplayState {
             "Pending" | "ContainerCreating" | "PodInitializing" | "SchedulingGated" => {
                 Self::Waiting
             }
-            init if init.starts_with("Init:") && !init.contains("Error") => Self::Waiting,
+            // `Init:1/2` counts finished init containers; any other suffix is a failure.
+            init if init.starts_with("Init:") && init.contains('/') => Self::Waiting,
             _ => Self::Failed,
         }
     }
@@ -213,6 +214,8 @@ mod tests {
         check("ContainerCreating", false, PodDisplayState::Waiting);
         check("Init:0/2", false, PodDisplayState::Waiting);
         check("Init:Error", false, PodDisplayState::Failed);
+        check("Init:CrashLoopBackOff", false, PodDisplayState::Failed);
+        check("Init:ImagePullBackOff", false, PodDisplayState::Failed);
         check("CrashLoopBackOff", false, PodDisplayState::Failed);
         check("Completed", false, PodDisplayState::Succeeded);
         check("Terminating", true, PodDisplayState::Terminating);

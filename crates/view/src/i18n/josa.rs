@@ -76,7 +76,9 @@ fn latin_ending(word: &str) -> Ending {
     match (back.next(), back.next(), back.next()) {
         // A single letter is pronounced by its name: 엘, 알, 엠, 엔.
         (Some('r'), None, _) | (Some('l'), ..) => Ending::Rieul,
-        (Some('m' | 'n'), ..) | (Some('g'), Some('n'), _) => Ending::Consonant,
+        (Some('m' | 'n'), ..) | (Some('g'), Some('n'), _) | (Some('p'), Some('p'), _) => {
+            Ending::Consonant
+        }
         // A stop closes the syllable after a short vowel (web, set, commit), but not after a long
         // one (heartbeat).
         (Some('b' | 'p' | 't' | 'k' | 'c'), Some(vowel), before)
@@ -110,6 +112,7 @@ mod tests {
         check(Josa::Subject, "apiserver", "apiserver가");
         check(Josa::Object, "ReplicaSet", "ReplicaSet을");
         check(Josa::Object, "MsgHeartbeat", "MsgHeartbeat를");
+        check(Josa::Subject, "app", "app이");
         check(Josa::Toward, "kubectl", "kubectl로");
         check(Josa::Subject, "c9v2m", "c9v2m이");
         check(Josa::Subject, "w7h5r", "w7h5r이");
