@@ -119,7 +119,7 @@ test("a pending pod shows the requested and the free CPU", () =>
     );
     await play(page).click();
     await page.locator(".lane .pod__face").click();
-    const explanation = page.locator(".answer");
+    const explanation = page.locator(".diagnosis");
     await explanation.filter({ hasText: /requests 3 CPU, but node-\d has only \d(\.\d)? free/ }).waitFor();
     await assertAccessible(page);
   }));

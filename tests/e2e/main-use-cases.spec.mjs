@@ -28,7 +28,7 @@ const uiText = {
     stop: (node) => `Stop ${node}`,
     placed: /^Scheduled on node-\d: of \d feasible nodes, it .*\.$/,
     applied: "You applied deployment.yaml",
-    off: "off because you stopped it",
+    off: "is powered off",
     error: /unknown field "metadata.namepsace"/,
   },
   ko: {
@@ -45,7 +45,7 @@ const uiText = {
     stop: (node) => `${node} 중지`,
     placed: /노드.*node-\d에 배치했습니다\.$/,
     applied: "deployment.yaml을 적용했습니다",
-    off: "사용자가 중지해 꺼진 상태입니다",
+    off: "전원이 꺼져 있습니다",
     error: /unknown field "metadata.namepsace"/,
   },
 };

@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 
 use super::editor;
 use super::host::EngineHost;
+use super::inspect::diagnosis::applied::apply_line;
 use super::work::Work;
 use orrery_cluster::Command;
 use orrery_view::host::{Change, Notice};
@@ -27,7 +28,7 @@ impl EngineHost {
         if self.needs_explicit_save(&file) {
             return self.send_to_terminal(Command::Write { name: file.into(), text });
         }
-        let line = format!("kubectl apply -f {file}");
+        let line = apply_line(&file);
         self.save_file(file, text);
         self.send_to_terminal(Command::Type { line });
         self.notify_if_paused();

@@ -25,7 +25,7 @@ pub fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     // System workloads have no color because the diagram does not show them.
     let has_color = ready.is_some() && owner.is_none() && id.namespace != "kube-system";
     let slot = has_color.then(|| owners.slot(&id));
-    ObjectView { id, owner, ready, slot, note: note(object) }
+    ObjectView { id, owner, ready, slot, note: note(object), uncreated: None }
 }
 
 /// Returns the ready and desired replica counts of a workload.

@@ -17,11 +17,13 @@ use orrery_cluster::Cluster;
 use orrery_etcd::mvcc::{self, KeyValue};
 use orrery_sim::{Map, VecMap, VecSet};
 use orrery_view::node::{Bar, Share, WorkerView};
+use orrery_view::object::ObjectView;
 use orrery_view::owners::Owners;
 use orrery_view::picture::{Picture, PictureChange};
 use orrery_view::pod::{OwnerSlot, PodDisplayState, PodId};
 use orrery_view::subject::ObjectId;
 
+use super::inspect::diagnosis::creation;
 use super::names::{object_id, referenced_id};
 use super::{nodes, objects, pods};
 
@@ -37,6 +39,10 @@ pub struct PictureTracker {
     pods_by_node: VecMap<SmolStr, VecSet<PodId>>,
     /// The Events for each involved object, by Event key.
     events: VecMap<ObjectId, VecMap<mvcc::Key, Object>>,
+    /// The objects that have, or had, a `FailedCreate` among their Events.
+    refused: VecSet<ObjectId>,
+    /// The workloads whose views have uncreated pods.
+    uncreated: Vec<ObjectId>,
 }
 
 impl PictureTracker {
@@ -80,6 +86,11 @@ impl PictureTracker {
             self.on_object_change(old_object.as_ref(), new_object.as_ref(), &mut touched, &mut out);
         }
         self.apply_changes(&out);
+        if !keys.same(&before) {
+            let workloads = self.diff_uncreated(cluster);
+            self.apply_changes(&workloads);
+            out.extend(workloads);
+        }
         let hosts = self.diff_hosts(cluster, &touched);
         self.apply_changes(&hosts);
         out.extend(hosts);
@@ -151,11 +162,15 @@ impl PictureTracker {
             let involved = referenced_id(&event.body.involved_object);
             let key: mvcc::Key = object.key().as_str().into();
             if exists {
+                if event.body.reason == "FailedCreate" {
+                    self.refused.insert(involved.clone());
+                }
                 self.events.entry(involved).or_default().insert(key, object.clone());
             } else if let Some(events) = self.events.get_mut(&involved) {
                 events.remove(&key);
                 if events.is_empty() {
                     self.events.remove(&involved);
+                    self.refused.remove(&involved);
                 }
             }
         }
@@ -181,6 +196,18 @@ impl PictureTracker {
             }
             (None, None) => {}
         }
+    }
+
+    /// Returns the changes to the pods that workloads fail to create.
+    fn diff_uncreated(&mut self, cluster: &Cluster) -> Vec<PictureChange> {
+        let now = creation::uncreated(cluster, &mut self.refused.iter());
+        let mut ids = std::mem::replace(&mut self.uncreated, now.keys().cloned().collect());
+        ids.retain(|id| now.get(id).is_none());
+        let views = ids.iter().chain(now.keys()).filter_map(|id| self.current.objects.get(id));
+        let changed = views.filter(|view| view.uncreated.as_ref() != now.get(&view.id));
+        let updated = changed
+            .map(|view| ObjectView { uncreated: now.get(&view.id).cloned(), ..view.clone() });
+        updated.map(PictureChange::Object).collect()
     }
 
     /// Returns the changes to hosts, the load balancer and links.

@@ -1,5 +1,6 @@
 //! End-to-end tests from intents to view changes, on the teaching cluster.
 
+mod diagnosis;
 mod network;
 mod walkthrough;
 

@@ -23,6 +23,16 @@ pub struct ObjectView {
     pub slot: Option<OwnerSlot>,
     /// The most useful columns of `kubectl get`, such as `ClusterIP 10.96.0.10`; may be empty.
     pub note: SmolStr,
+    /// The pods that cannot be created; only for a top-level workload.
+    pub uncreated: Option<UncreatedPods>,
+}
+
+/// Pods that a controller wants, but the apiserver refuses.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct UncreatedPods {
+    pub count: u32,
+    /// The cause in English and Korean.
+    pub reason: [SmolStr; 2],
 }
 
 impl ObjectView {

@@ -12,7 +12,7 @@ use smol_str::SmolStr;
 use super::editor::FileView;
 use super::intent::Intent;
 use super::pod::PodDisplayState;
-use super::subject::Subject;
+use super::subject::{ObjectId, Subject};
 use crate::interned::Label;
 
 /// The content to show in a panel.
@@ -22,7 +22,7 @@ pub enum Topic {
     Drill,
     /// The machine that the user is logged in to.
     Machine,
-    /// The infrastructure problems behind a subject: its machine, its storage or the cloud.
+    /// The problem on the machine of a subject.
     Infrastructure(Subject),
     /// A pod's or node's resource usage, and a node's container runtime.
     Resources(Subject),
@@ -34,6 +34,15 @@ pub enum Topic {
     Logs(Filter),
     /// The cloud's resources and their cost.
     Cloud,
+    /// A subject's present fault and its fix. It begins with a headline if there is a fault.
+    Diagnosis(Subject),
+    /// A Service's selector beside the labels of the pods that nearly match it.
+    NearMatches(ObjectId),
+    /// The first fault among the objects of an applied file.
+    Applied(SmolStr),
+    /// The missing object for which the terminal's last command was refused, unless that command
+    /// applied this file, for which `Applied` is shown.
+    Refusal(Option<SmolStr>),
 }
 
 /// The state of the filter controls above a panel.
@@ -83,7 +92,7 @@ pub enum Block {
     Card(Vec<Block>),
 }
 
-/// A panel's status summary.
+/// A panel's status summary. In its title and text, backticks enclose a name or a command.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Headline {
     /// The status icon.

@@ -119,6 +119,7 @@ fn workload(picture: &mut Picture, id: &ObjectId, set: Option<&str>, desired: u3
     let ready = owned_pods().filter(|pod| pod.look == PodDisplayState::Ready).count() as u32;
     let slot = owned_pods().next().map(|pod| pod.owner.slot);
     let view = |id: ObjectId, owner, slot| ObjectView {
+        uncreated: None,
         id,
         owner,
         ready: Some((ready, desired)),

@@ -6,10 +6,12 @@ pub mod terminal;
 use leptos::prelude::*;
 
 use super::page::{LayoutPanel, page};
+use super::panel::outcome;
 use super::text::t;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Tab, Tabs};
 use orrery_view::i18n::Lang;
+use orrery_view::panel::Topic;
 
 /// The element ID prefix of these tabs.
 const NAME: &str = "console";
@@ -29,6 +31,11 @@ pub fn Console() -> impl IntoView {
         Tab::new("terminal", Signal::derive(move || terminal().to_string())),
         Tab::new("record", Signal::derive(move || record().to_string())),
     ];
+    let refusal = move || {
+        // Unless the terminal is shown alone, the editor above it reports on its own file.
+        let file = page.files.active().filter(|_| page.panel.get() != LayoutPanel::Terminal);
+        (chosen.get() == "terminal").then(|| Topic::Refusal(file.map(|file| file.name)))
+    };
     let panel = move |id: &'static str, content: AnyView| {
         view! {
             <div
@@ -55,6 +62,7 @@ pub fn Console() -> impl IntoView {
             </div>
             {panel("terminal", view! { <terminal::Terminal/> }.into_any())}
             {panel("record", view! { <activity::ActivityLog shown=Signal::derive(move || chosen.get() == "record")/> }.into_any())}
+            {outcome(refusal)}
         </div>
     }
 }

@@ -9,7 +9,9 @@ mod problems;
 use leptos::prelude::*;
 
 use super::page::page;
+use super::panel::outcome;
 use orrery_view::intent::Intent;
+use orrery_view::panel::Topic;
 
 pub use files::Files;
 
@@ -27,6 +29,7 @@ pub fn Editor() -> impl IntoView {
             <files::FileBar/>
             <field::Field on_apply=apply/>
             <problems::Problems on_apply=apply/>
+            {outcome(move || page.files.active().map(|file| Topic::Applied(file.name)))}
         </div>
     }
 }

@@ -37,6 +37,7 @@ pub fn Inspector() -> impl IntoView {
     let page = page();
     let inspected = page.store.inspector;
     let chosen = RwSignal::new("why");
+    let why = why::WhyState::new(page, chosen);
     // Back and Next are shown only when there are steps to go through.
     let has_steps = memo(move || {
         let steps = inspected
@@ -69,9 +70,10 @@ pub fn Inspector() -> impl IntoView {
                     id=move || panel_id(NAME, chosen.get())
                     aria-labelledby=move || tab_id(NAME, chosen.get())
                 >
+                    {why::diagnosis(why)}
                     {move || {
                         let view = inspected.get()?;
-                        Some(panel(chosen.get(), view))
+                        Some(panel(chosen.get(), view, why))
                     }}
                 </div>
                 {move || has_steps.get().then(|| view! { <WalkthroughFooter/> })}
@@ -81,7 +83,7 @@ pub fn Inspector() -> impl IntoView {
 }
 
 /// Renders the panel of a tab.
-fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
+fn panel(chosen: &str, view: Arc<InspectorView>, why: why::WhyState) -> AnyView {
     if let Some(story) = &view.walkthrough {
         return view! { <Walkthrough steps=story.steps.clone() is_story=true/> }.into_any();
     }
@@ -94,8 +96,7 @@ fn panel(chosen: &str, view: Arc<InspectorView>) -> AnyView {
         "yaml" => view! { <yaml::Yaml view=view/> }.into_any(),
         "events" => view! { <events::Events view=view/> }.into_any(),
         "logs" => view! { <logs::Logs view=view/> }.into_any(),
-        _ => view! { <TopicPanel topic=Topic::Infrastructure(subject)/><why::Why view=view/> }
-            .into_any(),
+        _ => view! { <why::Why view=view state=why/> }.into_any(),
     }
 }
 

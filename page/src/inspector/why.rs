@@ -1,43 +1,104 @@
-//! The Why tab: a one-sentence explanation, the scheduler's scores and the chain of causes.
+//! The Why tab: the present fault or a one-sentence explanation, the scores and the causes.
 
 use std::sync::Arc;
 
 use leptos::prelude::*;
 
-use crate::page::page;
+use crate::derived::distinct;
+use crate::page::{Page, page};
+use crate::panel::{TopicPanel, blocks, panel_memo};
 use crate::text::{RichText, t};
 use crate::walkthrough::Walkthrough;
 use orrery_view::i18n::Lang;
 use orrery_view::inspector::{InspectorView, StageView, WriteView};
+use orrery_view::panel::{Block, Panel, Topic};
 
 use super::decision::DecisionTable;
 use super::message::MessageFields;
 use super::queues::QueuesView;
 
-#[component]
-pub fn Why(view: Arc<InspectorView>) -> impl IntoView {
+/// The state of the tab that outlives each view of the selection, which changes with every Event.
+#[derive(Clone, Copy)]
+pub struct WhyState {
+    diagnosis: Memo<Panel>,
+    /// Whether the scheduling decision is unfolded below a fault.
+    is_unfolded: RwSignal<bool>,
+}
+
+impl WhyState {
+    /// Creates the state; the diagnosis is requested only while `chosen` is this tab.
+    pub fn new(page: Page, chosen: RwSignal<&'static str>) -> Self {
+        let topic = move || {
+            let subject = page.store.inspector.with(|view| {
+                view.as_ref().filter(|it| it.walkthrough.is_none()).map(|it| it.subject.clone())
+            });
+            subject.filter(|_| chosen.get() == "why").map(Topic::Diagnosis)
+        };
+        Self { diagnosis: panel_memo(page, topic), is_unfolded: RwSignal::new(false) }
+    }
+}
+
+/// Renders the present fault of the selection.
+pub fn diagnosis(state: WhyState) -> impl IntoView {
     let page = page();
-    let explanation = view.answer.clone().map(|explanation| {
-        let sentence = move || page.lang.get().explanation(&explanation);
-        view! {
-            <p class="answer">{move || view! { <RichText sentence=sentence()/> }}</p>
-        }
+    let blocks = move || blocks::all(page, state.diagnosis.get().blocks);
+    view! { <div class="info-panel diagnosis">{blocks}</div> }
+}
+
+#[component]
+pub fn Why(view: Arc<InspectorView>, state: WhyState) -> impl IntoView {
+    let page = page();
+    let is_diagnosed = distinct(move || state.diagnosis.with(|panel| !panel.blocks.is_empty()));
+    let has_fault = distinct(move || {
+        state.diagnosis.with(|panel| matches!(panel.blocks.first(), Some(Block::Headline(_))))
     });
-    let decision =
-        view.decision.clone().map(|decision| view! { <DecisionTable decision=decision/> });
+    let shown = view.clone();
+    let lead = move || match (has_fault.get(), &shown.decision) {
+        (false, _) => {
+            let topic = Topic::Infrastructure(shown.subject.clone());
+            view! { <TopicPanel topic=topic/>{explanation(page, &shown)} }.into_any()
+        }
+        (true, None) => ().into_any(),
+        (true, Some(_)) => view! {
+            <details
+                class="fold"
+                open=state.is_unfolded.get_untracked()
+                on:toggle=move |event| {
+                    let details: web_sys::Element = event_target(&event);
+                    state.is_unfolded.set(details.has_attribute("open"));
+                }
+            >
+                <summary>{t(Lang::scheduling)}</summary>
+                {explanation(page, &shown)}
+            </details>
+        }
+        .into_any(),
+    };
     let message = view.message.clone().map(|message| view! { <MessageFields message=message/> });
     let causes = view.causes.clone();
     let none = causes.is_empty();
+    // A drill hides the causes, which does not mean that there are none.
+    let is_hidden = move || none && is_diagnosed.get();
     view! {
-        {explanation}
-        {decision}
+        {lead}
         {message}
         {view.activity.clone().map(|activity| view! { <QueuesView activity=activity/> })}
-        <h3 class="section-title">{t(Lang::led_to_this)}</h3>
-        {none.then(|| view! { <p class="dim">{t(Lang::no_causes)}</p> })}
+        <h3 class="section-title" hidden=is_hidden>{t(Lang::led_to_this)}</h3>
+        {none.then(|| view! { <p class="dim" hidden=is_hidden>{t(Lang::no_causes)}</p> })}
         <Walkthrough steps=causes/>
         {view.write.clone().map(|write| view! { <Stages write=write/> })}
     }
+}
+
+/// Renders the one-sentence explanation and the scheduler's scores.
+fn explanation(page: Page, view: &InspectorView) -> AnyView {
+    let sentence = view.answer.clone().map(|explanation| {
+        let sentence = move || page.lang.get().explanation(&explanation);
+        view! { <p class="answer">{move || view! { <RichText sentence=sentence()/> }}</p> }
+    });
+    let decision =
+        view.decision.clone().map(|decision| view! { <DecisionTable decision=decision/> });
+    view! { {sentence}{decision} }.into_any()
 }
 
 /// The apiserver stages that the object's write request passed through, and what each did.

@@ -4,11 +4,13 @@ use leptos::prelude::*;
 
 use crate::icons::Icon;
 use crate::page::{Page, page};
+use crate::panel::TopicPanel;
 use crate::text::t;
 use orrery_view::actions::MenuAction;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::network::{IngressPolicy, ServiceRow};
+use orrery_view::panel::Topic;
 use orrery_view::subject::ObjectId;
 
 use super::card::Cell;
@@ -41,6 +43,7 @@ pub fn Service(
         "default" => id.name.to_string(),
         namespace => format!("{}.{namespace}", id.name),
     };
+    let near_matches = Topic::NearMatches(id.clone());
     let send = move |_| {
         let line = page
             .store
@@ -70,7 +73,10 @@ pub fn Service(
             </div>
             {move || match no_endpoints.get() {
                 Some(reason) => view! {
-                    <p class="net__deserted">{move || page.lang.get().no_endpoints(&reason)}</p>
+                    <div class="net__deserted">
+                        <p>{move || page.lang.get().no_endpoints(&reason)}</p>
+                        <TopicPanel topic=near_matches.clone()/>
+                    </div>
                 }
                 .into_any(),
                 None => (0..columns.get())

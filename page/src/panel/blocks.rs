@@ -20,7 +20,7 @@ pub fn all(page: Page, blocks: Vec<Block>) -> AnyView {
 fn block(page: Page, block: Block) -> AnyView {
     match block {
         Block::Headline(it) => head(page, it),
-        Block::Note(text) => view! { <p class="info-panel__note">{text}</p> }.into_any(),
+        Block::Note(text) => view! { <p class="info-panel__note">{prose(&text)}</p> }.into_any(),
         Block::Title(title, command) => view! {
             <header class="info-panel__title"><h2>{title}</h2><code>{command}</code></header>
         }
@@ -51,6 +51,15 @@ fn block(page: Page, block: Block) -> AnyView {
     }
 }
 
+/// Renders text in which backticks enclose names and commands.
+fn prose(text: &str) -> AnyView {
+    let part = |(at, part): (usize, &str)| match (at % 2, part.to_owned()) {
+        (0, part) => part.into_any(),
+        (_, part) => view! { <code>{part}</code> }.into_any(),
+    };
+    text.split('`').enumerate().map(part).collect_view().into_any()
+}
+
 fn head(
     page: Page,
     Headline { state, title, text, message: output, buttons }: Headline,
@@ -59,8 +68,10 @@ fn head(
     view! {
         <div class="info-panel__head">
             <div>
-                {(!title.is_empty()).then(|| view! { <h2>{state}{title}</h2> })}
-                {(!text.is_empty()).then(|| view! { <p>{text}</p> })}
+                {(!title.is_empty()).then(|| view! {
+                    <h2>{state}<span>{prose(&title)}</span></h2>
+                })}
+                {(!text.is_empty()).then(|| view! { <p>{prose(&text)}</p> })}
                 {(!output.is_empty()).then(|| view! { <samp>{output}</samp> })}
             </div>
             {cell(page, Cell::Buttons(buttons))}

@@ -3,7 +3,7 @@
 //!
 //! The engine supplies a panel's content and `blocks` renders it.
 
-mod blocks;
+pub mod blocks;
 mod dashboard;
 
 use leptos::prelude::*;
@@ -18,7 +18,7 @@ use orrery_view::panel::{Panel, Topic};
 pub use dashboard::Dashboard;
 
 /// Returns a memo of the panel for `topic`, refreshed on clock, language and user changes.
-fn panel_memo(
+pub fn panel_memo(
     page: Page,
     topic: impl Fn() -> Option<Topic> + Send + Sync + 'static,
 ) -> Memo<Panel> {
@@ -37,6 +37,18 @@ pub fn TopicPanel(topic: Topic) -> impl IntoView {
     let page = page();
     let panel = panel_memo(page, move || Some(topic.clone()));
     view! { <div class="info-panel">{move || blocks::all(page, panel.get().blocks)}</div> }
+}
+
+/// A strip that reports a fault beside the editor or the terminal; takes no space while empty.
+pub fn outcome(topic: impl Fn() -> Option<Topic> + Send + Sync + 'static) -> AnyView {
+    let page = page();
+    let panel = panel_memo(page, topic);
+    view! {
+        <div class="outcome" aria-live="polite">
+            <div class="info-panel">{move || blocks::all(page, panel.get().blocks)}</div>
+        </div>
+    }
+    .into_any()
 }
 
 /// The area below the views: the drill, and the machine that the user is logged in to.

@@ -1,16 +1,18 @@
-//! The lane of unscheduled pods, with the scheduler's messages. Always visible.
+//! The lane of uncreated and unscheduled pods, with their reasons. Always visible.
 
 use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::icons::Icon;
-use crate::page::page;
+use crate::page::{Page, page};
 use crate::text::t;
 use orrery_view::i18n::Lang;
+use orrery_view::object::ObjectView;
 use orrery_view::pod::PodId;
 
 use super::pod::Pod;
 use super::scene::scene;
+use super::uncreated;
 
 #[component]
 pub fn UnscheduledLane() -> impl IntoView {
@@ -22,19 +24,21 @@ pub fn UnscheduledLane() -> impl IntoView {
     let limit = memo(move || scene.layout.with(|layout| layout.lane.tiles_max));
     let count = {
         let waiting = waiting.clone();
-        memo(move || waiting.with(Vec::len))
+        memo(move || waiting.with(Vec::len) + scene.uncreated.with(Vec::len))
     };
     let first = {
         let waiting = waiting.clone();
-        move || waiting.with(|ids| ids.iter().take(limit.get()).cloned().collect::<Vec<PodId>>())
+        move || {
+            let left = limit.get().saturating_sub(scene.uncreated.with(Vec::len));
+            waiting.with(|ids| ids.iter().take(left).cloned().collect::<Vec<PodId>>())
+        }
+    };
+    let uncreated_tiles = move || {
+        let shown = scene.uncreated.get().into_iter().take(limit.get());
+        shown.map(|workload| uncreated::tile(workload, true)).collect_view()
     };
     let more = move || count.get().saturating_sub(limit.get());
-    let reasons = memo(move || {
-        waiting.with(|ids| {
-            let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
-            orrery_view::pod::reasons(pods.map(|pod| pod.with(|pod| pod.message.clone())))
-        })
-    });
+    let reasons = memo(move || waiting.with(|ids| reasons(page, &scene.uncreated.get(), ids)));
     view! {
         <section
             class="lane"
@@ -51,6 +55,7 @@ pub fn UnscheduledLane() -> impl IntoView {
                 }
             >
                 <div class="lane__pods">
+                    {uncreated_tiles}
                     <For
                         each=first.clone()
                         key=|id| id.clone()
@@ -68,9 +73,17 @@ pub fn UnscheduledLane() -> impl IntoView {
                     </Show>
                 </div>
                 <p class="lane__reason" data-tip=move || reasons.get().join("\n")>
-                    {move || reasons.get().join("  ")}
+                    {move || reasons.get().join(" · ")}
                 </p>
             </Show>
         </section>
     }
+}
+
+/// Returns why the workloads' pods are not created, then why the pods are not scheduled.
+fn reasons(page: Page, workloads: &[ObjectView], ids: &[PodId]) -> Vec<String> {
+    let refused = workloads.iter().map(|workload| uncreated::reason(workload, page.lang.get()));
+    let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
+    let messages = pods.map(|pod| pod.with(|pod| pod.message.clone()));
+    refused.take(3).chain(orrery_view::pod::reasons(messages)).collect()
 }

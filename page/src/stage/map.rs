@@ -84,8 +84,10 @@ fn Canvas(scene: Scene) -> impl IntoView {
     let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
     let booting =
         distinct(move || page.store.clock.with(|clock| clock.booting) && !is_idle_preview());
-    let shows_empty_state =
-        memo(move || !booting.get() && is_empty(page) && !(playing.get() && has_workloads(page)));
+    let shows_empty_state = memo(move || {
+        let is_empty = is_empty(page) && scene.uncreated.with(Vec::is_empty);
+        !booting.get() && is_empty && !(playing.get() && has_workloads(page))
+    });
     view! {
         <div class=class style=style>
             <Wires/>
@@ -176,6 +178,7 @@ fn maintain_tab_stop(page: Page, scene: Scene) {
     Effect::new(move || {
         page.store.pods.with_keys(|_| ());
         page.store.masters.with_keys(|_| ());
+        scene.uncreated.track();
         let roving = untrack(|| scene.roving(page));
         let focus = page.map_focus.get_untracked();
         let settled = roving.settle(focus.as_ref()).cloned();

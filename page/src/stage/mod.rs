@@ -13,6 +13,7 @@ mod pod;
 mod scene;
 mod step_badge;
 mod table;
+mod uncreated;
 mod wires;
 mod worker;
 

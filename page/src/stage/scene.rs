@@ -7,6 +7,7 @@ use smol_str::SmolStr;
 
 use crate::derived::memo;
 use crate::page::Page;
+use orrery_view::object::ObjectView;
 use orrery_view::stage::Rect;
 use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
 use orrery_view::stage::path::Path;
@@ -19,6 +20,8 @@ use orrery_view::subject::{Location, Part, Subject};
 #[derive(Clone, Copy)]
 pub struct Scene {
     pub layout: Memo<StageLayout>,
+    /// The workloads whose pods cannot be created.
+    pub uncreated: Memo<Vec<ObjectView>>,
     /// The index of each master, by name.
     masters: Memo<BTreeMap<SmolStr, usize>>,
     /// The index of each worker, by name.
@@ -39,6 +42,7 @@ impl Scene {
         };
         let masters = memo(move || store.masters.with_keys(indexes));
         let workers = memo(move || store.workers.with_keys(indexes));
+        let uncreated = super::uncreated::workloads(page);
         let layout = memo(move || {
             let (width, height) = size.get();
             let counts: Vec<(usize, usize)> = workers.with(|workers| {
@@ -55,10 +59,10 @@ impl Scene {
                 workers: workers.with(BTreeMap::len),
                 pods_most: counts.iter().map(|count| count.0).max().unwrap_or(0),
                 owners_most: counts.iter().map(|count| count.1).max().unwrap_or(0),
-                unscheduled: store.pods_of(None).with(Vec::len),
+                unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len),
             })
         });
-        Self { layout, masters, workers }
+        Self { layout, uncreated, masters, workers }
     }
 
     /// Returns a master's index.
@@ -122,8 +126,11 @@ impl Scene {
         rows.push(vec![MapKey::Balancer]);
         let lane_max = self.layout.with(|layout| layout.lane.tiles_max);
         let waiting = store.pods_of(None).get();
-        if !waiting.is_empty() {
-            rows.push(waiting.into_iter().take(lane_max).map(MapKey::Pod).collect());
+        let uncreated = self.uncreated.get().into_iter().map(|it| super::uncreated::key(&it.id));
+        let lane = uncreated.chain(waiting.into_iter().map(MapKey::Pod));
+        let lane: Vec<MapKey> = lane.take(lane_max).collect();
+        if !lane.is_empty() {
+            rows.push(lane);
         }
         let (tile, columns, form) =
             self.layout.with(|layout| (layout.tile, layout.tile_columns(), layout.worker_form));

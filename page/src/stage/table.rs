@@ -80,6 +80,7 @@ pub fn PlacementTable() -> impl IntoView {
     };
     view! {
         <div class="stage__table">
+            <super::uncreated::UncreatedList/>
             <TreeGrid
                 label=header(Lang::panel_stage)
                 headers=headers

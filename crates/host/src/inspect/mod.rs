@@ -4,6 +4,7 @@
 mod causes;
 mod component;
 mod decision;
+pub mod diagnosis;
 pub mod logs;
 mod message;
 mod object;
@@ -27,6 +28,7 @@ use orrery_view::walkthrough::Step;
 use super::flights;
 use super::history::History;
 use super::lesson::Lesson;
+use super::names::instant;
 use super::network::calls::Calls;
 use super::picture::PictureTracker;
 use trace::CommandTrace;
@@ -46,6 +48,8 @@ pub struct Inspector {
     walkthrough: Option<(ViewKey, Arc<WalkthroughView>)>,
     /// The last cause chain computed, with its subject and branch.
     causes: Option<(Subject, BranchId, Vec<Step>)>,
+    /// Whether a drill hides causes, with the number of commands and the second it was checked at.
+    drill: (bool, (usize, u64)),
 }
 
 /// The inputs of a view; the view is rebuilt when they change.
@@ -102,6 +106,7 @@ impl Inspector {
     ) -> Option<Option<Arc<InspectorView>>> {
         let ctx = InspectContext { session, pictures, history };
         self.update_trace(session);
+        self.update_drill(session);
         let key = self.view_key(ctx);
         if self.key.as_ref() == Some(&key) {
             return None;
@@ -117,8 +122,24 @@ impl Inspector {
         });
         if let Some(view) = &mut view {
             self.keep_causes(view, session);
+            if self.drill.0 && !matches!(view.subject, Subject::Message(_)) {
+                view.causes.clear();
+                view.answer.take_if(|_| view.decision.is_none());
+            }
         }
         Some(view.map(Arc::new))
+    }
+
+    /// Invalidates the view when a drill starts or stops hiding causes. The check inspects a
+    /// machine, so it runs once per command and simulated second.
+    fn update_drill(&mut self, session: &Session) {
+        let cluster = session.cluster();
+        let at = (session.done().len(), instant(cluster, cluster.now()).as_secs());
+        if self.subject.is_some() && (self.key.is_none() || at != self.drill.1) {
+            let is_hidden = diagnosis::is_drill_unsolved(cluster);
+            self.key.take_if(|_| is_hidden != self.drill.0);
+            self.drill = (is_hidden, at);
+        }
     }
 
     /// Keeps the full cause chain while the user rewinds along it, even to before the object

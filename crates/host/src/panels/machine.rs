@@ -90,7 +90,7 @@ pub fn host_fault(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Ve
 }
 
 /// Returns the header for a finding, with a button that opens the offending line.
-fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Headline {
+pub fn finding_head(cluster: &Cluster, host: HostId, finding: &Finding, lang: Lang) -> Headline {
     let machine = cluster.topology().name(host);
     let (title, text) = lang.problem(fault_view(finding.kind), &finding.program, machine);
     let open = finding.location.as_ref().and_then(|(path, line)| {

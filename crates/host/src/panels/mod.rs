@@ -1,6 +1,5 @@
 //! Dashboard panels, built on request, with one module per topic.
 
-mod advice;
 mod cloud;
 mod logs;
 mod machine;
@@ -13,16 +12,20 @@ use orrery_cluster::{Session, Time};
 use orrery_view::i18n::Lang;
 use orrery_view::panel::{Panel, Topic};
 
+use crate::inspect::diagnosis::{self, Context, applied};
+pub use machine::finding_head;
+
 /// Number of frames that a panel stays cached while playing.
 const CACHE_FRAMES: u64 = 45;
 /// Maximum number of panels that the page shows at once.
-const CACHED_MAX: usize = 5;
+const CACHED_MAX: usize = 16;
 
 /// The panel cache.
 #[derive(Default)]
 pub struct Panels {
     cache: Vec<CachedPanel>,
     samples: usage::Samples,
+    manifests: applied::Manifests,
 }
 
 /// A panel with the state and frame that it was built in.
@@ -53,13 +56,17 @@ impl Panels {
             return cache.panel.clone();
         }
         let plain = |blocks| Panel { blocks, dropdowns: Vec::new() };
+        let ctx = Context { cluster, session: Some(session), lang };
         let panel = match topic {
             Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
             Topic::Machine => plain(machine::logged_in_host(cluster, lang).unwrap_or_default()),
             Topic::Infrastructure(subject) => {
-                let found = machine::host_fault(cluster, subject, lang).unwrap_or_default();
-                plain(found.into_iter().chain(advice::block(cluster, subject, lang)).collect())
+                plain(machine::host_fault(cluster, subject, lang).unwrap_or_default())
             }
+            Topic::Diagnosis(subject) => plain(diagnosis::blocks(ctx, subject)),
+            Topic::NearMatches(service) => plain(diagnosis::service::near_matches(ctx, service)),
+            Topic::Applied(file) => plain(self.manifests.outcome(ctx, file)),
+            Topic::Refusal(file) => plain(applied::refusal(ctx, file.as_deref())),
             Topic::Resources(subject) => {
                 plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
             }

@@ -129,11 +129,10 @@ EOF
 $ kubectl apply -f claim.yaml; kubectl create service loadbalancer web --tcp=80
 wait 20s",
     );
-    let of =
-        |kind, name| Topic::Infrastructure(Subject::Object(ObjectId::new(kind, "default", name)));
+    let of = |kind, name| Topic::Diagnosis(Subject::Object(ObjectId::new(kind, "default", name)));
     check(&session, &of("PersistentVolumeClaim", "data"), &["a.io/b", "install its driver"]);
     check(&session, &of("Service", "web"), &["quota exceeded", "or use a NodePort"]);
     session.execute(Command::Type { line: "cloud ok".into() });
     session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
-    check(&session, &of("Service", "web"), &["!How to fix it"]);
+    check(&session, &of("Service", "web"), &["!load balancer"]);
 }

@@ -60,6 +60,7 @@ messages! {
     stage_validation = "Validation", "유효성 검사";
     stage_validating = "Validating admission", "Validating 어드미션";
     stage_storage = "Storage", "저장";
+    scheduling = "Scheduling decision", "스케줄링 결과";
     scores = "Node scores", "노드별 점수";
     score_node = "node", "노드";
     score_total = "total", "합계";

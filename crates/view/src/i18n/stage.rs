@@ -26,6 +26,7 @@ messages! {
     balancer = "load balancer", "로드 밸런서";
     you = "kubectl", "kubectl";
     unscheduled = "Unscheduled", "스케줄링 대기";
+    not_created = "Not created", "생성 실패";
     unscheduled_none = "No unscheduled pods", "스케줄링 대기 중인 파드 없음";
     cut = "cut", "끊김";
     term = "term", "임기";

@@ -1,0 +1,78 @@
+//! Diagnosis of a PersistentVolumeClaim that has no volume.
+
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, volumes};
+
+use super::{Context, Diagnosis, texts};
+
+/// The provisioner of a StorageClass whose volumes are created by hand.
+pub const NO_PROVISIONER: &str = "kubernetes.io/no-provisioner";
+/// Seconds that binding or provisioning may take before it counts as a fault.
+const BINDING_SECONDS: i64 = 20;
+
+pub fn diagnose(ctx: Context<'_>, claim: &Object) -> Option<Diagnosis> {
+    let (value, name) = (claim.to_value(), claim.name());
+    let volume = value.at("spec").at("volumeName").text();
+    match value.at("status").at("phase").text() {
+        "Bound" => return None,
+        "Lost" => return Some(ctx.diagnosis(&texts::VOLUME_LOST, &[name, volume])),
+        _ => {}
+    }
+    let reasons = ["ProvisioningFailed", "FailedBinding", "VolumeMismatch", "ExternalProvisioning"];
+    let events = ctx.events(claim);
+    let event = reasons.iter().find_map(|reason| events.iter().find(|it| it.reason == *reason));
+    let class_name = volumes::class_of(&value);
+    let class = ctx.get(Resource::STORAGECLASSES, "", class_name).map(Object::to_value);
+    let provisioner = class.as_ref().map_or("", |class| class.at("provisioner").text());
+    let is_new = ctx.seconds_since(claim.meta().creation_timestamp) < BINDING_SECONDS;
+    let has_driver = ctx.get(Resource::CSIDRIVERS, "", provisioner).is_some();
+    let is_selected = claim.meta().annotation("volume.kubernetes.io/selected-node").is_some();
+    let failure = event.filter(|it| it.kind == "Warning" && !it.message.contains("storageclass"));
+    let found = if !volume.is_empty() {
+        let is_binding = is_new && ctx.get(Resource::PERSISTENTVOLUMES, "", volume).is_some();
+        let text = if is_binding { &texts::CLAIM_BINDING } else { &texts::NAMED_VOLUME };
+        ctx.diagnosis(text, &[name, volume])
+    } else if volumes::waits_for_consumer(class.as_ref()) && user(ctx, claim).is_none() {
+        ctx.diagnosis(&texts::NO_CONSUMER, &[name])
+    } else if has_volume(ctx, &value) {
+        ctx.diagnosis(&texts::CLAIM_BINDING, &[])
+    } else if class_name.is_empty() {
+        ctx.diagnosis(&texts::NO_CLASS, &[name]).fix(ctx.lang.advice_no_class())
+    } else if class.is_none() {
+        ctx.diagnosis(&texts::CLASS_MISSING, &[class_name]).fix(ctx.lang.advice_no_class())
+    } else if provisioner == NO_PROVISIONER {
+        ctx.diagnosis(&texts::NO_VOLUME, &[name, class_name])
+    } else if failure.is_some() {
+        ctx.diagnosis(&texts::PROVISIONING, &[name, provisioner]).fix(ctx.lang.advice_no_disk())
+    } else if is_new && (has_driver || event.is_none())
+        || volumes::waits_for_consumer(class.as_ref()) && !is_selected
+    {
+        ctx.diagnosis(&texts::CLAIM_BINDING, &[])
+    } else {
+        ctx.diagnosis(&texts::NO_DRIVER, &[name, provisioner]).fix(ctx.lang.advice_no_provisioner())
+    };
+    let message = event.filter(|_| found.is_fault()).map_or("", |event| &event.message);
+    Some(found.evidence(message))
+}
+
+/// Returns whether a free PersistentVolume fits a claim.
+pub fn has_volume(ctx: Context<'_>, claim: &orrery_api::Value) -> bool {
+    ctx.list(Resource::PERSISTENTVOLUMES, "").map(Object::to_value).any(|volume| {
+        let holder = volume.at("spec").at("claimRef");
+        let is_free = holder.is_null()
+            || holder.at("name") == claim.at("metadata").at("name")
+                && volume.at("status").at("phase").text() != "Released";
+        is_free && volumes::mismatch(&volume, claim).is_none()
+    })
+}
+
+/// Returns a pod that uses `claim`; `None` if there is none, or if the object is not a claim.
+pub fn user<'a>(ctx: Context<'a>, claim: &Object) -> Option<&'a Object> {
+    if claim.resource() != Resource::PERSISTENTVOLUMECLAIMS {
+        return None;
+    }
+    ctx.list(Resource::PODS, claim.namespace()).find(|object| {
+        let mut all = object.get::<Pod>().into_iter().flat_map(|pod| pod.spec.volumes.iter());
+        all.any(|it| volumes::claim_of(object.name(), it).is_some_and(|it| it == claim.name()))
+    })
+}

@@ -1,0 +1,160 @@
+//! The inputs of a diagnosis: the stored objects, their Events and the language.
+//!
+//! Objects come from etcd's store rather than from an apiserver, which may be part of the fault.
+
+use orrery_api::types::{Event, EventBody};
+use orrery_api::{Key, Object, Resource, Timestamp};
+use orrery_apiserver::{Stored, key_of};
+use orrery_cluster::{Cluster, Record, Session};
+use orrery_scheduler::{self as scheduler, explain::Decision};
+use orrery_sim::SharedSort;
+use orrery_view::i18n::{Lang, Texts};
+use orrery_view::intent::Intent;
+use orrery_view::panel::ButtonAction;
+
+use super::Diagnosis;
+use super::texts::{self, Text};
+use crate::names::resource_of;
+
+/// Number of leading characters that a generated name is sure to keep of its owner's name.
+const NAME_PREFIX_MAX: usize = 40;
+/// Maximum number of owner references followed, since they may form a cycle.
+const OWNERS_MAX: usize = 4;
+/// Maximum number of writes searched for a scheduling decision.
+const WRITES_MAX: usize = 20_000;
+
+/// A read-only view of the cluster at the moment shown.
+#[derive(Clone, Copy)]
+pub struct Context<'a> {
+    pub cluster: &'a Cluster,
+    /// The source of scheduling decisions; `None` if the caller needs none.
+    pub session: Option<&'a Session>,
+    pub lang: Lang,
+}
+
+impl<'a> Context<'a> {
+    pub(super) fn get(self, resource: Resource, namespace: &str, name: &str) -> Option<&'a Object> {
+        let namespace = if resource.info().namespaced { namespace } else { "" };
+        let key = key_of(resource, &Key::new(namespace, name));
+        match &self.cluster.store()?.keys().get(&key)?.value {
+            Stored::Object(object) => Some(object),
+            Stored::Text(_) => None,
+        }
+    }
+
+    /// Returns the objects in a namespace whose names start with `prefix`, with their revisions.
+    fn scan(
+        self,
+        resource: Resource,
+        namespace: &str,
+        prefix: &str,
+    ) -> impl Iterator<Item = (u64, &'a Object)> + use<'a> {
+        let separator = if namespace.is_empty() { "" } else { "/" };
+        let all = key_of(resource, &Key::new("", ""));
+        let start = format!("{all}{namespace}{separator}{prefix}");
+        let keys = self.cluster.store().map(|store| store.keys());
+        let range =
+            |keys: &'a crate::picture::Keys| keys.range(orrery_etcd::mvcc::Key::from(&start)..);
+        let from_start = keys.map(range).into_iter().flatten();
+        from_start.take_while(move |(key, _)| key.starts_with(&start)).filter_map(|(_, kv)| {
+            match &kv.value {
+                Stored::Object(object) => Some((kv.mod_revision, object)),
+                Stored::Text(_) => None,
+            }
+        })
+    }
+
+    /// Returns the objects in a namespace, or in all of them if it is empty.
+    pub(super) fn list(
+        self,
+        resource: Resource,
+        namespace: &str,
+    ) -> impl Iterator<Item = &'a Object> + use<'a> {
+        self.scan(resource, namespace, "").map(|(_, object)| object)
+    }
+
+    /// Returns the objects that `owner` controls and that are named after it.
+    pub(super) fn owned(
+        self,
+        resource: Resource,
+        owner: &Object,
+    ) -> impl Iterator<Item = &'a Object> + use<'a> {
+        let (uid, prefix) = (owner.uid(), format!("{:.NAME_PREFIX_MAX$}", owner.name()));
+        let named = self.scan(resource, owner.namespace(), &prefix).map(|(_, object)| object);
+        named.filter(move |object| object.meta().controller().is_some_and(|it| it.uid == uid))
+    }
+
+    /// Returns the workload that the user manages: a pod's Deployment rather than its ReplicaSet.
+    pub(super) fn top_owner<'b>(self, object: &'b Object) -> &'b Object
+    where
+        'a: 'b,
+    {
+        let owner = |object: &&'b Object| -> Option<&'b Object> {
+            let owner = object.meta().controller().filter(|owner| owner.kind != "Node")?;
+            self.get(resource_of(&owner.kind)?, object.namespace(), &owner.name)
+        };
+        std::iter::successors(Some(object), owner).take(OWNERS_MAX).last().unwrap_or(object)
+    }
+
+    /// Returns the Events of a namespaced object, newest first.
+    pub(super) fn events(self, object: &Object) -> Vec<&'a EventBody> {
+        let prefix = format!("{}.", object.name());
+        let mut events: Vec<(u64, &EventBody)> = self
+            .scan(Resource::EVENTS, object.namespace(), &prefix)
+            .filter_map(|(revision, event)| Some((revision, &*event.get::<Event>()?.body)))
+            .filter(|(_, event)| event.involved_object.uid == object.uid())
+            .collect();
+        events.shared_sort_by_key(|(revision, _)| std::cmp::Reverse(*revision));
+        events.into_iter().map(|(_, event)| event).collect()
+    }
+
+    /// Returns the newest Event of an object that has one of these reasons.
+    pub(super) fn last_event(self, object: &Object, reasons: &[&str]) -> Option<&'a EventBody> {
+        self.events(object).into_iter().find(|event| reasons.contains(&event.reason.as_str()))
+    }
+
+    /// Returns the scheduling decision that a pod's status reports, unless it is long past.
+    pub(super) fn decision(self, pod: &Object) -> Option<&'a Decision> {
+        let records = self.session?.timeline();
+        let mut writes = records.writes_before(self.cluster.next_record()).take(WRITES_MAX);
+        writes.find_map(|write| match &records.get(write.origin.after)?.payload {
+            Record::Scheduler(_, scheduler::Record::Decided(it)) if it.uid == pod.uid() => {
+                Some(&**it)
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns the number of seconds since a timestamp; 0 if there is none.
+    pub(super) fn seconds_since(self, time: Option<Timestamp>) -> i64 {
+        time.map_or(0, |time| Timestamp::at(self.cluster.now()).0.saturating_sub(time.0))
+    }
+
+    pub(super) fn format(self, text: Texts, args: &[&str]) -> String {
+        texts::format(text[self.lang as usize], args)
+    }
+
+    pub(super) fn diagnosis(self, text: &Text, args: &[&str]) -> Diagnosis {
+        Diagnosis {
+            state: text.state,
+            cause: self.format(text.cause, args),
+            effect: String::new(),
+            evidence: String::new(),
+            tables: Vec::new(),
+            fix: self.format(text.fix, args),
+            buttons: Vec::new(),
+            placeholders: Vec::new(),
+            origin: None,
+        }
+    }
+
+    /// Returns a button that sends an intent.
+    pub(super) fn send(self, label: Texts, intent: Intent) -> Option<(String, ButtonAction)> {
+        Some((self.format(label, &[]), ButtonAction::Send(intent)))
+    }
+
+    /// Returns a button that runs a command line in the terminal.
+    pub(super) fn run(self, label: Texts, line: String) -> Option<(String, ButtonAction)> {
+        self.send(label, Intent::Run(line))
+    }
+}

@@ -1,0 +1,133 @@
+//! Diagnosis of pods that the apiserver refuses to let a controller create (`FailedCreate`).
+
+use smol_str::SmolStr;
+
+use orrery_api::{Object, Resource, Value};
+use orrery_cluster::Cluster;
+use orrery_sim::VecMap;
+use orrery_view::i18n::Lang;
+use orrery_view::object::UncreatedPods;
+use orrery_view::subject::ObjectId;
+
+use super::texts::{self, Text};
+use super::{Context, Diagnosis, id_of, shell, workload};
+use crate::names::resource_of;
+
+/// Parts of the apiserver's message. The word that follows one names the object at fault.
+static REFUSALS: [(&str, &Text); 10] = [
+    ("exceeded quota: ", &texts::QUOTA_EXCEEDED),
+    ("failed quota: ", &texts::QUOTA_NEEDS_REQUESTS),
+    ("violates PodSecurity ", &texts::POD_SECURITY),
+    (" per Container", &texts::LIMIT_RANGE),
+    (" per Pod", &texts::LIMIT_RANGE),
+    ("no PriorityClass with name ", &texts::PRIORITY_CLASS),
+    ("pod rejected: RuntimeClass ", &texts::RUNTIME_CLASS),
+    ("failed calling webhook ", &texts::WEBHOOK_DOWN),
+    ("admission webhook ", &texts::POLICY),
+    ("ValidatingAdmissionPolicy ", &texts::POLICY),
+];
+
+/// Returns the pods that controllers fail to create, by top-level workload. `owners` are the
+/// objects that have a `FailedCreate` Event.
+pub fn uncreated(
+    cluster: &Cluster,
+    owners: &mut dyn Iterator<Item = &ObjectId>,
+) -> VecMap<ObjectId, UncreatedPods> {
+    let ctx = Context { cluster, session: None, lang: Lang::En };
+    let mut all: VecMap<ObjectId, UncreatedPods> = VecMap::new();
+    for id in owners {
+        let owner = resource_of(&id.kind).and_then(|it| ctx.get(it, &id.namespace, &id.name));
+        let Some(owner) = owner else { continue };
+        let Some((count, message)) = refusal(ctx, owner) else { continue };
+        let top = id_of(ctx.top_owner(owner));
+        if let Some(known) = all.get_mut(&top) {
+            // The ReplicaSets of a rollout stand for the same pods.
+            known.count = known.count.max(count);
+            continue;
+        }
+        let reason = [Lang::En, Lang::Ko].map(|lang| {
+            SmolStr::from(classify(Context { lang, ..ctx }, owner, &message).cause.replace('`', ""))
+        });
+        all.insert(top, UncreatedPods { count, reason });
+    }
+    all
+}
+
+/// Diagnoses a controller's object whose pods, or Jobs, are refused.
+pub fn diagnose(ctx: Context<'_>, owner: &Object) -> Option<Diagnosis> {
+    let (_, message) = refusal(ctx, owner)?;
+    let found = classify(ctx, owner, &message);
+    // For a missing ServiceAccount, the offer of placeholders includes the retry.
+    let needs_retry = !message.contains("service account") || !found.is_fault();
+    let retry = retry_command(ctx, ctx.top_owner(owner)).filter(|_| needs_retry);
+    let found = found.button(retry.and_then(|line| ctx.run(texts::RETRY, line)));
+    Some(if found.is_fault() { found.evidence(&message) } else { found })
+}
+
+/// Returns the command that ends the back-off of a workload whose pods are refused.
+pub fn retry_command(ctx: Context<'_>, workload: &Object) -> Option<String> {
+    let is_refused = |owner: &Object| refusal(ctx, owner).is_some();
+    let can_retry = match workload.resource() {
+        Resource::DEPLOYMENTS => {
+            workload.to_value().at("spec").at("paused").as_bool() != Some(true)
+                && ctx.owned(Resource::REPLICASETS, workload).any(is_refused)
+        }
+        Resource::STATEFULSETS | Resource::DAEMONSETS => is_refused(workload),
+        _ => false,
+    };
+    can_retry.then(|| shell::kubectl("rollout restart", workload, ""))
+}
+
+/// Returns the number of missing pods and the apiserver's message, if the last attempt failed.
+fn refusal(ctx: Context<'_>, owner: &Object) -> Option<(u32, String)> {
+    let value = owner.to_value();
+    let count = u32::try_from(missing(owner.resource(), &value)).ok().filter(|it| *it > 0)?;
+    let event = ctx.last_event(owner, &["FailedCreate", "SuccessfulCreate"]);
+    let event = event.filter(|event| event.reason == "FailedCreate");
+    let message = match owner.resource() {
+        Resource::REPLICASETS | Resource::REPLICATIONCONTROLLERS => {
+            // The condition keeps its first message, so a later Event is more current.
+            let condition = workload::condition(&value, "ReplicaFailure", "True")?;
+            event.map_or(condition.at("message").text(), |event| &event.message)
+        }
+        _ => &event?.message,
+    };
+    // The rest names a pod that never existed, and changes with each attempt.
+    let reason = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
+    Some((count, reason.to_owned()))
+}
+
+/// Returns how many more pods a controller wants than it has.
+fn missing(resource: Resource, value: &Value) -> i64 {
+    let spec = |field: &str| value.at("spec").at(field).as_int();
+    let status = |field: &str| value.at("status").at(field).as_int().unwrap_or(0);
+    match resource {
+        _ if value.at("spec").at("suspend").as_bool() == Some(true) => 0,
+        Resource::CRONJOBS => 1,
+        Resource::DAEMONSETS => status("desiredNumberScheduled") - status("currentNumberScheduled"),
+        Resource::JOBS if workload::condition(value, "Failed", "True").is_some() => 0,
+        Resource::JOBS => {
+            let parallelism = spec("parallelism").unwrap_or(1);
+            let left = spec("completions").unwrap_or(parallelism) - status("succeeded");
+            parallelism.min(left) - status("active")
+        }
+        _ => spec("replicas").unwrap_or(1) - status("replicas"),
+    }
+}
+
+fn classify(ctx: Context<'_>, owner: &Object, message: &str) -> Diagnosis {
+    let word_after = |part: &str| {
+        let word = message.split_once(part)?.1.split(' ').next()?;
+        Some(word.trim_end_matches([':', ',']).trim_matches(['"', '\'']))
+    };
+    let namespace = owner.namespace();
+    if let Some(account) = word_after(": serviceaccount ") {
+        return match ctx.get(Resource::SERVICEACCOUNTS, namespace, account) {
+            Some(_) => ctx.diagnosis(&texts::ACCOUNT_EXISTS, &[account]),
+            None => ctx.diagnosis(&texts::MISSING, &["ServiceAccount", account, namespace]),
+        };
+    }
+    let known = REFUSALS.iter().find_map(|(part, text)| Some((*text, word_after(part)?)));
+    let (text, name) = known.unwrap_or((&texts::REFUSED, ""));
+    ctx.diagnosis(text, &[name, namespace])
+}

@@ -1,0 +1,148 @@
+//! Diagnosis of a node, its machine and the control plane.
+
+use orrery_api::types::Node;
+use orrery_api::{Object, Resource};
+use orrery_cluster::Component;
+use orrery_machines::diagnosis::{Finding, ProblemKind};
+use orrery_sim::HostId;
+use orrery_view::intent::Intent;
+use orrery_view::story::Fault;
+use orrery_view::subject::{Location, ObjectId, Part};
+
+use super::texts::{self, Text};
+use super::{Context, Diagnosis, shell};
+use crate::panels::finding_head;
+
+/// The conditions that report a fault when they are true.
+static PRESSURES: [(&str, &Text); 3] = [
+    ("DiskPressure", &texts::DISK_PRESSURE),
+    ("MemoryPressure", &texts::MEMORY_PRESSURE),
+    ("NetworkUnavailable", &texts::NO_ROUTE),
+];
+
+pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let (name, node) = (object.name(), object.get::<Node>()?);
+    let pressure = || {
+        PRESSURES.iter().find_map(|(kind, text)| {
+            let mut conditions = node.status.conditions.iter();
+            let condition = conditions.find(|it| it.kind == *kind && it.status == "True")?;
+            Some(ctx.diagnosis(text, &[name]).evidence(&condition.message))
+        })
+    };
+    let cordon = || {
+        let uncordon = ctx.run(texts::UNCORDON, format!("kubectl uncordon {}", shell::word(name)));
+        node.spec.unschedulable.then(|| ctx.diagnosis(&texts::CORDONED, &[name]).button(uncordon))
+    };
+    outage(ctx, name)
+        .or_else(|| machine_fault(ctx, name, None))
+        .or_else(|| not_ready(ctx, name))
+        .or_else(pressure)
+        .or_else(cordon)
+}
+
+/// Returns the fault that keeps a node's kubelet from running pods or reporting on them.
+pub fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
+    let cluster = ctx.cluster;
+    let Some(host) = cluster.topology().host(name) else {
+        return Some(ctx.diagnosis(&texts::NO_MACHINE, &[name]));
+    };
+    let repair = |label, fault| ctx.send(label, Intent::Fault(fault));
+    let is_silent = |it: &Finding| !is_one_program(it) && it.kind != ProblemKind::NoNetwork;
+    let found = if !cluster.network().is_up(host) {
+        let start = repair(texts::START_NODE, Fault::StartHost(name.into()));
+        ctx.diagnosis(&texts::POWERED_OFF, &[name]).button(start)
+    } else if is_cut_off(ctx, host) {
+        ctx.diagnosis(&texts::CUT_OFF, &[name]).button(repair(texts::HEAL, Fault::HealAll))
+    } else if let Some(found) =
+        finding(ctx, host, &|it| is_silent(it) && it.kind != ProblemKind::DiskPressure)
+    {
+        found
+    } else if cluster.has_kubelet(host) && cluster.kubelet(host).is_none() {
+        let start = Fault::StartPart(Location::part(name, Part::Kubelet));
+        ctx.diagnosis(&texts::KUBELET_STOPPED, &[name]).button(repair(texts::START_KUBELET, start))
+    } else {
+        let ready = ready_condition(ctx, name).filter(|(status, _)| *status == "Unknown")?;
+        ctx.diagnosis(&texts::NO_HEARTBEAT, &[name]).evidence(ready.1)
+    };
+    Some(Diagnosis { origin: Some(ObjectId::node(name)), ..found })
+}
+
+/// Returns the fault that a node's kubelet reports in its Ready condition.
+pub fn not_ready(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
+    let (_, message) = ready_condition(ctx, name).filter(|(status, _)| *status == "False")?;
+    let text = if message.contains("cni") { &texts::NO_CNI } else { &texts::NOT_READY };
+    let found = ctx.diagnosis(text, &[name]).evidence(message);
+    Some(Diagnosis { origin: Some(ObjectId::node(name)), ..found })
+}
+
+/// Returns a fault in a machine's files or services: any, or that of one static pod.
+pub fn machine_fault(ctx: Context<'_>, name: &str, pod: Option<&str>) -> Option<Diagnosis> {
+    let host = ctx.cluster.topology().host(name)?;
+    finding(ctx, host, &|it| pod.is_none_or(|pod| pod.starts_with(it.program.as_str())))
+}
+
+/// Returns the fault that keeps a control plane component from working on every master.
+pub fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option<Diagnosis> {
+    let (cluster, masters) = (ctx.cluster, ctx.cluster.topology().masters());
+    let running =
+        |of: fn(u8) -> Component| (0..masters).filter(|at| cluster.is_running(of(*at))).count();
+    let (members, founders) = (running(Component::Etcd), usize::from(cluster.config().founders()));
+    let found = if 2 * members <= founders {
+        ctx.diagnosis(&texts::NO_QUORUM, &[&members.to_string(), &founders.to_string()])
+    } else if running(Component::Apiserver) == 0 {
+        ctx.diagnosis(&texts::NO_COMPONENT, &["kube-apiserver"])
+    } else if running(component) == 0 {
+        let is_scheduler = component(0) == Component::Scheduler(0);
+        let program = if is_scheduler { "kube-scheduler" } else { "kube-controller-manager" };
+        ctx.diagnosis(&texts::NO_COMPONENT, &[program])
+    } else {
+        return None;
+    };
+    let name = cluster.topology().name(cluster.topology().master(0));
+    let master = ctx.get(Resource::NODES, "", name).filter(|_| masters == 1);
+    Some(Diagnosis { origin: master.map(super::id_of), ..found })
+}
+
+/// Returns whether cut links leave a worker without a route to any master and back.
+fn is_cut_off(ctx: Context<'_>, host: HostId) -> bool {
+    let (topology, network) = (ctx.cluster.topology(), ctx.cluster.network());
+    let connects = |a, b| network.passes(a, b) && network.passes(b, a);
+    let mut masters = (0..topology.masters()).map(|at| topology.master(at));
+    if topology.is_master(host) {
+        // A master needs a majority of the masters, itself included.
+        let reachable = masters.filter(|other| *other == host || connects(host, *other)).count();
+        return 2 * reachable <= usize::from(topology.masters());
+    }
+    let balancer = topology.balancer();
+    !connects(host, balancer) || !masters.any(|master| connects(balancer, master))
+}
+
+fn is_one_program(finding: &Finding) -> bool {
+    finding.program == "etcd" || finding.program.starts_with("kube-")
+}
+
+fn finding(
+    ctx: Context<'_>,
+    host: HostId,
+    is_wanted: &dyn Fn(&Finding) -> bool,
+) -> Option<Diagnosis> {
+    let findings = ctx.cluster.findings(host);
+    let finding =
+        findings.iter().find(|it| it.kind != ProblemKind::IgnoredFlag && is_wanted(it))?;
+    let head = finding_head(ctx.cluster, host, finding, ctx.lang);
+    let name = ctx.cluster.topology().name(host);
+    let text = match finding.kind {
+        ProblemKind::Stopped => &texts::UNIT_STOPPED,
+        _ => &texts::MACHINE,
+    };
+    let found = ctx.diagnosis(text, &[&head.title, name, &finding.program]);
+    let evidence = format!("{} {}", head.text, head.message);
+    Some(Diagnosis { buttons: head.buttons, ..found.evidence(&evidence) })
+}
+
+/// Returns the status and message of a node's Ready condition.
+fn ready_condition<'a>(ctx: Context<'a>, name: &str) -> Option<(&'a str, &'a str)> {
+    let node = ctx.get(Resource::NODES, "", name)?.get::<Node>()?;
+    let ready = node.status.conditions.iter().find(|it| it.kind == "Ready")?;
+    Some((&ready.status, &ready.message))
+}

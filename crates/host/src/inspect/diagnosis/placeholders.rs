@@ -1,0 +1,256 @@
+//! Placeholders for the objects that a manifest refers to but lacks, as kubectl commands.
+
+use orrery_api::{Object, Resource, Value, volumes};
+use orrery_kubelet::cri::Reference;
+use orrery_sim::Fingerprint;
+use orrery_view::pod::PodDisplayState;
+
+use super::claim::{self, NO_PROVISIONER};
+use super::shell::{namespace_flag, word};
+use super::{Context, Diagnosis, references, texts};
+
+/// The value of every key and credential.
+const VALUE: &str = "placeholder";
+/// Maximum number of objects that one click creates.
+const OBJECTS_MAX: usize = 30;
+/// Maximum number of a StatefulSet's replicas that get volumes.
+const REPLICAS_MAX: i64 = 10;
+
+/// An object to create, or to add keys to.
+struct Missing {
+    resource: Resource,
+    namespace: String,
+    name: String,
+    content: Content,
+}
+
+enum Content {
+    /// The keys of a ConfigMap or Secret; none for other kinds.
+    Keys(Vec<String>),
+    /// The registry of an image pull Secret.
+    Registry(String),
+    /// The fields of a kind that `kubectl create` has no subcommand for, as JSON.
+    Fields(String),
+}
+
+/// The missing objects found so far.
+pub struct Placeholders<'a> {
+    ctx: Context<'a>,
+    /// The documents of the manifest, which need no placeholders.
+    defined: &'a [Value],
+    missing: Vec<Missing>,
+}
+
+impl<'a> Placeholders<'a> {
+    pub fn new(ctx: Context<'a>, defined: &'a [Value]) -> Self {
+        Self { ctx, defined, missing: Vec::new() }
+    }
+
+    /// Diagnoses a command that the apiserver refused for lack of a Namespace or ServiceAccount.
+    pub fn refusal(&self) -> Option<Diagnosis> {
+        let first = self.missing.first()?;
+        let text = match first.resource {
+            Resource::NAMESPACES => &texts::NAMESPACE_MISSING,
+            Resource::SERVICEACCOUNTS => &texts::POD_REFUSED,
+            _ => return None,
+        };
+        Some(self.ctx.diagnosis(text, &[&first.name]))
+    }
+
+    /// Diagnoses a missing object that no pod has failed on, so far.
+    pub fn warning(&self) -> Option<Diagnosis> {
+        let is_absent = |it: &&Missing| {
+            !it.namespace.is_empty() && self.ctx.get(it.resource, &it.namespace, &it.name).is_none()
+        };
+        let first = self.missing.iter().find(is_absent)?;
+        let args = [first.resource.info().kind, &first.name, &first.namespace];
+        let found = self.ctx.diagnosis(&texts::MISSING, &args);
+        let found = Diagnosis { state: PodDisplayState::NotReady, ..found };
+        Some(match first.content {
+            Content::Registry(_) => found.fix(&self.ctx.format(texts::PULL_SECRET, &[])),
+            _ => found,
+        })
+    }
+
+    /// Adds an object that has no contents, unless it exists.
+    pub fn add_empty(&mut self, resource: Resource, namespace: &str, name: &str) {
+        self.add(resource, (namespace, name), Content::Keys(Vec::new()));
+    }
+
+    /// Adds everything that an object in `namespace` refers to.
+    pub fn add_needs_of(&mut self, object: &Value, namespace: &str) {
+        self.add_empty(Resource::NAMESPACES, "", namespace);
+        let (name, spec) = (object.at("metadata").at("name").text(), object.at("spec"));
+        match object.at("kind").text() {
+            "Pod" => self.add_pod_needs(spec, namespace),
+            "PersistentVolumeClaim" => self.add_storage(object, namespace, name),
+            "CronJob" => {
+                let path = ["jobTemplate", "spec", "template", "spec"];
+                self.add_pod_needs(spec.at_path(&path), namespace);
+            }
+            _ => self.add_pod_needs(spec.at("template").at("spec"), namespace),
+        }
+        for template in spec.at("volumeClaimTemplates").items() {
+            for ordinal in 0..spec.at("replicas").as_int().unwrap_or(1).min(REPLICAS_MAX) {
+                let claim =
+                    format!("{}-{name}-{ordinal}", template.at("metadata").at("name").text());
+                self.add_storage(template, namespace, &claim);
+            }
+        }
+    }
+
+    fn add_pod_needs(&mut self, spec: &Value, namespace: &str) {
+        let account = spec.at("serviceAccountName").as_str();
+        let account = account.unwrap_or(spec.at("serviceAccount").text());
+        // Every namespace gets its default account by itself.
+        if account != "default" {
+            self.add_empty(Resource::SERVICEACCOUNTS, namespace, account);
+        }
+        for it in references::of(spec) {
+            let existing = self.ctx.get(it.resource, namespace, it.name);
+            let mounted = it.mounted_keys.iter().filter(|_| existing.is_none());
+            let is_missing = |key: &&&str| existing.is_none_or(|it| !references::has_key(it, key));
+            let keys = it.keys.iter().filter(is_missing).chain(mounted);
+            let keys = keys.filter(|key| is_valid(key)).map(ToString::to_string).collect();
+            self.add(it.resource, (namespace, it.name), Content::Keys(keys));
+        }
+        let mut images = references::containers(spec).map(|it| it.at("image").text());
+        let registry = images.find_map(|image| Reference::parse(image).ok());
+        let registry = registry.map_or("docker.io".to_owned(), |it| it.domain.to_string());
+        for secret in spec.at("imagePullSecrets").items() {
+            let name = secret.at("name").text();
+            self.add(Resource::SECRETS, (namespace, name), Content::Registry(registry.clone()));
+        }
+    }
+
+    /// Adds the StorageClass of a claim, and a volume for it if nothing would provision one.
+    fn add_storage(&mut self, claim: &Value, namespace: &str, name: &str) {
+        let ctx = self.ctx;
+        let live = ctx.get(Resource::PERSISTENTVOLUMECLAIMS, namespace, name).map(Object::to_value);
+        let claim = live.as_ref().unwrap_or(claim);
+        let (spec, class) = (claim.at("spec"), volumes::class_of(claim));
+        let has_default = || {
+            let mut defined = self.defined.iter().map(|it| it.at("kind").text());
+            ctx.list(Resource::STORAGECLASSES, "").next().is_some()
+                || defined.any(|kind| kind == "StorageClass")
+        };
+        if !spec.at("volumeName").is_empty()
+            || claim::has_volume(ctx, claim)
+            || self.defined.iter().any(|it| it.at("kind").text() == "PersistentVolume")
+            || self.is_defined(Resource::STORAGECLASSES, class)
+            || live.is_none() && !volumes::has_class(claim) && has_default()
+        {
+            return;
+        }
+        let existing = ctx.get(Resource::STORAGECLASSES, "", class).map(Object::to_value);
+        let driver = ctx.list(Resource::CSIDRIVERS, "").next().filter(|_| !class.is_empty());
+        let provisioner = match &existing {
+            Some(class) => class.at("provisioner").text(),
+            None => driver.map_or(NO_PROVISIONER, Object::name),
+        };
+        let fields = format!(r#""provisioner":{}"#, Value::from(provisioner).to_json());
+        self.add(Resource::STORAGECLASSES, ("", class), Content::Fields(fields));
+        if provisioner == NO_PROVISIONER {
+            self.add_volume(claim, namespace, name);
+        }
+    }
+
+    /// Adds a hostPath volume that fits a claim.
+    fn add_volume(&mut self, claim: &Value, namespace: &str, name: &str) {
+        let spec = claim.at("spec");
+        let id = Fingerprint::of_str(&format!("{namespace}/{name}")) as u16;
+        let name = format!("{VALUE}-{name:.200}-{id:04x}");
+        let size = spec.at_path(&["resources", "requests", "storage"]).clone();
+        let path = Value::from(format!("/tmp/{name}").as_str());
+        let volume = Value::map([
+            ("accessModes", spec.at("accessModes").clone()),
+            ("capacity", Value::map([("storage", size)])),
+            ("hostPath", Value::map([("path", path), ("type", "DirectoryOrCreate".into())])),
+            ("storageClassName", volumes::class_of(claim).into()),
+            ("volumeMode", volumes::mode(claim).into()),
+        ]);
+        let fields = format!(r#""spec":{}"#, volume.to_json());
+        self.add(Resource::PERSISTENTVOLUMES, ("", &name), Content::Fields(fields));
+    }
+
+    fn is_defined(&self, resource: Resource, name: &str) -> bool {
+        self.defined.iter().any(|it| {
+            it.at("kind").text() == resource.info().kind
+                && it.at("metadata").at("name").text() == name
+        })
+    }
+
+    fn add(&mut self, resource: Resource, (namespace, name): (&str, &str), content: Content) {
+        let adds_keys = matches!(&content, Content::Keys(keys) if !keys.is_empty());
+        let exists = self.ctx.get(resource, namespace, name).is_some();
+        if exists && !adds_keys || !is_valid(name) || self.is_defined(resource, name) {
+            return;
+        }
+        let is_same = |it: &&mut Missing| {
+            it.resource == resource && it.namespace == namespace && it.name == name
+        };
+        let is_full = self.missing.len() >= OBJECTS_MAX;
+        match (self.missing.iter_mut().find(is_same), content) {
+            (Some(Missing { content: Content::Keys(known), .. }), Content::Keys(keys)) => {
+                known.extend(keys);
+            }
+            (None, content) if !is_full => {
+                let (namespace, name) = (namespace.to_owned(), name.to_owned());
+                self.missing.push(Missing { resource, namespace, name, content });
+            }
+            _ => {}
+        }
+    }
+
+    /// Adds a button that creates the placeholders and then runs `then`, if anything is missing.
+    pub fn offer(&self, mut found: Diagnosis, then: &[String]) -> Diagnosis {
+        if self.missing.is_empty() {
+            return found;
+        }
+        let name = |it: &Missing| format!("{} `{}`", it.resource.info().kind, it.name);
+        found.placeholders = self.missing.iter().map(name).collect();
+        let commands = self.missing.iter().map(|it| self.command(it)).chain(then.iter().cloned());
+        let line = commands.collect::<Vec<_>>().join(" && ");
+        found.buttons.splice(0..0, self.ctx.run(texts::CREATE_PLACEHOLDERS, line));
+        found
+    }
+
+    fn command(&self, Missing { resource, namespace, name, content }: &Missing) -> String {
+        let (info, is_secret) = (resource.info(), *resource == Resource::SECRETS);
+        let target = format!("{}{}", word(name), namespace_flag(namespace));
+        match content {
+            Content::Keys(keys) => {
+                let unique = keys.iter().enumerate().filter(|(at, key)| !keys[..*at].contains(key));
+                let keys = unique.map(|(_, key)| key);
+                if self.ctx.get(*resource, namespace, name).is_some() {
+                    let data: Vec<_> = keys.map(|key| format!(r#""{key}":"{VALUE}""#)).collect();
+                    let field = if is_secret { "stringData" } else { "data" };
+                    let patch = word(&format!(r#"{{"{field}":{{{}}}}}"#, data.join(",")));
+                    return format!("kubectl patch {} {target} -p {patch}", info.singular);
+                }
+                let kind = if is_secret { "secret generic" } else { info.singular };
+                let literals = keys.map(|key| format!(" --from-literal={key}={VALUE}"));
+                format!("kubectl create {kind} {target}{}", literals.collect::<String>())
+            }
+            Content::Registry(server) => format!(
+                "kubectl create secret docker-registry {target} --docker-server={} \
+                 --docker-username={VALUE} --docker-password={VALUE}",
+                word(server)
+            ),
+            Content::Fields(fields) => {
+                let is_class = *resource == Resource::STORAGECLASSES;
+                let version = if is_class { "storage.k8s.io/v1" } else { "v1" };
+                let head = format!(r#""apiVersion":"{version}","kind":"{}""#, info.kind);
+                let json = format!(r#"{{{head},"metadata":{{"name":"{name}"}},{fields}}}"#);
+                format!("printf %s {} | kubectl create -f -", word(&json))
+            }
+        }
+    }
+}
+
+/// Returns whether `text` can be an object's name or key. Nothing else is put into a command, so a
+/// manifest cannot smuggle in a flag or shell syntax.
+fn is_valid(text: &str) -> bool {
+    let is_allowed = |c: char| c.is_ascii_alphanumeric() || "-_.".contains(c);
+    (1..=253).contains(&text.len()) && !text.starts_with('-') && text.chars().all(is_allowed)
+}

@@ -1,0 +1,118 @@
+//! Diagnosis of a pod, in the order of its life: scheduling, node, volumes, containers, readiness.
+
+use orrery_api::Object;
+use orrery_api::types::Pod;
+
+use super::{
+    Context, Diagnosis, container, finalizers, node, references, scheduling, shell, texts,
+};
+
+pub fn is_ready(object: &Object) -> bool {
+    object.get::<Pod>().is_some_and(Pod::is_ready)
+}
+
+pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let pod = object.get::<Pod>()?;
+    if object.meta().deletion_timestamp.is_some() {
+        return Some(terminating(ctx, object, pod));
+    }
+    match pod.status.phase.as_str() {
+        "Succeeded" => return None,
+        "Failed" => return failed(ctx, object, pod),
+        _ if !pod.is_assigned() => return scheduling::diagnose(ctx, object, pod),
+        _ => {}
+    }
+    node_fault(ctx, object, pod)
+        .or_else(|| setup_fault(ctx, object, pod))
+        .or_else(|| container::diagnose(ctx, object, pod))
+        .or_else(|| readiness_gate(ctx, pod))
+}
+
+fn terminating(ctx: Context<'_>, object: &Object, pod: &Pod) -> Diagnosis {
+    let grace = object.meta().deletion_grace_period_seconds.unwrap_or(0);
+    if grace == 0 {
+        return finalizers(ctx, object).unwrap_or_else(|| ctx.diagnosis(&texts::DELETING, &[]));
+    }
+    let Some(outage) = node::outage(ctx, &pod.spec.node_name) else {
+        return ctx.diagnosis(&texts::TERMINATING, &[&grace.to_string()]);
+    };
+    let force = shell::kubectl("delete", object, "--force --grace-period=0");
+    outage.effect(ctx.format(texts::STUCK_TERMINATING, &[])).button(ctx.run(texts::FORCE, force))
+}
+
+/// Diagnoses a pod in the phase Failed, whose containers never restart.
+fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    let (reason, message) = (pod.status.reason.as_str(), &pod.status.message);
+    let node = pod.spec.node_name.as_str();
+    let found = match reason {
+        "" => return container::diagnose(ctx, object, pod),
+        "Evicted" if message.contains("memory") || message.contains("Memory") => {
+            ctx.diagnosis(&texts::EVICTED_MEMORY, &[node])
+        }
+        "Evicted" => ctx.diagnosis(&texts::EVICTED_DISK, &[node]).fix(ctx.lang.advice_full_disk()),
+        "DeadlineExceeded" => ctx.diagnosis(&texts::DEADLINE, &[]),
+        _ => ctx.diagnosis(&texts::REJECTED, &[node, reason]),
+    };
+    Some(found.evidence(message))
+}
+
+/// Returns the fault of the pod's node, if it affects the pod.
+fn node_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    let name = &pod.spec.node_name;
+    if let Some(outage) = node::outage(ctx, name) {
+        let effect = if pod.is_ready() { texts::STATUS_IS_STALE } else { texts::ON_LOST_NODE };
+        return Some(outage.effect(ctx.format(effect, &[])));
+    }
+    if object.meta().controller().is_some_and(|owner| owner.kind == "Node") {
+        return node::machine_fault(ctx, name, Some(object.name()));
+    }
+    let needs_network = !pod.is_ready() && !pod.spec.host_network && pod.status.pod_ip.is_empty();
+    node::not_ready(ctx, name).filter(|_| needs_network)
+}
+
+/// Diagnoses a pod whose volumes or sandbox cannot be set up.
+fn setup_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    const REASONS: [&str; 6] = [
+        "FailedMount",
+        "FailedAttachVolume",
+        "FailedCreatePodSandBox",
+        "SuccessfulAttachVolume",
+        "Pulling",
+        "Pulled",
+    ];
+    if !pod.status.pod_ip.is_empty() && !pod.spec.host_network || pod.is_ready() {
+        return None;
+    }
+    let event = ctx.last_event(object, &REASONS)?;
+    let message = event.message.as_str();
+    let volume = message.split('"').nth(1).unwrap_or_default();
+    let found = match event.reason.as_str() {
+        "FailedMount" if references::is_about_missing(message) => {
+            references::diagnose(ctx, object, message)
+        }
+        "FailedMount" if message.contains("error processing PVC") => {
+            scheduling::claim_fault(ctx, object, pod)
+                .unwrap_or_else(|| ctx.diagnosis(&texts::RETRYING, &[]))
+        }
+        "FailedMount" if message.contains("hostPath") || message.contains("does not exist") => {
+            ctx.diagnosis(&texts::HOST_PATH, &[volume, &pod.spec.node_name])
+        }
+        "FailedMount" if message.contains("CSI drivers") => {
+            ctx.diagnosis(&texts::NO_CSI_DRIVER, &[volume, &pod.spec.node_name])
+        }
+        "FailedAttachVolume" if message.contains("Multi-Attach") => {
+            ctx.diagnosis(&texts::MULTI_ATTACH, &[volume]).fix(ctx.lang.advice_attached())
+        }
+        "FailedMount" | "FailedAttachVolume" => ctx.diagnosis(&texts::MOUNT, &[volume]),
+        "FailedCreatePodSandBox" => ctx.diagnosis(&texts::SANDBOX, &[&pod.spec.node_name]),
+        _ => return None,
+    };
+    Some(if found.is_fault() { found.evidence(message) } else { found })
+}
+
+fn readiness_gate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
+    let is_true = |kind: &str| pod.condition(kind).is_some_and(|it| it.status == "True");
+    let gate = pod.spec.readiness_gates.iter().find(|gate| !is_true(&gate.condition_type))?;
+    is_true("ContainersReady")
+        .then(|| ctx.diagnosis(&texts::READINESS_GATE, &[&gate.condition_type]))
+}

@@ -1,0 +1,129 @@
+//! Diagnosis of a pod that has no node.
+
+use orrery_api::types::{Node, Pod, Taint};
+use orrery_api::{Object, Resource, volumes};
+use orrery_cluster::Component;
+use orrery_view::story::Explanation;
+
+use super::texts::{self, Text};
+use super::{Context, Diagnosis, node, shell};
+use crate::inspect::decision;
+
+/// Parts of the scheduler's message. Filters that run later come first, because a node that reached
+/// them is closer to fitting.
+static REASONS: [(&str, &Text); 11] = [
+    ("didn't match pod affinity", &texts::POD_AFFINITY),
+    ("anti-affinity", &texts::POD_ANTI_AFFINITY),
+    ("missing required label", &texts::SPREAD_LABEL),
+    ("topology spread", &texts::SPREAD),
+    ("PersistentVolume's node affinity", &texts::VOLUME_ZONE),
+    ("available persistent volumes", &texts::VOLUME_ELSEWHERE),
+    ("max volume count", &texts::VOLUME_COUNT),
+    ("ReadWriteOncePod", &texts::VOLUME_EXCLUSIVE),
+    ("Insufficient ", &texts::INSUFFICIENT),
+    ("Too many pods", &texts::TOO_MANY_PODS),
+    ("free ports", &texts::HOST_PORT),
+];
+
+pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    if let Some(gate) = pod.spec.scheduling_gates.first() {
+        let patch = r#"--type=merge -p '{"spec":{"schedulingGates":null}}'"#;
+        let remove = ctx.run(texts::REMOVE_GATES, shell::kubectl("patch", object, patch));
+        return Some(ctx.diagnosis(&texts::GATED, &[gate.at("name").text()]).button(remove));
+    }
+    if !matches!(pod.spec.scheduler_name.as_str(), "" | "default-scheduler") {
+        return Some(ctx.diagnosis(&texts::UNKNOWN_SCHEDULER, &[&pod.spec.scheduler_name]));
+    }
+    if let Some(found) = node::control_plane(ctx, Component::Scheduler) {
+        return Some(found);
+    }
+    if let Some(found) = claim_fault(ctx, object, pod) {
+        return Some(found);
+    }
+    let condition = pod.condition("PodScheduled").filter(|it| it.status == "False")?;
+    if !pod.status.nominated_node_name.is_empty() {
+        return Some(ctx.diagnosis(&texts::PREEMPTING, &[&pod.status.nominated_node_name]));
+    }
+    let message = condition.message.split(" preemption:").next().unwrap_or_default();
+    let found = match REASONS.iter().find(|(part, _)| message.contains(part)) {
+        Some(("Insufficient ", _)) => insufficient(ctx, object, message),
+        Some(("PersistentVolume's node affinity", text)) => {
+            ctx.diagnosis(text, &[]).fix(ctx.lang.advice_other_zone())
+        }
+        Some((_, text)) => ctx.diagnosis(text, &[]),
+        None if message.contains("unbound immediate") => {
+            ctx.diagnosis(&texts::CLAIM_BINDING, &[]).fix(ctx.lang.advice_unbound())
+        }
+        None => no_candidate(ctx, pod).unwrap_or_else(|| ctx.diagnosis(&texts::UNSCHEDULABLE, &[])),
+    };
+    Some(with_autoscaler(ctx, object, found).evidence(message))
+}
+
+/// Returns the fault of the first claim of a pod that has one.
+pub fn claim_fault(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
+    pod.spec.volumes.iter().find_map(|volume| {
+        let name = volumes::claim_of(object.name(), volume)?;
+        match ctx.get(Resource::PERSISTENTVOLUMECLAIMS, object.namespace(), &name) {
+            Some(claim) => super::diagnose(ctx, claim).filter(Diagnosis::is_fault),
+            None => Some(ctx.diagnosis(&texts::CLAIM_MISSING, &[&name, object.namespace()])),
+        }
+    })
+}
+
+fn insufficient(ctx: Context<'_>, object: &Object, message: &str) -> Diagnosis {
+    let prose = |resource: &str| if resource == "cpu" { "CPU" } else { resource }.to_owned();
+    if let Some(Explanation::Lacking(resource, needs, node, free)) =
+        ctx.decision(object).map(decision::explanation)
+    {
+        return ctx.diagnosis(&texts::LACKING, &[&needs, &prose(&resource), &node, &free]);
+    }
+    let resources = message.split("Insufficient ").skip(1);
+    let names = resources.filter_map(|rest| rest.split([',', ' ']).next());
+    let names: Vec<String> = names.map(|name| prose(name.trim_end_matches('.'))).collect();
+    ctx.diagnosis(&texts::INSUFFICIENT, &[&names.join(", ")])
+}
+
+/// Diagnoses a pod that selects no node, or only nodes that refuse it.
+fn no_candidate(ctx: Context<'_>, pod: &Pod) -> Option<Diagnosis> {
+    if ctx.list(Resource::NODES, "").next().is_none() {
+        return Some(ctx.diagnosis(&texts::NO_NODES, &[]));
+    }
+    let is_selected = |node: &&Object| pod.spec.selects_node(node.name(), &node.meta().labels);
+    let is_master =
+        |node: &&Object| node.meta().labels.contains_key("node-role.kubernetes.io/control-plane");
+    let Some(closest) = ctx.list(Resource::NODES, "").filter(is_selected).min_by_key(is_master)
+    else {
+        let selector = &pod.spec.node_selector;
+        let has_labels = |node: &Object| {
+            selector.iter().all(|(key, value)| node.meta().labels.get(key) == Some(value))
+        };
+        return Some(match ctx.list(Resource::NODES, "").any(has_labels) {
+            true => ctx.diagnosis(&texts::NODE_AFFINITY, &[]),
+            false => ctx.diagnosis(&texts::NODE_SELECTOR, &[&super::service::pairs(selector)]),
+        });
+    };
+    let repels = |taint: &&Taint| {
+        taint.effect != "PreferNoSchedule"
+            && !pod.spec.tolerations.iter().any(|toleration| toleration.tolerates(taint))
+    };
+    let taint = closest.get::<Node>()?.spec.taints.iter().find(repels)?;
+    let is_condition = taint.key.starts_with("node.kubernetes.io/");
+    let of_node = is_condition.then(|| super::diagnose(ctx, closest)).flatten();
+    let of_node = of_node.map(|found| found.effect(ctx.format(texts::NO_OTHER_NODE, &[])));
+    let taint = crate::nodes::taint(taint);
+    of_node.or_else(|| Some(ctx.diagnosis(&texts::TAINT, &[&taint, closest.name()])))
+}
+
+/// Replaces the fix by what the cluster autoscaler reports, if it has considered the pod.
+fn with_autoscaler(ctx: Context<'_>, object: &Object, found: Diagnosis) -> Diagnosis {
+    let reasons = ["FailedToScaleUpGroup", "NotTriggerScaleUp", "TriggeredScaleUp"];
+    let Some(event) = ctx.last_event(object, &reasons) else { return found };
+    match event.reason.as_str() {
+        "FailedToScaleUpGroup" => found.fix(ctx.lang.advice_sold_out()),
+        "TriggeredScaleUp" => found.fix(&ctx.format(texts::SCALING_UP, &[])),
+        _ if event.message.contains("max node group size") => {
+            found.fix(ctx.lang.advice_no_machines())
+        }
+        _ => found,
+    }
+}

@@ -1,0 +1,40 @@
+//! Command lines for the terminal, with the user's names quoted.
+
+use orrery_api::Object;
+
+/// Returns `text` as one shell word, in quotes only if it needs them.
+pub fn word(text: &str) -> String {
+    let is_plain = |c: char| c.is_alphanumeric() || "-_./:=@".contains(c);
+    match !text.is_empty() && text.chars().all(is_plain) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', "'\\''")),
+    }
+}
+
+/// Returns the flag that selects a namespace, with a leading space; empty for the default one.
+pub fn namespace_flag(namespace: &str) -> String {
+    match namespace {
+        "" | "default" => String::new(),
+        other => format!(" -n {}", word(other)),
+    }
+}
+
+/// Returns a kubectl command on an object. `rest` must already be quoted.
+pub fn kubectl(verb: &str, object: &Object, rest: &str) -> String {
+    let target = word(&format!("{}/{}", object.resource().info().singular, object.name()));
+    let line = format!("kubectl {verb} {target}{} {rest}", namespace_flag(object.namespace()));
+    line.trim_end().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn words_are_quoted_if_the_shell_would_interpret_them() {
+        assert_eq!(word("--from-literal=a.b=c"), "--from-literal=a.b=c");
+        assert_eq!(word("a; echo $(b)"), "'a; echo $(b)'");
+        assert_eq!(word("it's"), r"'it'\''s'");
+        assert_eq!(word(""), "''");
+    }
+}

@@ -1,0 +1,143 @@
+//! The table of unhealthy states and their headlines in both languages.
+//!
+//! Each file in `cases` is a script whose comments hold the table:
+//!
+//! - `#? SUBJECT | ENGLISH | KOREAN` checks a headline; `-` stands for a healthy subject. A subject
+//!   is `Kind [namespace/]name`, where `name*` is the first match, or `file NAME`, or `terminal`.
+//! - `#+ TEXT` and `#- TEXT` check that the rest of that English panel has, or lacks, TEXT.
+//! - `#! LABEL` presses one of its buttons.
+
+use orrery_cluster::Session;
+use orrery_scenario::{Script, ScriptRunner};
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::panel::{Block, ButtonAction, Topic};
+
+use super::{Context, id_of};
+use crate::names::resource_of;
+use crate::panels::Panels;
+
+fn topic(session: &Session, subject: &str) -> Topic {
+    let (kind, name) = subject.split_once(' ').unwrap_or((subject, ""));
+    let resource = match kind {
+        "file" => return Topic::Applied(name.into()),
+        "terminal" => return Topic::Refusal(None),
+        kind => resource_of(kind).expect("a kind"),
+    };
+    let default = if resource.info().namespaced { "default" } else { "" };
+    let (namespace, name) = name.split_once('/').unwrap_or((default, name));
+    let ctx = Context { cluster: session.cluster(), session: None, lang: Lang::En };
+    let object = ctx.list(resource, namespace).find(|object| match name.strip_suffix('*') {
+        Some(prefix) => object.name().starts_with(prefix),
+        None => object.name() == name,
+    });
+    Topic::Diagnosis(id_of(object.unwrap_or_else(|| panic!("there is no {subject}"))).into())
+}
+
+fn headline(blocks: &[Block]) -> &str {
+    match blocks.first() {
+        Some(Block::Headline(head)) => &head.title,
+        _ => "-",
+    }
+}
+
+/// Returns the command of the button with this label.
+fn command<'a>(blocks: &'a [Block], label: &str) -> Option<&'a str> {
+    let mut buttons = blocks.iter().flat_map(|block| match block {
+        Block::Headline(head) => head.buttons.as_slice(),
+        _ => &[],
+    });
+    buttons.find_map(|button| match button {
+        (text, ButtonAction::Send(Intent::Run(line))) if text == label => Some(line.as_str()),
+        _ => None,
+    })
+}
+
+fn check(name: &str) {
+    let path = format!("src/inspect/diagnosis/cases/{name}.case");
+    let text = std::fs::read_to_string(&path).unwrap();
+    let mut runner = ScriptRunner::new(&Script::parse(&text).0);
+    let (mut so_far, mut played) = (String::new(), 0);
+    let (mut panel, mut failures) = (Vec::new(), Vec::new());
+    for (number, line) in (1..).zip(text.lines()) {
+        let mut fail = |actual: String| failures.push(format!("{path}:{number}: {actual}"));
+        match line.split_at_checked(3).unwrap_or_default() {
+            ("#? ", row) => {
+                let (script, errors) = Script::parse(&so_far);
+                assert_eq!(errors, []);
+                script.steps[played..].iter().for_each(|step| _ = runner.play(step));
+                played = script.steps.len();
+                let (subject, session) = (row.split(" | ").next().unwrap(), runner.session());
+                let topic = topic(session, subject);
+                let [en, ko] = [Lang::En, Lang::Ko]
+                    .map(|lang| Panels::default().get(session, &topic, lang, None).blocks);
+                let actual = format!("#? {subject} | {} | {}", headline(&en), headline(&ko));
+                if actual != line {
+                    fail(format!("{actual}\n{en:?}"));
+                }
+                panel = en;
+            }
+            (sign @ ("#+ " | "#- "), part) => {
+                if format!("{panel:?}").contains(part) != (sign == "#+ ") {
+                    fail(format!("{panel:?}"));
+                }
+            }
+            ("#! ", label) => match command(&panel, label) {
+                Some(line) => so_far += &format!("$ {line}\n"),
+                None => fail(format!("{panel:?}")),
+            },
+            _ => so_far += &format!("{line}\n"),
+        }
+    }
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+fn containers_that_do_not_run() {
+    check("containers");
+}
+
+#[test]
+fn pods_that_are_not_scheduled() {
+    check("scheduling");
+}
+
+#[test]
+fn workloads() {
+    check("workloads");
+}
+
+#[test]
+fn claims_and_volumes() {
+    check("storage");
+}
+
+#[test]
+fn services() {
+    check("services");
+}
+
+#[test]
+fn nodes_and_their_pods() {
+    check("nodes");
+}
+
+#[test]
+fn nodes_under_pressure() {
+    check("pressure");
+}
+
+#[test]
+fn a_cluster_without_a_pod_network() {
+    check("network");
+}
+
+#[test]
+fn drills_show_only_symptoms() {
+    check("drills");
+}
+
+#[test]
+fn placeholders_bring_a_manifest_up() {
+    check("placeholders");
+}

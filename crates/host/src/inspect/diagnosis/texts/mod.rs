@@ -1,0 +1,100 @@
+//! The sentences of diagnoses, in English and Korean.
+//!
+//! They are here rather than in `orrery_view::i18n` because only the engine needs them. In a
+//! template, `{0}` is an argument, `{이}` is a Korean particle in the form that fits the preceding
+//! word, and backticks enclose a name or a command.
+
+mod node;
+mod pod;
+mod scheduling;
+mod service;
+mod workload;
+
+use orrery_view::i18n::Texts;
+use orrery_view::i18n::josa::Josa;
+use orrery_view::pod::PodDisplayState;
+
+pub use node::*;
+pub use pod::*;
+pub use scheduling::*;
+pub use service::*;
+pub use workload::*;
+
+/// Maximum number of characters shown of an argument.
+const ARGUMENT_MAX: usize = 160;
+
+/// The templates of one kind of fault.
+pub struct Text {
+    pub state: PodDisplayState,
+    pub cause: Texts,
+    /// Empty if the caller supplies the fix.
+    pub fix: Texts,
+}
+
+/// Defines faults: `NAME: State, English cause, Korean cause, English fix, Korean fix;`.
+macro_rules! faults {
+    ($($name:ident: $state:ident, $en:literal, $ko:literal, $fix:literal, $ko_fix:literal;)*) => {
+        $(pub static $name: super::Text = super::Text {
+            state: super::PodDisplayState::$state,
+            cause: [$en, $ko],
+            fix: [$fix, $ko_fix],
+        };)*
+    };
+}
+
+/// Defines labels and single sentences: `NAME = English, Korean;`.
+macro_rules! labels {
+    ($($name:ident = $en:literal, $ko:literal;)*) => {
+        $(pub const $name: orrery_view::i18n::Texts = [$en, $ko];)*
+    };
+}
+
+use {faults, labels};
+
+labels! {
+    OPEN = "Open the {0}", "{0} 보기";
+    SHOW_WHY = "Show why", "원인 보기";
+    CREATE_PLACEHOLDERS = "Create placeholders", "임시 오브젝트 만들기";
+    PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음을 임시로 만듭니다:";
+    MORE_PLACEHOLDERS = "It also creates the other missing objects ({0}).", "빠진 오브젝트 {0}개도 함께 만듭니다.";
+    TERMINAL_BUSY = "The terminal is in use. Press Ctrl+C there, or type `exit`, before you use a button.",
+        "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
+    DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",
+        "장애 대응 연습 중입니다. 고장을 고치거나 정답을 볼 때까지 원인을 숨깁니다.";
+    SYMPTOM = "`{0}` is {1}", "`{0}`의 상태는 {1}입니다";
+    SYMPTOM_NOT_READY = "`{0}` is not ready", "`{0}`{이} 준비되지 않았습니다";
+}
+
+/// Fills in a template. Arguments are inserted as they are, never read as templates.
+pub fn format(template: &str, args: &[&str]) -> String {
+    let mut parts = template.split('{');
+    let mut out = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (name, rest) = part.split_once('}').unwrap_or(("", part));
+        let particle = match name {
+            "은" => Some(Josa::Topic),
+            "이" => Some(Josa::Subject),
+            "을" => Some(Josa::Object),
+            "과" => Some(Josa::With),
+            "으로" => Some(Josa::Toward),
+            _ => None,
+        };
+        out += particle.map_or("", |particle| particle.after(&out));
+        let argument = name.parse().ok().and_then(|at: usize| args.get(at));
+        let shown = argument.into_iter().flat_map(|it| it.chars()).take(ARGUMENT_MAX);
+        out.extend(shown.map(|c| if c == '`' { '\'' } else { c }));
+        out += rest;
+    }
+    out
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn particles_fit_their_arguments_and_arguments_stay_text() {
+        assert_eq!(format("`{0}`{이} {1}{을}", &["web", "api"]), "`web`이 api를");
+        assert_eq!(format("`{0}` {1}", &["{1}`", "b"]), "`{1}'` b");
+    }
+}

@@ -1,0 +1,45 @@
+//! The sentences about Services.
+
+super::labels! {
+    NO_ENDPOINTS = "The Service has no ready endpoints.", "서비스에 준비된 엔드포인트가 없습니다.";
+    SELECTOR = "Selector", "셀렉터";
+    LABELS_OF = "Labels of {0}", "{0}의 레이블";
+    NO_LABEL = "(no such label)", "(레이블 없음)";
+}
+
+super::faults! {
+    NO_SELECTOR: NotReady, "Service `{0}` has no selector and no EndpointSlice",
+        "서비스 `{0}`에 셀렉터도 엔드포인트슬라이스도 없습니다",
+        "Add a `selector` with the pods’ labels, or create an EndpointSlice yourself.",
+        "파드의 레이블을 `selector`에 적거나 엔드포인트슬라이스를 직접 만드세요.";
+    NO_MATCH: Failed, "No pod matches the selector `{0}`", "셀렉터 `{0}`{과} 일치하는 파드가 없습니다",
+        "Create pods with these labels in namespace `{1}`, or correct `selector`.",
+        "`{1}` 네임스페이스에 이 레이블을 가진 파드를 만들거나 `selector`를 고치세요.";
+    NEAR_MATCH: Failed, "No pod matches the selector `{0}`", "셀렉터 `{0}`{과} 일치하는 파드가 없습니다",
+        "Correct `selector` or the pods’ labels. A pod must have every label of the selector.",
+        "`selector`나 파드의 레이블을 고치세요. 파드에는 셀렉터의 모든 레이블이 있어야 합니다.";
+    OTHER_NAMESPACE: Failed, "The pods that match `{0}` are in namespace `{2}`, not `{1}`",
+        "`{0}`{과} 일치하는 파드는 `{1}`{이} 아닌 `{2}` 네임스페이스에 있습니다",
+        "A Service selects pods only in its own namespace. Create it in `{2}`.",
+        "서비스는 같은 네임스페이스의 파드만 선택합니다. 서비스를 `{2}`에 만드세요.";
+    SCALED_TO_ZERO: NotReady, "`{0}` is scaled to zero", "`{0}`의 레플리카가 0개입니다",
+        "Scale it up with `kubectl scale`.", "`kubectl scale`로 레플리카를 늘리세요.";
+    PODS_STARTING: Waiting, "The Service’s pods are not ready yet", "서비스의 파드가 아직 준비되지 않았습니다",
+        "Each pod becomes an endpoint when it is ready.", "파드가 준비되면 엔드포인트에 추가됩니다.";
+    PORT_NAME: Failed, "`targetPort` is `{0}`, but pod `{1}` has no port of that name",
+        "`targetPort`가 `{0}`인데 파드 `{1}`에 그런 이름의 포트가 없습니다",
+        "Give a `containerPort` this name, or use its number as `targetPort`.",
+        "`containerPort`에 이 이름을 붙이거나 `targetPort`에 포트 번호를 쓰세요.";
+    TARGET_PORT: Failed, "`targetPort` is {0}, but the pods listen on {1}",
+        "`targetPort`는 {0}인데 파드는 {1} 포트에서 수신합니다",
+        "Set `targetPort: {1}`. Connections to port {0} are refused.",
+        "`targetPort: {1}`{으로} 바꾸세요. {0} 포트로 가는 연결은 거부됩니다.";
+    NO_BALANCER: NotReady, "Nothing has given the Service an external IP", "서비스에 외부 IP가 할당되지 않았습니다",
+        "Install MetalLB and its address pool from Examples, or use a cloud cluster. The node port works without either.",
+        "예제 목록에서 MetalLB와 주소 풀을 설치하거나 클라우드 클러스터를 쓰세요. 노드 포트는 그대로 쓸 수 있습니다.";
+    NO_ADDRESS: Failed, "MetalLB has no address for the Service", "MetalLB가 서비스에 할당할 주소가 없습니다",
+        "Create an IPAddressPool, or enlarge it.", "IPAddressPool을 만들거나 범위를 넓히세요.";
+    BALANCER_PENDING: Waiting, "The cloud is creating the load balancer", "클라우드가 로드 밸런서를 만들고 있습니다",
+        "The external IP appears when it is ready.", "준비가 끝나면 외부 IP가 표시됩니다.";
+    BALANCER_FAILED: Failed, "The cloud cannot create the load balancer", "클라우드가 로드 밸런서를 만들지 못합니다", "", "";
+}

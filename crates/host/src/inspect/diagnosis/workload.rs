@@ -1,0 +1,152 @@
+//! Diagnosis of a workload: its own fault, or else that of its worst pod.
+
+use orrery_api::types::Pod;
+use orrery_api::{Object, Resource, Value};
+use orrery_cluster::Component;
+
+use super::{Context, Diagnosis, creation, node, shell, texts};
+
+/// Maximum number of a workload's pods that are diagnosed.
+const PODS_MAX: usize = 20;
+
+/// The kinds that have a pod template of their own.
+pub const KINDS: [Resource; 6] = [
+    Resource::DEPLOYMENTS,
+    Resource::STATEFULSETS,
+    Resource::DAEMONSETS,
+    Resource::REPLICASETS,
+    Resource::REPLICATIONCONTROLLERS,
+    Resource::JOBS,
+];
+
+/// Returns an object's condition of this type, if it has this status.
+pub fn condition<'a>(value: &'a Value, kind: &str, status: &str) -> Option<&'a Value> {
+    let mut conditions = value.at("status").at("conditions").items().iter();
+    conditions.find(|it| it.at("type").text() == kind && it.at("status").text() == status)
+}
+
+/// Diagnoses a workload; `None` for any other kind.
+pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
+    let value = object.to_value();
+    let found = match object.resource() {
+        Resource::CRONJOBS => return cron_job(ctx, object, &value),
+        Resource::JOBS => return job(ctx, object, &value),
+        Resource::DEPLOYMENTS => deployment(ctx, object, &value),
+        kind if KINDS.contains(&kind) => of_owners(ctx, &[object]),
+        _ => return None,
+    };
+    let count = |field: &str| value.at("status").at(field).as_int().unwrap_or(0);
+    let (ready, desired) = match object.resource() {
+        Resource::DAEMONSETS => (count("numberReady"), count("desiredNumberScheduled")),
+        _ => (count("readyReplicas"), value.at("spec").at("replicas").as_int().unwrap_or(1)),
+    };
+    let is_observed = count("observedGeneration") >= object.meta().generation;
+    let stalled = || node::control_plane(ctx, Component::ControllerManager);
+    let found = found.or_else(|| stalled().filter(|_| !is_observed || ready < desired));
+    if found.is_none() && object.resource() == Resource::DAEMONSETS && is_observed && desired == 0 {
+        return Some(ctx.diagnosis(&texts::NO_ELIGIBLE_NODE, &[]));
+    }
+    let found = found?;
+    let is_rolling = ready >= desired && count("replicas") > desired;
+    let effect = if is_rolling { texts::ROLLOUT_STUCK } else { texts::READY_PODS };
+    Some(found.effect(ctx.format(effect, &[&ready.to_string(), &desired.to_string()])))
+}
+
+/// Returns the worst fault among `pods`. Unready and restarted pods are examined first.
+pub fn worst_pod(ctx: Context<'_>, pods: &[&Object]) -> Option<Diagnosis> {
+    let is_suspect = |object: &&&Object| {
+        object.get::<Pod>().is_some_and(|pod| {
+            let mut statuses = pod.status.container_statuses.iter();
+            pod.status.phase != "Succeeded"
+                && (!pod.is_ready() || statuses.any(|status| status.restart_count > 0))
+        })
+    };
+    let suspects = pods.iter().filter(is_suspect);
+    let examined = suspects.chain(pods.iter().filter(|pod| !is_suspect(pod))).take(PODS_MAX);
+    let found = examined.filter_map(|pod| Some((pod, super::diagnose(ctx, pod)?)));
+    let is_leaving = |pod: &Object| pod.meta().deletion_timestamp.is_some();
+    let relevant = found.filter(|(pod, found)| found.is_fault() || !is_leaving(pod));
+    relevant.min_by_key(|(pod, found)| (!found.is_fault(), is_leaving(pod))).map(|(_, it)| it)
+}
+
+/// Diagnoses the objects that create a workload's pods, newest first.
+fn of_owners(ctx: Context<'_>, owners: &[&Object]) -> Option<Diagnosis> {
+    let refused = owners.iter().find_map(|owner| creation::diagnose(ctx, owner));
+    if refused.as_ref().is_some_and(Diagnosis::is_fault) {
+        return refused.map(|found| Diagnosis { origin: None, ..found });
+    }
+    // A controller has replaced its failed pods, so they are no longer its fault.
+    let is_current = |pod: &&Object| pod.get::<Pod>().is_some_and(|pod| !pod.is_terminal());
+    let pods = owners.iter().flat_map(|owner| ctx.owned(Resource::PODS, owner));
+    worst_pod(ctx, &pods.filter(is_current).collect::<Vec<_>>()).or(refused)
+}
+
+fn deployment(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
+    let revision = |set: &&Object| {
+        let revision = set.meta().annotation("deployment.kubernetes.io/revision");
+        revision.and_then(|it| it.parse::<u64>().ok())
+    };
+    let sets: Vec<&Object> = ctx.owned(Resource::REPLICASETS, object).collect();
+    let newest = sets.iter().copied().max_by_key(revision);
+    let old: Vec<&Object> = sets.into_iter().filter(|set| Some(*set) != newest).collect();
+    let of_newest = of_owners(ctx, newest.as_slice());
+    let has_ready_pods = |set: &&Object| ctx.owned(Resource::PODS, set).any(super::pod::is_ready);
+    if value.at("spec").at("paused").as_bool() == Some(true) {
+        let resume = ctx.run(texts::RESUME, shell::kubectl("rollout resume", object, ""));
+        return Some(ctx.diagnosis(&texts::PAUSED, &[object.name()]).button(resume));
+    }
+    let undo = ctx.run(texts::ROLL_BACK, shell::kubectl("rollout undo", object, ""));
+    let undo = undo.filter(|_| old.iter().any(has_ready_pods));
+    if let Some(found) = of_newest {
+        let undo = undo.filter(|_| found.is_fault());
+        return Some(found.button(undo));
+    }
+    if let Some(stuck) = condition(value, "Progressing", "False") {
+        let found = of_owners(ctx, &old).unwrap_or_else(|| ctx.diagnosis(&texts::NO_PROGRESS, &[]));
+        return Some(found.evidence(stuck.at("message").text()).button(undo));
+    }
+    None
+}
+
+fn job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
+    if condition(value, "Complete", "True").is_some() {
+        return None;
+    }
+    if let Some(found) = suspended(ctx, object, value) {
+        return Some(found);
+    }
+    let mut pods: Vec<&Object> = ctx.owned(Resource::PODS, object).collect();
+    pods.retain(|pod| pod.meta().deletion_timestamp.is_none());
+    let of_pods = || worst_pod(ctx, &pods);
+    let Some(failed) = condition(value, "Failed", "True") else {
+        let is_unseen = value.at("status").is_empty();
+        let stalled = || node::control_plane(ctx, Component::ControllerManager);
+        return creation::diagnose(ctx, object)
+            .or_else(of_pods)
+            .or_else(|| stalled().filter(|_| is_unseen));
+    };
+    let reason = failed.at("reason").text();
+    Some(match of_pods().filter(|_| reason != "DeadlineExceeded") {
+        Some(found) => found.effect(ctx.format(texts::JOB_GAVE_UP, &[reason])),
+        None => {
+            let is_late = reason == "DeadlineExceeded";
+            let text = if is_late { &texts::JOB_DEADLINE } else { &texts::JOB_FAILED };
+            ctx.diagnosis(text, &[object.name(), reason]).evidence(failed.at("message").text())
+        }
+    })
+}
+
+fn cron_job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
+    suspended(ctx, object, value).or_else(|| creation::diagnose(ctx, object)).or_else(|| {
+        let jobs = ctx.owned(Resource::JOBS, object);
+        let latest = jobs.max_by_key(|job| job.meta().creation_timestamp)?;
+        let found = super::diagnose(ctx, latest)?;
+        Some(found.effect(ctx.format(texts::LATEST_JOB, &[latest.name()])))
+    })
+}
+
+fn suspended(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {
+    value.at("spec").at("suspend").as_bool().filter(|is_suspended| *is_suspended)?;
+    let patch = shell::kubectl("patch", object, r#"-p '{"spec":{"suspend":false}}'"#);
+    Some(ctx.diagnosis(&texts::SUSPENDED, &[object.name()]).button(ctx.run(texts::RESUME, patch)))
+}
