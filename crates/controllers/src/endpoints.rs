@@ -46,6 +46,9 @@ impl Controller for EndpointsController {
     const PROFILE: Profile = Profile {
         source: "endpoint-controller",
         retries_max: 15,
+        // A cache that lacks the last write would make the next one fail. Upstream retries such a
+        // sync without an event (staleEndpointsTracker).
+        awaits: &[Resource::ENDPOINTS],
         ..Profile::named("endpoints-controller")
     };
 
