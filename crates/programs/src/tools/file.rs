@@ -66,7 +66,7 @@ pub fn touch(call: &mut Call<'_>) -> ToolResult {
     Ok(code)
 }
 
-/// Implements `mkdir [-p] DIR...`.
+/// Implements `mkdir [-p] [-m MODE] DIR...`.
 pub fn mkdir(call: &mut Call<'_>) -> ToolResult {
     let args = Args::coreutils(call.args, "m");
     if args.operands.is_empty() {
@@ -75,8 +75,12 @@ pub fn mkdir(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
     for name in &args.operands {
         let path = call.path(name);
+        let is_new = call.world.entry(&path).is_err();
         let created =
             if args.has('p') { create_dir_all(call, &path) } else { call.world.create_dir(&path) };
+        let mode = args.value('m').filter(|_| is_new).map(|mode| parse_mode(mode, 0o777));
+        let created =
+            created.and_then(|()| mode.map_or(Ok(()), |it| call.world.set_mode(&path, it)));
         if let Err(error) = created {
             print_cannot(call, "create directory", name, error);
             code = 1;
@@ -325,17 +329,19 @@ pub fn chmod(call: &mut Call<'_>) -> ToolResult {
     let mut code = 0;
     for name in names {
         let path = call.path(name);
-        let result = call.world.entry(&path).and_then(|entry| {
-            let mode = u16::from_str_radix(mode, 8)
-                .unwrap_or_else(|_| apply_symbolic_mode(entry.mode, mode));
-            call.world.set_mode(&path, mode)
-        });
+        let entry = call.world.entry(&path);
+        let result = entry.and_then(|it| call.world.set_mode(&path, parse_mode(mode, it.mode)));
         if let Err(error) = result {
             call.print_fs_error(name, error);
             code = 1;
         }
     }
     Ok(code)
+}
+
+/// Parses an octal mode, or applies a symbolic one to `current`.
+fn parse_mode(text: &str, current: u16) -> u16 {
+    u16::from_str_radix(text, 8).unwrap_or_else(|_| apply_symbolic_mode(current, text))
 }
 
 /// Applies a symbolic mode such as `u+x`.
