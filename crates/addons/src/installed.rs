@@ -1,7 +1,7 @@
 //! The table that maps container images to add-on programs.
 
 use super::program::{Program, ProgramContext};
-use super::{certgen, cloud, csi, fluent_bit, gateway, metallb, metrics, nginx};
+use super::{certgen, cloud, csi, fluent_bit, gateway, local_path, metallb, metrics, nginx};
 use orrery_sim::Rng;
 
 /// Declares the programs, each with the suffix of its image repository.
@@ -55,6 +55,7 @@ installed! {
     Registrar(csi::Registrar) "sig-storage/csi-node-driver-registrar",
     Snapshots(csi::SnapshotController) "sig-storage/snapshot-controller",
     Snapshotter(csi::Snapshotter) "sig-storage/csi-snapshotter",
+    LocalPath(local_path::LocalPathProvisioner) "local-path-provisioner",
     Autoscaler(cloud::Autoscaler) "cluster-autoscaler",
     Collector(fluent_bit::FluentBit) "fluent/fluent-bit",
     CloudNodes(cloud::CloudNodeController) "cloud-controller-manager",

@@ -24,6 +24,7 @@ mod gateway;
 mod hosts;
 mod http;
 mod installed;
+mod local_path;
 mod machine;
 mod metallb;
 mod metrics;
