@@ -1,11 +1,11 @@
-//! BIND's `nslookup`, `host` and `dig`, as shipped in network debugging images.
+//! BIND's `nslookup` and `host`, as shipped in network debugging images.
 
 use super::{Call, Printed, QueryFn, strip_dot, timeout_message};
 use crate::message::{Code, Data, DnsResponse, Kind, Question, reverse_name};
 
 /// Queries the search list candidates until one returns NOERROR. Returns the last name and response
 /// (`None` on timeout), and the number of responses.
-fn search(
+pub(super) fn search(
     call: Call,
     name: &str,
     kind: Kind,
@@ -96,46 +96,4 @@ pub fn host(call: Call, query: QueryFn) -> Printed {
             (format!("Host {name} not found: {code}({})\n", response.code), 1)
         }
     }
-}
-
-/// Runs `dig`: `[@SERVER] NAME [TYPE] [+search] [+short]`, or `-x ADDRESS`.
-pub fn dig(call: Call, query: QueryFn) -> Printed {
-    let has = |flag: &str| call.args.contains(&flag);
-    let mut args = call.positional().filter(|arg| !arg.starts_with('@'));
-    let name = args.next().unwrap_or(".");
-    let kind = args.next().and_then(Kind::parse).unwrap_or(Kind::A);
-    let (name, kind) = match name.parse() {
-        Ok(ip) if has("-x") => (reverse_name(ip), Kind::Ptr),
-        _ => (name.to_owned(), kind),
-    };
-    let found = match has("+search") {
-        true => search(call, &name, kind, query).0,
-        false => query(&Question::new(&name, kind)).map(|response| (name, response)),
-    };
-    let explicit = call.args.iter().find_map(|arg| arg.strip_prefix('@'));
-    let server = call.server(explicit);
-    let Some((name, response)) = found else { return (timeout_message(&server), 9) };
-    if has("+short") {
-        return (response.answer.iter().map(|record| format!("{}\n", record.data)).collect(), 0);
-    }
-    (format_dig_response(&Question::new(&name, kind), &response), 0)
-}
-
-/// Formats a response as `dig` prints it.
-pub fn format_dig_response(question: &Question, response: &DnsResponse) -> String {
-    let DnsResponse { code, answer: response, authority, additional } = response;
-    let counts = [response.len(), authority.len(), additional.len()];
-    let [answers, authorities, additionals] = counts;
-    let mut text = format!(
-        ";; ->>HEADER<<- opcode: QUERY, status: {code}, id: 1\n;; flags: qr aa rd; QUERY: 1, \
-         ANSWER: {answers}, AUTHORITY: {authorities}, ADDITIONAL: {additionals}\n\
-         ;; QUESTION SECTION:\n;{}\tIN\t{}\n",
-        question.name, question.kind
-    );
-    let sections = [("ANSWER", response), ("AUTHORITY", authority), ("ADDITIONAL", additional)];
-    for (name, records) in sections.iter().filter(|(_, records)| !records.is_empty()) {
-        text.push_str(&format!(";; {name} SECTION:\n"));
-        records.iter().for_each(|record| text.push_str(&format!("{record}\n")));
-    }
-    text
 }

@@ -5,12 +5,14 @@
 
 mod bind;
 mod busybox;
+mod dig;
 mod getent;
 
 use super::resolver::{QueryFn, Resolver};
 
-pub use bind::{dig, format_dig_response, host, nslookup as nslookup_of_bind};
+pub use bind::{host, nslookup as nslookup_of_bind};
 pub use busybox::{nslookup as nslookup_of_busybox, old_nslookup as nslookup_of_old_busybox};
+pub use dig::{dig, format_dig_response};
 pub use getent::getent;
 
 /// The output and exit code of a tool.
@@ -36,6 +38,16 @@ impl Call<'_> {
         let first =
             || self.resolver.servers.first().map_or("127.0.0.1".into(), |ip| ip.to_string());
         explicit.map_or_else(first, str::to_owned)
+    }
+}
+
+/// Returns the server that a tool's arguments name in place of the resolver's, if any.
+pub fn named_server<'a>(program: &str, args: &[&'a str]) -> Option<&'a str> {
+    match (program, args) {
+        ("dig", _) => args.iter().find_map(|arg| arg.strip_prefix('@')),
+        ("host", ["-t", _, rest @ ..]) => rest.get(1).copied(),
+        ("host" | "nslookup", _) => args.iter().filter(|arg| !arg.starts_with('-')).nth(1).copied(),
+        _ => None,
     }
 }
 
