@@ -211,8 +211,7 @@ fn postgres(version: &str, started: Time) -> Vec<StartupLine> {
         let time = time.get(..23).unwrap_or_default().replace('T', " ");
         lines_at(Stream::Err, after_ms, &format!("{time} UTC [1] LOG:  {text}\n"))
     };
-    let mut all =
-        lines_at(Stream::Out, 2000, "PostgreSQL init process complete; ready for start up.\n");
+    let mut all = Vec::new();
     all.extend(line(
         2100,
         &format!("starting PostgreSQL {version} on x86_64-pc-linux-gnu, 64-bit"),

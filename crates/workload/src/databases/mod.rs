@@ -4,6 +4,7 @@
 //! pod immediately, and any other over the pod network; on a TTY it prompts for one line at a time.
 //! A server stores its data in files.
 
+pub(super) mod entrypoint;
 mod mongo;
 mod mysql;
 mod postgres;
@@ -16,7 +17,7 @@ use std::net::Ipv4Addr;
 use self::wire::{INTERACTIVE, Query, Reply, TTY_OUTPUT};
 use super::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
-use orrery_programs::files::Files;
+use orrery_programs::files::{FileKind, Files};
 use orrery_programs::net::{Fetch, NetRequest, NetResult};
 use orrery_programs::shell::Shell;
 use orrery_programs::{BYTES_MAX, ProgramState, Stream, World};
@@ -67,6 +68,12 @@ pub struct DatabaseClient {
     can_prompt: bool,
     /// True if the next input line is a password.
     wants_password: bool,
+    /// True in an init script, where the server runs although it does not listen yet.
+    is_initializing: bool,
+    /// The file to read statements from, if not stdin.
+    script: Option<String>,
+    /// True if a failed statement in a script ends psql with exit code 3.
+    stops_on_error: bool,
 }
 
 impl DatabaseClient {
@@ -85,6 +92,9 @@ impl DatabaseClient {
             has_command: false,
             can_prompt,
             wants_password: false,
+            is_initializing: shell.is_set(entrypoint::INITIALIZING),
+            script: None,
+            stops_on_error: false,
         };
         (product.configure)(&mut client, args, shell);
         Some(client)
@@ -92,7 +102,13 @@ impl DatabaseClient {
 
     /// Starts the client as process `id`, with its piped input.
     pub fn start(mut self, view: &mut View<'_>, id: u32, input: Option<&str>) -> ProgramState {
-        if !self.has_command {
+        if let Some(path) = &self.script {
+            let Ok(FileKind::Text(text)) = view.entry(path).map(|entry| entry.kind) else {
+                let text = format!("psql: error: {path}: No such file or directory\n");
+                return done(Stream::Err, text, 1);
+            };
+            self.query.text = text.to_string();
+        } else if !self.has_command {
             let Some(input) = input else { return ProgramState::NeedsStdin };
             (self.query.text, self.can_prompt) = (input.to_owned(), false);
         }
@@ -190,7 +206,9 @@ impl DatabaseClient {
             return start;
         }
         let (attachment, here) = (view.attachment, Ipv4Addr::LOCALHOST);
-        let response = view.listener(self.port).map(|(at, _)| at as u16).and_then(|index| {
+        let listening = view.listener(self.port).map(|(at, _)| at as u16);
+        let temporary = self.is_initializing.then_some(attachment.env_id);
+        let response = listening.or(temporary).and_then(|index| {
             view.attachment.env_id = index;
             serve(view, &request, None)
         });
@@ -207,7 +225,7 @@ impl DatabaseClient {
         id: u32,
         outcome: Result<Reply, ConnectError>,
     ) -> ProgramState {
-        let Reply { database, error, out } = match outcome {
+        let Reply { database, mut error, line, out } = match outcome {
             Ok(reply) => reply,
             Err(ConnectError::Denied(_, reason))
                 if reason == postgres::NO_PASSWORD && self.can_prompt =>
@@ -220,7 +238,11 @@ impl DatabaseClient {
                 return done(stream, text + "\n", code);
             }
         };
-        let code = i32::from(!error.is_empty());
+        let is_stopped = self.stops_on_error && !self.has_command;
+        let code = i32::from(!error.is_empty()) * if is_stopped { 3 } else { 1 };
+        if let Some(path) = &self.script {
+            error = format!("psql:{path}:{line}: {error}");
+        }
         let mut output = vec![(Stream::Out, out)];
         output.extend((code != 0).then(|| (Stream::Err, error + "\n")));
         if !self.query.format.contains(INTERACTIVE) {

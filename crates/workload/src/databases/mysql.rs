@@ -1,13 +1,9 @@
 //! MySQL and MariaDB, with `mysql` and `mysqladmin ping`.
-//!
-//! Models the users that the image creates from its environment variables. Departure: every other
-//! user has root's password.
 
 use super::sql::{Dialect, Session, StatementResult};
 use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply, TTY_OUTPUT};
-use super::{ConnectError, Database, DatabaseClient, View, create_dir_all, widths};
+use super::{ConnectError, Database, DatabaseClient, View, entrypoint, widths};
 use orrery_programs::Stream;
-use orrery_programs::files::Files;
 use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 
@@ -20,9 +16,6 @@ pub const DATABASE: Database = Database {
     prompt,
     is_complete: |text| text.ends_with(';') || text.to_lowercase().starts_with("use "),
 };
-
-/// The data directory.
-const ROOT: &str = "/var/lib/mysql";
 
 fn is_admin(query: &Query) -> bool {
     query.program.ends_with("admin")
@@ -83,42 +76,33 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
         let out = "mysqld is alive\n".to_owned();
         return Reply { database: Some(String::new()), out, ..Reply::default() };
     }
-    let variable = |name: &str| {
-        ["MYSQL", "MARIADB"].iter().find_map(|it| view.env_var(&format!("{it}_{name}")).cloned())
-    };
-    let is_app_user = variable("USER").is_some_and(|app_user| app_user == *user);
-    if variable(if is_app_user { "PASSWORD" } else { "ROOT_PASSWORD" })
-        .is_some_and(|it| it != *password)
-    {
+    let (root, accounts) = entrypoint::open(view, Dialect::MySql);
+    if accounts.password(user).is_none_or(|known| !known.is_empty() && known != password) {
         let (from, uses) =
             (from.unwrap_or("localhost"), if password.is_empty() { "NO" } else { "YES" });
         return Reply::login_failed(format!(
             "ERROR 1045 (28000): Access denied for user '{user}'@'{from}' (using password: {uses})"
         ));
     }
-    let initial_database = variable("DATABASE");
-    create_dir_all(view, ROOT);
-    if let Some(name) = initial_database {
-        _ = view.create_dir(&format!("{ROOT}/{name}"));
-    }
     let mut session =
-        Session { files: view, root: ROOT, database: database.clone(), dialect: Dialect::MySql };
+        Session { files: view, root: &root, database: database.clone(), dialect: Dialect::MySql };
     let (results, reason) = session.run(text);
     let mut out: String = results.iter().map(|result| render_result(result, format)).collect();
-    let mut error = reason.unwrap_or_default();
-    if format.contains(INTERACTIVE) {
-        error = error.replacen(" at line 1:", ":", 1);
-        if text.is_empty() {
-            out += "Welcome to the MySQL monitor.  Commands end with ; or \\g.\n\n";
-        }
+    let ((line, error), is_interactive) =
+        (reason.unwrap_or_default(), format.contains(INTERACTIVE));
+    let position = if is_interactive { ":".to_owned() } else { format!(" at line {line}:") };
+    if is_interactive && text.is_empty() {
+        out += "Welcome to the MySQL monitor.  Commands end with ; or \\g.\n\n";
     }
-    Reply { database: Some(session.database), error, out }
+    let error = error.replacen(" at line 1:", &position, 1);
+    Reply { database: Some(session.database), error, line, out }
 }
 
 /// Formats a statement's result as the client prints it.
 fn render_result(result: &StatementResult, format: &str) -> String {
     let count = |rows: usize| format!("{rows} row{}", if rows == 1 { "" } else { "s" });
     match (result, format.contains(INTERACTIVE)) {
+        (StatementResult::Skipped(notice), _) => notice.clone(),
         (StatementResult::Done(_), false) => String::new(),
         (StatementResult::Done(tag), true) if tag == "USE" => "Database changed\n".to_owned(),
         (StatementResult::Done(tag), true) => {

@@ -3,11 +3,11 @@
 //! Models the image's pg_hba.conf: clients in the same pod are trusted, and others need the
 //! password.
 
-use super::sql::{Dialect, Session, StatementResult};
+use super::sql::{Accounts, Dialect, Session, StatementResult};
 use super::wire::{INTERACTIVE, NO_HEADERS, Query, Reply};
-use super::{ConnectError, Database, DatabaseClient, View, create_dir_all, widths};
+use super::{ConnectError, Database, DatabaseClient, View, entrypoint, widths};
 use orrery_programs::Stream;
-use orrery_programs::files::Files;
+use orrery_programs::files::{Files, absolute_path};
 use orrery_programs::getopt::{Args, Style, Syntax};
 use orrery_programs::shell::Shell;
 
@@ -29,7 +29,7 @@ const SOCKET_DIR: &str = "/var/run/postgresql";
 
 fn configure(client: &mut DatabaseClient, args: &[&str], shell: &Shell) {
     let is_psql = client.query.program != PG_ISREADY;
-    let own = if is_psql { "c|command|f" } else { "t" };
+    let own = if is_psql { "c|command|f|file|v|set|variable" } else { "t" };
     let valued = format!("U|username|d|dbname|h|host|p|port|{own}");
     let flags = Args::parse(args, Syntax::new(Style::Gnu, &valued));
     client.query.user = "root".to_owned();
@@ -46,6 +46,10 @@ fn configure(client: &mut DatabaseClient, args: &[&str], shell: &Shell) {
         client.host.clear();
     }
     client.query.format.extend(flags.value("t|tuples-only").map(|_| NO_HEADERS));
+    let script = flags.value("f|file").filter(|name| *name != "-");
+    client.script = script.map(|name| absolute_path(&shell.cwd, name));
+    let variables = flags.values("v|set|variable");
+    client.stops_on_error = variables.iter().any(|it| it.starts_with("ON_ERROR_STOP"));
     let commands = flags.values("c|command");
     if !is_psql {
         client.set_command(&address(client));
@@ -96,17 +100,13 @@ fn render_error(client: &DatabaseClient, failure: &ConnectError) -> (Stream, Str
 }
 
 /// Returns the error message if the server rejects the login.
-fn login_error(view: &View<'_>, query: &Query, is_local: bool) -> Option<String> {
+fn login_error(accounts: &Accounts, query: &Query, is_trusted: bool) -> Option<String> {
     let Query { user, password, .. } = query;
-    let variable = |name: &str| view.env_var(name).map(|value| value.as_str());
-    let is_known = variable("POSTGRES_USER").unwrap_or("postgres") == user;
-    let is_trusted = is_local || variable("POSTGRES_HOST_AUTH_METHOD") == Some("trust");
-    match variable("POSTGRES_PASSWORD").filter(|_| !is_trusted) {
-        Some(_) if password.is_empty() => Some(NO_PASSWORD.to_owned()),
-        Some(expected) if expected != password || !is_known => {
-            Some(format!("FATAL:  password authentication failed for user \"{user}\""))
-        }
-        _ => (!is_known).then(|| format!("FATAL:  role \"{user}\" does not exist")),
+    match accounts.password(user) {
+        None if is_trusted => Some(format!("FATAL:  role \"{user}\" does not exist")),
+        Some(known) if is_trusted || known.is_empty() || known == password => None,
+        _ if password.is_empty() => Some(NO_PASSWORD.to_owned()),
+        _ => Some(format!("FATAL:  password authentication failed for user \"{user}\"")),
     }
 }
 
@@ -116,13 +116,12 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
         let out = format!("{text} - accepting connections\n");
         return Reply { database: Some(String::new()), out, ..Reply::default() };
     }
-    if let Some(reason) = login_error(view, query, from.is_none()) {
+    let (root, accounts) = entrypoint::open(view, Dialect::Postgres);
+    let method = view.env_var("POSTGRES_HOST_AUTH_METHOD");
+    let is_trusted = from.is_none() || method.is_some_and(|method| method == "trust");
+    if let Some(reason) = login_error(&accounts, query, is_trusted) {
         return Reply::login_failed(reason);
     }
-    let data = view.env_var("PGDATA").cloned();
-    let root = format!("{}/base", data.unwrap_or("/var/lib/postgresql/data".into()));
-    let initial_database = view.env_var("POSTGRES_DB").cloned().unwrap_or(user.into());
-    create_dir_all(view, &format!("{root}/{initial_database}"));
     let current = if database.is_empty() { user } else { database }.clone();
     if view.entry(&format!("{root}/{current}")).is_err() && current != "postgres" {
         return Reply::login_failed(format!("FATAL:  database \"{current}\" does not exist"));
@@ -139,12 +138,14 @@ fn serve(view: &mut View<'_>, query: &Query, from: Option<&str>) -> Reply {
         StatementResult::Done(tag) if tag == "USE" => {
             format!("You are now connected to database \"{current}\" as user \"{user}\".\n")
         }
+        StatementResult::Skipped(notice) => notice.clone(),
         StatementResult::Done(tag) => format!("{tag}\n"),
         StatementResult::Rows(columns, rows) => {
             aligned_table(columns, rows, format.contains(NO_HEADERS))
         }
     }));
-    Reply { database: Some(current), error: reason.unwrap_or_default(), out }
+    let (line, error) = reason.unwrap_or_default();
+    Reply { database: Some(current), error, line, out }
 }
 
 /// Formats a table as `psql` prints it, with numbers right-aligned.

@@ -3,8 +3,11 @@
 //! Models the statements that MySQL and PostgreSQL have in common. Invariant: all data is in files,
 //! so it lives as long as its volume.
 
+mod accounts;
+mod skipped;
 mod tokens;
 
+pub use self::accounts::Accounts;
 use self::tokens::{Token, parenthesized, split_commas, statements};
 use orrery_programs::files::{FileKind, Files};
 use orrery_sim::SharedSort;
@@ -23,6 +26,8 @@ pub enum StatementResult {
     Rows(Vec<String>, Vec<Vec<String>>),
     /// Success, with a PostgreSQL-style command tag.
     Done(String),
+    /// The statement is not simulated; holds the notice for the user.
+    Skipped(String),
 }
 
 /// A client session.
@@ -43,14 +48,14 @@ struct Table {
 }
 
 impl Session<'_> {
-    /// Executes the statements in `text` up to the first failure. Returns their results and the
-    /// server's error message, if any.
-    pub fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<String>) {
+    /// Executes the statements in `text` up to the first failure. Returns their results, and the
+    /// line and error message of the failure.
+    pub fn run(&mut self, text: &str) -> (Vec<StatementResult>, Option<(usize, String)>) {
         let mut results = Vec::new();
-        for statement in statements(text) {
+        for (line, statement) in statements(text, self.dialect) {
             match self.execute(&statement) {
                 Ok(result) => results.push(result),
-                Err(error) => return (results, Some(error)),
+                Err(error) => return (results, Some((line, error))),
             }
         }
         (results, None)
@@ -58,10 +63,15 @@ impl Session<'_> {
 
     // long: one arm for each statement.
     fn execute(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
-        let keys: Vec<String> = tokens.iter().map(|it| it.text().to_lowercase()).collect();
+        let key = |it: &Token| {
+            if let Token::Word(word) = it { word.to_lowercase() } else { String::new() }
+        };
+        let keys: Vec<String> = tokens.iter().map(key).collect();
         let keys: Vec<&str> = keys.iter().map(String::as_str).collect();
         // `IF NOT EXISTS` and `IF EXISTS` suppress the error.
-        let is_lenient = keys.contains(&"exists");
+        // A PostgreSQL schema is stored as a database, whose name it may share.
+        let is_schema = self.dialect == Dialect::Postgres && keys.get(1) == Some(&"schema");
+        let is_lenient = keys.contains(&"exists") || is_schema;
         let name = |skip: usize| {
             let mut rest = tokens.iter().skip(skip);
             let is_identifier =
@@ -70,6 +80,10 @@ impl Session<'_> {
         };
         let done = |tag: &str| Ok(StatementResult::Done(tag.to_owned()));
         match &keys[..] {
+            _ if skipped::is_complex(&keys, &self.database) => Ok(skipped::notice(&keys)),
+            ["create" | "alter" | "drop", "user" | "role", ..] => {
+                Ok(self.change_account(&name(2), tokens))
+            }
             ["show", "databases" | "schemas"] | ["\\l", ..] => {
                 Ok(column("Database", self.databases()))
             }
@@ -100,12 +114,13 @@ impl Session<'_> {
             }
             ["drop", "database" | "schema", ..] => {
                 let name = name(2);
-                for table in self.tables(&name)? {
+                for table in self.tables(&name).or_else(|it| is_lenient.then(Vec::new).ok_or(it))? {
                     _ = self.files.remove(&format!("{}/{name}/{table}.tbl", self.root));
                 }
                 _ = self.files.remove(&format!("{}/{name}", self.root));
                 done("DROP DATABASE")
             }
+            ["create", "table", _, "as" | "like", ..] => Ok(skipped::notice(&keys)),
             ["create", "table", ..] => self.create_table(&name(2), tokens, is_lenient),
             ["drop", "table", ..] => {
                 let (database, table) = self.resolve_table(&name(2));
@@ -116,10 +131,12 @@ impl Session<'_> {
                 done("DROP TABLE")
             }
             ["insert", "into", ..] => self.insert(&tokens[2..]),
+            ["insert", "ignore", "into", ..] => self.insert(&tokens[3..]),
+            ["insert", ..] => Ok(skipped::notice(&keys)),
             ["select", ..] => self.select(&tokens[1..]),
-            ["update", table, ..] => self.update(table, &tokens[2..]),
-            ["delete", "from", table, ..] => {
-                let mut table = self.table(table)?;
+            ["update", _, ..] => self.update(&name(1), &tokens[2..]),
+            ["delete", "from", _, ..] => {
+                let mut table = self.table(&name(2))?;
                 let before = table.rows.len();
                 let is_match = table.condition(&tokens[3..]);
                 table.rows.retain(|row| !is_match(row));
@@ -127,13 +144,10 @@ impl Session<'_> {
                 self.store(&table);
                 done(&format!("DELETE {deleted}"))
             }
-            ["describe" | "desc" | "\\d", table, ..] => {
-                Ok(column("Field", self.table(table)?.columns))
+            ["describe" | "desc" | "\\d", _, ..] => {
+                Ok(column("Field", self.table(&name(1))?.columns))
             }
-            ["alter" | "begin" | "commit" | "create" | "flush" | "grant" | "set" | "\\q", ..] => {
-                done(&keys[0].to_uppercase())
-            }
-            _ => Err(self.syntax_error(tokens[0].text())),
+            _ => skipped::result(&keys).ok_or_else(|| self.syntax_error(tokens[0].text())),
         }
     }
 
@@ -178,6 +192,7 @@ impl Session<'_> {
 
     /// Resolves a table name to its database and table.
     fn resolve_table(&self, name: &str) -> (String, String) {
+        let name = if self.dialect == Dialect::Postgres { &name.to_lowercase() } else { name };
         match name.split_once('.') {
             Some(("public", table)) => (self.database.clone(), table.to_owned()),
             Some((database, table)) => (database.to_owned(), table.to_owned()),
@@ -270,7 +285,11 @@ impl Session<'_> {
     fn insert(&mut self, tokens: &[Token]) -> Result<StatementResult, String> {
         let mut table = self.table(tokens.first().map_or("", Token::text))?;
         let values = tokens.iter().position(|token| token.is("values"));
-        let Some(values) = values else { return Err(self.syntax_error("")) };
+        let Some(values) = values.filter(|at| *at > 0) else {
+            return Ok(skipped::notice(&["insert"]));
+        };
+        let end = tokens.iter().rposition(|it| it.is("on") || it.is("returning"));
+        let tokens = &tokens[..end.filter(|end| *end > values).unwrap_or(tokens.len())];
         let named =
             parenthesized(&tokens[1..values]).map_or(Vec::new(), |(inner, _)| split_commas(inner));
         let named: Vec<&str> = named.iter().map(|part| part[0].text()).collect();
@@ -352,6 +371,9 @@ impl Session<'_> {
             match table.column(part[0].text()) {
                 _ if part[0] == Token::Punct('*') => columns.extend(0..table.columns.len()),
                 Some(column) => columns.push(column),
+                None if part.len() > 1 || part[0].text().contains('.') => {
+                    return Ok(skipped::notice(&["select"]));
+                }
                 None => {
                     let name = part[0].text();
                     return Err(match self.dialect {

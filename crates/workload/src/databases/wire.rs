@@ -39,6 +39,8 @@ pub struct Reply {
     pub database: Option<String>,
     /// The error message without a trailing newline; empty on success.
     pub error: String,
+    /// The line on which the failed statement starts.
+    pub line: usize,
     pub out: String,
 }
 
@@ -67,13 +69,23 @@ impl Reply {
     /// Encodes the reply. The status code is 0, since this is not HTTP.
     pub fn response(&self) -> HttpResponse {
         let database = self.database.as_ref().map(|name| format!("/{name}")).unwrap_or_default();
-        HttpResponse::new(0, REPLY, format!("{database}\0{}\0{}", self.error, self.out))
+        HttpResponse::new(
+            0,
+            REPLY,
+            format!("{database}\0{}\0{}\0{}", self.line, self.error, self.out),
+        )
     }
 
     /// Decodes the reply in a response, if it holds one.
     pub fn decode(response: &HttpResponse) -> Option<Self> {
-        let mut parts = response.body.splitn(3, '\0').filter(|_| response.media_type == REPLY);
+        let mut parts = response.body.splitn(4, '\0').filter(|_| response.media_type == REPLY);
         let database = parts.next()?.strip_prefix('/').map(str::to_owned);
-        Some(Self { database, error: parts.next()?.to_owned(), out: parts.next()?.to_owned() })
+        let line = parts.next()?.parse().ok()?;
+        Some(Self {
+            database,
+            line,
+            error: parts.next()?.to_owned(),
+            out: parts.next()?.to_owned(),
+        })
     }
 }
