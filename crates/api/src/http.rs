@@ -38,6 +38,8 @@ pub struct HttpResponse {
     pub retry_after_secs: u32,
     /// The `Location` header; empty unless this is a redirect.
     pub location: Str,
+    /// The `Server` header; empty if absent.
+    pub server: Str,
     /// True if the body continues in further frames.
     pub streams: bool,
     /// The body, or its first part if it streams.
@@ -97,6 +99,7 @@ impl HttpResponse {
             warnings: List::default(),
             retry_after_secs: 0,
             location: Str::default(),
+            server: Str::default(),
             streams: false,
             body: body.into(),
         }

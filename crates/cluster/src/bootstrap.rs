@@ -48,7 +48,10 @@ impl Cluster {
         let backends = (0..config.masters).map(|at| topology.address(Component::Apiserver(at)));
         let balancer = LoadBalancer::new(backends.collect::<Vec<_>>());
         let balancer_address = Address::new(topology.balancer(), port::APISERVER);
-        let terminal = Terminal::new(balancer_address, hosts_file(&topology));
+        let mut terminal = Terminal::new(balancer_address, hosts_file(&topology));
+        if config.style == Style::Kubeadm {
+            terminal.trust(&root_ca(&config, &topology));
+        }
         let mut cluster = Self {
             now: config.start,
             rng,
@@ -77,6 +80,7 @@ impl Cluster {
             announced_ips: VecMap::new(),
             cloud_state: CloudState::new(&config, &topology),
             pending_requests: Default::default(),
+            pod_clients: Default::default(),
             stopped_kubelets: vec![None; hosts],
             volumes: Map::new(),
             host_states: VecMap::new(),
@@ -233,6 +237,13 @@ pub fn machine_info(config: &Config, topology: &Topology, host: HostId) -> Machi
     }
 }
 
+/// Returns the cluster CA's certificate as PEM.
+pub fn root_ca(config: &Config, topology: &Topology) -> Str {
+    machines::Authority::of_cluster(&machine_info(config, topology, topology.master(0)))
+        .own()
+        .into()
+}
+
 /// Returns the settings of an etcd member.
 pub fn etcd(config: &Config) -> etcd::Settings {
     let costs = config.costs.etcd.clone();
@@ -320,6 +331,7 @@ pub fn kubelet(config: &Config, topology: &Topology, host: HostId) -> kubelet::C
         is_external: config.ground != Ground::Own,
         restarts: kubelet::Waits::USUAL,
         version: config.version.clone(),
+        root_ca: root_ca(config, topology),
         costs: config.costs.kubelet.clone(),
     }
 }

@@ -7,10 +7,11 @@ use super::topology::{Component, port};
 use super::{Cluster, Sink, balancer};
 use orrery_addons as addons;
 use orrery_apiserver as apiserver;
+use orrery_cli_runtime::ProcessEvent;
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
 use orrery_kubelet as kubelet;
-use orrery_network::{Arrival, Broken, Packet, Transport};
+use orrery_network::{Arrival, Broken, Closed, Packet, Transport};
 use orrery_proxy as proxy;
 use orrery_scheduler as scheduler;
 use orrery_sim::{Address, Causes, RecordId, Time};
@@ -151,6 +152,11 @@ impl Cluster {
             (Component::Proxy(host), Payload::ToClient(message)) => {
                 self.run_proxy(host, proxy::Input::Message(message), record, sink);
             }
+            (Component::Addons(_), Payload::ToClient(message))
+                if packet.to.port != port::ADDONS =>
+            {
+                self.run_pod_client(packet.to, ProcessEvent::Message(message), record, sink);
+            }
             (Component::Addons(host), Payload::ToClient(message)) => {
                 self.run_addons(host, addons::Input::Message(message), record, sink);
             }
@@ -176,6 +182,9 @@ impl Cluster {
 
     fn on_timer(&mut self, process: Process, timer: Timer, cause: RecordId, sink: &mut impl Sink) {
         let component = process.component;
+        if let (Component::Addons(host), Timer::Terminal(timer)) = (component, &timer) {
+            return self.wake_pod_client((host, *timer), cause, sink);
+        }
         if process.incarnation != self.incarnation(component) || !self.is_running(component) {
             return;
         }
@@ -227,6 +236,21 @@ impl Cluster {
         }
     }
 
+    /// Closes a port, if it is open, and notifies the peers of its streams.
+    pub(super) fn close_port(&mut self, end: Address, cause: RecordId) {
+        if !self.network.is_open(end) {
+            return;
+        }
+        for (at, closed) in self.network.close(self.now, end) {
+            match closed {
+                Closed::Told(broken) => self.break_stream(at, broken, cause),
+                Closed::Silent(end, peer) => {
+                    _ = self.queue.push(at, Event::StreamTimeout(end, peer))
+                }
+            }
+        }
+    }
+
     /// Notifies one end of a stream that it broke.
     fn on_broken(&mut self, broken: Broken, cause: RecordId, sink: &mut impl Sink) {
         let Broken { end, peer } = broken;
@@ -257,6 +281,9 @@ impl Cluster {
             }
             Component::Proxy(host) => {
                 self.run_proxy(host, proxy::Input::Disconnected, record, sink);
+            }
+            Component::Addons(_) if end.port != port::ADDONS => {
+                self.run_pod_client(end, ProcessEvent::Disconnected, record, sink);
             }
             Component::Addons(host) => {
                 self.run_addons(host, addons::Input::Disconnected, record, sink);

@@ -14,7 +14,7 @@ use super::topology::{Component, port};
 use super::{Cluster, Sink};
 use orrery_api::rpc::{Call, Request, ResponseBody, ToClient, ToServer};
 use orrery_api::{HttpRequest, HttpResponse, Str};
-use orrery_network::{Closed, Packet, Transport};
+use orrery_network::{Packet, Transport};
 use orrery_sim::{Address, Log, RecordId};
 
 /// Maximum number of concurrent connections.
@@ -133,14 +133,7 @@ impl Cluster {
         if !self.network.is_open(end) {
             return;
         }
-        for (at, closed) in self.network.close(self.now, end) {
-            match closed {
-                Closed::Told(broken) => self.break_stream(at, broken, cause),
-                Closed::Silent(end, peer) => {
-                    self.queue.push(at, super::event::Event::StreamTimeout(end, peer));
-                }
-            }
-        }
+        self.close_port(end, cause);
         self.balancer_mut().disconnected(end);
     }
 

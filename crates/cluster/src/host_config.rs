@@ -49,7 +49,7 @@ pub struct HostState {
     /// Containers that the user created outside Kubernetes.
     pub containers: Vec<UnmanagedContainer>,
     /// The apiserver's serving certificate.
-    certificate: Option<Arc<Certificate>>,
+    pub(super) certificate: Option<Arc<Certificate>>,
 }
 
 impl HostState {

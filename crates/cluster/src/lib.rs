@@ -33,6 +33,7 @@ mod logins;
 mod logs;
 mod metrics;
 mod origin;
+mod pod_kubectl;
 pub mod portable;
 mod process;
 mod record;
@@ -166,6 +167,7 @@ pub struct Cluster {
     cloud_state: Option<Arc<CloudState>>,
     /// Requests from pods that await a response.
     pending_requests: traffic::PendingRequests,
+    pod_clients: traffic::PodClients,
     /// Per host: a stopped kubelet, with the containers it left running, and the time it stopped.
     stopped_kubelets: Vec<Option<(Arc<Kubelet>, Time)>>,
     /// The contents of volumes that outlive their pods.

@@ -79,6 +79,8 @@ pub mod port {
     pub const TERMINAL: u16 = 40_000;
     /// The first port of the external clients' connections.
     pub const OUTSIDE: u16 = 41_000;
+    /// The client ports of kubectl processes in pods, one for each.
+    pub const POD_CLIENTS: std::ops::Range<u16> = 45_000..45_256;
 }
 
 /// The hosts of a cluster, with their names, addresses and roles.
@@ -204,6 +206,7 @@ impl Topology {
             port if (port::OUTSIDE..port::OUTSIDE + LINES_MAX).contains(&port) => {
                 Some(Component::Outside)
             }
+            port if port::POD_CLIENTS.contains(&port) => Some(Component::Addons(host)),
             _ => None,
         }
     }
@@ -211,8 +214,9 @@ impl Topology {
     /// Returns the intermediate host for packets between two addresses. Traffic between an
     /// apiserver and any client that is not on a master passes through the load balancer.
     pub fn between(&self, from: Address, to: Address) -> Option<HostId> {
-        // Apiservers connect to kubelets directly.
-        if [from.port, to.port].contains(&port::KUBELET_API) {
+        // Apiservers connect to kubelets directly, and so do pods to apiservers.
+        let is_direct = |port| port == port::KUBELET_API || port::POD_CLIENTS.contains(&port);
+        if is_direct(from.port) || is_direct(to.port) {
             return None;
         }
         let api =

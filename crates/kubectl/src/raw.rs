@@ -15,7 +15,7 @@ use super::task::Task;
 use orrery_api::rpc::{Call, ResponseBody};
 use orrery_api::{HttpRequest, HttpResponse, Status, Str, quote};
 use orrery_manifest as manifest;
-use orrery_programs::net::{Fetch, NetResult};
+use orrery_programs::net::{self, Fetch, NetResult};
 use orrery_programs::{Files as _, Stream};
 
 /// The task that sends a raw request.
@@ -99,9 +99,12 @@ impl Raw {
 /// Prints a response according to the `curl` flags.
 fn print_as_curl(fetch: &Fetch, response: Arc<HttpResponse>, ctx: &mut Ctx<'_>) -> Next {
     let mut files = ctx.env().files.clone();
-    let (cwd, before) = (files.cwd.clone(), files.version());
-    let (output, code) =
-        fetch.render(&NetResult::Response(Ipv4Addr::LOCALHOST, response), &cwd, &mut files);
+    let (result, before) = (NetResult::Response(Ipv4Addr::LOCALHOST, response), files.version());
+    let (output, next) = fetch.advance(&result, ctx.now(), &mut files);
+    let net::Next::Exit(code) = next else {
+        ctx.eprintln("curl: a second request is not simulated for the ports of kubectl");
+        return Next::Exit(2);
+    };
     if files.version() != before {
         ctx.eprintln("curl: -o FILE is not simulated for the ports of kubectl; use > FILE");
         return Next::Exit(23);

@@ -32,6 +32,8 @@ pub struct Config {
     pub is_external: bool,
     /// The kubelet version, such as `1.36.2`.
     pub version: Str,
+    /// The cluster CA's certificate as PEM, which pods mount beside their token.
+    pub root_ca: Str,
     /// The container restart back-off.
     pub restarts: super::Waits,
     /// The durations of node operations.

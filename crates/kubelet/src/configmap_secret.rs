@@ -51,14 +51,15 @@ pub struct ContainerInputs {
     pub services: Collection,
     /// The referenced ConfigMaps and Secrets.
     pub objects: Arc<[Object]>,
+    /// The certificate in the ConfigMap [`ROOT_CA`].
+    pub root_ca: Str,
 }
 
 impl ContainerInputs {
     /// Returns the keys and decoded values of a ConfigMap or Secret, or `None` if it is missing.
     pub fn data(&self, resource: Resource, key: &Key) -> Option<Vec<(String, Str)>> {
         if resource == Resource::CONFIGMAPS && key.name() == ROOT_CA {
-            let text = "-----BEGIN CERTIFICATE-----\n-----END CERTIFICATE-----\n";
-            return Some(vec![("ca.crt".to_owned(), text.into())]);
+            return Some(vec![("ca.crt".to_owned(), self.root_ca.clone())]);
         }
         let mut all = self.objects.iter();
         let found = all.find(|object| object.resource() == resource && object.key() == *key)?;

@@ -45,7 +45,8 @@ impl PodWorker {
     pub fn container_inputs(&self, at: usize, host: &Host) -> ContainerInputs {
         let at_start = self.caches[at].objects_at_start.clone();
         let objects = at_start.unwrap_or_else(|| host.objects.snapshot(&self.object_refs));
-        ContainerInputs { services: host.objects.services().cloned().unwrap_or_default(), objects }
+        let services = host.objects.services().cloned().unwrap_or_default();
+        ContainerInputs { services, objects, root_ca: host.config.root_ca.clone() }
     }
 
     /// Returns the ConfigMaps and Secrets that back the pod's volumes.

@@ -106,6 +106,8 @@ pub enum ProgramState {
     Prompt(Vec<(Stream, String)>),
     /// The world runs the program and reports its output and exit to the [`Machine`].
     External,
+    /// The program replaces itself with this command.
+    Exec(Vec<Str>),
 }
 
 /// The environment of processes: clock, file system, output and additional programs.

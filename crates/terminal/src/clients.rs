@@ -19,6 +19,7 @@ use orrery_etcdctl::{self as etcdctl, Hosts};
 use orrery_kubectl::config::KubeConfig;
 use orrery_kubectl::process::{self as kubectl, ProcessSpec};
 use orrery_programs::files::{FileKind, Files as _, absolute_path, parent_dir};
+use orrery_programs::net::ClientEnv;
 use orrery_programs::shell::Shell;
 use orrery_programs::{self as programs, Attachment, Input, Machine, World as _, split_args};
 use orrery_sim::{Address, Duration, Map};
@@ -338,11 +339,11 @@ impl Clients {
         }
         let mut args: Vec<String> = argv[1..].iter().map(Str::to_string).collect();
         let mut curls = None;
+        let env = ClientEnv { files: &files, ..ClientEnv::of(world, shell, input.as_deref()) };
         if name == "curl"
-            && let Some(target) = curl::local_target(&argv[1..], &world.served)
+            && let Some(target) = curl::local_target(&argv[1..], &world.served, env)
         {
-            args =
-                vec!["get".to_owned(), "--raw".to_owned(), target.fetch.request.path.to_string()];
+            args = ["get", "--raw", &target.fetch.request.path].map(str::to_owned).into();
             curls = Some(Arc::new(target.fetch));
             if let Some(port) = target.forwarded_port {
                 self.log_forwarded_connection(port, machine, world);

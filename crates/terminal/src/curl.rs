@@ -3,7 +3,7 @@
 
 use orrery_api::Str;
 use orrery_kubectl::step::LocalListener;
-use orrery_programs::net::Fetch;
+use orrery_programs::net::{ClientEnv, Fetch};
 
 /// A `curl` request translated into a request to the API server.
 pub struct LocalTarget {
@@ -14,9 +14,13 @@ pub struct LocalTarget {
 }
 
 /// Translates `curl` arguments if their URL names a locally served port.
-pub fn local_target(args: &[Str], served: &[LocalListener]) -> Option<LocalTarget> {
+pub fn local_target(
+    args: &[Str],
+    served: &[LocalListener],
+    env: ClientEnv<'_>,
+) -> Option<LocalTarget> {
     let args: Vec<&str> = args.iter().map(Str::as_str).collect();
-    let mut fetch = Fetch::parse("curl", &args).ok()?;
+    let mut fetch = Fetch::start("curl", &args, env).ok()?;
     let is_local = matches!(fetch.connect_host(), "127.0.0.1" | "localhost" | "[::1]");
     let served = served.iter().find(|served| is_local && served.port() == fetch.port)?;
     let LocalListener::Forward(port, pod, remote) = served else {

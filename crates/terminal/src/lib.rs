@@ -281,18 +281,19 @@ impl Terminal {
         }
     }
 
-    /// Prints the result of a call and ends its program.
+    /// Prints the result of a call, whose program then exits or makes its next call.
     fn finish_call(&mut self, call: &NetCall, result: &NetResult) {
-        let cwd = self.machine.shell(call.id).map(|shell| shell.cwd.clone());
-        let cwd = cwd.unwrap_or_default();
         // Output files belong on the caller's machine, whichever process ran last.
         let env_id = self.machine.env_id(call.id);
         self.world.enter(Attachment { env_id, ..Attachment::default() });
-        let (output, code) = call.request.render(result, (&cwd, &mut self.world));
+        let (output, code) =
+            call.request.resume(result, &mut self.world, |world, next| world.call(call.id, next));
         for (stream, text) in output {
             self.machine.write_output(call.id, stream, &text, &mut self.world);
         }
-        self.machine.finish(call.id, code);
+        if let Some(code) = code {
+            self.machine.finish(call.id, code);
+        }
     }
 
     /// Handles an input and runs everything that is due.

@@ -9,7 +9,6 @@ use std::net::Ipv4Addr;
 use super::curl;
 use super::hints::Hints;
 use super::host::{self, Host, HostRequest, HostRequests};
-use crate::tls;
 use orrery_api::Str;
 use orrery_cli_runtime::files::{Files, USER};
 use orrery_cli_runtime::screen::{OutputChunk, Screen, Stream};
@@ -17,7 +16,7 @@ use orrery_cli_runtime::text::Text;
 use orrery_kubectl::manifests::Download;
 use orrery_kubectl::step::LocalListener;
 use orrery_programs::files::{Entry, FileKind, FsError};
-use orrery_programs::net::{NetRequest, NetResult};
+use orrery_programs::net::{ClientEnv, NetRequest, NetResult};
 use orrery_programs::shell::{Dialect, Shell};
 use orrery_programs::{self as programs, Attachment, Flavour, ProcessEnv, ProgramState};
 use orrery_sim::{HostId, Time, VecMap};
@@ -30,6 +29,8 @@ const TERMINAL_PROGRAMS: [&str; 15] = [
 /// Shells and process utilities, in addition to the common programs.
 const PROCESS_UTILS: [&str; 10] =
     ["bash", "dash", "nice", "nohup", "sh", "sleep", "timeout", "watch", "xargs", "yes"];
+/// The local port that leads to the API server.
+const SERVER_PORT: u16 = 6443;
 /// The escape sequences that clear the screen and then the scrollback.
 const CLEAR: [&str; 2] = ["\u{1b}[2J", "\u{1b}[3J"];
 
@@ -191,15 +192,15 @@ impl Workstation {
     }
 
     /// Blocks a process on a network call. A call to the workstation's localhost is refused at
-    /// once.
-    fn call(&mut self, id: u32, request: NetRequest) -> ProgramState {
-        let host = request.host().unwrap_or_default();
+    /// once, unless its port is the API server's.
+    pub fn call(&mut self, id: u32, mut request: NetRequest) -> ProgramState {
         let from = self.hosts.get(&self.current_env_id).map(|host| host.id);
-        if from.is_none() && matches!(host, "localhost" | "127.0.0.1" | "[::1]") {
-            let result = NetResult::Refused(Ipv4Addr::LOCALHOST);
-            let cwd = self.files_at(self.current_env_id).cwd.clone();
-            let (output, code) = request.render(&result, (&cwd, self));
-            return ProgramState::Exited { output, code };
+        let is_local = matches!(request.host(), Some("localhost" | "127.0.0.1" | "[::1]"));
+        if from.is_none() && is_local && request.port() != Some(SERVER_PORT) {
+            match request.advance_at_start(&NetResult::Refused(Ipv4Addr::LOCALHOST), self) {
+                Ok(exited) => return exited,
+                Err(next) => request = next,
+            }
         }
         self.last_call = self.last_call.wrapping_add(1);
         self.inflight.retain(|call| call.id != id);
@@ -310,23 +311,19 @@ impl programs::World for Workstation {
         ("/dev/sda1".into(), host.files.capacity >> 10, host.files.used() >> 10, "/".into())
     }
 
-    fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, _: &Shell) -> ProgramState {
+    fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState {
         let done = |output, code| ProgramState::Exited { output: vec![output], code };
         let name = argv[0].rsplit('/').next().unwrap_or_default();
-        let args = &argv[1..];
+        let (args, env) = (&argv[1..], ClientEnv::of(self, shell, input));
         match name {
             _ if name != argv[0] && !argv[0].starts_with("/usr/") => return ProgramState::NotFound,
             "kubectl" | "etcdctl" | "etcdutl" if input.is_none() && reads_stdin(name, args) => {
                 return ProgramState::NeedsStdin;
             }
             "kubectl" | "etcdctl" | "etcdutl" => {}
-            "curl" if curl::local_target(args, &self.served).is_some() => {}
+            "curl" if curl::local_target(args, &self.served, env).is_some() => {}
             "curl" | "nc" | "ping" | "telnet" | "wget" => {
-                let tls_error = tls::curl_error(args, &self.hosts, self.files.now);
-                if let Some(reason) = tls_error.filter(|_| name == "curl") {
-                    return done((programs::Stream::Err, reason), 60);
-                }
-                return match NetRequest::parse(argv) {
+                return match NetRequest::of_command(argv, env) {
                     Some(Ok(request)) => self.call(id, request),
                     Some(Err(start)) => start,
                     None => ProgramState::NotFound,
@@ -360,7 +357,9 @@ impl programs::World for Workstation {
             }
             _ => return ProgramState::NotFound,
         }
-        let input = input.filter(|text| name == "kubectl" || !text.is_empty()).map(Str::from);
+        let input = input
+            .filter(|text| matches!(name, "curl" | "kubectl") || !text.is_empty())
+            .map(Str::from);
         self.launches.push(ClientLaunch {
             id,
             env_id: self.current_env_id,

@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
 use super::apache_bench::ApacheBench;
 use super::databases::DatabaseClient;
@@ -12,7 +13,7 @@ use super::listeners::LOOPBACK;
 use super::nginx::ServerCalls;
 use super::view::View;
 use orrery_programs::files::{FileKind, Files};
-use orrery_programs::net::{NetRequest, NetResult, lookup_hosts_file};
+use orrery_programs::net::{LocalPort, NetRequest, NetResult, lookup_hosts_file};
 use orrery_programs::{Attachment, ProgramState};
 
 /// A network request that a process is blocked on.
@@ -43,6 +44,8 @@ pub struct OutboundCalls {
     pub clients: BTreeMap<u32, DatabaseClient>,
     /// The calls that nginx makes to resolve and reach its upstream servers.
     pub servers: ServerCalls,
+    /// The ports that kubectl serves in the pod, by its process ID.
+    pub local_ports: BTreeMap<u32, Arc<LocalPort>>,
 }
 
 impl View<'_> {
@@ -75,6 +78,7 @@ impl View<'_> {
 
     /// Serves a request to the pod itself immediately; blocks the process on any other request.
     pub fn call(&mut self, process: u32, request: NetRequest) -> ProgramState {
+        let mut request = self.relay_to_kubectl(process, request);
         let ip = request.host().and_then(|host| self.resolve_locally(host));
         let pod_ip = self.container().config.place.address.parse();
         let from = pod_ip.unwrap_or(Ipv4Addr::UNSPECIFIED);
@@ -91,14 +95,29 @@ impl View<'_> {
                     return ProgramState::External;
                 }
             };
-            let here = self.container().config.directory.clone();
-            let (output, code) = request.render(&result, (&here, self));
-            return ProgramState::Exited { output, code };
+            match request.advance_at_start(&result, self) {
+                Ok(exited) => return exited,
+                Err(next) => request = next,
+            }
         }
         self.calls.loads.remove(&process);
         self.calls.clients.remove(&process);
         self.queue_call(process, request, ip, from);
         ProgramState::External
+    }
+
+    /// Redirects a request for a port of `kubectl proxy` or `port-forward` to the apiserver.
+    fn relay_to_kubectl(&mut self, process: u32, request: NetRequest) -> NetRequest {
+        if request != NetRequest::Kubectl(None) {
+            self.calls.local_ports.remove(&process);
+        }
+        let NetRequest::Http(fetch) = &request else { return request };
+        match self.calls.local_ports.values().find(|served| served.port == fetch.port) {
+            Some(served) if self.is_own(&fetch.host) => {
+                NetRequest::Http(fetch.relayed(served).into())
+            }
+            _ => request,
+        }
     }
 
     /// Queues an outbound call and returns its number.

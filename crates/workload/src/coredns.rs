@@ -56,7 +56,7 @@ pub fn start(view: &mut View<'_>, args: &[&str]) -> ProgramState {
     if view.listener(DNS_PORT).is_some() {
         return failed(1, format!("listen tcp :{DNS_PORT}: bind: address already in use\n"));
     }
-    view.log_startup("coredns", true);
+    view.log_startup("coredns");
     view.listen(
         DNS_PORT,
         READY_DELAY,

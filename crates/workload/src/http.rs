@@ -6,7 +6,7 @@ use super::listeners::{Handler, Listener};
 use super::servers::option;
 use super::view::View;
 use super::{agnhost, databases, nginx};
-use orrery_api::{HttpRequest, HttpResponse, Timestamp};
+use orrery_api::{HttpRequest, HttpResponse, Str, Timestamp};
 use orrery_programs::Stream;
 use orrery_programs::files::{FileKind, Files, absolute_path};
 use orrery_programs::net::reason_phrase;
@@ -42,7 +42,10 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     let (at, listener) = view.listener_for(port, client).map(|(at, it)| (at, it.clone()))?;
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
-    let reply = respond(view, &listener, request, client);
+    let mut reply = respond(view, &listener, request, client);
+    if let Reply::Ready(response) = &mut reply {
+        response.server = server_header(view, &listener.handler);
+    }
     let is_logged =
         matches!(listener.handler, Handler::Nginx(_) | Handler::StaticFiles(_, "httpd"));
     if is_logged && let Reply::Ready(response) = &reply {
@@ -57,6 +60,16 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     view.container_mut().meter.serve(cpu_time);
     view.attachment = attachment;
     Some(reply)
+}
+
+/// Returns the `Server` header of a listener's responses; empty if they have none.
+fn server_header(view: &View<'_>, handler: &Handler) -> Str {
+    match handler {
+        Handler::Nginx(_) => nginx::server_name(view).into(),
+        Handler::StaticFiles(_, "httpd") => Str::new_static("Apache/2.4 (Unix)"),
+        Handler::StaticFiles(_, "python") => Str::new_static("SimpleHTTP/0.6 Python/3"),
+        _ => Str::default(),
+    }
 }
 
 /// Returns a plain text response.

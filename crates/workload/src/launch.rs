@@ -4,7 +4,7 @@
 
 use super::apache_bench::ApacheBench;
 use super::capabilities::NET_RAW;
-use super::databases::DatabaseClient;
+use super::databases::{DatabaseClient, entrypoint};
 use super::images::{ImageBase, base_name};
 use super::listeners::Handler;
 use super::servers::{self, option, serve};
@@ -15,7 +15,7 @@ use super::{
 };
 use orrery_api::Str;
 use orrery_programs::files::absolute_path;
-use orrery_programs::net::NetRequest;
+use orrery_programs::net::{ClientEnv, NetRequest};
 use orrery_programs::shell::Shell;
 use orrery_programs::{ProgramState, Stream, World};
 use orrery_sim::Duration;
@@ -52,14 +52,13 @@ impl View<'_> {
     }
 
     /// Writes a server's startup messages to the container log.
-    pub(super) fn log_startup(&mut self, name: &'static str, has_required_env: bool) {
+    pub(super) fn log_startup(&mut self, name: &'static str) {
         let config = self.container().config.clone();
         let version = match name {
             "nginx" => nginx::version(&config.image),
             _ => config.image.tag.to_string(),
         };
-        let lines =
-            startup::lines(name, &version, (self.now, &config.place.address), has_required_env);
+        let lines = startup::lines(name, &version, (self.now, &config.place.address));
         for (after, stream, text) in lines {
             let at = self.now + after;
             self.container_mut().log(at, stream, &text);
@@ -105,7 +104,7 @@ pub fn start(
     if name == "ping" && is_busybox && !config.is_capable(NET_RAW) {
         return failed(1, "ping: permission denied (are you root?)\n");
     }
-    if let Some(request) = NetRequest::parse(argv) {
+    if let Some(request) = NetRequest::of_command(argv, ClientEnv::of(view, shell, input)) {
         return request.map_or_else(|start| start, |request| view.call(id, request));
     }
     let is_interactive = !is_main || view.process_env().has_terminal;
@@ -155,8 +154,7 @@ pub fn start(
         "python" | "python3" | "perl" | "ruby" | "node" | "php" => {
             interpreters::start(view, name, argv)
         }
-        "kubectl" => not_simulated(name),
-        _ => start_unknown(view, argv),
+        _ => entrypoint::run(view, argv, shell).unwrap_or_else(|| start_unknown(view, argv)),
     }
 }
 

@@ -195,6 +195,7 @@ impl PodProcesses {
         let processes = all.collect();
         let Self { machine, containers, output, now, version, calls, .. } = self;
         calls.clients.retain(|id, _| machine.is_alive(*id));
+        calls.local_ports.retain(|id, _| machine.is_external(*id));
         (
             View { containers, disks, output, now: *now, attachment, version, calls, processes },
             machine,

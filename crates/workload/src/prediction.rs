@@ -86,7 +86,6 @@ impl Program {
         let has_pages = matches!(image.like(), "nginx" | "httpd");
         let env = container.other("env").map_or(&[][..], Value::items);
         let is_set = |name: &&str| env.iter().any(|entry| entry.at("name").text() == *name);
-        let required = image.list("needs-env");
         let has_default_address = !image.list("port-env").iter().any(is_set)
             && (image.text("port-env").is_none() || container.other("envFrom").is_none())
             && ["port-flag", "bind-flag"]
@@ -105,6 +104,8 @@ impl Program {
         let has_mounts = mount_paths(container).any(|path| !path.contains("/secrets/"));
         let is_plain = match has_pages {
             true => !is_changed && !is_restricted && !has_mounts,
+            // These entrypoints check variables whose values the spec may not hold.
+            false if matches!(image.like(), "mariadb" | "mysql" | "postgres") => false,
             false if image.text("switches-to").is_some() => !is_restricted && !has_mounts,
             // CoreDNS exits on a bad Corefile, and an interpreter may be given another script.
             false => {
@@ -113,16 +114,13 @@ impl Program {
                     && (container.command.is_empty() || !images::is_tool(&argv[0]))
             }
         };
-        let has_required_env = required.is_empty() || required.iter().any(is_set);
         let listen = if has_pages { Serves::Pages } else { Serves::Ports };
-        (is_plain && is_alone && has_required_env && has_default_address && has_default_ports).then(
-            || Self {
-                ready_after: timing.ready_after,
-                on_term: Some(timing.on_term),
-                serves: listen(image.ports()),
-                ..Self::unknown()
-            },
-        )
+        (is_plain && is_alone && has_default_address && has_default_ports).then(|| Self {
+            ready_after: timing.ready_after,
+            on_term: Some(timing.on_term),
+            serves: listen(image.ports()),
+            ..Self::unknown()
+        })
     }
 
     /// Returns a program whose behavior is determined by running it.

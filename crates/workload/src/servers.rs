@@ -46,13 +46,7 @@ pub fn start(
             format!("error: failed switching to \"{user}\": operation not permitted\n"),
         );
     }
-    let required = image.list("needs-env");
-    let has_required_env =
-        required.is_empty() || required.iter().any(|name| view.env_var(name).is_some());
-    view.log_startup(name, has_required_env);
-    if !has_required_env {
-        return failed(1, "");
-    }
+    view.log_startup(name);
     let from_env = image.text("port-env").and_then(|name| view.env_var(name)).map(Str::as_str);
     let first = flag_of(image, "port-flag", args).or(from_env).and_then(|it| it.parse().ok());
     let bind = flag_of(image, "bind-flag", args);

@@ -9,14 +9,8 @@ use orrery_sim::{Duration, Time};
 /// A log line with its delay after the start.
 pub type StartupLine = (Duration, Stream, String);
 
-/// Returns the startup log of a server. `version` is the image tag; without `has_required_env`,
-/// databases log their missing-password error.
-pub fn lines(
-    name: &str,
-    version: &str,
-    (started, address): (Time, &str),
-    has_required_env: bool,
-) -> Vec<StartupLine> {
+/// Returns the startup log of a server. `version` is the image tag.
+pub fn lines(name: &str, version: &str, (started, address): (Time, &str)) -> Vec<StartupLine> {
     let version = version.split('-').next().unwrap_or_default();
     let is_number = version.starts_with(|c: char| c.is_ascii_digit());
     let or = |known| if is_number { version } else { known };
@@ -24,10 +18,6 @@ pub fn lines(
         "nginx" => nginx(or("1.29.3"), started),
         "httpd" => httpd(or("2.4.65"), started, address),
         "redis" => redis(or("8.2.2"), started),
-        "mysql" | "mariadb" if !has_required_env => {
-            lines_at(Stream::Err, 80, &no_password(name, started))
-        }
-        "postgres" if !has_required_env => lines_at(Stream::Err, 80, NO_POSTGRES_PASSWORD),
         "mysql" => mysql(or("9.5.0"), started),
         "mariadb" => mysql(or("12.0.2"), started),
         "postgres" => postgres(or("18.0"), started),
@@ -77,11 +67,6 @@ const PI_DIGITS_MAX: usize = 5000;
 
 const HELLO: &str = "\nHello from Docker!\nThis message shows that your installation appears to be \
                      working correctly.\n\n";
-const NO_POSTGRES_PASSWORD: &str = "\
-Error: Database is uninitialized and superuser password is not specified.
-       You must specify POSTGRES_PASSWORD to a non-empty value for the
-       superuser. For example, \"-e POSTGRES_PASSWORD=password\" on \"docker run\".
-";
 
 /// Splits `text` into lines that share one delay.
 fn lines_at(stream: Stream, after_ms: u64, text: &str) -> Vec<StartupLine> {
@@ -171,17 +156,6 @@ fn redis(version: &str, started: Time) -> Vec<StartupLine> {
     let lines = text.iter().enumerate();
     let text: String = lines.map(|(at, line)| format!("1:{} {time} {line}\n", role(at))).collect();
     lines_at(Stream::Out, 50, &text)
-}
-
-fn no_password(name: &str, started: Time) -> String {
-    let time = Timestamp::at(started).to_string();
-    let (zone, name) = (time.replace('T', " ").replace('Z', "+00:00"), name.to_uppercase());
-    format!(
-        "{zone} [ERROR] [Entrypoint]: Database is uninitialized and password option is not \
-         specified\n    You need to specify one of the following as an environment variable:\n    \
-         - {name}_ROOT_PASSWORD\n    - {name}_ALLOW_EMPTY_PASSWORD\n    - \
-         {name}_RANDOM_ROOT_PASSWORD\n"
-    )
 }
 
 fn mysql(version: &str, started: Time) -> Vec<StartupLine> {
@@ -282,18 +256,15 @@ mod tests {
 
     #[test]
     fn servers_log_their_startup() {
-        let text = |name, has_required_env| -> String {
-            let lines = lines(name, "1.28", (Time::default(), "10.244.1.2"), has_required_env);
+        let text = |name| -> String {
+            let lines = lines(name, "1.28", (Time::default(), "10.244.1.2"));
             lines.into_iter().map(|(_, _, text)| text).collect()
         };
-        assert!(text("nginx", true).contains("1970/01/01 00:00:00 [notice] 1#1: nginx/1.28\n"));
-        assert!(text("httpd", true).contains("using 10.244.1.2. Set"));
-        assert!(
-            text("httpd", true).contains("[Thu Jan 01 00:00:00.120000 1970] [mpm_event:notice]")
-        );
-        assert!(text("mysql", false).contains("- MYSQL_ROOT_PASSWORD\n"));
-        assert_eq!(text("pause", true), "");
-        assert_eq!(text("team/app", true), "");
+        assert!(text("nginx").contains("1970/01/01 00:00:00 [notice] 1#1: nginx/1.28\n"));
+        assert!(text("httpd").contains("using 10.244.1.2. Set"));
+        assert!(text("httpd").contains("[Thu Jan 01 00:00:00.120000 1970] [mpm_event:notice]"));
+        assert_eq!(text("pause"), "");
+        assert_eq!(text("team/app"), "");
     }
 
     #[test]

@@ -2,7 +2,7 @@
 
 use super::databases::sql;
 use super::*;
-use orrery_api::types::ContainerSettings;
+use orrery_api::types::{ContainerSettings, PodSpec};
 use orrery_programs::Input;
 use orrery_sim::Time;
 

@@ -10,7 +10,9 @@
 mod diagnosis;
 mod error;
 mod hop;
+mod kubectl;
 mod routing;
+mod tls;
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -18,6 +20,7 @@ use std::sync::Arc;
 
 pub use error::CallError;
 pub use hop::Hop;
+pub use kubectl::PodClients;
 
 use self::routing::{Destination, PacketSource};
 use super::event::{Event, Payload, Process};
@@ -25,15 +28,13 @@ use super::record::Record;
 use super::topology::{Component, port};
 use super::{Cluster, Sink, Timer};
 use orrery_addons as addons;
-use orrery_api::rpc::{
-    self, FromNode, NodeRequest, Request, ResponseBody, ToClient, ToNode, ToServer,
-};
+use orrery_api::rpc::{FromNode, NodeRequest, ResponseBody, ToClient, ToNode, ToServer};
 use orrery_api::types::Pod;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
-use orrery_dns::tools;
+use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
 use orrery_network::{Packet, Transport};
-use orrery_programs::net::{Fetch, NetRequest, NetResult, lookup_hosts_file};
+use orrery_programs::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
 
@@ -87,7 +88,7 @@ impl Cluster {
     pub(super) fn route_pod_calls(&mut self, host: HostId, record: RecordId, sink: &mut impl Sink) {
         let Some(kubelet) = self.kubelets[usize::from(host.0)].get_mut() else { return };
         for call in kubelet.take_calls() {
-            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
+            let mut trace = CallTrace { host, last: record, elapsed: call.call.want.pause() };
             let result = self.start_call(&call, &mut trace, sink);
             if let Some(result) = result {
                 self.complete_call(host, call.number, result, &trace);
@@ -103,8 +104,8 @@ impl Cluster {
         }
         let host = self.topology.user_host();
         for (number, from, intent) in Arc::make_mut(&mut self.terminal).take_calls() {
-            let mut trace = CallTrace { host, last: record, elapsed: Duration::ZERO };
-            let ip = intent.host().and_then(|host| self.resolve_on_user_host(host));
+            let mut trace = CallTrace { host, last: record, elapsed: intent.pause() };
+            let ip = intent.host().and_then(|name| self.resolve_on_machine(from, name));
             let result = match (ip, from) {
                 (Some(ip), Some(node)) => {
                     let source = PacketSource::node(self, node);
@@ -127,13 +128,17 @@ impl Cluster {
         }
     }
 
-    /// Resolves a name on the user's machine.
-    fn resolve_on_user_host(&self, name: &str) -> Option<Ipv4Addr> {
+    /// Resolves a name on a machine of the cluster or, for `None`, on the user's.
+    fn resolve_on_machine(&self, machine: Option<HostId>, name: &str) -> Option<Ipv4Addr> {
         if name == "localhost" {
             return Some(Ipv4Addr::LOCALHOST);
         }
         let hosts = self.terminal.file("/etc/hosts").map_or("", Str::as_str);
-        name.parse().ok().or_else(|| lookup_hosts_file(hosts, name))
+        let own = machine.and_then(|host| self.terminal.host(host)?.files.get("/etc/hosts"));
+        name.parse()
+            .ok()
+            .or_else(|| lookup_hosts_file(own?, name))
+            .or_else(|| lookup_hosts_file(hosts, name))
     }
 
     /// Forwards a request that a program in a pod received.
@@ -177,6 +182,10 @@ impl Cluster {
             }
             NetRequest::Http(fetch) => fetch.connect_host(),
             NetRequest::Reach(reach) => &reach.host,
+            NetRequest::Kubectl(command) => {
+                return self.call_kubectl((call, command.as_deref()), trace, sink);
+            }
+            NetRequest::Pause(..) => return Some(NetResult::Reached(source.ip)),
         };
         let resolved = call.call.ip;
         let Some(ip) = resolved.or_else(|| self.resolve_name(&source, name, trace, sink)) else {
@@ -209,25 +218,26 @@ impl Cluster {
             (Destination::Pod(to, pod, port), NetRequest::Http(fetch))
                 if fetch.tls == (true, false) && self.is_addon(to, &pod, port) =>
             {
-                Some(NetResult::UntrustedCert)
+                Some(NetResult::BadCertificate(ip, CertificateError::UnknownIssuer))
             }
             (Destination::Pod(to, pod, port), NetRequest::Http(fetch)) => {
                 self.send_to_pod((number, fetch), (to, pod, port), (source, ip), trace, sink);
                 None
             }
             (Destination::Apiserver(_), NetRequest::Reach(_)) => Some(NetResult::Reached(ip)),
-            (Destination::Apiserver(_), NetRequest::Http(fetch)) if fetch.tls == (true, false) => {
-                Some(NetResult::UntrustedCert)
-            }
             (Destination::Apiserver(_), NetRequest::Http(fetch)) if !fetch.tls.0 => {
                 let text = "Client sent an HTTP request to an HTTPS server.\n";
                 Some(NetResult::Response(ip, HttpResponse::new(400, "text/plain", text).into()))
             }
             (Destination::Apiserver(at), NetRequest::Http(fetch)) => {
+                let is_tunneled = source.host == self.topology.user_host();
+                if let Some(error) = self.certificate_error(fetch, at, is_tunneled) {
+                    return Some(NetResult::BadCertificate(ip, error));
+                }
                 self.send_to_apiserver((number, fetch), at, ip, trace, sink);
                 None
             }
-            (Destination::Pod(..) | Destination::Apiserver(_), NetRequest::Dns(_)) => None,
+            (Destination::Pod(..) | Destination::Apiserver(_), _) => None,
         }
     }
 
@@ -270,8 +280,7 @@ impl Cluster {
         end
     }
 
-    /// Sends a request to an apiserver, authenticated by the token in its headers or else
-    /// anonymous.
+    /// Sends a request to an apiserver.
     fn send_to_apiserver(
         &mut self,
         (number, fetch): (u32, &Fetch),
@@ -280,8 +289,7 @@ impl Cluster {
         trace: &CallTrace,
         sink: &mut impl Sink,
     ) {
-        let call = rpc::Call::Http(Arc::new(fetch.request.clone()));
-        let request = Request::new(Str::new_static("system:anonymous"), Str::default(), call);
+        let request = self.authenticated_request(fetch);
         let to = self.topology.address(Component::Apiserver(at));
         let pending =
             PendingRequest { ip, to: to.host, pod: "kube-apiserver".into(), port: fetch.port };
@@ -307,6 +315,18 @@ impl Cluster {
         let result = match &response.result {
             Ok(ResponseBody::Http(http)) => {
                 trace.record_hop(Hop::Answered(pending.pod.clone(), http.code), self, sink);
+                if http.streams {
+                    // The client reads only the first part of a streaming response.
+                    let (from, to) =
+                        (self.response_address(host), Address::new(pending.to, port::APISERVER));
+                    let (via, sent, cause) = (Transport::Stream, self.now, trace.last);
+                    let payload = Payload::ToServer(ToServer::Cancel(*number));
+                    self.transmit(
+                        sent,
+                        Packet { from, to, via, through: None, sent, cause, payload },
+                        sink,
+                    );
+                }
                 NetResult::Response(pending.ip, http.clone())
             }
             // Anything else is not a valid HTTP response.
@@ -325,9 +345,20 @@ impl Cluster {
     ) -> NetResult {
         let argv: Vec<&str> = argv.iter().map(Str::as_str).collect();
         let Some((program, args)) = argv.split_first() else { return NetResult::UnknownHost };
+        let program = program.rsplit('/').next().unwrap_or_default();
+        let mut resolver = Resolver::clone(&source.resolver);
+        if let Some(name) = tools::named_server(program, args) {
+            let Some(ip) = self.resolve_name(source, name, trace, sink) else {
+                let text = format!("{program}: couldn't get address for '{name}': not found\n");
+                return NetResult::Text(text, 1);
+            };
+            resolver.servers = vec![ip];
+        }
+        let source =
+            &PacketSource { resolver: resolver.into(), pod: source.pod.clone(), ..*source };
         let call = tools::Call { args, resolver: &source.resolver };
         let query = &mut |question: &_| self.query_dns(source, question, trace, sink);
-        let (text, code) = match program.rsplit('/').next().unwrap_or_default() {
+        let (text, code) = match program {
             "nslookup" if image.contains("busybox:1.28") => {
                 tools::nslookup_of_old_busybox(call, query)
             }

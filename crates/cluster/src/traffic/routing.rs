@@ -178,8 +178,9 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Destination {
         let flow = source.flow(to, Protocol::Tcp, port);
-        // A host without rules sends the packet unchanged.
-        let passed = self.apply_rules(source.host, flow);
+        // A packet to a loopback address comes from one. A host without rules sends it unchanged.
+        let from = if to.is_loopback() { to } else { flow.from };
+        let passed = self.apply_rules(source.host, Flow { from, ..flow });
         let (verdict, rules) = passed.unwrap_or((Fate::Passed(to, port), Vec::new()));
         for rule in rules {
             trace.record_hop(Hop::Rule(rule), self, sink);
@@ -360,12 +361,17 @@ impl Cluster {
         (!self.network.is_up(host)).then(|| self.topology.name(host).clone())
     }
 
-    /// Returns the master whose apiserver listens on this address and port.
+    /// Returns the master whose apiserver serves this address and port. The load balancer passes a
+    /// connection to one that it reaches, and the workstation's port leads to the load balancer.
     fn server_at(&self, ip: Ipv4Addr, port: u16) -> Option<u8> {
-        let ip = ip.to_string();
-        let has_ip = |at: &u8| *self.topology.ip(self.topology.master(*at)) == ip.as_str();
-        let at = (0..self.config.masters).find(has_ip).filter(|_| port == API_PORT)?;
-        self.is_running(Component::Apiserver(at)).then_some(at)
+        let (host, balancer) =
+            (self.machine_at(ip).filter(|_| port == API_PORT)?, self.topology.balancer());
+        let is_balanced = host == balancer || host == self.topology.user_host();
+        (0..self.config.masters).find(|at| {
+            let master = self.topology.master(*at);
+            let is_reached = is_balanced && self.network.is_reachable(balancer, None, master);
+            (master == host || is_reached) && self.is_running(Component::Apiserver(*at))
+        })
     }
 
     /// Returns the response of kube-proxy's health check server for load balancers, if it listens

@@ -17,7 +17,11 @@ use orrery_workload::{Disk, Disks, MACHINE, Mount, expanded};
 pub fn refresh(worker: &PodWorker, host: &mut Host, now: Time) -> bool {
     let (pod, config) = (&worker.pod, host.config.clone());
     let services = Default::default();
-    let inputs = ContainerInputs { services, objects: worker.mounted_objects(host) };
+    let inputs = ContainerInputs {
+        services,
+        objects: worker.mounted_objects(host),
+        root_ca: config.root_ca.clone(),
+    };
     let address = worker.status_tracker.status().pod_ip.clone();
     let container = container_at(&pod.spec, 0);
     let started = now;

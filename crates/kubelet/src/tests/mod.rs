@@ -34,6 +34,7 @@ pub fn config(name: &str) -> Config {
         static_pods: [].into(),
         processes: &["etcd"],
         version: "1.36.2".into(),
+        root_ca: Str::default(),
         costs: Costs { registry_jitter: Duration::ZERO, ..Costs::default() },
     }
 }

@@ -291,12 +291,7 @@ fn install_certificates(info: &MachineInfo, kubernetes: &Authority<'_>, disk: &m
         ..kubernetes.client(now)
     };
     let node_ip = ip(&info.ip);
-    let (short, fqdn) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
-    let server = ["kubernetes", "kubernetes.default", short, fqdn, &info.name];
-    let mut addresses = vec![[10, 96, 0, 1], node_ip];
-    let balancer = ip(info.server_url.trim_start_matches("https://").trim_end_matches(":6443"));
-    addresses.extend((balancer != node_ip).then_some(balancer));
-    let server = with_sans(&server, &addresses, CertUsage::Server);
+    let server = kubernetes.for_apiserver(now);
     let peer = with_sans(&["localhost", &info.name], &[node_ip, [127, 0, 0, 1]], CertUsage::Peer);
     let client = kubernetes.client(now);
     let host: &str = &info.name;
@@ -351,6 +346,19 @@ impl<'a> Authority<'a> {
             ..Certificate::new(name.clone(), name, CertUsage::Authority, now)
         };
         certificate.to_pem(&self.info.rng, self.file)
+    }
+
+    /// Returns the API server's serving certificate as issued at `now`, with an empty subject.
+    pub fn for_apiserver(&self, now: Time) -> Certificate {
+        let MachineInfo { name, ip, server_url, .. } = self.info;
+        let (short, fqdn) = ("kubernetes.default.svc", "kubernetes.default.svc.cluster.local");
+        let names = ["kubernetes", "kubernetes.default", short, fqdn, name].map(str::to_owned);
+        let endpoint = server_url.trim_start_matches("https://").trim_end_matches(":6443");
+        let octets =
+            |text: &str| text.parse::<Ipv4Addr>().map(|ip| ip.octets()).unwrap_or_default();
+        let mut addresses = ["10.96.0.1", ip, endpoint].map(octets).to_vec();
+        addresses.dedup();
+        Certificate { usage: CertUsage::Server, names: names.into(), addresses, ..self.client(now) }
     }
 
     /// Returns a client certificate issued at `now`, with an empty subject.

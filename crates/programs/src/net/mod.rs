@@ -1,20 +1,31 @@
-//! Network clients (`curl`, `wget`, `ping`, `nc`, DNS tools): argument parsing and output.
+//! Network clients (`curl`, `wget`, `ping`, `nc`, DNS tools, kubectl in a pod): argument parsing
+//! and output.
 //!
-//! The world resolves names and routes connections; a program only waits for the result.
+//! The world resolves names and routes connections; a program only waits for each result, and then
+//! exits or makes its next request.
 
+mod curl;
 mod fetch;
+mod headers;
+mod kubectl;
 mod reach;
+#[cfg(test)]
+mod tests;
+mod wget;
 
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
-pub use fetch::{Fetch, reason_phrase};
+pub use fetch::{Fetch, TlsFiles};
+pub use headers::reason_phrase;
+pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
 pub use reach::Reach;
 
-use super::files::Files;
-use super::{ProgramState, Stream};
+use super::files::{FileKind, Files, absolute_path};
+use super::shell::Shell;
+use super::{Flavour, ProgramState, Stream, World};
 use orrery_api::{HttpResponse, Str};
-use orrery_sim::Duration;
+use orrery_sim::{Duration, Time};
 
 /// The network operation that a program requests.
 #[derive(Clone, PartialEq, Debug)]
@@ -25,6 +36,10 @@ pub enum NetRequest {
     Reach(Arc<Reach>),
     /// A DNS lookup: the argv of `nslookup`, `dig`, `host` or `getent`.
     Dns(Arc<[Str]>),
+    /// A wait, after which the program prints this output and makes this request.
+    Pause(Duration, Arc<(ProgramOutput, NetRequest)>),
+    /// Starts kubectl or, with `None`, waits for more output of the process's kubectl.
+    Kubectl(Option<Arc<KubectlCommand>>),
 }
 
 /// The result of a [`NetRequest`].
@@ -36,18 +51,68 @@ pub enum NetResult {
     Refused(Ipv4Addr),
     /// This address did not respond within this time.
     TimedOut(Ipv4Addr, Duration),
-    /// The server presented a certificate that the client does not trust.
-    UntrustedCert,
+    /// The server at this address presented a certificate that the client rejects.
+    BadCertificate(Ipv4Addr, CertificateError),
     /// This address is reachable.
     Reached(Ipv4Addr),
     /// This address sent an HTTP response.
     Response(Ipv4Addr, Arc<HttpResponse>),
     /// Preformatted stdout and an exit code.
     Text(String, i32),
+    /// What kubectl has done since its last result.
+    Kubectl(Arc<KubectlOutput>),
+}
+
+/// The reason a client rejects a server's certificate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CertificateError {
+    /// The client does not trust its issuer.
+    UnknownIssuer,
+    Expired,
+    /// It is not valid for the host in the URL.
+    WrongName,
 }
 
 /// The output of a program, as chunks in the order printed.
 pub type ProgramOutput = Vec<(Stream, String)>;
+
+/// What a program does after a result.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Next {
+    /// It exits with this code.
+    Exit(i32),
+    /// It makes another request.
+    Request(NetRequest),
+}
+
+/// The environment in which a client starts.
+#[derive(Clone, Copy)]
+pub struct ClientEnv<'a> {
+    pub files: &'a dyn Files,
+    pub shell: &'a Shell,
+    /// All of stdin; `None` if it has not been read.
+    pub stdin: Option<&'a str>,
+    pub flavour: Flavour,
+    pub now: Time,
+}
+
+impl<'a> ClientEnv<'a> {
+    /// Returns the environment of the process that is running in `world`.
+    pub fn of(world: &'a dyn World, shell: &'a Shell, stdin: Option<&'a str>) -> Self {
+        Self { files: world, shell, stdin, flavour: world.process_env().flavour, now: world.now() }
+    }
+
+    /// Reads a text file, by a path relative to the working directory.
+    pub fn read(&self, name: &str) -> Option<Str> {
+        if let Some(text) = self.shell.read_fd_file(name) {
+            return Some(text.clone());
+        }
+        match self.files.entry(&absolute_path(&self.shell.cwd, name)).ok()?.kind {
+            FileKind::Text(text) => Some(text),
+            _ => None,
+        }
+    }
+}
 
 /// Looks up `name` in the content of an `/etc/hosts` file.
 pub fn lookup_hosts_file(text: &str, name: &str) -> Option<Ipv4Addr> {
@@ -58,36 +123,35 @@ pub fn lookup_hosts_file(text: &str, name: &str) -> Option<Ipv4Addr> {
     })
 }
 
+/// Returns the state of a program that has printed an error and exited.
+fn failed(text: String, code: i32) -> ProgramState {
+    ProgramState::Exited { output: vec![(Stream::Err, text)], code }
+}
+
 impl NetRequest {
-    /// Parses a command. Returns `None` if it is not a network client, and `Err` with the program's
-    /// error output and exit code if the arguments are invalid.
-    pub fn parse(argv: &[Str]) -> Option<Result<Self, ProgramState>> {
+    /// Returns the first request of a command, or `None` if it is not a network client. `Err` holds
+    /// the state of a program that exits at once or needs its stdin.
+    pub fn of_command(argv: &[Str], env: ClientEnv<'_>) -> Option<Result<Self, ProgramState>> {
         let name = argv.first()?.rsplit('/').next()?;
         let args: Vec<&str> = argv[1..].iter().map(Str::as_str).collect();
-        let failed = |(text, code): (String, i32)| ProgramState::Exited {
-            output: vec![(Stream::Err, text)],
-            code,
-        };
         Some(match name {
-            "curl" | "wget" => match Fetch::parse(name, &args) {
-                Ok(fetch) => Ok(Self::Http(fetch.into())),
-                Err((text, code)) => Err(failed((text.to_owned(), code))),
-            },
+            "curl" | "wget" => Fetch::start(name, &args, env).map(|it| Self::Http(it.into())),
             "ping" | "nc" | "telnet" => match Reach::parse(name, &args) {
                 Ok(reach) => Ok(Self::Reach(reach.into())),
-                Err(reason) => Err(failed((format!("{name}: {reason}\n"), 1))),
+                Err(reason) => Err(failed(format!("{name}: {reason}\n"), 1)),
             },
             "nslookup" | "dig" | "host" | "getent" => Ok(Self::Dns(argv.into())),
+            "kubectl" => KubectlCommand::new(&args, env).map(|it| Self::Kubectl(Some(it.into()))),
             _ => return None,
         })
     }
 
-    /// Returns the host to connect to, or `None` for a DNS lookup.
+    /// Returns the host to connect to, if the request has one.
     pub fn host(&self) -> Option<&str> {
         match self {
             Self::Http(fetch) => Some(fetch.connect_host()),
             Self::Reach(reach) => Some(&reach.host),
-            Self::Dns(_) => None,
+            _ => None,
         }
     }
 
@@ -96,7 +160,7 @@ impl NetRequest {
         match self {
             Self::Http(fetch) => Some(fetch.port),
             Self::Reach(reach) => reach.port,
-            Self::Dns(_) => None,
+            _ => None,
         }
     }
 
@@ -105,21 +169,68 @@ impl NetRequest {
         match self {
             Self::Http(fetch) => fetch.timeout,
             Self::Reach(reach) => reach.timeout,
-            Self::Dns(_) => None,
+            _ => None,
         }
     }
 
-    /// Returns the program's output and exit code. Output files are written relative to `cwd`.
-    pub fn render(
+    /// Returns the length of a [`Self::Pause`], or zero for another request.
+    pub fn pause(&self) -> Duration {
+        if let Self::Pause(length, _) = self { *length } else { Duration::ZERO }
+    }
+
+    /// Handles the result of this request. Returns the program's output and what it does next.
+    fn advance(
         &self,
         result: &NetResult,
-        (cwd, files): (&str, &mut dyn Files),
-    ) -> (ProgramOutput, i32) {
+        now: Time,
+        files: &mut dyn Files,
+    ) -> (ProgramOutput, Next) {
+        let exit = |(output, code)| (output, Next::Exit(code));
         match (self, result) {
-            (_, NetResult::Text(text, code)) => (vec![(Stream::Out, text.clone())], *code),
-            (Self::Http(fetch), result) => fetch.render(result, cwd, files),
-            (Self::Reach(reach), result) => reach.render(result),
-            (Self::Dns(_), _) => (Vec::new(), 1),
+            (Self::Pause(_, then), _) => (then.0.clone(), Next::Request(then.1.clone())),
+            (_, NetResult::Text(text, code)) => exit((vec![(Stream::Out, text.clone())], *code)),
+            (_, NetResult::Kubectl(output)) => output.apply(files),
+            (Self::Http(fetch), result) => fetch.advance(result, now, files),
+            (Self::Reach(reach), result) => exit(reach.render(result)),
+            (Self::Dns(_), _) => exit((Vec::new(), 1)),
+            (Self::Kubectl(_), _) => {
+                let text = "kubectl: not simulated in a container that has no pod\n";
+                exit((vec![(Stream::Err, text.to_owned())], 1))
+            }
+        }
+    }
+
+    /// Handles the result of this request, and passes the next one to `call`. Returns the
+    /// program's output, and its exit code unless it waits again.
+    pub fn resume<W: World>(
+        &self,
+        result: &NetResult,
+        world: &mut W,
+        call: impl FnOnce(&mut W, Self) -> ProgramState,
+    ) -> (ProgramOutput, Option<i32>) {
+        match self.advance(result, world.now(), world) {
+            (output, Next::Exit(code)) => (output, Some(code)),
+            (output, Next::Request(request)) => match call(world, request) {
+                ProgramState::Exited { output: rest, code } => {
+                    ([output, rest].concat(), Some(code))
+                }
+                _ => (output, None),
+            },
+        }
+    }
+
+    /// Handles a result that is known as the program starts. Returns the state of the program if
+    /// it exits, or else the request that delivers its output and continues it.
+    pub fn advance_at_start(
+        &self,
+        result: &NetResult,
+        world: &mut dyn World,
+    ) -> Result<ProgramState, Self> {
+        match self.advance(result, world.now(), world) {
+            (output, Next::Exit(code)) => Ok(ProgramState::Exited { output, code }),
+            (output, Next::Request(next)) => {
+                Err(Self::Pause(Duration::ZERO, Arc::new((output, next))))
+            }
         }
     }
 }

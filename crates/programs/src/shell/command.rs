@@ -293,6 +293,7 @@ impl Process {
                 self.task = Some(Task::OomKill(now + Duration::from_millis(100)))
             }
             ProgramState::External => self.task = Some(Task::External),
+            ProgramState::Exec(argv) => self.work.push(Work::Commands([argv].into())),
         }
     }
 

@@ -6,6 +6,8 @@
 
 use super::create_dir_all;
 use super::sql::{Accounts, Dialect};
+use crate::capabilities::SETGID_SETUID;
+use crate::images::base_name;
 use crate::launch::failed;
 use crate::view::View;
 use orrery_api::{Str, Timestamp};
@@ -32,10 +34,14 @@ struct Entrypoint<'a, 'v> {
     prefixes: &'static [&'static str],
 }
 
-/// Runs the entrypoint before the server `name` starts with `argv`. Returns `None` if the server
-/// can start now.
-pub fn run(view: &mut View<'_>, name: &str, argv: &[Str], shell: &Shell) -> Option<ProgramState> {
-    let (dialect, prefixes): (_, &[_]) = match name {
+/// Runs the entrypoint if `argv` starts the server of a database image. Returns `None` if the
+/// program can start now.
+pub fn run(view: &mut View<'_>, argv: &[Str], shell: &Shell) -> Option<ProgramState> {
+    let config = &view.container().config;
+    let image = config.image.known().filter(|image| image.is_own_program(base_name(&argv[0])))?;
+    // The server fails before this if it cannot switch from root to its own user.
+    (config.place.uid != 0 || config.is_capable(SETGID_SETUID)).then_some(())?;
+    let (dialect, prefixes): (_, &[_]) = match image.like() {
         "mysql" => (Dialect::MySql, &["MYSQL"]),
         "mariadb" => (Dialect::MySql, &["MARIADB", "MYSQL"]),
         "postgres" => (Dialect::Postgres, &["POSTGRES"]),

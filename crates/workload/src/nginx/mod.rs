@@ -113,6 +113,11 @@ pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     }
 }
 
+/// Returns the name and version that nginx gives in its `Server` header and its error pages.
+pub fn server_name(view: &View<'_>) -> String {
+    format!("nginx/{}", version(&view.container().config.image))
+}
+
 /// Substitutes variables in `/etc/nginx/templates`, as the image's entrypoint script does.
 fn render_templates(view: &mut View<'_>) {
     const DIR: &str = "/etc/nginx/templates";
@@ -226,7 +231,7 @@ fn listen(view: &mut View<'_>, site: Site) {
         return cannot_bind(view, port, error);
     }
     if !is_reload {
-        view.log_startup("nginx", true);
+        view.log_startup("nginx");
     }
     let all = site.main.descendants();
     for directive in all.iter().filter(|it| syntax::lists(syntax::NOT_SIMULATED, it.name())) {

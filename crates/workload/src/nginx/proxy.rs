@@ -185,7 +185,8 @@ pub fn complete_call(
             None
         }
         ServerCall::Forward { reply, request, client } => {
-            let response = response_to(view, result);
+            let server = super::server_name(view).into();
+            let response = HttpResponse { server, ..response_to(view, result) };
             log_access(view, &request, &response, (&client, true));
             let servers = &mut view.calls.servers;
             if let Some(call) = servers.waiting.remove(&reply) {

@@ -3,7 +3,7 @@
 //! Models ngx_http_core_module, with `return`, `try_files`, `index` and `autoindex`.
 
 use super::syntax::Directive;
-use super::{Site, listen_port, proxy, version};
+use super::{Site, listen_port, proxy};
 use crate::http::{Reply, error_page, file_path, listing, plain};
 use crate::view::View;
 use orrery_api::{HttpRequest, HttpResponse};
@@ -57,7 +57,7 @@ pub fn respond(
 
 /// Returns nginx's page for a status code.
 pub fn page(view: &View<'_>, code: u16) -> HttpResponse {
-    error_page(code, &format!("nginx/{}", version(&view.container().config.image)))
+    error_page(code, &super::server_name(view))
 }
 
 fn host(request: &HttpRequest) -> &str {

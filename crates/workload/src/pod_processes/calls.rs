@@ -13,6 +13,12 @@ impl PodProcesses {
         !self.calls.pending.is_empty()
     }
 
+    /// Returns whether the process that made a call still waits for its result.
+    pub fn is_waiting_for(&self, call: &Call) -> bool {
+        self.inflight.contains(&(call.process, call.number))
+            && self.machine.is_external(call.process)
+    }
+
     /// Takes the new calls and marks them as in flight.
     pub fn take_calls(&mut self) -> Vec<Call> {
         for call in self.calls.pending.iter().filter(|call| call.process != nginx::NO_PROCESS) {
@@ -64,11 +70,7 @@ impl PodProcesses {
                 ProgramState::Exited { output, code } => (output, Some(code)),
                 _ => return,
             },
-            (None, None) => {
-                let cwd = view.container().config.directory.clone();
-                let (output, code) = call.want.render(result, (&cwd, &mut view));
-                (output, Some(code))
-            }
+            (None, None) => return self.resume_client(call, result, disks),
         };
         for (stream, text) in output {
             machine.write_output(call.process, stream, &text, &mut view);
@@ -76,6 +78,25 @@ impl PodProcesses {
         match code {
             Some(code) => machine.finish(call.process, code),
             None => machine.await_line(call.process),
+        }
+        self.run(disks);
+    }
+
+    /// Passes a result to a network client, which makes its next request or exits.
+    fn resume_client(&mut self, call: &Call, result: &NetResult, disks: &mut Disks) {
+        let (id, (mut view, machine)) = (call.process, self.view(call.seat, disks));
+        let (output, code) = call.want.resume(result, &mut view, |view, next| view.call(id, next));
+        for (stream, text) in output {
+            machine.write_output(id, stream, &text, &mut view);
+        }
+        if let Some(code) = code {
+            machine.finish(id, code);
+        }
+        if let NetResult::Kubectl(kubectl) = result {
+            view.calls.local_ports.extend(kubectl.listener.clone().map(|served| (id, served)));
+            if !kubectl.exec.is_empty() {
+                machine.exec(id, &kubectl.exec);
+            }
         }
         self.run(disks);
     }

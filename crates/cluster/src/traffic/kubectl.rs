@@ -1,0 +1,261 @@
+//! The connections of kubectl processes in pods.
+//!
+//! A process's first request is routed like any call from its pod, and opens a connection to an
+//! apiserver. The pod's program waits on one call after another, each of which returns the output
+//! since the last.
+//!
+//! Invariant: a process whose program no longer waits for it sends nothing more.
+
+use std::sync::Arc;
+
+use super::routing::{Destination, PacketSource};
+use super::{CallTrace, Hop};
+use crate::event::{Event, Payload, Process};
+use crate::pod_kubectl::PodKubectl;
+use crate::record::Record;
+use crate::topology::{Component, port};
+use crate::{Cluster, Sink, Timer};
+use orrery_api::rpc::{ToClient, ToServer};
+use orrery_api::types::Uid;
+use orrery_cli_runtime::{self as cli, Message, Out, ProcessEvent};
+use orrery_kubelet::Call;
+use orrery_network::{Packet, Transport};
+use orrery_programs::Stream;
+use orrery_programs::net::{KubectlCommand, KubectlOutput, NetResult};
+use orrery_sim::{Address, Causes, Duration, Effect, HostId, Map, RecordId, Time};
+
+/// The time after which client-go gives up a connection attempt.
+const DIAL_TIMEOUT: Duration = Duration::from_secs(30);
+/// The time within which a program that has received output waits again.
+const RESUME_TIMEOUT: Duration = Duration::from_secs(1);
+
+/// The kubectl processes in pods.
+#[derive(Clone, Default, Debug)]
+pub struct PodClients {
+    /// The running processes, by the local address of their connections.
+    running: Map<Address, Arc<PodClient>>,
+    /// The number of processes started so far.
+    started: u32,
+}
+
+#[derive(Clone, Debug)]
+struct PodClient {
+    kubectl: PodKubectl,
+    /// The process number in its timers.
+    number: u32,
+    pod: Uid,
+    /// The latest call of its program.
+    call: Call,
+    /// The time at which that call returned; `None` while it waits.
+    returned: Option<Time>,
+    /// The apiserver, once a request has been routed to it.
+    apiserver: Option<Address>,
+    has_response: bool,
+}
+
+fn failure(message: &str) -> NetResult {
+    let printed = vec![(Stream::Err, format!("{message}\n"))];
+    NetResult::Kubectl(KubectlOutput { printed, exit: Some(1), ..Default::default() }.into())
+}
+
+impl Cluster {
+    /// Starts kubectl or, without a command, waits for more of its output. Returns the result if
+    /// the call fails.
+    pub(super) fn call_kubectl(
+        &mut self,
+        (call, command): (&Call, Option<&KubectlCommand>),
+        trace: &CallTrace,
+        sink: &mut impl Sink,
+    ) -> Option<NetResult> {
+        let (host, record) = (trace.host, trace.last);
+        let pod = self.kubelet(host)?.pod(&call.pod)?.uid();
+        let on_host =
+            self.pod_clients.running.range(Address::new(host, 0)..=Address::new(host, u16::MAX));
+        let (mut own, mut abandoned) = (None, Vec::new());
+        for (address, client) in on_host {
+            let is_own = (client.pod, client.call.call.process) == (pod, call.call.process);
+            if is_own && command.is_none() {
+                own = Some((*address, PodClient::clone(client)));
+            } else if is_own || !self.is_awaited(host, client) {
+                abandoned.push(*address);
+            }
+        }
+        abandoned.into_iter().for_each(|address| self.close_pod_client(address, record));
+        let mut out = Out::new();
+        out.open(self.now, record);
+        let Some(command) = command else {
+            let Some((address, client)) = own else {
+                return Some(failure("error: lost the connection to the server"));
+            };
+            let client = PodClient { call: call.clone(), returned: None, ..client };
+            self.apply_client_effects((address, client), &mut out, sink);
+            return None;
+        };
+        let mut addresses = port::POD_CLIENTS.map(|port| Address::new(host, port));
+        let Some(address) = addresses.find(|it| !self.pod_clients.running.contains_key(it)) else {
+            let limit = port::POD_CLIENTS.len();
+            return Some(failure(&format!(
+                "kubectl: simulation limit exceeded: more than {limit} kubectl processes on a node"
+            )));
+        };
+        self.pod_clients.started = self.pod_clients.started.wrapping_add(1);
+        let number = self.pod_clients.started;
+        let client = PodClient {
+            kubectl: PodKubectl::start(command, number, self.now, &mut out),
+            number,
+            pod,
+            call: call.clone(),
+            returned: None,
+            apiserver: None,
+            has_response: false,
+        };
+        self.apply_client_effects((address, client), &mut out, sink);
+        None
+    }
+
+    /// Returns whether the program that started a process still waits for it.
+    fn is_awaited(&self, host: HostId, client: &PodClient) -> bool {
+        let runtime = self.kubelet(host).and_then(|kubelet| kubelet.runtime().pod(client.pod));
+        let Some(processes) = runtime.and_then(|pod| pod.inside()) else { return false };
+        match client.returned {
+            Some(at) => self.now.since(at) < RESUME_TIMEOUT,
+            None => processes.is_waiting_for(&client.call.call),
+        }
+    }
+
+    /// Passes a timer to the process that set it, unless that has exited.
+    pub(crate) fn wake_pod_client(
+        &mut self,
+        (host, timer): (HostId, cli::Timer),
+        cause: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let mut running = self.pod_clients.running.iter();
+        let found = running.find(|(_, client)| u64::from(client.number) == timer.0 >> 32);
+        let Some(address) = found.map(|(address, _)| *address) else { return };
+        let fired = Record::Timer(Component::Addons(host), Timer::Terminal(timer));
+        let record = self.record(Causes::one(cause), fired, sink);
+        self.run_pod_client(address, ProcessEvent::Timer(timer.0), record, sink);
+    }
+
+    /// Passes an event to the process whose connection ends at `address`.
+    pub(crate) fn run_pod_client(
+        &mut self,
+        address: Address,
+        event: ProcessEvent,
+        record: RecordId,
+        sink: &mut impl Sink,
+    ) {
+        let Some(client) = self.pod_clients.running.remove(&address) else { return };
+        if !self.is_awaited(address.host, &client) {
+            return self.close_pod_client(address, record);
+        }
+        let mut client = Arc::unwrap_or_clone(client);
+        let mut trace = CallTrace { host: address.host, last: record, elapsed: Duration::ZERO };
+        match &event {
+            ProcessEvent::Message(ToClient::Response(_, response)) if !client.has_response => {
+                let code = response.result.as_ref().map_or_else(|status| status.code, |_| 200);
+                trace.record_hop(Hop::Answered("kube-apiserver".into(), code), self, sink);
+                client.has_response = true;
+            }
+            ProcessEvent::Disconnected => (client.apiserver, client.has_response) = (None, false),
+            _ => {}
+        }
+        let mut out = Out::new();
+        out.open(self.now, trace.last);
+        if client.kubectl.output.exit.is_none() {
+            client.kubectl.handle(self.now, event, &mut out);
+        }
+        self.apply_client_effects((address, client), &mut out, sink);
+    }
+
+    /// Sends a process's messages, sets its timers and delivers its output.
+    fn apply_client_effects(
+        &mut self,
+        (from, mut client): (Address, PodClient),
+        out: &mut Out,
+        sink: &mut impl Sink,
+    ) {
+        let mut trace = CallTrace { host: from.host, last: out.current(), elapsed: Duration::ZERO };
+        for effect in out.drain() {
+            match effect {
+                Effect::Timer { at, token, cause } => {
+                    let process =
+                        Process { component: Component::Addons(from.host), incarnation: 0 };
+                    self.queue.push(at, Event::Timer(process, Timer::Terminal(token), cause));
+                }
+                Effect::Send { after, throttled, message: Message::Server(message), .. } => {
+                    if client.apiserver.is_none() && matches!(message, ToServer::Request(..)) {
+                        self.connect_pod_client((from, &mut client), &mut trace, sink);
+                    }
+                    let Some(to) = client.apiserver else { continue };
+                    let (sent, cause) = (self.now + after + trace.elapsed, trace.last);
+                    let (via, payload) = (Transport::Stream, Payload::ToServer(message));
+                    let packet = Packet { from, to, via, through: None, sent, cause, payload };
+                    if throttled {
+                        self.throttle(packet)
+                    } else {
+                        self.transmit(sent, packet, sink)
+                    }
+                }
+                _ => {}
+            }
+        }
+        let output = &mut client.kubectl.output;
+        if client.returned.is_none() && (output.exit.is_some() || !output.printed.is_empty()) {
+            let (has_exited, output) = (output.exit.is_some(), std::mem::take(output));
+            self.complete_call(
+                from.host,
+                client.call.number,
+                NetResult::Kubectl(output.into()),
+                &trace,
+            );
+            if has_exited {
+                return self.close_pod_client(from, trace.last);
+            }
+            client.returned = Some(self.now + trace.elapsed);
+        }
+        self.pod_clients.running.insert(from, client.into());
+    }
+
+    /// Routes a process's connection to an apiserver, or ends the process with the error.
+    fn connect_pod_client(
+        &mut self,
+        (from, client): (Address, &mut PodClient),
+        trace: &mut CallTrace,
+        sink: &mut impl Sink,
+    ) {
+        let (name, port) = client.kubectl.server.clone();
+        let source = PacketSource::of(self, from.host, &client.call.pod, client.call.call.from);
+        let ip = source.as_ref().and_then(|source| self.resolve_name(source, &name, trace, sink));
+        let Some((source, ip)) = source.zip(ip) else {
+            let reason = format!("dial tcp: lookup {name}: no such host");
+            return client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
+        };
+        match self.route_packet(&source, ip, port, trace, sink) {
+            Destination::Apiserver(at) => {
+                client.apiserver = Some(self.topology.address(Component::Apiserver(at)));
+                if !self.network.is_open(from) {
+                    self.network.open(from);
+                }
+            }
+            Destination::Dropped => {
+                trace.elapsed += DIAL_TIMEOUT;
+                let reason = format!("dial tcp {ip}:{port}: i/o timeout");
+                client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
+            }
+            Destination::Refused => client.kubectl.fail(&format!(
+                "The connection to the server {name}:{port} was refused - did you specify the right \
+                 host or port?"
+            )),
+            _ => client.kubectl.fail("error: a server other than kube-apiserver is not simulated"),
+        }
+    }
+
+    /// Removes a process and closes its connection.
+    fn close_pod_client(&mut self, address: Address, record: RecordId) {
+        self.pod_clients.running.remove(&address);
+        self.drop_throttled(address);
+        self.close_port(address, record);
+    }
+}

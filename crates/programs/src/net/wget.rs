@@ -1,0 +1,294 @@
+//! `wget`: its flags and its output.
+//!
+//! Models BusyBox 1.37 and GNU Wget 1.21, without their progress bars. Departure: GNU Wget does not
+//! retry after a timeout.
+
+use std::net::Ipv4Addr;
+
+use super::fetch::{Client, Command, Fetch, basic_authorization};
+use super::headers::{joined, reason_phrase, response_lines};
+use super::{CertificateError, ClientEnv, NetRequest, NetResult, Next, ProgramOutput, failed};
+use crate::files::Files;
+use crate::{ProgramState, Stream};
+use orrery_api::{HttpResponse, Str, Timestamp};
+use orrery_sim::{Duration, Time};
+
+/// The flags with a value and those without. The last line of each has no effect here.
+pub const FLAGS: [&str; 2] = [
+    "O|output-document|P|directory-prefix|T|timeout|connect-timeout|U|user-agent|header|post-data|\
+     post-file|method|body-data|user|password|ca-certificate|certificate|t|tries|waitretry|\
+     Y|proxy|private-key|read-timeout|dns-timeout|progress",
+    "q|quiet|S|server-response|spider|n|no-verbose|no-check-certificate|retry-connrefused|\
+     c|continue|4|inet4-only|v|verbose|no-cache|no-proxy|show-progress",
+];
+/// The number of redirects that BusyBox and GNU Wget follow.
+const REDIRECTS: (u32, u32) = (16, 20);
+
+/// Derives the request from the flags, and reads the files that they name.
+pub fn configure(command: &mut Command, env: Option<ClientEnv<'_>>) -> Result<(), ProgramState> {
+    let is_gnu = command.client == Client::GnuWget;
+    let read = |flag| {
+        let Some((name, env)) = command.value(flag).zip(env) else { return Ok(None) };
+        let missing =
+            || failed(format!("wget: can't open '{name}': No such file or directory\n"), 1);
+        env.read(name).map(Some).ok_or_else(missing)
+    };
+    let data = read("post-file")?.or(command.value("post-data|body-data").map(Str::from));
+    let (authorities, certificate) = (read("ca-certificate")?, read("certificate")?);
+    (command.tls_files.authorities, command.tls_files.certificate) = (authorities, certificate);
+    let method = match () {
+        () if data.is_some() => "POST",
+        () if is_gnu && command.has("spider") => "HEAD",
+        () => "GET",
+    };
+    command.method = command.value("method").unwrap_or(method).into();
+    let agent = if is_gnu { "Wget/1.21.3" } else { "Wget" };
+    let agent = command.value("U|user-agent").unwrap_or(agent).to_owned();
+    let password = command.value("password").unwrap_or_default();
+    let login =
+        command.value("user").map(|user| basic_authorization(&format!("{user}:{password}")));
+    let defaults = [
+        ("authorization", login.as_deref().unwrap_or_default()),
+        ("user-agent", &agent),
+        ("content-type", if data.is_some() { "application/x-www-form-urlencoded" } else { "" }),
+    ];
+    command.set_headers(&defaults, "header");
+    command.body = data.unwrap_or_default();
+    command.set_timeout("T|timeout|connect-timeout");
+    // BusyBox does not verify certificates.
+    command.is_insecure = !is_gnu || command.has("no-check-certificate");
+    Ok(())
+}
+
+/// Returns the message and exit code for a URL that is missing or invalid.
+pub fn url_error(url: Option<&Str>) -> (String, i32) {
+    (url.map_or("wget: missing URL\n".to_owned(), |url| format!("wget: bad address '{url}'\n")), 1)
+}
+
+/// The output of one request.
+struct Report<'a> {
+    fetch: &'a Fetch,
+    command: &'a Command,
+    now: Time,
+    output: &'a mut ProgramOutput,
+}
+
+/// Prints the result of a request, and returns what wget does next.
+pub fn report(
+    fetch: &Fetch,
+    result: &NetResult,
+    now: Time,
+    files: &mut dyn Files,
+    output: &mut ProgramOutput,
+) -> Next {
+    let mut report = Report { fetch, command: &fetch.command, now, output };
+    match fetch.command.client {
+        Client::GnuWget => report.gnu(result, files),
+        _ => report.busybox(result, files).unwrap_or_else(|message| {
+            report.output.push((Stream::Err, format!("wget: {message}\n")));
+            Next::Exit(1)
+        }),
+    }
+}
+
+impl Report<'_> {
+    /// Prints `text` unless `--quiet` is given.
+    fn log(&mut self, text: String) {
+        if !self.command.has("q|quiet") {
+            self.output.push((Stream::Err, text));
+        }
+    }
+
+    /// Returns whether GNU Wget was given `-nv`.
+    fn is_brief(&self) -> bool {
+        self.command.value("n") == Some("v") || self.command.has("no-verbose")
+    }
+
+    /// Prints `text` unless `--quiet` or `-nv` is given.
+    fn detail(&mut self, text: String) {
+        if !self.is_brief() {
+            self.log(text);
+        }
+    }
+
+    /// Prints the status line and the headers with `--server-response`.
+    fn print_headers(&mut self, lines: &[String]) {
+        if self.command.has("S|server-response") {
+            self.output.push((Stream::Err, joined("  ", lines, "\n")));
+        }
+    }
+
+    /// Returns the output file's name, or `None` for stdout.
+    fn file_name(&self) -> Option<String> {
+        let name = self.fetch.remote_name().unwrap_or("index.html");
+        match (self.command.value("O|output-document"), self.command.value("P|directory-prefix")) {
+            (Some("-" | "/dev/stdout"), _) => None,
+            (Some(name), _) => Some(name.to_owned()),
+            (None, Some(dir)) => Some(format!("{}/{name}", dir.trim_end_matches('/'))),
+            (None, None) => Some(name.to_owned()),
+        }
+    }
+
+    /// Prints a result as BusyBox does. `Err` holds its error message.
+    fn busybox(&mut self, result: &NetResult, files: &mut dyn Files) -> Result<Next, String> {
+        let fetch = self.fetch;
+        let (NetResult::Refused(ip) | NetResult::TimedOut(ip, _) | NetResult::Response(ip, _)) =
+            result
+        else {
+            return Err(format!("bad address '{}'", fetch.authority()));
+        };
+        self.log(format!("Connecting to {} ({ip}:{})\n", fetch.authority(), fetch.port));
+        let cannot_connect = |reason| format!("can't connect to remote host ({ip}): {reason}");
+        let response = match result {
+            NetResult::Response(_, response) => response,
+            NetResult::Refused(_) => return Err(cannot_connect("Connection refused")),
+            _ if fetch.timeout.is_some() => return Err("download timed out".to_owned()),
+            _ => return Err(cannot_connect("Connection timed out")),
+        };
+        let mut lines = response_lines(response, self.now, (false, false));
+        if response.code >= 400 {
+            self.print_headers(&lines[..1]);
+            return Err(format!("server returned error: {}", lines[0]));
+        }
+        lines.push(String::new());
+        self.print_headers(&lines);
+        match fetch.redirected(response) {
+            Some(_) if fetch.redirects >= REDIRECTS.0 => return Err("too many redirections".into()),
+            Some(next) => return Ok(Next::Request(NetRequest::Http(next.into()))),
+            None => {}
+        }
+        match self.file_name() {
+            _ if self.command.has("spider") => self.log("remote file exists\n".to_owned()),
+            Some(name) => {
+                let saved = self.command.save(&name, &response.body, files);
+                saved.map_err(|error| format!("can't open '{name}': {}", error.message()))?;
+                self.log(format!("saving to '{name}'\n'{name}' saved\n"));
+            }
+            None => {
+                self.log("writing to stdout\n".to_owned());
+                self.output.push((Stream::Out, response.body.to_string()));
+                self.log("written to stdout\n".to_owned());
+            }
+        }
+        Ok(Next::Exit(0))
+    }
+
+    /// Prints a result as GNU Wget does.
+    fn gnu(&mut self, result: &NetResult, files: &mut dyn Files) -> Next {
+        let (fetch, host) = (self.fetch, &self.fetch.host);
+        if self.command.has("spider") {
+            self.detail("Spider mode enabled. Check if remote file exists.\n".to_owned());
+        }
+        self.detail(format!("--{}--  {}\n", gnu_time(fetch.started), fetch.url()));
+        let (NetResult::Refused(ip)
+        | NetResult::TimedOut(ip, _)
+        | NetResult::BadCertificate(ip, _)
+        | NetResult::Response(ip, _)) = result
+        else {
+            self.detail(format!(
+                "Resolving {host} ({host})... failed: Name or service not known.\n"
+            ));
+            self.log(format!("wget: unable to resolve host address '{host}'\n"));
+            return Next::Exit(4);
+        };
+        self.detail(match host.parse::<Ipv4Addr>() {
+            Ok(_) => format!("Connecting to {ip}:{}... ", fetch.port),
+            Err(_) => format!(
+                "Resolving {host} ({host})... {ip}\nConnecting to {host} ({host})|{ip}|:{}... ",
+                fetch.port
+            ),
+        });
+        match result {
+            NetResult::Response(_, response) => self.gnu_response(response, files),
+            NetResult::BadCertificate(_, error) => {
+                self.detail("connected.\n".to_owned());
+                let certificate = format!("ERROR: The certificate of '{host}'");
+                self.log(match error {
+                    CertificateError::UnknownIssuer => format!(
+                        "{certificate} is not trusted.\n{certificate} doesn't have a known issuer.\n"
+                    ),
+                    CertificateError::Expired => format!("{certificate} has expired.\n"),
+                    CertificateError::WrongName => {
+                        format!("The certificate's owner does not match hostname '{host}'\n")
+                    }
+                });
+                Next::Exit(5)
+            }
+            NetResult::Refused(_) => {
+                self.log("failed: Connection refused.\n".to_owned());
+                self.gnu_retry()
+            }
+            _ => {
+                self.log("failed: Connection timed out.\nGiving up.\n\n".to_owned());
+                Next::Exit(4)
+            }
+        }
+    }
+
+    /// Retries after a refused connection, if `--retry-connrefused` is given and tries are left.
+    fn gnu_retry(&mut self) -> Next {
+        let (tried, tries) = (self.fetch.retries + 1, self.command.number("t|tries").unwrap_or(20));
+        if !self.command.has("retry-connrefused") || tries != 0 && tried >= tries {
+            return Next::Exit(4);
+        }
+        self.detail("Retrying.\n\n".to_owned());
+        let seconds = tried.min(self.command.number("waitretry").unwrap_or(10)).max(1);
+        self.fetch.retry(self.now, Duration::from_secs(seconds.into()))
+    }
+
+    fn gnu_response(&mut self, response: &HttpResponse, files: &mut dyn Files) -> Next {
+        let HttpResponse { code, media_type, body, location, .. } = response;
+        let (time, phrase, url) = (gnu_time(self.now), reason_phrase(*code), self.fetch.url());
+        let has_headers = self.command.has("S|server-response");
+        let status = if has_headers { String::new() } else { format!("{code} {phrase}") };
+        self.detail(format!("connected.\nHTTP request sent, awaiting response... {status}\n"));
+        self.print_headers(&response_lines(response, self.now, (false, true)));
+        if let Some(next) = self.fetch.redirected(response) {
+            self.detail(format!("Location: {location} [following]\n"));
+            if self.fetch.redirects < REDIRECTS.1 {
+                return Next::Request(NetRequest::Http(next.into()));
+            }
+            self.log(format!("{} redirections exceeded.\n", REDIRECTS.1));
+            return Next::Exit(8);
+        }
+        let (is_spider, len) = (self.command.has("spider"), body.len());
+        if *code >= 400 {
+            self.log(match is_spider {
+                true => "Remote file does not exist -- broken link!!!\n".to_owned(),
+                false => format!("{time} ERROR {code}: {phrase}.\n"),
+            });
+            self.detail("\n".to_owned());
+            return Next::Exit(if *code == 401 { 6 } else { 8 });
+        }
+        self.detail(format!("Length: {len} [{}]\n", media_type.split(';').next().unwrap_or("")));
+        let name = self.file_name();
+        let brief = format!(
+            "{time} URL:{url} [{len}/{len}] -> \"{}\" [1]\n",
+            name.as_deref().unwrap_or("-")
+        );
+        let (brief, detailed) = match name {
+            _ if is_spider => {
+                (format!("{time} URL: {url} {code} {phrase}\n"), "Remote file exists.\n\n".into())
+            }
+            Some(name) => {
+                if let Err(error) = self.command.save(&name, body, files) {
+                    self.log(format!("{name}: {}\n", error.message()));
+                    return Next::Exit(3);
+                }
+                (brief, format!("Saving to: '{name}'\n\n{time} - '{name}' saved [{len}/{len}]\n\n"))
+            }
+            None => {
+                self.detail("Saving to: 'STDOUT'\n".to_owned());
+                self.output.push((Stream::Out, body.to_string()));
+                (brief, format!("\n{time} - written to stdout [{len}/{len}]\n\n"))
+            }
+        };
+        self.log(if self.is_brief() { brief } else { detailed });
+        Next::Exit(0)
+    }
+}
+
+/// Formats a time as `2026-11-21 23:48:43`.
+fn gnu_time(time: Time) -> String {
+    Timestamp::at(time).to_string().trim_end_matches('Z').replace('T', " ")
+}
