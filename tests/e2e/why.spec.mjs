@@ -121,6 +121,9 @@ test("a crashing pod leads with its exit code, and its scores are folded", () =>
     await page.locator(".scores").waitFor({ state: "hidden" });
     await page.getByText(ui.decision).press("Enter");
     await page.locator(".scores__row--chosen").waitFor();
+    // The chain of causes grows with each restart, and must leave the headline in view.
+    await diagnosis.getByText("Restarts so far: 2").waitFor();
+    assert.equal(await page.locator(".inspector__panel").evaluate((node) => node.scrollTop), 0);
     await assertAccessible(page);
   }));
 

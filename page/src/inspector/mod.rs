@@ -44,6 +44,14 @@ pub fn Inspector() -> impl IntoView {
             .with(|view| view.as_ref().map(|it| (it.steps().len(), it.walkthrough.is_some())));
         steps.is_some_and(|(steps, is_story)| is_story || steps > 1 && chosen.get() == "why")
     });
+    let scrolled: NodeRef<leptos::html::Div> = NodeRef::new();
+    let subject = memo(move || page.selected.get());
+    Effect::new(move || {
+        subject.track();
+        if let Some(panel) = scrolled.get_untracked() {
+            panel.set_scroll_top(0);
+        }
+    });
     let (title, hint) = (t(Lang::nothing_selected), t(Lang::nothing_selected_hint));
     view! {
         <div class="inspector">
@@ -65,6 +73,7 @@ pub fn Inspector() -> impl IntoView {
             >
                 <div
                     class="inspector__panel"
+                    node_ref=scrolled
                     role="tabpanel"
                     tabindex="0"
                     id=move || panel_id(NAME, chosen.get())

@@ -42,7 +42,9 @@ pub fn Walkthrough(
     Effect::new(move |before: Option<Option<usize>>| {
         let now = now.get();
         // Scroll when the step changes, but not initially, so that the user starts at the top.
-        if before.flatten().is_some_and(|before| Some(before) != now) {
+        // A chain of causes also grows by itself, which must not push the headline out of view.
+        let follows = is_story || page.store.clock.with_untracked(|clock| clock.is_rewound());
+        if follows && before.flatten().is_some_and(|before| Some(before) != now) {
             request_animation_frame(move || reveal(list));
         }
         now
