@@ -1,6 +1,7 @@
 //! The upstream resolver: a fixed table of the internet names that learners commonly look up.
 //!
-//! Models the responses of a public recursive resolver.
+//! Models the responses of a public recursive resolver. Departure: every other name below a common
+//! top-level domain has the address of one placeholder site.
 //!
 //! Invariant: it has no cluster names.
 
@@ -44,6 +45,19 @@ const ZONES: [Zone; 5] = [
     },
 ];
 
+/// Common top-level domains. Those that are also common namespace names (`app`, `dev`, `shop`) are
+/// left out, so that a mistyped `SERVICE.NAMESPACE` still fails.
+const PUBLIC_DOMAINS: &str = "ch cn com de edu eu fr gov io jp kr me net org sh uk";
+/// The address of the placeholder site, from a range for documentation.
+const PLACEHOLDER: Ipv4Addr = Ipv4Addr::new(203, 0, 113, 80);
+
+/// Returns whether a fully qualified name stands for a site on the internet.
+fn is_public(name: &str) -> bool {
+    let mut labels = name.rsplit('.').skip(1);
+    labels.next().is_some_and(|top| PUBLIC_DOMAINS.split(' ').any(|known| known == top))
+        && labels.next().is_some_and(|domain| domain != "example")
+}
+
 struct Zone {
     name: &'static str,
     soa_names: [&'static str; 2],
@@ -62,6 +76,9 @@ pub fn outside(question: &Question) -> DnsResponse {
     let record = |data| Record { name: name.clone(), ttl: 3600, data };
     let mut records: Vec<Record> =
         hosts.map(|(_, ip)| record(Data::A(Ipv4Addr::from(*ip)))).collect();
+    if records.is_empty() && is_public(name) {
+        records.push(record(Data::A(PLACEHOLDER)));
+    }
     let exists = !records.is_empty() || *name == zone.name;
     let [server, mail] = zone.soa_names.map(Str::new_static);
     let [serial, refresh, retry, expire, least] = zone.soa_numbers;

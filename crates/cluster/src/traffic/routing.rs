@@ -79,7 +79,8 @@ const API_PORT: u16 = 6443;
 
 /// Returns the canned response of a server outside the cluster.
 fn external_response(ip: Ipv4Addr) -> HttpResponse {
-    let body = format!("<!doctype html><title>{ip}</title><h1>It works</h1>\n");
+    let body =
+        format!("<!doctype html><title>{ip}</title><h1>The internet is not simulated</h1>\n");
     HttpResponse::new(200, "text/html", body)
 }
 
