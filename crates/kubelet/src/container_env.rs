@@ -68,7 +68,12 @@ pub fn build_process_env(
     let mounts = ContainerEnvBuilder { inputs: &mounted, ..builder }.mounts(&env, disks);
     let fqdn = fqdn(pod, &hostname);
     let identity = builder.identity(hostname, fqdn);
-    let files = builder.generated_files(&identity);
+    let generated = builder.generated_files(&identity);
+    let mut files = generated.map(|(path, text)| (path.into(), text.into())).to_vec();
+    for sysctl in pod.spec.other("securityContext").map_or(&[][..], |it| it.at("sysctls").items()) {
+        let path = workload::sysctl_path(sysctl.at("name").text());
+        files.push((path.into(), format!("{}\n", sysctl.at("value").text()).into()));
+    }
     let setting = |name: &str| container.other(name).map_or("", Value::text);
     let policy = setting("terminationMessagePolicy");
     let message = match setting("terminationMessagePath") {
@@ -85,7 +90,7 @@ pub fn build_process_env(
             path => path.into(),
         },
         env,
-        files: files.map(|(path, text)| (path.into(), text.into())).to_vec(),
+        files,
         mounts,
         is_read_only: builder.security_setting("readOnlyRootFilesystem").as_bool() == Some(true),
         pods: host.runtime.prefix(),

@@ -50,9 +50,32 @@ pub struct Io {
     pub out: Sink,
     /// The destination of stderr.
     pub err: Sink,
+    /// The other descriptors that are open for writing.
+    pub others: Vec<(u8, Sink)>,
 }
 
 impl Io {
+    /// Returns the destination of a descriptor, if it is open.
+    pub fn sink(&self, fd: u8) -> Option<Sink> {
+        match fd {
+            0 | 1 => Some(self.out.clone()),
+            2 => Some(self.err.clone()),
+            _ => self.others.iter().find(|(other, _)| *other == fd).map(|(_, sink)| sink.clone()),
+        }
+    }
+
+    /// Points a descriptor at `sink`.
+    pub fn set_sink(&mut self, fd: u8, sink: Sink) {
+        match fd {
+            1 => self.out = sink,
+            2 => self.err = sink,
+            _ => {
+                self.others.retain(|(other, _)| *other != fd);
+                self.others.push((fd, sink));
+            }
+        }
+    }
+
     /// Returns the pipe connected to stdin.
     pub fn stdin_pipe(&self) -> Option<u32> {
         self.input
@@ -222,7 +245,7 @@ impl Machine {
                 Some(pipe)
             }
         };
-        let io = Io { input, out: Sink::Out, err: Sink::Err };
+        let io = Io { input, out: Sink::Out, err: Sink::Err, others: Vec::new() };
         self.processes.push(Process::new(id, attachment, Shell { id, ..shell }, work, io, command));
         id
     }

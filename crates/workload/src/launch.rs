@@ -14,9 +14,9 @@ use super::{
     proxies, startup,
 };
 use orrery_api::Str;
-use orrery_programs::files::absolute_path;
-use orrery_programs::net::{ClientEnv, NetRequest};
-use orrery_programs::shell::Shell;
+use orrery_programs::files::{Files, absolute_path};
+use orrery_programs::net::{ClientEnv, NetRequest, Reach};
+use orrery_programs::shell::{DEV_TCP, Shell};
 use orrery_programs::{ProgramState, Stream, World};
 use orrery_sim::Duration;
 
@@ -96,8 +96,15 @@ pub fn start(
     let (name, args) = split_argv(argv);
     let config = view.container().config.clone();
     let is_main = view.attachment.channel == 0;
+    if argv[0] == DEV_TCP {
+        let reach = Reach::parse("nc", &args).map(|reach| NetRequest::Reach(reach.into()));
+        return reach.map_or(ProgramState::NotFound, |request| view.call(id, request));
+    }
     if !config.has_program(&argv[0], is_main) {
         return ProgramState::NotFound;
+    }
+    if let Some(line) = hosts_entry(view, name, &args) {
+        return done(0, line);
     }
     // BusyBox's ping needs a raw socket; the others use an unprivileged one.
     let is_busybox = config.image.base() == Some(ImageBase::Busybox);
@@ -140,6 +147,7 @@ pub fn start(
         "route" => interfaces::route(view, &args),
         "netstat" => interfaces::netstat(view, &args),
         "ss" => interfaces::ss(view, &args),
+        "sysctl" => super::sysctl::sysctl(view, &args),
         "mount" => processes::mount(view, &args),
         "top" => processes::top(view, &args),
         "pidof" | "pgrep" => processes::find(view, name, &args),
@@ -185,6 +193,16 @@ pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
         }
         (_, false) => not_simulated(name),
     }
+}
+
+/// Returns the output of `getent hosts NAME` if `/etc/hosts` has the name. IPv6 comes first.
+fn hosts_entry(view: &View<'_>, program: &str, args: &[&str]) -> Option<String> {
+    let ("getent", ["hosts", name]) = (program, args) else { return None };
+    let text = view.entry("/etc/hosts").ok()?.kind.read().ok()?;
+    let lines = text.lines().filter(|line| !line.starts_with('#'));
+    let lines = lines.filter(|line| line.split_whitespace().any(|field| field == *name));
+    let (ip, names) = lines.min_by_key(|line| !line.contains(':'))?.split_once([' ', '\t'])?;
+    Some(format!("{ip:<15} {}\n", names.trim().replace('\t', " ")))
 }
 
 /// Runs BusyBox's `httpd [-f] [-p [IP:]PORT] [-h DIR]`.

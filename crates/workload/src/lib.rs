@@ -31,6 +31,7 @@ pub mod proxies;
 mod reference;
 mod servers;
 mod startup;
+mod sysctl;
 pub mod usage;
 mod view;
 
@@ -45,6 +46,7 @@ pub use listeners::{LOOPBACK, Protocol};
 pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
 pub use prediction::{Program, Serves};
 pub use reference::Reference;
+pub use sysctl::sysctl_path;
 pub use view::View;
 
 use orrery_api::types::Container;

@@ -185,7 +185,7 @@ impl ArithmeticEvaluator<'_> {
 }
 
 fn operand_len(text: &str) -> usize {
-    text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_').unwrap_or(text.len())
+    text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_' && c != '#').unwrap_or(text.len())
 }
 
 /// Parses `12`, `-3`, `0x1f` or `017`.
@@ -196,6 +196,7 @@ fn number(text: &str) -> Option<i64> {
     };
     let value = match digits.strip_prefix("0x") {
         Some(hex) => i64::from_str_radix(hex, 16).ok()?,
+        None if digits.starts_with("10#") => digits[3..].parse().ok()?,
         None if digits.len() > 1 && digits.starts_with('0') => {
             i64::from_str_radix(digits, 8).ok()?
         }

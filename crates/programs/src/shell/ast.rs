@@ -45,6 +45,8 @@ pub enum Node {
     Background(Script, Str),
     /// `((…))`: succeeds if the expression is nonzero.
     Arithmetic(Word),
+    /// `[[ … ]]`, as AND-OR lists of one command for each test.
+    Conditional(Script),
 }
 
 /// The operator before a command in an AND-OR list.
@@ -75,7 +77,11 @@ pub enum Value {
     /// `${#NAME}`, or `${#NAME[…]}` for the length of an array.
     Length(Str, Option<Word>),
     /// `${NAME[INDEX]}`; the index `@` selects all elements.
-    Element(Str, Word),
+    Element(Str, Word, ParamOp),
+    /// `${!NAME}`.
+    Indirect(Str, ParamOp),
+    /// Any other `${…}`, with its source text.
+    Unknown(Str),
     /// `$(…)` or backquotes.
     CommandSubst(Script),
     /// `<(…)`.
@@ -101,8 +107,8 @@ pub enum ParamOp {
     Replace(bool, Word, Word),
     /// `:OFFSET:LENGTH`, in characters.
     Substring(Word, Option<Word>),
-    /// Converts to uppercase if `true`, otherwise to lowercase.
-    ChangeCase(bool),
+    /// `^` or `,`: whether to convert to uppercase, and whether beyond the first character.
+    ChangeCase(bool, bool),
 }
 
 #[derive(Clone, PartialEq, Debug)]

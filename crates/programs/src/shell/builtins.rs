@@ -9,17 +9,31 @@ use super::command::split_assignment;
 use super::lex::is_name;
 use super::state::Var;
 use super::work::Work;
-use crate::Stream;
 use crate::files::{FileKind, absolute_path};
 use crate::process::{Flow, Kernel, Process, Task};
 use crate::tools::find_tool;
+use crate::{BYTES_MAX, ITEM_BYTES, Stream};
 use orrery_api::Str;
 
+/// Precedes the name of an array among the variables of `read`.
+const AS_ARRAY: &str = "-a";
+
 /// bash builtins that are accepted and do nothing.
-const NO_OPS: [&str; 11] = [
-    "bg", "bind", "compgen", "complete", "compopt", "disown", "enable", "hash", "shopt", "ulimit",
-    "umask",
-];
+const NO_OPS: [&str; 9] =
+    ["bg", "bind", "compgen", "complete", "compopt", "disown", "enable", "hash", "shopt"];
+
+/// Returns the name of the feature if a command uses one of bash's that is not simulated.
+fn missing_feature<'a>(name: &'a str, flag: &str) -> Option<&'a str> {
+    match (name, flag) {
+        ("getopts" | "mapfile" | "popd" | "pushd" | "readarray", _) => Some(name),
+        ("printf", "-v") => Some("printf -v"),
+        ("declare" | "local" | "typeset", "-A") => Some("an associative array"),
+        _ if name.contains("]=") && name.split_once('[').is_some_and(|it| is_name(it.0)) => {
+            Some("assignment to an array element")
+        }
+        _ => None,
+    }
+}
 
 /// Returns whether `work` belongs to a running loop.
 fn is_loop(work: &Work) -> bool {
@@ -32,8 +46,30 @@ impl Process {
     pub fn run_builtin(&mut self, name: &str, args: &[Str], kernel: &mut Kernel<'_>) -> bool {
         let first = args.first().map(Str::as_str);
         let mut code = 0;
+        if let Some(feature) = missing_feature(name, first.unwrap_or_default()) {
+            self.print_error(kernel, &format!("{feature} is not simulated"));
+            self.shell.code = 2;
+            return true;
+        }
         match name {
             ":" => {}
+            "[[" if self.shell.dialect == Dialect::Dash && !kernel.world.has_program(name) => {
+                self.print_error(kernel, "[[: not found");
+                code = 127;
+            }
+            "[[" if args.len() == 4 && args[1] == "=~" => {
+                code = self.match_regex(&args[0], &args[2], kernel);
+            }
+            "ulimit" | "umask" => {
+                let run = if name == "ulimit" { Self::ulimit } else { Self::umask };
+                if let Err(reason) = run(self, args, kernel) {
+                    self.print_error(kernel, &format!("{name}: {reason}"));
+                    code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
+                }
+            }
+            "shopt" if self.shell.dialect.is_bash() && args.iter().any(|it| it == "nullglob") => {
+                self.shell.options.nullglob = first == Some("-s");
+            }
             "exit" | "logout" => {
                 let code = first.map_or(self.shell.code, |code| code.parse().unwrap_or(2));
                 self.exit(code);
@@ -297,11 +333,13 @@ impl Process {
             for letter in arg[1..].chars() {
                 let flags = &mut self.shell.options;
                 match letter {
+                    'a' => flags.allexport = is_on,
                     'e' => flags.errexit = is_on,
                     'u' => flags.nounset = is_on,
                     'x' => flags.xtrace = is_on,
                     'o' => match rest.next().map_or("", Str::as_str) {
                         "pipefail" => flags.pipefail = is_on,
+                        "allexport" => flags.allexport = is_on,
                         "errexit" => flags.errexit = is_on,
                         "nounset" => flags.nounset = is_on,
                         "xtrace" => flags.xtrace = is_on,
@@ -323,6 +361,7 @@ impl Process {
                     self.print(kernel, Stream::Err, &prompt);
                 }
                 "-t" | "-n" | "-d" | "-u" => _ = rest.next(),
+                "-a" | "-ra" | "-ar" => names.push(Str::new_static(AS_ARRAY)),
                 flag if flag.starts_with('-') => {}
                 _ => names.push(arg.clone()),
             }
@@ -406,6 +445,17 @@ impl Process {
         let ifs = self.shell.vars.get("IFS").map_or(" \t", |var| var.text.as_str()).to_owned();
         let is_separator = |c: char| ifs.contains(c);
         let mut rest = line.trim_matches(|c| is_separator(c) && c.is_whitespace());
+        if let [mark, name] = names
+            && mark == AS_ARRAY
+        {
+            let mut fields = Vec::new();
+            while !rest.is_empty() && fields.len() <= BYTES_MAX / ITEM_BYTES {
+                let (field, after) = rest.split_once(is_separator).unwrap_or((rest, ""));
+                fields.push(Str::from(field));
+                rest = after.trim_start_matches(|c| is_separator(c) && c.is_whitespace());
+            }
+            return self.shell.put(name.clone(), Var::list(fields.into()));
+        }
         let reply = [Str::new_static("REPLY")];
         let names = if names.is_empty() { &reply[..] } else { names };
         for (at, name) in names.iter().enumerate() {

@@ -139,9 +139,7 @@ impl Process {
             return;
         }
         let is_bare_exec = matches!(&argv[..], [name] if name == "exec");
-        if self.shell.options.errexit && !self.work.iter().any(Work::is_test) {
-            self.work.push(Work::CheckErrexit);
-        }
+        self.check_errexit();
         if !targets.is_empty() && !is_bare_exec {
             self.work.push(Work::RestoreIo(io));
         }
@@ -329,6 +327,7 @@ impl Process {
             name: argv[0].rsplit('/').next().unwrap_or_default().into(),
             vars: exported.map(|(name, var)| (name.clone(), var.clone())).collect(),
             cwd: self.shell.cwd.clone(),
+            limits: self.shell.limits.clone(),
             line: 1,
             id: self.id,
             ..Shell::default()

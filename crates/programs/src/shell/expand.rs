@@ -6,18 +6,24 @@
 //!
 //! Invariant: the total size of the expanded words is bounded by the shared budget.
 
+mod parameter;
+
 use std::sync::Arc;
 
 use super::arithmetic;
-use super::ast::{ParamOp, Part, Redirect, Script, Value, Word};
+use super::ast::{Node, ParamOp, Part, Redirect, Script, Value, Word};
 use super::brace;
+use super::conditional::literal;
 use super::lex::is_name;
 use super::pathname::expand_glob;
 use super::state::{Shell, Var};
-use crate::files::Files;
+use crate::files::{Files, absolute_path};
 use crate::{ITEM_BYTES, glob, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::{Budget, Exceeded, check_size};
+
+/// The number of characters of `IFS` that separate fields.
+const IFS_MAX: usize = 32;
 
 /// The reason an expansion did not complete.
 pub enum ExpandError {
@@ -54,6 +60,8 @@ pub enum RedirectTarget {
     Both(String, bool),
     From(String),
     Text(String),
+    /// The redirection fails with this message.
+    Failed(String),
 }
 
 /// The state of one expansion pass.
@@ -121,11 +129,9 @@ impl Expander<'_> {
             command.assignments.push((name, value));
             at += 1;
         }
-        let is_test = matches!(words.get(at).map(|word| &word[..]), Some([Part::Plain(text)]) if text == "[[");
-        command.argv = if is_test {
-            self.expand_conditional(&words[at..])?
-        } else {
-            self.words(&words[at..])?
+        command.argv = match words.get(at).map(literal) {
+            Some("[[") => self.test(&words[at..])?,
+            _ => self.words(&words[at..])?,
         };
         command.targets = self.targets(redirects)?;
         Ok(command)
@@ -135,7 +141,7 @@ impl Expander<'_> {
     pub fn targets(&mut self, redirects: &[Redirect]) -> Result<Vec<RedirectTarget>> {
         let mut targets = Vec::new();
         for redirect in redirects {
-            targets.push(match redirect {
+            let target = match redirect {
                 Redirect::To(stream, word, append) => {
                     RedirectTarget::To(*stream, self.expand_single(word)?, *append)
                 }
@@ -147,22 +153,10 @@ impl Expander<'_> {
                 Redirect::Text(word, is_line) => RedirectTarget::Text(
                     self.expand_single(word)? + if *is_line { "\n" } else { "" },
                 ),
-            });
+            };
+            targets.push(self.check_port(target)?);
         }
         Ok(targets)
-    }
-
-    /// Expands the words of `[[ … ]]` without field splitting. The right side of `=`, `==` or `!=`
-    /// is a pattern.
-    fn expand_conditional(&mut self, words: &[Word]) -> Result<Vec<Str>> {
-        let mut all: Vec<Str> = Vec::new();
-        for word in words {
-            let is_pattern =
-                all.last().is_some_and(|last| matches!(last.as_str(), "=" | "==" | "!="));
-            let text = if is_pattern { self.pattern(word)? } else { self.expand_single(word)? };
-            all.push(text.into());
-        }
-        Ok(all)
     }
 
     fn assignment_value(&mut self, name: &str, append: bool, value: &Word) -> Result<Var> {
@@ -178,14 +172,9 @@ impl Expander<'_> {
 
     /// Expands words into program arguments.
     pub fn words(&mut self, words: &[Word]) -> Result<Vec<Str>> {
-        /// Declaration builtins, whose assignment arguments are not field-split.
-        const DECLARATIONS: [&str; 6] =
-            ["alias", "declare", "export", "local", "readonly", "typeset"];
         let (mut all, mut budget): (Vec<Str>, _) = (Vec::new(), Budget::default());
         for word in words {
-            let is_declaration =
-                all.first().is_some_and(|name| DECLARATIONS.contains(&name.as_str()));
-            if is_declaration && assignment(word).is_some() {
+            if is_declaration(&words[0]) && assignment(word).is_some() {
                 all.push(self.expand_single(word)?.into());
                 continue;
             }
@@ -200,7 +189,7 @@ impl Expander<'_> {
                         false => Vec::new(),
                     };
                     self.allocate(found.iter().map(|path| ITEM_BYTES + path.len()).sum())?;
-                    match found.is_empty() {
+                    match found.is_empty() && !(field.is_pattern && self.shell.options.nullglob) {
                         true => all.push(field.text.into()),
                         false => all.extend(found.into_iter().map(Str::from)),
                     }
@@ -256,15 +245,25 @@ impl Expander<'_> {
         current: &mut Option<Field>,
         done: &mut Vec<Field>,
     ) -> Result<()> {
-        let mut pieces = text.split([' ', '\t', '\n']).peekable();
-        while let Some(piece) = pieces.next() {
+        let ifs = self.shell.vars.get("IFS").map_or(Str::new_static(" \t\n"), |it| it.text.clone());
+        let ifs: String = ifs.chars().take(IFS_MAX).collect();
+        let (mut rest, mut follows_blank) = (text, false);
+        while !rest.is_empty() {
+            let (piece, after) =
+                rest.split_at(rest.find(|c| ifs.contains(c)).unwrap_or(rest.len()));
             if !piece.is_empty() {
                 self.allocate(ITEM_BYTES)?;
                 current.get_or_insert_default().add(piece, false);
             }
-            if pieces.peek().is_some() {
-                done.extend(current.take());
+            let Some(separator) = after.chars().next() else { break };
+            rest = &after[separator.len_utf8()..];
+            // A separator other than a blank ends a field even if the field is empty.
+            if current.is_none() && !separator.is_whitespace() && !follows_blank {
+                self.allocate(ITEM_BYTES)?;
+                *current = Some(Field::default());
             }
+            follows_blank = separator.is_whitespace() && (current.is_some() || follows_blank);
+            done.extend(current.take());
         }
         Ok(())
     }
@@ -293,17 +292,22 @@ impl Expander<'_> {
 
     /// Expands a word to a glob pattern, escaping its quoted parts.
     pub fn pattern(&mut self, word: &Word) -> Result<String> {
+        self.escaped(word, escape_glob)
+    }
+
+    /// Expands a word to a single string, and applies `escape` to its quoted parts.
+    pub fn escaped(&mut self, word: &Word, escape: fn(&str) -> String) -> Result<String> {
         let mut all = String::new();
         for part in word {
             match part {
                 Part::Plain(text) => all.push_str(text),
-                Part::Quoted(text) => all.push_str(&escape_glob(text)),
+                Part::Quoted(text) => all.push_str(&escape(text)),
                 Part::Value(value, is_quoted) => {
                     let text = match self.value(value)? {
                         Content::One(text) => text,
                         Content::Many(texts) => texts.join(" "),
                     };
-                    all.push_str(&if *is_quoted { escape_glob(&text) } else { text });
+                    all.push_str(&if *is_quoted { escape(&text) } else { text });
                 }
             }
         }
@@ -329,7 +333,10 @@ impl Expander<'_> {
 
     fn content(&mut self, value: &Value) -> Result<Content> {
         Ok(Content::One(match value {
-            Value::CommandSubst(script) => self.output(script)?.trim_end_matches('\n').to_owned(),
+            Value::CommandSubst(script) => {
+                let text = self.read_file(script)?.map_or_else(|| self.output(script), Ok)?;
+                text.trim_end_matches('\n').to_owned()
+            }
             Value::ProcessSubst(script) => {
                 let text = self.output(script)?;
                 self.shell.add_fd_file(text)
@@ -337,113 +344,44 @@ impl Expander<'_> {
             Value::Arithmetic(arithmetic) => self.arithmetic(arithmetic)?.to_string(),
             Value::Array(words) => return Ok(Content::Many(self.words(words)?)),
             Value::Length(name, None) => self.shell.get(name).chars().count().to_string(),
-            Value::Length(name, Some(_)) => self.shell.list(name).len().to_string(),
-            Value::Element(name, index) => {
-                let all = self.shell.list(name);
-                if matches!(&index[..], [Part::Plain(text)] if matches!(text.as_str(), "@" | "*")) {
-                    return Ok(Content::Many(all.to_vec()));
-                }
-                let at = usize::try_from(self.arithmetic(index)?).unwrap_or(usize::MAX);
-                all.get(at).map(Str::to_string).unwrap_or_default()
-            }
-            Value::Variable(name, ParamOp::None) if name == "@" => {
-                return Ok(Content::Many(self.shell.args.to_vec()));
-            }
-            Value::Variable(name, op) => {
-                let text = self.expand_parameter(name, op)?;
-                if name == "RANDOM" {
-                    self.shell.advance_random();
-                }
-                text
+            Value::Length(name, Some(index)) => match self.element(name, index, &ParamOp::None)? {
+                Content::One(text) => text.chars().count().to_string(),
+                Content::Many(all) => all.len().to_string(),
+            },
+            Value::Element(name, index, op) => return self.element(name, index, op),
+            Value::Variable(name, op) => return self.parameter(name, op),
+            Value::Indirect(name, op) => return self.parameter(&self.shell.get(name), op),
+            Value::Unknown(text) => {
+                let reason = "bad substitution, or one that is not simulated";
+                return Err(ExpandError::Fail(format!("${{{text}}}: {reason}")));
             }
         }))
     }
 
-    fn output(&mut self, script: &Script) -> Result<Str> {
+    /// Returns the content of the file if `script` is that of bash's `$(<FILE)` and can read it.
+    fn read_file(&mut self, script: &Script) -> Result<Option<Str>> {
+        let Node::Simple(words, redirects, _) = &**script else { return Ok(None) };
+        let ([], [Redirect::From(name)], true) =
+            (&words[..], &redirects[..], self.shell.dialect.is_bash())
+        else {
+            return Ok(None);
+        };
+        let name = self.expand_single(name)?;
+        let entry = self.files.entry(&absolute_path(&self.shell.cwd, &name));
+        Ok(entry.and_then(|entry| entry.kind.read()).ok())
+    }
+
+    /// Returns the output of a command substitution, or suspends the expansion to run it.
+    pub(super) fn output(&mut self, script: &Script) -> Result<Str> {
         let cached = self.results.get(self.used).cloned();
         self.used += 1;
         cached.ok_or_else(|| ExpandError::NeedsOutput(script.clone()))
     }
-
-    // long: one arm for each parameter expansion operator.
-    fn expand_parameter(&mut self, name: &str, op: &ParamOp) -> Result<String> {
-        let (value, is_set) = (self.shell.get(name), self.shell.is_set(name));
-        if !is_set && self.shell.options.nounset && !matches!(op, ParamOp::Fallback(..)) {
-            return Err(ExpandError::Fail(format!("{name}: unbound variable")));
-        }
-        Ok(match op {
-            ParamOp::None => value,
-            ParamOp::Fallback(kind, empty_is_unset, word) => {
-                let has_value = is_set && !(*empty_is_unset && value.is_empty());
-                match (kind, has_value) {
-                    ('+', true) | ('-' | '=', false) => {
-                        let other = self.expand_single(word)?;
-                        if *kind == '=' {
-                            self.shell.set(name, &other);
-                        }
-                        other
-                    }
-                    ('+', false) => String::new(),
-                    ('?', false) => {
-                        let reason = self.expand_single(word)?;
-                        let reason = if reason.is_empty() { "parameter not set" } else { &reason };
-                        return Err(ExpandError::Fail(format!("{name}: {reason}")));
-                    }
-                    _ => value,
-                }
-            }
-            ParamOp::RemovePrefix(longest, word) => {
-                let source = glob::to_regex(&self.pattern(word)?, !longest);
-                let found = find(&format!("^(?:{source})"), &value);
-                found.map_or_else(|| value.clone(), |(_, end)| value[end..].to_owned())
-            }
-            ParamOp::RemoveSuffix(true, word) => {
-                let source = glob::to_regex(&self.pattern(word)?, false);
-                let found = find(&format!("(?:{source})$"), &value);
-                found.map_or_else(|| value.clone(), |(start, _)| value[..start].to_owned())
-            }
-            ParamOp::RemoveSuffix(false, word) => {
-                let source = glob::to_regex(&self.pattern(word)?, false);
-                let regex = regex_lite::Regex::new(&format!("(?s)^(.*)(?:{source})$")).ok();
-                let found = regex.and_then(|regex| Some(regex.captures(&value)?.get(1)?.end()));
-                found.map_or_else(|| value.clone(), |end| value[..end].to_owned())
-            }
-            ParamOp::Replace(all, from, to) => {
-                let source = glob::to_regex(&self.pattern(from)?, false);
-                let to = self.expand_single(to)?;
-                let count = if *all { 0 } else { 1 };
-                match regex_lite::Regex::new(&format!("(?s){source}")) {
-                    Ok(regex) if !source.is_empty() => {
-                        let hits = if *all { regex.find_iter(&value).count() } else { 1 };
-                        check_size(hits.saturating_mul(to.len()))?;
-                        let with = regex_lite::NoExpand(&to);
-                        regex.replacen(&value, count, with).into_owned()
-                    }
-                    _ => value,
-                }
-            }
-            ParamOp::Substring(from, count) => {
-                let chars: Vec<char> = value.chars().collect();
-                let len = chars.len() as i64;
-                let from = self.arithmetic(from)?;
-                let from = if from < 0 { (len + from).max(0) } else { from.min(len) };
-                let count = count.as_ref().map(|count| self.arithmetic(count)).transpose()?;
-                let end = match count {
-                    Some(count) if count < 0 => len + count,
-                    Some(count) => from.saturating_add(count).min(len),
-                    None => len,
-                };
-                chars[from as usize..end.max(from) as usize].iter().collect()
-            }
-            ParamOp::ChangeCase(true) => value.to_uppercase(),
-            ParamOp::ChangeCase(false) => value.to_lowercase(),
-        })
-    }
 }
 
-fn find(source: &str, text: &str) -> Option<(usize, usize)> {
-    let regex = regex_lite::Regex::new(&format!("(?s){source}")).ok()?;
-    regex.find(text).map(|found| (found.start(), found.end()))
+/// Returns whether `word` names a builtin whose assignment arguments are not field-split.
+pub fn is_declaration(word: &Word) -> bool {
+    matches!(literal(word), "alias" | "declare" | "export" | "local" | "readonly" | "typeset")
 }
 
 /// Splits an assignment word into the name, whether it appends (`+=`), and the value.

@@ -4,6 +4,8 @@
 //!
 //! Invariant: nesting depth is bounded, so that no input can overflow the stack.
 
+mod parameter;
+
 use super::ast::{Dialect, ParamOp, Part, Script, Value, Word};
 use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
@@ -12,7 +14,8 @@ use orrery_sim::budget::Budget;
 /// The bytes charged for the syntax tree of a word, a quotation or an expansion.
 const NODE_BYTES: usize = 128;
 /// Characters that end an unquoted word.
-const METACHARACTERS: [char; 11] = [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
+pub(super) const METACHARACTERS: [char; 11] =
+    [' ', '\t', '\r', '\n', ';', '&', '|', '(', ')', '<', '>'];
 
 /// A recursive-descent parser over the text of a script.
 #[derive(Clone, Debug)]
@@ -97,7 +100,7 @@ impl<'a> ShellParser<'a> {
     }
 
     /// Charges the budget for one node of the syntax tree.
-    fn allocate(&mut self) -> Result<(), SyntaxError> {
+    pub(super) fn allocate(&mut self) -> Result<(), SyntaxError> {
         let allocated = self.budget.allocate(NODE_BYTES);
         allocated.map_err(|limit| self.error(SyntaxErrorKind::Exceeded(limit)))
     }
@@ -392,71 +395,8 @@ impl<'a> ShellParser<'a> {
         Ok(script)
     }
 
-    /// Parses `${…}`, after the `${`.
-    fn braced(&mut self) -> Result<Value, SyntaxError> {
-        self.descend()?;
-        let is_length = self.rest().starts_with('#') && !self.rest().starts_with("#}");
-        self.at += usize::from(is_length);
-        let len = name_len(self.rest());
-        let name = Str::from(&self.rest()[..len]);
-        self.at += len;
-        let index = if self.eat("[") { Some(self.word_until(&[']'])?) } else { None };
-        if index.is_some() {
-            self.eat("]");
-        }
-        let value = match index {
-            index if is_length => Value::Length(name, index),
-            Some(index) => Value::Element(name, index),
-            None => Value::Variable(name, self.param_op()?),
-        };
-        self.ascend();
-        if len == 0 || !self.eat("}") {
-            return Err(self.error(SyntaxErrorKind::Unclosed('}')));
-        }
-        Ok(value)
-    }
-
-    /// Parses the operator that follows the name in `${…}`.
-    fn param_op(&mut self) -> Result<ParamOp, SyntaxError> {
-        let is_colon = self.eat(":");
-        let Some(c) = self.rest().chars().next() else { return Ok(ParamOp::None) };
-        if matches!(c, '-' | '=' | '+' | '?') {
-            self.at += 1;
-            return Ok(ParamOp::Fallback(c, is_colon, self.word_until(&['}'])?));
-        }
-        if is_colon {
-            let from = self.word_until(&[':', '}'])?;
-            let count = if self.eat(":") { Some(self.word_until(&['}'])?) } else { None };
-            return Ok(ParamOp::Substring(from, count));
-        }
-        match c {
-            '#' | '%' => {
-                self.at += 1;
-                let is_longest = self.eat(&c.to_string());
-                let pattern = self.word_until(&['}'])?;
-                Ok(match c {
-                    '#' => ParamOp::RemovePrefix(is_longest, pattern),
-                    _ => ParamOp::RemoveSuffix(is_longest, pattern),
-                })
-            }
-            '/' => {
-                self.at += 1;
-                let all = self.eat("/");
-                let from = self.word_until(&['/', '}'])?;
-                let to = if self.eat("/") { self.word_until(&['}'])? } else { Word::new() };
-                Ok(ParamOp::Replace(all, from, to))
-            }
-            '^' | ',' => {
-                self.at += 1;
-                self.eat(&c.to_string());
-                Ok(ParamOp::ChangeCase(c == '^'))
-            }
-            _ => Ok(ParamOp::None),
-        }
-    }
-
     /// Parses a word up to one of `ends`, including blanks.
-    fn word_until(&mut self, ends: &[char]) -> Result<Word, SyntaxError> {
+    pub(super) fn word_until(&mut self, ends: &[char]) -> Result<Word, SyntaxError> {
         let mut word = WordBuilder::default();
         while let Some(c) = self.rest().chars().next().filter(|c| !ends.contains(c)) {
             self.word_part(&mut word, c)?;

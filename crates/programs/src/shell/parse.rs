@@ -5,7 +5,8 @@
 
 use std::sync::Arc;
 
-use super::ast::{Connector, Dialect, Node, Part, Redirect, Script};
+use super::ast::{Connector, Dialect, Node, Part, Redirect, Script, Value};
+use super::expand::is_declaration;
 use super::lex::{ShellParser, is_name};
 use super::syntax_error::{SyntaxError, SyntaxErrorKind};
 use orrery_api::Str;
@@ -83,21 +84,21 @@ impl ShellParser<'_> {
     }
 
     /// Peeks at the next word if it is entirely unquoted; otherwise returns an empty string.
-    fn keyword(&self) -> &str {
+    pub(super) fn keyword(&self) -> &str {
         let rest = self.rest();
         let end = |c: char| c.is_whitespace() || "();&|<>\"'\\$`".contains(c);
         let len = rest.find(end).unwrap_or(rest.len());
         if rest[len..].starts_with(['"', '\'', '\\', '$', '`']) { "" } else { &rest[..len] }
     }
 
-    fn eat_keyword(&mut self, word: &str) -> bool {
+    pub(super) fn eat_keyword(&mut self, word: &str) -> bool {
         let is_next = self.keyword() == word;
         self.at += if is_next { word.len() } else { 0 };
         is_next
     }
 
     /// Skips blanks, comments and newlines.
-    fn skip_linebreaks(&mut self) {
+    pub(super) fn skip_linebreaks(&mut self) {
         loop {
             self.skip_blanks();
             if !self.rest().starts_with('\n') {
@@ -248,6 +249,11 @@ impl ShellParser<'_> {
             self.expect_token(")")?;
             return Ok(Some(Node::Subshell(inner)));
         }
+        if self.eat_keyword("[[") {
+            let tests = self.conditional("||")?;
+            self.expect_keyword("]]")?;
+            return Ok(Some(Node::Conditional(tests)));
+        }
         let word = self.keyword().to_owned();
         if let Some(name) = self.function_header(&word) {
             self.skip_linebreaks();
@@ -276,7 +282,7 @@ impl ShellParser<'_> {
         }))
     }
 
-    fn expect_token(&mut self, token: &'static str) -> Result<(), SyntaxError> {
+    pub(super) fn expect_token(&mut self, token: &'static str) -> Result<(), SyntaxError> {
         self.skip_linebreaks();
         match () {
             () if self.eat(token) => Ok(()),
@@ -433,16 +439,8 @@ impl ShellParser<'_> {
 
     fn simple(&mut self) -> Result<Script, SyntaxError> {
         let (mut words, mut redirects, line) = (Vec::new(), Vec::new(), self.line());
-        let is_test = self.dialect.is_bash() && self.keyword() == "[[";
         loop {
             self.skip_blanks();
-            // Inside `[[ … ]]` these operators are ordinary words.
-            let tokens = ["&&", "||", "<", ">", "(", ")"];
-            let token = tokens.into_iter().find(|token| is_test && self.eat(token));
-            if let Some(token) = token {
-                words.push(vec![Part::Quoted(token.into())]);
-                continue;
-            }
             if let Some(redirect) = self.redirect()? {
                 redirects.push(redirect);
                 continue;
@@ -451,16 +449,27 @@ impl ShellParser<'_> {
             if word.is_empty() {
                 break;
             }
-            let is_complete = is_test && matches!(&word[..], [Part::Plain(text)] if text == "]]");
             words.push(word);
-            if is_complete {
-                break;
-            }
         }
         if words.is_empty() && redirects.is_empty() {
             return Err(self.unexpected());
         }
-        Ok(Arc::new(Node::Simple(words, redirects, line)))
+        // `local a=(x y)` runs as `local a; a=(x y)`.
+        let mut arrays = Vec::new();
+        if words.first().is_some_and(is_declaration) {
+            for word in &mut words {
+                if let [Part::Plain(name), Part::Value(Value::Array(_), _)] = &word[..] {
+                    let name = vec![Part::Plain(name.trim_end_matches(['+', '=']).into())];
+                    arrays.push(std::mem::replace(word, name));
+                }
+            }
+        }
+        let command = Arc::new(Node::Simple(words, redirects, line));
+        if arrays.is_empty() {
+            return Ok(command);
+        }
+        let assign = Arc::new(Node::Simple(arrays, Vec::new(), line));
+        Ok(Arc::new(Node::AndOr(vec![(Connector::And, command), (Connector::And, assign)])))
     }
 }
 
@@ -534,6 +543,9 @@ mod tests {
             "while a; do ",
             "$((",
             "<",
+            "[[ ( ",
+            "[[ ! ",
+            "[[ a =~ (",
             "cat <<A\n$(",
         ] {
             _ = parse(&part.repeat(20_000), Dialect::Interactive);

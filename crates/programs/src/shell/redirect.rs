@@ -29,6 +29,22 @@ impl ShellParser<'_> {
             let strip_tabs = self.eat("-");
             return self.heredoc(strip_tabs).map(Some);
         }
+        if self.eat("<&-") || self.eat(">&-") {
+            let null = vec![Part::Quoted("/dev/null".into())];
+            return Ok(Some(match fd.unwrap_or(u8::from(after.starts_with('>'))) {
+                0 => Redirect::From(null),
+                fd => Redirect::To(fd, null, false),
+            }));
+        }
+        if self.eat("<&") {
+            let path = [vec![Part::Quoted("/dev/fd/".into())], self.target()?].concat();
+            return Ok(Some(Redirect::From(path)));
+        }
+        if let Some(fd @ 1..) = fd
+            && self.eat("<>")
+        {
+            return Ok(Some(Redirect::To(fd, self.target()?, true)));
+        }
         if self.eat("<") {
             return Ok(Some(Redirect::From(self.target()?)));
         }

@@ -8,6 +8,7 @@ use std::sync::Arc;
 
 use super::ast::{Dialect, Script};
 use super::lex::is_name;
+use super::limits::Limits;
 use crate::{BYTES_MAX, list_size};
 use orrery_api::Str;
 use orrery_sim::budget::Exceeded;
@@ -47,6 +48,10 @@ pub struct ShellOptions {
     pub xtrace: bool,
     /// `-o pipefail`: a pipeline fails if any of its commands fails.
     pub pipefail: bool,
+    /// `-a`: assigning a variable exports it.
+    pub allexport: bool,
+    /// `shopt -s nullglob`: a pattern without matches expands to nothing.
+    pub nullglob: bool,
 }
 
 /// The execution environment of a shell.
@@ -67,6 +72,8 @@ pub struct Shell {
     /// `$LINENO`: the current line number.
     pub line: u32,
     pub options: ShellOptions,
+    /// The settings of `ulimit` and `umask`.
+    pub limits: Limits,
     /// Trap handlers by signal name.
     pub traps: Map<Str, Str>,
     /// `$$`: the PID.
@@ -149,7 +156,9 @@ impl Shell {
             self.exceeded = Some(limit.into());
             return;
         }
-        let is_exported = var.is_exported || before.is_some_and(|before| before.is_exported);
+        let is_exported = var.is_exported
+            || self.options.allexport
+            || before.is_some_and(|before| before.is_exported);
         if bytes > SMALL_VARIABLE_BYTES
             && !self.fits(others.fold(bytes, |bytes, (name, var)| bytes + size(name, var)))
         {

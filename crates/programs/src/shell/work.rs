@@ -130,7 +130,13 @@ impl Process {
             let limit = format!("simulation limit exceeded: more than {WORK_MAX} pending commands");
             return self.abort(&format!("maximum recursion depth exceeded ({limit})"), kernel);
         }
+        if let Node::Pipeline(_) | Node::Subshell(_) | Node::Arithmetic(_) | Node::Conditional(_) =
+            **script
+        {
+            self.check_errexit();
+        }
         match &**script {
+            Node::Conditional(tests) => self.begin(tests, kernel),
             Node::List(_) => self.work.push(Work::List(script.clone(), 0)),
             Node::AndOr(_) => self.work.push(Work::AndOr(script.clone(), 0)),
             Node::Not(inner) => {
@@ -169,6 +175,13 @@ impl Process {
             | Node::Arithmetic(_) => {
                 self.work.push(Work::Expand(script.clone(), Vec::new()));
             }
+        }
+    }
+
+    /// Schedules the check of `set -e` after the current command.
+    pub fn check_errexit(&mut self) {
+        if self.shell.options.errexit && !self.work.iter().any(Work::is_test) {
+            self.work.push(Work::CheckErrexit);
         }
     }
 

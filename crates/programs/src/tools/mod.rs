@@ -8,6 +8,7 @@ mod awk;
 mod chown;
 mod diff;
 pub mod echo;
+mod envsubst;
 pub mod file;
 mod filter;
 mod find;
@@ -81,6 +82,7 @@ const TOOLS: &[(&str, Tool)] = &[
     ("echo", echo::echo),
     ("egrep", grep::grep),
     ("env", system::env),
+    ("envsubst", envsubst::envsubst),
     ("expr", test::expr),
     ("fallocate", metadata::fallocate),
     ("false", |_| Ok(1)),

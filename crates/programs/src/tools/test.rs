@@ -1,6 +1,6 @@
 //! `test`, `[` and `expr`: conditional and arithmetic expressions.
 //!
-//! Models POSIX test(1) and expr(1), plus `=~` and pattern matching from bash's `[[`.
+//! Models POSIX test(1) and expr(1), plus pattern matching from bash's `[[`.
 
 use super::{Call, ToolResult};
 use crate::files::read_link;
@@ -21,7 +21,13 @@ pub fn test(call: &mut Call<'_>) -> ToolResult {
         (Some(mark), Some((last, rest))) if *last == mark => rest,
         (Some(mark), _) => return call.fail(2, &format!("missing `{mark}'")),
     };
-    match eval_expression(call, args, &[["-o", "||"], ["-a", "&&"]]) {
+    // The shell has already split `[[` into single tests.
+    let is_double = call.name == "[[";
+    match if is_double {
+        eval_primary(call, args)
+    } else {
+        eval_expression(call, args, &["-o", "-a"])
+    } {
         Ok(holds) => Ok(i32::from(!holds)),
         Err(reason) => call.fail(2, &reason),
     }
@@ -31,17 +37,17 @@ pub fn test(call: &mut Call<'_>) -> ToolResult {
 fn eval_expression(
     call: &Call<'_>,
     mut args: &[&str],
-    connectives: &[[&str; 2]],
+    connectives: &[&str],
 ) -> Result<bool, String> {
-    let Some((operators, tighter)) = connectives.split_first() else {
+    let Some((operator, tighter)) = connectives.split_first() else {
         let negations = args.iter().take_while(|arg| **arg == "!").count();
         let negations = if negations == args.len() { 0 } else { negations };
         return Ok(eval_primary(call, &args[negations..])? == negations.is_multiple_of(2));
     };
-    let is_or = operators[0] == "-o";
-    // For `test` and `[`, three arguments are always one binary expression.
-    while (args.len() > 3 || call.name == "[[")
-        && let Some(at @ 1..) = args.iter().position(|arg| operators.contains(arg))
+    let is_or = *operator == "-o";
+    // Three arguments are always one binary expression.
+    while args.len() > 3
+        && let Some(at @ 1..) = args.iter().position(|arg| arg == operator)
     {
         if eval_expression(call, &args[..at], tighter)? == is_or {
             return Ok(is_or);
@@ -105,9 +111,6 @@ fn eval_binary(call: &Call<'_>, left: &str, operator: &str, right: &str) -> Resu
     Ok(match operator {
         "=" | "==" if is_double => glob::matches_text(right, left),
         "!=" if is_double => !glob::matches_text(right, left),
-        "=~" if is_double => {
-            Regex::new(right, true, false).is_some_and(|regex| regex.is_match(left))
-        }
         "=" | "==" => left == right,
         "!=" => left != right,
         "-a" => !left.is_empty() && !right.is_empty(),

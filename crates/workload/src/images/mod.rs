@@ -13,7 +13,7 @@ use orrery_programs::{self as programs, Flavour};
 use orrery_sim::Duration;
 
 /// BusyBox programs in addition to the common ones.
-const BUSYBOX: [&str; 27] = [
+const BUSYBOX: [&str; 28] = [
     "ash",
     "busybox",
     "httpd",
@@ -31,6 +31,7 @@ const BUSYBOX: [&str; 27] = [
     "route",
     "sh",
     "sleep",
+    "sysctl",
     "tar",
     "timeout",
     "top",
@@ -48,9 +49,9 @@ const DEBIAN: [&str; 16] = [
     "sleep", "tar", "timeout", "xargs", "yes",
 ];
 /// Common programs that Debian's minimal images lack.
-const NOT_IN_DEBIAN: [&str; 6] = ["free", "jq", "less", "more", "ps", "uptime"];
+const NOT_IN_DEBIAN: [&str; 7] = ["envsubst", "free", "jq", "less", "more", "ps", "uptime"];
 /// Common programs that BusyBox lacks.
-const NOT_IN_BUSYBOX: [&str; 2] = ["arch", "jq"];
+const NOT_IN_BUSYBOX: [&str; 3] = ["arch", "envsubst", "jq"];
 
 /// The tools that `slim` and `alpine` tags lack, unless their base has them.
 const ONLY_IN_FULL_TAGS: [&str; 4] = ["curl", "git", "ps", "wget"];
@@ -66,7 +67,10 @@ fn base_has(base: ImageBase, name: &str) -> bool {
                 || !NOT_IN_BUSYBOX.contains(&name) && is_common()
         }
         ImageBase::Debian | ImageBase::Ubuntu | ImageBase::Rhel => {
-            DEBIAN.contains(&name) || !NOT_IN_DEBIAN.contains(&name) && is_common()
+            // Where `sh` is bash, it has `[[`.
+            DEBIAN.contains(&name)
+                || name == "[[" && base == ImageBase::Rhel
+                || !NOT_IN_DEBIAN.contains(&name) && is_common()
         }
     }
 }
@@ -150,7 +154,7 @@ impl ResolvedImage {
         let short = base_name(name);
         let (Some(known), Some(base)) = (self.known, self.base) else {
             return is_main
-                || matches!(short, "curl" | "wget" | "ps" | "jq")
+                || matches!(short, "[[" | "curl" | "envsubst" | "wget" | "ps" | "jq")
                 || base_has(ImageBase::Debian, short);
         };
         let is_reduced = self.tag.contains("alpine") || self.tag.contains("slim");
@@ -214,6 +218,10 @@ mod tests {
         check("nginx", "/bin/bash", true);
         check("nginx", "curl", true);
         check("nginx", "ps", false);
+        check("nginx", "envsubst", true);
+        check("debian", "envsubst", false);
+        check("debian", "[[", false);
+        check("mysql", "[[", true);
         check("nginx:alpine", "bash", false);
         check("busybox", "sh", true);
         check("busybox", "wget", true);

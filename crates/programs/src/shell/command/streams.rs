@@ -15,16 +15,17 @@ impl Process {
         let mut io = self.io.clone();
         for target in targets {
             let done = match target {
-                RedirectTarget::Duplicate(stream, other) => {
-                    let sink = if *other == 2 { io.err.clone() } else { io.out.clone() };
-                    *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
-                    Ok(())
+                RedirectTarget::Duplicate(fd, other) => match io.sink(*other) {
+                    Some(sink) => {
+                        io.set_sink(*fd, sink);
+                        Ok(())
+                    }
+                    None => Err(format!("{other}: Bad file descriptor")),
+                },
+                RedirectTarget::To(fd, path, append) => {
+                    self.open_output(path, *append, kernel).map(|sink| io.set_sink(*fd, sink))
                 }
-                RedirectTarget::To(stream, path, append) => {
-                    self.open_output(path, *append, kernel).map(|sink| {
-                        *(if *stream == 2 { &mut io.err } else { &mut io.out }) = sink;
-                    })
-                }
+                RedirectTarget::Failed(message) => Err(message.clone()),
                 RedirectTarget::Both(path, append) => {
                     self.open_output(path, *append, kernel).map(|sink| {
                         (io.out, io.err) = (sink.clone(), sink);
@@ -41,6 +42,7 @@ impl Process {
             if let Err(message) = done {
                 self.print_error(kernel, &message);
                 self.shell.code = if self.shell.dialect == Dialect::Dash { 2 } else { 1 };
+                self.check_errexit();
                 return false;
             }
         }
@@ -80,6 +82,9 @@ impl Process {
             (Dialect::Dash, error) => format!("cannot create {name}: {}", error.message()),
             (_, error) => format!("{name}: {}", error.message()),
         })?;
+        if let (Some(mask), Err(_)) = (self.shell.limits.umask, before) {
+            _ = kernel.world.set_mode(&path, 0o666 & !mask);
+        }
         Ok(Sink::File(path.into()))
     }
 
@@ -87,12 +92,15 @@ impl Process {
         if name == "/dev/null" {
             return Ok(None);
         }
-        if matches!(name, "/dev/stdin" | "/dev/tty") {
+        if matches!(name, "/dev/fd/0" | "/dev/stdin" | "/dev/tty") {
             return Ok(self.io.input);
         }
         let path = absolute_path(&self.shell.cwd, name);
         let text = match self.shell.read_fd_file(name) {
             Some(text) => Ok(text.clone()),
+            None if name.starts_with("/dev/fd/") => {
+                return Err(format!("{name}: reading from a file descriptor is not simulated"));
+            }
             None => kernel.world.entry(&path).and_then(|entry| entry.kind.read()),
         };
         let text = text.map_err(|error| match (self.shell.dialect, error) {

@@ -16,7 +16,7 @@ impl Process {
             let is_last = at + 1 == parts.len();
             let pipe = if is_last { None } else { Some(kernel.pipes.open(true)) };
             let out = pipe.map_or_else(|| self.io.out.clone(), Sink::Pipe);
-            let io = Io { input, out, err: self.io.err.clone() };
+            let io = Io { input, out, ..self.io.clone() };
             let Some(id) = self.fork(part, io, "", kernel) else { return };
             ids.push(id);
             input = pipe;
@@ -36,7 +36,11 @@ impl Process {
         let pipe = kernel.pipes.open_with_text(String::new(), self.id);
         self.work.push(Work::CollectOutput(pipe));
         let io = Io { out: Sink::Pipe(pipe), ..self.io.clone() };
+        // In bash, a command substitution does not inherit `set -e`.
+        let options = self.shell.options;
+        self.shell.options.errexit &= !self.shell.dialect.is_bash();
         self.run_subshell(script, io, kernel);
+        self.shell.options = options;
     }
 
     /// Forks a subshell with a copy of the shell state. Returns its PID.
@@ -58,6 +62,7 @@ impl Process {
         kernel.pipes.hold(id, &io);
         let mut shell = self.shell.clone();
         shell.traps = Map::new();
+        shell.options.errexit &= !self.work.iter().any(Work::is_test);
         let command = if text.is_empty() { self.command.clone() } else { text.into() };
         let work = Work::Run(script.clone());
         kernel.spawned.push(Process::new(id, self.attachment, shell, work, io, command));
