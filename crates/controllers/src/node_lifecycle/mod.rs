@@ -276,6 +276,8 @@ impl NodeLifecycle {
         }
         let disruption = self.zones.assess(&counts, ctx.config, ctx.now);
         if disruption == Disruption::None {
+            // The end of a partial disruption resumes the eviction of the nodes that are queued.
+            self.zones.resumable().into_iter().for_each(|zone| ctx.add(Item::Zone(zone)));
             return;
         }
         let names: Vec<Str> = self.nodes.keys().cloned().collect();

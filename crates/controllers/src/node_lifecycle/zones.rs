@@ -77,6 +77,12 @@ impl Zones {
         self.0.keys().cloned().collect()
     }
 
+    /// Returns the zones that have queued nodes and whose eviction is not stopped.
+    pub(super) fn resumable(&self) -> Vec<Str> {
+        let all = self.0.iter().filter(|(_, it)| it.interval.is_some() && !it.waiting.is_empty());
+        all.map(|(name, _)| name.clone()).collect()
+    }
+
     /// Updates each zone's state and rate limit from its node counts. Models handleDisruption.
     pub(super) fn assess(
         &mut self,
