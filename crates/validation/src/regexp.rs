@@ -107,7 +107,9 @@ impl<'a> RegexpParser<'a> {
             }
             let from = rest;
             let low = class_char(&mut rest).ok_or(("missing closing ]", start))??;
-            if rest.starts_with('-') && !rest.starts_with("-]") {
+            // A class such as `\w` cannot begin a range, so a `-` after it is a literal.
+            let is_class = from.starts_with('\\') && "dDsSwWpP".contains(low);
+            if !is_class && rest.starts_with('-') && !rest.starts_with("-]") {
                 rest = &rest[1..];
                 let high = class_char(&mut rest).ok_or(("missing closing ]", start))??;
                 if high < low {
@@ -174,7 +176,17 @@ fn class_char<'a>(rest: &mut &'a str) -> Option<Result<char, RegexpError<'a>>> {
         other => other.len_utf8(),
     };
     *rest = &text[length..];
-    Some(Ok(if first == '\\' { text[1..].chars().next()? } else { first }))
+    if first != '\\' {
+        return Some(Ok(first));
+    }
+    Some(Ok(match text[1..].chars().next()? {
+        'x' => {
+            let digits = text[2..length].trim_matches(['{', '}']);
+            u32::from_str_radix(digits, 16).ok().and_then(char::from_u32).unwrap_or('\0')
+        }
+        '0' | 'a' | 'f' | 'n' | 'r' | 't' | 'v' => '\0',
+        other => other,
+    }))
 }
 
 /// Returns the length in bytes of the escape sequence at the start of `text`.
@@ -188,6 +200,7 @@ fn escape_len(text: &str) -> Result<usize, RegexpError<'_>> {
             Some(end) => Ok(end + 1),
             None => Err(("invalid escape sequence", text)),
         },
+        'x' if text.get(length..length + 2).is_some() => Ok(length + 2),
         _ if "AbBzafnrtvdDsSwWQECpPx0".contains(next) || !next.is_alphanumeric() => Ok(length),
         _ => Err(("invalid escape sequence", &text[..length])),
     }
@@ -230,6 +243,8 @@ mod tests {
             "a{,3}",
             "[]a]",
             "[^-.\\w]*?",
+            "^[\\w-.]+$",
+            "[\\t-~\\x20-\\x7e]",
         ];
         for text in valid {
             assert_eq!(syntax_error(text), None, "{text}");
