@@ -5,6 +5,7 @@
 //! tools and files that the container's command and probes name.
 
 use super::container::ContainerInstance;
+use super::disk::Disks;
 use super::images::{BINARY, Image, ServerTiming, base_name};
 use super::is_sidecar;
 use super::listeners::{Handler, Listener, Protocol};
@@ -25,6 +26,8 @@ pub const RUN_TIME: Duration = Duration::from_secs(3);
 /// The UID of an unknown image whose manifest asks for a non-root user.
 pub const NON_ROOT_USER: u32 = 65532;
 
+/// The content of the one file that stands for the files of an unknown directory.
+const PLACEHOLDER: &str = "<p>The files of this image are not simulated.</p>\n";
 /// The tools of an exec probe that give the same result in any image.
 const PLAIN_TOOLS: [&str; 12] =
     ["[", "]", "bash", "cat", "exit", "false", "ls", "sh", "sleep", "stat", "test", "true"];
@@ -161,6 +164,14 @@ impl Expectations {
 pub fn start(view: &mut View<'_>) -> ProgramState {
     let config = view.container().config.clone();
     if config.expected.runs_to_completion && config.overrides.exit().is_none() {
+        // Its work is often to fill a volume for the pod's other containers.
+        for mount in
+            config.mounts.iter().filter(|it| !it.is_read_only && !Disks::is_shared(&it.disk))
+        {
+            if view.list(&mount.at).is_ok_and(|entries| entries.is_empty()) {
+                add_file(view, &format!("{}/*", mount.at), Entry::text(PLACEHOLDER));
+            }
+        }
         return ProgramState::Running { end: Some((RUN_TIME, 0)), on_term: Some(TIMING.on_term) };
     }
     listen_as_expected(view, view.now + TIMING.ready_after);
@@ -215,7 +226,7 @@ pub(super) fn add_named_files(view: &mut View<'_>, argv: &[Str]) {
     let commands = texts.flat_map(|text| text.split([';', '&', '|', '\n', '(', '`']));
     let cwd = view.container().config.directory.clone();
     for (path, entry) in commands.flat_map(files_read_by).take(ITEMS_MAX) {
-        let path = absolute_path(&cwd, path);
+        let path = absolute_path(&cwd, &path);
         let config = &view.container().config;
         if !RUNTIME_DIRS.iter().any(|dir| path.starts_with(dir))
             && config.mounts.iter().all(|mount| mount.within(&path).is_none())
@@ -226,7 +237,7 @@ pub(super) fn add_named_files(view: &mut View<'_>, argv: &[Str]) {
 }
 
 /// Returns the paths that one simple command needs to exist, with an entry for each.
-fn files_read_by(command: &str) -> Vec<(&str, Entry)> {
+fn files_read_by(command: &str) -> Vec<(String, Entry)> {
     let command = command.split('>').next().unwrap_or_default();
     let mut all =
         words(command).skip_while(|word| matches!(*word, "then" | "do" | "else" | "exec"));
@@ -236,7 +247,7 @@ fn files_read_by(command: &str) -> Vec<(&str, Entry)> {
     let entry = match program {
         "cd" | "ls" | "chown" | "chmod" => Entry::dir(),
         "." | "source" | "cat" => Entry::text(""),
-        "cp" | "mv" if is_recursive => Entry::dir(),
+        "cp" | "mv" if is_recursive || command.contains('*') => Entry::text(PLACEHOLDER),
         "cp" | "mv" | "sh" | "bash" => Entry::text(BINARY).with_mode(0o755),
         _ => return Vec::new(),
     };
@@ -247,13 +258,15 @@ fn files_read_by(command: &str) -> Vec<(&str, Entry)> {
         _ => {}
     }
     paths.retain(|path| !path.contains('$'));
-    paths.into_iter().map(|path| (path, entry.clone())).collect()
+    let is_dir = |path: &str| is_recursive && program == "cp" && !path.contains('*');
+    let file = |path: &str| if is_dir(path) { format!("{path}/*") } else { path.to_owned() };
+    paths.into_iter().map(|path| (file(path), entry.clone())).collect()
 }
 
 /// Creates a file and its missing parents, owned by the container's user. A `*` in the path stands
-/// for one file.
+/// for `index.html`.
 fn add_file(view: &mut View<'_>, path: &str, entry: Entry) {
-    let path = path.replace('*', "file");
+    let path = path.replacen('*', "index.html", 1);
     let ends = path.match_indices('/').map(|(at, _)| at).skip(1);
     let parents = ends.map(|end| (&path[..end], Entry::dir()));
     for (path, entry) in parents.chain([(path.as_str(), entry)]) {

@@ -99,9 +99,27 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
             databases::serve(view, request, Some(client)).unwrap_or_else(|| {
                 let image = view.container().config.image.known().filter(|it| it.like() == *name);
                 let template = image.and_then(|image| image.text("body")).unwrap_or(DEFAULT_BODY);
-                plain(200, &render(view, template, request, client))
+                let code = image.and_then(|image| image.text("status")?.parse().ok());
+                let response =
+                    || plain(code.unwrap_or(200), &render(view, template, request, client));
+                discovery(request).filter(|_| image.is_none()).unwrap_or_else(response)
             })
         }
+    })
+}
+
+/// Responds to an apiserver as an aggregated API without resources, if the request is for one.
+fn discovery(request: &HttpRequest) -> Option<HttpResponse> {
+    let path = request.path.strip_prefix("/apis/").filter(|path| path.contains("/v"))?;
+    let body = orrery_api::Value::map([
+        ("kind", "APIResourceList".into()),
+        ("apiVersion", "v1".into()),
+        ("groupVersion", path.into()),
+        ("resources", Vec::<orrery_api::Value>::new().into()),
+    ]);
+    Some(match path.matches('/').count() {
+        1 => HttpResponse::new(200, "application/json", body.to_json()),
+        _ => plain(501, "the API of this image is not simulated\n"),
     })
 }
 
@@ -120,7 +138,14 @@ fn render(view: &View<'_>, template: &str, request: &HttpRequest, client: &str) 
         "client" => Some(client.to_owned()),
         "method" => Some(request.method.to_string()),
         "path" => Some(request.path.to_string()),
-        "headers" => Some(request.headers.iter().map(header).collect()),
+        "headers" => Some(
+            request
+                .headers
+                .iter()
+                .filter(|it| !it.0.starts_with("x-orrery-"))
+                .map(header)
+                .collect(),
+        ),
         "tag" => Some(config.image.tag.to_string()),
         "version" => Some(config.image.tag.trim_start_matches('v').replace("latest", "1.0")),
         _ => name.split('|').filter(|_| name.contains("|=")).find_map(setting),

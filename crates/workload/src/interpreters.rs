@@ -12,6 +12,9 @@ use orrery_sim::Duration;
 
 /// Run time of a one-liner with long output, such as the pi Job of the Kubernetes docs.
 const ONE_LINER_TIME: Duration = Duration::from_secs(5);
+/// Pieces of code that show that a one-liner does not end.
+const RUNS_ON: [&str; 6] =
+    [".listen(", ".run(", "serve_forever", "setInterval", "while True", "while (true"];
 
 /// Runs an interpreter. A one-liner prints and exits; a script is an unknown program.
 pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
@@ -27,6 +30,11 @@ pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
     // Flags after the script's name belong to the script.
     if !args.iter().take_while(|arg| arg.starts_with('-')).any(is_eval_flag) {
         return run_script(view, name, argv);
+    }
+    // The code is not executed, so a server or an endless loop is an unknown program.
+    let code = argv.last().map_or("", Str::as_str);
+    if RUNS_ON.iter().any(|sign| code.contains(sign)) {
+        return assumed::start(view);
     }
     let text = match startup::one_liner_output(argv) {
         Ok(text) => text,

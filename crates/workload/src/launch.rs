@@ -10,8 +10,8 @@ use super::listeners::Handler;
 use super::servers::{self, option, serve};
 use super::view::View;
 use super::{
-    agnhost, assumed, calico, coredns, flannel, interfaces, interpreters, nginx, processes,
-    proxies, startup,
+    agnhost, assumed, calico, coredns, flannel, interfaces, interpreters, nginx, packages,
+    processes, proxies, startup,
 };
 use orrery_api::Str;
 use orrery_programs::files::{Files, absolute_path};
@@ -100,7 +100,7 @@ pub fn start(
         let reach = Reach::parse("nc", &args).map(|reach| NetRequest::Reach(reach.into()));
         return reach.map_or(ProgramState::NotFound, |request| view.call(id, request));
     }
-    if !config.has_program(&argv[0], is_main) {
+    if !view.has_installed(&argv[0], is_main) {
         return ProgramState::NotFound;
     }
     if let Some(line) = hosts_entry(view, name, &args) {
@@ -162,6 +162,7 @@ pub fn start(
         "python" | "python3" | "perl" | "ruby" | "node" | "php" => {
             interpreters::start(view, name, argv)
         }
+        _ if packages::MANAGERS.contains(&name) => packages::run(view, name, &args),
         _ => entrypoint::run(view, argv, shell).unwrap_or_else(|| start_unknown(view, argv)),
     }
 }
@@ -178,9 +179,8 @@ pub(super) fn start_unknown(view: &mut View<'_>, argv: &[Str]) -> ProgramState {
     {
         return servers::start(view, image, timing, &argv[1..]);
     }
-    let is_package_tool = matches!(name, "apk" | "apt" | "apt-get" | "dpkg" | "pip" | "git" | "vi");
     match (config.image.base(), is_main) {
-        (Some(_), _) if is_package_tool => not_simulated(name),
+        (Some(_), _) if matches!(name, "dpkg" | "git" | "vi") => not_simulated(name),
         (_, true)
             if view.process_env().has_terminal && !config.expected.names(name) && name != "app" =>
         {

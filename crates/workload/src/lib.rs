@@ -24,6 +24,7 @@ mod launch;
 mod listeners;
 mod nginx;
 pub mod overrides;
+mod packages;
 mod pod_processes;
 mod prediction;
 mod processes;

@@ -72,7 +72,7 @@ impl BindError {
 
 /// Returns whether a listen address, with or without a port, is a loopback address.
 pub fn is_loopback(address: &str) -> bool {
-    ["127.", "localhost", "::1", "[::1]"].iter().any(|prefix| address.starts_with(prefix))
+    ["127.", "localhost", "::1", "-::1", "[::1]"].iter().any(|prefix| address.starts_with(prefix))
 }
 
 impl Listener {

@@ -170,13 +170,12 @@ impl PodProcesses {
         disks: &mut Disks,
     ) -> Option<String> {
         let name = argv.first()?;
-        let config = self.containers[usize::from(attachment.env_id)].as_ref()?.config.clone();
         let path = name.contains('/').then(|| name.to_string());
         let entry = path.and_then(|path| self.view(attachment, disks).0.entry(&path).ok());
         let error = match entry {
             Some(entry) if !entry.is_dir() && entry.mode & 0o111 != 0 => return None,
             Some(_) => "permission denied".to_owned(),
-            None if config.has_program(name, is_main) => return None,
+            None if self.view(attachment, disks).0.has_installed(name, is_main) => return None,
             None if name.contains('/') => format!("stat {name}: no such file or directory"),
             None => "executable file not found in $PATH".to_owned(),
         };

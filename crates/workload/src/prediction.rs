@@ -77,7 +77,8 @@ impl Program {
         let is_simulated = program != "app" && images::is_tool(base_name(program))
             || image.known().is_some_and(|known| known.like() == "calico");
         let end = completes.then_some((assumed::RUN_TIME, 0));
-        (!is_simulated).then(|| Self { end, ..Self::unknown() })
+        let fills_volume = completes && has_own_mounts(container);
+        (!is_simulated && !fills_volume).then(|| Self { end, ..Self::unknown() })
     }
 
     /// Predicts a well-known server, unless something in the spec may change what it does.
@@ -101,15 +102,18 @@ impl Program {
             || pod.other("securityContext").is_some_and(|context| !context.is_empty());
         let is_changed = !container.command.is_empty() || !container.args.is_empty();
         // A mount may hide the server's configuration, its pages or its init scripts.
-        let has_mounts = mount_paths(container).any(|path| !path.contains("/secrets/"));
+        let has_mounts = has_own_mounts(container);
         let is_plain = match has_pages {
             true => !is_changed && !is_restricted && !has_mounts,
             // These entrypoints check variables whose values the spec may not hold.
             false if matches!(image.like(), "mariadb" | "mysql" | "postgres") => false,
             false if image.text("switches-to").is_some() => !is_restricted && !has_mounts,
-            // CoreDNS exits on a bad Corefile, and an interpreter may be given another script.
+            // CoreDNS and Redis read a configuration file, and an interpreter may be given
+            // another script.
             false => {
                 image.like() != "coredns"
+                    && image.text("status").is_none()
+                    && !argv.iter().any(|arg| image.like() == "redis" && arg.ends_with(".conf"))
                     && !proxies::is_unusual(argv)
                     && (container.command.is_empty() || !images::is_tool(&argv[0]))
             }
@@ -167,4 +171,9 @@ impl Program {
 
 fn mount_paths(container: &Container) -> impl Iterator<Item = &str> {
     container.volume_mounts.iter().map(|mount| mount.at("mountPath").text())
+}
+
+/// Returns whether a container mounts anything besides the service account's token.
+fn has_own_mounts(container: &Container) -> bool {
+    mount_paths(container).any(|path| !path.ends_with("/serviceaccount"))
 }

@@ -8,6 +8,7 @@ use super::listeners::{Handler, Listener, is_loopback};
 use super::view::View;
 use orrery_api::Str;
 use orrery_programs::ProgramState;
+use orrery_programs::files::{Files, absolute_path};
 
 /// httpd's document root.
 const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
@@ -48,8 +49,16 @@ pub fn start(
     }
     view.log_startup(name);
     let from_env = image.text("port-env").and_then(|name| view.env_var(name)).map(Str::as_str);
-    let first = flag_of(image, "port-flag", args).or(from_env).and_then(|it| it.parse().ok());
-    let bind = flag_of(image, "bind-flag", args);
+    let file = args.iter().find(|arg| arg.ends_with(".conf") && name == "redis");
+    let file = file.and_then(|path| {
+        view.entry(&absolute_path(&config.directory, path)).ok()?.kind.read().ok()
+    });
+    let lines = || file.iter().flat_map(|text| text.lines());
+    let from_file =
+        |key: &str| lines().filter_map(|line| line.trim().strip_prefix(key)).next_back();
+    let first = flag_of(image, "port-flag", args).or(from_env).or(from_file("port "));
+    let first = first.and_then(|port| port.parse().ok());
+    let bind = flag_of(image, "bind-flag", args).or(from_file("bind "));
     let is_loopback = bind.is_some_and(|addresses| addresses.split([',', ' ']).all(is_loopback));
     let since = view.now + timing.ready_after;
     for (at, default) in image.ports().iter().enumerate() {

@@ -6,7 +6,7 @@
 
 use super::Disks;
 use super::container::ContainerInstance;
-use super::images::ResolvedImage;
+use super::images::{ResolvedImage, base_name};
 use orrery_sim::{Duration, Time};
 
 /// A container's cumulative CPU time.
@@ -57,17 +57,23 @@ impl Stress {
             args.windows(2).find(|pair| names.contains(&pair[0])).map(|pair| pair[1])
         };
         let count = |names| value(names).and_then(|it| it.parse::<u16>().ok()).map_or(0, u32::from);
-        let (cpu, vm) = (count(&["--cpu", "-c"]), count(&["--vm", "-m"]));
+        let (cpu, vm) = (count(&["--cpu", "-c", "-cpus"]), count(&["--vm", "-m"]));
         let each =
             value(&["--vm-bytes"]).and_then(orrery_programs::parse_size).unwrap_or(256 << 20);
         let busy = if args.contains(&"--vm-hang") { cpu } else { cpu + vm };
-        Self { busy, bytes: each.saturating_mul(vm.into()).min(1 << 50) }
+        // The `stress` of Kubernetes' documentation takes a total instead of workers.
+        let total = value(&["-mem-total"]).and_then(orrery_api::Quantity::parse);
+        let total = total.map(|total| total.value().unsigned_abs());
+        Self { busy, bytes: total.unwrap_or(each.saturating_mul(vm.into())).min(1 << 50) }
     }
 
     /// Returns the usage of a container whose command is `stress`.
     pub fn of(container: &orrery_api::types::Container) -> Option<Self> {
+        let program = container.command.iter().chain(container.args.iter()).next();
+        let is_stress = program.is_some_and(|program| base_name(program) == "stress")
+            || container.command.is_empty() && container.image.contains("vish/stress");
         let argv = container.command.iter().chain(container.args.iter()).map(|arg| arg.as_str());
-        (argv.clone().next()? == "stress").then(|| Self::read(&argv.collect::<Vec<_>>()))
+        is_stress.then(|| Self::read(&argv.collect::<Vec<_>>()))
     }
 }
 

@@ -425,7 +425,7 @@ impl World for View<'_> {
     }
 
     fn has_program(&self, program: &str) -> bool {
-        self.container().config.has_program(program, false)
+        self.has_installed(program, false)
     }
 
     fn start(&mut self, id: u32, argv: &[Str], input: Option<&str>, shell: &Shell) -> ProgramState {

@@ -102,6 +102,10 @@ impl Image {
 
     /// Looks up an image by its repository path on any registry, so that mirrors are recognized.
     pub fn of(reference: &Reference) -> Option<Self> {
+        // An `fpm` tag runs another server than the image's other tags.
+        if reference.tag.as_ref().is_some_and(|tag| tag.contains("fpm")) {
+            return None;
+        }
         let path = reference.path.replace("google_", "google-");
         let path = path.rsplit_once("library/").map_or(&*path, |(_, official)| official);
         BY_PATH.get(path.strip_prefix("google-containers/").unwrap_or(path)).copied()

@@ -69,7 +69,7 @@ fn base_has(base: ImageBase, name: &str) -> bool {
         ImageBase::Debian | ImageBase::Ubuntu | ImageBase::Rhel => {
             // Where `sh` is bash, it has `[[`.
             DEBIAN.contains(&name)
-                || name == "[[" && base == ImageBase::Rhel
+                || matches!(name, "[[" | "dnf" | "yum") && base == ImageBase::Rhel
                 || !NOT_IN_DEBIAN.contains(&name) && is_common()
         }
     }
@@ -77,7 +77,7 @@ fn base_has(base: ImageBase, name: &str) -> bool {
 
 /// Returns whether any base layer or well-known image has a tool of this name.
 pub fn is_tool(name: &str) -> bool {
-    base_has(ImageBase::Debian, name)
+    base_has(ImageBase::Rhel, name)
         || base_has(ImageBase::Alpine, name)
         || Image::all().any(|image| image.list("tools").contains(&name))
         || matches!(name, "kubectl" | "nginx" | "php" | "tini" | "dumb-init")
@@ -160,7 +160,10 @@ impl ResolvedImage {
         let is_reduced = self.tag.contains("alpine") || self.tag.contains("slim");
         let is_left_out =
             is_reduced && ONLY_IN_FULL_TAGS.contains(&short) && known.like() != "nginx";
+        // MongoDB 6 removed the legacy shell.
+        let has_legacy_shell = known.name == "mongo" && self.tag.starts_with(['3', '4', '5']);
         known.is_own_program(short)
+            || short == "mongo" && has_legacy_shell
             || known.list("tools").contains(&short) && !is_left_out
             || short == "docker-entrypoint.sh" && known.server().is_some()
             || base_has(base, short)
