@@ -274,7 +274,7 @@ impl Page {
         if let Intent::Select(subject) = &intent {
             self.selected.set(subject.clone());
         }
-        if matches!(intent, Intent::Run(_) | Intent::Type(_)) {
+        if matches!(intent, Intent::Run(_) | Intent::Type(_) | Intent::Override(..)) {
             // Commands must see the current contents of the editor's files.
             for (file, text) in self.files.all() {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
@@ -317,7 +317,7 @@ impl Page {
     pub fn act(self, act: MenuAction) {
         match act {
             MenuAction::Send(intent) => {
-                if matches!(intent, Intent::Run(_)) {
+                if matches!(intent, Intent::Run(_) | Intent::Override(..)) {
                     // Show the terminal so that the user sees the command run.
                     self.console.set("terminal");
                 }

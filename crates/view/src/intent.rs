@@ -14,7 +14,7 @@ use super::download::DownloadFailure;
 use super::raft::{RaftAction, SandboxMembers};
 use super::story::Fault;
 use super::stream::StreamQuery;
-use super::subject::Subject;
+use super::subject::{ObjectId, Subject};
 
 /// The target of a seek.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -81,6 +81,9 @@ pub enum Intent {
     Run(String),
     /// Runs a command line that the user typed. Only such a line can cause a download.
     Type(String),
+    /// Runs the command that sets an object's behavior overrides, by key. An empty value removes
+    /// one.
+    Override(ObjectId, Vec<(String, String)>),
     /// Reports the result of a [`DownloadRequest`](crate::download::DownloadRequest).
     Downloaded {
         /// The request's `url`.
@@ -131,6 +134,7 @@ impl Intent {
             Self::Apply { .. }
                 | Self::Run(_)
                 | Self::Type(_)
+                | Self::Override(..)
                 | Self::Downloaded { .. }
                 | Self::Fault(_)
                 | Self::Raft(_)

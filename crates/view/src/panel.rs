@@ -43,6 +43,8 @@ pub enum Topic {
     /// The missing object for which the terminal's last command was refused, unless that command
     /// applied this file, for which `Applied` is shown.
     Refusal(Option<SmolStr>),
+    /// What is assumed of the programs of a pod or workload, and the form that overrides it.
+    Behavior(Subject),
 }
 
 /// The state of the filter controls above a panel.
@@ -90,6 +92,30 @@ pub enum Block {
     Columns(Vec<Vec<Block>>),
     /// A framed group.
     Card(Vec<Block>),
+    Form(Form),
+}
+
+/// A folded form that overrides the behavior of an object's programs.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Form {
+    pub title: String,
+    pub hint: String,
+    /// The common choices.
+    pub buttons: Cell,
+    pub object: ObjectId,
+    pub fields: Vec<FormField>,
+    /// The label of the button that sends the changed fields as [`Intent::Override`].
+    pub submit: String,
+}
+
+/// A text field of a [`Form`].
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FormField {
+    pub key: String,
+    pub label: String,
+    pub value: String,
+    /// The placeholder.
+    pub example: String,
 }
 
 /// A panel's status summary. In its title and text, backticks enclose a name or a command.

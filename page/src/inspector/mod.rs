@@ -21,7 +21,7 @@ use super::text::{StateIcon, t};
 use super::walkthrough::Walkthrough;
 use super::widgets::tabs::{panel_id, tab_id};
 use super::widgets::{Empty, IconButton, Tab, Tabs};
-use crate::panel::TopicPanel;
+use crate::panel::{TopicPanel, behavior};
 use crate::walkthrough::WalkthroughFooter;
 use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
@@ -80,6 +80,7 @@ pub fn Inspector() -> impl IntoView {
                     aria-labelledby=move || tab_id(NAME, chosen.get())
                 >
                     {why::diagnosis(why)}
+                    {behavior(chosen)}
                     {move || {
                         let view = inspected.get()?;
                         Some(panel(chosen.get(), view, why))

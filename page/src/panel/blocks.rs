@@ -39,6 +39,7 @@ fn block(page: Page, block: Block) -> AnyView {
                 .into_any()
         }
         Block::Gauge(it) => gauge(it),
+        Block::Form(it) => super::form::form(page, it),
         Block::Columns(columns) => {
             let column = |blocks| view! { <div class="info-panel">{all(page, blocks)}</div> };
             let columns = columns.into_iter().map(column).collect_view();
@@ -101,7 +102,7 @@ fn table(page: Page, headers: Vec<String>, rows: Vec<Vec<Cell>>) -> AnyView {
     .into_any()
 }
 
-fn cell(page: Page, cell: Cell) -> AnyView {
+pub(super) fn cell(page: Page, cell: Cell) -> AnyView {
     let button = |class: &'static str, (label, action): (String, ButtonAction)| {
         let command = match &action {
             ButtonAction::Send(Intent::Run(line)) => Some(line.clone()),

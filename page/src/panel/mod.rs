@@ -5,6 +5,7 @@
 
 pub mod blocks;
 mod dashboard;
+mod form;
 
 use leptos::prelude::*;
 
@@ -16,6 +17,7 @@ use orrery_view::i18n::Lang;
 use orrery_view::panel::{Panel, Topic};
 
 pub use dashboard::Dashboard;
+pub use form::behavior;
 
 /// Returns a memo of the panel for `topic`, refreshed on clock, language and user changes.
 pub fn panel_memo(

@@ -1,5 +1,6 @@
 //! Dashboard panels, built on request, with one module per topic.
 
+pub mod behavior;
 mod cloud;
 mod logs;
 mod machine;
@@ -69,6 +70,9 @@ impl Panels {
             Topic::Refusal(file) => plain(applied::refusal(ctx, file.as_deref())),
             Topic::Resources(subject) => {
                 plain(self.samples.of_subject(session, subject, lang).unwrap_or_default())
+            }
+            Topic::Behavior(subject) => {
+                plain(behavior::blocks(cluster, subject, lang).unwrap_or_default())
             }
             Topic::Table(filter) => tables::panel(cluster, filter, lang),
             Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),

@@ -136,3 +136,26 @@ wait 20s",
     session.play(session.cluster().now() + orrery_sim::Duration::from_secs(60), u64::MAX);
     check(&session, &of("Service", "web"), &["!load balancer"]);
 }
+
+#[test]
+fn assumed_behavior_is_named_and_its_commands_override_it() {
+    let session = run_script(
+        "cluster teaching\n$ kubectl create deployment shop --image=acme/shop:1 --port=8080\n\
+         $ kubectl run web --image=nginx\nwait 5s",
+    );
+    let (shop, web) =
+        (ObjectId::new("Deployment", "default", "shop"), ObjectId::new("Pod", "default", "web"));
+    let topic = |id: &ObjectId| Topic::Behavior(id.clone().into());
+    check(&session, &topic(&shop), &["`acme/shop:1` is assumed", "port 8080", "Start slowly"]);
+    check(&session, &topic(&web), &["!assumed", "Crash", "!Start slowly", "!Reset"]);
+    let values = [("log", "it's $(down)"), ("status", "")];
+    let [patch, annotate] =
+        [&shop, &web].map(|id| behavior::command(session.cluster(), id, &values).unwrap());
+    let session = run_script(&format!(
+        "cluster teaching\n$ kubectl create deployment shop --image=acme/shop:1\n\
+         $ kubectl run web --image=nginx --annotations=orrery.sim/status=503\n$ {patch}\n$ {annotate}"
+    ));
+    for id in [&shop, &web] {
+        check(&session, &topic(id), &["`log=it's $(down)`", "Reset"]);
+    }
+}

@@ -18,10 +18,10 @@ mod probe;
 mod references;
 mod scheduling;
 pub mod service;
-mod shell;
+pub mod shell;
 #[cfg(test)]
 mod tests;
-mod texts;
+pub mod texts;
 mod workload;
 
 use orrery_api::{Object, Resource};

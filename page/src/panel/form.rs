@@ -1,0 +1,63 @@
+//! The behavior panel: what is assumed of a pod's programs, and the form that overrides it.
+
+use leptos::prelude::*;
+
+use super::blocks::{self, cell};
+use super::panel_memo;
+use crate::page::{Page, page};
+use orrery_view::actions::MenuAction;
+use orrery_view::intent::Intent;
+use orrery_view::panel::{Block, Form, FormField, Topic};
+
+/// Renders the panel of the selection on the inspector's Summary tab, and on its Why tab if
+/// anything is assumed or overridden. `tab` is the selected tab.
+pub fn behavior(tab: RwSignal<&'static str>) -> AnyView {
+    let page = page();
+    let panel = panel_memo(page, move || {
+        page.selected.get().filter(|_| matches!(tab.get(), "why" | "summary")).map(Topic::Behavior)
+    });
+    let shown = move || {
+        let all = panel.get().blocks;
+        let has_notes = matches!(all.first(), Some(Block::Columns(notes)) if notes.iter().any(|it| !it.is_empty()));
+        blocks::all(page, if has_notes || tab.get() == "summary" { all } else { Vec::new() })
+    };
+    view! { <div class="info-panel">{shown}</div> }.into_any()
+}
+
+/// Renders the form, folded.
+pub fn form(page: Page, Form { title, hint, buttons, object, fields, submit }: Form) -> AnyView {
+    let changed = StoredValue::new(Vec::<(String, String)>::new());
+    let field = move |FormField { key, label, value, example }: FormField| {
+        let on_input = move |event: web_sys::Event| {
+            changed.update_value(|all| {
+                all.retain(|(known, _)| *known != key);
+                all.push((key.clone(), event_target_value(&event).trim().to_owned()));
+            });
+        };
+        view! {
+            <label>
+                <span>{label}</span>
+                <input prop:value=value placeholder=example spellcheck="false" on:input=on_input/>
+            </label>
+        }
+    };
+    let on_submit = move |event: web_sys::SubmitEvent| {
+        event.prevent_default();
+        let values = changed.try_update_value(std::mem::take).unwrap_or_default();
+        if !values.is_empty() {
+            page.act(MenuAction::Send(Intent::Override(object.clone(), values)));
+        }
+    };
+    view! {
+        <details class="fold behavior">
+            <summary>{title}</summary>
+            <p class="info-panel__note">{hint}</p>
+            {cell(page, buttons)}
+            <form on:submit=on_submit>
+                {fields.into_iter().map(field).collect_view()}
+                <button class="button">{submit}</button>
+            </form>
+        </details>
+    }
+    .into_any()
+}
