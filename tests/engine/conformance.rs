@@ -33,6 +33,12 @@ fn learner_questions_match_the_recordings() {
     compare("questions");
 }
 
+/// The expectations are model-labelled, from the images' documentation and Dockerfiles.
+#[test]
+fn containers_behave_as_their_images_do() {
+    compare("found/images");
+}
+
 /// Also sets a floor on matching lines: a known failure would otherwise hide regressions in the
 /// rest of that command's output.
 #[test]

@@ -1,5 +1,6 @@
 //! Native integration tests of the whole engine, through its public API.
 
+mod applications;
 mod bootstrap;
 mod cloud_simulation;
 mod cluster_simulation;
