@@ -4,7 +4,7 @@
 //! reaches such a write follows the written object instead: a pod to its node or owner, and a node
 //! to the fault on its host.
 
-use orrery_cluster::{Command, Component, DrillAction, Record, led_to};
+use orrery_cluster::{Command, Component, DrillAction, MemberAction, Record, led_to};
 use orrery_etcd::{self as etcd, KeyChange};
 use orrery_scheduler as scheduler;
 use orrery_scheduler::explain::{Decided, Decision};
@@ -49,7 +49,9 @@ impl Earlier<'_> {
         let found = match (object.kind.as_str(), self.writer(write)) {
             ("Node", Actor::Controller(name)) if name == "node-lifecycle" => {
                 let report = self.write_by(object, &|writer| matches!(writer, Actor::Kubelet(_)));
-                report.max(self.host_fault(&object.name)).max(is_same.then_some(after))
+                let own = self.host_fault(&object.name).filter(|it| Some(*it) > report);
+                let fault = own.or_else(|| self.last(&stalls_heartbeats));
+                report.max(fault).max(is_same.then_some(after))
             }
             ("Node", Actor::Kubelet(_)) => {
                 let since = self.write_by(object, &|_| true);
@@ -206,6 +208,23 @@ impl Earlier<'_> {
             },
             _ => false,
         }
+    }
+}
+
+/// Returns whether a record is a fault of etcd that can stall the heartbeats of any node.
+fn stalls_heartbeats(record: &Entry) -> bool {
+    match &record.payload {
+        Record::Stopped(Component::Etcd(_)) => true,
+        Record::Command(command) => matches!(
+            **command,
+            Command::Member {
+                deed: MemberAction::Pause
+                    | MemberAction::SlowDisk { micros: 1.. }
+                    | MemberAction::FullDisk { is_full: true },
+                ..
+            }
+        ),
+        _ => false,
     }
 }
 

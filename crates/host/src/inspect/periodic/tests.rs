@@ -1,6 +1,6 @@
 //! Tests that each fault is the root of the cause chains of what it affects, and of nothing else.
 
-use orrery_cluster::Session;
+use orrery_cluster::{Payload, Session};
 use orrery_machines::drills::DRILLS;
 use orrery_scenario::{Script, ScriptRunner};
 use orrery_view::i18n::Lang;
@@ -20,6 +20,30 @@ const SETUP: &str = "cluster kubeadm\nnodes 3\n\
 const NOISE: &str = "wait 5s\ncut node-1 node-2\n$ kubectl label node node-1 a=b\n\
     $ kubectl create configmap other";
 
+/// Faults of one etcd member, as the ends of `etcd HOST` directives. A full disk is not among them,
+/// because its alarm stops the writes of the whole cluster.
+const MEMBER_FAULTS: [&str; 7] =
+    ["pause", "timeout", "crash", "slow-disk 200ms", "corrupt-data", "corrupt-snapshot", "wipe"];
+/// A cluster that survives the loss of one etcd member.
+const THREE_MASTERS: &str = "cluster kubeadm\nmasters 3\nnodes 3\n\
+    $ kubectl create deployment web --image=nginx --replicas=3\n\
+    $ kubectl run crash --image=busybox --overrides='{\"spec\":{\"nodeName\":\"node-1\"}}' -- false\n\
+    wait 20s\npower off node-2";
+
+/// Plays the steps of `text` that follow `before`, which `runner` has played.
+fn play(runner: &mut ScriptRunner, before: &str, text: &str) {
+    let (script, errors) = Script::parse(&format!("{before}\n{text}"));
+    assert_eq!(errors, []);
+    let played = Script::parse(before).0.steps.len();
+    script.steps[played..].iter().for_each(|step| _ = runner.play(step));
+}
+
+fn run(text: &str) -> ScriptRunner {
+    let mut runner = ScriptRunner::new(&Script::parse(text).0);
+    play(&mut runner, "", text);
+    runner
+}
+
 struct Inspected {
     session: Session,
     pictures: PictureTracker,
@@ -28,10 +52,10 @@ struct Inspected {
 
 impl Inspected {
     fn after(text: &str) -> Self {
-        let (script, errors) = Script::parse(text);
-        assert_eq!(errors, []);
-        let mut runner = ScriptRunner::new(&script);
-        script.steps.iter().for_each(|step| _ = runner.play(step));
+        Self::of(run(text))
+    }
+
+    fn of(runner: ScriptRunner) -> Self {
         let session = runner.into_session();
         let (mut pictures, mut history) = (PictureTracker::default(), History::default());
         pictures.update(session.cluster());
@@ -110,6 +134,10 @@ fn retries_and_schedules_follow_their_own_workload() {
         "stop kube-controller-manager master\nwait 5s\nstart kube-controller-manager master",
         "stop kube-apiserver master\nwait 5s\nstart kube-apiserver master",
         "stop etcd master\nwait 5s\nstart etcd master",
+        "etcd master pause\nwait 60s\netcd master resume",
+        "etcd master crash",
+        "etcd master full-disk\nwait 5s\netcd master free-disk\n$ etcdctl alarm disarm",
+        "etcd master slow-disk 200ms",
         "stop kube-proxy node-1",
         "power off master\nwait 5s\npower on master",
         "finish web exit=1",
@@ -126,6 +154,58 @@ fn retries_and_schedules_follow_their_own_workload() {
             let pod = cluster.pods().find(|pod| pod.name.starts_with(name)).expect(name);
             cluster.check(&pod.object(), root, &["web", "other"]);
         }
+    }
+}
+
+/// Injects `fault` into `THREE_MASTERS`, and asserts that it enters no chain except those of nodes
+/// whose heartbeats it stalls. Returns the number of pods on such nodes.
+fn pods_affected(mut runner: ScriptRunner, fault: &str) -> usize {
+    println!("after {fault}");
+    play(&mut runner, THREE_MASTERS, &format!("{fault}\nwait 100s"));
+    let cluster = Inspected::of(runner);
+    let others = ["etcd", "message", "master"];
+    cluster.check(&ObjectId::node("node-2"), "You stopped node-2", &others);
+    assert_eq!(cluster.pods().count(), 4);
+    let mut affected = 0;
+    for pod in cluster.pods() {
+        let (id, node) = (pod.object(), pod.node.as_deref().unwrap());
+        let is_marked = cluster.chain(&id).iter().any(|step| step.contains("node lifecycle"));
+        if node == "node-2" {
+            cluster.check(&id, "You stopped node-2", &others);
+        } else if is_marked {
+            cluster.check(&id, fault, &["node-2"]);
+            affected += 1;
+        } else {
+            let root = if pod.name == "crash" { "run crash" } else { "create deployment web" };
+            cluster.check(&id, root, &others);
+        }
+    }
+    affected
+}
+
+#[test]
+fn a_fault_of_one_etcd_member_is_the_root_only_of_what_it_stalls() {
+    let mut affected = 0;
+    for fault in MEMBER_FAULTS {
+        // One member is the leader, and one serves the controller manager's apiserver.
+        for master in 1..=3 {
+            affected += pods_affected(run(THREE_MASTERS), &format!("etcd master-{master} {fault}"));
+        }
+    }
+    assert!(affected > 0, "a paused member stalls the heartbeats that go through its apiserver");
+}
+
+#[test]
+fn a_fault_of_one_raft_message_is_not_the_cause_of_later_writes() {
+    for action in ["deliver", "hold", "drop", "duplicate", "delay 45s"] {
+        let mut runner = run(THREE_MASTERS);
+        let number = (0..1000).find_map(|_| {
+            play(&mut runner, THREE_MASTERS, "step message");
+            let mut packets = runner.session().cluster().in_flight();
+            packets.find(|it| matches!(it.2.payload, Payload::Peer(_))).map(|it| it.1)
+        });
+        let fault = format!("message {} {action}", number.expect("a Raft message"));
+        assert_eq!(pods_affected(runner, &fault), 0);
     }
 }
 
