@@ -87,6 +87,15 @@ impl Kubelet {
         found.map(|worker| worker.uid()).is_some_and(|pod| self.listens(pod, (port, CLIENT), now))
     }
 
+    /// Returns whether the named pod listens on `port` for its own containers only.
+    pub fn is_loopback_only(&mut self, key: &Key, port: u16, now: Time) -> bool {
+        let found = self.workers.values().find(|worker| worker.about.pod == *key);
+        found.map(|worker| worker.uid()).is_some_and(|pod| {
+            !self.listens(pod, (port, CLIENT), now)
+                && self.listens(pod, (port, workload::LOOPBACK), now)
+        })
+    }
+
     /// Returns whether a pod accepts connections to a port from the address `client`.
     pub(super) fn listens(&mut self, pod: Uid, (port, client): (u16, &str), now: Time) -> bool {
         let Some(worker) = self.workers.get(&pod).filter(|worker| !worker.has_injected_failure)

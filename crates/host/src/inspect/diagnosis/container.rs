@@ -3,6 +3,7 @@
 use orrery_api::types::{Container, ContainerStateTerminated, ContainerStatus, Pod};
 use orrery_api::{Object, Resource};
 use orrery_kubelet::cri::Reference;
+use orrery_kubelet::workload::overrides::{self, Overrides};
 
 use super::{Context, Diagnosis, probe, references, shell, texts};
 
@@ -29,6 +30,31 @@ impl PodContainer<'_> {
     pub fn noun(self, ctx: Context<'_>) -> &'static str {
         (if self.is_init { texts::INIT_CONTAINER } else { texts::CONTAINER })[ctx.lang as usize]
     }
+
+    pub fn overrides(self) -> Overrides {
+        Overrides::of(self.spec, &self.pod.spec, self.object.meta())
+    }
+}
+
+/// Begins the fix with the pod's behavior annotation whose key starts with `key`, if it has one
+/// that is not addressed to a container other than `container`.
+pub fn with_override(
+    ctx: Context<'_>,
+    pod: &Object,
+    container: Option<&str>,
+    key: &str,
+    found: Diagnosis,
+) -> Diagnosis {
+    let applies = |name: &str| {
+        let rest = name.strip_prefix(overrides::PREFIX)?.strip_prefix(key)?;
+        Some(rest.split_once('.').zip(container).is_none_or(|((_, named), own)| named == own))
+    };
+    let mut annotations = pod.meta().annotations.iter();
+    let Some((name, value)) = annotations.find(|(name, _)| applies(name) == Some(true)) else {
+        return found;
+    };
+    let note = ctx.format(texts::OVERRIDDEN, &[&format!("{name}={value}")]);
+    Diagnosis { fix: format!("{note} {}", found.fix).trim_end().to_owned(), ..found }
 }
 
 /// Returns the fault of the first container that has one.
@@ -80,6 +106,7 @@ fn not_started(ctx: Context<'_>, it: PodContainer<'_>, reason: &str, message: &s
         "ErrImagePull" | "ImagePullBackOff" => pull_error(ctx, it, message),
         "InvalidImageName" => ctx.diagnosis(&texts::IMAGE_NAME, &[image]),
         "ErrImageNeverPull" => ctx.diagnosis(&texts::IMAGE_NEVER, &[image]),
+        _ if message.contains("non-numeric user") => ctx.diagnosis(&texts::NAMED_USER, &[image]),
         _ if message.contains("runAsNonRoot") => ctx.diagnosis(&texts::ROOT_IMAGE, &[image]),
         _ if message.contains("non-root policy") => ctx.diagnosis(&texts::ROOT_USER, &[noun, name]),
         "CreateContainerConfigError" if references::is_about_missing(message) => {
@@ -131,13 +158,18 @@ fn start_error(ctx: Context<'_>, it: PodContainer<'_>, message: &str) -> Diagnos
 /// Diagnoses a container by how its last run ended.
 fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated) -> Diagnosis {
     let (noun, name) = (it.noun(ctx), it.spec.name.as_str());
-    let code = ended.exit_code.to_string();
     let hook = || ctx.last_event(it.object, &["FailedPostStartHook"]);
     let found = match ended.reason.as_str() {
-        "OOMKilled" => match it.spec.resources.limits.get("memory") {
-            Some(limit) => ctx.diagnosis(&texts::OOM_LIMIT, &[noun, name, &limit.to_string()]),
-            None => ctx.diagnosis(&texts::OOM_NODE, &[noun, name]),
-        },
+        "OOMKilled" => {
+            let found = match it.spec.resources.limits.get("memory") {
+                Some(limit) => ctx.diagnosis(&texts::OOM_LIMIT, &[noun, name, &limit.to_string()]),
+                None => ctx.diagnosis(&texts::OOM_NODE, &[noun, name]),
+            };
+            match it.overrides().sets_memory() {
+                true => with_override(ctx, it.object, Some(name), "memory", found),
+                false => found,
+            }
+        }
         "StartError" => start_error(ctx, it, &ended.message).evidence(&ended.message),
         "Unknown" | "ContainerStatusUnknown" => ctx.diagnosis(&texts::LOST, &[noun, name]),
         _ => match (probe::killed(ctx, it, ended), hook()) {
@@ -145,15 +177,27 @@ fn exit(ctx: Context<'_>, it: PodContainer<'_>, ended: &ContainerStateTerminated
             (None, Some(event)) if probe::is_about(event, it) => {
                 ctx.diagnosis(&texts::POST_START, &[noun, name]).evidence(&event.message)
             }
-            _ => {
-                let text = if ended.exit_code == 0 { &texts::EXIT_ZERO } else { &texts::EXIT };
-                with_last_log_line(ctx, it, true, ctx.diagnosis(text, &[noun, name, &code]))
-            }
+            _ => own_exit(ctx, it, ended.exit_code),
         },
     };
     match it.status.restart_count {
         0 => found,
         count => found.effect(ctx.format(texts::RESTARTS, &[&count.to_string()])),
+    }
+}
+
+/// Diagnoses a program that exited by itself.
+fn own_exit(ctx: Context<'_>, it: PodContainer<'_>, code: i32) -> Diagnosis {
+    let text = if code == 0 { &texts::EXIT_ZERO } else { &texts::EXIT };
+    let found = ctx.diagnosis(text, &[it.noun(ctx), &it.spec.name, &code.to_string()]);
+    let found = with_last_log_line(ctx, it, true, found);
+    if it.overrides().exit().is_some_and(|(_, simulated)| simulated == code) {
+        return with_override(ctx, it.object, Some(&it.spec.name), "exit-", found.fix(""));
+    }
+    let upstream = found.evidence.split_once("host not found in upstream \"");
+    match upstream.and_then(|(_, rest)| rest.split(['"', ':']).next()) {
+        Some(host) => ctx.diagnosis(&texts::NO_UPSTREAM, &[host]).evidence(&found.evidence),
+        None => found,
     }
 }
 

@@ -53,9 +53,7 @@ pub fn outage(ctx: Context<'_>, name: &str) -> Option<Diagnosis> {
         ctx.diagnosis(&texts::POWERED_OFF, &[name]).button(start)
     } else if is_cut_off(ctx, host) {
         ctx.diagnosis(&texts::CUT_OFF, &[name]).button(repair(texts::HEAL, Fault::HealAll))
-    } else if let Some(found) =
-        finding(ctx, host, &|it| is_silent(it) && it.kind != ProblemKind::DiskPressure)
-    {
+    } else if let Some(found) = finding(ctx, host, &is_silent) {
         found
     } else if cluster.has_kubelet(host) && cluster.kubelet(host).is_none() {
         let start = Fault::StartPart(Location::part(name, Part::Kubelet));
@@ -84,8 +82,8 @@ pub fn machine_fault(ctx: Context<'_>, name: &str, pod: Option<&str>) -> Option<
 /// Returns the fault that keeps a control plane component from working on every master.
 pub fn control_plane(ctx: Context<'_>, component: fn(u8) -> Component) -> Option<Diagnosis> {
     let (cluster, masters) = (ctx.cluster, ctx.cluster.topology().masters());
-    let running =
-        |of: fn(u8) -> Component| (0..masters).filter(|at| cluster.is_running(of(*at))).count();
+    let works = |it: &Component| cluster.is_running(*it) && !cluster.is_paused(*it);
+    let running = |of: fn(u8) -> Component| (0..masters).map(of).filter(works).count();
     let (members, founders) = (running(Component::Etcd), usize::from(cluster.config().founders()));
     let found = if 2 * members <= founders {
         ctx.diagnosis(&texts::NO_QUORUM, &[&members.to_string(), &founders.to_string()])
@@ -127,8 +125,9 @@ fn finding(
     is_wanted: &dyn Fn(&Finding) -> bool,
 ) -> Option<Diagnosis> {
     let findings = ctx.cluster.findings(host);
-    let finding =
-        findings.iter().find(|it| it.kind != ProblemKind::IgnoredFlag && is_wanted(it))?;
+    // Disk pressure is diagnosed from the node's condition.
+    let is_fault = |kind| !matches!(kind, ProblemKind::IgnoredFlag | ProblemKind::DiskPressure);
+    let finding = findings.iter().find(|it| is_fault(it.kind) && is_wanted(it))?;
     let head = finding_head(ctx.cluster, host, finding, ctx.lang);
     let name = ctx.cluster.topology().name(host);
     let text = match finding.kind {

@@ -30,8 +30,10 @@ pub fn diagnose(ctx: Context<'_>, object: &Object) -> Option<Diagnosis> {
 
 fn terminating(ctx: Context<'_>, object: &Object, pod: &Pod) -> Diagnosis {
     let grace = object.meta().deletion_grace_period_seconds.unwrap_or(0);
-    if grace == 0 {
-        return finalizers(ctx, object).unwrap_or_else(|| ctx.diagnosis(&texts::DELETING, &[]));
+    if grace == 0
+        && let Some(found) = finalizers(ctx, object)
+    {
+        return found;
     }
     let Some(outage) = node::outage(ctx, &pod.spec.node_name) else {
         return ctx.diagnosis(&texts::TERMINATING, &[&grace.to_string()]);
@@ -47,7 +49,8 @@ fn failed(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosis> {
     let found = match reason {
         "" => return container::diagnose(ctx, object, pod),
         "Evicted" if message.contains("memory") || message.contains("Memory") => {
-            ctx.diagnosis(&texts::EVICTED_MEMORY, &[node])
+            let found = ctx.diagnosis(&texts::EVICTED_MEMORY, &[node]);
+            container::with_override(ctx, object, None, "memory", found)
         }
         "Evicted" => ctx.diagnosis(&texts::EVICTED_DISK, &[node]).fix(ctx.lang.advice_full_disk()),
         "DeadlineExceeded" => ctx.diagnosis(&texts::DEADLINE, &[]),

@@ -3,8 +3,9 @@
 use orrery_api::Value;
 use orrery_api::types::{ContainerStateTerminated, EventBody};
 
-use super::container::PodContainer;
-use super::{Context, Diagnosis, texts};
+use super::container::{PodContainer, with_override};
+use super::texts::{self, Text};
+use super::{Context, Diagnosis};
 
 /// A probe's name in a container's spec, and in the kubelet's Events.
 type Probe = (&'static str, &'static str);
@@ -24,7 +25,10 @@ pub fn failing(ctx: Context<'_>, it: PodContainer<'_>) -> Option<Diagnosis> {
     let spec = |probe: Probe| it.spec.other(probe.0);
     let period = spec(LIVENESS).and_then(|probe| probe.at("periodSeconds").as_int()).unwrap_or(0);
     let is_current = |event: &&EventBody| {
-        event.last_timestamp >= started && ctx.seconds_since(event.last_timestamp) <= period
+        // An error in a probe's address repeats forever, but its Events are rate-limited.
+        event.last_timestamp >= started
+            && (is_error(event) && !event.message.contains("exec")
+                || ctx.seconds_since(event.last_timestamp) <= period)
     };
     if let Some(event) = spec(LIVENESS).and_then(|_| failure(ctx, it, LIVENESS)).filter(is_current)
     {
@@ -77,25 +81,81 @@ fn of_failure(
 ) -> Diagnosis {
     let response = event.message.split_once(": ").map_or("", |(_, response)| response).trim();
     let spec = it.spec.other(probe.0).unwrap_or(Value::null());
-    let (text, short) = match response.split_once("statuscode: ") {
-        Some((_, code)) => (&texts::PROBE_STATUS, format!("HTTP {code}")),
-        None if response.contains("connection refused") => {
-            (&texts::PROBE_REFUSED, "connection refused".to_owned())
+    let (text, detail) = classify(ctx, it, spec, response);
+    let found = ctx.diagnosis(text, &[probe.0, &it.spec.name, &detail, &action(spec)]);
+    let overrides = it.overrides();
+    let blame = |key, found| with_override(ctx, it.object, Some(&it.spec.name), key, found);
+    let uptime = ctx.seconds_since(it.status.state.running.as_ref().and_then(|it| it.started_at));
+    let is_slow = overrides.startup.as_secs() > uptime.max(0).unsigned_abs();
+    let found = match std::ptr::eq(text, &texts::PROBE_REFUSED) {
+        true if overrides.ports.is_some() => blame("ports", found),
+        _ if is_slow => blame("startup", found),
+        true => loopback(ctx, it, spec).unwrap_or(found),
+        false if overrides.status.is_some_and(|code| detail == format!("HTTP {code}")) => {
+            blame("status", found.fix(""))
         }
-        None if response.is_empty() => (&texts::PROBE_OTHER, ctx.format(texts::NO_OUTPUT, &[])),
+        false => found,
+    };
+    let effect = match probe {
+        READINESS => ctx.format(texts::READINESS_EFFECT, &[]),
+        _ if is_error(event) => String::new(),
+        _ => ctx.format(texts::LIVENESS_EFFECT, &[]),
+    };
+    found.effect(effect).evidence(&event.message)
+}
+
+/// Returns whether a probe could not be run. Such an attempt never restarts the container.
+fn is_error(event: &EventBody) -> bool {
+    event.message.contains("probe errored")
+}
+
+/// Returns the fault that a probe's response shows, and the detail for its headline.
+fn classify(
+    ctx: Context<'_>,
+    it: PodContainer<'_>,
+    spec: &Value,
+    response: &str,
+) -> (&'static Text, String) {
+    let host = connection(spec, "host").text();
+    let has = |part: &str| response.contains(part);
+    let is_node = matches!(host, "localhost" | "127.0.0.1" | "::1") && !it.pod.spec.host_network;
+    let (text, detail) = match response.split_once("statuscode: ") {
+        Some((_, code)) => return (&texts::PROBE_STATUS, format!("HTTP {code}")),
+        None if has("strconv.Atoi") => (&texts::PROBE_PORT_NAME, connection(spec, "port").text()),
+        None if is_node || !host.is_empty() && (has("no such host") || has("not simulated")) => {
+            (&texts::PROBE_HOST, host)
+        }
+        None if has("connection refused") => (&texts::PROBE_REFUSED, "connection refused"),
+        None if has("failed to connect service") => (&texts::PROBE_REFUSED, "gRPC timeout"),
+        None if has("response to HTTPS client") => (&texts::PROBE_PROTOCOL, "HTTPS"),
+        None if has("malformed HTTP response") => (&texts::PROBE_PROTOCOL, "HTTP"),
+        None if response.is_empty() => (&texts::PROBE_OTHER, texts::NO_OUTPUT[ctx.lang as usize]),
         None => {
             // The runtime wraps its reason in several layers of context.
             let line = response.lines().last().and_then(|line| line.rsplit("exec: ").next());
-            (&texts::PROBE_OTHER, format!("{:.80}", line.unwrap_or_default()))
+            (&texts::PROBE_OTHER, line.unwrap_or_default())
         }
     };
-    let effect = match probe {
-        READINESS => texts::READINESS_EFFECT,
-        _ => texts::LIVENESS_EFFECT,
-    };
-    ctx.diagnosis(text, &[probe.0, &it.spec.name, &short, &action(spec)])
-        .effect(ctx.format(effect, &[]))
-        .evidence(&event.message)
+    (text, format!("{detail:.80}"))
+}
+
+/// Returns a field of a probe that connects to a port; null for an exec probe.
+fn connection<'a>(probe: &'a Value, field: &str) -> &'a Value {
+    let handlers = ["httpGet", "tcpSocket", "grpc"].map(|handler| probe.at(handler).at(field));
+    handlers.into_iter().find(|it| !it.is_null()).unwrap_or(Value::null())
+}
+
+/// Diagnoses a probe of a port that the program has bound to the loopback address.
+fn loopback(ctx: Context<'_>, it: PodContainer<'_>, probe: &Value) -> Option<Diagnosis> {
+    let port = connection(probe, "port");
+    let named = || it.spec.ports.iter().find(|named| named.name == port.text());
+    let port = port.as_int().or_else(|| Some(named()?.container_port.into()))?;
+    let host = ctx.cluster.topology().host(&it.pod.spec.node_name)?;
+    // Looking for a listener starts the pod's interpreter, so it is done on a copy.
+    let mut kubelet = ctx.cluster.kubelet(host)?.clone();
+    kubelet
+        .is_loopback_only(&it.object.key(), port.try_into().ok()?, ctx.cluster.now())
+        .then(|| ctx.diagnosis(&texts::LOOPBACK, &[&port.to_string()]))
 }
 
 /// Describes what a probe does: `GET :80/healthz`, `:5432` or its command.

@@ -1,6 +1,7 @@
 //! The ConfigMaps and Secrets that a pod spec requires, and the diagnosis of a missing one.
 
 use orrery_api::{Object, Resource, Value};
+use orrery_kubelet::workload::ResolvedImage;
 
 use super::{Context, Diagnosis, texts};
 
@@ -68,6 +69,18 @@ pub fn is_about_missing(message: &str) -> bool {
         .any(|part| message.contains(part))
 }
 
+/// Returns whether a Job that has finished passed `name` to a program that is not simulated.
+fn would_create(job: &Object, name: &str) -> bool {
+    let value = job.to_value();
+    let names_it = |container: &Value| {
+        let mut args = container.at("command").items().iter().chain(container.at("args").items());
+        ResolvedImage::new(container.at("image").text()).is_assumed()
+            && args.any(|arg| arg.text().rsplit('=').next() == Some(name))
+    };
+    value.at("status").at("succeeded").as_int() > Some(0)
+        && containers(value.at_path(&["spec", "template", "spec"])).any(names_it)
+}
+
 /// Diagnoses a pod for which the kubelet reported a missing reference in `message`.
 pub fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnosis {
     let value = pod.to_value();
@@ -75,10 +88,10 @@ pub fn diagnose(ctx: Context<'_>, pod: &Object, message: &str) -> Diagnosis {
         let (kind, namespace) = (it.resource.info().kind, pod.namespace());
         let Some(object) = ctx.get(it.resource, namespace, it.name) else {
             let is_reported = message.contains(&format!("\"{}\" not found", it.name));
-            return Some((
-                is_reported,
-                ctx.diagnosis(&texts::MISSING, &[kind, it.name, namespace]),
-            ));
+            let job = ctx.list(Resource::JOBS, namespace).find(|job| would_create(job, it.name));
+            let text = if job.is_some() { &texts::NOT_GENERATED } else { &texts::MISSING };
+            let args = [kind, it.name, namespace, job.map_or("", Object::name)];
+            return Some((is_reported, ctx.diagnosis(text, &args)));
         };
         let key = it.keys.iter().find(|key| !has_key(object, key))?;
         Some((message.contains(key), ctx.diagnosis(&texts::MISSING_KEY, &[kind, it.name, key])))

@@ -45,6 +45,7 @@ pub fn diagnose(ctx: Context<'_>, object: &Object, pod: &Pod) -> Option<Diagnosi
         return Some(ctx.diagnosis(&texts::PREEMPTING, &[&pod.status.nominated_node_name]));
     }
     let message = condition.message.split(" preemption:").next().unwrap_or_default();
+    let message = message.trim_end_matches(" no new claims to deallocate,");
     let found = match REASONS.iter().find(|(part, _)| message.contains(part)) {
         Some(("Insufficient ", _)) => insufficient(ctx, object, message),
         Some(("PersistentVolume's node affinity", text)) => {

@@ -3,11 +3,12 @@
 use orrery_api::labels::Selector;
 use orrery_api::types::{Pod, Service, ServicePort};
 use orrery_api::{IntOrString, Object, Resource, StrMap};
+use orrery_kubelet::workload::overrides::Overrides;
 use orrery_sim::SharedSort;
 use orrery_view::panel::{Block, Cell};
 use orrery_view::subject::ObjectId;
 
-use super::{Context, Diagnosis, id_of, pod, texts, workload};
+use super::{Context, Diagnosis, container, id_of, pod, texts, workload};
 
 /// Maximum number of nearly matching pods shown.
 const NEAR_MATCHES_MAX: usize = 3;
@@ -182,13 +183,24 @@ fn target_ports(ctx: Context<'_>, ports: &[ServicePort], object: &Object) -> Opt
     // Looking for a listener starts the pod's interpreter, so it is done on a copy.
     let host = ctx.cluster.topology().host(&pod.spec.node_name)?;
     let mut kubelet = ctx.cluster.kubelet(host)?.clone();
-    let mut is_open = |port: &u16| kubelet.is_open(&object.key(), *port, ctx.cluster.now());
+    let (key, now) = (object.key(), ctx.cluster.now());
+    let is_local = kubelet.is_loopback_only(&key, *first, now);
+    let mut is_open = |port: &u16| kubelet.is_open(&key, *port, now);
     if targets.iter().any(&mut is_open) {
         return None;
     }
-    let declared = declared().filter_map(|it| u16::try_from(it.container_port).ok());
-    let open = declared.chain(USUAL_PORTS).find(is_open)?;
-    Some(ctx.diagnosis(&texts::TARGET_PORT, &[&first.to_string(), &open.to_string()]))
+    if is_local {
+        return Some(ctx.diagnosis(&texts::LOOPBACK, &[&first.to_string()]));
+    }
+    let mut candidates: Vec<u16> = Vec::new();
+    for container in containers() {
+        candidates
+            .extend(Overrides::of(container, &pod.spec, object.meta()).ports.unwrap_or_default());
+    }
+    candidates.extend(declared().filter_map(|it| u16::try_from(it.container_port).ok()));
+    let open = candidates.into_iter().chain(USUAL_PORTS).find(is_open)?;
+    let found = ctx.diagnosis(&texts::TARGET_PORT, &[&first.to_string(), &open.to_string()]);
+    Some(container::with_override(ctx, object, None, "ports", found))
 }
 
 fn balancer(ctx: Context<'_>, object: &Object, service: &Service) -> Option<Diagnosis> {

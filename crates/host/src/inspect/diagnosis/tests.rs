@@ -13,9 +13,12 @@ use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::panel::{Block, ButtonAction, Topic};
 
+use super::texts::Text;
 use super::{Context, id_of};
 use crate::names::resource_of;
 use crate::panels::Panels;
+
+const CASES: &str = "src/inspect/diagnosis/cases";
 
 fn topic(session: &Session, subject: &str) -> Topic {
     let (kind, name) = subject.split_once(' ').unwrap_or((subject, ""));
@@ -53,8 +56,23 @@ fn command<'a>(blocks: &'a [Block], label: &str) -> Option<&'a str> {
     })
 }
 
+/// Asserts that some row has the headline of each of these named faults.
+pub fn assert_rows(faults: &[(&str, &Text)]) {
+    let files = std::fs::read_dir(CASES).unwrap();
+    let table: String =
+        files.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
+    let has_row = |text: &Text| {
+        // Every other piece of a template is the name of an argument.
+        let literals = text.cause.iter().flat_map(|it| it.split(['{', '}']).step_by(2));
+        let mut rows = table.lines().filter(|line| line.starts_with("#? "));
+        rows.any(|row| literals.clone().all(|literal| row.contains(literal)))
+    };
+    let missing: Vec<_> = faults.iter().filter(|it| !has_row(it.1)).map(|it| it.0).collect();
+    assert!(missing.is_empty(), "no row in {CASES} has the headline of {missing:?}");
+}
+
 fn check(name: &str) {
-    let path = format!("src/inspect/diagnosis/cases/{name}.case");
+    let path = format!("{CASES}/{name}.case");
     let text = std::fs::read_to_string(&path).unwrap();
     let mut runner = ScriptRunner::new(&Script::parse(&text).0);
     let (mut so_far, mut played) = (String::new(), 0);
@@ -95,6 +113,26 @@ fn check(name: &str) {
 #[test]
 fn containers_that_do_not_run() {
     check("containers");
+}
+
+#[test]
+fn misdirected_probes_and_overridden_programs() {
+    check("programs");
+}
+
+#[test]
+fn volumes_that_do_not_fit_a_node() {
+    check("volumes");
+}
+
+#[test]
+fn a_cluster_in_a_cloud() {
+    check("cloud");
+}
+
+#[test]
+fn a_cluster_without_nodes() {
+    check("empty");
 }
 
 #[test]

@@ -97,15 +97,15 @@ fn deployment(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagno
     }
     let undo = ctx.run(texts::ROLL_BACK, shell::kubectl("rollout undo", object, ""));
     let undo = undo.filter(|_| old.iter().any(has_ready_pods));
-    if let Some(found) = of_newest {
-        let undo = undo.filter(|_| found.is_fault());
-        return Some(found.button(undo));
-    }
-    if let Some(stuck) = condition(value, "Progressing", "False") {
-        let found = of_owners(ctx, &old).unwrap_or_else(|| ctx.diagnosis(&texts::NO_PROGRESS, &[]));
-        return Some(found.evidence(stuck.at("message").text()).button(undo));
-    }
-    None
+    let is_late = |_: &&Value| !of_newest.as_ref().is_some_and(Diagnosis::is_fault);
+    let found = match condition(value, "Progressing", "False").filter(is_late) {
+        Some(stuck) => of_owners(ctx, &old).filter(Diagnosis::is_fault).unwrap_or_else(|| {
+            ctx.diagnosis(&texts::NO_PROGRESS, &[]).evidence(stuck.at("message").text())
+        }),
+        None => of_newest?,
+    };
+    let undo = undo.filter(|_| found.is_fault());
+    Some(found.button(undo))
 }
 
 fn job(ctx: Context<'_>, object: &Object, value: &Value) -> Option<Diagnosis> {

@@ -39,6 +39,11 @@ macro_rules! faults {
             cause: [$en, $ko],
             fix: [$fix, $ko_fix],
         };)*
+
+        #[test]
+        fn each_fault_has_a_row_in_the_table() {
+            super::super::tests::assert_rows(&[$((stringify!($name), &$name)),*]);
+        }
     };
 }
 
@@ -55,12 +60,12 @@ labels! {
     OPEN = "Open the {0}", "{0} 보기";
     SHOW_WHY = "Show why", "원인 보기";
     CREATE_PLACEHOLDERS = "Create placeholders", "임시 오브젝트 만들기";
-    PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음을 임시로 만듭니다:";
+    PLACEHOLDERS = "The button creates placeholders for:", "버튼을 누르면 다음 오브젝트를 임시로 만듭니다:";
     MORE_PLACEHOLDERS = "It also creates the other missing objects ({0}).", "빠진 오브젝트 {0}개도 함께 만듭니다.";
     TERMINAL_BUSY = "The terminal is in use. Press Ctrl+C there, or type `exit`, before you use a button.",
         "터미널이 사용 중입니다. 버튼을 누르기 전에 터미널에서 Ctrl+C를 누르거나 `exit`를 입력하세요.";
     DRILL = "A drill is in progress. Causes are hidden until you fix the fault or show the answer.",
-        "장애 대응 연습 중입니다. 고장을 고치거나 정답을 볼 때까지 원인을 숨깁니다.";
+        "장애 대응 연습 중입니다. 장애를 해결하거나 정답을 볼 때까지 원인을 숨깁니다.";
     SYMPTOM = "`{0}` is {1}", "`{0}`의 상태는 {1}입니다";
     SYMPTOM_NOT_READY = "`{0}` is not ready", "`{0}`{이} 준비되지 않았습니다";
 }

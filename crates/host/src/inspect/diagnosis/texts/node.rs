@@ -11,7 +11,7 @@ super::faults! {
     POWERED_OFF: Unknown, "Node `{0}` is powered off", "노드 `{0}`의 전원이 꺼져 있습니다",
         "Start the node.", "노드를 다시 시작하세요.";
     CUT_OFF: Unknown, "Node `{0}` is cut off from the control plane", "노드 `{0}`{과} 컨트롤 플레인의 연결이 끊어졌습니다",
-        "Reconnect its links. Its containers keep running meanwhile.",
+        "Restore its links. In the meantime, its containers keep running.",
         "끊어진 링크를 다시 연결하세요. 그동안에도 컨테이너는 계속 실행됩니다.";
     KUBELET_STOPPED: Unknown, "The kubelet on `{0}` is stopped", "`{0}`의 kubelet이 중지되었습니다",
         "Start the kubelet.", "kubelet을 다시 시작하세요.";
@@ -31,7 +31,8 @@ super::faults! {
     UNIT_STOPPED: Failed, "{0}", "{0}",
         "Run `ssh {1} systemctl start {2}`.", "`ssh {1} systemctl start {2}` 명령을 실행하세요.";
     DISK_PRESSURE: NotReady, "Node `{0}` is low on disk space", "노드 `{0}`의 디스크 공간이 부족합니다",
-        "Free some space. DiskPressure clears five minutes later.", "공간을 확보하면 5분 뒤 DiskPressure가 해제됩니다.";
+        "Log in with `ssh {0}` and free some space. DiskPressure clears five minutes later.",
+        "`ssh {0}`{으로} 접속해 공간을 확보하세요. 5분 뒤 DiskPressure가 해제됩니다.";
     MEMORY_PRESSURE: NotReady, "Node `{0}` is low on memory", "노드 `{0}`의 메모리가 부족합니다",
         "Find the largest pods with `kubectl top pods -A`, and limit or move them.",
         "`kubectl top pods -A`로 메모리를 많이 쓰는 파드를 찾아 제한하거나 옮기세요.";
@@ -41,8 +42,8 @@ super::faults! {
         "It accepts no new pods until you uncordon it.", "uncordon하기 전에는 새 파드가 배치되지 않습니다.";
     NO_QUORUM: Failed, "etcd has no quorum: {0} of {1} members are running",
         "etcd의 쿼럼이 깨졌습니다: 멤버 {1}개 중 {0}개만 실행 중입니다",
-        "Start the stopped masters or members. Nothing can be written until a majority runs.",
-        "중지된 마스터나 멤버를 시작하세요. 과반이 실행되기 전에는 아무것도 기록할 수 없습니다.";
+        "Start the stopped masters or members, or resume the paused ones. Nothing can be written until a majority is running.",
+        "중지된 마스터나 멤버를 시작하고, 일시 중지된 멤버는 재개하세요. 과반이 실행되기 전에는 아무것도 기록할 수 없습니다.";
     NO_COMPONENT: Failed, "No `{0}` is running", "실행 중인 `{0}`{이} 없습니다",
         "Start it on a master. Select it on the map to see why it stopped.",
         "마스터에서 다시 시작하세요. 맵에서 선택하면 중지된 원인을 볼 수 있습니다.";

@@ -20,6 +20,8 @@ super::labels! {
         "기본 설정에서는 노드가 NotReady가 되고 5분 뒤에 파드가 축출됩니다(노드 대부분이 중단된 경우는 제외).";
     PULL_SECRET = "Registry credentials are not simulated, but a real cluster needs it to pull a private image.",
         "레지스트리 인증은 시뮬레이션하지 않지만, 실제 클러스터에서 비공개 이미지를 받으려면 필요합니다.";
+    OVERRIDDEN = "The annotation `{0}` overrides the program’s behavior. Remove it to restore the default.",
+        "어노테이션 `{0}`{이} 프로그램의 동작을 바꾸고 있습니다. 지우면 원래대로 돌아갑니다.";
     USE_STAND_IN = "Use a stand-in image", "대체 이미지 사용";
     FORCE = "Force delete", "강제 삭제";
     REMOVE_FINALIZERS = "Remove finalizers", "파이널라이저 제거";
@@ -27,10 +29,10 @@ super::labels! {
 
 super::faults! {
     IMAGE_TAG: Failed, "Image `{0}` has no tag `{1}`", "이미지 `{0}`에 `{1}` 태그가 없습니다",
-        "Correct the tag in `image`, then apply again.", "`image`의 태그를 고친 뒤 다시 적용하세요.";
+        "Correct the tag or the name in `image`, then apply again.", "`image`의 태그나 이름을 고친 뒤 다시 적용하세요.";
     IMAGE_REGISTRY: Failed, "Registry `{0}` cannot be found", "레지스트리 `{0}`{을} 찾을 수 없습니다",
-        "Correct the registry in `image`. Example domains never resolve; any other name does here, such as `{1}`.",
-        "`image`의 레지스트리 주소를 고치세요. 예시용 도메인은 조회되지 않습니다. 여기서는 `{1}`처럼 그 밖의 주소를 쓰면 됩니다.";
+        "Correct the registry in `image`. Example domains never resolve. In this simulation any other registry works, as in `{1}`.",
+        "`image`의 레지스트리 주소를 고치세요. 예시용 도메인은 조회되지 않지만, 이 시뮬레이션에서는 `{1}`처럼 다른 주소를 쓰면 모두 동작합니다.";
     IMAGE_DENIED: Failed, "Image `{0}` does not exist or needs credentials",
         "이미지 `{0}`{이} 없거나 인증이 필요합니다",
         "Check the spelling. A private or locally built image needs its registry or account in front, as in `myteam/{0}`, and `imagePullSecrets` on a real cluster.",
@@ -43,18 +45,26 @@ super::faults! {
         "Write `image` as `registry/name:tag`, with the name in lower case and no unfilled variables.",
         "`image`를 `registry/name:tag` 형식으로 쓰세요. 이름은 소문자여야 하고, 채우지 않은 변수가 없어야 합니다.";
     IMAGE_PULL: Failed, "Image `{0}` cannot be pulled", "이미지 `{0}`{을} 내려받을 수 없습니다",
-        "Check the registry, name and tag in `image`.", "`image`의 레지스트리, 이름, 태그를 확인하세요.";
+        "Check the name and the digest in `image`.", "`image`의 이름과 다이제스트를 확인하세요.";
     MISSING: Failed, "{0} `{1}` does not exist", "{0} `{1}`{이} 없습니다",
         "Create it in namespace `{2}`, or correct its name in the manifest.",
         "`{2}` 네임스페이스에 만들거나 매니페스트에서 이름을 고치세요.";
+    NOT_GENERATED: Failed, "{0} `{1}` does not exist: the program of Job `{3}` is not simulated",
+        "{0} `{1}`{이} 없습니다: 잡 `{3}`의 프로그램은 시뮬레이션하지 않습니다",
+        "The Job’s arguments name it, so on a real cluster the Job probably creates it. Here, create it yourself in namespace `{2}`.",
+        "잡의 인자에 이 이름이 있으므로 실제 클러스터에서는 잡이 만들어 줄 가능성이 높습니다. 여기서는 `{2}` 네임스페이스에 직접 만드세요.";
     MISSING_KEY: Failed, "{0} `{1}` has no key `{2}`", "{0} `{1}`에 `{2}` 키가 없습니다",
         "Add the key, or correct its name in the manifest.", "키를 추가하거나 매니페스트에서 키 이름을 고치세요.";
-    RETRYING: Waiting, "What the pod was missing exists now", "파드에 필요한 오브젝트가 이제 있습니다",
+    RETRYING: Waiting, "The missing object exists now", "빠져 있던 오브젝트가 생성되었습니다",
         "The kubelet tries again within two minutes.", "kubelet이 2분 안에 다시 시도합니다.";
     ROOT_IMAGE: Failed, "Image `{0}` runs as root, but `runAsNonRoot` is set",
         "`runAsNonRoot`가 설정되었는데 이미지 `{0}`{은} root로 실행됩니다",
         "Set a non-zero `runAsUser` in `securityContext`, or use an image built for a non-root user.",
         "`securityContext`에 0이 아닌 `runAsUser`를 지정하거나, root가 아닌 사용자로 실행되는 이미지를 쓰세요.";
+    NAMED_USER: Failed, "The user of image `{0}` is not numeric, so `runAsNonRoot` cannot be verified",
+        "이미지 `{0}`의 사용자가 숫자 UID가 아니어서 `runAsNonRoot`를 검증할 수 없습니다",
+        "Set a non-zero `runAsUser` in `securityContext`, preferably that user’s UID.",
+        "`securityContext`의 `runAsUser`에 0이 아닌 UID를 지정하세요. 가능하면 그 사용자의 UID를 쓰세요.";
     ROOT_USER: Failed, "{0} `{1}` has `runAsUser: 0`, but `runAsNonRoot` is set",
         "`runAsNonRoot`가 설정되었는데 {0} `{1}`의 `runAsUser`가 0입니다",
         "Set a non-zero `runAsUser`, or remove `runAsNonRoot`.",
@@ -71,7 +81,11 @@ super::faults! {
     EXIT: Failed, "{0} `{1}` exited with code {2}", "{0} `{1}`{이} 종료 코드 {2}{으로} 끝났습니다",
         "Fix what the log reports, usually in `command`, `args` or `env`. The Logs tab of the pod has the rest.",
         "로그에 나온 문제를 고치세요. 대개 `command`, `args`, `env`가 원인입니다. 전체 로그는 파드의 로그 탭에 있습니다.";
-    EXIT_ZERO: Failed, "{0} `{1}` finishes with code 0, but `restartPolicy` is Always",
+    NO_UPSTREAM: Failed, "nginx exits because it cannot resolve upstream `{0}`",
+        "업스트림 `{0}`의 주소를 찾지 못해 nginx가 종료됩니다",
+        "nginx resolves upstream names at startup. Create that Service, or correct its name in the configuration.",
+        "nginx는 시작할 때 업스트림의 이름을 DNS로 조회합니다. 해당 서비스를 만들거나 설정 파일에서 이름을 고치세요.";
+    EXIT_ZERO: Failed, "{0} `{1}` exits with code 0, but `restartPolicy` is Always",
         "{0} `{1}`{이} 정상 종료(코드 0)했지만 `restartPolicy`가 Always입니다",
         "Give it a command that keeps running, such as `sleep infinity`, or run it as a Job.",
         "`sleep infinity`처럼 계속 실행되는 명령을 지정하거나 잡으로 실행하세요.";
@@ -96,8 +110,23 @@ super::faults! {
         "`{3}` must return a status from 200 to 399. Point the probe at a path that the program serves.",
         "`{3}`의 응답 코드는 200~399여야 합니다. 프로그램이 실제로 제공하는 경로를 프로브에 지정하세요.";
     PROBE_REFUSED: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
-        "Nothing accepts `{3}`. Correct the port or, if the program starts slowly, give the probe more time.",
-        "`{3}` 연결을 받는 프로세스가 없습니다. 포트를 고치거나, 프로그램이 늦게 뜬다면 프로브의 대기 시간을 늘리세요.";
+        "Nothing accepts `{3}` at the pod’s IP. Check the port and the address that the program binds. If it starts slowly, give the probe more time.",
+        "파드 IP에서 `{3}` 요청을 받는 프로세스가 없습니다. 포트와 프로그램의 바인딩 주소를 확인하세요. 기동이 느리다면 프로브의 대기 시간을 늘리세요.";
+    PROBE_PORT_NAME: NotReady, "The `{0}` of `{1}` uses port `{2}`, but no port has that name",
+        "`{1}`의 `{0}`에 지정한 `{2}` 포트가 정의되어 있지 않습니다",
+        "Give one of the container’s `ports` this name, or use the port number. Until then, the probe cannot run.",
+        "컨테이너의 `ports`에 이 이름을 붙이거나 포트 번호를 쓰세요. 그 전에는 프로브가 실행되지 않습니다.";
+    PROBE_PROTOCOL: NotReady, "The `{0}` of `{1}` uses {2}, but the server does not",
+        "`{1}`의 `{0}`{은} {2}로 요청하지만 서버는 다른 프로토콜을 씁니다",
+        "Correct `scheme` or the port. If the server does not speak HTTP, use `tcpSocket`.",
+        "`scheme`이나 포트를 고치세요. HTTP 서버가 아니라면 `tcpSocket`을 쓰세요.";
+    PROBE_HOST: NotReady, "The `{0}` of `{1}` connects to `{2}` instead of the pod",
+        "`{1}`의 `{0}`{이} 파드가 아닌 `{2}`에 접속합니다",
+        "Remove `host`. The kubelet probes from the node, where `localhost` is the node and Service names do not resolve. Probes of other hosts are not simulated.",
+        "`host`를 지우세요. kubelet은 노드에서 접속하므로 `localhost`는 노드를 가리키고 서비스 이름은 조회되지 않습니다. 다른 호스트에 대한 프로브는 시뮬레이션하지 않습니다.";
+    LOOPBACK: NotReady, "Port {0} of the pod is bound to 127.0.0.1 only", "파드의 {0} 포트가 127.0.0.1에만 바인딩되어 있습니다",
+        "Make the server listen on 0.0.0.0. Probes and Services connect to the pod’s IP.",
+        "서버가 0.0.0.0에서 수신하도록 바꾸세요. 프로브와 서비스는 파드 IP로 접속합니다.";
     PROBE_OTHER: NotReady, "The `{0}` of `{1}` fails: {2}", "`{1}`의 `{0}`{이} 실패합니다: {2}",
         "Make `{3}` succeed in the container within `timeoutSeconds`, or correct the probe.",
         "컨테이너에서 `{3}`{이} `timeoutSeconds` 안에 성공하게 하거나 프로브를 고치세요.";
@@ -113,12 +142,12 @@ super::faults! {
         "Install the driver, or use another kind of volume. Drivers other than those in Examples are not simulated.",
         "드라이버를 설치하거나 다른 종류의 볼륨을 쓰세요. 예제 목록에 없는 드라이버는 시뮬레이션하지 않습니다.";
     MULTI_ATTACH: Failed, "Volume `{0}` is attached to another node", "볼륨 `{0}`{이} 다른 노드에 연결되어 있습니다", "", "";
-    MOUNT: Failed, "Volume `{0}` cannot be mounted", "볼륨 `{0}`{을} 마운트할 수 없습니다",
-        "Correct what the message names. The kubelet keeps trying.",
-        "메시지가 가리키는 문제를 고치세요. kubelet이 계속 재시도합니다.";
+    MOUNT: Failed, "Volume `{0}` cannot be attached or mounted", "볼륨 `{0}`{을} 연결하거나 마운트할 수 없습니다",
+        "Correct what the message names, and check that the volume’s driver is running. The kubelet keeps trying.",
+        "메시지가 가리키는 문제를 고치고, 볼륨의 드라이버가 실행 중인지 확인하세요. kubelet이 계속 재시도합니다.";
     SANDBOX: Failed, "The runtime on `{0}` cannot create the pod’s sandbox",
         "`{0}`의 런타임이 파드 샌드박스를 만들지 못합니다",
-        "Check the node’s pod network (CNI), and that it has free pod addresses.",
+        "Check that the node’s network plugin (CNI) is installed and has free pod IPs.",
         "노드의 파드 네트워크(CNI) 설정과 남은 파드 IP를 확인하세요.";
     EVICTED_MEMORY: Failed, "The pod was evicted because `{0}` was low on memory",
         "`{0}`의 메모리가 부족해 파드가 축출되었습니다",
@@ -135,9 +164,7 @@ super::faults! {
     TERMINATING: Terminating, "The pod is shutting down", "파드가 종료되고 있습니다",
         "Its containers have {0} s to exit before the kubelet kills them.",
         "컨테이너가 {0}초 안에 끝나지 않으면 kubelet이 강제 종료합니다.";
-    DELETING: Terminating, "The pod is being deleted", "파드가 삭제되고 있습니다",
-        "Its containers have stopped.", "컨테이너는 모두 종료되었습니다.";
-    DELETING_DEPENDENTS: Terminating, "Deletion waits for the garbage collector",
+    DELETING_DEPENDENTS: Terminating, "The deletion is waiting for the garbage collector",
         "가비지 컬렉터의 처리를 기다리고 있습니다",
         "The object disappears once its dependents are deleted or orphaned.",
         "종속 오브젝트가 삭제되거나 소유 관계가 끊어지면 삭제가 끝납니다.";

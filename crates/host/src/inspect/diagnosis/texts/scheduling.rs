@@ -13,7 +13,7 @@ super::faults! {
     UNKNOWN_SCHEDULER: Failed, "No scheduler is named `{0}`", "`{0}` 스케줄러가 없습니다",
         "Remove `schedulerName` to use the default scheduler. Additional schedulers are not simulated.",
         "`schedulerName`을 지워 기본 스케줄러를 쓰세요. 추가 스케줄러는 시뮬레이션하지 않습니다.";
-    PREEMPTING: Waiting, "The pod waits for preempted pods to leave `{0}`",
+    PREEMPTING: Waiting, "The pod is waiting for preempted pods to leave `{0}`",
         "`{0}`에서 선점된 파드가 종료되기를 기다리고 있습니다",
         "The scheduler binds it once they have stopped.", "종료가 끝나면 스케줄러가 배치합니다.";
     LACKING: Failed, "The pod requests {0} {1}, but `{2}` has only {3} free",
@@ -50,30 +50,31 @@ super::faults! {
     NODE_AFFINITY: Failed, "No node matches the pod’s `nodeAffinity`", "파드의 `nodeAffinity`에 맞는 노드가 없습니다",
         "Compare it with `kubectl get nodes --show-labels`, then label a node or relax the rule.",
         "`kubectl get nodes --show-labels`와 비교해 노드에 레이블을 붙이거나 규칙을 완화하세요.";
-    TAINT: Failed, "The pod does not tolerate taint `{0}` of `{1}`", "파드에 `{1}`의 테인트 `{0}`에 대한 톨러레이션이 없습니다",
+    TAINT: Failed, "The pod does not tolerate taint `{0}` of `{1}`", "`{1}`의 `{0}` 테인트를 허용하는 톨러레이션이 파드에 없습니다",
         "Add a toleration, or remove the taint with `kubectl taint node {1} {0}-`.",
         "톨러레이션을 추가하거나 `kubectl taint node {1} {0}-` 명령으로 테인트를 지우세요.";
     NO_NODES: Failed, "The cluster has no nodes", "클러스터에 노드가 없습니다",
         "Add one with `kubeadm join`.", "`kubeadm join`으로 노드를 추가하세요.";
     UNSCHEDULABLE: Failed, "No node fits the pod", "파드를 배치할 수 있는 노드가 없습니다",
         "Remove one of the obstacles that the scheduler lists.", "스케줄러가 알려 준 원인 중 하나를 해결하세요.";
-    VOLUME_ZONE: Failed, "No eligible node can reach the pod’s volume", "파드의 볼륨에 접근할 수 있는 노드에 배치할 수 없습니다", "", "";
+    VOLUME_ZONE: Failed, "No eligible node can reach the pod’s volume", "배치 가능한 노드에서는 파드의 볼륨에 접근할 수 없습니다", "", "";
     VOLUME_ELSEWHERE: Failed, "No eligible node has a free volume for the pod’s claim",
-        "배치 가능한 노드에 PVC에 맞는 볼륨이 없습니다",
+        "배치 가능한 노드에는 PVC가 쓸 수 있는 볼륨이 없습니다",
         "Create a PersistentVolume whose `nodeAffinity` selects such a node.",
         "`nodeAffinity`가 배치 가능한 노드를 가리키는 퍼시스턴트볼륨을 만드세요.";
     VOLUME_COUNT: Failed, "The nodes cannot attach any more volumes", "노드에 볼륨을 더 연결할 수 없습니다",
         "Use fewer volumes, or add a node.", "볼륨 수를 줄이거나 노드를 추가하세요.";
-    VOLUME_EXCLUSIVE: Failed, "Another pod uses the pod’s ReadWriteOncePod claim",
+    VOLUME_EXCLUSIVE: Failed, "The pod’s ReadWriteOncePod claim is in use by another pod",
         "다른 파드가 ReadWriteOncePod PVC를 사용 중입니다",
         "Delete the other pod, or give each pod a claim of its own.", "그 파드를 삭제하거나 파드마다 PVC를 따로 만드세요.";
     CLAIM_MISSING: Failed, "PersistentVolumeClaim `{0}` does not exist", "PVC `{0}`{이} 없습니다",
         "Create it in namespace `{1}`, or correct `claimName`.", "`{1}` 네임스페이스에 만들거나 `claimName`을 고치세요.";
     CLAIM_BINDING: Waiting, "The claim is waiting for its volume", "PVC가 볼륨을 기다리고 있습니다",
-        "Provisioning and binding take a few seconds.", "프로비저닝과 바인딩에는 몇 초가 걸립니다.";
-    NO_CONSUMER: Waiting, "Claim `{0}` waits for its first pod", "PVC `{0}`{이} 첫 파드를 기다리고 있습니다",
-        "Its StorageClass has `WaitForFirstConsumer`. Create a pod that mounts the claim.",
-        "스토리지클래스가 `WaitForFirstConsumer`입니다. 이 PVC를 마운트하는 파드를 만드세요.";
+        "Provisioning and binding take a few seconds. With `WaitForFirstConsumer`, they begin once the scheduler finds a node for the pod.",
+        "프로비저닝과 바인딩에는 몇 초가 걸립니다. `WaitForFirstConsumer`라면 파드를 배치할 노드가 정해진 뒤에 시작됩니다.";
+    NO_CONSUMER: Waiting, "Claim `{0}` is waiting for its first pod", "PVC `{0}`{이} 첫 파드를 기다리고 있습니다",
+        "Its StorageClass uses `WaitForFirstConsumer`. Create a pod that mounts the claim.",
+        "스토리지클래스의 바인딩 모드가 `WaitForFirstConsumer`입니다. 이 PVC를 마운트하는 파드를 만드세요.";
     NO_CLASS: Failed, "Claim `{0}` has no StorageClass, and no volume fits it",
         "PVC `{0}`에 스토리지클래스가 없고 맞는 볼륨도 없습니다", "", "";
     CLASS_MISSING: Failed, "StorageClass `{0}` does not exist", "StorageClass `{0}`{이} 없습니다", "", "";
@@ -82,7 +83,7 @@ super::faults! {
         "스토리지클래스 `{1}`{은} 볼륨을 만들지 않습니다. 용량과 접근 모드가 맞는 이 클래스의 볼륨을 직접 만드세요.";
     NAMED_VOLUME: Failed, "Claim `{0}` cannot bind to volume `{1}`", "PVC `{0}`{을} 볼륨 `{1}`에 바인딩할 수 없습니다",
         "The volume must exist, be free, and have the claim’s class, size and access modes.",
-        "볼륨이 존재하고 비어 있어야 하며, 클래스, 용량, 접근 모드가 PVC와 맞아야 합니다.";
+        "볼륨이 존재하고 다른 PVC에 바인딩되지 않은 상태여야 하며, 클래스, 용량, 접근 모드가 PVC와 맞아야 합니다.";
     PROVISIONING: Failed, "Provisioner `{1}` fails to create a volume for `{0}`",
         "프로비저너 `{1}`{이} `{0}`의 볼륨을 만들지 못합니다", "", "";
     NO_DRIVER: Failed, "Provisioner `{1}` has not created a volume for `{0}`",
@@ -90,7 +91,7 @@ super::faults! {
     VOLUME_LOST: Failed, "Volume `{1}` of claim `{0}` is gone", "PVC `{0}`의 볼륨 `{1}`{이} 사라졌습니다",
         "Create the PersistentVolume again, or delete the claim and create a new one.",
         "퍼시스턴트볼륨을 다시 만들거나, PVC를 삭제하고 새로 만드세요.";
-    CLAIM_IN_USE: NotReady, "Claim `{0}` is not deleted while pod `{1}` uses it",
+    CLAIM_IN_USE: NotReady, "Claim `{0}` cannot be deleted while pod `{1}` uses it",
         "파드 `{1}`{이} 사용 중이라 PVC `{0}`{이} 삭제되지 않습니다",
         "Delete the pod, or scale its workload to zero.", "파드를 삭제하거나 워크로드의 레플리카를 0으로 줄이세요.";
 }

@@ -34,11 +34,12 @@ super::faults! {
         "`targetPort`는 {0}인데 파드는 {1} 포트에서 수신합니다",
         "Set `targetPort: {1}`. Connections to port {0} are refused.",
         "`targetPort: {1}`{으로} 바꾸세요. {0} 포트로 가는 연결은 거부됩니다.";
-    NO_BALANCER: NotReady, "Nothing has given the Service an external IP", "서비스에 외부 IP가 할당되지 않았습니다",
-        "Install MetalLB and its address pool from Examples, or use a cloud cluster. The node port works without either.",
-        "예제 목록에서 MetalLB와 주소 풀을 설치하거나 클라우드 클러스터를 쓰세요. 노드 포트는 그대로 쓸 수 있습니다.";
+    NO_BALANCER: NotReady, "No load balancer has assigned the Service an external IP", "서비스에 외부 IP가 할당되지 않았습니다",
+        "Apply both MetalLB and its address pool from Examples, or use a cloud cluster. The node port works without either.",
+        "예제 목록에서 MetalLB와 주소 풀을 모두 적용하거나 클라우드 클러스터를 쓰세요. 노드 포트는 그대로 쓸 수 있습니다.";
     NO_ADDRESS: Failed, "MetalLB has no address for the Service", "MetalLB가 서비스에 할당할 주소가 없습니다",
-        "Create an IPAddressPool, or enlarge it.", "IPAddressPool을 만들거나 범위를 넓히세요.";
+        "Create or enlarge an IPAddressPool. If the Service requests an address, it must be free and in a pool.",
+        "IPAddressPool을 만들거나 범위를 넓히세요. 서비스에 주소를 지정했다면 풀 안의 사용하지 않는 주소여야 합니다.";
     BALANCER_PENDING: Waiting, "The cloud is creating the load balancer", "클라우드가 로드 밸런서를 만들고 있습니다",
         "The external IP appears when it is ready.", "준비가 끝나면 외부 IP가 표시됩니다.";
     BALANCER_FAILED: Failed, "The cloud cannot create the load balancer", "클라우드가 로드 밸런서를 만들지 못합니다", "", "";

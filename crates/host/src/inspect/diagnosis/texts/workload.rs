@@ -2,7 +2,7 @@
 
 super::labels! {
     READY_PODS = "Ready pods: {0} of {1}.", "준비된 파드는 {1}개 중 {0}개입니다.";
-    ROLLOUT_STUCK = "The rollout waits for its new pods; the old ones keep serving.",
+    ROLLOUT_STUCK = "The rollout is waiting for its new pods; the old ones keep serving.",
         "롤아웃이 새 파드를 기다리고 있습니다. 그동안은 이전 파드가 요청을 처리합니다.";
     JOB_GAVE_UP = "The Job has failed ({0}). After the fix, delete it and create it again.",
         "잡이 실패했습니다({0}). 원인을 고친 뒤 잡을 삭제하고 다시 만드세요.";
@@ -48,13 +48,13 @@ super::faults! {
     POLICY: Failed, "Admission policy `{0}` denies the pods", "어드미션 정책 `{0}`{이} 파드를 거부합니다",
         "Change the pod template as the message says, or change the policy.",
         "메시지에 맞게 파드 템플릿을 고치거나 정책을 바꾸세요.";
-    REFUSED: Failed, "The API server refuses what the controller creates", "API 서버가 컨트롤러의 생성 요청을 거부합니다",
+    REFUSED: Failed, "The API server rejects the controller’s create requests", "API 서버가 컨트롤러의 생성 요청을 거부합니다",
         "Correct what the message names in the template.", "메시지가 가리키는 템플릿 설정을 고치세요.";
     PAUSED: NotReady, "The rollout of `{0}` is paused", "`{0}`의 롤아웃이 일시 중지되었습니다",
         "Changes to the template take effect only after you resume it.", "롤아웃을 재개해야 템플릿의 변경이 반영됩니다.";
-    NO_PROGRESS: Failed, "The rollout has exceeded its progress deadline", "롤아웃이 진행 기한을 넘겼습니다",
-        "Check `minReadySeconds` and `progressDeadlineSeconds`, or roll back.",
-        "`minReadySeconds`와 `progressDeadlineSeconds`를 확인하거나 롤백하세요.";
+    NO_PROGRESS: Failed, "The rollout has exceeded its progress deadline", "롤아웃이 제한 시간 안에 진행되지 않았습니다",
+        "The new pods take too long to become available. Shorten their probe delays, raise `progressDeadlineSeconds`, or roll back.",
+        "새 파드가 준비되기까지 너무 오래 걸립니다. 프로브의 대기 시간을 줄이거나, `progressDeadlineSeconds`를 늘리거나, 롤백하세요.";
     NO_ELIGIBLE_NODE: NotReady, "No node is eligible for the DaemonSet", "데몬셋을 실행할 수 있는 노드가 없습니다",
         "Check its `nodeSelector`, `nodeAffinity` and `tolerations` against the nodes.",
         "`nodeSelector`, `nodeAffinity`, `tolerations`가 노드와 맞는지 확인하세요.";
