@@ -189,6 +189,12 @@ crates/apiserver/src/audit.rs LINES_MAX requests
     Audit log of the running API server | The oldest are dropped";
 
 const PODS: &str = "\
+crates/workload/src/assumed.rs ITEMS_MAX count
+    Assumed ports or files of a container | The rest are not assumed
+crates/workload/src/nginx/syntax.rs DIRECTIVES_MAX count
+    Directives of an nginx configuration | nginx does not start
+crates/programs/src/net/fetch.rs REDIRECTS_MAX count
+    Redirects that `curl` follows | Error
 crates/kubelet/src/container_env.rs ARG_MAX bytes
     Expansion of a container's `$(VAR)` references | The container fails: argument list too long
 crates/kubelet/src/configmap_secret.rs OBJECTS_MAX count
@@ -235,6 +241,12 @@ src/serve/line_discipline.rs LINE_MAX bytes
     Line typed in `exec -it` | Further keys are ignored";
 
 const VIEWS: &str = "\
+crates/host/src/inspect/diagnosis/placeholders.rs OBJECTS_MAX count
+    Placeholders that one click creates | Click again
+crates/host/src/inspect/diagnosis/applied.rs OBJECTS_MAX count
+    Objects of a file that the editor examines for faults | Select the others to see their faults
+crates/host/src/inspect/diagnosis/workload.rs PODS_MAX count
+    Pods that a workload's diagnosis examines | The rest are not examined
 crates/host/src/panels/tables.rs ROWS_MAX rows
     Tables tab, at a time | The rest are not shown
 crates/host/src/panels/usage.rs NODES_MAX nodes
