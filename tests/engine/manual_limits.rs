@@ -193,6 +193,10 @@ crates/workload/src/assumed.rs ITEMS_MAX count
     Assumed ports or files of a container | The rest are not assumed
 crates/workload/src/nginx/syntax.rs DIRECTIVES_MAX count
     Directives of an nginx configuration | nginx does not start
+crates/workload/src/nginx/proxy.rs HOSTS_MAX count
+    `proxy_pass` directives of an nginx configuration | Status 502
+crates/cluster/src/traffic/kubectl.rs PER_POD_MAX count
+    kubectl processes in a pod | Error
 crates/programs/src/net/fetch.rs REDIRECTS_MAX count
     Redirects that `curl` follows | Error
 crates/kubelet/src/container_env.rs ARG_MAX bytes

@@ -6,13 +6,13 @@ use std::net::IpAddr;
 
 use super::eval::no_overload;
 use super::value::Val;
-use orrery_api::{Str, quote};
+use orrery_api::{HttpRequest, Str, Value, quote};
 
 type EvalResult = Result<Val, String>;
 
 /// The names of the functions and methods.
 const NAMES: &str = "cidr containsCIDR containsIP family getEscapedPath getHost getHostname \
-    getPort getScheme ip isCIDR isCanonical isGlobalUnicast isIP isLinkLocalMulticast \
+    getPort getQuery getScheme ip isCIDR isCanonical isGlobalUnicast isIP isLinkLocalMulticast \
     isLinkLocalUnicast isLoopback isURL isUnspecified masked prefixLength url";
 
 /// Returns whether this library declares a function.
@@ -66,6 +66,8 @@ fn masked(ip: IpAddr, prefix: u32) -> IpAddr {
 /// Splits an absolute URL or path into its scheme, host with port, and path.
 fn split_url(text: &str) -> Option<(&str, &str, &str)> {
     let text = text.split(['?', '#']).next()?;
+    let is_escape = |rest: &str| rest.get(..2).is_some_and(|it| u8::from_str_radix(it, 16).is_ok());
+    text.split('%').skip(1).all(is_escape).then_some(())?;
     if text.starts_with('/') {
         return Some(("", "", text));
     }
@@ -143,12 +145,25 @@ pub fn cidr_method(name: &str, (ip, prefix): (IpAddr, u32), arguments: &[Val]) -
 /// Calls a method of a URL.
 pub fn url_method(name: &str, url: &str) -> EvalResult {
     let (scheme, host, path) = split_url(url).unwrap_or_default();
+    let escape = |byte: u8| match byte.is_ascii_graphic() && !b"\"<>\\^`{|}".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
     Ok(Val::text(match name {
         "getScheme" => scheme.to_ascii_lowercase(),
         "getHost" => host.to_owned(),
         "getHostname" => split_port(host).0.to_owned(),
         "getPort" => split_port(host).1.to_owned(),
-        "getEscapedPath" => path.replace(' ', "%20"),
+        "getEscapedPath" => path.bytes().map(escape).collect(),
+        "getQuery" => {
+            let mut query = Value::from(orrery_api::Fields::new());
+            for (name, value) in HttpRequest::get(url.split('#').next().unwrap_or(url)).parameters()
+            {
+                let values = query.entry(&name);
+                *values = values.items().iter().cloned().chain([value.into()]).collect();
+            }
+            return Ok(Val::of(&query));
+        }
         _ => return Err(no_overload()),
     }))
 }

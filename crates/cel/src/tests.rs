@@ -200,6 +200,7 @@ fn evaluates_addresses_ranges_and_urls() {
         "cidr('10.1.2.3/8').masked() == cidr('10.0.0.0/8') && cidr('10.1.2.3/8').prefixLength() == 8",
         "cidr('10.0.0.0/8').containsIP('10.9.9.9') && !cidr('0.0.0.0/0').containsIP(ip('::'))",
         "cidr('fe80::/10').containsCIDR('fe80::/64') && !cidr('fe80::/64').containsCIDR('fe80::/10')",
+        "url('/é?a=1&a=2').getQuery()['a'] == ['1', '2'] && url('/é').getEscapedPath() == '/%C3%A9'",
         "ip.isCanonical('2001:db8::a') && !ip.isCanonical('2001:DB8::A')",
         "url('https://u@[::1]:80/a b?c').getHostname() == '::1' && url('/a').getScheme() == ''",
         "url('https://a.b:80/').getPort() == '80' && !isURL('../a') && !isURL('https://a:b:c/')",

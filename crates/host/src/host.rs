@@ -25,7 +25,7 @@ use super::inspect::Inspector;
 use super::names::instant;
 use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
-use super::panels::{Panels, behavior};
+use super::panels::Panels;
 use super::picture::PictureTracker;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
@@ -377,13 +377,7 @@ impl Host for EngineHost {
             Intent::Drill(name) => self.drill(&name),
             Intent::Save { file, text } => self.save_file(file, text),
             Intent::Run(line) => self.run_line(line),
-            Intent::Override(id, values) => {
-                let values: Vec<(&str, &str)> =
-                    values.iter().map(|(key, value)| (&**key, &**value)).collect();
-                if let Some(line) = behavior::command(self.session.cluster(), &id, &values) {
-                    self.run_line(line);
-                }
-            }
+            Intent::Override(id, values) => self.set_overrides(&id, &values),
             Intent::Type(line) => self.type_line(line),
             Intent::Downloaded { url, result } => self.finish_download(url, result),
             Intent::Open(text) => self.open(&text),

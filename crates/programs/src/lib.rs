@@ -23,6 +23,7 @@ mod tools;
 pub use self::files::Files;
 pub use self::machine::{Attachment, ExitStatus, Input, Machine};
 use self::shell::Shell;
+pub use self::tools::envsubst::variable_reference;
 pub use self::tools::file::parse_size;
 pub use self::tools::{names, split_args};
 use orrery_api::Str;

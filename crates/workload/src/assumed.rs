@@ -30,11 +30,13 @@ pub const NON_ROOT_USER: u32 = 65532;
 const PLACEHOLDER: &str = "<p>The files of this image are not simulated.</p>\n";
 /// The tools of an exec probe that give the same result in any image.
 const PLAIN_TOOLS: [&str; 12] =
-    ["[", "]", "bash", "cat", "exit", "false", "ls", "sh", "sleep", "stat", "test", "true"];
+    ["[", "bash", "cat", "echo", "exit", "false", "ls", "sh", "sleep", "stat", "test", "true"];
 /// Directories whose content does not come from the image.
 const RUNTIME_DIRS: [&str; 6] = ["/dev/", "/proc/", "/run/", "/sys/", "/tmp/", "/var/run/"];
 /// The maximum number of ports and files that are assumed for one container.
 const ITEMS_MAX: usize = 100;
+/// The length of the longest path that is assumed to exist.
+const PATH_MAX: usize = 255;
 
 /// What a manifest expects of a container's program.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -94,17 +96,23 @@ pub fn runs_to_completion(container: &Container, pod: &PodSpec, meta: &ObjectMet
     }
 }
 
-/// Returns whether an exec probe only inspects files or exits with a fixed code, so that its
-/// result does not depend on what the image's program would answer.
-pub fn is_plain_probe<'a>(command: impl Iterator<Item = &'a str> + Clone) -> bool {
-    let all = command.flat_map(words);
-    let is_plain = |word: &str| {
-        PLAIN_TOOLS.contains(&base_name(word))
-            || word.starts_with(|c: char| "-/!".contains(c) || c.is_ascii_digit())
-    };
-    let mut programs = all.clone().filter(|word| !word.starts_with('-'));
-    let first = programs.find(|word| !matches!(base_name(word), "sh" | "bash"));
-    first.is_some_and(|word| PLAIN_TOOLS.contains(&base_name(word))) && all.clone().all(is_plain)
+/// Returns whether an exec probe only inspects files, calls another host or exits with a fixed
+/// code, so that its result does not depend on what the image's program would answer.
+pub fn is_plain_probe<'a>(command: impl Iterator<Item = &'a str>) -> bool {
+    let text = command.collect::<Vec<_>>().join(" ");
+    text.split([';', '&', '|', '\n']).all(|command| {
+        let is_prefix =
+            |word: &&str| word.starts_with(['-', '!']) || matches!(base_name(word), "sh" | "bash");
+        let mut all = words(command).skip_while(is_prefix);
+        match all.next().map(base_name) {
+            Some("curl" | "wget") => all.all(|word| {
+                local_port(word).is_none() && !word.contains("localhost") && !word.contains('$')
+            }),
+            program => {
+                program.is_none_or(|it| PLAIN_TOOLS.contains(&it)) && !command.contains(['$', '`'])
+            }
+        }
+    })
 }
 
 impl Expectations {
@@ -267,6 +275,9 @@ fn files_read_by(command: &str) -> Vec<(String, Entry)> {
 /// for `index.html`.
 fn add_file(view: &mut View<'_>, path: &str, entry: Entry) {
     let path = path.replacen('*', "index.html", 1);
+    if path.len() > PATH_MAX {
+        return;
+    }
     let ends = path.match_indices('/').map(|(at, _)| at).skip(1);
     let parents = ends.map(|end| (&path[..end], Entry::dir()));
     for (path, entry) in parents.chain([(path.as_str(), entry)]) {
@@ -310,6 +321,10 @@ mod tests {
     fn only_probes_of_files_and_fixed_results_are_plain() {
         let is_plain = |command: &[&str]| is_plain_probe(command.iter().copied());
         assert!(is_plain(&["cat", "/tmp/healthy"]) && is_plain(&["/bin/sh", "-c", "exit 1"]));
+        assert!(
+            is_plain(&["sh", "-c", "echo bad; exit 1"]) && is_plain(&["curl", "-f", "http://db"])
+        );
+        assert!(!is_plain(&["curl", "-f", "localhost:8080/health"]));
         assert!(!is_plain(&["/bin/grpc_health_probe", "-addr=:80"]));
         assert!(!is_plain(&["sh", "-c", "/health/ping.sh 5"]));
         assert!(!is_plain(&["sh", "-c", "cat /status | grep UP"]));

@@ -52,8 +52,10 @@ pub struct ContainerInstance {
     pub(super) assumed_ready_at: Option<Time>,
     /// True if its program listens on the target port of any Service that selects the pod.
     pub(super) follows_services: bool,
-    /// The current overrides, and the time at which they were set.
+    /// The current overrides, and the time at which those of memory were set.
     pub(super) overrides: (Overrides, Time),
+    /// The time at which the overridden exit was set.
+    exit_set_at: Time,
     /// The listeners of the `ports` override, which replace the program's own.
     overridden_listeners: Option<Vec<Listener>>,
     /// A scheduled exit of the main process.
@@ -86,6 +88,7 @@ impl ContainerInstance {
             assumed_ready_at: None,
             follows_services: false,
             overrides: (Overrides::default(), started),
+            exit_set_at: started,
             overridden_listeners: None,
             exit: None,
             changes_at: None,
@@ -110,18 +113,25 @@ impl ContainerInstance {
         if new.log != self.overrides.0.log && !new.log.is_empty() {
             self.log(now, Stream::Out, &format!("{}\n", new.log.trim_end_matches('\n')));
         }
+        // Without a server of its own, the container answers as an unknown program.
         let ready = self.config.started + assumed::TIMING.ready_after;
-        let listen =
-            |ports: &Vec<u16>| ports.iter().map(|it| assumed::listener(*it, ready)).collect();
-        self.overridden_listeners = new.ports.as_ref().map(listen);
-        let exit =
-            new.exit().map(|(after, code)| (after, ExitStatus { code, is_oom_killed: false }));
+        let listen = |port: &u16| assumed::listener(*port, ready);
+        self.overridden_listeners =
+            new.ports.as_ref().map(|ports| ports.iter().map(listen).collect());
+        let (old, since) = &self.overrides;
+        let has_same_memory = (old.memory, old.leak) == (new.memory, new.leak);
+        let since = if has_same_memory { *since } else { now };
+        if old.exit() != new.exit() {
+            self.exit_set_at = now;
+        }
+        let exit = new.exit().map(|(after, code)| {
+            (self.exit_set_at + after, ExitStatus { code, is_oom_killed: false })
+        });
         let idle = memory_of(&self.config.image);
         let oom = self.config.memory.and_then(|limit| new.time_to_exceed(idle, limit));
-        let oom = oom.map(|after| (after, ExitStatus { code: 137, is_oom_killed: true }));
-        let first = exit.into_iter().chain(oom).min_by_key(|(after, _)| *after);
-        self.exit = first.map(|(after, status)| (now + after, status));
-        self.overrides = (new, now);
+        let oom = oom.map(|after| (since + after, ExitStatus { code: 137, is_oom_killed: true }));
+        self.exit = exit.into_iter().chain(oom).min_by_key(|(at, _)| *at);
+        self.overrides = (new, since);
     }
 
     /// Returns the end of the start-up time that an override sets.

@@ -42,6 +42,10 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     let (at, listener) = view.listener_for(port, client).map(|(at, it)| (at, it.clone()))?;
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
+    // An overridden port leads to the program's own first port, if it has one.
+    let container = view.container();
+    let own = container.listeners.first().filter(|_| container.overrides.0.ports.is_some());
+    let listener = own.cloned().unwrap_or(listener);
     let mut reply = respond(view, &listener, request, client);
     if let Reply::Ready(response) = &mut reply {
         response.server = server_header(view, &listener.handler);

@@ -14,7 +14,7 @@ use orrery_sim::Duration;
 const ONE_LINER_TIME: Duration = Duration::from_secs(5);
 /// Pieces of code that show that a one-liner does not end.
 const RUNS_ON: [&str; 6] =
-    [".listen(", ".run(", "serve_forever", "setInterval", "while True", "while (true"];
+    [".listen(", "app.run(", "serve_forever", "setInterval", "while True", "while (true"];
 
 /// Runs an interpreter. A one-liner prints and exits; a script is an unknown program.
 pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
@@ -40,8 +40,12 @@ pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
         Ok(text) => text,
         Err(error) => return done(1, error),
     };
+    let exit = code.split_once("exit(").and_then(|(_, rest)| rest.split(')').next()?.parse().ok());
+    if text.is_empty() {
+        return failed(exit.unwrap_or(0), format!("{name}: running this code is not simulated\n"));
+    }
     if text.len() < 200 {
-        return done(0, text);
+        return done(exit.unwrap_or(0), text);
     }
     view.print(Stream::Out, &text);
     ProgramState::Running { end: Some((ONE_LINER_TIME, 0)), on_term: None }

@@ -5,7 +5,7 @@
 use super::apache_bench::ApacheBench;
 use super::capabilities::NET_RAW;
 use super::databases::{DatabaseClient, entrypoint};
-use super::images::{ImageBase, base_name};
+use super::images::{self, ImageBase, base_name};
 use super::listeners::Handler;
 use super::servers::{self, option, serve};
 use super::view::View;
@@ -84,6 +84,12 @@ pub fn start_interactive(
     client.map_or(ProgramState::NeedsStdin, |client| client.start_interactive(view, id))
 }
 
+/// Returns whether a program is run as itself in any image, rather than as an unknown program.
+pub fn is_implemented(name: &str) -> bool {
+    const IN_NO_BASE: &str = "agnhost dumb-init flanneld http-echo kube-proxy mongo php tini";
+    images::is_tool(name) || IN_NO_BASE.split(' ').any(|known| known == name)
+}
+
 /// Starts a program as process `id`.
 // long: one arm for each program.
 pub fn start(
@@ -126,7 +132,11 @@ pub fn start(
     let like = known.map_or("", |image| image.like());
     match name {
         "docker-entrypoint.sh" if config.image.base().is_some() && !rest.is_empty() => {
-            start(view, id, rest, input, shell)
+            let is_wrapper = |arg: &&Str| base_name(arg) == name;
+            match &rest[rest.iter().take_while(is_wrapper).count()..] {
+                [] => done(0, ""),
+                command => start(view, id, command, input, shell),
+            }
         }
         "ab" => match ApacheBench::parse(&args, view.now) {
             Ok(load) => view.start_load(id, load),

@@ -5,7 +5,7 @@
 
 use super::assumed::{self, Expectations};
 use super::images::{self, Image, ResolvedImage, base_name};
-use super::{argv, is_sidecar, overrides, proxies, servers};
+use super::{argv, is_sidecar, launch, overrides, proxies, servers};
 use orrery_api::types::{Container, ObjectMeta, PodSpec};
 use orrery_api::{Str, Value};
 use orrery_programs::shell;
@@ -74,7 +74,7 @@ impl Program {
             let known = image.known().filter(|known| known.is_own_program(program))?;
             return Self::of_server(known, &argv, container, pod).filter(|_| !completes);
         }
-        let is_simulated = program != "app" && images::is_tool(base_name(program))
+        let is_simulated = program != "app" && launch::is_implemented(base_name(program))
             || image.known().is_some_and(|known| known.like() == "calico");
         let end = completes.then_some((assumed::RUN_TIME, 0));
         let fills_volume = completes && has_own_mounts(container);
@@ -104,7 +104,11 @@ impl Program {
         // A mount may hide the server's configuration, its pages or its init scripts.
         let has_mounts = has_own_mounts(container);
         let is_plain = match has_pages {
-            true => !is_changed && !is_restricted && !has_mounts,
+            // Only root may listen on a privileged port of the host's network.
+            _ if pod.host_network && is_restricted && image.ports().iter().any(|it| *it < 1024) => {
+                false
+            }
+            true => !is_changed && !is_restricted && !has_mounts && probes_only_index(container),
             // These entrypoints check variables whose values the spec may not hold.
             false if matches!(image.like(), "mariadb" | "mysql" | "postgres") => false,
             false if image.text("switches-to").is_some() => !is_restricted && !has_mounts,
@@ -176,4 +180,12 @@ fn mount_paths(container: &Container) -> impl Iterator<Item = &str> {
 /// Returns whether a container mounts anything besides the service account's token.
 fn has_own_mounts(container: &Container) -> bool {
     mount_paths(container).any(|path| !path.ends_with("/serviceaccount"))
+}
+
+/// Returns whether a container's HTTP probes ask only for the index page, or for a path that no
+/// file of a web server's image has.
+fn probes_only_index(container: &Container) -> bool {
+    let mut paths =
+        assumed::probes(container).map(|probe| probe.at_path(&["httpGet", "path"]).text());
+    paths.all(|path| !path.contains('.') && !path.contains("//"))
 }

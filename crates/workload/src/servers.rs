@@ -27,7 +27,7 @@ pub fn option<'a>(args: &'a [Str], flag: &str) -> Option<&'a str> {
 
 /// Returns the value of the flag that a field of the catalog names.
 pub fn flag_of<'a>(image: Image, field: &str, args: &'a [Str]) -> Option<&'a str> {
-    option(args, image.text(field)?)
+    image.list(field).iter().find_map(|flag| option(args, flag))
 }
 
 /// Starts an image's own server.
@@ -57,6 +57,7 @@ pub fn start(
     let from_file =
         |key: &str| lines().filter_map(|line| line.trim().strip_prefix(key)).next_back();
     let first = flag_of(image, "port-flag", args).or(from_env).or(from_file("port "));
+    let first = first.or_else(|| args.iter().find_map(|arg| arg.strip_prefix("port=")));
     let first = first.and_then(|port| port.parse().ok());
     let bind = flag_of(image, "bind-flag", args).or(from_file("bind "));
     let is_loopback = bind.is_some_and(|addresses| addresses.split([',', ' ']).all(is_loopback));

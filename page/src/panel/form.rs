@@ -18,7 +18,7 @@ pub fn behavior(tab: RwSignal<&'static str>) -> AnyView {
     });
     let shown = move || {
         let all = panel.get().blocks;
-        let has_notes = matches!(all.first(), Some(Block::Columns(notes)) if notes.iter().any(|it| !it.is_empty()));
+        let has_notes = all.first().is_some_and(|notes| *notes != Block::Columns(vec![Vec::new()]));
         blocks::all(page, if has_notes || tab.get() == "summary" { all } else { Vec::new() })
     };
     view! { <div class="info-panel">{shown}</div> }.into_any()

@@ -58,6 +58,9 @@ fn failure(message: &str) -> NetResult {
     NetResult::Kubectl(KubectlOutput { printed, exit: Some(1), ..Default::default() }.into())
 }
 
+/// The maximum number of kubectl processes in one pod.
+const PER_POD_MAX: usize = 16;
+
 impl Cluster {
     /// Starts kubectl or, without a command, waits for more of its output. Returns the result if
     /// the call fails.
@@ -91,6 +94,11 @@ impl Cluster {
             self.apply_client_effects((address, client), &mut out, sink);
             return None;
         };
+        if self.pod_clients.running.values().filter(|it| it.pod == pod).count() >= PER_POD_MAX {
+            return Some(failure(&format!(
+                "kubectl: simulation limit exceeded: more than {PER_POD_MAX} kubectl processes in a pod"
+            )));
+        }
         let mut addresses = port::POD_CLIENTS.map(|port| Address::new(host, port));
         let Some(address) = addresses.find(|it| !self.pod_clients.running.contains_key(it)) else {
             let limit = port::POD_CLIENTS.len();

@@ -10,6 +10,7 @@ use orrery_view::i18n::{Lang, Texts};
 use orrery_view::panel::{Block, Cell, Form, FormField, run_button};
 use orrery_view::subject::{ObjectId, Subject};
 
+use crate::EngineHost;
 use crate::inspect::diagnosis::{shell, texts::format};
 use crate::names::resource_of;
 
@@ -179,4 +180,15 @@ pub fn command(cluster: &Cluster, id: &ObjectId, values: &[(&str, &str)]) -> Opt
     let keys = path.iter().chain(&["metadata", "annotations"]).rev();
     let patch = keys.fold(Value::from(annotations), |inner, key| Value::map([(*key, inner)]));
     Some(shell::kubectl("patch", object, &format!("-p {}", shell::word(&patch.to_json()))))
+}
+
+impl EngineHost {
+    /// Runs the command that sets an object's annotations by key.
+    pub(crate) fn set_overrides(&mut self, id: &ObjectId, values: &[(String, String)]) {
+        let values: Vec<(&str, &str)> =
+            values.iter().map(|(key, value)| (&**key, &**value)).collect();
+        if let Some(line) = command(self.session.cluster(), id, &values) {
+            self.run_line(line);
+        }
+    }
 }

@@ -6,7 +6,7 @@ use super::{Call, ToolResult};
 use crate::shell::lex::{is_name, name_len};
 
 /// Splits the text after a `$` into the variable name and the rest.
-fn reference(text: &str) -> Option<(&str, &str)> {
+pub fn variable_reference(text: &str) -> Option<(&str, &str)> {
     let inner = text.strip_prefix('{').unwrap_or(text);
     let (name, rest) = inner.split_at(name_len(inner));
     let rest = if inner.len() < text.len() { rest.strip_prefix('}')? } else { rest };
@@ -26,7 +26,7 @@ pub fn envsubst(call: &mut Call<'_>) -> ToolResult {
     };
     if let Some(format) = format {
         vars = orrery_sim::Map::new();
-        for (name, _) in format.split('$').skip(1).filter_map(reference) {
+        for (name, _) in format.split('$').skip(1).filter_map(variable_reference) {
             vars.insert(name.into(), call.shell.vars.get(name).cloned().unwrap_or_default());
         }
     }
@@ -36,7 +36,9 @@ pub fn envsubst(call: &mut Call<'_>) -> ToolResult {
         if call.is_output_full() {
             break;
         }
-        match reference(piece).filter(|(name, _)| format.is_none() || vars.contains_key(*name)) {
+        match variable_reference(piece)
+            .filter(|(name, _)| format.is_none() || vars.contains_key(*name))
+        {
             Some((name, rest)) => {
                 let value = vars.get(name).filter(|var| var.is_exported);
                 call.print(format!("{}{rest}", value.map_or("", |var| var.text.as_str())));

@@ -8,7 +8,7 @@ mod awk;
 mod chown;
 mod diff;
 pub mod echo;
-mod envsubst;
+pub mod envsubst;
 pub mod file;
 mod filter;
 mod find;

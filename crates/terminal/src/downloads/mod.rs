@@ -24,7 +24,7 @@ use orrery_api::{HttpResponse, Str, quote};
 use orrery_cli_runtime::Out;
 use orrery_kubectl::manifests;
 use orrery_programs::net::{NetRequest, NetResult, reason_phrase};
-use orrery_sim::{Duration, Map, Set, Time};
+use orrery_sim::{Duration, Map, Time};
 
 /// The simulated time for which a program waits for a download.
 pub const DOWNLOAD_WAIT: Duration = Duration::from_secs(1);
@@ -119,8 +119,6 @@ struct Waiting {
 #[derive(Clone, Debug, Default)]
 pub struct Downloads {
     files: Map<Str, Str>,
-    /// The addresses that a program has read.
-    read: Set<Str>,
     waiting: Vec<Waiting>,
 }
 
@@ -196,9 +194,7 @@ impl Terminal {
         let outcome = if let Some(text) = self.downloads.files.get(&url) {
             // The saved copy is what a user wants to delete, but it may be stale for anything else.
             let deletes = |launch: &ClientLaunch| launch.argv.iter().any(|arg| arg == "delete");
-            if self.downloads.read.contains_key(&url)
-                && !matches!(&program, Program::Kubectl(launch) if deletes(launch))
-            {
+            if !matches!(&program, Program::Kubectl(launch) if deletes(launch)) {
                 self.world.hints.add(Hint::SavedCopy);
             }
             Ok(text.clone())
@@ -220,9 +216,6 @@ impl Terminal {
             Err(error) => self.world.hints.add(Hint::NotDownloaded(error)),
             Ok(_) if is_github_page(url) => self.world.hints.add(Hint::GitHubPage),
             Ok(_) => {}
-        }
-        if self.downloads.files.contains_key(url) {
-            self.downloads.read.add(url.clone());
         }
         match program {
             Program::Kubectl(mut launch) => {

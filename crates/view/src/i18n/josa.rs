@@ -79,6 +79,9 @@ fn latin_ending(word: &str) -> Ending {
         (Some('m' | 'n'), ..) | (Some('g'), Some('n'), _) | (Some('p'), Some('p'), _) => {
             Ending::Consonant
         }
+        // A final e is silent: table (테이블), zone (존), name (네임).
+        (Some('e'), Some('l'), Some(_)) => Ending::Rieul,
+        (Some('e'), Some('m' | 'n'), Some(vowel)) if is_vowel(vowel) => Ending::Consonant,
         // A stop closes the syllable after a short vowel (web, set, commit), but not after a long
         // one (heartbeat).
         (Some('b' | 'p' | 't' | 'k' | 'c'), Some(vowel), before)
@@ -112,6 +115,8 @@ mod tests {
         check(Josa::Subject, "apiserver", "apiserver가");
         check(Josa::Object, "ReplicaSet", "ReplicaSet을");
         check(Josa::Object, "MsgHeartbeat", "MsgHeartbeat를");
+        check(Josa::Object, "NoSchedule", "NoSchedule을");
+        check(Josa::Subject, "zone", "zone이");
         check(Josa::Subject, "app", "app이");
         check(Josa::Toward, "kubectl", "kubectl로");
         check(Josa::Subject, "c9v2m", "c9v2m이");

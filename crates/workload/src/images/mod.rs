@@ -80,7 +80,6 @@ pub fn is_tool(name: &str) -> bool {
     base_has(ImageBase::Rhel, name)
         || base_has(ImageBase::Alpine, name)
         || Image::all().any(|image| image.list("tools").contains(&name))
-        || matches!(name, "kubectl" | "nginx" | "php" | "tini" | "dumb-init")
 }
 
 /// A container's image reference, parsed and looked up once.

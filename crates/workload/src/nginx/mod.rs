@@ -19,8 +19,8 @@ use super::servers::option;
 use super::startup::slash_timestamp;
 use super::view::View;
 use orrery_api::Str;
-use orrery_programs::files::{FileKind, Files, FsError};
-use orrery_programs::{ExitStatus, ProgramState, Stream, replace_bounded};
+use orrery_programs::files::{FileKind, Files, FsError, absolute_path};
+use orrery_programs::{BYTES_MAX, ExitStatus, ProgramState, Stream, variable_reference};
 use orrery_sim::Duration;
 
 const CONFIG: &str = "/etc/nginx/nginx.conf";
@@ -35,6 +35,8 @@ pub struct Site {
     main: Directive,
     /// The addresses of the upstream hosts, which nginx resolves once, when it starts.
     addresses: Vec<(String, Ipv4Addr)>,
+    /// The hosts that are not resolved yet, last first, each with its error message.
+    unresolved: Vec<(String, String)>,
 }
 
 impl Site {
@@ -79,7 +81,9 @@ pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
         render_templates(view);
     }
     let path = option(args, "-c").unwrap_or(CONFIG);
-    let main = syntax::load(view, path).and_then(check_listens);
+    let main = syntax::load(view, path)
+        .and_then(check_listens)
+        .and_then(|main| check_certificates(view, main));
     if has("-t") || has("-T") {
         let file = format!("configuration file {path}");
         return match main {
@@ -96,7 +100,7 @@ pub fn start(view: &mut View<'_>, args: &[Str]) -> ProgramState {
     let main =
         main.and_then(|main| if signal.is_some() { Ok(main) } else { create_files(view, main) });
     let site = match main {
-        Ok(main) => Site { main, addresses: Vec::new() },
+        Ok(main) => Site::new(main),
         Err(reason) => return failed(1, log_line(view, "emerg", &reason)),
     };
     let is_foreground = args.iter().any(|arg| arg.contains("daemon off"))
@@ -121,19 +125,24 @@ pub fn server_name(view: &View<'_>) -> String {
 /// Substitutes variables in `/etc/nginx/templates`, as the image's entrypoint script does.
 fn render_templates(view: &mut View<'_>) {
     const DIR: &str = "/etc/nginx/templates";
-    let env = view.container().config.env.clone();
     for (name, _) in view.list(DIR).unwrap_or_default() {
         let Some(target) = name.strip_suffix(".template") else { continue };
         let Ok(text) = view.entry(&format!("{DIR}/{name}")).and_then(|it| it.kind.read()) else {
             continue;
         };
-        let text = env.iter().try_fold(text.to_string(), |text, (name, value)| {
-            let text = replace_bounded(&text, &format!("${{{name}}}"), value)?;
-            replace_bounded(&text, &format!("${name}"), value)
-        });
+        let mut pieces = text.split('$');
+        let mut out = pieces.next().unwrap_or_default().to_owned();
+        for piece in pieces {
+            let found = variable_reference(piece)
+                .and_then(|(name, rest)| Some((view.env_var(name)?, rest)));
+            match found.filter(|_| out.len() <= BYTES_MAX) {
+                Some((value, rest)) => out.extend([value.as_str(), rest]),
+                None => out.extend(["$", piece]),
+            }
+        }
         // The script skips the templates if it cannot write the result.
         let path = format!("/etc/nginx/conf.d/{}", base_name(target));
-        _ = text.map(|text| view.write(&path, FileKind::Text(text.into())));
+        _ = view.write(&path, FileKind::Text(out.into()));
     }
 }
 
@@ -152,6 +161,17 @@ fn check_listens(main: Directive) -> Result<Directive, String> {
         }
     }
     Ok(main)
+}
+
+fn check_certificates(view: &View<'_>, main: Directive) -> Result<Directive, String> {
+    let all = main.descendants();
+    let paths =
+        all.iter().filter(|it| matches!(it.name(), "ssl_certificate" | "ssl_certificate_key"));
+    let mut paths = paths.map(|it| absolute_path("/etc/nginx", it.arg(1)));
+    match paths.find(|path| !path.contains('$') && view.stat(path).is_err()) {
+        Some(path) => Err(format!("cannot load certificate \"{path}\": No such file or directory")),
+        None => Ok(main),
+    }
 }
 
 /// Creates the temporary directory and the PID file, which fails without the permissions.
@@ -234,13 +254,9 @@ fn listen(view: &mut View<'_>, site: Site) {
         view.log_startup("nginx");
     }
     let all = site.main.descendants();
-    for directive in all.iter().filter(|it| syntax::lists(syntax::NOT_SIMULATED, it.name())) {
+    for directive in all.iter().filter(|it| !request::is_simulated(it)) {
         let (name, position) = (directive.name(), &directive.position);
-        log(
-            view,
-            "warn",
-            &format!("directive \"{name}\" is not simulated and has no effect {position}"),
-        );
+        log(view, "warn", &format!("directive \"{name}\" is not simulated as written {position}"));
     }
     let config = &view.container().config;
     if config.place.uid == 0 && !config.is_capable(SETGID_SETUID) {

@@ -18,6 +18,8 @@ use orrery_sim::{Duration, VecMap};
 /// The process ID of a call that a server makes while no process waits for it.
 pub const NO_PROCESS: u32 = 0;
 const PENDING_MAX: usize = 256;
+/// The maximum number of `proxy_pass` directives whose hosts are resolved; the rest give 502.
+const HOSTS_MAX: usize = 500;
 /// The maximum number of times that one request is forwarded within a pod.
 const LOCAL_HOPS_MAX: u32 = 4;
 /// The default of `proxy_connect_timeout`.
@@ -71,25 +73,41 @@ fn host_of(authority: &str) -> &str {
 }
 
 impl Site {
+    /// Creates a configuration whose upstream hosts are not resolved yet.
+    pub(super) fn new(main: Directive) -> Self {
+        let site = Self { main, addresses: Vec::new(), unresolved: Vec::new() };
+        let mut unresolved: Vec<(String, String)> = Vec::new();
+        let all = site.main.descendants().into_iter();
+        let fixed = all.filter(|it| it.name() == "proxy_pass" && !it.arg(1).contains('$'));
+        for (authority, directive) in
+            fixed.take(HOSTS_MAX).flat_map(|it| site.backends(it)).take(10 * HOSTS_MAX)
+        {
+            let host = host_of(authority);
+            if unresolved.iter().all(|(known, _)| known != host) {
+                let name = if directive.name() == "server" { authority } else { host };
+                let error = format!("host not found in upstream \"{name}\" {}", directive.position);
+                unresolved.push((host.to_owned(), error));
+            }
+        }
+        unresolved.reverse();
+        Self { unresolved, ..site }
+    }
+
     /// Returns the servers behind a `proxy_pass`, each as `HOST[:PORT]` with its directive.
     fn backends<'a>(&'a self, proxy_pass: &'a Directive) -> Vec<(&'a str, &'a Directive)> {
         let (authority, ..) = split_url(proxy_pass.arg(1));
         match self.http().flat_map(|http| http.all("upstream")).find(|it| it.arg(1) == authority) {
-            Some(upstream) => upstream.all("server").map(|it| (it.arg(1), it)).collect(),
+            Some(upstream) => upstream
+                .all("server")
+                .filter(|it| it.args.iter().all(|arg| arg != "backup" && arg != "down"))
+                .map(|it| (it.arg(1), it))
+                .collect(),
             None => vec![(authority, proxy_pass)],
         }
     }
 
     fn address(&self, authority: &str) -> Option<Ipv4Addr> {
         self.addresses.iter().find(|(host, _)| host == host_of(authority)).map(|(_, ip)| *ip)
-    }
-
-    fn first_unresolved(&self) -> Option<(&str, &Directive)> {
-        let all = self.main.descendants().into_iter();
-        let fixed = all.filter(|it| it.name() == "proxy_pass" && !it.arg(1).contains('$'));
-        fixed
-            .flat_map(|it| self.backends(it))
-            .find(|(authority, _)| self.address(authority).is_none())
     }
 }
 
@@ -106,11 +124,12 @@ fn send(view: &mut View<'_>, request: NetRequest, ip: Option<Ipv4Addr>, call: Se
 
 /// Resolves the upstream hosts one after another, then opens the configuration's ports.
 pub fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
-    while let Some(host) = site.first_unresolved().map(|(it, _)| host_of(it).to_owned()) {
+    while let Some((host, _)) = site.unresolved.last().cloned() {
         let Some(ip) = view.resolve_locally(&host) else {
             let argv = ["getent", "hosts", &host].map(Str::from);
             return send(view, NetRequest::Dns(argv.into()), None, ServerCall::Lookup(site));
         };
+        site.unresolved.pop();
         site.addresses.push((host, ip));
     }
     listen(view, site);
@@ -203,25 +222,19 @@ pub fn complete_call(
 }
 
 fn complete_lookup(view: &mut View<'_>, mut site: Site, result: &NetResult) {
-    let Some((authority, directive)) = site.first_unresolved() else { return };
+    let Some((host, error)) = site.unresolved.pop() else { return };
     let ip = match result {
         NetResult::Text(text, 0) => text.split_whitespace().find_map(|word| word.parse().ok()),
         _ => None,
     };
     let Some(ip) = ip else {
-        let name = if directive.name() == "server" { authority } else { host_of(authority) };
-        log(
-            view,
-            "emerg",
-            &format!("host not found in upstream \"{name}\" {}", directive.position),
-        );
+        log(view, "emerg", &error);
         // After a failed reload, the previous configuration stays in use.
         if !is_serving(view) {
             exit(view, Duration::ZERO, 1);
         }
         return;
     };
-    let host = host_of(authority).to_owned();
     site.addresses.push((host, ip));
     resolve_upstreams(view, site);
 }

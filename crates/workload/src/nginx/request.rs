@@ -2,7 +2,7 @@
 //!
 //! Models ngx_http_core_module, with `return`, `try_files`, `index` and `autoindex`.
 
-use super::syntax::Directive;
+use super::syntax::{self, Directive};
 use super::{Site, listen_port, proxy};
 use crate::http::{Reply, error_page, file_path, listing, plain};
 use crate::view::View;
@@ -81,7 +81,34 @@ fn select_server<'a>(site: &'a Site, port: u16, request: &HttpRequest) -> Option
     let is_default = |server: &&'a Directive| {
         listens(server).any(|it| it.args.iter().any(|arg| arg.starts_with("default")))
     };
-    on_port().find(has_name).or_else(|| on_port().find(is_default)).or_else(|| on_port().next())
+    let is_exact = |server: &&Directive| {
+        server.all("server_name").any(|it| it.args[1..].iter().any(|name| name == host(request)))
+    };
+    on_port()
+        .find(is_exact)
+        .or_else(|| on_port().find(has_name))
+        .or_else(|| on_port().find(is_default))
+        .or_else(|| on_port().next())
+}
+
+fn regex(modifier: &str, pattern: &str) -> Option<Regex> {
+    let pattern = pattern.replace("(?:", "(").replace("\\d", "[0-9]");
+    Regex::new(&pattern, true, modifier == "~*").filter(|_| !pattern.contains("(?"))
+}
+
+/// Returns whether a directive has its real effect on responses.
+pub fn is_simulated(directive: &Directive) -> bool {
+    let has_capture = |arg: &String| {
+        arg.split('$').skip(1).any(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
+    };
+    match directive.name() {
+        "location" if directive.arg(1).starts_with('~') => {
+            regex(directive.arg(1), directive.arg(2)).is_some()
+        }
+        name => {
+            !syntax::lists(syntax::NOT_SIMULATED, name) && !directive.args.iter().any(has_capture)
+        }
+    }
 }
 
 /// Returns the exact match, else the longest prefix if it has `^~`, else the first matching regular
@@ -95,14 +122,13 @@ fn select_location<'a>(parent: &'a Directive, uri: &str) -> Option<&'a Directive
     let prefixes =
         all().filter(|(_, kind, path)| (kind == path || *kind == "^~") && uri.starts_with(path));
     let longest = prefixes.max_by_key(|(.., path)| path.len());
-    let regex = || {
+    let first_match = || {
         all().find(|(_, kind, pattern)| {
-            kind.starts_with('~')
-                && Regex::new(&pattern.replace("(?:", "("), true, *kind == "~*")
-                    .is_some_and(|it| it.is_match(uri))
+            kind.starts_with('~') && regex(kind, pattern).is_some_and(|it| it.is_match(uri))
         })
     };
-    let found = exact.or(longest.filter(|(_, kind, _)| *kind == "^~")).or_else(regex).or(longest);
+    let found =
+        exact.or(longest.filter(|(_, kind, _)| *kind == "^~")).or_else(first_match).or(longest);
     found.map(|(location, ..)| location)
 }
 

@@ -14,26 +14,30 @@ pub struct Directive {
 }
 
 /// The directives that decide a response in ways that are not simulated.
-pub const NOT_SIMULATED: &str = "allow auth_basic auth_request deny error_page fastcgi_pass \
-    grpc_pass if limit_conn limit_except limit_req load_module map rewrite scgi_pass set \
-    split_clients stream sub_filter uwsgi_pass";
+pub const NOT_SIMULATED: &str = "\
+    add_header allow auth_basic auth_request deny error_page fastcgi_pass grpc_pass if internal \
+    limit_conn limit_except limit_req load_module map rewrite scgi_pass set split_clients stream \
+    sub_filter uwsgi_pass valid_referers";
 /// The other directives. Those that `super::request` does not read are harmless here.
-const KNOWN: &str = "absolute_redirect accept_mutex access_log add_header add_trailer aio alias \
-    auth_basic_user_file autoindex charset chunked_transfer_encoding daemon default_type \
-    error_log etag events expires geo gzip hash http http2 ignore_invalid_headers include index \
-    internal ip_hash keepalive least_conn listen location log_format log_not_found \
-    merge_slashes multi_accept pid port_in_redirect proxy_pass random real_ip_header \
-    real_ip_recursive reset_timedout_connection resolver resolver_timeout return root \
-    send_timeout sendfile server server_name server_tokens set_real_ip_from stub_status \
-    tcp_nodelay tcp_nopush try_files types underscores_in_headers upstream use user zone";
+const KNOWN: &str = "\
+    absolute_redirect accept_mutex access_log add_trailer aio alias auth_basic_user_file \
+    autoindex break charset chunked_transfer_encoding daemon default_type env error_log etag \
+    events expires geo gunzip gzip hash http http2 if_modified_since ignore_invalid_headers \
+    include index ip_hash keepalive least_conn listen location log_format log_not_found \
+    merge_slashes mirror msie_padding multi_accept output_buffers pcre_jit pid port_in_redirect \
+    proxy_pass random real_ip_header real_ip_recursive reset_timedout_connection resolver \
+    resolver_timeout return root satisfy send_timeout sendfile server server_name server_tokens \
+    set_real_ip_from stub_status tcp_nodelay tcp_nopush try_files types underscores_in_headers \
+    upstream use user zone";
 /// The prefixes of the families of tuning directives.
-const FAMILIES: &str = "autoindex_ client_ fastcgi_ grpc_ gzip_ http2_ keepalive_ large_client_ \
+const FAMILIES: &str = "\
+    auth_ autoindex_ charset_ client_ fastcgi_ grpc_ gzip_ http2_ keepalive_ large_client_ \
     limit_ map_hash_ open_file_cache proxy_buffer proxy_busy_ proxy_cache proxy_connect_timeout \
     proxy_cookie_ proxy_headers_ proxy_hide_header proxy_http_version proxy_ignore_ \
     proxy_intercept_errors proxy_max_ proxy_next_upstream proxy_no_cache proxy_pass_header \
     proxy_pass_request_ proxy_read_timeout proxy_redirect proxy_request_buffering \
-    proxy_send_timeout proxy_set_ proxy_ssl_ proxy_temp_ scgi_ server_name_ server_names_ ssl_ \
-    sub_filter_ types_hash_ uwsgi_ variables_hash_ worker_";
+    proxy_send_timeout proxy_set_ proxy_ssl_ proxy_temp_ scgi_ sendfile_ server_name_ \
+    server_names_ ssl_ sub_filter_ types_hash_ uwsgi_ variables_hash_ worker_";
 /// The maximum nesting of blocks and includes.
 const DEPTH_MAX: u32 = 20;
 /// The maximum number of directives, counting each inclusion of a file.
@@ -110,11 +114,23 @@ fn expand(
         if !parents.contains(&parent) {
             return Err(format!("\"{name}\" directive is not allowed here {position}"));
         }
+        if name == "location" && directive.args.len() == 2 {
+            // A modifier needs no space after it.
+            let path = directive.args.swap_remove(1);
+            let modifier = ["=", "^~", "~*", "~"].into_iter().find(|it| path.starts_with(it));
+            let (modifier, path) = path.split_at(modifier.map_or(0, str::len));
+            directive.args.extend(
+                [modifier, path].into_iter().filter(|it| !it.is_empty()).map(str::to_owned),
+            );
+        }
         if name == "include" {
             // The image has more parameter files than the simulation ships.
             let is_shipped =
                 |path: &String| path.ends_with("mime.types") || path.ends_with("_params");
             for path in included(files, directive.arg(1)).iter().filter(|it| !is_shipped(it)) {
+                // Reading a file counts as one directive per 100 bytes.
+                let size = files.stat(path).map_or(0, |entry| entry.size() / 100);
+                *left = left.saturating_sub(u32::try_from(size).unwrap_or(u32::MAX));
                 expanded.extend(expand(read(files, path)?, parent, files, (depth + 1, left))?);
             }
             continue;
