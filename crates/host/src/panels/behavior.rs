@@ -19,6 +19,7 @@ const ASSUMED: Texts = [
     "`{0}` 이미지의 코드는 실행되지 않으며, 동작은 매니페스트를 보고 가정한 것입니다. {1}",
 ];
 const LISTENS: Texts = ["It listens on port {0}.", "{0}번 포트에서 요청을 받습니다."];
+const LISTENS_ON_SEVERAL: Texts = ["It listens on ports {0}.", LISTENS[1]];
 const FOLLOWS_SERVICES: Texts = [
     "It listens on the target port of any Service that selects it.",
     "이 파드를 선택한 서비스의 targetPort에서 요청을 받습니다.",
@@ -152,10 +153,11 @@ fn assumption(
         Expectations::ports(container, spec).iter().map(u16::to_string).collect();
     let completes = is_job && !orrery_kubelet::workload::is_sidecar(container)
         || assumed::runs_to_completion(container, spec, meta);
-    let detail = match (completes, ports.is_empty()) {
+    let detail = match (completes, ports.len()) {
         (true, _) => COMPLETES,
-        (false, true) => FOLLOWS_SERVICES,
-        (false, false) => LISTENS,
+        (false, 0) => FOLLOWS_SERVICES,
+        (false, 1) => LISTENS,
+        (false, _) => LISTENS_ON_SEVERAL,
     };
     let detail = format(detail[lang as usize], &[&ports.join(", ")]);
     Some(Block::Note(format(ASSUMED[lang as usize], &[&container.image, &detail])))
