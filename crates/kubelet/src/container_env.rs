@@ -262,10 +262,17 @@ impl ContainerEnvBuilder<'_> {
         }
     }
 
-    /// Returns the paths and contents of the container's generated files under `/proc` and `/etc`.
-    fn generated_files(&self, identity: &ProcessEnv) -> [(&'static str, String); 6] {
+    /// Returns the paths and contents of the container's generated files.
+    fn generated_files(&self, identity: &ProcessEnv) -> [(&'static str, String); 8] {
         let status = capabilities::proc_status(self.capabilities(), identity);
+        let limit = |name: &str, amount: fn(Quantity) -> i64| {
+            let limit = self.container.resources.limits.get(name);
+            limit.map_or("max".to_owned(), |limit| amount(limit).to_string())
+        };
+        let quota = limit("cpu", |cpu| cpu.milli_value().saturating_mul(100));
         [
+            ("/sys/fs/cgroup/cpu.max", quota + " 100000\n"),
+            ("/sys/fs/cgroup/memory.max", limit("memory", Quantity::value) + "\n"),
             ("/proc/1/status", status.to_string()),
             ("/proc/self/status", status.to_string()),
             (

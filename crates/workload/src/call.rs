@@ -13,7 +13,7 @@ use super::listeners::LOOPBACK;
 use super::nginx::ServerCalls;
 use super::view::View;
 use orrery_programs::files::{FileKind, Files};
-use orrery_programs::net::{LocalPort, NetRequest, NetResult, lookup_hosts_file};
+use orrery_programs::net::{CertificateError, LocalPort, NetRequest, NetResult, lookup_hosts_file};
 use orrery_programs::{Attachment, ProgramState};
 
 /// A network request that a process is blocked on.
@@ -185,6 +185,9 @@ impl View<'_> {
         let (NetRequest::Http(fetch), Some(port)) = (request, port) else {
             return Ok(NetResult::Reached(ip));
         };
+        if fetch.tls.0 && self.speaks_plain_http(port) {
+            return Ok(NetResult::BadCertificate(ip, CertificateError::NoTls));
+        }
         match http::serve(self, port, &fetch.request, &client) {
             Some(Reply::Ready(response)) => Ok(NetResult::Response(ip, response.into())),
             Some(Reply::Pending(reply)) => Err(reply),

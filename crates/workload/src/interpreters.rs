@@ -7,6 +7,7 @@ use super::view::View;
 use super::{assumed, startup};
 use orrery_api::Str;
 use orrery_programs::files::{Files, absolute_path};
+use orrery_programs::shell::parse_duration;
 use orrery_programs::{ProgramState, Stream, World};
 use orrery_sim::Duration;
 
@@ -41,6 +42,12 @@ pub fn start(view: &mut View<'_>, name: &str, argv: &[Str]) -> ProgramState {
         Err(error) => return done(1, error),
     };
     let exit = code.split_once("exit(").and_then(|(_, rest)| rest.split(')').next()?.parse().ok());
+    let sleep =
+        code.split_once("sleep(").and_then(|(_, rest)| parse_duration(rest.split(')').next()?));
+    if let Some(duration) = sleep {
+        view.print(Stream::Out, &text);
+        return ProgramState::Running { end: Some((duration, exit.unwrap_or(0))), on_term: None };
+    }
     if text.is_empty() {
         return failed(exit.unwrap_or(0), format!("{name}: running this code is not simulated\n"));
     }

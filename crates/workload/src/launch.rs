@@ -117,6 +117,11 @@ pub fn start(
     if name == "ping" && is_busybox && !config.is_capable(NET_RAW) {
         return failed(1, "ping: permission denied (are you root?)\n");
     }
+    let is_listen_flag =
+        |arg: &&str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('l');
+    if name == "nc" && args.iter().any(is_listen_flag) {
+        return input.map_or(ProgramState::NeedsStdin, |input| servers::netcat(view, &args, input));
+    }
     if let Some(request) = NetRequest::of_command(argv, ClientEnv::of(view, shell, input)) {
         return request.map_or_else(|start| start, |request| view.call(id, request));
     }

@@ -101,6 +101,11 @@ impl View<'_> {
         self.listeners().find(|(_, listener)| accepts(listener))
     }
 
+    /// Returns whether the listener on `port` is known to speak HTTP without TLS.
+    pub fn speaks_plain_http(&self, port: u16) -> bool {
+        self.listener(port).is_some_and(|(_, listener)| listener.protocol == Protocol::Http)
+    }
+
     /// Checks that the current container may listen on `port`. Only the host's network has
     /// privileged ports, as with containerd's `enable_unprivileged_ports`.
     pub(super) fn check_bind(&self, port: u16) -> Result<(), BindError> {

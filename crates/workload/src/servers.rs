@@ -7,11 +7,12 @@ use super::launch::{failed, runs};
 use super::listeners::{Handler, Listener, is_loopback};
 use super::view::View;
 use orrery_api::Str;
-use orrery_programs::ProgramState;
-use orrery_programs::files::{Files, absolute_path};
+use orrery_programs::files::{FileKind, Files, absolute_path};
+use orrery_programs::{ProgramState, Stream, World};
 
 /// httpd's document root.
 const HTTPD_ROOT: &str = "/usr/local/apache2/htdocs";
+const HTTPD_PID: &str = "/usr/local/apache2/logs/httpd.pid";
 
 /// Returns the value of a flag, given as `--flag VALUE` or `--flag=VALUE`. Like Go's `flag`
 /// package, it accepts one dash or two.
@@ -48,6 +49,9 @@ pub fn start(
         );
     }
     view.log_startup(name);
+    if name == "httpd" && view.write(HTTPD_PID, FileKind::Text("1\n".into())).is_err() {
+        return failed(1, format!("AH00099: could not create {HTTPD_PID}\n"));
+    }
     let from_env = image.text("port-env").and_then(|name| view.env_var(name)).map(Str::as_str);
     let file = args.iter().find(|arg| arg.ends_with(".conf") && name == "redis");
     let file = file.and_then(|path| {
@@ -95,4 +99,15 @@ pub fn serve(view: &mut View<'_>, address: &str, handler: Handler) -> ProgramSta
     let listener = Listener { is_loopback: is_loopback(address), ..listener };
     view.container_mut().listeners.push(listener);
     runs(143)
+}
+
+/// Runs `nc -l [-p] PORT`, which users put in a loop as a tiny web server.
+pub fn netcat(view: &mut View<'_>, args: &[&str], input: &str) -> ProgramState {
+    let port = args.iter().rfind(|arg| arg.parse::<u16>().is_ok()).unwrap_or(&"");
+    let text = input.replace("\r\n", "\n");
+    let body = text.split_once("\n\n").filter(|_| text.starts_with("HTTP/"));
+    let state = serve(view, port, Handler::Text(body.map_or(&*text, |(_, body)| body).into()));
+    let note = "nc: exiting after one connection is not simulated; every client gets this input\n";
+    view.print(Stream::Err, note);
+    state
 }

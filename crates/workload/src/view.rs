@@ -158,6 +158,7 @@ impl View<'_> {
             || STANDARD_DIRS.contains(&path)
             || config.image.dirs().contains(&path)
             || config.image.files().iter().any(|(inner, _)| is_above(inner))
+            || config.files.iter().any(|(inner, _)| is_above(inner))
             || config.mounts.iter().any(|mount| is_above(&mount.at))
             || *config.directory == *path;
         if is_dir {

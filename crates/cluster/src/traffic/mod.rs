@@ -221,6 +221,13 @@ impl Cluster {
                 Some(NetResult::BadCertificate(ip, CertificateError::UnknownIssuer))
             }
             (Destination::Pod(to, pod, port), NetRequest::Http(fetch)) => {
+                if fetch.tls.0
+                    && !self.is_addon(to, &pod, port)
+                    && let Some(kubelet) = self.kubelets[usize::from(to.0)].get_mut()
+                    && kubelet.speaks_plain_http(&pod, port, self.now)
+                {
+                    return Some(NetResult::BadCertificate(ip, CertificateError::NoTls));
+                }
                 self.send_to_pod((number, fetch), (to, pod, port), (source, ip), trace, sink);
                 None
             }

@@ -89,7 +89,9 @@ pub(super) fn has_tag(entry: Option<Image>, tag: &str) -> bool {
     let is_after = |last: TagVersion| {
         (version.major, version.minor) == (last.major, last.minor) && version.patch > last.patch
     };
-    !versions("newest").any(is_too_new) && !versions("last-patches").any(is_after)
+    let highest = entry.and_then(|entry| entry.number("number-max"));
+    let is_too_high = highest.is_some() && version.minor.max(version.patch) > highest;
+    !is_too_high && !versions("newest").any(is_too_new) && !versions("last-patches").any(is_after)
 }
 
 /// Returns whether a non-official repository is known not to have this version.
@@ -164,7 +166,9 @@ mod tests {
             ["latest", "1", "1.14.2", "1.25-alpine", "stable-perl", "alpine3.20", "v1.2"];
         assert!(existing.iter().all(|tag| exists(tag)));
         assert!(
-            !["1.161", "2", "latestt", "nope", "99.1", "1.17.23"].iter().any(|tag| exists(tag))
+            !["1.161", "2", "latestt", "nope", "99.1", "1.17.23", "1.29.77"]
+                .iter()
+                .any(|tag| exists(tag))
         );
     }
 }

@@ -81,6 +81,16 @@ impl Kubelet {
         self.host.runtime.with_interpreter(pod, now, find_server)?
     }
 
+    /// Returns whether the named pod's listener on `port` speaks HTTP without TLS.
+    pub fn speaks_plain_http(&mut self, key: &Key, port: u16, now: Time) -> bool {
+        let pod = self.pods.get(key).map(Object::uid);
+        let check = |inside: &mut workload::PodProcesses, disks: &mut workload::Disks| {
+            inside.any_view(disks).is_some_and(|view| view.speaks_plain_http(port))
+        };
+        let pod = pod.filter(|_| self.is_open(key, port, now));
+        pod.and_then(|pod| self.host.runtime.with_interpreter(pod, now, check)) == Some(true)
+    }
+
     /// Returns whether the named pod listens on `port`.
     pub fn is_open(&mut self, key: &Key, port: u16, now: Time) -> bool {
         let found = self.workers.values().find(|worker| worker.about.pod == *key);

@@ -243,6 +243,9 @@ impl Report<'_> {
             NetResult::BadCertificate(_, CertificateError::Expired) => {
                 return Err(problem("certificate has expired"));
             }
+            NetResult::BadCertificate(_, CertificateError::NoTls) => {
+                return Err((35, "error:0A00010B:SSL routines::wrong version number".to_owned()));
+            }
             NetResult::BadCertificate(_, CertificateError::WrongName) => {
                 let reason = "no alternative certificate subject name matches target host name";
                 return Err((60, format!("SSL: {reason} '{host}'")));

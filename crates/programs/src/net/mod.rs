@@ -71,6 +71,8 @@ pub enum CertificateError {
     Expired,
     /// It is not valid for the host in the URL.
     WrongName,
+    /// The server has none, because it speaks plain HTTP.
+    NoTls,
 }
 
 /// The output of a program, as chunks in the order printed.

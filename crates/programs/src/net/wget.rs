@@ -207,6 +207,7 @@ impl Report<'_> {
                     CertificateError::UnknownIssuer => format!(
                         "{certificate} is not trusted.\n{certificate} doesn't have a known issuer.\n"
                     ),
+                    CertificateError::NoTls => "Unable to establish SSL connection.\n".to_owned(),
                     CertificateError::Expired => format!("{certificate} has expired.\n"),
                     CertificateError::WrongName => {
                         format!("The certificate's owner does not match hostname '{host}'\n")

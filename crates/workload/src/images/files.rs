@@ -72,7 +72,11 @@ pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
 
 /// Returns an image's directories other than the parents of its files.
 pub fn dirs(image: Image) -> &'static [&'static str] {
-    if image.like() == "nginx" { &["/var/cache/nginx"] } else { &[] }
+    match image.like() {
+        "nginx" => &["/var/cache/nginx"],
+        "httpd" => &["/usr/local/apache2/logs"],
+        _ => &[],
+    }
 }
 
 /// Returns `/etc/os-release` for a base layer, which is `None` if it is unknown.
