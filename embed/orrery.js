@@ -1,11 +1,12 @@
-// Embeds clusters in any page: <kube-orrery>, runnable <pre class="orrery"> blocks, and an API. See
+// Embeds clusters in any page: <kube-orrery>, runnable YAML blocks, and an API. See
 // docs/embedding.md.
 // Invariant: the playground is loaded only on demand, and a page stays readable without this
 // script.
 
 const baseUrl = new URL("../", import.meta.url);
+const pageLang = /^(en|ko)\b/.exec(document.documentElement.lang)?.[1];
 const [runLabel, name] =
-  document.documentElement.lang.slice(0, 2) === "ko"
+  pageLang === "ko"
     ? ["▶ 클러스터에서 실행하기", "쿠버네티스 클러스터"]
     : ["▶ Run it in a cluster", "Kubernetes cluster"];
 
@@ -16,7 +17,8 @@ function frameUrl({ src, yaml, load = "click", ...options }) {
   url.pathname = load === "click" ? `${dir}embed/` : dir;
   if (yaml) url.hash = `yaml=${encodeURIComponent(yaml)}`;
   url.searchParams.set("embed", 1);
-  for (const key of ["title", "view", "lang", "theme", "seed", "masters"]) {
+  if (pageLang && !url.searchParams.has("lang")) url.searchParams.set("lang", pageLang);
+  for (const key of ["title", "view", "lang", "theme", "seed", "masters", "play"]) {
     if (options[key]) url.searchParams.set(key, options[key]);
   }
   return url;
@@ -94,13 +96,24 @@ export function embed(target, options = {}) {
   return new Cluster(frame);
 }
 
+/** Returns the text of a code block without its line numbers and its common indentation. */
+function manifestOf(element) {
+  const copy = element.cloneNode(true);
+  for (const number of copy.querySelectorAll(".linenos,.lineno")) number.remove();
+  for (const lineBreak of copy.querySelectorAll("br")) lineBreak.replaceWith("\n");
+  const text = copy.textContent;
+  const indents = text.match(/^[ \t]*(?=\S)/gm) ?? [""];
+  const common = indents.reduce((least, { length }) => Math.min(least, length), Infinity);
+  return text.replace(RegExp(`^[ \\t]{0,${common}}`, "gm"), "").replace(/^\s*\n|\s+$/g, "");
+}
+
 customElements.define(
   "kube-orrery",
   class extends HTMLElement {
     connectedCallback() {
       if (this.cluster) return;
       const options = Object.fromEntries([...this.attributes].map(({ name, value }) => [name, value]));
-      const yaml = this.textContent.trim();
+      const yaml = manifestOf(this);
       this.replaceChildren();
       const { style } = this;
       style.display ||= "block";
@@ -110,15 +123,35 @@ customElements.define(
   },
 );
 
-for (const text of document.querySelectorAll("pre.orrery")) {
-  const button = document.createElement("button");
-  button.textContent = runLabel;
-  button.onclick = () => {
-    const cluster = document.createElement("kube-orrery");
-    Object.entries({ load: "eager", ...text.dataset }).forEach((pair) => cluster.setAttribute(...pair));
-    cluster.textContent = text.textContent;
-    button.replaceWith(cluster);
-    cluster.cluster.frame.focus();
-  };
-  text.after(button);
+const seen = new WeakSet();
+
+/** Adds a run button below each marked block and each highlighted manifest that has none yet. */
+function addButtons() {
+  for (const pre of document.querySelectorAll("pre:not(.no-orrery, .no-orrery *)")) {
+    const [code, marked] = [pre.querySelector("code") ?? pre, pre.closest(".orrery")];
+    const block = marked ?? pre.closest(".language-yaml") ?? (code.matches(".language-yaml") && pre);
+    if (!block || seen.has(pre) || pre.closest(".linenos, .gutter")) continue;
+    seen.add(pre);
+    // Highlighted YAML may be another program's configuration, or only a part of a manifest.
+    const isManifest = () => [/^apiVersion:/m, /^kind:/m].every((it) => it.test(manifestOf(code)));
+    if (!marked && !isManifest()) continue;
+    const button = document.createElement("button");
+    Object.assign(button, { type: "button", className: "orrery-run", textContent: runLabel });
+    button.style.cssText =
+      "font:inherit;color:inherit;background:none;border:1px solid;border-radius:6px;" +
+      "padding:.3em .8em;margin-bottom:1em;cursor:pointer";
+    button.onclick = () => {
+      const cluster = document.createElement("kube-orrery");
+      const options = { load: "eager", play: 1, ...block.dataset };
+      Object.entries(options).forEach((pair) => cluster.setAttribute(...pair));
+      cluster.textContent = manifestOf(code);
+      button.replaceWith(cluster);
+      cluster.cluster.frame.focus();
+    };
+    block.after(button);
+  }
 }
+
+addButtons();
+// Sites with instant navigation replace their content without loading this script again.
+new MutationObserver(addButtons).observe(document, { childList: true, subtree: true });
