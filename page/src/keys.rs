@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-use orrery_view::keys::{Area, KeyAction, Press, action};
+use orrery_view::keys::{Area, KeyAction, Press, action, latin_key};
 use orrery_view::stage::roving::Direction;
 
 use super::page::{Dialog, Page};
@@ -19,7 +19,7 @@ pub enum LocalAction {
 
 /// Handles a key press in `area`, passing component-specific actions to `local`.
 pub fn press(page: Page, area: Area, event: &KeyboardEvent, local: impl FnOnce(LocalAction)) {
-    let key = event.key();
+    let key = latin_key(event.key(), &event.code());
     let press = Press {
         key: &key,
         shift: event.shift_key(),

@@ -188,3 +188,57 @@ test("the dialog fits a phone", () =>
     assert.ok(width <= 390, `${width} px wide`);
     await assertAccessible(page);
   }));
+
+/** Pastes `text` into the focused input, as the browser would. */
+const paste = (line, text) =>
+  line.evaluate((input, text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", text);
+    input.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  }, text);
+
+for (const lang of ["en", "ko"]) {
+  test(`a pasted block runs line by line, and its history survives a reload (${lang})`, () =>
+    visit({ lang }, async (page, line) => {
+      const block = [
+        "kubectl create namespace \\",
+        "  shop",
+        "cat <<EOF | kubectl apply -n shop -f -",
+        "apiVersion: v1",
+        "kind: ConfigMap",
+        "",
+        "metadata:",
+        "  name: settings",
+        "EOF",
+        "echo 끝",
+      ];
+      await line.focus();
+      await paste(line, block.join("\r\n"));
+      await page.getByRole("log").getByText(/settings created/).waitFor();
+      assert.equal(await line.inputValue(), "echo 끝", "the unfinished line waits for Enter");
+
+      await page.reload();
+      await ready(page);
+      await line.fill("namespace");
+      await line.press("Control+r");
+      assert.equal(await line.inputValue(), block[0]);
+    }));
+}
+
+test("readline keys edit the line, also in Hangul mode", () =>
+  visit({ lang: "ko" }, async (page, line) => {
+    await line.fill("get 파드 --all");
+    await line.press("Alt+Backspace");
+    await line.press("Control+a");
+    await page.keyboard.insertText("kubectl ");
+    assert.equal(await line.inputValue(), "kubectl get 파드 --");
+    await line.dispatchEvent("keydown", { key: "ㅏ", code: "KeyK", ctrlKey: true });
+    assert.equal(await line.inputValue(), "kubectl ");
+    await line.press("Control+e");
+    await line.press("Control+u");
+    assert.equal(await line.inputValue(), "");
+
+    const play = page.locator(".transport").getByRole("button", { name: "재생", exact: true });
+    await play.dispatchEvent("keydown", { key: "ㅏ", code: "KeyK" });
+    await play.waitFor({ state: "detached" });
+  }));

@@ -8,6 +8,8 @@ use super::subject::Subject;
 
 /// Maximum number of lines of scrollback.
 pub const LINES_MAX: usize = 1000;
+/// Maximum number of commands in the history.
+const HISTORY_MAX: usize = 500;
 
 /// The source of a line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -135,11 +137,35 @@ pub struct History {
 }
 
 impl History {
+    /// Restores a history from the output of [`Self::to_text`].
+    pub fn from_text(text: &str) -> Self {
+        let mut history = Self::default();
+        text.lines().for_each(|line| history.push(line));
+        history
+    }
+
+    /// Returns the commands, one per line.
+    pub fn to_text(&self) -> String {
+        self.lines.join("\n")
+    }
+
+    /// Moves to the next older entry that contains the text typed before the search began.
+    pub fn search(&mut self, input: &str) -> Option<String> {
+        if self.back == 0 || self.lines[self.lines.len() - self.back] != input {
+            (self.back, self.draft) = (0, input.to_string());
+        }
+        let older = &self.lines[..self.lines.len() - self.back];
+        let at = older.iter().rposition(|line| line.contains(&self.draft))?;
+        self.back = self.lines.len() - at;
+        Some(self.lines[at].clone())
+    }
+
     /// Records a command, unless it is blank or repeats the previous one.
     pub fn push(&mut self, line: &str) {
         self.back = 0;
         if !line.trim().is_empty() && self.lines.last().is_none_or(|last| last != line) {
             self.lines.push(line.to_string());
+            self.lines.drain(..self.lines.len().saturating_sub(HISTORY_MAX));
         }
     }
 
@@ -165,6 +191,23 @@ impl History {
     }
 }
 
+/// Applies a readline key to the text before and after the caret, and returns the new texts. `key`
+/// is a letter pressed with Ctrl, or `Backspace` pressed with Alt.
+pub fn edit_line(key: &str, before: &str, after: &str) -> Option<(String, String)> {
+    let (before, after) = match key {
+        "a" => return Some((String::new(), [before, after].concat())),
+        "e" => return Some(([before, after].concat(), String::new())),
+        "u" => ("", after),
+        "k" => (before, ""),
+        "Backspace" => {
+            let word_end = before.trim_end_matches(|c: char| !c.is_alphanumeric());
+            (word_end.trim_end_matches(char::is_alphanumeric), after)
+        }
+        _ => return None,
+    };
+    Some((before.to_owned(), after.to_owned()))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -188,6 +231,15 @@ mod tests {
         check("web-1   1/1   web", "[web-1]   1/1   [web]");
         check("website web-12", "website web-12");
         check("", "");
+    }
+
+    #[test]
+    fn search_finds_older_and_older_matches() {
+        let mut history = History::from_text("get pods\nls\nget nodes");
+        assert_eq!(history.search("get").as_deref(), Some("get nodes"));
+        assert_eq!(history.search("get nodes").as_deref(), Some("get pods"));
+        assert_eq!(history.search("get pods"), None);
+        assert_eq!(history.search("l").as_deref(), Some("ls"), "an edited line starts over");
     }
 
     #[test]

@@ -50,6 +50,24 @@ pub enum KeyAction {
     Deselect,
 }
 
+/// Returns the key of a keyboard event as a Latin layout would report it. In Hangul mode, `key` is
+/// a jamo or `Process`, and only `code`, such as `KeyK`, identifies the key.
+pub fn latin_key(key: String, code: &str) -> String {
+    if key.is_ascii() && key != "Process" {
+        return key;
+    }
+    match code {
+        "Comma" => ",".to_owned(),
+        "Period" => ".".to_owned(),
+        "BracketLeft" => "[".to_owned(),
+        "BracketRight" => "]".to_owned(),
+        _ => code
+            .strip_prefix("Key")
+            .or(code.strip_prefix("Digit"))
+            .map_or(key, str::to_ascii_lowercase),
+    }
+}
+
 /// Returns the action bound to `press` in `area`, if any. `single_keys` enables character key
 /// shortcuts, which the user can turn off.
 pub fn action(
@@ -154,6 +172,13 @@ mod tests {
             time_end: Duration::from_secs(8),
             ..ClockView::default()
         }
+    }
+
+    #[test]
+    fn hangul_keys_are_identified_by_position() {
+        let latin = |key: &str, code| latin_key(key.to_owned(), code);
+        assert_eq!([latin("ㅏ", "KeyK"), latin("Process", "Period")], ["k", "."]);
+        assert_eq!(latin("t", "KeyK"), "t", "another Latin layout keeps its own letters");
     }
 
     fn check(key: &str, area: Area, expected: Option<KeyAction>) {

@@ -7,12 +7,15 @@ use leptos::html;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
+use super::input_line::{HISTORY, edit, on_paste, set_input, submit};
 use crate::icons::Icon;
 use crate::page::{Page, page};
 use crate::text::t;
+use crate::workspace::session_storage;
 use orrery_view::console::{Completion, History, Line, LineKind, Piece};
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
+use orrery_view::keys::latin_key;
 use orrery_view::subject::Subject;
 
 /// The `id` of the input element.
@@ -177,10 +180,10 @@ fn Prompt(
     node: NodeRef<html::Input>,
 ) -> impl IntoView {
     let page = page();
-    let history = StoredValue::new(History::default());
+    let saved = session_storage::find(HISTORY).unwrap_or_default();
+    let history = StoredValue::new(History::from_text(&saved));
     // After Escape, Tab moves the focus instead of completing.
     let tab_exits = StoredValue::new(false);
-    let write = move |text: &str| set_input(node, text);
     let typed = move || node.get_untracked().map(|input| input.value()).unwrap_or_default();
     let on_key = move |event: KeyboardEvent| {
         // During IME composition, Enter belongs to the input method.
@@ -190,11 +193,10 @@ fn Prompt(
         if handle_completion(page, &event, node, tab_exits) {
             return;
         }
-        let changed = match event.key().as_str() {
+        let key = latin_key(event.key(), &event.code());
+        let changed = match key.as_str() {
             "Enter" => {
-                let line = typed();
-                history.update_value(|history| history.push(&line));
-                page.send(Intent::Type(line));
+                submit(page, history, typed());
                 Some(String::new())
             }
             "ArrowUp" => history.try_update_value(|history| history.older(&typed())).flatten(),
@@ -212,11 +214,13 @@ fn Prompt(
                 page.send(Intent::Run("clear".to_string()));
                 None
             }
+            "r" if event.ctrl_key() => history.try_update_value(|it| it.search(&typed())).flatten(),
+            _ if edit(node, &event, &key) => None,
             _ => return,
         };
         event.prevent_default();
         if let Some(text) = changed {
-            write(&text);
+            set_input(node, &text, "");
         }
     };
     view! {
@@ -236,6 +240,7 @@ fn Prompt(
                 spellcheck="false"
                 enterkeyhint="send"
                 on:keydown=on_key
+                on:paste=move |event| on_paste(page, history, node, &event)
             />
         </div>
     }
@@ -258,15 +263,6 @@ fn hint(page: Page) -> &'static str {
         (false, Some(_)) => lang.terminal_reads(),
         (false, None) if page.store.prompt.with(Option::is_some) => lang.terminal_logged_in(),
         (false, None) => lang.terminal_hint(),
-    }
-}
-
-/// Replaces the input's text and moves the caret to the end.
-fn set_input(node: NodeRef<html::Input>, text: &str) {
-    if let Some(input) = node.get_untracked() {
-        input.set_value(text);
-        let end = text.encode_utf16().count() as u32;
-        let _ = input.set_selection_range(end, end);
     }
 }
 
@@ -301,7 +297,7 @@ fn Completions(
         let Completion { typed, line, .. } = page.store.completion.get();
         let now = node.get_untracked().map(|input| input.value()).unwrap_or_default();
         if !typed.is_empty() && now == typed && line != typed {
-            set_input(node, &line);
+            set_input(node, &line, "");
         }
     });
     let options = move || page.store.completion.with(|completion| completion.options.clone());

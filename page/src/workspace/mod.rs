@@ -15,7 +15,7 @@ mod files;
 mod new_cluster;
 mod open;
 mod persist;
-mod session_storage;
+pub mod session_storage;
 
 use leptos::prelude::*;
 
