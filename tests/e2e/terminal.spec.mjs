@@ -239,6 +239,6 @@ test("readline keys edit the line, also in Hangul mode", () =>
     assert.equal(await line.inputValue(), "");
 
     const play = page.locator(".transport").getByRole("button", { name: "재생", exact: true });
-    await play.dispatchEvent("keydown", { key: "ㅏ", code: "KeyK" });
+    await page.locator(".scrubber").dispatchEvent("keydown", { key: "ㅏ", code: "KeyK" });
     await play.waitFor({ state: "detached" });
   }));
