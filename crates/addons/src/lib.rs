@@ -17,6 +17,7 @@
 
 mod caches;
 mod certgen;
+mod claims;
 mod cloud;
 mod csi;
 mod fluent_bit;

@@ -4,6 +4,7 @@
 
 use super::snapshots::snapshots;
 use super::{DriverInfo, derived_uuid};
+use crate::claims::claim_ref;
 use crate::{Caches, Enqueuer, Program, ProgramContext, ReconcileContext, WorkItem};
 use orrery_api::rpc::{Call, DeleteOptions, Part, Patch, Payload, ResponseBody, Selection};
 use orrery_api::volumes::{self, SELECTED_NODE};
@@ -167,14 +168,6 @@ impl Provisioner {
         let spec = value.at("spec");
         let mode = spec.at("volumeMode").text();
         let policy = class.at("reclaimPolicy").text();
-        let claim_ref = Value::map([
-            ("apiVersion", "v1".into()),
-            ("kind", "PersistentVolumeClaim".into()),
-            ("name", claim.name().into()),
-            ("namespace", claim.namespace().into()),
-            ("resourceVersion", claim.revision.to_string().into()),
-            ("uid", claim.uid().to_string().into()),
-        ]);
         let handle = derived_uuid(claim);
         let provisioner_id = format!("{}-{}", claim.uid(), self.driver.name);
         let csi = Value::map([
@@ -212,7 +205,7 @@ impl Provisioner {
                 Value::map([
                     ("accessModes", spec.at("accessModes").clone()),
                     ("capacity", Value::map([("storage", size.to_string().into())])),
-                    ("claimRef", claim_ref),
+                    ("claimRef", claim_ref(claim)),
                     ("csi", csi),
                     (
                         "persistentVolumeReclaimPolicy",

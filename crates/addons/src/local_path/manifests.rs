@@ -1,6 +1,7 @@
 //! The configuration of local-path-provisioner, and the volumes and helper pods that it creates.
 
 use crate::Caches;
+use crate::claims::claim_ref;
 use orrery_api::volumes::{self, SELECTED_NODE};
 use orrery_api::{Key, Object, Quantity, Resource, Str, Value, quote};
 use orrery_manifest as manifest;
@@ -195,18 +196,10 @@ impl Directory {
             "local" => ("local", Value::map([("path", self.path.as_str().into())])),
             _ => return Err(format!("\"{kind}\" is not a recognised volume type")),
         };
-        let claim_ref = Value::map([
-            ("apiVersion", "v1".into()),
-            ("kind", "PersistentVolumeClaim".into()),
-            ("name", claim.name().into()),
-            ("namespace", claim.namespace().into()),
-            ("resourceVersion", claim.revision.to_string().into()),
-            ("uid", claim.uid().to_string().into()),
-        ]);
         let mut spec = Value::map([
             ("accessModes", value.at_path(&["spec", "accessModes"]).clone()),
             ("capacity", Value::map([("storage", self.size.to_string().into())])),
-            ("claimRef", claim_ref),
+            ("claimRef", claim_ref(claim)),
             ("persistentVolumeReclaimPolicy", class.at("reclaimPolicy").clone()),
             ("storageClassName", volumes::class_of(&value).into()),
             source,
