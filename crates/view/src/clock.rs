@@ -120,6 +120,9 @@ impl StepSize {
         [Self::Walkthrough, Self::Message, Self::Write, Self::Action];
     /// The step sizes of the Raft sandbox.
     pub const RAFT: [Self; 5] = [Self::Message, Self::Tick, Self::Phase, Self::Commit, Self::Term];
+    /// The step sizes of the Raft sandbox during a walkthrough.
+    pub const RAFT_WALKTHROUGH: [Self; 4] =
+        [Self::Walkthrough, Self::Message, Self::Commit, Self::Term];
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]

@@ -23,8 +23,8 @@ use super::scrubber::Scrubber;
 
 /// The height of a lane.
 const LANE_PX: f64 = 18.0;
-/// The distance below which markers are merged.
-const MARKER_GAP_PX: f64 = 14.0;
+/// The distance below which markers are merged. It exceeds the width of the widest marker.
+const MARKER_GAP_PX: f64 = 22.0;
 
 /// The context shared by all lanes.
 #[derive(Clone, Copy)]
@@ -225,7 +225,11 @@ fn Markers() -> impl IntoView {
     let LaneContext { lanes, scale, .. } = lane_context();
     let mark = |lanes: &LanesView, shape: &MarkerShape| {
         let kind = lanes.markers.get(shape.index).map_or(MarkerKind::Command, |marker| marker.kind);
-        let count = if shape.count > 1 { shape.count.to_string() } else { String::new() };
+        let count = match shape.count {
+            1 => String::new(),
+            100.. => "99+".to_string(),
+            count => count.to_string(),
+        };
         let (kind, x) = (kind.slug(), shape.x);
         format!(
             "<span class=\"lanes__marker lanes__marker--{kind}\" style=\"left:{x:.1}px\">{count}</span>"

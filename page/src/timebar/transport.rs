@@ -134,6 +134,7 @@ fn StepSizeChoice() -> impl IntoView {
         }
     };
     let offered = memo(move || match page.centre.get() {
+        Centre::Raft if page.store.has_walkthrough() => &StepSize::RAFT_WALKTHROUGH[..],
         _ if page.store.has_walkthrough() => &StepSize::WALKTHROUGH[..],
         Centre::Raft => &StepSize::RAFT[..],
         Centre::Placement | Centre::Network | Centre::Objects => &StepSize::CLUSTER[..],

@@ -81,6 +81,11 @@ impl Lang {
     }
 }
 
+/// Returns an English count with its regular noun: `1 pod`, `2 pods`.
+fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
 /// CodeMirror's phrases: its English key, then the Korean translation.
 pub const EDITOR_PHRASES: [Texts; 26] = [
     ["Find", "찾기"],

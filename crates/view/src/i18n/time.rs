@@ -1,10 +1,12 @@
 //! Messages for the time bar: playback controls, lanes, branches and speed.
 
 use super::josa::Josa;
-use super::{messages, phrases};
+use super::{counted, messages, phrases};
 
 messages! {
     time_bar = "Time", "시간";
+    time_bar_unfold = "Expand the time bar", "타임라인 펼치기";
+    time_bar_fold = "Collapse the time bar", "타임라인 접기";
     play = "Play", "재생";
     pause = "Pause", "일시 중지";
     to_start = "Jump to start", "처음으로";
@@ -81,7 +83,7 @@ phrases! {
         };
     /// The distance from the position shown to now.
     rewound_by(events: u64) =
-        format!("{events} {} before now", if events == 1 { "event" } else { "events" }),
+        format!("{} before now", counted(events, "event")),
         format!("현재보다 이벤트 {events}개 전");
     /// The speed actually reached.
     speed_reached(speed: &str) = format!("actual {speed}"), format!("실제 {speed}");
@@ -93,7 +95,7 @@ phrases! {
         format!("임기 {term}, 리더 {leader}");
     /// The ready and desired pod counts.
     ready_of(ready: u32, wanted: u32) =
-        format!("{ready} of {wanted} pods ready"),
+        format!("{ready} of {} ready", counted(wanted.into(), "pod")),
         format!("파드 {wanted}개 중 {ready}개 준비됨");
     branch_number(number: u32) = format!("Branch {number}"), format!("브랜치 {number}");
     /// The toast for a new branch.
