@@ -89,15 +89,21 @@ impl Clients {
         })
     }
 
-    /// Saves the edited text and exits the editor.
-    pub fn finish_editing(&mut self, text: Str, machine: &mut Machine, world: &mut Workstation) {
+    /// Exits the editor, after saving the edited text if there is one.
+    pub fn finish_editing(
+        &mut self,
+        text: Option<Str>,
+        machine: &mut Machine,
+        world: &mut Workstation,
+    ) {
         let is_editor = |client: &Client| matches!(client.program, ClientProgram::Editor(_));
         let Some(at) = self.all.iter().position(is_editor) else { return };
         let Client { id, program, .. } = self.all.remove(at);
         let ClientProgram::Editor(name) = program else { return };
         let (env_id, path) = world.find(&name);
-        let written = world.files_at_mut(env_id).put(&absolute_path(HOME, path), text);
-        machine.finish(id, i32::from(written.is_err()));
+        let path = absolute_path(HOME, path);
+        let written = text.map(|text| world.files_at_mut(env_id).put(&path, text));
+        machine.finish(id, i32::from(written.is_some_and(|it| it.is_err())));
     }
 
     /// Passes an event to every client.

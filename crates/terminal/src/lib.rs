@@ -237,6 +237,11 @@ impl Terminal {
         self.clients.editing()
     }
 
+    /// Returns whether the workstation's shell waits for the rest of a command.
+    pub fn is_continued(&self) -> bool {
+        self.partial_command.is_some()
+    }
+
     /// Returns whether more than one client program is running.
     pub fn runs_beside(&self) -> bool {
         self.clients.all.len() > 1
@@ -319,9 +324,12 @@ impl Terminal {
             }
             Input::Timer(Timer(timer)) => self.dispatch(&ProcessEvent::Timer(timer), out),
             Input::File { name, text } if self.editing() == Some(&name) => {
-                self.clients.finish_editing(text, &mut self.machine, &mut self.world);
+                self.clients.finish_editing(Some(text), &mut self.machine, &mut self.world);
             }
             Input::File { name, text } => self.world.save_file(&name, text),
+            Input::Line(line) if self.editing().is_some() && matches!(&*line, ":q" | ":q!") => {
+                self.clients.finish_editing(None, &mut self.machine, &mut self.world);
+            }
             Input::Line(line) => {
                 // A program that reads input receives pasted text one line at a time.
                 let has_reader =
