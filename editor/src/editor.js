@@ -164,7 +164,6 @@ const standard = [
   search({ top: true }),
   highlightSelectionMatches(),
   indented,
-  EditorView.lineWrapping,
   yaml(),
   theme,
   keymap.of([

@@ -56,7 +56,7 @@ pub fn Dialogs() -> impl IntoView {
 /// A row of the keyboard help: the keys and their description.
 type Shortcut = (&'static [&'static str], fn(Lang) -> &'static str);
 
-const SHORTCUTS: [Shortcut; 14] = [
+const SHORTCUTS: [Shortcut; 15] = [
     (&["Space", "K"], Lang::key_play),
     (&[",", "."], Lang::key_step),
     (&["←", "→"], Lang::key_seek),
@@ -69,6 +69,7 @@ const SHORTCUTS: [Shortcut; 14] = [
     (&["Enter"], Lang::key_details),
     (&["Shift", "F10"], Lang::key_menu),
     (&["?"], Lang::key_help),
+    (&["Ctrl", "`"], Lang::key_terminal),
     (&["Esc", "Tab"], Lang::key_leave),
     (&["Esc"], Lang::close),
 ];

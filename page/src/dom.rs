@@ -43,6 +43,16 @@ pub fn focus(id: &str) {
     }
 }
 
+/// Focuses the element with this `id` once the pending changes have shown it.
+pub fn focus_soon(id: &'static str) {
+    request_animation_frame(move || focus(id));
+}
+
+/// Returns the attribute that keeps phones from correcting commands and names.
+pub fn no_autocorrect() -> impl leptos::attr::Attribute {
+    leptos::attr::custom::custom_attribute("autocorrect", "off")
+}
+
 /// Returns an element's bounding box in viewport coordinates.
 pub fn rect(element: &Element) -> Rect {
     let rect = element.get_bounding_client_rect();

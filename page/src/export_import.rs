@@ -79,6 +79,8 @@ fn ImportSection() -> impl IntoView {
             <textarea
                 id="portable-in"
                 class="portable__input"
+                autocapitalize="off"
+                {..crate::dom::no_autocorrect()}
                 rows="4"
                 spellcheck="false"
                 aria-describedby="portable-in-note"

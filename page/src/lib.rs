@@ -25,6 +25,7 @@ mod editor;
 mod embed;
 mod engine;
 mod export_import;
+mod focus;
 mod frame;
 mod header;
 mod icons;
@@ -38,6 +39,7 @@ mod objects;
 mod page;
 mod panel;
 mod panic;
+mod playback;
 mod raft;
 mod share;
 mod stage;
@@ -107,11 +109,7 @@ fn App(examples: Option<String>) -> impl IntoView {
     spawn_local_scoped_with_cancellation(connect(page, seed, examples.unwrap_or_default()));
     if page.embed {
         // The loading shell stays until the embed is ready to replace it.
-        return view! {
-            {move || page.workspace.get().map(embed::embed)}
-            <widgets::toast::Toasts/>
-        }
-        .into_any();
+        return (move || page.workspace.get().map(embed::embed)).into_any();
     }
     if is_first_cluster {
         spawn_local_scoped_with_cancellation(async move {

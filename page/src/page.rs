@@ -17,7 +17,6 @@ use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::lanes::Window;
 use orrery_view::library::Library;
-use orrery_view::panel::is_on_machine;
 use orrery_view::picture::PictureChange;
 use orrery_view::relay::Relay;
 use orrery_view::stage::roving::MapKey;
@@ -26,6 +25,8 @@ use orrery_view::subject::{ObjectId, Subject};
 use super::dom;
 use super::editor::Files;
 use super::frame::Frame;
+use super::layout::LayoutState;
+use super::playback::Playback;
 use super::store::{ViewStore, set_if_changed};
 use super::url::{self, UrlParams};
 use super::widgets::menu::OpenMenu;
@@ -60,7 +61,7 @@ impl Centre {
     }
 }
 
-/// The visible panel on screens that fit only one.
+/// A panel of the page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LayoutPanel {
     /// The cluster view.
@@ -74,7 +75,7 @@ pub enum LayoutPanel {
 impl LayoutPanel {
     /// All panels, in panel bar order.
     pub const ALL: [Self; 5] =
-        [Self::Stage, Self::Editor, Self::Terminal, Self::Activity, Self::Inspector];
+        [Self::Stage, Self::Terminal, Self::Editor, Self::Inspector, Self::Activity];
 
     /// Returns the value of `data-panel`.
     pub const fn slug(self) -> &'static str {
@@ -130,14 +131,12 @@ pub struct Page {
     pub embed: bool,
     /// Whether the Placement view is a table instead of a map.
     pub as_table: RwSignal<bool>,
-    /// The visible panel on small screens.
+    /// The chosen panel, in layouts where panels share a place.
     pub panel: RwSignal<LayoutPanel>,
     /// The selected tab below the editor.
     pub console: RwSignal<&'static str>,
-    /// Whether the left column is shown on large screens.
-    pub left_open: RwSignal<bool>,
-    /// Whether the right column is shown on large screens.
-    pub right_open: RwSignal<bool>,
+    pub layout: LayoutState,
+    pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
     pub map_focus: RwSignal<Option<MapKey>>,
@@ -194,8 +193,8 @@ impl Page {
             as_table: RwSignal::new(params.table),
             panel: RwSignal::new(LayoutPanel::Stage),
             console: RwSignal::new("terminal"),
-            left_open: RwSignal::new(true),
-            right_open: RwSignal::new(true),
+            layout: LayoutState::new(params.embed),
+            playback: StoredValue::new(Playback::restore(params.embed)),
             selected: RwSignal::new(None),
             map_focus: RwSignal::new(None),
             window: RwSignal::new(Window::All),
@@ -280,6 +279,8 @@ impl Page {
                 self.with_host(|host| host.send(Intent::Save { file, text }));
             }
         }
+        // Commands can be large, and never concern the playback.
+        let sent = (is_persisted && !is_reported).then(|| intent.clone());
         self.with_host(|host| host.send(intent));
         if is_reported {
             // Store the report outside wasm right away, for the crash page.
@@ -290,6 +291,9 @@ impl Page {
         }
         self.drain();
         self.wake();
+        if let Some(intent) = sent {
+            self.follow_playback(&intent);
+        }
     }
 
     /// Connects the engine and replays the intents queued so far.
@@ -305,9 +309,9 @@ impl Page {
         self.drain();
     }
 
-    /// Selects `subject`. On narrow screens this also switches to the inspector.
+    /// Selects `subject`. Where panels share a place, this also switches to the inspector.
     pub fn select(self, subject: Subject) {
-        if dom::media("(max-width: 1179px)") {
+        if self.layout.has_tabs() {
             self.panel.set(LayoutPanel::Inspector);
         }
         self.send(Intent::Select(Some(subject)));
@@ -316,13 +320,15 @@ impl Page {
     /// Performs the action of a menu item.
     pub fn act(self, act: MenuAction) {
         match act {
-            MenuAction::Send(intent) => {
-                if matches!(intent, Intent::Run(_) | Intent::Override(..)) {
-                    // Show the terminal so that the user sees the command run.
-                    self.console.set("terminal");
+            MenuAction::Send(intent @ (Intent::Run(_) | Intent::Override(..))) => {
+                // Show the terminal so that the user sees the command run.
+                self.console.set("terminal");
+                if self.panel.get_untracked() == LayoutPanel::Activity {
+                    self.panel.set(LayoutPanel::Terminal);
                 }
-                self.send(intent);
+                self.run_command(intent);
             }
+            MenuAction::Send(intent) => self.send(intent),
             MenuAction::AskReplicas(id, current) => {
                 self.dialog.set(Some(Dialog::Scale(id, current)))
             }
@@ -338,9 +344,9 @@ impl Page {
     pub fn drain(self) {
         for change in self.with_host(|host| host.changes()) {
             match self.store.apply(change) {
-                Some(Change::Open(file)) if is_on_machine(&file.name) => {
-                    self.files.put(file.name, file.text)
-                }
+                // `editor::vi` opens the file that a program waits for.
+                Some(Change::Open(file))
+                    if self.store.editing.with_untracked(|it| it.as_ref() == Some(&file)) => {}
                 Some(Change::Open(file)) => self.files.open(file.name, file.text),
                 Some(Change::Notice(notice)) => self.notify(notice),
                 Some(Change::Opened(opened)) => self.opened.set(Some(opened)),
@@ -357,7 +363,7 @@ impl Page {
             inspector.as_ref().map(|inspector| inspector.subject.clone())
         });
         if shown.is_some() && shown != self.selected.get_untracked() {
-            if shown == Some(Subject::Script) && dom::media("(max-width: 1179px)") {
+            if shown == Some(Subject::Script) && self.layout.has_tabs() {
                 self.panel.set(LayoutPanel::Inspector);
             }
             self.selected.set(shown);
@@ -385,8 +391,9 @@ impl Page {
         let id = self.next_toast.get_value();
         self.next_toast.set_value(id + 1);
         self.toasts.update(|toasts| {
+            toasts.retain(|toast| toast.notice != notice);
             toasts.push(Toast { id, notice, action });
-            let excess = toasts.len().saturating_sub(3);
+            let excess = toasts.len().saturating_sub(2);
             toasts.drain(..excess);
         });
         set_timeout(move || self.dismiss(id), timeout);

@@ -14,7 +14,7 @@ use orrery_view::clock::{BranchView, ClockView, StepSize};
 use orrery_view::compare::Comparison;
 use orrery_view::console::{Completion, ConsoleChange, LINES_MAX, Line};
 use orrery_view::download::DownloadRequest;
-use orrery_view::editor::{Correction, Diagnostic, ExampleGroup};
+use orrery_view::editor::{Correction, Diagnostic, ExampleGroup, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::host::Change;
 use orrery_view::inspector::InspectorView;
@@ -258,6 +258,10 @@ pub struct ViewStore {
     pub in_container: RwSignal<Option<String>>,
     /// The prompt of the machine that the user is logged in to, if any.
     pub prompt: RwSignal<Option<String>>,
+    /// Whether the shell waits for the rest of a command, such as a here-document.
+    pub is_continued: RwSignal<bool>,
+    /// The file that a program in the terminal waits for the user to edit.
+    pub editing: RwSignal<Option<FileView>>,
     /// The result of the latest tab completion request.
     pub completion: RwSignal<Completion>,
     /// Diagnostics by file name.
@@ -310,6 +314,8 @@ impl ViewStore {
             busy: RwSignal::new(false),
             in_container: RwSignal::new(None),
             prompt: RwSignal::new(None),
+            is_continued: RwSignal::new(false),
+            editing: RwSignal::new(None),
             completion: RwSignal::new(Completion::default()),
             diagnostics: RwSignal::new(BTreeMap::new()),
             correction: RwSignal::new(None),
@@ -428,6 +434,8 @@ impl ViewStore {
             ConsoleChange::Busy(busy) => self.busy.set(busy),
             ConsoleChange::LoggedIn(prompt) => self.prompt.set(prompt),
             ConsoleChange::InContainer(prompt) => self.in_container.set(prompt),
+            ConsoleChange::Continued(is_continued) => self.is_continued.set(is_continued),
+            ConsoleChange::Editing(file) => self.editing.set(file),
             ConsoleChange::Completion(completion) => self.completion.set(completion),
             ConsoleChange::Clear => self.lines.update(Vec::clear),
             ConsoleChange::Lines(new) => {

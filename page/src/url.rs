@@ -9,6 +9,7 @@ use web_sys::UrlSearchParams;
 
 use super::dom::{call, get};
 use super::page::Centre;
+use orrery_view::embed::Pane;
 use orrery_view::i18n::Lang;
 
 /// The settings given in the URL.
@@ -39,12 +40,12 @@ pub fn read() -> UrlParams {
     // An embed may list several views; the full page shows the first.
     let view = get("view").unwrap_or_default();
     let centre = |name| Centre::ALL.into_iter().find(|c| c.slug().unwrap_or("placement") == name);
-    let preferred = window().navigator().language().unwrap_or_default();
-    let root_theme = super::dom::root().and_then(|root| root.get_attribute("data-theme"));
+    // The script in `index.html` chose the language and the theme before the first paint.
+    let of_root = |name| super::dom::root().and_then(|root| root.get_attribute(name));
+    let preferred = of_root("lang").or_else(|| window().navigator().language()).unwrap_or_default();
     UrlParams {
         lang: Lang::choose(get("lang").as_deref(), &path, &preferred),
-        // The script in `index.html` chose the theme before the first paint.
-        dark: root_theme.as_deref() == Some("dark"),
+        dark: of_root("data-theme").as_deref() == Some("dark"),
         centre: view.split(',').find_map(centre).unwrap_or_default(),
         table: get("as").as_deref() == Some("table"),
         seed: get("seed").and_then(|seed| seed.parse().ok()),
@@ -64,13 +65,23 @@ pub fn param(name: &str) -> String {
     query().and_then(|query| query.get(name)).unwrap_or_default()
 }
 
-/// Returns the current URL without `embed`.
-pub fn full_page_url() -> String {
+/// Returns the parameter that chooses the present tab of one of these views; may be empty.
+pub fn view_tab(panes: &[Pane]) -> String {
+    let wanted = [(Pane::Objects, "tab"), (Pane::Placement, "as")].into_iter();
+    let set = wanted.filter(|(pane, name)| panes.contains(pane) && !param(name).is_empty());
+    let pairs =
+        set.map(|(_, name)| format!("{name}={}", js_sys::encode_uri_component(&param(name))));
+    pairs.collect::<Vec<_>>().join("&")
+}
+
+/// Returns the URL of the full page with this view. `document` replaces the hash, if there is one.
+pub fn full_page_url(centre: Centre, document: Option<String>) -> String {
     let location = window().location();
     let path = location.pathname().unwrap_or_default();
-    let hash = location.hash().unwrap_or_default();
+    let hash = document.map_or_else(|| location.hash().unwrap_or_default(), |it| format!("#{it}"));
     let query = query().map_or_else(String::new, |query| {
-        query.delete("embed");
+        ["embed", "play", "view"].iter().for_each(|name| query.delete(name));
+        centre.slug().into_iter().for_each(|view| query.set("view", view));
         query.to_string().into()
     });
     format!("{path}?{query}{hash}")

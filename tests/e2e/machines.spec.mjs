@@ -31,7 +31,7 @@ const uiText = {
   },
 };
 
-const drill = (page) => page.locator(".dock__drill");
+const drill = (page) => page.locator(".machine__drill");
 const press = (within, name) => within.getByRole("button", { name }).first().press("Enter");
 
 /** Runs a command and, if `printed` is given, waits for that output. */
@@ -62,7 +62,7 @@ async function playUntil(page, locator) {
 
 const visit = (options, body) =>
   playground.visit(options, async (page) => {
-    await page.locator(".dock").waitFor({ state: "attached" });
+    await page.locator(".machine").waitFor({ state: "attached" });
     await ready(page);
     await body(page, uiText[options.lang]);
   });
@@ -72,7 +72,7 @@ const fixes = {
   async "kubelet-stopped"(page) {
     await run(page, "kubectl get nodes", "NotReady");
     await run(page, "ssh worker-1");
-    await page.locator(".dock__machine").getByText("inactive").waitFor();
+    await page.locator(".machine__details").getByText("inactive").waitFor();
     await page.locator(".terminal__sign", { hasText: "root@worker-1:~#" }).waitFor();
     await run(page, "systemctl start kubelet");
   },
@@ -82,7 +82,7 @@ const fixes = {
   },
   async "apiserver-flag"(page, ui) {
     await run(page, "ssh master-1");
-    await page.locator(".dock__machine").getByText("Exited").first().waitFor();
+    await page.locator(".machine__details").getByText("Exited").first().waitFor();
     await press(drill(page), ui.reveal);
     await drill(page).getByText("unknown flag: --etcd-server").waitFor();
     await assertAccessible(page);

@@ -33,22 +33,27 @@ pub struct Console {
     busy: bool,
     in_container: Option<String>,
     prompt: Option<String>,
+    /// The prompt of the machine on which the last command was typed, if any.
+    typed_at: Option<String>,
+    is_continued: bool,
     /// The file that a blocked program such as `kubectl edit` has opened.
     editing: Option<SmolStr>,
 }
 
 impl Console {
-    /// Returns the file that a program has opened for editing, once per edit.
-    pub fn take_opened_file(&mut self, cluster: &Cluster) -> Option<FileView> {
-        let wanted = cluster.terminal().editing().cloned();
-        if wanted == self.editing {
-            return None;
+    /// Returns the changes that start or end an edit. An edit of the past is not offered.
+    pub fn update_editing(&mut self, session: &Session) -> Vec<Change> {
+        let terminal = session.cluster().terminal();
+        let name = terminal.editing().filter(|_| session.is_at_head() && !session.is_seeking());
+        if name == self.editing.as_ref() {
+            return Vec::new();
         }
-        self.editing = wanted;
-        let name = self.editing.clone()?;
         // The file may not exist yet.
-        let text = cluster.terminal().file(&name).map(ToString::to_string).unwrap_or_default();
-        Some(FileView { name, text })
+        let text = |name: &str| terminal.file(name).map(ToString::to_string).unwrap_or_default();
+        self.editing = name.cloned();
+        let file = name.map(|name| FileView { name: name.clone(), text: text(name) });
+        let started = Change::Console(ConsoleChange::Editing(file.clone()));
+        std::iter::once(started).chain(file.map(Change::Open)).collect()
     }
 
     /// Makes the next update resend the screen, for a new session.
@@ -64,7 +69,7 @@ impl Console {
         if self.next > 0 && !self.continues(screen) {
             out.push(ConsoleChange::Clear);
             self.pending.clear();
-            self.next = 0;
+            (self.next, self.typed_at) = (0, None);
         }
         // A partial last line is held back until it is complete.
         let new = screen.lines_since(self.next).take_while(|(at, _)| *at < screen.lines_end());
@@ -72,6 +77,9 @@ impl Console {
         if let Some((at, last)) = new.last() {
             self.next = at + 1;
             self.last = Some((*last).clone());
+            if let Some(prompt) = new.iter().rev().find_map(|(_, line)| prompt_of(line, screen)) {
+                self.typed_at = prompt;
+            }
             let mut typed = typed(session.done());
             let mut lines = Vec::new();
             for (at, line) in new.iter().rev() {
@@ -105,11 +113,15 @@ impl Console {
             self.in_container.clone_from(&in_container);
             out.push(ConsoleChange::InContainer(in_container));
         }
-        // The prompt does not change while a program runs.
-        let prompt = (!busy).then(|| cluster.terminal().remote_prompt());
-        if let Some(prompt) = prompt.filter(|prompt| *prompt != self.prompt) {
+        // No shell reads while a program runs, so the prompt is the one it was typed at.
+        let prompt = if busy { self.typed_at.clone() } else { cluster.terminal().remote_prompt() };
+        if prompt != self.prompt {
             self.prompt.clone_from(&prompt);
             out.push(ConsoleChange::LoggedIn(prompt));
+        }
+        if cluster.terminal().is_continued() != self.is_continued {
+            self.is_continued = !self.is_continued;
+            out.push(ConsoleChange::Continued(self.is_continued));
         }
         out
     }
@@ -125,6 +137,16 @@ impl Console {
         let shown = screen.lines_since(before).next();
         self.next <= screen.lines_end()
             && shown.is_some_and(|(at, line)| at == before && Some(line) == self.last.as_ref())
+    }
+}
+
+/// Returns the prompt of the machine on which a line was typed: `Some(None)` for the workstation,
+/// and `None` if the line is no command of either.
+fn prompt_of(line: &terminal::Line, screen: &terminal::Screen) -> Option<Option<String>> {
+    let command = screen.command(line.command).filter(|_| line.stream == Stream::Typed)?;
+    match line.text.as_str().strip_suffix(command.typed.lines().next()?)? {
+        terminal::PROMPT => Some(None),
+        prompt => prompt.contains('@').then(|| Some(prompt.to_owned())),
     }
 }
 

@@ -289,7 +289,7 @@ impl EngineHost {
         if self.is_due(UpdateSlot::Clock) {
             self.out.push(Change::Clock(self.clock()));
         }
-        self.out.extend(self.console.take_opened_file(cluster).map(Change::Open));
+        self.out.extend(self.console.update_editing(&self.session));
         self.history.update(&self.session);
         if self.session.is_at_head() {
             self.history.sample_ready_pods(&self.session, self.pictures.current());

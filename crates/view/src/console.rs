@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+use super::editor::FileView;
 use super::i18n::Lang;
 use super::subject::Subject;
 
@@ -69,6 +70,40 @@ impl Line {
     pub fn text(&self) -> String {
         self.pieces.iter().map(|piece| piece.text.as_str()).collect()
     }
+
+    /// Returns whether wrapping would destroy the line's layout: it is indented, a row of a drawn
+    /// table, or has three columns. A log line has at most one wide gap.
+    pub fn has_columns(&self) -> bool {
+        let text = self.text();
+        let columns = text.split("  ").filter(|cell| !cell.trim().is_empty());
+        text.starts_with([' ', '|', '+']) || text.starts_with("- ") || columns.count() > 2
+    }
+}
+
+/// What `kubectl apply` printed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ApplyOutput {
+    pub text: String,
+    /// Whether kubectl printed an error, as opposed to only warnings.
+    pub has_failed: bool,
+}
+
+/// Returns the output of the last command among `lines`, if it applied a file and printed anything.
+pub fn last_apply<'a>(
+    lines: impl DoubleEndedIterator<Item = &'a Line>,
+    lang: Lang,
+) -> Option<ApplyOutput> {
+    let mut output: Vec<&Line> = Vec::new();
+    let command = lines.rev().filter(|line| line.kind.is_shown_in(lang)).find(|line| {
+        output.extend((line.kind != LineKind::Prompt).then_some(*line));
+        line.kind == LineKind::Prompt
+    })?;
+    if output.is_empty() || !command.text().starts_with("kubectl apply -f ") {
+        return None;
+    }
+    let is_error = |it: &&Line| it.kind == LineKind::Error && !it.text().starts_with("Warning:");
+    let text: Vec<String> = output.iter().rev().map(|line| line.text()).collect();
+    Some(ApplyOutput { text: text.join("\n"), has_failed: output.iter().any(is_error) })
 }
 
 fn push(pieces: &mut Vec<Piece>, text: &str, link: Option<Subject>) {
@@ -124,6 +159,10 @@ pub enum ConsoleChange {
     Clear,
     /// The response to a completion request.
     Completion(Completion),
+    /// Whether the shell waits for the rest of a command.
+    Continued(bool),
+    /// The file that a program such as `vi` waits for the user to edit, if any.
+    Editing(Option<FileView>),
 }
 
 /// The command history and the user's position in it.
@@ -231,6 +270,32 @@ mod tests {
         check("web-1   1/1   web", "[web-1]   1/1   [web]");
         check("website web-12", "website web-12");
         check("", "");
+    }
+
+    #[test]
+    fn tables_keep_their_columns_and_logs_do_not() {
+        let has_columns = |text| Line::plain(LineKind::Output, text).has_columns();
+        assert!(has_columns("web-1   1/1     Running   0          2s"));
+        assert!(has_columns("| 8e9e05c52164694d | started | master-1 |"));
+        assert!(has_columns("    image: nginx"));
+        assert!(!has_columns("I0101 09:00:01.123456       1 server.go:530] \"Version info\""));
+        assert!(!has_columns("10.244.1.1 - - [01/Jan/2026:09:00:01 +0000] \"GET /\" 200"));
+    }
+
+    #[test]
+    fn only_the_last_command_counts_as_an_apply() {
+        let apply = Line::plain(LineKind::Prompt, "kubectl apply -f a.yaml");
+        let warning = Line::plain(LineKind::Error, "Warning: deprecated");
+        let error = Line::plain(LineKind::Error, "error: no kind");
+        let other = Line::plain(LineKind::Prompt, "ls");
+        let of = |lines: &[&Line]| {
+            last_apply(lines.iter().copied(), Lang::En).map(|it| (it.text, it.has_failed))
+        };
+        assert_eq!(of(&[&other, &apply, &warning]), Some(("Warning: deprecated".into(), false)));
+        let both = "Warning: deprecated\nerror: no kind".to_owned();
+        assert_eq!(of(&[&apply, &warning, &error]), Some((both, true)));
+        assert_eq!(of(&[&apply, &error, &other, &error]), None);
+        assert_eq!(of(&[&apply]), None);
     }
 
     #[test]

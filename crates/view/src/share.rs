@@ -25,6 +25,8 @@ pub struct DisplayOptions {
     pub panes: Vec<Pane>,
     /// The placeholder that an embed draws until it is started; see [`placeholder`].
     pub placeholder: String,
+    /// The parameter that chooses a tab of the view, such as `tab=usage`; may be empty.
+    pub tab: String,
 }
 
 /// Encodes a cluster as the numbers from which `embed/index.html` draws its placeholder: the master
@@ -36,7 +38,7 @@ pub fn placeholder(picture: &Picture) -> String {
     let mut workers: Vec<_> = picture.workers.keys().collect();
     sort_by(&mut workers, |a, b| natural(a, b));
     let pods_on = |node: Option<&SmolStr>| {
-        picture.pods.values().filter(|pod| pod.node.as_ref() == node).count()
+        picture.pods.values().filter(|pod| !pod.is_system() && pod.node.as_ref() == node).count()
     };
     let numbers = [masters.len(), leader, pods_on(None)].into_iter();
     let numbers = numbers.chain(workers.into_iter().take(10).map(|name| pods_on(Some(name))));
@@ -138,7 +140,8 @@ impl DisplayOptions {
         let lang = self.lang.map(|lang| format!("lang={}", lang.tag()));
         let theme = self.dark.map(|dark| format!("theme={}", if dark { "dark" } else { "light" }));
         let view_params = Some(view_params).filter(|view_params| !view_params.is_empty());
-        [lang, theme, view_params].into_iter().flatten().collect::<Vec<_>>().join("&")
+        let tab = Some(self.tab.clone()).filter(|tab| !tab.is_empty());
+        [lang, theme, view_params, tab].into_iter().flatten().collect::<Vec<_>>().join("&")
     }
 }
 
@@ -160,6 +163,7 @@ mod tests {
             dark: None,
             panes: panes.to_vec(),
             placeholder: "3.1.0".into(),
+            tab: String::new(),
         }
     }
 
@@ -177,6 +181,8 @@ mod tests {
         let expected =
             "https://host.example/k8s/embed/?lang=ko&theme=dark&view=yaml,raft&map=3.1.0#s1.x";
         assert_eq!(chosen.embed(PAGE, "s1.x"), expected);
+        let usage = DisplayOptions { tab: "tab=usage".into(), ..options(&[Pane::Objects]) };
+        assert_eq!(usage.link(PAGE, "s"), "https://host.example/k8s/?view=objects&tab=usage#s");
         let file = "https://host.example/k8s/index.html";
         assert_eq!(
             plain.embed(file, "s"),

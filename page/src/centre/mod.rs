@@ -2,6 +2,7 @@
 
 mod branches;
 mod caption;
+mod machine;
 
 use leptos::prelude::*;
 
@@ -11,7 +12,7 @@ use super::compare::Compare;
 use super::derived::distinct;
 use super::network::Network;
 use super::page::{Centre, page};
-use super::panel::{Dashboard, Dock};
+use super::panel::Dashboard;
 use super::raft::RaftSandbox;
 use super::stage::Stage;
 use super::text::t;
@@ -43,7 +44,7 @@ pub fn CentrePanel() -> impl IntoView {
                 Centre::Network => has_engine().then(|| view! { <Network/> }).into_any(),
                 Centre::Objects => has_engine().then(|| view! { <Dashboard/> }).into_any(),
             }}
-            {move || has_engine().then(|| view! { <CreatedSoFar/><Dock/> })}
+            {move || has_engine().then(|| view! { <CreatedSoFar/><machine::MachinePanels/> })}
         </div>
     }
 }

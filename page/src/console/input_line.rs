@@ -55,7 +55,7 @@ pub fn submit(page: Page, history: StoredValue<History>, line: String) {
         history.push(&line);
         session_storage::put(HISTORY, &history.to_text());
     });
-    page.send(Intent::Type(line));
+    page.run_command(Intent::Type(line));
 }
 
 /// Runs the complete lines of a pasted block one by one. The rest stays in the input.
@@ -79,7 +79,7 @@ pub fn on_paste(
         0..=LINES_MAX => {
             complete.split('\n').for_each(|line| submit(page, history, line.to_owned()))
         }
-        _ => page.send(Intent::Type(complete.to_owned())),
+        _ => page.run_command(Intent::Type(complete.to_owned())),
     }
     set_input(node, rest, &after);
 }

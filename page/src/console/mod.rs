@@ -1,6 +1,7 @@
 //! The console below the editor: the terminal and the activity log.
 
 mod activity;
+pub mod apply_output;
 mod input_line;
 pub mod terminal;
 

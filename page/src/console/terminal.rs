@@ -3,6 +3,8 @@
 //! The input is a native `<input>`, so Korean IMEs and screen readers work as usual. Object names
 //! in the output are links.
 
+use std::time::Duration;
+
 use leptos::html;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
@@ -23,6 +25,9 @@ pub const INPUT: &str = "terminal-input";
 
 /// Maximum number of new lines read aloud; for more, only the count is announced.
 const READ_ALOUD_MAX: usize = 4;
+
+/// The longest time between the clicks of a double click.
+const DOUBLE_CLICK: Duration = Duration::from_millis(300);
 
 #[component]
 pub fn Terminal() -> impl IntoView {
@@ -111,6 +116,7 @@ fn OutputLine(line: Line) -> impl IntoView {
     let page = page();
     let class = match line.kind {
         LineKind::Prompt => "terminal__line terminal__line--prompt",
+        LineKind::Output if line.has_columns() => "terminal__line terminal__line--columns",
         LineKind::Output => "terminal__line",
         LineKind::Error => "terminal__line terminal__line--error",
         LineKind::Hint(_) => "terminal__line terminal__line--hint",
@@ -129,21 +135,42 @@ fn OutputLine(line: Line) -> impl IntoView {
     }
     let pieces = line.pieces.into_iter().map(move |Piece { text, link }| match link {
         None => text.to_string().into_any(),
-        Some(subject) => view! {
-            <button
-                type="button"
-                class="terminal__link"
-                on:click=move |event| {
-                    event.stop_propagation();
-                    page.select(subject.clone());
-                }
-            >
-                {text.to_string()}
-            </button>
-        }
-        .into_any(),
+        Some(subject) => name_link(page, text.to_string(), subject),
     });
     view! { <div class=class>{pieces.collect_view()}</div> }.into_any()
+}
+
+/// Renders an object's name. A click inspects the object, and a double click selects the name.
+///
+/// The element is no `<button>`, in which browsers start no text selection.
+fn name_link(page: Page, name: String, subject: Subject) -> AnyView {
+    let inspect = Callback::new(move |()| page.select(subject.clone()));
+    let on_click = move |event: web_sys::MouseEvent| {
+        event.stop_propagation();
+        if event.detail() > 1 {
+            let selection = window().get_selection().ok().flatten();
+            _ = selection.map(|it| it.select_all_children(&event_target(&event)));
+            return;
+        }
+        // Inspecting may hide the terminal, which must wait for a second click.
+        let delay = if page.layout.has_tabs() { DOUBLE_CLICK } else { Duration::ZERO };
+        set_timeout(move || _ = no_selection().then(|| inspect.try_run(())), delay);
+    };
+    let on_key = move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            event.prevent_default();
+            inspect.run(());
+            if page.layout.has_tabs() {
+                crate::dom::focus_soon("tab-inspector");
+            }
+        }
+    };
+    view! {
+        <span class="terminal__link" role="button" tabindex="0" on:click=on_click on:keydown=on_key>
+            {name}
+        </span>
+    }
+    .into_any()
 }
 
 /// The button that opens a command's trace.
@@ -160,15 +187,15 @@ fn TraceButton(
         <button
             type="button"
             class="terminal__follow"
-            aria-label=label
             data-tip=label
             aria-pressed=move || is_on().to_string()
             on:click=move |event| {
                 event.stop_propagation();
-                page.select(subject.clone());
+                page.open_trace(subject.clone());
             }
         >
             <Icon name="steps"/>
+            {t(Lang::trace)}
         </button>
     }
 }
@@ -238,6 +265,7 @@ fn Prompt(
                 autocomplete="off"
                 autocapitalize="off"
                 spellcheck="false"
+                {..crate::dom::no_autocorrect()}
                 enterkeyhint="send"
                 on:keydown=on_key
                 on:paste=move |event| on_paste(page, history, node, &event)
@@ -250,6 +278,7 @@ fn Prompt(
 fn prompt_text(page: Page) -> String {
     match page.store.in_container.get().or_else(|| page.store.prompt.get()) {
         Some(prompt) => prompt.trim_end().to_owned(),
+        None if page.store.is_continued.get() => ">".to_owned(),
         None => "$".to_owned(),
     }
 }
@@ -258,6 +287,7 @@ fn prompt_text(page: Page) -> String {
 fn hint(page: Page) -> &'static str {
     let lang = page.lang.get();
     match (page.store.busy.get(), page.store.in_container.get().as_deref()) {
+        _ if page.store.is_continued.get() => "",
         (true, _) => lang.terminal_busy(),
         (false, Some("# ")) => lang.terminal_in_container(),
         (false, Some(_)) => lang.terminal_reads(),

@@ -14,14 +14,13 @@ use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 
 use super::codemirror::{self, CodeMirror};
+use super::vi::Vi;
 
 /// The text field for the active file.
 #[component]
-pub fn Field(
-    /// Applies the file.
-    on_apply: Callback<()>,
-) -> impl IntoView {
+pub fn Field(vi: Vi) -> impl IntoView {
     let page = page();
+    let on_apply = Callback::new(move |()| vi.apply());
     let parent: NodeRef<html::Div> = NodeRef::new();
     let area: NodeRef<html::Textarea> = NodeRef::new();
     let rich = StoredValue::new_local(None::<CodeMirror>);
@@ -45,13 +44,19 @@ pub fn Field(
     };
     view! {
         <div class="editor__body">
-            <div class="editor__field" node_ref=parent>
+            <div
+                class="editor__field"
+                node_ref=parent
+                on:keydown:capture=move |event| vi.on_key(&event)
+                on:pointerdown=move |_| vi.on_pointer()
+            >
                 <textarea
                     node_ref=area
                     class="editor__area"
                     class:editor__area--off=has_rich
                     aria-label=t(Lang::editor_label)
                     spellcheck="false"
+                    {..crate::dom::no_autocorrect()}
                     autocapitalize="off"
                     autocomplete="off"
                     wrap="off"
@@ -85,6 +90,10 @@ fn mount_rich(
                 let suggest = move |text: &str, at| page.with_host(|host| host.suggest(text, at));
                 let editor =
                     CodeMirror::create(&module, &element, &text, lang, changed, on_apply, suggest);
+                // The text area is about to be hidden, and must not take the focus with it.
+                if let (Some(editor), Ok(true)) = (&editor, element.matches(":focus-within")) {
+                    editor.reveal(orrery_view::editor::Caret { line: 1, col: 1 });
+                }
                 has_rich.set(editor.is_some());
                 rich.set_value(editor);
             });

@@ -87,6 +87,12 @@ impl Files {
         }
     }
 
+    /// Closes the file with this name.
+    pub fn close_named(self, name: &str) {
+        let id = self.list.with_untracked(|list| Some(list.iter().find(|it| it.name == name)?.id));
+        id.into_iter().for_each(|id| self.close(id));
+    }
+
     /// Closes all files, except the active one if `keep_active` is set.
     pub fn clear(self, keep_active: bool) {
         let id = self.active.get_untracked();

@@ -4,22 +4,20 @@ use leptos::prelude::*;
 use web_sys::MouseEvent;
 
 use crate::icons::Icon;
-use crate::page::page;
+use crate::page::{Page, page};
 use crate::text::t;
 use crate::widgets::menu::{Group, Item};
-use orrery_view::editor::ExampleView;
+use orrery_view::editor::{ExampleGroup, ExampleView};
 use orrery_view::i18n::Lang;
 use orrery_view::library::SCRIPT;
 
-/// The button that opens the Examples menu.
-#[component]
-pub fn LibraryButton() -> impl IntoView {
-    let page = page();
+/// Opens the Examples menu below the event's target.
+pub fn open_examples(page: Page, event: &MouseEvent, only_lessons: bool) {
     let item = move |example: &ExampleView, lang: Lang| {
         let (file, text) = (example.file.clone(), example.text.clone());
         Item {
             label: lang.pick(&example.title).to_string(),
-            detail: example.file.to_string(),
+            detail: if file.ends_with(SCRIPT) { String::new() } else { file.to_string() },
             harmful: false,
             checked: false,
             on_choose: Callback::new(move |()| match page.workspace.get_untracked() {
@@ -29,24 +27,30 @@ pub fn LibraryButton() -> impl IntoView {
             }),
         }
     };
-    let open = move |event: MouseEvent| {
-        let lang = page.lang.get_untracked();
-        let groups = page.store.examples.with_untracked(|groups| {
-            let group = |group: &orrery_view::editor::ExampleGroup| Group {
-                title: lang.pick(&group.title).to_string(),
-                items: group.examples.iter().map(|example| item(example, lang)).collect(),
-            };
-            groups.iter().map(group).collect()
-        });
-        page.open_menu_below(&event, lang.examples().to_string(), groups);
-    };
+    let lang = page.lang.get_untracked();
+    let groups = page.store.examples.with_untracked(|groups| {
+        let group = |group: &ExampleGroup| {
+            let examples = group.examples.iter();
+            let examples = examples.filter(|it| !only_lessons || it.file.ends_with(SCRIPT));
+            let items = examples.map(|example| item(example, lang)).collect();
+            Group { title: lang.pick(&group.title).to_string(), items }
+        };
+        groups.iter().map(group).collect()
+    });
+    page.open_menu_below(event, lang.examples().to_string(), groups);
+}
+
+/// The button that opens the Examples menu.
+#[component]
+pub fn LibraryButton() -> impl IntoView {
+    let page = page();
     view! {
         <button
             type="button"
             id="library"
             class="button button--quiet"
             aria-haspopup="menu"
-            on:click=open
+            on:click=move |event| open_examples(page, &event, false)
         >
             <Icon name="book"/>
             {t(Lang::examples)}

@@ -5,31 +5,41 @@ mod field;
 mod files;
 mod library;
 mod problems;
+mod vi;
 
 use leptos::prelude::*;
 
+use super::console::apply_output::{ApplyReport, apply_output};
+use super::derived::memo;
 use super::page::page;
 use super::panel::outcome;
 use orrery_view::intent::Intent;
+use orrery_view::layout::LayoutMode;
 use orrery_view::panel::Topic;
 
 pub use files::Files;
+pub use library::open_examples;
 
 #[component]
 pub fn Editor() -> impl IntoView {
     let page = page();
-
-    let apply = Callback::new(move |()| {
-        if let Some((file, text)) = page.active_file() {
-            page.send(Intent::Apply { file, text });
-        }
+    let vi = vi::Vi::new(page);
+    let output = apply_output(page);
+    // In the columns, the terminal below the editor shows the same error.
+    let error = memo(move || {
+        let is_alone = page.embed || page.layout.mode.get() != LayoutMode::Columns;
+        output.get().filter(|output| is_alone && output.has_failed)
     });
     view! {
         <div class="editor">
             <files::FileBar/>
-            <field::Field on_apply=apply/>
-            <problems::Problems on_apply=apply/>
-            {outcome(move || page.files.active().map(|file| Topic::Applied(file.name)))}
+            <field::Field vi=vi/>
+            <div class="editor__foot">
+                <Show when=move || vi.is_active()><vi::ViBar vi=vi/></Show>
+                <problems::Problems vi=vi/>
+                <ApplyReport output=error/>
+                {outcome(move || page.files.active().map(|file| Topic::Applied(file.name)))}
+            </div>
         </div>
     }
 }
@@ -45,5 +55,7 @@ pub fn run_first_example(page: super::page::Page) {
         page.files.open(example.file.clone(), example.text.clone());
         page.send(Intent::Apply { file: example.file, text: example.text });
         page.send(Intent::Play);
+        // The button that had the focus is about to disappear.
+        super::dom::focus("stage");
     }
 }

@@ -9,15 +9,13 @@ use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_view::editor::{Diagnostic, Severity};
 use orrery_view::i18n::Lang;
-
 use orrery_view::panel::is_on_machine;
+
+use super::vi::Vi;
 
 /// The diagnostics of the active file.
 #[component]
-pub fn Problems(
-    /// Applies the file.
-    on_apply: Callback<()>,
-) -> impl IntoView {
+pub fn Problems(vi: Vi) -> impl IntoView {
     let page = page();
     let found = memo(move || {
         let file = page.files.active()?;
@@ -31,6 +29,7 @@ pub fn Problems(
         file.is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
     };
     let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
+        _ if vi.is_active() => page.lang.get().vi_save(),
         true => page.lang.get().save_on_machine(),
         false => page.lang.get().apply(),
     };
@@ -54,8 +53,8 @@ pub fn Problems(
             <span data-tip=verb data-key="Ctrl ↵">
                 <Button
                     kind=ButtonKind::Primary
-                    disabled=Signal::derive(empty)
-                    on_click=move |_| on_apply.run(())
+                    disabled=Signal::derive(move || empty() && !vi.is_active())
+                    on_click=move |_| vi.apply()
                 >
                     {verb}
                 </Button>

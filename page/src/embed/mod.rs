@@ -5,6 +5,8 @@
 //! host page (`style/embed.css`). Escape releases them again.
 
 mod api;
+mod chrome;
+mod side_panel;
 
 use leptos::prelude::*;
 
@@ -22,11 +24,15 @@ use crate::text::t;
 use crate::timebar::TimeBar;
 use crate::url;
 use crate::widgets::menu::MenuHost;
+use crate::widgets::toast::Toasts;
 use crate::widgets::tooltip::TooltipHost;
 use crate::workspace::Workspace;
+use chrome::{LessonHeader, OpenFull};
 use orrery_view::embed::Pane;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
+use orrery_view::subject::Subject;
+use side_panel::SidePanel;
 
 /// Starts the embed API and renders the embed.
 pub fn embed(workspace: Workspace) -> AnyView {
@@ -35,24 +41,24 @@ pub fn embed(workspace: Workspace) -> AnyView {
     if url::param("play") == "1" {
         workspace.page.send(Intent::Play);
     }
-    view! { <Embed/> }.into_any()
+    view! { <Embed workspace=workspace/> }.into_any()
 }
 
 #[component]
-fn Embed() -> impl IntoView {
+fn Embed(workspace: Workspace) -> impl IntoView {
     let page = page();
     let panes = Pane::parse(&url::param("view"));
     let time_above = panes[0] == Pane::Time;
     let has_time = panes.contains(&Pane::Time);
     let panes: Vec<Pane> = panes.into_iter().filter(|pane| *pane != Pane::Time).collect();
     show(page, panes[0]);
-    let shown = {
-        let panes = panes.clone();
-        Memo::new(move |before: Option<&Pane>| {
-            let now = current_pane(page);
-            if panes.contains(&now) { now } else { before.copied().unwrap_or(panes[0]) }
-        })
+    let has_walkthrough = memo(move || page.store.has_walkthrough());
+    // A walkthrough's text stands beside the other panes, so it is never a tab of its own.
+    let is_aside = {
+        let has_others = panes != [Pane::Inspector];
+        memo(move || has_others && has_walkthrough.get())
     };
+    let shown = shown_pane(page, panes.clone(), is_aside);
     let mut panels: Vec<LayoutPanel> = Vec::new();
     for panel in panes.iter().map(|pane| panel_of(*pane)) {
         if !panels.contains(&panel) {
@@ -61,85 +67,75 @@ fn Embed() -> impl IntoView {
     }
     // Panes that share a panel can only be switched with the pane bar.
     let columns = if panels.len() < panes.len() { 0 } else { panels.len() };
-    let has_inspector = panes.contains(&Pane::Inspector);
     let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
-    let escape = window_event_listener(leptos::ev::keydown, |event| {
-        if event.key() == "Escape" && !event.default_prevented() {
-            release_focus();
-        }
-    });
-    on_cleanup(move || escape.remove());
+    let is_lesson = memo(move || is_aside.get() && page.selected.get() == Some(Subject::Script));
+    release_focus_on_escape();
     let time = move || has_time.then(|| view! { <TimeBar/> });
     view! {
         <IconSprite/>
         <div
             class="embed"
+            id="stage"
             tabindex="-1"
             data-booting=move || booting.get().then_some("")
-            data-walkthrough=move || page.store.has_walkthrough().then_some("")
+            data-walkthrough=move || has_walkthrough.get().then_some("")
+            data-lesson=move || is_lesson.get().then_some("")
             data-steps=move || page.store.by_steps.get().then_some("")
+            data-compact-time=move || (page.layout.height.get() < 640.0).then_some("")
             data-columns=columns.to_string()
         >
+            <Show when=move || is_lesson.get()><LessonHeader workspace=workspace/></Show>
             {time_above.then(time)}
             {(panes.len() > 1).then(|| view! { <PaneBar panes=panes.clone() shown=shown/> })}
-            <main class="embed__places">
+            <main class="embed__main">
                 <h1 class="unseen">{t(Lang::app_name)}</h1>
-                {panels.into_iter().map(|panel| view! {
-                    <div
-                        class="embed__place"
-                        data-shown=move || (panel_of(shown.get()) == panel).then_some("")
-                    >
-                        {panel_content(panel, &panes)}
-                    </div>
-                }).collect_view()}
-                {(!has_inspector).then(|| view! { <InspectorOverlay/> })}
+                <div class="embed__places">
+                    {panels.into_iter().map(|panel| view! {
+                        <div
+                            class="embed__place"
+                            data-panel=panel.slug()
+                            data-shown=move || (panel_of(shown.get()) == panel).then_some("")
+                        >
+                            {panel_content(panel, &panes, is_aside)}
+                        </div>
+                    }).collect_view()}
+                </div>
+                <SidePanel panes=panes.clone() is_aside=is_aside/>
+                <MenuHost/>
             </main>
+            <Toasts/>
             <div class="embed__foot">
                 {(!time_above).then(time)}
-                <nav class="embed__ways" aria-label=t(Lang::open_full)>
-                    <a class="embed__whole" href=url::full_page_url() target="_blank" rel="noopener">
-                        {t(Lang::open_full)}
-                    </a>
-                </nav>
+                <Show when=move || !is_lesson.get()><OpenFull workspace=workspace/></Show>
             </div>
         </div>
-        <MenuHost/>
         <Dialogs/>
         <TooltipHost/>
         <LiveRegion/>
     }
 }
 
+/// Returns a memo of the visible one of `panes`.
+fn shown_pane(page: Page, panes: Vec<Pane>, is_aside: Memo<bool>) -> Memo<Pane> {
+    Memo::new(move |before: Option<&Pane>| {
+        let wanted = [current_pane(page)].into_iter().chain(before.copied()).chain(panes.clone());
+        let is_tab = |pane: &Pane| *pane != Pane::Inspector || !is_aside.get();
+        wanted.filter(is_tab).find(|pane| panes.contains(pane)).unwrap_or(panes[0])
+    })
+}
+
 /// Renders the contents of a panel.
-fn panel_content(panel: LayoutPanel, panes: &[Pane]) -> AnyView {
+fn panel_content(panel: LayoutPanel, panes: &[Pane], is_aside: Memo<bool>) -> AnyView {
     let page = page();
     match panel {
         LayoutPanel::Stage => view! { <CentrePanel/> }.into_any(),
         LayoutPanel::Editor => view! { <Editor/> }.into_any(),
-        LayoutPanel::Inspector => view! { <Inspector/> }.into_any(),
+        LayoutPanel::Inspector => (move || (!is_aside.get()).then(Inspector)).into_any(),
         LayoutPanel::Terminal | LayoutPanel::Activity => {
             let first = panes.iter().find(|pane| panel_of(**pane) == LayoutPanel::Terminal);
             page.console.set(first.map_or("terminal", |pane| pane.slug()));
             view! { <Console/> }.into_any()
         }
-    }
-}
-
-/// The inspector as an overlay on the map, for embeds without an inspector pane.
-#[component]
-fn InspectorOverlay() -> impl IntoView {
-    let page = page();
-    // The Raft sandbox already shows member details, so there only a walkthrough opens the overlay.
-    let open = memo(move || {
-        let is_allowed = page.centre.get() != Centre::Raft || page.store.has_walkthrough();
-        is_allowed && page.selected.with(Option::is_some)
-    });
-    view! {
-        <Show when=move || open.get()>
-            <aside class="embed__panel" aria-label=t(Lang::inspector)>
-                <Inspector/>
-            </aside>
-        </Show>
     }
 }
 
@@ -166,6 +162,7 @@ fn PaneBar(
             <button
                 type="button"
                 class="embed__choice"
+                data-pane=pane.slug()
                 aria-current=move || (shown.get() == pane).then_some("true")
                 on:click=move |_| show(page, pane)
             >
@@ -220,6 +217,15 @@ pub fn show(page: Page, pane: Pane) {
         page.centre.set(centre);
     }
     page.panel.set(if pane == Pane::Activity { LayoutPanel::Activity } else { panel_of(pane) });
+}
+
+fn release_focus_on_escape() {
+    let escape = window_event_listener(leptos::ev::keydown, |event| {
+        if event.key() == "Escape" && !event.default_prevented() {
+            release_focus();
+        }
+    });
+    on_cleanup(move || escape.remove());
 }
 
 /// Returns the keyboard focus to the host page.

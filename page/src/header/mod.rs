@@ -1,11 +1,10 @@
-//! The page header: logo, view tabs, fault menu, language, theme, help and sharing.
+//! The page header: logo, view tabs, File and fault menus, language, theme, help and sharing.
 
 use leptos::prelude::*;
 use web_sys::MouseEvent;
 
-use super::dom;
 use super::icons::Icon;
-use super::page::{Centre, Dialog, page};
+use super::page::{Centre, Dialog, LayoutPanel, page};
 use super::text::t;
 use super::widgets::IconButton;
 use orrery_view::actions::break_menu;
@@ -16,7 +15,10 @@ use orrery_view::raft::{RaftView, SandboxMembers};
 const LOGO: &str = r##"<use href="#orrery"/>"##;
 
 #[component]
-pub fn Header() -> impl IntoView {
+pub fn Header(
+    /// Whether the right column is in view.
+    shows_right: Memo<bool>,
+) -> impl IntoView {
     view! {
         <header class="header">
             <h1 class="header__logo">
@@ -26,8 +28,9 @@ pub fn Header() -> impl IntoView {
             <Views/>
             <div class="header__tools">
                 <ClusterSummary/>
+                <FileButton/>
                 <BreakButton/>
-                <PanelToggles/>
+                <PanelToggles shows_right=shows_right/>
                 <span class="header__rule"></span>
                 <ToolButtons/>
                 <ShareButton/>
@@ -36,7 +39,7 @@ pub fn Header() -> impl IntoView {
     }
 }
 
-/// The cluster's size, as a button that opens the cluster menu.
+/// The Kubernetes version and the cluster's size.
 #[component]
 fn ClusterSummary() -> impl IntoView {
     let page = page();
@@ -55,24 +58,33 @@ fn ClusterSummary() -> impl IntoView {
         }
         page.lang.get().cluster_summary(masters, workers, store.seed.get())
     };
+    view! {
+        <p class="header__summary">{t(Lang::kubernetes_version)}<span id="cluster-size">{summary}</span></p>
+    }
+}
+
+/// The File menu: new cluster, open, save, export and import.
+#[component]
+fn FileButton() -> impl IntoView {
+    let page = page();
     let open = move |event: MouseEvent| {
         if let Some(workspace) = page.workspace.get_untracked() {
-            let group = crate::workspace::menu(workspace);
-            page.open_menu_below(&event, group.title.clone(), vec![group]);
+            let label = page.lang.get_untracked().file_menu().to_string();
+            page.open_menu_below(&event, label, vec![crate::workspace::menu(workspace)]);
         }
     };
     view! {
-        <Show when=move || !summary().is_empty()>
-            <button
-                type="button"
-                id="size-menu"
-                class="button button--quiet header__summary"
-                aria-haspopup="menu"
-                on:click=open
-            >
-                {summary}
-            </button>
-        </Show>
+        <button
+            type="button"
+            id="file-menu"
+            class="button button--quiet header__file"
+            aria-haspopup="menu"
+            disabled=move || page.workspace.with(Option::is_none)
+            on:click=open
+        >
+            {t(Lang::file_menu)}
+            <Icon name="chevron-down"/>
+        </button>
     }
 }
 
@@ -111,12 +123,7 @@ fn BreakButton() -> impl IntoView {
         let lang = page.lang.get_untracked();
         let actions = page.store.picture.with_value(|picture| break_menu(picture, lang));
         let label = lang.break_something().to_string();
-        let mut groups = page.menu_groups(actions);
-        if dom::media("(max-width: 899px)") {
-            // Narrow screens have no separate cluster menu.
-            groups.extend(page.workspace.get_untracked().map(crate::workspace::menu));
-        }
-        page.open_menu_below(&event, label, groups);
+        page.open_menu_below(&event, label, page.menu_groups(actions));
     };
     view! {
         <button
@@ -135,25 +142,44 @@ fn BreakButton() -> impl IntoView {
     }
 }
 
-/// The buttons that show and hide the side columns on wide screens.
+/// The buttons that choose the layout of a wide window, and show or hide its side columns.
 #[component]
-fn PanelToggles() -> impl IntoView {
+fn PanelToggles(shows_right: Memo<bool>) -> impl IntoView {
     let page = page();
-    let toggle = move |open: RwSignal<bool>, icon: &'static str, text: fn(Lang) -> &'static str| {
-        let text = t(text);
-        view! {
-            <IconButton
-                icon=icon
-                class="header__panel"
-                label=Signal::derive(move || text().to_string())
-                pressed=Signal::from(open)
-                on_click=move |_| open.update(|open| *open = !*open)
-            />
-        }
+    let layout = page.layout;
+    let toggle =
+        move |icon, text: fn(Lang) -> &'static str, is_on: Signal<bool>, set: Callback<bool>| {
+            view! {
+                <IconButton
+                    id=icon
+                    icon=icon
+                    class="header__panel"
+                    label=Signal::derive(move || text(page.lang.get()).to_string())
+                    pressed=is_on
+                    on_click=move |_| set.run(!is_on.get_untracked())
+                />
+            }
+        };
+    let column = move |is_open: Signal<bool>| {
+        Signal::derive(move || is_open.get() && !layout.prefers_dock.get())
     };
+    let set_left = Callback::new(move |on| {
+        layout.prefers_dock.set(false);
+        layout.left_open.set(on);
+    });
+    let set_dock = Callback::new(move |on| {
+        layout.prefers_dock.set(on);
+        page.panel.set(if on { LayoutPanel::Terminal } else { LayoutPanel::Stage });
+    });
+    let set_right = Callback::new(move |on| {
+        layout.prefers_dock.set(false);
+        layout.right_open.set(on);
+        layout.right_pinned.set(on);
+    });
     view! {
-        {toggle(page.left_open, "panel-left", Lang::toggle_left)}
-        {toggle(page.right_open, "panel-right", Lang::toggle_right)}
+        {toggle("panel-left", Lang::toggle_left, column(layout.left_open.into()), set_left)}
+        {toggle("panel-bottom", Lang::toggle_dock, layout.prefers_dock.into(), set_dock)}
+        {toggle("panel-right", Lang::toggle_right, column(shows_right.into()), set_right)}
     }
 }
 
@@ -174,7 +200,7 @@ fn ShareButton() -> impl IntoView {
     }
 }
 
-/// The export/import, language, theme and help buttons.
+/// The language, theme and help buttons.
 #[component]
 fn ToolButtons() -> impl IntoView {
     let page = page();
@@ -184,14 +210,8 @@ fn ToolButtons() -> impl IntoView {
         text.to_string()
     });
     let theme_icon = Signal::derive(move || if page.dark.get() { "sun" } else { "moon" });
-    let (help, export_import) = (t(Lang::help), t(Lang::portable));
+    let help = t(Lang::help);
     view! {
-        <IconButton
-            id="portable-button"
-            icon="file"
-            label=Signal::derive(move || export_import().to_string())
-            on_click=move |_| page.dialog.set(Some(Dialog::ExportImport))
-        />
         <button
             type="button"
             class="button button--quiet header__lang"

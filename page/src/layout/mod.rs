@@ -1,20 +1,23 @@
-//! Page layout: three columns above the time bar on wide screens, one panel at a time on narrow
-//! ones. Every panel is always rendered; the stylesheet decides which are visible.
+//! Page layout: three columns, a dock below the map, or one panel at a time. Every panel is always
+//! rendered; the stylesheet decides which are visible.
+
+mod panel_bar;
+mod state;
+mod welcome;
 
 use leptos::prelude::*;
 
 use super::centre::CentrePanel;
 use super::console::Console;
+use super::derived::{distinct, memo};
 use super::dialogs::Dialogs;
 use super::dom;
 use super::editor::Editor;
 use super::header::Header;
-
-use super::derived::{distinct, memo};
-use super::icons::{Icon, IconSprite};
+use super::icons::IconSprite;
 use super::inspector::Inspector;
 use super::live::LiveRegion;
-use super::page::{Centre, LayoutPanel, page};
+use super::page::{Centre, LayoutPanel, Page, page};
 use super::text::t;
 use super::timebar::TimeBar;
 use super::widgets::Split;
@@ -23,68 +26,140 @@ use super::widgets::split::Axis;
 use super::widgets::toast::Toasts;
 use super::widgets::tooltip::TooltipHost;
 use orrery_view::i18n::Lang;
+use orrery_view::layout::LayoutMode;
+use panel_bar::PanelBar;
+use welcome::Welcome;
+
+pub use state::LayoutState;
+
+/// The window width below which an empty inspector gives its column to the map.
+const FOLD_WIDTH: f64 = 1400.0;
+/// The window width from which a walkthrough has a column beside the map and the dock.
+const SIDE_WIDTH: f64 = 1000.0;
 
 /// The full (not embedded) page.
 #[component]
 pub fn Layout() -> impl IntoView {
     let page = page();
-    let left = RwSignal::new(392.0);
-    let right = RwSignal::new(344.0);
-    let console = RwSignal::new(248.0);
-    let style = move || {
-        format!(
-            "--left-w:{}px;--right-w:{}px;--console-h:{}px",
-            if page.left_open.get() { left.get() } else { 0.0 },
-            if page.right_open.get() { right.get() } else { 0.0 },
-            console.get(),
-        )
-    };
-    let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
-    let has_walkthrough = memo(move || page.store.has_walkthrough());
-    let is_comparing = memo(move || {
-        page.store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft
+    let (layout, store) = (page.layout, page.store);
+    let has_walkthrough = memo(move || store.has_walkthrough());
+    let has_side = memo(move || {
+        layout.mode.get() == LayoutMode::Dock
+            && has_walkthrough.get()
+            && layout.width.get() >= SIDE_WIDTH
     });
-    let by_steps = page.store.by_steps;
+    let has_started = memo(move || {
+        store.lines.with(|lines| !lines.is_empty()) || page.queued.with(|it| !it.is_empty())
+    });
+    // The Raft view has notes of its own for an empty inspector.
+    let is_empty =
+        memo(move || store.inspector.with(Option::is_none) && page.centre.get() != Centre::Raft);
+    let shows_right = memo(move || {
+        let is_needless = is_empty.get() && has_started.get() && !layout.right_pinned.get();
+        layout.right_open.get() && !(is_needless && layout.width.get() < FOLD_WIDTH)
+    });
+    let shown = shown_panel(page, has_side);
+    let greets = move || {
+        let is_hidden = layout.mode.get() != LayoutMode::Columns;
+        is_hidden && is_empty.get() && !has_started.get() && shown.get() != LayoutPanel::Inspector
+    };
+    let flag = |on: Signal<bool>| move || on.get().then_some("");
+    let booting = distinct(move || store.clock.with(|clock| clock.booting));
+    let is_comparing =
+        memo(move || store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft);
+    let is_editing = memo(move || store.editing.with(Option::is_some));
+    listen_for_terminal_key(page);
     view! {
         <IconSprite/>
         <SkipLink/>
         <div
             class="page"
-            class:page--no-left=move || !page.left_open.get()
-            class:page--no-right=move || !page.right_open.get()
-            data-panel=move || page.panel.get().slug()
-            data-booting=move || booting.get().then_some("")
-            data-walkthrough=move || has_walkthrough.get().then_some("")
-            data-steps=move || by_steps.get().then_some("")
-            data-comparing=move || is_comparing.get().then_some("")
-            style=style
+            class:page--no-left=move || !layout.left_open.get()
+            class:page--no-right=move || !shows_right.get()
+            data-layout=move || layout.mode.get().slug()
+            data-panel=move || shown.get().slug()
+            data-booting=flag(booting.into())
+            data-walkthrough=flag(has_walkthrough.into())
+            data-side=flag(has_side.into())
+            data-steps=flag(store.by_steps.into())
+            data-comparing=flag(is_comparing.into())
+            data-editing=flag(is_editing.into())
+            data-maximized=flag(layout.is_maximized.into())
+            data-compact-time=flag(Signal::derive(move || layout.mode.get() != LayoutMode::Columns))
+            style=move || sizes(layout, shows_right.get())
         >
-            <Header/>
+            <Header shows_right=shows_right/>
+            <PanelBar shown=shown/>
             <main class="page__panels">
-                <LeftColumn console=console/>
-                <div class="page__stage" id="stage" tabindex="-1">
-                    <ColumnSplitter label=Lang::resize_left size=left open=page.left_open/>
-                    <CentrePanel/>
-                    <ColumnSplitter
-                        label=Lang::resize_right
-                        size=right
-                        open=page.right_open
-                        after=true
-                    />
-                    <MenuHost/>
+                <LeftColumn/>
+                <StageColumn/>
+                <div class="page__below">
+                    <Show when=greets><Welcome name="greeting"/></Show>
+                    <Toasts/>
                 </div>
                 <section class="page__right" aria-label=t(Lang::inspector)>
+                    <Show when=move || is_empty.get()><Welcome name="welcome"/></Show>
                     <Inspector/>
                 </section>
+                <MenuHost/>
             </main>
-            <PanelBar/>
             <TimeBar/>
         </div>
-        <Toasts/>
         <Dialogs/>
         <TooltipHost/>
         <LiveRegion/>
     }
+}
+
+/// Returns the CSS variables of the panels' sizes.
+fn sizes(layout: LayoutState, shows_right: bool) -> String {
+    format!(
+        "--left-w:{}px;--right-w:{}px;--console-h:{}px;--dock-h:{}px",
+        if layout.left_open.get() { layout.left_width.get() } else { 0.0 },
+        if shows_right { layout.right_width.get() } else { 0.0 },
+        layout.console_height.get(),
+        layout.dock_height.get(),
+    )
+}
+
+/// Returns the visible one of the panels that share a place. The dock returns to its last tab when
+/// the inspector empties or moves to the side.
+fn shown_panel(page: Page, has_side: Memo<bool>) -> Memo<LayoutPanel> {
+    let layout = page.layout;
+    let is_dock = move || layout.mode.get() == LayoutMode::Dock;
+    Effect::new(move || match page.panel.get() {
+        LayoutPanel::Stage | LayoutPanel::Inspector => {}
+        panel => layout.dock_tab.set(panel),
+    });
+    Effect::new(move |before: Option<bool>| {
+        let is_selected = page.selected.with(Option::is_some);
+        let is_done = before == Some(true) && !is_selected || has_side.get();
+        if is_done && is_dock() && page.panel.get() == LayoutPanel::Inspector {
+            page.panel.set(layout.dock_tab.get_untracked());
+        }
+        is_selected
+    });
+    let shown = memo(move || match page.panel.get() {
+        LayoutPanel::Stage if is_dock() => layout.dock_tab.get(),
+        panel => panel,
+    });
+    Effect::new(move || {
+        if let panel @ (LayoutPanel::Terminal | LayoutPanel::Activity) = shown.get() {
+            page.console.set(panel.slug());
+        }
+    });
+    shown
+}
+
+/// Makes Ctrl+` focus the terminal from anywhere, on any keyboard layout.
+fn listen_for_terminal_key(page: Page) {
+    let listener = window_event_listener(leptos::ev::keydown, move |event| {
+        if event.ctrl_key() && event.code() == "Backquote" {
+            event.prevent_default();
+            page.focus_terminal();
+        }
+    });
+    on_cleanup(move || listener.remove());
 }
 
 /// A skip link that takes keyboard users straight to the cluster map.
@@ -103,87 +178,53 @@ fn SkipLink() -> impl IntoView {
 }
 
 #[component]
-fn LeftColumn(
-    /// The console's height in pixels.
-    console: RwSignal<f64>,
-) -> impl IntoView {
+fn LeftColumn() -> impl IntoView {
     let label = t(Lang::resize_console);
+    let height = page().layout.console_height;
     view! {
         <div class="page__left">
             <section class="page__editor" aria-label=t(Lang::panel_editor)>
                 <Editor/>
             </section>
             <section class="page__console" aria-label=t(Lang::terminal)>
-            <Split
-                label=Signal::derive(move || label().to_string())
-                axis=Axis::Rows
-                size=console
-                min=96.0
-                max=640.0
-                after=true
-                on_toggle=move |()| console.set(248.0)
-            />
+                <Split
+                    label=Signal::derive(move || label().to_string())
+                    axis=Axis::Rows
+                    size=height
+                    min=96.0
+                    max=640.0
+                    after=true
+                    on_toggle=move |()| height.set(state::CONSOLE_HEIGHT)
+                />
                 <Console/>
             </section>
         </div>
     }
 }
 
-/// The splitter of a side column. A double click hides the column.
+/// The center view between the splitters of the side columns. A double click hides a column.
 #[component]
-fn ColumnSplitter(
-    /// The accessible name.
-    label: fn(Lang) -> &'static str,
-    /// The column's width in pixels.
-    size: RwSignal<f64>,
-    /// Whether the column is shown.
-    open: RwSignal<bool>,
-    /// Whether the column comes after the splitter.
-    #[prop(optional)]
-    after: bool,
-) -> impl IntoView {
-    let label = t(label);
-    view! {
-        <Split
-            label=Signal::derive(move || label().to_string())
-            axis=Axis::Columns
-            size=size
-            min=260.0
-            max=640.0
-            after=after
-            on_toggle=move |()| open.update(|open| *open = !*open)
-        />
-    }
-}
-
-/// The panel switcher for small screens.
-#[component]
-fn PanelBar() -> impl IntoView {
+fn StageColumn() -> impl IntoView {
     let page = page();
-    let item = move |panel: LayoutPanel| {
-        let (icon, label): (_, fn(Lang) -> &'static str) = match panel {
-            LayoutPanel::Stage => ("map", Lang::panel_stage),
-            LayoutPanel::Editor => ("file", Lang::panel_editor),
-            LayoutPanel::Terminal => ("terminal", Lang::panel_terminal),
-            LayoutPanel::Activity => ("record", Lang::panel_record),
-            LayoutPanel::Inspector => ("inspect", Lang::panel_inspector),
-        };
+    let layout = page.layout;
+    let splitter = move |label: fn(Lang) -> &'static str, size, open: RwSignal<bool>, after| {
         view! {
-            <button
-                type="button"
-                class="panel-bar__item"
-                class:panel-bar__item--stage=panel == LayoutPanel::Stage
-                aria-current=move || (page.panel.get() == panel).then_some("true")
-                on:click=move |_| page.panel.set(panel)
-            >
-                <Icon name=icon/>
-                <span>{t(label)}</span>
-            </button>
+            <Split
+                label=Signal::derive(move || label(page.lang.get()).to_string())
+                axis=Axis::Columns
+                size=size
+                min=260.0
+                max=640.0
+                after=after
+                on_toggle=move |()| open.update(|open| *open = !*open)
+            />
         }
     };
     view! {
-        <nav class="panel-bar" aria-label=t(Lang::panels)>
-            {LayoutPanel::ALL.map(item).collect_view()}
-        </nav>
+        <div class="page__stage" id="stage" tabindex="-1">
+            {splitter(Lang::resize_left, layout.left_width, layout.left_open, false)}
+            <CentrePanel/>
+            {splitter(Lang::resize_right, layout.right_width, layout.right_open, true)}
+        </div>
     }
 }

@@ -105,6 +105,9 @@ pub fn Grid() -> impl IntoView {
                     <Show when=move || names.with(|names| names.len() > UNFILTERED_MAX)>
                         <input
                             class="net__filter"
+                            autocapitalize="off"
+                            spellcheck="false"
+                            {..crate::dom::no_autocorrect()}
                             type="search"
                             aria-label=t(Lang::network_filter)
                             placeholder=t(Lang::network_filter)

@@ -160,8 +160,7 @@ fn press(page: Page, press: ButtonAction) {
         ButtonAction::Send(intent) => page.act(MenuAction::Send(intent)),
         ButtonAction::Open(file, line) => {
             page.files.put(file.name, file.text);
-            page.left_open.set(true);
-            page.panel.set(LayoutPanel::Editor);
+            page.show_left(LayoutPanel::Editor);
             // By the next frame the editor has the new text.
             request_animation_frame(move || {
                 page.reveal.set(Some(Caret { line: line as u32, col: 1 }))

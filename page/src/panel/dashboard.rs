@@ -61,6 +61,9 @@ pub fn Dashboard() -> impl IntoView {
                 {dropdowns}
                 <input
                     type="search"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    {..crate::dom::no_autocorrect()}
                     hidden=move || matches!(topic(), None | Some(Topic::Cloud))
                     aria-label=t(Lang::dashboard_filter)
                     placeholder=t(Lang::dashboard_filter)

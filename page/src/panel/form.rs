@@ -37,7 +37,14 @@ pub fn form(page: Page, Form { title, hint, buttons, object, fields, submit }: F
         view! {
             <label>
                 <span>{label}</span>
-                <input prop:value=value placeholder=example spellcheck="false" on:input=on_input/>
+                <input
+                    prop:value=value
+                    placeholder=example
+                    spellcheck="false"
+                    autocapitalize="off"
+                    {..crate::dom::no_autocorrect()}
+                    on:input=on_input
+                />
             </label>
         }
     };

@@ -11,9 +11,6 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::page::{Page, page};
-use crate::text::t;
-use crate::widgets::IconButton;
-use orrery_view::i18n::Lang;
 use orrery_view::panel::{Panel, Topic};
 
 pub use dashboard::Dashboard;
@@ -51,38 +48,4 @@ pub fn outcome(topic: impl Fn() -> Option<Topic> + Send + Sync + 'static) -> Any
         </div>
     }
     .into_any()
-}
-
-/// The area below the views: the drill, and the machine that the user is logged in to.
-#[component]
-pub fn Dock() -> impl IntoView {
-    let page = page();
-    let machine = panel_memo(page, || Some(Topic::Machine));
-    let is_open = RwSignal::new(true);
-    let shown = move || {
-        let limit = if is_open.get() { usize::MAX } else { 1 };
-        blocks::all(page, machine.get().blocks.into_iter().take(limit).collect())
-    };
-    let collapse = move |event: web_sys::KeyboardEvent| {
-        if event.key() == "Escape" {
-            is_open.set(false);
-        }
-    };
-    view! {
-        <div class="dock">
-            <div class="dock__drill" aria-live="polite"><TopicPanel topic=Topic::Drill/></div>
-            <Show when=move || machine.with(|panel| !panel.blocks.is_empty())>
-                <section class="dock__machine" aria-label=t(Lang::machine) on:keydown=collapse>
-                    <div class="info-panel">{shown}</div>
-                    <IconButton
-                        icon=Signal::derive(move || if is_open.get() { "down" } else { "up" })
-                        label=Signal::derive(move || {
-                            page.lang.get().machine_toggle_details().to_string()
-                        })
-                        on_click=move |_| is_open.update(|open| *open = !*open)
-                    />
-                </section>
-            </Show>
-        </div>
-    }
 }

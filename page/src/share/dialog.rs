@@ -77,6 +77,7 @@ impl ShareOptions {
             dark: [None, Some(false), Some(true)][self.theme.get()],
             panes: self.panes.get(),
             placeholder: self.sketch.get_value(),
+            tab: crate::url::view_tab(&self.panes.get()),
         }
     }
 

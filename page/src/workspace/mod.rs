@@ -40,7 +40,7 @@ pub fn start(page: Page) {
     }
 }
 
-/// Returns the cluster menu: new cluster, open and save.
+/// Returns the File menu.
 pub fn menu(workspace: Workspace) -> Group {
     let lang = workspace.page.lang.get_untracked();
     let item = |label: fn(Lang) -> &'static str, on_choose: Callback<()>| Item {
@@ -50,12 +50,14 @@ pub fn menu(workspace: Workspace) -> Group {
         checked: false,
         on_choose,
     };
-    let new_cluster = Callback::new(move |()| workspace.page.dialog.set(Some(Dialog::NewCluster)));
+    let dialog =
+        |dialog: Dialog| Callback::new(move |()| workspace.page.dialog.set(Some(dialog.clone())));
     let items = vec![
-        item(Lang::new_cluster_menu, new_cluster),
+        item(Lang::new_cluster_menu, dialog(Dialog::NewCluster)),
         item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
         item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
         item(Lang::save_lesson_draft, Callback::new(move |()| files::save_lesson_draft(workspace))),
+        item(Lang::portable, dialog(Dialog::ExportImport)),
     ];
-    Group { title: lang.panel_stage().to_string(), items }
+    Group { title: String::new(), items }
 }

@@ -59,6 +59,12 @@ impl Workspace {
             if opened.files.is_empty() && is_empty {
                 opened.files.extend(page.first_file.get_value());
             }
+            // The file that `vi` waits for comes first, as its draft if it has one.
+            if let Some(file) = page.store.editing.get_untracked() {
+                let draft = opened.files.iter().position(|it| it.name == file.name);
+                let file = draft.map_or(file, |at| opened.files.remove(at));
+                opened.files.insert(0, file);
+            }
             // Open in reverse, so that the first file ends up active.
             for FileView { name, text } in opened.files.into_iter().rev() {
                 page.files.open(name, text);

@@ -4,7 +4,7 @@ use super::{messages, phrases};
 use crate::host::Imported;
 
 messages! {
-    open_full = "open full ↗", "전체 보기 ↗";
+    open_full = "Open full", "전체 보기";
     app_name = "Orrery", "Orrery";
     skip_to_map = "Skip to the cluster", "클러스터로 바로 가기";
     views = "Views", "보기";
@@ -18,6 +18,36 @@ messages! {
     help = "Keyboard and help", "단축키와 도움말";
     toggle_left = "Editor panel", "편집기 패널";
     toggle_right = "Details panel", "상세 정보 패널";
+    toggle_dock = "Terminal below the map", "터미널을 아래에 배치";
+    maximize_dock = "Fill the window", "창 전체로 확대";
+    resize_dock = "Height of the bottom panel", "하단 패널 높이";
+    file_menu = "File", "파일";
+    kubernetes_version = "Kubernetes v1.36", "쿠버네티스 v1.36";
+    welcome = "A whole Kubernetes cluster, simulated in this page.",
+        "쿠버네티스 클러스터 전체를 이 페이지에서 시뮬레이션합니다.";
+    start_yaml = "Run your YAML", "내 YAML 실행";
+    start_yaml_hint = "Paste a Deployment and watch its pods spread.",
+        "디플로이먼트를 붙여 넣고 파드가 배치되는 과정을 봅니다.";
+    start_raft = "Step through Raft", "Raft 따라가기";
+    start_raft_hint = "Follow etcd’s heartbeats and elections, message by message.",
+        "etcd의 하트비트와 리더 선출을 메시지 단위로 봅니다.";
+    start_lesson = "Take a lesson", "레슨 보기";
+    start_lesson_hint = "See a node fail, a rollout stall or a leader crash.",
+        "노드 장애, 멈춘 롤아웃, 리더 장애를 단계별로 배웁니다.";
+    apply_failed = "kubectl could not apply this manifest", "매니페스트를 적용하지 못했습니다";
+    apply_without_pods = "This manifest creates no pods", "이 매니페스트는 파드를 만들지 않습니다";
+    trace = "Trace", "추적";
+    vi_save = "Save and close", "저장하고 닫기";
+    vi_discard = "Discard", "변경 취소";
+    vi_command = "vi command", "vi 명령";
+    vi_hint = "Type to edit. Ctrl+S or Esc :wq saves, Esc :q! discards.",
+        "바로 입력할 수 있습니다. 저장은 Ctrl+S 또는 Esc :wq, 취소는 Esc :q!";
+    vi_unsaved = "E37: No write since last change (add ! to override)",
+        "E37: 변경 내용을 저장하지 않았습니다(무시하려면 ! 추가)";
+    vi_not_simulated = "Not simulated. The commands are :wq, :x, :q and :q!",
+        "시뮬레이션하지 않는 명령입니다. :wq, :x, :q, :q!만 쓸 수 있습니다.";
+    key_terminal = "From anywhere: go to the terminal", "어디서나 터미널로 이동";
+    panel_files = "Files", "파일";
     panels = "Panels", "패널";
     panel_stage = "Cluster", "클러스터";
     panel_editor = "YAML", "YAML";
@@ -30,7 +60,7 @@ messages! {
     copy = "Copy", "복사";
     copied = "Copied", "복사됨";
     download = "Download", "다운로드";
-    portable = "Export or import a cluster", "클러스터 내보내기와 가져오기";
+    portable = "Export or import…", "내보내기와 가져오기…";
     portable_title = "Export and import", "내보내기와 가져오기";
     portable_out = "Export this cluster", "이 클러스터 내보내기";
     portable_out_note =

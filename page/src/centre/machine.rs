@@ -1,0 +1,57 @@
+//! The panels beside the views: the drill, and the machine that the user is logged in to.
+
+use leptos::prelude::*;
+
+use crate::derived::memo;
+use crate::page::page;
+use crate::panel::{blocks, panel_memo};
+use crate::text::t;
+use crate::widgets::IconButton;
+use orrery_view::i18n::Lang;
+use orrery_view::panel::Topic;
+
+#[component]
+pub fn MachinePanels() -> impl IntoView {
+    let page = page();
+    let drill = panel_memo(page, || Some(Topic::Drill));
+    let machine = panel_memo(page, || Some(Topic::Machine));
+    let has_drill = memo(move || drill.with(|panel| !panel.blocks.is_empty()));
+    let is_logged_in = memo(move || page.store.prompt.with(Option::is_some));
+    for is_on in [has_drill, is_logged_in] {
+        Effect::new(move || {
+            if is_on.get() {
+                page.switch_to_dock();
+            }
+        });
+    }
+    // Phones have no room for the details beside the cluster.
+    let is_open = RwSignal::new(page.layout.width.get_untracked() >= 700.0);
+    let shown = move || {
+        let limit = if is_open.get() { usize::MAX } else { 1 };
+        blocks::all(page, machine.get().blocks.into_iter().take(limit).collect())
+    };
+    let collapse = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            is_open.set(false);
+        }
+    };
+    view! {
+        <div class="machine">
+            <div class="machine__drill" aria-live="polite">
+                <div class="info-panel">{move || blocks::all(page, drill.get().blocks)}</div>
+            </div>
+            <Show when=move || machine.with(|panel| !panel.blocks.is_empty())>
+                <section class="machine__details" aria-label=t(Lang::machine) on:keydown=collapse>
+                    <div class="info-panel">{shown}</div>
+                    <IconButton
+                        icon=Signal::derive(move || if is_open.get() { "up" } else { "down" })
+                        label=Signal::derive(move || {
+                            page.lang.get().machine_toggle_details().to_string()
+                        })
+                        on_click=move |_| is_open.update(|open| *open = !*open)
+                    />
+                </section>
+            </Show>
+        </div>
+    }
+}

@@ -1,0 +1,196 @@
+//! The editor in place of `vi`, `nano` and the editor of `kubectl edit`: a program in the terminal
+//! waits until the user saves or discards its file.
+
+use leptos::prelude::*;
+use web_sys::KeyboardEvent;
+
+use crate::dom;
+use crate::page::{Page, page};
+use crate::text::t;
+use crate::widgets::Button;
+use orrery_view::editor::{Caret, FileView};
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::keys::latin_key;
+use orrery_view::panel::is_on_machine;
+use orrery_view::vi::{ViCommand, ViState};
+
+/// The `id` of the input after `:`.
+const COMMAND_LINE: &str = "vi-command";
+
+/// The edit that a program waits for.
+#[derive(Clone, Copy)]
+pub struct Vi {
+    page: Page,
+    state: RwSignal<ViState>,
+    /// Why the last command failed.
+    error: RwSignal<Option<fn(Lang) -> &'static str>>,
+    /// The file as the program opened it, and whether it had a tab before. It outlives an edit that
+    /// is rewound or interrupted, so that the user's changes are there when the edit resumes.
+    opened: StoredValue<Option<(FileView, bool)>>,
+}
+
+impl Vi {
+    /// Starts following the terminal: the editor takes the focus for each edit and gives it back.
+    pub fn new(page: Page) -> Self {
+        let vi = Self {
+            page,
+            state: RwSignal::new(ViState::Normal),
+            error: RwSignal::new(None),
+            opened: StoredValue::new(None),
+        };
+        Effect::new(move |was_editing: Option<bool>| {
+            let editing = page.store.editing.get();
+            let is_editing = editing.is_some();
+            match editing {
+                Some(file) => vi.start(file),
+                None if was_editing == Some(true) => page.focus_terminal(),
+                None => {}
+            }
+            is_editing
+        });
+        vi
+    }
+
+    fn start(self, file: FileView) {
+        let files = self.page.files;
+        let draft = files.all().into_iter().find(|(name, _)| *name == file.name);
+        let resumed = self.opened.get_value().filter(|(before, _)| *before == file);
+        let had_tab = resumed.as_ref().map_or(draft.is_some(), |(_, had_tab)| *had_tab);
+        let (name, text) = resumed.and(draft).unwrap_or((file.name.clone(), file.text.clone()));
+        files.put(name, text);
+        self.opened.set_value(Some((file, had_tab)));
+        self.state.set(ViState::Normal);
+        self.error.set(None);
+        self.page.focus_editor(Caret { line: 1, col: 1 });
+    }
+
+    /// Returns whether the active file is the one that a program waits for.
+    pub fn is_active(self) -> bool {
+        let active = self.page.files.active().map(|file| file.name);
+        self.page
+            .store
+            .editing
+            .with(|it| it.as_ref().is_some_and(|it| Some(&it.name) == active.as_ref()))
+    }
+
+    /// Saves the file and ends the edit if a program waits for it. Otherwise applies or saves it.
+    pub fn apply(self) {
+        if untrack(|| self.is_active()) {
+            self.run(ViCommand::WriteAndQuit);
+        } else if let Some((file, text)) = self.page.active_file() {
+            self.page.run_command(Intent::Apply { file, text });
+        }
+    }
+
+    fn run(self, command: ViCommand) {
+        let page = self.page;
+        let (Some((file, text)), Some((original, had_tab))) =
+            (page.active_file(), self.opened.get_value())
+        else {
+            return;
+        };
+        if command == ViCommand::Quit && text != original.text {
+            return self.fail(Lang::vi_unsaved);
+        }
+        self.opened.set_value(None);
+        let saves = command == ViCommand::WriteAndQuit;
+        // Every command writes the open files, so the tab must not keep discarded changes.
+        if !had_tab {
+            page.files.close_named(&file);
+        } else if !saves {
+            page.files.put(original.name, original.text);
+        }
+        page.run_command(if saves {
+            Intent::Apply { file, text }
+        } else {
+            Intent::Run(":q!".into())
+        });
+    }
+
+    fn fail(self, error: fn(Lang) -> &'static str) {
+        self.error.set(Some(error));
+        self.leave_command_line();
+    }
+
+    fn leave_command_line(self) {
+        self.state.set(ViState::Normal);
+        let text = document().query_selector(".cm-content, .editor__area:not(.editor__area--off)");
+        if let Ok(Some(text)) = text {
+            dom::call(&text, "focus", &[]);
+        }
+    }
+
+    /// Handles a key before the text field does.
+    pub fn on_key(self, event: &KeyboardEvent) {
+        let key = latin_key(event.key(), &event.code());
+        let is_active = untrack(|| self.is_active());
+        let is_shortcut = event.ctrl_key() || event.meta_key();
+        let on_machine = || self.page.active_file().is_some_and(|(name, _)| is_on_machine(&name));
+        if is_shortcut && key == "s" && (is_active || on_machine()) {
+            self.apply();
+        } else if is_active && !is_shortcut {
+            // The key that was typed counts here, because Hangul must reach the text.
+            let (state, is_consumed) = self.state.get_untracked().after(&event.key());
+            self.state.set(state);
+            if !is_consumed {
+                return;
+            }
+            self.error.set(None);
+            if state == ViState::CommandLine {
+                dom::focus(COMMAND_LINE);
+            }
+        } else {
+            return;
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    }
+
+    /// Makes every key type, because a user who points at the text does not use vi's keys.
+    pub fn on_pointer(self) {
+        self.state.set(ViState::Insert);
+    }
+}
+
+/// The line below the file of an edit: the keys that end it, and vi's command line.
+#[component]
+pub fn ViBar(vi: Vi) -> impl IntoView {
+    let page = page();
+    let on_key = move |event: KeyboardEvent| {
+        let input: web_sys::HtmlInputElement = event_target(&event);
+        let line = input.value();
+        match event.key().as_str() {
+            "Enter" if !event.is_composing() => {
+                match ViCommand::parse(line.trim_start_matches(':')) {
+                    Some(command) => vi.run(command),
+                    None => vi.fail(Lang::vi_not_simulated),
+                }
+            }
+            "Escape" => vi.leave_command_line(),
+            _ => return,
+        }
+        event.prevent_default();
+        input.set_value("");
+    };
+    view! {
+        <div class="vi">
+            <label class="vi__command">
+                ":"
+                <input
+                    id=COMMAND_LINE
+                    aria-label=t(Lang::vi_command)
+                    autocomplete="off"
+                    autocapitalize="off"
+                    spellcheck="false"
+                    {..dom::no_autocorrect()}
+                    on:keydown=on_key
+                />
+            </label>
+            <p class="vi__hint" class:vi__hint--error=move || vi.error.with(Option::is_some) role="status">
+                {move || vi.error.get().unwrap_or(Lang::vi_hint)(page.lang.get())}
+            </p>
+            <Button on_click=move |_| vi.run(ViCommand::Discard)>{t(Lang::vi_discard)}</Button>
+        </div>
+    }
+}

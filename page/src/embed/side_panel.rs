@@ -1,0 +1,60 @@
+//! The text beside or below an embed's panes: a walkthrough, the selection's details, or what
+//! became of the manifest.
+
+use leptos::prelude::*;
+
+use crate::console::apply_output::{ApplyReport, apply_output};
+use crate::derived::memo;
+use crate::inspector::Inspector;
+use crate::page::{Centre, Page, page};
+use crate::panel::outcome;
+use crate::text::t;
+use orrery_view::embed::Pane;
+use orrery_view::i18n::Lang;
+use orrery_view::panel::Topic;
+
+#[component]
+pub fn SidePanel(
+    /// The embed's panes, whose content is not repeated here.
+    panes: Vec<Pane>,
+    /// Whether a walkthrough is open.
+    is_aside: Memo<bool>,
+) -> impl IntoView {
+    let page = page();
+    let has_inspector = panes.contains(&Pane::Inspector);
+    let inspects = memo(move || {
+        // The Raft view already shows the details of its members.
+        let is_needed = !has_inspector && page.centre.get() != Centre::Raft;
+        is_aside.get() || is_needed && page.selected.with(Option::is_some)
+    });
+    // The terminal or the editor reports on the manifest, but only while it is the pane in view.
+    let reports = !matches!(panes[0], Pane::Terminal | Pane::Yaml);
+    let output = apply_output(page);
+    let report = memo(move || {
+        let is_elsewhere = matches!(super::current_pane(page), Pane::Terminal | Pane::Yaml);
+        let output = output.get().filter(|_| reports && !is_elsewhere)?;
+        (output.has_failed || !has_workloads(page)).then_some(output)
+    });
+    let content = move || match inspects.get() {
+        true => view! { <Inspector/> }.into_any(),
+        false => view! {
+            <ApplyReport output=report/>
+            {outcome(|| Some(Topic::Refusal(None)))}
+        }
+        .into_any(),
+    };
+    view! {
+        <Show when=move || inspects.get() || report.with(Option::is_some)>
+            <aside class="embed__panel" aria-label=t(Lang::inspector)>{content}</aside>
+        </Show>
+    }
+}
+
+/// Returns whether the user has a pod, or an object that creates pods.
+fn has_workloads(page: Page) -> bool {
+    page.store.revision.track();
+    page.store.picture.with_value(|picture| {
+        picture.pods.values().any(|pod| !pod.is_system())
+            || picture.objects.values().any(|object| object.slot.is_some())
+    })
+}

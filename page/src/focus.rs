@@ -1,0 +1,46 @@
+//! Bringing a panel into view and giving it the keyboard focus, in any layout.
+
+use leptos::prelude::*;
+
+use crate::console::terminal;
+use crate::dom;
+use crate::page::{LayoutPanel, Page};
+use orrery_view::editor::Caret;
+
+impl Page {
+    /// Shows the editor and puts its cursor at `at`.
+    pub fn focus_editor(self, at: Caret) {
+        self.show_left(LayoutPanel::Editor);
+        // A hidden element cannot take the focus, and the panel appears only after this call.
+        request_animation_frame(move || _ = self.reveal.try_set(Some(at)));
+    }
+
+    /// Shows the terminal and focuses its input.
+    pub fn focus_terminal(self) {
+        self.show_left(LayoutPanel::Terminal);
+        self.console.set("terminal");
+        dom::focus_soon(terminal::INPUT);
+    }
+
+    /// Shows a panel that the columns have at the left.
+    pub fn show_left(self, panel: LayoutPanel) {
+        crate::store::set_if_changed(self.layout.left_open, true);
+        self.panel.set(panel);
+    }
+
+    /// Changes to the dock for work on a machine. A layout that a reload restored is kept until the
+    /// user acts.
+    pub fn switch_to_dock(self) {
+        let has_acted = self.change_count.get_untracked() > 0;
+        if self.embed || self.layout.is_restored && !has_acted {
+            return;
+        }
+        self.layout.prefers_dock.set(true);
+        if self.store.editing.with_untracked(Option::is_none) {
+            self.layout.dock_tab.set(LayoutPanel::Terminal);
+            if self.layout.mode.get_untracked() == orrery_view::layout::LayoutMode::Dock {
+                self.panel.set(LayoutPanel::Terminal);
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! The first screen's introduction: one sentence, and three ways to start.
+
+use leptos::prelude::*;
+use web_sys::MouseEvent;
+
+use crate::dom;
+use crate::editor::open_examples;
+use crate::icons::Icon;
+use crate::page::{Centre, Page, page};
+use crate::text::t;
+use orrery_view::editor::Caret;
+use orrery_view::i18n::Lang;
+
+/// A localized message.
+type Text = fn(Lang) -> &'static str;
+
+/// A way to start: its icon, title, hint and action.
+type Start = (&'static str, Text, Text, fn(Page, &MouseEvent));
+
+const STARTS: [Start; 3] = [
+    ("file", Lang::start_yaml, Lang::start_yaml_hint, |page, _| {
+        page.files.open("untitled.yaml".into(), String::new());
+        page.focus_editor(Caret { line: 1, col: 1 });
+    }),
+    ("crown", Lang::start_raft, Lang::start_raft_hint, |page, _| {
+        page.show_view(Centre::Raft);
+        dom::focus_soon("stage");
+    }),
+    ("book", Lang::start_lesson, Lang::start_lesson_hint, |page, event| {
+        open_examples(page, event, true);
+    }),
+];
+
+#[component]
+pub fn Welcome(
+    /// A unique prefix for element IDs.
+    name: &'static str,
+) -> impl IntoView {
+    let page = page();
+    let start = move |(icon, title, hint, action): Start| {
+        let is_menu = icon == "book";
+        view! {
+            <button
+                type="button"
+                id=format!("{name}-{icon}")
+                class="welcome__start"
+                aria-haspopup=is_menu.then_some("menu")
+                // The lessons arrive with the engine.
+                disabled=move || is_menu && page.workspace.with(Option::is_none)
+                on:click=move |event| action(page, &event)
+            >
+                <Icon name=icon/>
+                <strong>{t(title)}</strong>
+                <span>{t(hint)}</span>
+            </button>
+        }
+    };
+    view! {
+        <div class="welcome">
+            <h2 class="welcome__title">{t(Lang::welcome)}</h2>
+            {STARTS.map(start).collect_view()}
+            <p class="welcome__hint">{t(Lang::nothing_selected_hint)}</p>
+        </div>
+    }
+}

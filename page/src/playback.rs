@@ -1,0 +1,89 @@
+//! When time starts by itself: at the user's first command, unless the user has paused it.
+
+use leptos::prelude::*;
+
+use crate::page::Page;
+use crate::workspace::session_storage;
+use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::subject::Subject;
+
+/// The name of the user's pause in the tab's storage.
+const STORED: &str = "paused";
+
+/// What the user has done to the playback.
+#[derive(Clone, Copy, Default)]
+pub struct Playback {
+    /// Whether the user has paused, stepped or rewound since time last played.
+    is_paused: bool,
+    /// Whether time played, and `is_paused`, before a command's trace rewound it from the present.
+    before_trace: Option<(bool, bool)>,
+}
+
+impl Playback {
+    /// Returns the state from before a reload. An embed stores nothing.
+    pub fn restore(is_embed: bool) -> Self {
+        let is_paused = !is_embed && session_storage::find(STORED).is_some();
+        Self { is_paused, before_trace: None }
+    }
+}
+
+impl Page {
+    /// Runs a command of the user's in the terminal, and lets time run unless they paused it. A
+    /// lesson keeps its own pace.
+    pub fn run_command(self, intent: Intent) {
+        if self.playback.get_value().before_trace.is_some() {
+            self.send(Intent::Select(None));
+        }
+        let is_held = self.playback.get_value().is_paused
+            || untrack(|| {
+                self.store.has_walkthrough() || self.store.clock.with(|it| it.is_rewound())
+            });
+        if !is_held && !self.store.playing.get_untracked() {
+            self.send(Intent::Play);
+        }
+        self.send(intent);
+    }
+
+    /// Opens the trace of a command at its first step. Closing it returns to the present.
+    pub fn open_trace(self, command: Subject) {
+        let Playback { is_paused, before_trace } = self.playback.get_value();
+        let (is_rewound, playing) =
+            self.store.clock.with_untracked(|it| (it.is_rewound(), it.playing));
+        let before_trace = before_trace.or((!is_rewound).then_some((playing, is_paused)));
+        self.select(command);
+        self.send(Intent::Seek(SeekTo::Step(0)));
+        self.playback.update_value(|playback| playback.before_trace = before_trace);
+    }
+
+    /// Notes what an intent that was just sent means for the playback.
+    pub(crate) fn follow_playback(self, intent: &Intent) {
+        match intent {
+            Intent::Play | Intent::CreateCluster(_) | Intent::Seek(SeekTo::Now) => {
+                self.set_paused(
+                    matches!(intent, Intent::Seek(_)) && self.playback.get_value().is_paused,
+                );
+            }
+            Intent::Pause | Intent::Step { .. } | Intent::Seek(_) => self.set_paused(true),
+            Intent::Select(subject) => {
+                let before = self.playback.try_update_value(|it| it.before_trace.take()).flatten();
+                if let (None, Some((playing, is_paused))) = (subject, before) {
+                    self.send(Intent::Seek(SeekTo::Now));
+                    self.set_paused(is_paused);
+                    if playing {
+                        self.send(Intent::Play);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn set_paused(self, is_paused: bool) {
+        self.playback.update_value(|playback| playback.is_paused = is_paused);
+        match (self.embed, is_paused) {
+            (true, _) => {}
+            (false, true) => _ = session_storage::put(STORED, ""),
+            (false, false) => session_storage::clear(STORED),
+        }
+    }
+}
