@@ -253,9 +253,7 @@ fn Prompt(
     view! {
         <Completions node=node/>
         <div class="terminal__prompt" class:terminal__prompt--busy=page.store.busy>
-            <span class="terminal__sign" aria-hidden="true">
-                {move || prompt_text(page)}
-            </span>
+            <span class="terminal__sign" aria-hidden="true">{move || prompt_text(page)}</span>
             <input
                 node_ref=node
                 id=INPUT

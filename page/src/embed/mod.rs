@@ -69,6 +69,7 @@ fn Embed(workspace: Workspace) -> impl IntoView {
     let columns = if panels.len() < panes.len() { 0 } else { panels.len() };
     let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
     let is_lesson = memo(move || is_aside.get() && page.selected.get() == Some(Subject::Script));
+    let is_small = move || page.layout.width.get() < 1180.0;
     release_focus_on_escape();
     let time = move || has_time.then(|| view! { <TimeBar/> });
     view! {
@@ -81,7 +82,7 @@ fn Embed(workspace: Workspace) -> impl IntoView {
             data-walkthrough=move || has_walkthrough.get().then_some("")
             data-lesson=move || is_lesson.get().then_some("")
             data-steps=move || page.store.by_steps.get().then_some("")
-            data-compact-time=move || (page.layout.height.get() < 640.0).then_some("")
+            data-compact-time=move || is_small().then_some("")
             data-columns=columns.to_string()
         >
             <Show when=move || is_lesson.get()><LessonHeader workspace=workspace/></Show>

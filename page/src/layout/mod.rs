@@ -68,7 +68,6 @@ pub fn Layout() -> impl IntoView {
     let is_comparing =
         memo(move || store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft);
     let is_editing = memo(move || store.editing.with(Option::is_some));
-    listen_for_terminal_key(page);
     view! {
         <IconSprite/>
         <SkipLink/>
@@ -179,6 +178,7 @@ fn SkipLink() -> impl IntoView {
 
 #[component]
 fn LeftColumn() -> impl IntoView {
+    listen_for_terminal_key(page());
     let label = t(Lang::resize_console);
     let height = page().layout.console_height;
     view! {

@@ -21,8 +21,6 @@ pub struct LayoutState {
     pub mode: Memo<LayoutMode>,
     /// The window's width in pixels.
     pub width: Memo<f64>,
-    /// The window's height in pixels.
-    pub height: Memo<f64>,
     /// Whether a wide window shows the dock instead of the columns.
     pub prefers_dock: RwSignal<bool>,
     /// Whether the dock fills the window.
@@ -62,7 +60,6 @@ impl LayoutState {
         let state = Self {
             mode: memo(move || LayoutMode::choose(window.get(), prefers_dock.get())),
             width: memo(move || window.get().0),
-            height: memo(move || window.get().1),
             prefers_dock,
             is_maximized: switch(1),
             left_open: switch(2),
