@@ -3,7 +3,7 @@
 //! Budgets count brotli bytes. Gzip sizes are printed too, because GitHub Pages serves gzip.
 
 use crate::console::{capture, step};
-use crate::files::files_below;
+use crate::files::{files_below, read};
 use crate::page::dist;
 use crate::{Result, tools};
 
@@ -36,7 +36,7 @@ struct PageFile {
 }
 
 /// Writes a brotli file beside every file of `dist/` and prints the sizes. Returns an error message
-/// for each part that is over its budget.
+/// for each part that is over its budget, and for a poster that states the wrong size.
 pub fn compress() -> Result<Vec<String>> {
     let mut files = measure()?;
     files.sort_by_key(|file| std::cmp::Reverse(file.bytes[1]));
@@ -52,7 +52,17 @@ pub fn compress() -> Result<Vec<String>> {
             errors.push(format!("{title}: {} bytes, over the budget of {brotli_max}", total[1]));
         }
     }
+    errors.extend(poster_error(&files)?);
     Ok(errors)
+}
+
+/// Returns an error message if the poster of an embed states another size than a click downloads.
+fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
+    let loaded = files.iter().filter(|file| !file.name.starts_with("embed/"));
+    let bytes: u64 = loaded.map(|file| file.bytes[1]).sum();
+    let size = format!(" {:.1} MB", bytes as f64 / 1e6);
+    let is_stated = read(&tools::root().join("embed/index.html"))?.matches(&size).count() == 2;
+    Ok((!is_stated).then(|| format!("embed/index.html must state{size} in both languages")))
 }
 
 /// Prints the sizes of `dist/` and fails if a part is over its budget.

@@ -1,7 +1,9 @@
 //! End-to-end tests from intents to view changes, on the teaching cluster.
 
 mod diagnosis;
+mod editing;
 mod network;
+mod posters;
 mod walkthrough;
 
 use super::EngineHost;
