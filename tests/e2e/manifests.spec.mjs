@@ -169,7 +169,7 @@ test("a download that stalls can be canceled", () =>
 /** Opens files, given as bytes by name, with the file picker. */
 async function open(page, files) {
   const chooser = page.waitForEvent("filechooser");
-  await page.locator("#size-menu").click();
+  await page.locator("#file-menu").click();
   await page.getByRole("menuitem", { name: "Open…" }).click();
   const entries = Object.entries(files);
   await (await chooser).setFiles(entries.map(([name, buffer]) => ({ name, buffer, mimeType: "text/plain" })));

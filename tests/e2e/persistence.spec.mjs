@@ -182,7 +182,7 @@ for (const variant of variants) {
       await run(page, "kubectl create namespace mine");
       await page.locator(".terminal__line", { hasText: "mine created" }).waitFor();
       const before = await settledState(page);
-      await page.locator("#size-menu").focus();
+      await page.locator("#file-menu").focus();
       await page.keyboard.press("Enter");
       await page.locator(".menu__item:focus").waitFor();
       await page.keyboard.press("Enter");
@@ -372,7 +372,7 @@ test("a saved cluster is restored from its file", () =>
     await steps["pods run"](page);
     const before = await settledState(page);
     const download = page.waitForEvent("download");
-    await page.locator("#size-menu").click();
+    await page.locator("#file-menu").click();
     await page.getByRole("menuitem", { name: "Save as file" }).click();
     const script = await readFile(await (await download).path(), "utf8");
     await visit({}, async (other) => {

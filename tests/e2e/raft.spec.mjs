@@ -364,7 +364,7 @@ test("the Raft view can be embedded on its own", () =>
     async (page) => {
       await waitForStep(page, 1);
       assert.equal(await page.locator(".header:visible, .page__left:visible").count(), 0);
-      const link = page.getByRole("link", { name: /open full/ });
+      const link = page.getByRole("link", { name: /Open full/ });
       assert.doesNotMatch(await link.getAttribute("href"), /embed/);
       await next(page);
       await assertAccessible(page);

@@ -14,7 +14,7 @@ const uiText = {
     output: "Terminal output",
     apply: /^Apply/,
     manifest: "Manifest",
-    exportImport: "Export or import a cluster",
+    exportImport: /^Export or import/,
     importField: "Import a real cluster",
     import: "Import",
     imported: /2 objects and 1 nodes\. Skipped: 1 that controllers will recreate/,
@@ -24,7 +24,7 @@ const uiText = {
     output: "터미널 출력",
     apply: /^적용/,
     manifest: "매니페스트",
-    exportImport: "클러스터 내보내기와 가져오기",
+    exportImport: /^내보내기와 가져오기/,
     importField: "실제 클러스터 가져오기",
     import: "가져오기",
     imported: /오브젝트 2개와 노드 1개를 가져왔습니다. 컨트롤러가 다시 만들 1개/,
@@ -150,7 +150,8 @@ test("kubectl edit opens the editor, and Apply finishes it", () =>
 for (const variant of variants) {
   test(`a cluster is exported and a real one is imported (${variant.name})`, () =>
     visit(variant, async (page, line, ui) => {
-      await page.getByRole("button", { name: ui.exportImport }).click();
+      await page.locator("#file-menu").click();
+      await page.getByRole("menuitem", { name: ui.exportImport }).click();
       const dialog = page.getByRole("dialog");
       await dialog.getByText("kind create cluster --config kind.yaml").waitFor();
       await assertAccessible(page);
@@ -183,7 +184,8 @@ for (const variant of variants) {
 
 test("the dialog fits a phone", () =>
   visit({ lang: "ko", size: sizes.phone }, async (page, line, ui) => {
-    await page.getByRole("button", { name: ui.exportImport }).click();
+    await page.locator("#file-menu").click();
+    await page.getByRole("menuitem", { name: ui.exportImport }).click();
     const width = await page.evaluate(() => document.documentElement.scrollWidth);
     assert.ok(width <= 390, `${width} px wide`);
     await assertAccessible(page);

@@ -57,12 +57,21 @@ impl Vi {
         let draft = files.all().into_iter().find(|(name, _)| *name == file.name);
         let resumed = self.opened.get_value().filter(|(before, _)| *before == file);
         let had_tab = resumed.as_ref().map_or(draft.is_some(), |(_, had_tab)| *had_tab);
-        let (name, text) = resumed.and(draft).unwrap_or((file.name.clone(), file.text.clone()));
-        files.put(name, text);
+        let unsaved = resumed.and(draft).map(|(_, text)| text).or_else(|| self.restored(&file));
+        files.put(file.name.clone(), unsaved.unwrap_or_else(|| file.text.clone()));
         self.opened.set_value(Some((file, had_tab)));
         self.state.set(ViState::Normal);
         self.error.set(None);
         self.page.focus_editor(Caret { line: 1, col: 1 });
+    }
+
+    /// Returns the draft of `file` in a session that was saved during this edit and has just opened.
+    fn restored(self, file: &FileView) -> Option<String> {
+        let is_fresh = self.page.change_count.get_untracked() == 0;
+        self.page.opened.with_untracked(|opened| {
+            let drafts = &opened.as_ref().filter(|_| is_fresh)?.files;
+            Some(drafts.iter().find(|draft| draft.name == file.name)?.text.clone())
+        })
     }
 
     /// Returns whether the active file is the one that a program waits for.
