@@ -31,6 +31,8 @@ pub enum MemberAction {
     CorruptSnapshot,
     /// Stops the process and empties its data directory.
     Wipe,
+    /// Crashes the machine like `Crash`, but the member stays down until it is started.
+    CrashStop,
 }
 
 /// An action on a message between etcd members.
@@ -58,6 +60,7 @@ impl fmt::Display for MemberAction {
             Self::Resume => "resume",
             Self::TimeOut => "timeout",
             Self::Crash => "crash",
+            Self::CrashStop => "crash-stop",
             Self::SlowDisk { micros } => return write!(f, "slow-disk {}", Micros(*micros)),
             Self::FullDisk { is_full: true } => "full-disk",
             Self::FullDisk { is_full: false } => "free-disk",

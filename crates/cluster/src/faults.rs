@@ -51,11 +51,13 @@ impl Cluster {
                 self.etcd_hosts[n].is_full = is_full;
                 etcd::Fault::FullDisk(is_full)
             }
-            MemberAction::Crash => {
+            MemberAction::Crash | MemberAction::CrashStop => {
                 if self.is_running(component) {
                     self.etcd_hosts[n].loses_unsynced = true;
                     self.stop(component, record, sink);
-                    self.queue.push(self.now + CRASH_DOWNTIME, Event::Start(component));
+                    if action == MemberAction::Crash {
+                        self.queue.push(self.now + CRASH_DOWNTIME, Event::Start(component));
+                    }
                 }
                 return;
             }

@@ -309,6 +309,7 @@ fn member_action(tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
         "resume" => MemberAction::Resume,
         "timeout" => MemberAction::TimeOut,
         "crash" => MemberAction::Crash,
+        "crash-stop" => MemberAction::CrashStop,
         "slow-disk" => {
             let delay = tokens.require("a disk delay")?.duration()?;
             MemberAction::SlowDisk { micros: delay.as_micros() as u64 }
@@ -320,8 +321,8 @@ fn member_action(tokens: &mut Tokens<'_>) -> Result<MemberAction, ScriptError> {
         "wipe" => MemberAction::Wipe,
         _ => {
             return Err(token.error(
-                "expected pause, resume, timeout, crash, slow-disk, full-disk, free-disk, \
-                 corrupt-data, corrupt-snapshot or wipe",
+                "expected pause, resume, timeout, crash, crash-stop, slow-disk, full-disk, \
+                 free-disk, corrupt-data, corrupt-snapshot or wipe",
             ));
         }
     })
