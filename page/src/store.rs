@@ -17,7 +17,7 @@ use orrery_view::download::DownloadRequest;
 use orrery_view::editor::{Correction, Diagnostic, ExampleGroup, FileView};
 use orrery_view::flight::{Flight, StepView};
 use orrery_view::host::Change;
-use orrery_view::inspector::InspectorView;
+use orrery_view::inspector::{InspectorView, Section};
 use orrery_view::lanes::LanesView;
 use orrery_view::network::NetworkView;
 use orrery_view::node::{BalancerView, MasterView, WorkerView};
@@ -242,6 +242,8 @@ pub struct ViewStore {
     pub comparison: RwSignal<Option<Arc<Comparison>>>,
     /// The inspector's contents.
     pub inspector: RwSignal<Option<Arc<InspectorView>>>,
+    /// The inspector's summary, which changes more often than the rest.
+    pub summary: RwSignal<Vec<Section>>,
     /// The Raft sandbox without its election timers; updated only while visible.
     pub raft: RwSignal<Arc<RaftView>>,
     /// The Network view; updated only while visible.
@@ -306,6 +308,7 @@ impl ViewStore {
             branches: RwSignal::new(Vec::new()),
             comparison: RwSignal::new(None),
             inspector: RwSignal::new(None),
+            summary: RwSignal::default(),
             raft: RwSignal::new(Arc::default()),
             network: RwSignal::new(Arc::default()),
             timers: RwSignal::new(Vec::new()),
@@ -352,7 +355,10 @@ impl ViewStore {
             Change::Lanes(lanes) => self.lanes.set(lanes),
             Change::Branches(branches) => set_if_changed(self.branches, branches),
             Change::Comparison(comparison) => set_if_changed(self.comparison, comparison),
+            Change::Summary(summary) => set_if_changed(self.summary, summary),
             Change::Inspector(inspector) => {
+                let summary = inspector.as_ref().map(|view| view.summary.clone());
+                set_if_changed(self.summary, summary.unwrap_or_default());
                 set_if_changed(self.inspector, inspector);
                 self.update_by_steps();
             }

@@ -6,7 +6,8 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use orrery_cluster::{
-    Cluster, Command, Component, Origin, PayloadSummary, Record, StoreVerb, Topology, Writer,
+    Cluster, Command, Component, MemberAction, Origin, PayloadSummary, Record, StoreVerb, Topology,
+    Writer,
 };
 use orrery_controllers as controllers;
 use orrery_etcd as etcd;
@@ -19,7 +20,7 @@ use orrery_scheduler::explain::{Decided, Decision};
 use orrery_timeline::{self as timeline, Payload, Timeline};
 use orrery_view::story::{ActivityEvent, Actor, Fault};
 use orrery_view::stream::RecordKind;
-use orrery_view::subject::{Location, ObjectId, Subject};
+use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
 use super::names::{address_location, component_location, id_from_store_key, object_id, subject};
 use super::wake_reasons;
@@ -163,7 +164,6 @@ fn event(
 
 /// Returns the actor for a component; `None` stands for the user.
 pub fn actor_at(location: Option<&Location>) -> Actor {
-    use orrery_view::subject::Part;
     match location {
         None => Actor::Person,
         Some(Location::Balancer) => Actor::Balancer,
@@ -250,6 +250,9 @@ pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
         Command::Mend { a, b } => ActivityEvent::Fault(Fault::HealLink(name(a), name(b))),
         Command::Isolate { host } => ActivityEvent::Fault(Fault::Isolate(name(host))),
         Command::MendAll => ActivityEvent::Fault(Fault::HealAll),
+        Command::Member { host, deed: MemberAction::CrashStop } => {
+            ActivityEvent::Fault(Fault::StopPart(Location::part(host, Part::Etcd)))
+        }
         Command::Finish { .. }
         | Command::Drill { .. }
         | Command::CutOneWay { .. }

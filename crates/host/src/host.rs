@@ -30,7 +30,7 @@ use super::picture::PictureTracker;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::walkthrough::WalkthroughState;
-use super::work::{Skip, Work, timeline_step_size};
+use super::work::Work;
 use super::{document, editor, flights, inspect, raft_actions, steps};
 use orrery_manifest::Diagnoser;
 
@@ -77,7 +77,7 @@ pub struct EngineHost {
     pub(super) loader: Option<Box<DocumentLoader>>,
     pub(super) diagnoser: Diagnoser,
     /// A copy of the session that runs a step speculatively, until the step finds its event.
-    speculative: Option<Box<Session>>,
+    pub(super) speculative: Option<Box<Session>>,
     /// The first record of the displayed step; `None` if no step is displayed.
     pub(super) step_from: Option<RecordId>,
     /// True if anything changed since the last frame.
@@ -134,6 +134,10 @@ impl EngineHost {
 
     /// Executes a command at the current position, and notifies the page if that forks a branch.
     pub(super) fn execute(&mut self, command: Command) {
+        // A step that is still searching runs on a copy that lacks this command.
+        if self.speculative.take().is_some() && self.work.is_step() {
+            self.work = Work::Idle;
+        }
         let before = self.session.active();
         self.session.execute(command);
         let after = self.session.active();
@@ -145,57 +149,6 @@ impl EngineHost {
     pub(super) fn send_to_terminal(&mut self, command: Command) {
         self.execute(command);
         self.work.line_typed(self.session.cluster());
-    }
-
-    fn step(&mut self, step_size: StepSize, back: bool) {
-        if step_size == StepSize::Walkthrough {
-            return self.step_walkthrough(back);
-        }
-        self.step_from = Some(self.session.cluster().next_record());
-        if back {
-            self.session.step_back(timeline_step_size(step_size));
-            while self.skipped_events(step_size).is_some_and(|skip| skip.covers(&self.session)) {
-                self.session.step_back(timeline_step_size(step_size));
-            }
-            self.work = Work::Idle;
-            self.step_from = None;
-        } else {
-            self.work =
-                Work::step(step_size, self.skipped_events(step_size), self.session.cluster());
-            // Another message always follows, but another write or action may not.
-            let may_miss = matches!(self.work, Work::Step(..)) && step_size != StepSize::Message;
-            self.speculative = may_miss.then(|| Box::new(self.session.clone()));
-            // Most steps are short, so the first slice runs immediately.
-            self.run_slice(Duration::ZERO);
-        }
-    }
-
-    /// Runs one slice of work. A step that may find nothing runs on `speculative`.
-    fn run_slice(&mut self, budget: Duration) -> Slice {
-        let is_step = matches!(self.work, Work::Step(..));
-        let Some(mut speculative) = self.speculative.take().filter(|_| is_step) else {
-            return self.work.run_slice(&mut self.session, budget);
-        };
-        let slice = self.work.run_slice(&mut speculative, budget);
-        match self.work {
-            Work::Step(..) => self.speculative = Some(speculative),
-            Work::Missed => {
-                self.work = Work::Idle;
-                self.step_from = None;
-                self.out.push(Change::Notice(Notice::NothingAhead));
-            }
-            _ => self.session = *speculative,
-        }
-        slice
-    }
-
-    /// Returns the events that a step of `step_size` passes over.
-    fn skipped_events(&self, step_size: StepSize) -> Option<Skip> {
-        match (self.sandbox.open, self.sandbox.skips_heartbeats) {
-            _ if step_size != StepSize::Message => None,
-            (false, _) => Some(Skip::Timers),
-            (true, skipped_events) => skipped_events.then_some(Skip::Heartbeats),
-        }
     }
 
     pub(super) fn seek(&mut self, to: SeekTo) {
@@ -332,6 +285,10 @@ impl EngineHost {
     fn inspect(&mut self) {
         let view = self.inspector.update(&self.session, &self.pictures, &self.history);
         self.out.extend(view.map(Change::Inspector));
+        if self.is_due(UpdateSlot::Clock) {
+            let summary = self.inspector.update_summary(self.session.cluster(), &self.pictures);
+            self.out.extend(summary.map(Change::Summary));
+        }
     }
 
     pub(super) fn select(&mut self, subject: Option<Subject>) {

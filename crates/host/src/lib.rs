@@ -48,6 +48,7 @@ mod raft_messages;
 mod replay;
 mod sandbox;
 mod server;
+mod stepping;
 mod steps;
 mod throttle;
 mod wake_reasons;

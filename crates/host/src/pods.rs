@@ -40,6 +40,7 @@ pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) ->
         node: pod.is_assigned().then(|| pod.spec.node_name.clone()),
         look: PodDisplayState::from_status(&row.status, pod.is_ready()),
         status: row.status,
+        ip: pod.status.pod_ip.clone(),
         ready: row.ready,
         restarts: row.restarts,
         message: unscheduled.map_or_else(SmolStr::default, |condition| condition.message.clone()),

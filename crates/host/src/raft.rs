@@ -140,8 +140,6 @@ impl RaftSandbox {
             return stopped_member(cluster, at, leader, name, window);
         };
         let node = member.node();
-        let leads = node.role() == Role::Leader;
-        let timer = node.election_elapsed() * 100 / node.randomized_election_timeout().max(1);
         let is_campaigning = matches!(node.role(), Role::Candidate | Role::PreCandidate);
         let votes = node.votes().filter(|_| is_campaigning);
         let peer_progress = leader.filter(|leader| leader.node().id() != node.id());
@@ -168,7 +166,7 @@ impl RaftSandbox {
             term: node.term(),
             vote: (node.vote() != 0).then(|| name_of(cluster, node.vote())),
             votes: votes.map(|(id, granted)| (name_of(cluster, id), granted)).collect(),
-            timer_percent: (!leads).then_some(timer.min(100) as u8),
+            timer_percent: timer_percent(member),
             busy: member.phases(),
             log: LogEdges {
                 last: node.last_index(),
@@ -197,6 +195,24 @@ impl RaftSandbox {
             }
         }
     }
+}
+
+/// Returns the elapsed part of a member's election timeout; `None` for a leader.
+fn timer_percent(member: &Member<Stored>) -> Option<u8> {
+    let node = member.node();
+    let percent = node.election_elapsed() * 100 / node.randomized_election_timeout().max(1);
+    (node.role() != Role::Leader).then_some(percent.min(100) as u8)
+}
+
+/// Returns a value that changes whenever the view draws a member or its log differently.
+pub fn member_states(cluster: &Cluster) -> Vec<Option<impl PartialEq + use<>>> {
+    let state = |member: &Member<Stored>| {
+        let node = member.node();
+        let log =
+            [node.last_index(), node.stable_index(), node.commit_index(), node.applied_index()];
+        (node.role(), node.term(), log, member.phases(), member.is_paused(), timer_percent(member))
+    };
+    (0..cluster.topology().masters()).map(|at| cluster.etcd(at).map(state)).collect()
 }
 
 /// Returns a fingerprint of the member state that the invariants depend on.

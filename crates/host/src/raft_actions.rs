@@ -2,7 +2,7 @@
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{self as cluster, Cluster, Command, Tuning};
+use orrery_cluster::{self as cluster, Cluster, Command, Component, Tuning};
 use orrery_view::raft::{Cables, MemberAction, MessageAction, RaftAction, Timing};
 
 use super::raft::is_cut;
@@ -24,7 +24,8 @@ pub fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
                 MemberAction::TimeOut => cluster::MemberAction::TimeOut,
                 MemberAction::Pause => cluster::MemberAction::Pause,
                 MemberAction::Resume => cluster::MemberAction::Resume,
-                MemberAction::Crash => cluster::MemberAction::Crash,
+                MemberAction::Crash => cluster::MemberAction::CrashStop,
+                MemberAction::Start => return start(host, cluster).into_iter().collect(),
                 MemberAction::SlowDisk(ms) => {
                     cluster::MemberAction::SlowDisk { micros: u64::from(*ms) * 1000 }
                 }
@@ -53,6 +54,15 @@ pub fn commands(action: &RaftAction, cluster: &Cluster) -> Vec<Command> {
         RaftAction::Mend(a, b) => vec![Command::Mend { a: a.to_string(), b: b.to_string() }],
         RaftAction::Isolate(host) => vec![Command::Isolate { host: host.to_string() }],
     }
+}
+
+/// Returns the command that starts a stopped member, or its machine if that is off.
+fn start(name: &str, cluster: &Cluster) -> Option<Command> {
+    let host = cluster.topology().host(name)?;
+    Some(match cluster.network().is_up(host) {
+        true => Command::Start { component: Component::Etcd(u8::try_from(host.0).ok()?) },
+        false => Command::PowerOn { host: name.to_string() },
+    })
 }
 
 /// Returns the commands that set every uncut link between masters to `quality`.

@@ -128,7 +128,8 @@ const fn is_response(content: &PayloadSummary) -> bool {
     )
 }
 
-const fn is_peer(summary: &Summary) -> bool {
+/// Returns whether a message goes from one member to another.
+pub const fn is_peer(summary: &Summary) -> bool {
     summary.from.port == port::ETCD_PEER && summary.to.port == port::ETCD_PEER
 }
 

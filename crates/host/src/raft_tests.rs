@@ -6,15 +6,17 @@ use std::sync::Arc;
 use crate::EngineHost;
 use orrery_cluster::Config;
 use orrery_sim::Duration;
-use orrery_view::clock::ClockView;
+use orrery_view::clock::{ClockView, StepSize};
 use orrery_view::console::{ConsoleChange, Line};
 use orrery_view::host::{Change, Host};
+use orrery_view::i18n::Lang;
 use orrery_view::inspector::InspectorView;
 use orrery_view::intent::Intent;
 use orrery_view::library::RAFT;
 use orrery_view::node::RaftRole;
 use orrery_view::picture::PictureChange;
-use orrery_view::raft::{RaftMember, RaftView, SandboxMembers};
+use orrery_view::raft::{MemberAction, RaftAction, RaftMember, RaftView, SandboxMembers};
+use orrery_view::story::plain;
 use orrery_view::subject::Subject;
 
 /// A fake page with the Raft view open.
@@ -26,6 +28,7 @@ struct SandboxPage {
     /// The masters in the picture.
     masters: BTreeSet<smol_str::SmolStr>,
     output: Vec<String>,
+    caption: String,
 }
 
 impl SandboxPage {
@@ -36,7 +39,8 @@ impl SandboxPage {
             BTreeSet::new(),
             Vec::new(),
         );
-        let mut page = Self { host, raft, clock, inspector, masters, output };
+        let mut page =
+            Self { host, raft, clock, inspector, masters, output, caption: String::new() };
         page.send(Intent::Bench(true));
         page
     }
@@ -63,6 +67,10 @@ impl SandboxPage {
             match change {
                 Change::Raft(raft) => self.raft = raft,
                 Change::Clock(clock) => self.clock = clock,
+                Change::Step(step) => {
+                    self.caption =
+                        step.deed.map_or_else(String::new, |it| plain(&Lang::En.event(&it)));
+                }
                 Change::Inspector(view) => self.inspector = view,
                 Change::Console(ConsoleChange::Clear) => self.output.clear(),
                 Change::Console(ConsoleChange::Lines(lines)) => {
@@ -79,6 +87,12 @@ impl SandboxPage {
         }
         let violated: Vec<_> = self.raft.lamps.iter().filter(|(_, holds)| !holds).collect();
         assert!(violated.is_empty(), "{violated:?} at {:?}", self.clock);
+    }
+
+    /// Presses Step, and returns the new position and caption.
+    fn step(&mut self, grain: StepSize, back: bool) -> (u64, String) {
+        self.send(Intent::Step { grain, back });
+        (self.clock.position, self.caption.clone())
     }
 
     /// Steps forward to lesson step `step`, counted from 1.
@@ -111,6 +125,70 @@ impl SandboxPage {
         };
         self.raft.members.iter().map(log).collect()
     }
+}
+
+#[test]
+fn every_step_by_message_changes_the_view_and_can_be_taken_back() {
+    let mut page = SandboxPage::of(Config::teaching(7));
+    page.send(Intent::Run("kubectl create deployment web --image=nginx".into()));
+    let drawn = |page: &SandboxPage| {
+        let messages: Vec<_> = page.raft.messages.iter().map(|message| message.id).collect();
+        (page.raft.members.clone(), messages)
+    };
+    let mut stops = Vec::new();
+    for _ in 0..400 {
+        let before = drawn(&page);
+        let stop = page.step(StepSize::Message, false);
+        assert_ne!(drawn(&page), before, "{stop:?}");
+        assert!(!stop.1.contains("Raft clock") && !stop.1.contains("kube-proxy"), "{stop:?}");
+        stops.push(stop);
+    }
+    for text in ["sends heartbeats", ": heartbeat response", "election timer", "append"] {
+        assert!(stops.iter().any(|(_, caption)| caption.contains(text)), "{text}: {stops:?}");
+    }
+    for stop in stops.iter().rev().skip(1).take(60) {
+        assert_eq!(page.step(StepSize::Message, true), *stop);
+    }
+}
+
+#[test]
+fn larger_steps_back_stop_where_steps_forward_did() {
+    for size in [StepSize::Tick, StepSize::Phase, StepSize::Commit] {
+        let mut page = SandboxPage::of(Config::teaching(7));
+        let stops = [(); 3].map(|()| page.step(size, false));
+        assert_eq!(
+            [page.step(size, true), page.step(size, true)],
+            [1, 0].map(|at| stops[at].clone())
+        );
+    }
+}
+
+#[test]
+fn time_stands_still_if_only_skipped_events_follow() {
+    let mut page = SandboxPage::of(Config::etcd(1, 3, 0));
+    page.send(Intent::Fold(true));
+    let before = page.clock.position;
+    assert_eq!(page.step(StepSize::Message, false).0, before);
+}
+
+#[test]
+fn crashed_member_stays_down_until_it_is_started() {
+    let mut page = SandboxPage::of(Config::teaching(7));
+    let leader = |page: &SandboxPage| {
+        let leader = page.raft.members.iter().find(|member| member.role == RaftRole::Leader);
+        leader.map(|member| member.name.clone())
+    };
+    let old = leader(&page).expect("a leader was elected");
+    page.send(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Crash)));
+    assert_eq!(page.caption, format!("You stopped {old}/etcd"));
+    let until = page.clock.time + Duration::from_secs(30);
+    while page.clock.time < until {
+        page.step(StepSize::Commit, false);
+    }
+    assert_eq!(page.member(&old).actions(), [MemberAction::Start]);
+    assert!(leader(&page).is_some_and(|new| new != old));
+    page.send(Intent::Raft(RaftAction::Member(old.clone(), MemberAction::Start)));
+    assert!(page.member(&old).runs);
 }
 
 #[test]

@@ -1,8 +1,8 @@
 //! Summarizes the last step: its caption, the components involved and the objects changed.
 
-use orrery_cluster::{Cluster, PayloadSummary, Record};
+use orrery_cluster::{Cluster, Component, Record};
 use orrery_etcd as etcd;
-use orrery_etcd::raft::MessageType;
+use orrery_etcd::raft::Role;
 use orrery_sim::RecordId;
 use orrery_timeline as timeline;
 use orrery_view::clock::StepSize;
@@ -12,7 +12,7 @@ use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Location, Subject};
 
 use super::events::{Records, describe, kind};
-use super::names::{address_location, id_from_store_key};
+use super::names::id_from_store_key;
 
 /// Maximum number of records searched for a caption while playing.
 const LATEST_MAX: usize = 200;
@@ -53,10 +53,8 @@ pub fn step(from: RecordId, step_size: StepSize, records: &Records, cluster: &Cl
         step.deed = match view.event {
             // A command that resumes is not worth a caption.
             ActivityEvent::Woke(_, WakeReason::GoOn) => None,
-            ActivityEvent::Woke(location, WakeReason::Tick)
-                if sends_heartbeats(&location, cluster) =>
-            {
-                Some(ActivityEvent::Woke(location, WakeReason::SendHeartbeats))
+            ActivityEvent::Woke(location, WakeReason::Tick) => {
+                Some(ActivityEvent::Woke(location, tick_effect(&main.payload, cluster)))
             }
             deed => Some(deed),
         };
@@ -65,14 +63,14 @@ pub fn step(from: RecordId, step_size: StepSize, records: &Records, cluster: &Cl
     step
 }
 
-/// Returns whether the etcd member at `location` has just sent a heartbeat.
-fn sends_heartbeats(location: &Location, cluster: &Cluster) -> bool {
-    cluster.in_flight().any(|(_, _, packet)| {
-        let said = PayloadSummary::of(&packet.payload);
-        packet.sent >= cluster.now()
-            && matches!(said, PayloadSummary::Raft { kind: MessageType::MsgHeartbeat, .. })
-            && address_location(packet.from, cluster.topology()) == *location
-    })
+/// Returns what the Raft tick in `record` has just done, which depends on the member's role.
+fn tick_effect(record: &Record, cluster: &Cluster) -> WakeReason {
+    let Record::Timer(Component::Etcd(at), _) = record else { return WakeReason::Tick };
+    match cluster.etcd(*at).filter(|member| !member.is_paused()).map(|member| member.node()) {
+        Some(node) if node.role() != Role::Leader => WakeReason::ElectionTimer,
+        Some(node) if node.progress().count() > 1 => WakeReason::SendHeartbeats,
+        _ => WakeReason::Tick,
+    }
 }
 
 /// Returns whether a record reports a committed etcd log entry.

@@ -7,7 +7,7 @@ use std::ops::Bound;
 use orrery_api::types::{Deployment, Pod, Taint};
 use orrery_api::{Object, Resource};
 use orrery_apiserver::{PREFIX, Stored};
-use orrery_cluster::{Cluster, Limit, Record, Session, Stepped, Style, Timer};
+use orrery_cluster::{Cluster, Limit, Session, Stepped, Style};
 use orrery_etcd::Member;
 use orrery_sim::{Duration, Time};
 use orrery_timeline as timeline;
@@ -15,7 +15,8 @@ use orrery_view::clock::StepSize;
 use orrery_view::host::Slice;
 
 use super::picture::Keys;
-use super::{console, flights, nodes};
+use super::stepping::Skip;
+use super::{console, nodes};
 
 /// Maximum number of events per slice. An event takes 3 to 10 µs in a browser.
 const SLICE: u64 = 128;
@@ -26,6 +27,8 @@ const SLICE_PLAYED: u64 = 16;
 const STEP_MAX: Duration = Duration::from_secs(600);
 /// Maximum simulated time to search for a new Raft term, which may never start.
 const TERM_MAX: Duration = Duration::from_secs(30);
+/// Maximum simulated time that a step by message skips: twice the longest election timeout.
+const SKIP_MAX: Duration = Duration::from_secs(100);
 /// Maximum simulated time that a line typed while paused may run: enough for `kubectl run -it` to
 /// pull a small image and open its shell.
 const LINE_MAX: Duration = Duration::from_secs(5);
@@ -87,18 +90,18 @@ impl Work {
                     Stepped::Arrived => Self::Idle,
                     Stepped::Nothing => Self::Missed,
                 };
-                working(matches!(self, Self::Step(..)))
+                working(self.is_step())
             }
             Self::Skipping(skip, until) => {
                 for _ in 0..SLICE {
-                    let limit = Limit { events: 1, time: until.since(session.cluster().now()) };
-                    let stepped = session.step(timeline::StepSize::Message, limit);
-                    if stepped != Stepped::Arrived || !skip.covers(session) {
-                        *self = Self::Idle;
-                        break;
+                    match skip.advance(session, until.since(session.cluster().now())) {
+                        Some(false) => continue,
+                        None if skip != Skip::Timers => *self = Self::Missed,
+                        _ => *self = Self::Idle,
                     }
+                    break;
                 }
-                working(*self != Self::Idle)
+                working(self.is_step())
             }
             Self::Seek(_) => {
                 if session.seek_on(SLICE) {
@@ -112,10 +115,15 @@ impl Work {
     /// Returns the state for a step from the current position, passing over `skip` events.
     pub fn step(step_size: StepSize, skip: Option<Skip>, cluster: &Cluster) -> Self {
         if let Some(kind) = skip {
-            return Self::Skipping(kind, cluster.now() + TERM_MAX);
+            return Self::Skipping(kind, cluster.now() + SKIP_MAX);
         }
         let time = if step_size == StepSize::Term { TERM_MAX } else { STEP_MAX };
         Self::Step(step_size, cluster.now() + time)
+    }
+
+    /// Returns whether a step is searching for its event.
+    pub const fn is_step(self) -> bool {
+        matches!(self, Self::Step(..) | Self::Skipping(..))
     }
 
     /// Returns the progress of a seek, in percent.
@@ -131,38 +139,6 @@ impl Work {
         if !matches!(self, Self::Play | Self::Boot) {
             *self = Self::Line(cluster.now() + LINE_MAX);
         }
-    }
-}
-
-/// The events that a step passes over.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Skip {
-    /// Timers that fired with no visible effect.
-    Timers,
-    /// Heartbeats, their responses and Raft ticks.
-    Heartbeats,
-}
-
-impl Skip {
-    /// Returns whether the last event is one to skip.
-    pub fn covers(self, session: &Session) -> bool {
-        use orrery_etcd as etcd;
-        let position = session.cluster().moment().position.checked_sub(1);
-        let Some(position) = position else { return false };
-        let records = session.timeline();
-        let emitted = records.from(records.first_at(position));
-        let mut emitted = emitted.take_while(|(_, record)| record.position == position).peekable();
-        emitted.peek().is_some()
-            && emitted.all(|(_, record)| match (self, &record.payload) {
-                (Self::Timers, Record::Timer(..)) => true,
-                (Self::Heartbeats, Record::Timer(_, Timer::Etcd(timer))) => {
-                    *timer == etcd::Timer::Tick
-                }
-                (Self::Heartbeats, Record::Message(summary) | Record::Lost(summary)) => {
-                    flights::is_heartbeat(&summary.said)
-                }
-                _ => false,
-            })
     }
 }
 

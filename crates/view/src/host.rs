@@ -17,7 +17,7 @@ use super::download::DownloadRequest;
 use super::editor::{Caret, Correction, Diagnostic, ExampleGroup, FileView, Suggestions};
 use super::flight::{Flight, StepView};
 use super::i18n::Lang;
-use super::inspector::InspectorView;
+use super::inspector::{InspectorView, Section};
 use super::intent::Intent;
 use super::lanes::LanesView;
 use super::network::NetworkView;
@@ -102,6 +102,8 @@ pub enum Change {
     Comparison(Option<Arc<Comparison>>),
     /// The details of the selected subject, if any.
     Inspector(Option<Arc<InspectorView>>),
+    /// The selected object's summary, when time alone has changed it, as it does `Age`.
+    Summary(Vec<Section>),
     /// The Raft sandbox, sent while it is visible.
     Raft(Arc<RaftView>),
     /// The Network view, sent while it is visible.

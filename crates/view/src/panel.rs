@@ -45,6 +45,8 @@ pub enum Topic {
     Refusal(Option<SmolStr>),
     /// What is assumed of the programs of a pod or workload, and the form that overrides it.
     Behavior(Subject),
+    /// The reason that a subject's Logs tab is empty.
+    NoLogs(Subject),
 }
 
 /// The state of the filter controls above a panel.

@@ -103,6 +103,8 @@ pub struct PodView {
     pub look: PodDisplayState,
     /// The text of the STATUS column.
     pub status: SmolStr,
+    /// The pod's IP address; empty until it has one.
+    pub ip: SmolStr,
     /// The ready and total container counts.
     pub ready: (u16, u16),
     /// The restart count, summed over the containers.

@@ -88,6 +88,7 @@ fn pod(picture: &mut Picture, owners: &mut Owners, fixture: &PodFixture<'_>) {
         node: fixture.node.map(SmolStr::from),
         look: PodDisplayState::from_status(fixture.status, fixture.ready),
         status: fixture.status.into(),
+        ip: SmolStr::default(),
         ready: (u16::from(fixture.ready), 1),
         restarts: if fixture.status == "CrashLoopBackOff" { 4 } else { 0 },
         message: if is_unscheduled {

@@ -130,6 +130,7 @@ pub enum WakeReason {
     Check,
     GoOn,
     SendHeartbeats,
+    ElectionTimer,
 }
 
 /// A fault that the user can inject or clear.

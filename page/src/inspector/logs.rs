@@ -6,19 +6,23 @@ use leptos::prelude::*;
 
 use crate::derived::memo;
 use crate::page::page;
+use crate::panel::TopicPanel;
 use orrery_view::inspector::InspectorView;
+use orrery_view::panel::Topic;
 
-/// The tail of the logs.
+/// The tail of the logs, or the reason that there are none.
 #[component]
 pub fn Logs(view: Arc<InspectorView>) -> impl IntoView {
     let page = page();
+    let topic = Topic::NoLogs(view.subject.clone());
     let text = memo(move || {
         // The clock updates a few times per second, often enough to follow the logs.
         page.store.clock.track();
-        match page.with_host(|host| host.logs(&view.subject)) {
-            text if text.is_empty() => page.lang.get().no_logs().to_string(),
-            text => text,
-        }
+        page.with_host(|host| host.logs(&view.subject))
     });
-    view! { <pre class="yaml__text logs" tabindex="0">{move || text.get()}</pre> }
+    let is_empty = memo(move || text.with(String::is_empty));
+    move || match is_empty.get() {
+        true => view! { <TopicPanel topic=topic.clone()/> }.into_any(),
+        false => view! { <pre class="yaml__text logs" tabindex="0">{text}</pre> }.into_any(),
+    }
 }

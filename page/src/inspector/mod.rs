@@ -100,8 +100,7 @@ fn panel(chosen: &str, view: Arc<InspectorView>, why: why::WhyState) -> AnyView 
     let subject = view.subject.clone();
     match chosen {
         "summary" => {
-            view! { <summary::Summary view=view/><TopicPanel topic=Topic::Resources(subject)/> }
-                .into_any()
+            view! { <summary::Summary/><TopicPanel topic=Topic::Resources(subject)/> }.into_any()
         }
         "yaml" => view! { <yaml::Yaml view=view/> }.into_any(),
         "events" => view! { <events::Events view=view/> }.into_any(),

@@ -1,18 +1,17 @@
 //! The Summary tab: an object's fields under their Kubernetes names.
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 
 use crate::page::page;
 use crate::text::StateIcon;
-use orrery_view::inspector::{Field, InspectorView, Section, Value};
+use orrery_view::inspector::{Field, Section, Value};
 
 /// The fields, grouped into sections.
 #[component]
-pub fn Summary(view: Arc<InspectorView>) -> impl IntoView {
-    let sections = view.summary.clone().into_iter();
-    sections.map(|section| view! { <SectionView section=section/> }).collect_view()
+pub fn Summary() -> impl IntoView {
+    let summary = page().store.summary;
+    let section = |section| view! { <SectionView section=section/> };
+    move || summary.get().into_iter().map(section).collect_view()
 }
 
 #[component]

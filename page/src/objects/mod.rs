@@ -12,6 +12,7 @@ use super::widgets::{Empty, TreeGrid};
 use crate::derived::memo;
 use orrery_view::i18n::Lang;
 use orrery_view::object::{Leaf, NodeKey, tree_rows};
+use orrery_view::pod::{PodId, PodView};
 use orrery_view::subject::{ObjectId, Subject};
 
 #[component]
@@ -71,6 +72,8 @@ pub fn Objects() -> impl IntoView {
                         text(Lang::column_name),
                         text(Lang::column_ready),
                         text(Lang::column_status),
+                        text(Lang::column_node),
+                        text(Lang::column_ip),
                     ]
                     rows=Signal::from(rows)
                     delegate=delegate
@@ -87,7 +90,7 @@ fn leaves(page: Page) -> Vec<Leaf> {
         let owner = objects.cell(&id)?.with_untracked(|object| object.owner.clone());
         Some(Leaf { key: NodeKey::Object(id.clone()), id, owner })
     };
-    let pod = |id: orrery_view::pod::PodId| {
+    let pod = |id: PodId| {
         let (object, owner) =
             pods.cell(&id)?.with_untracked(|pod| (pod.object(), pod.controller.clone()));
         Some(Leaf { key: NodeKey::Pod(id), id: object, owner })
@@ -124,7 +127,7 @@ fn cells(key: &NodeKey) -> Cells {
             };
             Cells {
                 name: view! { <strong class="objects__space">{shown}</strong> }.into_any(),
-                rest: vec![().into_any(), ().into_any()],
+                rest: [(); 4].map(IntoAny::into_any).into(),
             }
         }
         NodeKey::Object(id) => object_cells(page, id),
@@ -164,20 +167,29 @@ fn object_cells(page: Page, id: &ObjectId) -> Cells {
             </span>
         }
         .into_any(),
-        rest: vec![meter.into_any(), view! { <span class="mono dim">{note}</span> }.into_any()],
+        rest: vec![
+            meter.into_any(),
+            view! { <span class="mono dim">{note}</span> }.into_any(),
+            ().into_any(),
+            ().into_any(),
+        ],
     }
 }
 
-fn pod_cells(page: Page, id: &orrery_view::pod::PodId) -> Cells {
+fn pod_cells(page: Page, id: &PodId) -> Cells {
     let Some(cell) = page.store.pods.cell(id) else {
         return Cells { name: ().into_any(), rest: Vec::new() };
     };
     let (name, slot) = cell.with_untracked(|pod| (pod.name.to_string(), pod.owner.slot));
-    let (state_cell, ready_cell) = (cell.clone(), cell.clone());
+    let field = |read: fn(&PodView) -> String| {
+        let cell = cell.clone();
+        view! { <span class="mono">{move || cell.with(read)}</span> }.into_any()
+    };
+    let ready = field(|pod| format!("{}/{}", pod.ready.0, pod.ready.1));
+    let node = field(|pod| pod.node.clone().unwrap_or_default().to_string());
+    let ip = field(|pod| pod.ip.to_string());
+    let state_cell = cell.clone();
     let state = Signal::derive(move || state_cell.with(|pod| pod.look));
-    let ready = move || ready_cell.with(|pod| format!("{}/{}", pod.ready.0, pod.ready.1));
-    let node_cell = cell.clone();
-    let node = move || node_cell.with(|pod| pod.node.clone().unwrap_or_default().to_string());
     let status = move || cell.with(|pod| pod.status.to_string());
     let style = format!("--owner:var(--owner-{slot})");
     Cells {
@@ -189,15 +201,16 @@ fn pod_cells(page: Page, id: &orrery_view::pod::PodId) -> Cells {
         }
         .into_any(),
         rest: vec![
-            view! { <span class="mono">{ready}</span> }.into_any(),
+            ready,
             view! {
                 <span class="with-look">
                     <StateIcon state=state/>
                     <span>{status}</span>
-                    <span class="dim">{node}</span>
                 </span>
             }
             .into_any(),
+            node,
+            ip,
         ],
     }
 }

@@ -3,16 +3,19 @@
 use crate::picture::PictureTracker;
 use orrery_api::{Body, Key};
 use orrery_cluster::Cluster;
-use orrery_view::subject::{ObjectId, Subject};
+use orrery_view::subject::{Location, Subject};
 
 /// Number of trailing lines shown per container.
 const TAIL: i64 = 200;
 
 /// Returns the tail of a pod's logs, with a header per container if there are several.
 pub fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject) -> String {
-    let Subject::Object(id) = subject else { return String::new() };
-    let stored = |id: &ObjectId| pictures.stored(id).map(|(_, object)| object);
-    let object = stored(id);
+    let id = match subject {
+        Subject::Object(id) => id.clone(),
+        Subject::Place(Location::Part(host, part)) => super::component::mirror_pod(host, *part),
+        _ => return String::new(),
+    };
+    let object = pictures.stored(&id).map(|(_, object)| object);
     let Some(Body::Pod(pod)) = object.as_ref().map(|object| object.body()) else {
         return String::new();
     };

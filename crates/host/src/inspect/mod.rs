@@ -18,9 +18,11 @@ use std::sync::Arc;
 
 use smol_str::{SmolStr, ToSmolStr};
 
-use orrery_cluster::{BranchId, Command, Session};
+use orrery_cluster::{BranchId, Cluster, Command, Session};
 use orrery_sim::RecordId;
-use orrery_view::inspector::{ComponentActivity, Field, InspectorView, Value, WalkthroughView};
+use orrery_view::inspector::{
+    ComponentActivity, Field, InspectorView, Section, Value, WalkthroughView,
+};
 use orrery_view::node::MasterView;
 use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
 use orrery_view::walkthrough::Step;
@@ -50,6 +52,8 @@ pub struct Inspector {
     causes: Option<(Subject, BranchId, Vec<Step>)>,
     /// Whether a drill hides causes, with the number of commands and the second it was checked at.
     drill: (bool, (usize, u64)),
+    /// The summary that the page has.
+    summary: Vec<Section>,
 }
 
 /// The inputs of a view; the view is rebuilt when they change.
@@ -122,12 +126,27 @@ impl Inspector {
         });
         if let Some(view) = &mut view {
             self.keep_causes(view, session);
+            self.summary.clone_from(&view.summary);
             if self.drill.0 && !matches!(view.subject, Subject::Message(_)) {
                 view.causes.clear();
                 view.answer.take_if(|_| view.decision.is_none());
             }
         }
         Some(view.map(Arc::new))
+    }
+
+    /// Returns the selected object's summary if its ages have changed since it was last returned.
+    pub fn update_summary(
+        &mut self,
+        cluster: &Cluster,
+        pictures: &PictureTracker,
+    ) -> Option<Vec<Section>> {
+        let Some(Subject::Object(id)) = &self.subject else { return None };
+        let summary = summary::sections(&pictures.stored(id)?.1, cluster.now());
+        (summary != self.summary).then(|| {
+            self.summary.clone_from(&summary);
+            summary
+        })
     }
 
     /// Invalidates the view when a drill starts or stops hiding causes. The check inspects a

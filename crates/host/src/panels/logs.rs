@@ -5,13 +5,15 @@
 use std::cmp::Reverse;
 
 use crate::names::{component_location, instant};
-use orrery_cluster::{Component, Record, Search, Session, Time};
+use orrery_api::types::Pod;
+use orrery_api::{Key, Resource};
+use orrery_cluster::{Cluster, Component, Record, Search, Session, Time};
 use orrery_sim::{Duration, RecordId, SharedSort};
 use orrery_view::format;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::{Intent, SeekTo};
 use orrery_view::panel::{Block, ButtonAction, Cell, Dropdown, Filter, Headline, Panel};
-use orrery_view::subject::ObjectId;
+use orrery_view::subject::{ObjectId, Subject};
 
 const LINES_MAX: usize = 150;
 /// Maximum number of recent records searched for component lines.
@@ -76,6 +78,29 @@ pub fn panel(session: &Session, filter: &Filter, lang: Lang) -> Panel {
         dropdowns: choices(lang),
         blocks: [Block::Headline(head), lines].into_iter().chain(note.map(Block::Note)).collect(),
     }
+}
+
+/// Returns a note on why `subject` has no log lines.
+pub fn reason_for_none(cluster: &Cluster, subject: &Subject, lang: Lang) -> Block {
+    let pod = match subject {
+        Subject::Place(_) => return Block::Note(lang.logs_of_component().into()),
+        Subject::Object(id) if id.kind == "Pod" => {
+            let pods = cluster.collection(Resource::PODS);
+            pods.and_then(|pods| pods.get(&Key::new(&id.namespace, &id.name)))
+        }
+        _ => None,
+    };
+    let Some(pod) = pod.and_then(|pod| pod.typed::<Pod>()) else {
+        return Block::Note(lang.logs_of_pods_only().into());
+    };
+    let is_component = pod.meta().labels.get("tier").is_some_and(|tier| tier == "control-plane");
+    Block::Note(match cluster.topology().host(&pod.spec.node_name) {
+        None => lang.no_logs().into(),
+        Some(host) if !cluster.has_kubelet(host) => lang.logs_not_simulated().into(),
+        Some(host) if cluster.kubelet(host).is_none() => lang.logs_unreachable(&pod.spec.node_name),
+        Some(_) if is_component => lang.logs_of_component().into(),
+        Some(_) => lang.logs_empty().into(),
+    })
 }
 
 fn choices(lang: Lang) -> Vec<Dropdown> {

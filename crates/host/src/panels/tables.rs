@@ -41,14 +41,14 @@ pub fn panel(cluster: &Cluster, filter: &Filter, lang: Lang) -> Panel {
         let labels = row.object.meta().labels.iter().map(|(key, value)| format!("{key}={value} "));
         search.is_empty() || search.finds(&[&row.cells.join(" "), &labels.collect::<String>()])
     });
-    let is_shown = |at: usize| table.columns[at].priority == 0;
+    // Of the columns of `-o wide`, those that say where a pod is.
+    let is_shown = |at: usize| {
+        let column = &table.columns[at];
+        column.priority == 0 || resource == Resource::PODS && matches!(&*column.name, "IP" | "Node")
+    };
     let has_owners = table.rows.iter().any(|row| row.object.meta().controller().is_some());
-    let mut headers: Vec<String> = table
-        .columns
-        .iter()
-        .filter(|it| it.priority == 0)
-        .map(|it| it.name.to_uppercase())
-        .collect();
+    let shown = (0..table.columns.len()).filter(|at| is_shown(*at));
+    let mut headers: Vec<String> = shown.map(|at| table.columns[at].name.to_uppercase()).collect();
     headers.extend(
         [(namespace == "*", "NAMESPACE"), (has_owners, "OWNER"), (true, "")]
             .iter()

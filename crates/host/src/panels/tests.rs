@@ -97,9 +97,23 @@ fn usage_is_shown_with_requests_and_limits() {
     check(
         &session,
         &Topic::Table(filter("", "app=hog pending")),
-        &["RESTARTS", "kubectl edit pods hog-", "!Running"],
+        &["RESTARTS", "\"IP\", \"NODE\"", "kubectl edit pods hog-", "!Running"],
     );
     check(&session, &Topic::Table(filter("deployments.apps", "")), &["UP-TO-DATE", "1/2"]);
+}
+
+#[test]
+fn empty_logs_are_explained() {
+    let session = run_script(
+        "cluster drill\n$ kubectl run quiet --image=busybox -- sleep 999\n\
+         $ kubectl run held --image=nginx --overrides='{\"spec\":{\"schedulerName\":\"none\"}}'\n\
+         wait 20s",
+    );
+    let of_pod = |namespace, name| Topic::NoLogs(ObjectId::pod(namespace, name).into());
+    check(&session, &of_pod("default", "quiet"), &["has written nothing"]);
+    check(&session, &of_pod("default", "held"), &["until it starts"]);
+    check(&session, &of_pod("kube-system", "etcd-master-1"), &["simulated component"]);
+    check(&session, &Topic::NoLogs(Subject::node("worker-1")), &["Select a pod"]);
 }
 
 #[test]

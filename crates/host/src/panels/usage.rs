@@ -95,9 +95,18 @@ impl Samples {
             .typed::<Pod>()?;
         let series =
             self.series(session, cluster.topology().host(&pod.spec.node_name)?, Some(&key));
+        let node = cluster.collection(Resource::NODES)?.get(&Key::new("", &pod.spec.node_name));
+        let node = node.and_then(|node| node.typed::<Node>());
+        let allocatable = node.map_or([0; 2], |node| amounts(&node.status.allocatable));
+        let [requested, limit] = [pod_requests, pod_limits].map(|of| amounts(&of(&pod.spec)));
+        // A pod is measured against its limit or request, unless it has none or exceeds it.
+        let scales = [0, 1].map(|at| match requested[at].max(limit[at]) {
+            own if own >= peak(&series, at).max(1) => own,
+            _ => allocatable[at].max(peak(&series, at)),
+        });
         Some(vec![
             Block::title(lang.dashboard_usage(), ""),
-            gauges(cluster, None, &[pod], &series, lang),
+            gauges(cluster, scales, &[pod], &series, lang),
         ])
     }
 
@@ -141,7 +150,7 @@ impl Samples {
             cluster.topology().host(node.name()).map(|host| self.series(session, host, None));
         vec![
             Block::Headline(head),
-            gauges(cluster, Some(allocatable), &node_pods, &series.unwrap_or_default(), lang),
+            gauges(cluster, allocatable, &node_pods, &series.unwrap_or_default(), lang),
         ]
     }
 
@@ -189,10 +198,15 @@ impl Samples {
     }
 }
 
-/// Returns CPU and memory gauges for `pods`, scaled to `allocatable` or else to the largest bar.
+/// Returns the highest usage in `series`: of CPU if `at` is 0, otherwise of memory.
+fn peak(series: &[(Time, Amounts)], at: usize) -> i64 {
+    series.iter().map(|point| point.1[at]).max().unwrap_or(0)
+}
+
+/// Returns CPU and memory gauges for `pods`. A full bar and the top of a chart stand for `scales`.
 fn gauges(
     cluster: &Cluster,
-    allocatable: Option<Amounts>,
+    scales: Amounts,
     pods: &[Typed<Pod>],
     series: &[(Time, Amounts)],
     lang: Lang,
@@ -202,8 +216,7 @@ fn gauges(
     let used = series.first().map_or([0; 2], |point| point.1);
     let (from, to) = (series.last().map_or(cluster.now(), |point| point.0), cluster.now());
     let gauge = |at: usize| {
-        let scale = allocatable
-            .map_or(requested[at].max(limit[at]).max(used[at]), |allocatable| allocatable[at]);
+        let scale = scales[at];
         let percent =
             |part: i64, scale: i64| (100.0 * part as f64 / scale.max(1) as f64).min(100.0);
         let bars = [
@@ -211,16 +224,13 @@ fn gauges(
             (lang.usage_limit(), limit),
             (lang.usage_used(), used),
         ];
-        let peak = series.iter().map(|point| point.1[at]).max().unwrap_or(0);
         let point = |(time, amounts): &(Time, Amounts)| {
             let x = percent(time.since(from).as_millis() as i64, to.since(from).as_millis() as i64);
-            format!("{x:.1},{:.1} ", 100.0 - 0.9 * percent(amounts[at], peak))
+            format!("{x:.1},{:.1} ", 100.0 - percent(amounts[at], scale))
         };
         let name = ["CPU", lang.usage_memory()][at];
         vec![Block::Gauge(Gauge {
-            title: allocatable.map_or(name.into(), |allocatable| {
-                format!("{name} · {}", format_amount(at, allocatable[at]))
-            }),
+            title: format!("{name} · {}", format_amount(at, scale)),
             bars: bars
                 .map(|(label, it)| {
                     (label, format_amount(at, it[at]), percent(it[at], scale).ceil() as u8)
@@ -229,7 +239,7 @@ fn gauges(
             line: series.iter().rev().filter(|_| series.len() > 1).map(point).collect(),
             axis: [
                 format::axis(whole_seconds(cluster, from)),
-                lang.usage_peak(&format_amount(at, peak)),
+                lang.usage_peak(&format_amount(at, peak(series, at))),
                 format::axis(whole_seconds(cluster, to)),
             ],
         })]

@@ -131,9 +131,11 @@ phrases! {
     /// The toast after an import from a real cluster.
     imported(it: Imported) =
         format!(
-            "Imported {} objects and {} nodes. Skipped: {} that controllers will recreate, {} \
-             built-in.",
-            it.objects, it.nodes, it.owned, it.other
+            "Imported {} and {}. Skipped: {} that controllers will recreate, {} built-in.",
+            super::counted(it.objects as u64, "object"),
+            super::counted(it.nodes as u64, "node"),
+            it.owned,
+            it.other
         ),
         format!(
             "오브젝트 {}개와 노드 {}개를 가져왔습니다. 컨트롤러가 다시 만들 {}개와 기본 오브젝트 \

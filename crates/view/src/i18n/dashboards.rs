@@ -1,7 +1,7 @@
 //! Messages for the generic panels: machines, drills, tables, usage, logs and the cloud.
 
 use super::josa::Josa;
-use super::{Lang, messages, phrases};
+use super::{Lang, counted, messages, phrases};
 use crate::panel::ProblemKind;
 
 messages! {
@@ -58,6 +58,8 @@ messages! {
         "컨트롤 플레인을 systemd 유닛으로 실행(The Hard Way)";
     container_runtime = "Runtime", "런타임";
 
+    column_node = "Node", "노드";
+    column_ip = "IP", "IP";
     usage_memory = "Memory", "메모리";
     usage_requested = "requested", "요청량";
     usage_limit = "limit", "제한";
@@ -163,7 +165,7 @@ phrases! {
         format!("{all}개 중 {shown}개만 표시합니다. 나머지는 검색해서 확인하세요.");
     /// A node's remaining allocatable resources.
     usage_left(cpu: &str, memory: &str, pods: i64) =
-        format!("Available: {cpu} CPU, {memory} memory, {pods} more pods."),
+        format!("Available: {cpu} CPU, {memory} memory, {}.", counted(pods as u64, "more pod")),
         format!("남은 리소스는 CPU {cpu}, 메모리 {memory}, 파드 {pods}개입니다.");
     /// The reason that a pod does not fit on a node.
     usage_no_fit(pod: &str, resource: &str, requested: &str, left: &str) =
@@ -175,7 +177,7 @@ phrases! {
     logs_last(minutes: u64) = format!("Last {minutes} min"), format!("최근 {minutes}분");
     /// The number of lines in the log store.
     logs_collected(lines: &str) =
-        format!("{lines} lines collected. They are kept after their pods are deleted."),
+        format!("Lines collected: {lines}. They are kept after their pods are deleted."),
         format!("{lines}줄을 수집했습니다. 수집된 로그는 파드가 삭제되어도 남습니다.");
     /// The note that the log is truncated.
     logs_latest(shown: usize) =

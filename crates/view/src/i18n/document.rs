@@ -11,7 +11,7 @@ fn in_english(error: &OpenError) -> String {
     match error {
         OpenError::Script(diagnostics) => with_first_error("The script has errors", diagnostics),
         OpenError::Truncated(lines) => {
-            format!("This link is truncated after {lines} lines. Your cluster is unchanged.")
+            format!("This link is truncated after line {lines}. Your cluster is unchanged.")
         }
         OpenError::Damaged => "This link is corrupt. Your cluster is unchanged.".to_owned(),
         OpenError::NewerFormat(form) => {

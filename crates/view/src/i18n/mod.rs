@@ -169,6 +169,15 @@ mod tests {
     }
 
     #[test]
+    fn english_counts_of_one_are_singular() {
+        assert_eq!(Lang::En.raft_summary(1, 1), "1 member, quorum 1");
+        assert_eq!(Lang::En.raft_summary(3, 2), "3 members, quorum 2");
+        assert_eq!(Lang::En.ready_of(0, 1), "0 of 1 pod ready");
+        assert_eq!(Lang::En.record_rows(1), "1 row");
+        assert_eq!(Lang::En.map_title(1, 1, 0), "1 master, 1 worker, 0 pods");
+    }
+
+    #[test]
     fn texts_come_in_the_order_of_the_languages() {
         let texts = ["nodes", "노드"];
         assert_eq!(*Lang::En.pick(&texts), "nodes");

@@ -1,6 +1,6 @@
 //! Messages for the panels around the stage: editor, terminal, Activity, Details and Objects.
 
-use super::{Lang, messages, phrases};
+use super::{Lang, counted, messages, phrases};
 use crate::inspector::StageView;
 
 messages! {
@@ -41,7 +41,17 @@ messages! {
     tab_yaml = "YAML", "YAML";
     tab_events = "Events", "이벤트";
     tab_logs = "Logs", "로그";
-    no_logs = "Only pods that have started have logs.", "로그는 시작된 파드에만 있습니다.";
+    no_logs = "This pod has no logs until it starts on a node.",
+        "파드가 노드에서 시작되기 전에는 로그가 없습니다.";
+    logs_empty = "This pod has written nothing to stdout or stderr yet.",
+        "이 파드는 아직 stdout과 stderr에 아무것도 출력하지 않았습니다.";
+    logs_of_pods_only = "Logs belong to pods. Select a pod to read them.",
+        "로그는 파드에 있습니다. 파드를 선택하세요.";
+    logs_not_simulated = "This cluster runs no containers, so its pods have no logs.",
+        "이 클러스터는 컨테이너를 실행하지 않으므로 파드에 로그가 없습니다.";
+    logs_of_component =
+        "A simulated component prints only its failures here. The Activity tab lists what it does.",
+        "시뮬레이션된 컴포넌트는 오류만 여기에 출력합니다. 컴포넌트가 한 일은 동작 로그 탭에 있습니다.";
     trace_command = "Trace this command", "이 명령 추적";
     step_before = "Back", "이전";
     step_next = "Next", "다음";
@@ -79,7 +89,7 @@ messages! {
 
 phrases! {
     messages_count(count: usize) =
-        if count == 1 { "1 message".to_string() } else { format!("{count} messages") },
+        counted(count as u64, "message"),
         format!("메시지 {count}개");
     /// The number of queued and in-progress items in a work queue.
     queue_load(waiting: usize, working: usize) =
@@ -90,8 +100,12 @@ phrases! {
     at_line(line: u32, col: u32) = format!("line {line}, column {col}"), format!("{line}행 {col}열");
     /// The screen reader's substitute for long output.
     lines_printed(lines: usize) = format!("{lines} lines printed"), format!("{lines}줄 출력");
+    /// The reason that a pod's logs cannot be read.
+    logs_unreachable(node: &str) =
+        format!("The logs cannot be read while the kubelet on {node} is down."),
+        format!("{node}의 kubelet이 중지되어 로그를 읽을 수 없습니다.");
     /// The number of rows in the Activity log.
-    record_rows(rows: usize) = format!("{rows} rows"), format!("{rows}행");
+    record_rows(rows: usize) = counted(rows as u64, "row"), format!("{rows}행");
     /// An Event's source and count.
     event_from(from: &str, count: u32) =
         if count > 1 { format!("{from}, {count} times") } else { from.to_string() },

@@ -1,6 +1,6 @@
 //! Messages for the Raft sandbox.
 
-use super::{messages, phrases};
+use super::{counted, messages, phrases};
 use crate::raft::{MemberAction, MessageAction, SafetyInvariant, StabilityWarning};
 
 messages! {
@@ -58,6 +58,8 @@ messages! {
     raft_pause = "Pause", "일시 중지";
     raft_resume = "Resume", "재개";
     raft_crash = "Crash", "크래시";
+    raft_start = "Start", "시작";
+    raft_settings = "Settings", "설정";
     raft_paused = "paused", "일시 중지됨";
     raft_disk = "Disk", "디스크";
     raft_slow_disk = "Slow fsync by 100 ms", "fsync 100 ms 지연";
@@ -76,10 +78,14 @@ messages! {
 phrases! {
     /// The member count and quorum size.
     raft_summary(members: usize, quorum: usize) =
-        format!("{members} members, quorum {quorum}"), format!("멤버 {members}개, 쿼럼 {quorum}");
+        format!("{}, quorum {quorum}", counted(members as u64, "member")),
+        format!("멤버 {members}개, 쿼럼 {quorum}");
     /// The hint for a set of standalone members.
     raft_alone(members: u8) =
-        format!("A sandbox of {members} etcd members; your cluster is paused meanwhile"),
+        format!(
+            "A sandbox of {}; your cluster is paused meanwhile",
+            counted(members.into(), "etcd member")
+        ),
         format!("etcd 멤버 {members}개의 샌드박스, 그동안 내 클러스터는 일시 중지");
     /// A partition that a member can be moved to.
     raft_with(names: &str) = format!("{names}"), format!("{names}");
@@ -124,6 +130,8 @@ phrases! {
     /// A candidate's votes, and the number needed.
     raft_votes(yes: usize, needed: usize) =
         format!("votes: {yes} (needs {needed})"), format!("{yes}표 (과반 {needed}표 필요)");
+    /// The end of a log that is behind all visible entries.
+    raft_log_ends(last: u64) = format!("← ends at index {last}"), format!("← 마지막 인덱스 {last}");
     /// A follower's match and next index.
     raft_progress(matched: u64, next: u64) =
         format!("{matched} / {next}"), format!("{matched} / {next}");
@@ -218,6 +226,7 @@ impl super::Lang {
             MemberAction::Pause => self.raft_pause(),
             MemberAction::Resume => self.raft_resume(),
             MemberAction::Crash => self.raft_crash(),
+            MemberAction::Start => self.raft_start(),
             MemberAction::SlowDisk(0) => self.raft_usual_disk(),
             MemberAction::SlowDisk(_) => self.raft_slow_disk(),
             MemberAction::FullDisk(true) => self.raft_full_disk(),

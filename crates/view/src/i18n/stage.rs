@@ -74,7 +74,9 @@ phrases! {
     /// A node's requests against its allocatable amount.
     requested(pair: &str) = format!("{pair} requested"), format!("요청량 {pair}");
     map_title(masters: usize, workers: usize, pods: usize) =
-        format!("{masters} masters, {workers} workers, {pods} pods"),
+        [(masters, "master"), (workers, "worker"), (pods, "pod")]
+            .map(|(count, noun)| super::counted(count as u64, noun))
+            .join(", "),
         format!("마스터 {masters}대, 워커 {workers}대, 파드 {pods}개");
     action_stop(host: &str) = format!("Stop {host}"), format!("{host} 중지");
     /// The action that stops the Raft leader's host.

@@ -4,6 +4,7 @@
 //! when the leader changes, so they are easy to follow.
 
 mod dials;
+mod layout;
 mod log_line;
 mod message;
 mod ring;
@@ -18,6 +19,7 @@ use super::node::RaftRole;
 use super::subject::MessageId;
 
 pub use dials::{Cables, StabilityWarning, Timing};
+pub use layout::RingLayout;
 pub use log_line::{Meaning, RaftLogLine};
 pub use message::{MessageField, MessageView};
 pub use ring::{RING, member_radius, on_way, seat};
@@ -237,7 +239,7 @@ pub enum MemberAction {
     Pause,
     /// Resumes the process.
     Resume,
-    /// Crashes and restarts the machine, losing any state that was not on disk.
+    /// Crashes the member, losing any state that was not on disk. It stays down until started.
     Crash,
     /// Slows fsync by this many milliseconds.
     SlowDisk(u16),
@@ -247,11 +249,13 @@ pub enum MemberAction {
     CorruptSnapshot,
     /// Stops the process and wipes its data directory.
     Wipe,
+    /// Starts a stopped member from the state on its disk.
+    Start,
 }
 
 impl MemberAction {
-    /// The actions on the process, in menu order.
-    pub const PROCESS: [Self; 4] = [Self::TimeOut, Self::Pause, Self::Resume, Self::Crash];
+    /// The actions on a running process, in menu order.
+    pub const PROCESS: [Self; 4] = [Self::Crash, Self::Pause, Self::Resume, Self::TimeOut];
     /// The actions on the disk, in menu order.
     pub const DISK: [Self; 6] = [
         Self::SlowDisk(100),
@@ -279,6 +283,22 @@ impl SandboxMembers {
         [Self::Cluster, Self::Alone(3), Self::Alone(5), Self::Alone(7), Self::Alone(9)];
     /// Maximum number of members.
     pub const MEMBERS_MAX: u8 = 9;
+}
+
+impl RaftMember {
+    /// Returns the actions on the process that have an effect in its present state.
+    pub fn actions(&self) -> Vec<MemberAction> {
+        let applies = |action: &MemberAction| match action {
+            MemberAction::Pause => !self.paused,
+            MemberAction::Resume => self.paused,
+            MemberAction::TimeOut => self.role != RaftRole::Leader && !self.is_learner,
+            _ => true,
+        };
+        match self.runs {
+            true => MemberAction::PROCESS.into_iter().filter(applies).collect(),
+            false => vec![MemberAction::Start],
+        }
+    }
 }
 
 impl LogEdges {
@@ -318,6 +338,11 @@ impl RaftView {
     /// Returns whether messages from member `from` to member `to` are blocked.
     pub fn is_cut(&self, from: usize, to: usize) -> bool {
         self.cuts.contains(&(from, to))
+    }
+
+    /// Returns the number of characters in the longest name of a member.
+    pub fn name_chars(&self) -> usize {
+        self.members.iter().map(|member| member.name.len()).max().unwrap_or(0)
     }
 
     /// Returns the quorum size.

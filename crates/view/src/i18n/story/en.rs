@@ -1,6 +1,6 @@
 //! English sentences for events and explanations.
 
-use crate::i18n::Lang;
+use crate::i18n::{Lang, counted};
 use crate::story::{ActivityEvent, Actor, Deciding, Explanation, Fault, WakeReason};
 use crate::subject::Location;
 
@@ -135,6 +135,7 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
         ),
         Explanation::Progress(_, 0) => line.strong("It needs no pods."),
         Explanation::Progress(1.., 1) => line.strong("Its pod is ready."),
+        Explanation::Progress(0, 1) => line.strong("Its pod is not ready yet."),
         Explanation::Progress(ready, desired) if ready >= desired => {
             line.strong(&format!("All {desired} pods are ready."))
         }
@@ -144,7 +145,9 @@ pub(super) fn explanation(explanation: &Explanation) -> SentenceBuilder {
         Explanation::Leads(term, votes, members) => line
             .text("It is the ")
             .strong("leader")
-            .text(&format!(" of term {term}: {votes} of {members} members voted for it.")),
+            .text(&format!(" of term {term}: {votes} of "))
+            .text(&counted((*members).into(), "member"))
+            .text(" voted for it."),
         Explanation::Follows(leader, term) => line
             .text("It ")
             .strong("follows")

@@ -70,6 +70,9 @@ impl Lang {
             }
             WakeReason::GoOn => ["resumes the command", "명령을 이어서 실행했습니다"],
             WakeReason::SendHeartbeats => ["sends heartbeats", "하트비트를 보냈습니다"],
+            WakeReason::ElectionTimer => {
+                ["advances its election timer by one tick", "선출 타이머를 1틱 진행했습니다"]
+            }
         };
         texts[self as usize]
     }

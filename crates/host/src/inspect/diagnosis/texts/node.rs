@@ -40,7 +40,7 @@ super::faults! {
         "Check the network plugin, or the routes in the Cloud tab.", "네트워크 플러그인이나 클라우드 탭의 라우트를 확인하세요.";
     CORDONED: NotReady, "Node `{0}` is cordoned", "노드 `{0}`{이} cordon 상태입니다",
         "It accepts no new pods until you uncordon it.", "uncordon하기 전에는 새 파드가 배치되지 않습니다.";
-    NO_QUORUM: Failed, "etcd has no quorum: {0} of {1} members are running",
+    NO_QUORUM: Failed, "etcd has no quorum: {0} of {1} running",
         "etcd의 쿼럼이 깨졌습니다: 멤버 {1}개 중 {0}개만 실행 중입니다",
         "Start the stopped masters or members, or resume the paused ones. Nothing can be written until a majority is running.",
         "중지된 마스터나 멤버를 시작하고, 일시 중지된 멤버는 재개하세요. 과반이 실행되기 전에는 아무것도 기록할 수 없습니다.";

@@ -1,0 +1,191 @@
+//! The Step buttons: moving one step forward or back, past the events that the view does not show.
+//!
+//! Invariant: in the Raft view, stepping back stops at the same positions as stepping forward.
+
+use orrery_cluster::{
+    Cluster, Command, Component, Limit, Payload, Record, Session, Stepped, Timer, port,
+};
+use orrery_etcd as etcd;
+use orrery_sim::{Duration, RecordId};
+use orrery_timeline as timeline;
+use orrery_view::clock::StepSize;
+use orrery_view::host::{Change, Notice, Slice};
+
+use super::host::EngineHost;
+use super::raft_messages::is_peer;
+use super::work::{Work, timeline_step_size};
+use super::{flights, raft};
+
+/// The numbers of events that a step back searches, in turn, for the previous stop.
+const SEARCHED_BACK: [u64; 4] = [32, 512, 8192, 65_536];
+
+/// The events that a step by message passes over.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Skip {
+    /// Timers that fired with no visible effect.
+    Timers,
+    /// Events that change nothing in the Raft view.
+    OutsideRaft,
+    /// Those, and also heartbeats, their responses and Raft ticks.
+    Heartbeats,
+}
+
+impl Skip {
+    /// Handles the next event within `time`. Returns whether a step stops after it, or `None` if
+    /// there is no such event.
+    pub fn advance(self, session: &mut Session, time: Duration) -> Option<bool> {
+        let from = session.cluster().next_record();
+        let members = |cluster| (self != Self::Timers).then(|| raft::member_states(cluster));
+        let before = members(session.cluster());
+        if session.step(timeline::StepSize::Message, Limit { events: 1, time }) == Stepped::Nothing
+        {
+            return None;
+        }
+        let cluster = session.cluster();
+        let emitted = || {
+            let records = session.timeline().from(from);
+            records.take_while(|(id, _)| *id < cluster.next_record()).map(|(_, it)| &it.payload)
+        };
+        let changes_raft_view = |before| {
+            emitted().any(is_drawn)
+                || before != raft::member_states(cluster)
+                || emitted().any(wakes_member) && has_sent(cluster, from)
+        };
+        Some(match before {
+            None => !emitted().all(|record| matches!(record, Record::Timer(..))),
+            Some(_) if self == Self::Heartbeats && emitted().all(is_routine) => false,
+            Some(before) => changes_raft_view(before),
+        })
+    }
+
+    /// Seeks to the last position before the current one at which a step stops.
+    fn go_back(self, session: &mut Session) {
+        let Some(last) = session.cluster().moment().position.checked_sub(1) else { return };
+        let mut searched = last;
+        for events in SEARCHED_BACK {
+            let (start, mut stop) = (last.saturating_sub(events), None);
+            session.seek_position(start);
+            while session.cluster().moment().position < searched {
+                let remaining = session.head().time.since(session.cluster().now());
+                match self.advance(session, remaining) {
+                    Some(true) => stop = Some(session.cluster().moment().position),
+                    Some(false) => {}
+                    None => break,
+                }
+            }
+            searched = stop.unwrap_or(start);
+            if stop.is_some() || start == 0 {
+                break;
+            }
+        }
+        session.seek_position(searched);
+    }
+}
+
+/// Returns whether the Raft view draws a record: a message between members, or a change of links.
+fn is_drawn(record: &Record) -> bool {
+    match record {
+        Record::Message(summary) | Record::Lost(summary) => is_peer(summary),
+        Record::Command(command) => matches!(
+            **command,
+            Command::Cut { .. }
+                | Command::CutOneWay { .. }
+                | Command::Partition { .. }
+                | Command::Isolate { .. }
+                | Command::Mend { .. }
+                | Command::MendAll
+                | Command::Message { .. }
+        ),
+        _ => false,
+    }
+}
+
+/// Returns whether a record is a Raft tick, a heartbeat or the response to one.
+fn is_routine(record: &Record) -> bool {
+    match record {
+        Record::Timer(_, Timer::Etcd(timer)) => *timer == etcd::Timer::Tick,
+        Record::Message(summary) | Record::Lost(summary) => flights::is_heartbeat(&summary.said),
+        _ => false,
+    }
+}
+
+/// Returns whether a record is a member's timer or a client's request to a member.
+fn wakes_member(record: &Record) -> bool {
+    match record {
+        Record::Timer(component, _) => matches!(component, Component::Etcd(_)),
+        Record::Message(summary) => summary.to.port == port::ETCD_CLIENT,
+        _ => false,
+    }
+}
+
+/// Returns whether a message between members that record `from` or a later one caused is in flight.
+fn has_sent(cluster: &Cluster, from: RecordId) -> bool {
+    cluster
+        .in_flight()
+        .any(|(_, _, packet)| matches!(packet.payload, Payload::Peer(_)) && packet.cause >= from)
+}
+
+impl EngineHost {
+    /// Starts a step of `step_size`.
+    pub(super) fn step(&mut self, step_size: StepSize, back: bool) {
+        if step_size == StepSize::Walkthrough {
+            return self.step_walkthrough(back);
+        }
+        if back {
+            return self.step_back(step_size);
+        }
+        let skip = self.skipped_events(step_size);
+        self.step_from = Some(self.session.cluster().next_record());
+        self.work = Work::step(step_size, skip, self.session.cluster());
+        // Another message always follows, but another write, action or event in etcd may not.
+        self.speculative = (skip != Some(Skip::Timers)).then(|| Box::new(self.session.clone()));
+        // Most steps are short, so the first slice runs immediately.
+        self.run_slice(Duration::ZERO);
+    }
+
+    fn step_back(&mut self, step_size: StepSize) {
+        (self.work, self.step_from) = (Work::Idle, None);
+        self.session.settle();
+        if let Some(skip) = self.skipped_events(step_size) {
+            return skip.go_back(&mut self.session);
+        }
+        let size = timeline_step_size(step_size);
+        let last = self.session.cluster().moment().position.saturating_sub(1);
+        match self.session.timeline().previous_step(size, last) {
+            // The Raft view stops after the event, which the caption then describes.
+            Some(position) if self.sandbox.open => {
+                self.session.seek_position(position);
+                self.step_from = Some(self.session.cluster().next_record());
+                self.session.seek_position(position + 1);
+            }
+            _ => _ = self.session.step_back(size),
+        }
+    }
+
+    /// Runs one slice of work. A step that may find nothing runs on `speculative`.
+    pub(super) fn run_slice(&mut self, budget: Duration) -> Slice {
+        let Some(mut speculative) = self.speculative.take().filter(|_| self.work.is_step()) else {
+            return self.work.run_slice(&mut self.session, budget);
+        };
+        let slice = self.work.run_slice(&mut speculative, budget);
+        match self.work {
+            work if work.is_step() => self.speculative = Some(speculative),
+            Work::Missed => {
+                self.work = Work::Idle;
+                self.step_from = None;
+                self.out.push(Change::Notice(Notice::NothingAhead));
+            }
+            _ => self.session = *speculative,
+        }
+        slice
+    }
+
+    /// Returns the events that a step of `step_size` passes over.
+    fn skipped_events(&self, step_size: StepSize) -> Option<Skip> {
+        (step_size == StepSize::Message).then_some(match &self.sandbox {
+            sandbox if !sandbox.open => Skip::Timers,
+            sandbox if sandbox.skips_heartbeats => Skip::Heartbeats,
+            _ => Skip::OutsideRaft,
+        })
+    }
+}
