@@ -331,6 +331,7 @@ test("members are partitioned by dragging and reconnected by keyboard", () =>
 
 test("timeouts can be changed, and invalid ones show etcd's error", () =>
   visit({ query: { members: 3 } }, async (page) => {
+    await page.getByRole("button", { name: "Settings" }).click();
     const heartbeat = page.getByRole("slider", { name: "Heartbeat" });
     await heartbeat.focus();
     await page.keyboard.press("ArrowRight");
@@ -343,13 +344,14 @@ test("timeouts can be changed, and invalid ones show etcd's error", () =>
 
 test("heartbeats can be skipped", () =>
   visit({ query: { members: 3 } }, async (page) => {
+    const forward = page.getByRole("button", { name: "Step forward" });
     await page.getByRole("button", { name: "Skip heartbeats" }).click();
-    const before = Number(await text(page.locator(".position__now")));
-    await page.getByRole("button", { name: "Step forward" }).click();
-    await until("many events are skipped", async () => {
-      const now = Number(await text(page.locator(".position__now")));
-      return now > before + 20;
-    });
+    await forward.click();
+    await page.getByText("No such event is pending").waitFor();
+    await leader(page).click();
+    await page.getByRole("button", { name: "Crash" }).click();
+    await forward.click();
+    await page.locator(".caption__text", { hasText: "started a PreVote" }).waitFor();
   }));
 
 test("a legacy scene link opens the lesson", () =>
@@ -390,24 +392,13 @@ test("faults can be injected into a message, a member and the network", () =>
     await actions.getByRole("button", { name: "Crash" }).click();
     await page.locator(".member--stopped").waitFor();
 
+    await page.getByRole("button", { name: "Settings" }).click();
     const loss = page.getByRole("slider", { name: "Loss" });
     await loss.focus();
     for (let stop = 0; stop < 6; stop += 1) await page.keyboard.press("ArrowRight");
     await page.locator(".dials__warning", { hasText: "may be unstable" }).waitFor();
     await page.getByRole("button", { name: "Clear all faults" }).click();
     await until("the warning is cleared", async () => !(await text(page.locator(".dials__warning"))));
-  }));
-
-test("stepping shows messages in flight", () =>
-  visit({}, async (page) => {
-    const forward = page.getByRole("button", { name: "Step forward" });
-    const seen = new Set();
-    for (let step = 0; step < 80 && !seen.has("heartbeat"); step += 1) {
-      await forward.click();
-      await idle(page);
-      for (const label of await page.locator(".ring__message").allInnerTexts()) seen.add(label);
-    }
-    assert.ok(seen.has("heartbeat"), `only these were seen: ${[...seen].join(", ")}`);
   }));
 
 test("the Raft view works on a phone", () =>
@@ -417,6 +408,7 @@ test("the Raft view works on a phone", () =>
     await page.getByRole("button", { name: pauseLabel }).click();
     const overflows = await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
     assert.equal(overflows, false, "no horizontal overflow");
+    await page.getByRole("button", { name: "Expand the time bar" }).click();
     assert.ok(await page.getByRole("slider", { name: speedLabel }).count());
     await assertAccessible(page);
   }));

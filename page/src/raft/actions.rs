@@ -10,7 +10,7 @@ use crate::text::t;
 use crate::widgets::menu::{Group, Item};
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-use orrery_view::raft::{MemberAction, MessageAction, RaftAction};
+use orrery_view::raft::{MemberAction, MessageAction, RaftAction, RaftMember};
 use orrery_view::subject::{Location, MessageId, Part, Subject};
 
 use super::partitions::open_links_menu;
@@ -67,7 +67,10 @@ fn available_actions(page: Page) -> Option<AvailableActions> {
             let action = |action| {
                 (RaftAction::Member(host.clone(), action), lang.member_action(action).to_string())
             };
-            Some((host.to_string(), MemberAction::PROCESS.map(action).to_vec()))
+            let actions = raft.with(|raft| {
+                raft.members.iter().find(|member| member.name == host).map(RaftMember::actions)
+            });
+            Some((host.to_string(), actions?.into_iter().map(action).collect()))
         }
         _ => None,
     }

@@ -1,8 +1,7 @@
 //! The members' Raft logs, one per row: entries colored by term, with their replication status.
 
 use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, KeyboardEvent};
+use web_sys::KeyboardEvent;
 
 use crate::derived::{distinct, memo};
 use crate::dom;
@@ -25,7 +24,7 @@ pub fn Logs() -> impl IntoView {
         (first..=last).collect::<Vec<_>>()
     });
     view! {
-        <div class="logs">
+        <div class="raft__logs">
             <p class="raft__title">
                 {t(Lang::raft_logs)}<span class="raft__hint">{t(Lang::raft_logs_hint)}</span>
             </p>
@@ -95,9 +94,14 @@ fn Row(
         let progress = progress.get().flatten();
         progress.map(|(matched, next)| page.lang.get().raft_progress(matched, next))
     };
+    let behind = distinct(move || {
+        let last = member(raft, at, |member, raft| (member.log.last, raft.window.0));
+        let (last, _) = last.filter(|(last, first)| (1..*first).contains(last))?;
+        Some(page.lang.get().raft_log_ends(last))
+    });
     view! {
         <tr>
-            <th scope="row" class="logs__name">{move || name.get()}</th>
+            <th scope="row" class="logs__name" data-behind=behind>{move || name.get()}</th>
             <For each=move || columns.get() key=|index| *index children=move |index| view! {
                 <Cell at=at index=index row=row/>
             }/>
@@ -150,8 +154,10 @@ fn Cell(
     // An entry's status changes several times as it commits, but its element is created once.
     let exists = memo(move || entry.with(Option::is_some));
     let class = move || entry.with(|entry| entry.as_ref().map(|(_, class)| class.clone()));
-    let label =
-        memo(move || entry.with(|entry| entry.as_ref().map(|(cell, _)| cell.label.to_string())));
+    let field = move |read: fn(&LogCell) -> String| {
+        memo(move || entry.with(|entry| entry.as_ref().map(|(cell, _)| read(cell))))
+    };
+    let (label, term) = (field(|cell| cell.label.to_string()), field(|cell| cell.term.to_string()));
     let tip = memo(move || {
         let term = page.lang.get().term();
         let describe = |(cell, _): &Entry| format!("{term} {}: {}", cell.term, cell.tells);
@@ -168,6 +174,7 @@ fn Cell(
                     role="img"
                     aria-label=move || tip.get()
                     data-tip=move || tip.get()
+                    data-term=move || term.get()
                 >
                     {move || label.get()}
                 </span>
@@ -206,10 +213,7 @@ fn move_focus(event: KeyboardEvent) {
     }
 }
 
-/// Returns the ID of the first visible entry; phones hide the oldest ones.
+/// Returns the ID of the first entry.
 fn first_entry() -> Option<String> {
-    let entries = document().query_selector_all(".entry").ok()?;
-    let entry = |at| entries.item(at)?.dyn_into::<Element>().ok();
-    let mut entries = (0..entries.length()).filter_map(entry);
-    entries.find(|entry| dom::rect(entry).w > 0.0).map(|entry| entry.id())
+    Some(document().query_selector(".entry").ok()??.id())
 }

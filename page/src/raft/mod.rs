@@ -4,6 +4,7 @@
 
 mod actions;
 mod logs;
+mod member;
 mod notes;
 mod partitions;
 mod ring;
@@ -12,6 +13,7 @@ mod toolbar;
 
 use leptos::prelude::*;
 
+use super::derived::distinct;
 use super::keys::press;
 use super::page::page;
 use orrery_view::intent::Intent;
@@ -22,17 +24,30 @@ pub fn RaftSandbox() -> impl IntoView {
     let page = page();
     page.send(Intent::Bench(true));
     on_cleanup(move || page.send(Intent::Bench(false)));
+    let raft = page.store.raft;
+    let style = distinct(move || {
+        raft.with(|raft| format!("--members:{};--name:{}", raft.members.len(), raft.name_chars()))
+    });
+    let in_walkthrough = distinct(move || page.store.has_walkthrough());
+    let unfolded = RwSignal::new(None::<&'static str>);
     view! {
         <section
             class="raft"
+            class:raft--lesson=in_walkthrough
+            data-unfolded=unfolded
+            style=style
             on:keydown=move |event| press(page, Area::Bench, &event, |_| ())
         >
-            <toolbar::Toolbar/>
-            <toolbar::Lessons/>
-            <ring::Ring/>
-            <actions::Actions/>
-            <logs::Logs/>
-            <settings::Settings/>
+            <div class="raft__main">
+                <div class="raft__tools">
+                    <toolbar::Toolbar unfolded=unfolded/>
+                    <toolbar::Lessons unfolded=unfolded/>
+                    <settings::Settings/>
+                </div>
+                <ring::Ring/>
+                <actions::Actions/>
+                <logs::Logs/>
+            </div>
             <RaftNotes/>
         </section>
     }

@@ -4,13 +4,13 @@
 use leptos::prelude::*;
 use smol_str::SmolStr;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, MouseEvent, PointerEvent};
+use web_sys::{HtmlElement, MouseEvent, PointerEvent};
 
 use crate::dom;
 use crate::page::Page;
 use crate::widgets::menu::{Group, Item};
 use orrery_view::intent::Intent;
-use orrery_view::raft::{RING, RaftAction, member_radius, seat};
+use orrery_view::raft::{RaftAction, RingLayout};
 use orrery_view::stage::Point;
 
 /// Maximum drag distance that still counts as a click.
@@ -22,6 +22,8 @@ pub struct Drag {
     /// The member's index.
     pub at: usize,
     from: (f64, f64),
+    /// The page's zoom for large text, by which the pointer's pixels exceed the ring's.
+    zoom: f64,
     /// The distance dragged, in pixels.
     pub offset: (f64, f64),
 }
@@ -29,17 +31,22 @@ pub struct Drag {
 impl Drag {
     /// Starts dragging the member at index `at`.
     pub fn begin(at: usize, event: &PointerEvent) -> Self {
-        if let Some(element) = event.current_target().and_then(|it| it.dyn_into::<Element>().ok()) {
+        let mut zoom = 1.0;
+        if let Some(element) =
+            event.current_target().and_then(|it| it.dyn_into::<HtmlElement>().ok())
+        {
+            zoom = dom::rect(&element).w / f64::from(element.offset_width().max(1));
             // If capture fails, the drag ends at the window's edge, which is acceptable.
             let _ = element.set_pointer_capture(event.pointer_id());
         }
-        Self { at, from: (event.client_x().into(), event.client_y().into()), offset: (0.0, 0.0) }
+        let from = (event.client_x().into(), event.client_y().into());
+        Self { at, from, zoom, offset: (0.0, 0.0) }
     }
 
     /// Returns the drag updated to the pointer's position.
     pub fn moved(self, event: &PointerEvent) -> Self {
         let (x, y) = (f64::from(event.client_x()), f64::from(event.client_y()));
-        Self { offset: (x - self.from.0, y - self.from.1), ..self }
+        Self { offset: ((x - self.from.0) / self.zoom, (y - self.from.1) / self.zoom), ..self }
     }
 
     /// Returns whether the pointer has moved too far for a click.
@@ -48,19 +55,14 @@ impl Drag {
     }
 
     /// Drops the member: into the partition of a nearby member, otherwise into a new one.
-    pub fn drop(self, page: Page) {
-        let Some(ring) = document().query_selector(".ring").ok().flatten() else { return };
-        let rect = dom::rect(&ring.unchecked_into());
+    pub fn drop(self, page: Page, layout: &RingLayout) {
         let action = page.store.raft.with_untracked(|raft| {
             let count = raft.members.len();
-            let home = seat(self.at, count);
-            let here = Point {
-                x: home.x + self.offset.0 * RING.0 / rect.w.max(1.0),
-                y: home.y + self.offset.1 * RING.1 / rect.h.max(1.0),
-            };
+            let (home, (width, height)) = (layout.seat(self.at), layout.member);
+            let here = Point { x: home.x + self.offset.0, y: home.y + self.offset.1 };
             let near = |at: &usize| {
-                let other = seat(*at, count);
-                (other.x - here.x).abs().max((other.y - here.y).abs()) < 2.0 * member_radius(count)
+                let other = layout.seat(*at);
+                (other.x - here.x).abs() < width && (other.y - here.y).abs() < height
             };
             let groups = raft.groups();
             let target = match (0..count).filter(|at| *at != self.at).find(near) {

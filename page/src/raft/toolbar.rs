@@ -3,6 +3,7 @@
 use leptos::prelude::*;
 
 use crate::derived::distinct;
+use crate::icons::Icon;
 use crate::page::page;
 use crate::text::t;
 use crate::widgets::Segmented;
@@ -14,9 +15,13 @@ use orrery_view::library::RAFT;
 use orrery_view::raft::SandboxMembers;
 use orrery_view::story::Fault;
 
-/// The member selector, the quorum summary, and the fold and Clear all faults buttons.
+/// The name of the section that is unfolded below the toolbar: `lessons` or `settings`.
+type Unfolded = RwSignal<Option<&'static str>>;
+
+/// The member selector, the quorum summary, the buttons that unfold the lessons and the settings,
+/// Skip heartbeats and Clear all faults.
 #[component]
-pub fn Toolbar() -> impl IntoView {
+pub fn Toolbar(unfolded: Unfolded) -> impl IntoView {
     let page = page();
     let raft = page.store.raft;
     let voters = distinct(move || raft.with(|raft| (raft.voters, raft.quorum())));
@@ -50,31 +55,56 @@ pub fn Toolbar() -> impl IntoView {
                 chosen=Signal::from(chosen)
                 on_choose=move |at: usize| page.send(Intent::Troupe(SandboxMembers::ALL[at]))
             />
-            <span class="raft__hint">{summary}</span>
+            <span class="raft__hint raft__more">{summary}</span>
             <span class="raft__gap"></span>
-            <button
-                type="button"
-                class="button scene"
-                aria-pressed=move || folds.get().to_string()
-                data-tip=t(Lang::raft_fold_hint)
-                on:click=move |_| page.send(Intent::Fold(!folds.get_untracked()))
-            >
-                {t(Lang::raft_fold)}
-            </button>
-            <button
-                type="button"
-                class="button button--quiet scene"
-                on:click=move |_| page.send(Intent::Fault(Fault::HealAll))
-            >
-                {t(Lang::raft_heal)}
-            </button>
+            {disclosure(unfolded, "lessons", Lang::raft_lessons)}
+            {disclosure(unfolded, "settings", Lang::raft_settings)}
+            <div class="raft__more">
+                <button
+                    type="button"
+                    class="button scene"
+                    aria-pressed=move || folds.get().to_string()
+                    data-tip=t(Lang::raft_fold_hint)
+                    on:click=move |_| page.send(Intent::Fold(!folds.get_untracked()))
+                >
+                    {t(Lang::raft_fold)}
+                </button>
+                <button
+                    type="button"
+                    class="button scene"
+                    on:click=move |_| page.send(Intent::Fault(Fault::HealAll))
+                >
+                    {t(Lang::raft_heal)}
+                </button>
+            </div>
         </div>
     }
 }
 
-/// The Raft lessons; hidden during a walkthrough to free up space.
+/// Renders the button that unfolds `section`, or folds it again.
+fn disclosure(
+    unfolded: Unfolded,
+    section: &'static str,
+    label: fn(Lang) -> &'static str,
+) -> impl IntoView {
+    let is_open = move || unfolded.get() == Some(section);
+    view! {
+        <button
+            type="button"
+            id=format!("raft-{section}")
+            class="button scene"
+            aria-expanded=move || is_open().to_string()
+            on:click=move |_| unfolded.set((!is_open()).then_some(section))
+        >
+            {t(label)}
+            <Icon name="chevron-down"/>
+        </button>
+    }
+}
+
+/// The Raft lessons.
 #[component]
-pub fn Lessons() -> impl IntoView {
+pub fn Lessons(unfolded: Unfolded) -> impl IntoView {
     let page = page();
     let lessons = distinct(move || {
         page.store.examples.with(|groups| {
@@ -82,7 +112,6 @@ pub fn Lessons() -> impl IntoView {
             raft.map(|group| group.examples.clone()).unwrap_or_default()
         })
     });
-    let in_walkthrough = distinct(move || page.store.has_walkthrough());
     let button = move |lesson: ExampleView| {
         let ExampleView { id, title, about, text, .. } = lesson;
         view! {
@@ -92,6 +121,7 @@ pub fn Lessons() -> impl IntoView {
                 data-scene=id.to_string()
                 data-tip=move || page.lang.get().pick(&about).to_string()
                 on:click=move |_| {
+                    unfolded.set(None);
                     if let Some(workspace) = page.workspace.get_untracked() {
                         workspace.open_lesson(text.clone());
                     }
@@ -102,11 +132,9 @@ pub fn Lessons() -> impl IntoView {
         }
     };
     view! {
-        <div class="scenes" hidden=move || in_walkthrough.get()>
+        <div class="scenes" role="group" aria-label=t(Lang::raft_lessons)>
             <p class="raft__title">{t(Lang::raft_lessons)}</p>
-            <div class="scenes__list" role="group" aria-label=t(Lang::raft_lessons)>
-                {move || lessons.get().into_iter().map(button).collect_view()}
-            </div>
+            {move || lessons.get().into_iter().map(button).collect_view()}
         </div>
     }
 }

@@ -1,0 +1,207 @@
+//! A member on the Raft ring: its name, role, term and election timer.
+
+use leptos::prelude::*;
+
+use crate::derived::distinct;
+use crate::icons::Icon;
+use crate::page::{Page, page};
+use orrery_view::i18n::Lang;
+use orrery_view::node::RaftRole;
+use orrery_view::raft::{RaftMember, RingLayout};
+use orrery_view::stage::Point;
+use orrery_view::subject::{Location, Part, Subject};
+
+use super::logs::TERM_COLOURS;
+use super::partitions::Drag;
+
+/// Returns the CSS class that gives a member the shape for its role.
+const fn member_class(member: &RaftMember) -> &'static str {
+    match (member.runs, member.role) {
+        (false, _) => "member member--stopped",
+        _ if !member.belongs => "member member--stopped",
+        _ if member.paused => "member member--paused",
+        _ if member.is_learner => "member member--learner",
+        (_, RaftRole::Leader) => "member member--leader",
+        (_, RaftRole::Follower) => "member",
+        (_, RaftRole::Candidate) => "member member--candidate",
+        (_, RaftRole::PreCandidate) => "member member--pre-candidate",
+    }
+}
+
+fn role_label(member: &RaftMember, lang: Lang) -> &'static str {
+    match (member.runs, member.role) {
+        _ if !member.belongs => lang.raft_removed(),
+        (false, _) => lang.raft_stopped(),
+        _ if member.paused => lang.raft_paused(),
+        (_, RaftRole::Leader) => lang.role_leader(),
+        (_, RaftRole::Follower) if member.is_learner => lang.raft_learner(),
+        (_, RaftRole::Follower) => lang.role_follower(),
+        (_, RaftRole::Candidate) => lang.role_candidate(),
+        (_, RaftRole::PreCandidate) => lang.role_pre_candidate(),
+    }
+}
+
+/// Returns the CSS that places a member at its seat, or where it has been dragged.
+fn position_style(Point { x, y }: Point, drag: Option<Drag>) -> String {
+    let position = format!("left:{x}px;top:{y}px");
+    match drag.filter(|drag| drag.exceeds_click()) {
+        Some(Drag { offset: (x, y), .. }) => format!("{position};translate:{x:.0}px {y:.0}px"),
+        None => position,
+    }
+}
+
+/// A member. A click inspects its etcd, and the context menu has that component's actions.
+#[component]
+pub fn Member(
+    /// The member's index.
+    at: usize,
+    layout: Memo<RingLayout>,
+) -> impl IntoView {
+    let page = page();
+    let raft = page.store.raft;
+    let snapshot = distinct(move || raft.with(|raft| raft.members.get(at).cloned()));
+    let drag: RwSignal<Option<Drag>> = expect_context();
+    let style = move || {
+        position_style(layout.with(|layout| layout.seat(at)), drag.get().filter(|it| it.at == at))
+    };
+    let subject = move || {
+        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.clone()));
+        Subject::Place(Location::Part(name.unwrap_or_default(), Part::Etcd))
+    };
+    let on_release = move |_: web_sys::PointerEvent| {
+        if let Some(drag) = drag.get_untracked().filter(|drag| drag.exceeds_click()) {
+            layout.with_untracked(|layout| drag.drop(page, layout));
+        }
+    };
+    // The click event that ends a drag must not select the member.
+    let click = move |_| {
+        let dragged = drag.get_untracked().is_some_and(Drag::exceeds_click);
+        drag.set(None);
+        if !dragged {
+            page.select(subject());
+        }
+    };
+    let class = move || snapshot.with(|member| member.as_ref().map(member_class));
+    let selected = move || page.selected.get().is_some_and(|selected| selected == subject());
+    // The member at which the last step ended: a message's receiver, or a timer's owner.
+    let acts = move || {
+        let last = page.store.step.with(|step| step.parts.last().cloned());
+        last.is_some_and(|location| Subject::Place(location) == subject())
+    };
+    let menu = move |event: web_sys::MouseEvent| {
+        let name = snapshot.with_untracked(|member| member.as_ref().map(|m| m.name.to_string()));
+        page.open_context_menu(&event, &subject(), &name.unwrap_or_default());
+    };
+    view! {
+        <button
+            type="button"
+            id=format!("raft-member-{at}")
+            class=class
+            data-selected=selected
+            data-acts=acts
+            style=style
+            on:pointerdown=move |event| {
+                if event.button() == 0 {
+                    drag.set(Some(Drag::begin(at, &event)));
+                }
+            }
+            on:pointermove=move |event| {
+                if let Some(begun) = drag.get_untracked() {
+                    drag.set(Some(begun.moved(&event)));
+                }
+            }
+            on:pointerup=on_release
+            on:pointercancel=move |_| drag.set(None)
+            on:click=click
+            on:contextmenu=menu
+        >
+            <Timer page=page at=at/>
+            <MemberLabel at=at state=snapshot/>
+        </button>
+    }
+}
+
+/// A member's name, role, term and status tag.
+#[component]
+fn MemberLabel(
+    /// The member's index.
+    at: usize,
+    state: ReadSignal<Option<RaftMember>>,
+) -> impl IntoView {
+    let page = page();
+    let with = move |read: fn(&RaftMember, Lang) -> String| {
+        move || {
+            let lang = page.lang.get();
+            state
+                .with(|member| member.as_ref().map(|member| read(member, lang)).unwrap_or_default())
+        }
+    };
+    let status = distinct(move || tag(page, at));
+    let term = move || state.with(|member| member.as_ref().map_or(0, |member| member.term));
+    let colour = move || format!("member__term entry--term-{}", term() % TERM_COLOURS);
+    view! {
+            <Show when=move || state.with(|m| m.as_ref().is_some_and(leads))>
+                <span class="member__crown"><Icon name="crown"/></span>
+            </Show>
+            <strong class="member__name">{with(|member, _| member.name.to_string())}</strong>
+            <span class="member__role">{with(|member, lang| role_label(member, lang).to_string())}</span>
+            <span class=colour>
+                {with(|member, lang| format!("{} {}", lang.term(), member.term))}
+            </span>
+            <span class="member__tag">{move || status.get()}</span>
+    }
+}
+
+/// Returns whether a member is a running leader.
+pub fn leads(member: &RaftMember) -> bool {
+    member.runs && member.role == RaftRole::Leader
+}
+
+/// Maximum number of members for which there is space to show each follower's vote.
+const VOTES_SHOWN_MAX: usize = 5;
+
+/// Returns a member's status tag: its vote count, pending disk or apply work, or the vote it cast.
+fn tag(page: Page, at: usize) -> Option<String> {
+    let lang = page.lang.get();
+    page.store.raft.with(|raft| {
+        let member = raft.members.get(at)?;
+        match (member.role, member.busy) {
+            (RaftRole::Candidate | RaftRole::PreCandidate, _) if member.runs => {
+                let yes = member.votes.iter().filter(|(_, granted)| *granted).count();
+                Some(lang.raft_votes(yes, raft.quorum()))
+            }
+            (_, (true, _)) => Some(lang.raft_storing().to_string()),
+            (_, (_, true)) => Some(lang.raft_applying().to_string()),
+            (RaftRole::Follower, _) if member.runs && raft.members.len() <= VOTES_SHOWN_MAX => {
+                member.vote.as_ref().map(|name| lang.raft_voted(name))
+            }
+            _ => None,
+        }
+    })
+}
+
+/// The election timer, drawn around a member. The member campaigns when the outline is complete.
+#[component]
+fn Timer(
+    page: Page,
+    /// The member's index.
+    at: usize,
+) -> impl IntoView {
+    let timers = page.store.timers;
+    let percent = distinct(move || timers.with(|timers| timers.get(at).copied().flatten()));
+    let dash = move || format!("{} 100", percent.get().unwrap_or(0));
+    let late = move || percent.get().is_some_and(|percent| percent >= 70);
+    view! {
+        <svg class="member__timer" class:member__timer--late=late aria-hidden="true">
+            <rect class="member__track" width="100%" height="100%" rx="50%"/>
+            <rect
+                class="member__passed"
+                width="100%"
+                height="100%"
+                rx="50%"
+                pathLength="100"
+                stroke-dasharray=dash
+            />
+        </svg>
+    }
+}

@@ -1,0 +1,155 @@
+// Raft frame by frame: stepping, crashing a member, and fitting a laptop's window and embeds.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertLessonFits, embedded, hidden, lessons, overlapping, resize, truncated } from "./lib/fit.mjs";
+import { assertAccessible, usePlayground } from "./lib/playground.mjs";
+import { idle, ready } from "./lib/wait.mjs";
+
+/** @typedef {import("playwright-core").Page} Page */
+
+const playground = usePlayground();
+const laptop = { width: 1280, height: 720 };
+
+const languages = [
+  {
+    lang: "en",
+    forward: "Step forward",
+    back: "Step back",
+    heartbeats: /etcd sends heartbeats$/,
+    response: /: heartbeat response$/,
+    crash: "Crash",
+    start: "Start",
+    term: "term",
+    one: "1 member, quorum 1",
+  },
+  {
+    lang: "ko",
+    forward: "한 단계 앞으로",
+    back: "한 단계 뒤로",
+    heartbeats: /etcd가 하트비트를 보냈습니다$/,
+    response: /: 하트비트 응답$/,
+    crash: "크래시",
+    start: "시작",
+    term: "임기",
+    one: "멤버 1개, 쿼럼 1",
+  },
+];
+
+/**
+ * Opens the Raft view in a laptop's window.
+ * @param {string} lang
+ * @param {Record<string, string>} query
+ * @param {(page: Page) => Promise<void>} body
+ */
+function visit(lang, query, body) {
+  const options = { lang, size: laptop, query: { view: "raft", ...query }, waitFor: ".member--leader" };
+  return playground.visit(options, async (/** @type {Page} */ page) => {
+    await ready(page);
+    await idle(page);
+    await body(page);
+  });
+}
+
+/**
+ * Presses a button and waits for the result.
+ * @param {Page} page
+ * @param {string} name
+ */
+async function press(page, name) {
+  await page.getByRole("button", { name, exact: true }).click();
+  await idle(page);
+}
+
+/**
+ * Returns the caption, and what the ring and the logs show.
+ * @param {Page} page
+ */
+function frame(page) {
+  return page.evaluate(() => {
+    const all = (/** @type {string} */ selector) => [...document.querySelectorAll(selector)];
+    const picture = [
+      all(".member, .ring__message").map((it) => it.textContent),
+      all(".member__passed").map((it) => it.getAttribute("stroke-dasharray")),
+      all(".entry").map((it) => it.id + it.className),
+    ];
+    return { caption: all(".caption__text")[0].textContent ?? "", picture: String(picture) };
+  });
+}
+
+/**
+ * Returns the members and logs that are out of view, cut or covered.
+ * @param {Page} page
+ */
+async function illegible(page) {
+  const found = await Promise.all([
+    // Three members have four boxes and a row each.
+    hidden(page, ".member, .member__name, .member__role, .member__term, .logs__table tr", 15),
+    truncated(page, ".member__name, .member__role, .member__term"),
+    overlapping(page, ".member", ".member, .logs__table"),
+  ]);
+  // Every member overlaps itself.
+  return found.flat().filter((problem) => !/^(.*) covers \1$/.test(problem));
+}
+
+for (const { lang, forward, back, heartbeats, response, crash, start, term, one } of languages) {
+  test(`every press of Step shows what happens next in etcd (${lang})`, () =>
+    visit(lang, {}, async (page) => {
+      const frames = [await frame(page)];
+      for (let count = 0; count < 10; count += 1) {
+        await press(page, forward);
+        const now = await frame(page);
+        assert.match(now.caption, /master-\d\/etcd/);
+        assert.notEqual(now.picture, frames[count].picture, now.caption);
+        frames.push(now);
+      }
+      assert.ok(frames.some(({ caption }) => heartbeats.test(caption)));
+      assert.ok(frames.some(({ caption }) => response.test(caption)));
+      assert.equal(await page.locator(".member[data-acts]").count(), 1);
+      for (const earlier of frames.slice(5, -1).reverse()) {
+        await press(page, back);
+        assert.deepEqual(await frame(page), earlier);
+      }
+    }));
+
+  test(`a crashed member stays down until it is started (${lang})`, () =>
+    visit(lang, {}, async (page) => {
+      const [leader, stopped] = [page.locator(".member--leader"), page.locator(".member--stopped")];
+      await leader.click();
+      await press(page, crash);
+      await page.getByRole("radio", { name: term, exact: true }).click();
+      for (let count = 0; count < 12 && (await leader.count()) === 0; count += 1) await press(page, forward);
+      assert.deepEqual([await leader.count(), await stopped.count()], [1, 1], "the others elect a leader");
+      await press(page, start);
+      await stopped.waitFor({ state: "detached" });
+      assert.equal(await page.locator(".raft__hands :focus").textContent(), crash);
+    }));
+
+  test(`members, their actions and their logs fit 1280x720 (${lang})`, () =>
+    visit(lang, {}, async (page) => {
+      for (const members of [3, 5, 9]) {
+        if (members > 3) await page.getByRole("radio", { name: String(members), exact: true }).click();
+        await page.locator(".member").nth(members - 1).waitFor();
+        await idle(page);
+        await page.locator(".member:not(.member--leader)").first().click();
+        await resize(page, laptop);
+        assert.deepEqual([...(await illegible(page)), ...(await hidden(page, ".raft__hands button", 5))], []);
+      }
+      await assertAccessible(page);
+      await page.locator("#raft-lessons").click();
+      await page.locator('[data-scene="snapshot"]').click();
+      await page.locator(".raft--lesson .scenes").waitFor({ state: "hidden" });
+    }));
+
+  test(`one member is counted in the singular (${lang})`, () =>
+    visit(lang, { members: "1" }, (page) => page.locator(".raft__head", { hasText: one }).waitFor()));
+}
+
+// Korean and English take turns, since every lesson is opened once.
+for (const [at, name] of (await lessons("raft")).entries()) {
+  const { lang } = languages[at % 2];
+  test(`the lesson ${name} fits every embed (${lang})`, () =>
+    playground.visit(embedded(name, "raft", lang), (/** @type {Page} */ page) =>
+      assertLessonFits(page, ".raft", () => illegible(page)),
+    ));
+}
