@@ -84,11 +84,12 @@ async function playUntil(page, ui, locator) {
 
 for (const variant of variants) {
   test(`a new user applies a Deployment and inspects its scheduling (${variant.name})`, () =>
-    visit(variant, async (page, ui) => {
+    visit({ ...variant, paused: false }, async (page, ui) => {
       await paste(page, ui, await example("deployment"));
       await button(page, ui.apply).click();
       await page.locator(".terminal__line", { hasText: "httpd-frontend created" }).waitFor();
-      await playUntil(page, ui, runningPods(page).nth(2));
+      await runningPods(page).nth(2).waitFor();
+      await timeButton(page, ui.pause).click();
       await assertAccessible(page);
 
       // Check where the pods were scheduled, and why.

@@ -12,7 +12,7 @@ const uiText = {
   en: {
     input: "Command",
     output: "Terminal output",
-    apply: /^Apply/,
+    save: "Save and close",
     manifest: "Manifest",
     exportImport: /^Export or import/,
     importField: "Import a real cluster",
@@ -22,7 +22,7 @@ const uiText = {
   ko: {
     input: "명령",
     output: "터미널 출력",
-    apply: /^적용/,
+    save: "저장하고 닫기",
     manifest: "매니페스트",
     exportImport: /^내보내기와 가져오기/,
     importField: "실제 클러스터 가져오기",
@@ -130,7 +130,7 @@ test("Hangul composition is not interrupted", () =>
     assert.equal(await line.inputValue(), "echo 파드");
   }));
 
-test("kubectl edit opens the editor, and Apply finishes it", () =>
+test("kubectl edit opens the editor, and its button finishes it", () =>
   visit({}, async (page, line, ui) => {
     await run(page, line, "kubectl create configmap mine --from-literal=color=blue");
     const output = page.getByRole("log", { name: ui.output });
@@ -143,7 +143,7 @@ test("kubectl edit opens the editor, and Apply finishes it", () =>
     await page.keyboard.insertText(
       "apiVersion: v1\ndata:\n  color: red\nkind: ConfigMap\nmetadata:\n  name: mine\n  namespace: default\n",
     );
-    await page.getByRole("button", { name: ui.apply }).click();
+    await page.getByRole("button", { name: ui.save }).click();
     await output.getByText("configmap/mine edited").waitFor();
   }));
 

@@ -22,7 +22,7 @@ const focused = (page, selector) => page.locator(selector).and(page.locator(":fo
 const playing = (page) => page.locator(".caption__state--playing");
 
 function visit(options, body) {
-  return playground.visit({ size: laptop, ...options }, async (page) => {
+  return playground.visit({ size: laptop, paused: false, ...options }, async (page) => {
     await ready(page);
     await body(page);
   });

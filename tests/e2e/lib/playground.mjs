@@ -68,6 +68,7 @@ export class Playground {
    * - `query`, `hash`: added to the URL.
    * - `size`: the viewport, usually one of `sizes`.
    * - `motion`: the value of `prefers-reduced-motion`.
+   * - `paused`: start as a user who has paused time, so that commands do not start it.
    * - `prepare`: called with the tab before it navigates.
    * - `cold`: use a new browser context, in which nothing is compiled yet. On by default with
    *   `prepare`.
@@ -83,6 +84,7 @@ export class Playground {
       path = "",
       query = {},
       hash = "",
+      paused = true,
       prepare,
       cold = Boolean(prepare),
       waitFor = "main",
@@ -95,6 +97,7 @@ export class Playground {
       const assertNoErrors = watchErrors(page, failedLoads);
       await page.setViewportSize(size);
       await page.emulateMedia({ colorScheme: theme, reducedMotion: motion });
+      if (paused) await page.addInitScript(rememberPause);
       await prepare?.(page);
       const url = new URL(path, this.server.url);
       url.search = new URLSearchParams({ lang, theme, ...query });
@@ -130,6 +133,15 @@ export class Playground {
       await profile.close();
       throw error;
     }
+  }
+}
+
+/** Runs in the page: stores what a press of Pause stores. */
+function rememberPause() {
+  try {
+    sessionStorage.setItem("orrery.paused", "");
+  } catch {
+    // Blank and sandboxed frames have no storage.
   }
 }
 
