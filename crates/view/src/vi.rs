@@ -1,13 +1,15 @@
 //! The few keys and commands of vi that the page's editor follows while it stands in for `vi`.
 //!
-//! The editor has no modes, so any key types. Only in the state [`ViState::Normal`] do `:` and `i`
-//! have vi's meaning.
+//! The editor has no modes, so any key types. `:` and `i` have vi's meaning only before the user
+//! starts typing, and after Escape.
 
 /// What the next key means.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ViState {
-    /// Nothing was typed since the file opened or Escape was pressed.
+    /// The file has just opened, or Escape was the last key.
     Normal,
+    /// The cursor has moved since. An `i` is text here, because it may begin `image`.
+    Moved,
     /// Every key types.
     Insert,
     /// The user types a command after `:`.
@@ -20,10 +22,11 @@ impl ViState {
         let edits = key.chars().count() == 1 || matches!(key, "Enter" | "Backspace" | "Delete");
         match (self, key) {
             (_, "Escape") => (Self::Normal, false),
-            (Self::Normal, ":") => (Self::CommandLine, true),
+            (Self::Normal | Self::Moved, ":") => (Self::CommandLine, true),
             (Self::Normal, "i") => (Self::Insert, true),
             // An input method reports `Process` for the text it composes.
-            (Self::Normal, _) if edits || key == "Process" => (Self::Insert, false),
+            _ if edits || key == "Process" => (Self::Insert, false),
+            (Self::Normal, _) if key != "Shift" => (Self::Moved, false),
             _ => (self, false),
         }
     }
@@ -71,7 +74,7 @@ mod tests {
         assert_eq!(press(&["a", "Shift", ":", "i"]), ("a:i".into(), ViState::Insert));
         assert_eq!(press(&["ArrowDown", "Shift", ":"]), (String::new(), ViState::CommandLine));
         assert_eq!(press(&["i", "i", "Escape", ":"]), ("i".into(), ViState::CommandLine));
-        assert_eq!(press(&["End", "Enter", "i"]), ("i".into(), ViState::Insert));
+        assert_eq!(press(&["End", "i"]), ("i".into(), ViState::Insert));
     }
 
     #[test]

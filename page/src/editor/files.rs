@@ -9,6 +9,7 @@ use crate::text::t;
 use crate::widgets::IconButton;
 use orrery_view::editor::free_name;
 use orrery_view::i18n::Lang;
+use orrery_view::panel::is_on_machine;
 
 use super::library::LibraryButton;
 
@@ -38,16 +39,18 @@ impl Files {
     }
 
     /// Opens and activates a file, closing blank files unless it is empty itself. An open file with
-    /// the same name and text is reused; if only the name is taken, a number is added to it.
+    /// the same name and text is reused; if only the name is taken, a number is added to it. A
+    /// machine's file must keep its path, so it is replaced instead.
     pub fn open(self, name: SmolStr, text: String) {
         let existing = self.list.with_untracked(|list| {
-            let same = |file: &&OpenFile| {
-                file.name == name && file.text.with_untracked(|old| *old == text)
+            let same = |file: &OpenFile| {
+                let is_same = is_on_machine(&name) || file.text.with_untracked(|old| *old == text);
+                file.name == name && is_same
             };
-            list.iter().find(same).map(|file| file.id)
+            list.iter().any(same)
         });
-        if let Some(id) = existing {
-            return self.active.set(id);
+        if existing {
+            return self.put(name, text);
         }
         if !text.is_empty() {
             self.list.update(|list| {
@@ -58,7 +61,8 @@ impl Files {
             self.list.with_untracked(|list| list.iter().map(|file| file.name.clone()).collect());
         let id = self.next.get_value();
         self.next.set_value(id + 1);
-        let file = OpenFile { id, name: free_name(&name, &names), text: ArcRwSignal::new(text) };
+        let name = if names.contains(&name) { free_name(&name, &names) } else { name };
+        let file = OpenFile { id, name, text: ArcRwSignal::new(text) };
         self.list.update(|list| list.push(file));
         self.active.set(id);
     }

@@ -119,11 +119,11 @@ impl Vi {
 
     fn fail(self, error: fn(Lang) -> &'static str) {
         self.error.set(Some(error));
-        self.leave_command_line();
+        self.leave_command_line(ViState::Normal);
     }
 
-    fn leave_command_line(self) {
-        self.state.set(ViState::Normal);
+    fn leave_command_line(self, state: ViState) {
+        self.state.set(state);
         let text = document().query_selector(".cm-content, .editor__area:not(.editor__area--off)");
         if let Ok(Some(text)) = text {
             dom::call(&text, "focus", &[]);
@@ -176,7 +176,8 @@ pub fn ViBar(vi: Vi) -> impl IntoView {
                     None => vi.fail(Lang::vi_not_simulated),
                 }
             }
-            "Escape" => vi.leave_command_line(),
+            // The user may have wanted a colon in the text.
+            "Escape" => vi.leave_command_line(ViState::Insert),
             _ => return,
         }
         event.prevent_default();
