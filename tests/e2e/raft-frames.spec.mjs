@@ -21,6 +21,8 @@ const languages = [
     crash: "Crash",
     start: "Start",
     term: "term",
+    message: "message",
+    dock: "Terminal below the map",
     one: "1 member, quorum 1",
   },
   {
@@ -32,6 +34,8 @@ const languages = [
     crash: "크래시",
     start: "시작",
     term: "임기",
+    message: "메시지",
+    dock: "터미널을 아래에 배치",
     one: "멤버 1개, 쿼럼 1",
   },
 ];
@@ -92,7 +96,7 @@ async function illegible(page) {
   return found.flat().filter((problem) => !/^(.*) covers \1$/.test(problem));
 }
 
-for (const { lang, forward, back, heartbeats, response, crash, start, term, one } of languages) {
+for (const { lang, forward, back, heartbeats, response, crash, start, term, message, dock, one } of languages) {
   test(`every press of Step shows what happens next in etcd (${lang})`, () =>
     visit(lang, {}, async (page) => {
       const frames = [await frame(page)];
@@ -136,9 +140,21 @@ for (const { lang, forward, back, heartbeats, response, crash, start, term, one 
         assert.deepEqual([...(await illegible(page)), ...(await hidden(page, ".raft__hands button", 5))], []);
       }
       await assertAccessible(page);
+      await press(page, dock);
+      await resize(page, laptop);
+      assert.deepEqual([...(await illegible(page)), ...(await hidden(page, ".raft__hands button", 5))], []);
+    }));
+
+  test(`a lesson shows its steps in the folded time bar, and can be stepped by message (${lang})`, () =>
+    visit(lang, {}, async (page) => {
       await page.locator("#raft-lessons").click();
-      await page.locator('[data-scene="snapshot"]').click();
-      await page.locator(".raft--lesson .scenes").waitFor({ state: "hidden" });
+      await page.locator('[data-scene="leader-crash"]').click();
+      await page.locator(".steps__go--now").waitFor();
+      await idle(page);
+      assert.deepEqual(await hidden(page, ".time-bar .steps .disc", 4), []);
+      await page.getByRole("radio", { name: message, exact: true }).click();
+      await press(page, forward);
+      assert.match((await frame(page)).caption, /m\d\/etcd/);
     }));
 
   test(`one member is counted in the singular (${lang})`, () =>

@@ -17,7 +17,7 @@ const uiText = {
     exportImport: /^Export or import/,
     importField: "Import a real cluster",
     import: "Import",
-    imported: /2 objects and 1 nodes\. Skipped: 1 that controllers will recreate/,
+    imported: /2 objects and 1 node\. Skipped: 1 that controllers will recreate/,
   },
   ko: {
     input: "명령",

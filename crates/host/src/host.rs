@@ -236,7 +236,9 @@ impl EngineHost {
             self.out.push(Change::Flights(flights));
         }
         if self.is_due(UpdateSlot::Step) {
-            let update = step.as_ref().map(Self::step_highlights);
+            // The Raft view describes single events even between the steps of a lesson.
+            let by_events = self.sandbox.open && self.step_size != StepSize::Walkthrough;
+            let update = step.as_ref().filter(|_| !by_events).map(Self::step_highlights);
             self.out.push(Change::Step(update.unwrap_or_else(|| self.step_view())));
         }
         if self.is_due(UpdateSlot::Clock) {

@@ -327,7 +327,7 @@ fn cell(entry: &Entry<Proposal<Stored>>, revision: Option<u64>) -> LogCell {
         EntryPayload::Empty => ("no-op".into(), "the first entry of a term".into()),
         EntryPayload::Data(proposal) => describe_command(proposal.command()),
         EntryPayload::ConfChange(_) | EntryPayload::ConfChangeV2(_) => {
-            ("member".into(), "membership change".into())
+            ("conf".into(), "membership change".into())
         }
     };
     let description = match revision {
@@ -359,7 +359,7 @@ fn describe_command(command: &etcd::Command<Stored>) -> (SmolStr, SmolStr) {
         etcd::Command::Publish { name, .. } => {
             ("name".into(), format_smolstr!("member {name} publishes its attributes"))
         }
-        etcd::Command::Member(_) => ("member".into(), "membership change".into()),
+        etcd::Command::Member(_) => ("conf".into(), "membership change".into()),
     }
 }
 

@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 
 use crate::derived::distinct;
-use crate::page::page;
+use crate::page::{Centre, page};
 use crate::text::{RichText, t};
 use crate::widgets::{Button, ButtonKind};
 use orrery_view::i18n::Lang;
@@ -16,9 +16,11 @@ pub fn Caption() -> impl IntoView {
     let page = page();
     let sentence = move || {
         let lang = page.lang.get();
-        // During a walkthrough the map shows nothing else, so its title is the caption.
+        // During a walkthrough the map shows nothing else, so its title is the caption. The Raft
+        // view can also be stepped through event by event.
+        let by_events = page.centre.get() == Centre::Raft && !page.store.by_steps.get();
         let walkthrough_title = page.store.inspector.with(|view| {
-            let view = view.as_ref()?;
+            let view = view.as_ref().filter(|_| !by_events)?;
             let title = view.walkthrough.as_ref()?.title[lang as usize].clone();
             let is_prose = view.subject == Subject::Script;
             Some(vec![if is_prose { TextSpan::Strong(title) } else { TextSpan::Mono(title) }])
