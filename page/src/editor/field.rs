@@ -48,7 +48,7 @@ pub fn Field(vi: Vi) -> impl IntoView {
                 class="editor__field"
                 node_ref=parent
                 on:keydown:capture=move |event| vi.on_key(&event)
-                on:pointerdown=move |_| vi.on_pointer()
+                on:pointerdown=move |_| vi.start_typing()
             >
                 <textarea
                     node_ref=area

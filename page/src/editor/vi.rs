@@ -65,7 +65,7 @@ impl Vi {
         self.page.focus_editor(Caret { line: 1, col: 1 });
     }
 
-    /// Returns the draft of `file` in a session that was saved during this edit and has just opened.
+    /// Returns the draft of `file` if a session that was saved during this edit just opened.
     fn restored(self, file: &FileView) -> Option<String> {
         let is_fresh = self.page.change_count.get_untracked() == 0;
         self.page.opened.with_untracked(|opened| {
@@ -150,14 +150,14 @@ impl Vi {
                 dom::focus(COMMAND_LINE);
             }
         } else {
-            return;
+            return self.start_typing();
         }
         event.prevent_default();
         event.stop_propagation();
     }
 
-    /// Makes every key type, because a user who points at the text does not use vi's keys.
-    pub fn on_pointer(self) {
+    /// Makes every key type, because a user who clicks or presses shortcuts does not use vi's keys.
+    pub fn start_typing(self) {
         self.state.set(ViState::Insert);
     }
 }
