@@ -23,6 +23,36 @@ impl Cluster {
             .or_else(|| Some(&*self.stopped_kubelets[usize::from(host.0)].as_ref()?.0))
     }
 
+    /// Returns whether a host is up and has yet to start its kubelet.
+    pub fn is_booting(&self, host: HostId) -> bool {
+        let kubelet = Component::Kubelet(host);
+        let is_start = |event: &Event| matches!(event, Event::Start(it) if *it == kubelet);
+        self.network.is_up(host)
+            && self.has_kubelet(host)
+            && !self.is_running(kubelet)
+            && !self.is_failing(host, Unit::Kubelet)
+            && (self.last_kubelet(host).is_none()
+                || self.queue.iter().any(|(_, _, event)| is_start(event)))
+    }
+
+    /// Returns whether a service exits at startup, so that systemd keeps restarting it.
+    pub fn is_failing(&self, host: HostId, unit: Unit) -> bool {
+        self.host_states.get(&host).is_some_and(|state| state.failures.get(&unit).is_some())
+    }
+
+    /// Returns the main service of a host's container runtime.
+    pub fn runtime_unit(&self, host: HostId) -> Unit {
+        let engine = super::bootstrap::engine(&self.config, &self.topology, host);
+        Unit::for_runtime(engine).next().unwrap_or(Unit::CONTAINERD)
+    }
+
+    /// Returns whether a host's container runtime serves the CRI; `None` if it is not running.
+    pub fn serves_cri(&self, host: HostId) -> Option<bool> {
+        let state = self.host_states.get(&host);
+        let runs = self.network.is_up(host) && state.is_none_or(|it| it.runtime_stopped.is_none());
+        runs.then(|| state.is_none_or(|it| !it.lacks_cri))
+    }
+
     /// Returns the systemd unit of a component, if it runs as a service.
     pub(super) fn unit_of(&self, component: Component) -> Option<Unit> {
         match component {

@@ -48,6 +48,12 @@ impl Cluster {
         }
     }
 
+    /// Returns whether kube-proxy's container runs on a host, even if its process was stopped.
+    pub fn has_proxy_container(&self, host: HostId) -> bool {
+        let pod = || self.last_kubelet(host)?.runtime().pod(*self.proxy_pods.get(&host)?);
+        pod().is_some_and(|pod| pod.any_running())
+    }
+
     /// Returns the proxy mode for a kube-proxy that starts now.
     pub(crate) fn proxy_mode(&self) -> Mode {
         let (name, file) = CONFIG;
