@@ -21,7 +21,9 @@ use orrery_view::intent::{Intent, SeekTo};
 /// Minimum width of each map for a side-by-side layout.
 const MAP_MIN_WIDTH_PX: f64 = 360.0;
 /// Minimum height of a map.
-const MAP_MIN_HEIGHT_PX: f64 = 440.0;
+const MAP_MIN_HEIGHT_PX: f64 = 260.0;
+/// The height of a map's caption and border; must match the stylesheet.
+const CAPTION_PX: f64 = 34.0;
 /// Gap between the maps; must match the stylesheet.
 const GAP_PX: f64 = 16.0;
 /// Maximum number of table rows; beyond that the maps are more useful.
@@ -58,8 +60,8 @@ pub fn Compare() -> impl IntoView {
                     on_click=move |_| end()
                 />
             </div>
-            <Maps/>
             <Table/>
+            <Maps/>
         </section>
     }
 }
@@ -116,16 +118,19 @@ fn name(page: Page, side: usize) -> Option<String> {
 fn Maps() -> impl IntoView {
     let page = page();
     let node: NodeRef<html::Div> = NodeRef::new();
-    let width = RwSignal::new(0.0);
+    let size = RwSignal::new((0.0, 0.0));
     Effect::new(move || {
         if let Some(element) = node.get() {
-            dom::on_resize(&element, move |now, _| width.set(now));
+            dom::on_resize(&element, move |width, height| size.set((width, height)));
         }
     });
     let drawn = memo(move || {
-        let (total, lang) = (width.get(), page.lang.get());
+        let ((total, height), lang) = (size.get(), page.lang.get());
         let half = (total - GAP_PX) / 2.0;
-        let each = if half < MAP_MIN_WIDTH_PX { total } else { half };
+        let each = match half < MAP_MIN_WIDTH_PX {
+            true => (total, MAP_MIN_HEIGHT_PX),
+            false => (half, (height - CAPTION_PX).max(MAP_MIN_HEIGHT_PX)),
+        };
         (total > 0.0).then(|| read(page, |compared| draw(compared, each, lang))).flatten().flatten()
     });
     let map = move |side: usize| {
@@ -141,12 +146,12 @@ fn Maps() -> impl IntoView {
 }
 
 /// Renders both maps as SVG, using CSS variables so that they follow the theme.
-fn draw(compared: &Comparison, width: f64, lang: Lang) -> Option<[String; 2]> {
+fn draw(compared: &Comparison, size: (f64, f64), lang: Lang) -> Option<[String; 2]> {
     let colour = |name: &str| format!("var({name})");
     let symbol = |name: &str| {
         document().get_element_by_id(name).map_or_else(String::new, |symbol| symbol.inner_html())
     };
-    pair(compared, (width, MAP_MIN_HEIGHT_PX), &DrawStyle { color: &colour, symbol: &symbol, lang })
+    pair(compared, size, &DrawStyle { color: &colour, symbol: &symbol, lang })
 }
 
 /// The table of differences.
@@ -176,16 +181,18 @@ fn Table() -> impl IntoView {
     let header = move |side| view! { <th scope="col">{move || name(page, side)}</th> };
     view! {
         <Show when=move || rows.with(|rows| !rows.is_empty())>
-            <table class="compare__table">
-                <thead>
-                    <tr>
-                        <th scope="col">{t(Lang::compare_differences)}</th>
-                        {header(0)}
-                        {header(1)}
-                    </tr>
-                </thead>
-                <tbody>{move || rows.get().into_iter().map(row).collect_view()}</tbody>
-            </table>
+            <div class="compare__rows" tabindex="0">
+                <table class="compare__table">
+                    <thead>
+                        <tr>
+                            <th scope="col">{t(Lang::compare_differences)}</th>
+                            {header(0)}
+                            {header(1)}
+                        </tr>
+                    </thead>
+                    <tbody>{move || rows.get().into_iter().map(row).collect_view()}</tbody>
+                </table>
+            </div>
         </Show>
         <p class="compare__rest">
             {move || {

@@ -170,14 +170,20 @@ impl Slot {
     }
 }
 
-/// The sort key of a pod within its node, which groups pods by workload.
-type PodOrder = (ObjectId, SmolStr, PodId);
+/// The sort key of a pod within its node, which groups pods by workload, with system pods last.
+type PodOrder = (bool, ObjectId, SmolStr, PodId);
+
+fn pod_order(pod: &PodView) -> PodOrder {
+    (pod.is_system(), pod.owner.id.clone(), pod.name.clone(), pod.id.clone())
+}
 
 /// The sorted pods of each node; the `None` key holds unscheduled pods.
 #[derive(Default)]
 struct ByNode {
     sorted: BTreeMap<Option<SmolStr>, BTreeSet<PodOrder>>,
     lists: BTreeMap<Option<SmolStr>, ArcRwSignal<Vec<PodId>>>,
+    /// Whether the lists include system pods.
+    has_system: bool,
 }
 
 impl ByNode {
@@ -188,23 +194,19 @@ impl ByNode {
 
     fn publish(&mut self, node: &Option<SmolStr>) {
         let sorted = self.sorted.get(node).into_iter().flatten();
-        let ids = sorted.map(|(_, _, id)| id.clone()).collect();
-        self.list(node).set(ids);
+        let shown = sorted.filter(|(is_system, ..)| self.has_system || !is_system);
+        let ids = shown.map(|(.., id)| id.clone()).collect();
+        set_if_changed(self.list(node), ids);
     }
 
     fn insert(&mut self, pod: &PodView) {
-        if pod.is_system() {
-            return;
-        }
-        let order = (pod.owner.id.clone(), pod.name.clone(), pod.id.clone());
-        self.sorted.entry(pod.node.clone()).or_default().insert(order);
+        self.sorted.entry(pod.node.clone()).or_default().insert(pod_order(pod));
         self.publish(&pod.node);
     }
 
     fn remove(&mut self, pod: &PodView) {
-        let order = (pod.owner.id.clone(), pod.name.clone(), pod.id.clone());
         if let Some(set) = self.sorted.get_mut(&pod.node) {
-            set.remove(&order);
+            set.remove(&pod_order(pod));
         }
         self.publish(&pod.node);
     }
@@ -274,6 +276,8 @@ pub struct ViewStore {
     pub download: RwSignal<Option<DownloadRequest>>,
     /// The example library.
     pub examples: RwSignal<Vec<ExampleGroup>>,
+    /// Whether the user has asked for system pods in the Placement view.
+    pub wants_system_pods: RwSignal<bool>,
     /// The cluster's random seed.
     pub seed: RwSignal<u64>,
     /// Incremented on every change to `picture`, for readers that depend on all of it.
@@ -324,6 +328,7 @@ impl ViewStore {
             correction: RwSignal::new(None),
             download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
+            wants_system_pods: RwSignal::new(false),
             seed: RwSignal::new(0),
             revision: RwSignal::new(0),
             picture: StoredValue::new(Picture::default()),
@@ -336,6 +341,15 @@ impl ViewStore {
     pub fn pods_of(self, node: Option<SmolStr>) -> ArcRwSignal<Vec<PodId>> {
         let list = self.by_node.try_update_value(|by_node| by_node.list(&node));
         list.unwrap_or_else(|| ArcRwSignal::new(Vec::new()))
+    }
+
+    /// Sets whether `pods_of` includes system pods.
+    pub fn list_system_pods(self, has_system: bool) {
+        self.by_node.update_value(|by_node| {
+            by_node.has_system = has_system;
+            let nodes: Vec<_> = by_node.sorted.keys().cloned().collect();
+            nodes.iter().for_each(|node| by_node.publish(node));
+        });
     }
 
     /// Applies one change. Returns it if the page must handle it instead (opened files, notices).

@@ -22,7 +22,9 @@ use orrery_view::story::{ActivityEvent, Actor, Fault};
 use orrery_view::stream::RecordKind;
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
-use super::names::{address_location, component_location, id_from_store_key, object_id, subject};
+use super::names::{
+    address_location, component_location, hop_location, id_from_store_key, object_id, subject,
+};
 use super::wake_reasons;
 
 /// The timeline of a session.
@@ -85,10 +87,9 @@ fn reporter(record: &timeline::Record<Record>, topology: &Topology) -> Option<Lo
         Record::Timer(component, _) | Record::Started(component) | Record::Stopped(component) => {
             *component
         }
-        Record::Hop(host, _) if *host == topology.user_host() => Component::Terminal,
-        Record::Power(host, _) | Record::Kubelet(host, _) | Record::Hop(host, _) => {
-            Component::Kubelet(*host)
-        }
+        Record::Hop(host, hop) => return Some(hop_location(*host, hop, topology)),
+        Record::Power(host, _) => return Some(Location::part(topology.name(*host), Part::Host)),
+        Record::Kubelet(host, _) => Component::Kubelet(*host),
         Record::Proxy(host, _) => Component::Proxy(*host),
         Record::Addon(host, _) => Component::Addons(*host),
         Record::Apiserver(at, _) => Component::Apiserver(*at),
@@ -173,7 +174,8 @@ pub fn actor_at(location: Option<&Location>) -> Actor {
             Part::Apiserver => Actor::Apiserver(host.clone()),
             Part::Scheduler => Actor::Scheduler,
             Part::Controllers => Actor::Client("kube-controller-manager".into()),
-            Part::Kubelet => Actor::Kubelet(host.clone()),
+            Part::Kubelet | Part::Runtime | Part::Host => Actor::Kubelet(host.clone()),
+            Part::Proxy => Actor::Client(Location::part(host, *part).label().into()),
         },
     }
 }

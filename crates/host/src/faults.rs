@@ -3,10 +3,13 @@
 use smol_str::SmolStr;
 
 use orrery_cluster::{self as cluster, Command, DrillAction};
+use orrery_view::node::ComponentState;
 use orrery_view::story::Fault;
+use orrery_view::subject::{Location, Part};
 
 use super::host::EngineHost;
 use super::names::component_at;
+use super::nodes;
 use super::work::Work;
 
 impl EngineHost {
@@ -19,6 +22,12 @@ impl EngineHost {
             Fault::StartHost(name) => vec![Command::PowerOn { host: host(name) }],
             Fault::RestartHost(name) => {
                 vec![Command::PowerOff { host: host(name) }, Command::PowerOn { host: host(name) }]
+            }
+            Fault::StopPart(Location::Part(name, Part::Runtime)) => {
+                return self.control_runtime("stop", name);
+            }
+            Fault::StartPart(Location::Part(name, Part::Runtime)) => {
+                return self.control_runtime("start", name);
             }
             Fault::StopPart(location) => {
                 let component = component_at(location, &topology);
@@ -34,6 +43,33 @@ impl EngineHost {
             Fault::HealAll => self.heal_all_commands(),
         };
         commands.into_iter().for_each(|command| self.execute(command));
+        if *fault == Fault::HealAll {
+            self.start_stopped_components();
+        }
+    }
+
+    /// Starts or stops a host's container runtime, which only systemd controls.
+    fn control_runtime(&mut self, verb: &str, name: &str) {
+        let cluster = self.session.cluster();
+        if let Some(host) = cluster.topology().host(name) {
+            let unit = cluster.runtime_unit(host).name();
+            self.run_line(format!("ssh {name} sudo systemctl {verb} {unit}"));
+        }
+    }
+
+    /// Starts every stopped container runtime and kube-proxy.
+    fn start_stopped_components(&mut self) {
+        let cluster = self.session.cluster();
+        let mut stopped = Vec::new();
+        for host in cluster.topology().workers().filter(|host| cluster.network().is_up(*host)) {
+            let Some(components) = nodes::components(cluster, host) else { continue };
+            for part in [Part::Runtime, Part::Proxy] {
+                if components.state(part) == ComponentState::Stopped {
+                    stopped.push(Location::part(cluster.topology().name(host), part));
+                }
+            }
+        }
+        stopped.into_iter().for_each(|location| self.fault(&Fault::StartPart(location)));
     }
 
     /// Starts, reveals or ends a drill. Except on reveal, playback starts so that the effect shows.

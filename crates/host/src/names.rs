@@ -5,7 +5,7 @@ use smol_str::SmolStr;
 use orrery_api::types::ObjectReference;
 use orrery_api::{Key, Resource};
 use orrery_apiserver::PREFIX;
-use orrery_cluster::{Cluster, Component, Topology};
+use orrery_cluster::{Cluster, Component, Hop, Topology};
 use orrery_sim::{Address, Duration, HostId, Time};
 use orrery_view::subject::{Location, ObjectId, Part, Subject};
 
@@ -51,9 +51,9 @@ pub fn component_location(component: Component, topology: &Topology) -> Location
         Component::Apiserver(at) => part(topology.master(at), Part::Apiserver),
         Component::Scheduler(at) => part(topology.master(at), Part::Scheduler),
         Component::ControllerManager(at) => part(topology.master(at), Part::Controllers),
-        Component::Kubelet(host) | Component::Proxy(host) | Component::Addons(host) => {
-            part(host, Part::Kubelet)
-        }
+        Component::Kubelet(host) => part(host, Part::Kubelet),
+        Component::Proxy(host) => part(host, Part::Proxy),
+        Component::Addons(host) => part(host, Part::Host),
         Component::StandIns | Component::LoadBalancer => Location::Balancer,
         Component::Terminal | Component::Outside => Location::Terminal,
     }
@@ -63,11 +63,20 @@ pub fn component_location(component: Component, topology: &Topology) -> Location
 pub fn address_location(address: Address, topology: &Topology) -> Location {
     match topology.component(address) {
         Some(component) => component_location(component, topology),
-        None => Location::Part(topology.name(address.host).clone(), Part::Kubelet),
+        None => Location::Part(topology.name(address.host).clone(), Part::Host),
     }
 }
 
-/// Returns the component at a location; `None` if the user cannot stop anything there.
+/// Returns the location of a hop of a packet that `host` sent: kube-proxy for one of its rules.
+pub fn hop_location(host: HostId, hop: &Hop, topology: &Topology) -> Location {
+    match hop {
+        _ if host == topology.user_host() => Location::Terminal,
+        Hop::Rule(_) => Location::part(topology.name(host), Part::Proxy),
+        _ => Location::part(topology.name(host), Part::Host),
+    }
+}
+
+/// Returns the component at a location; `None` if it is no process of the simulation.
 pub fn component_at(location: &Location, topology: &Topology) -> Option<Component> {
     let Location::Part(host, part) = location else { return None };
     let host = topology.host(host)?;
@@ -78,6 +87,8 @@ pub fn component_at(location: &Location, topology: &Topology) -> Option<Componen
         Part::Scheduler => master.map(Component::Scheduler),
         Part::Controllers => master.map(Component::ControllerManager),
         Part::Kubelet => Some(Component::Kubelet(host)),
+        Part::Proxy => Some(Component::Proxy(host)),
+        Part::Runtime | Part::Host => None,
     }
 }
 

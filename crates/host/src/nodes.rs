@@ -5,14 +5,17 @@ use smol_str::{SmolStr, format_smolstr};
 use orrery_api::types::{Node, Taint};
 use orrery_api::{Key, Resource};
 use orrery_apiserver::{Stored, key_of};
-use orrery_cluster::{Cluster, Component};
+use orrery_cluster::Cluster;
 use orrery_etcd::raft::Role;
+use orrery_machines::tools::Unit;
 use orrery_network::{Action, Ends};
 use orrery_sim::{HostId, SharedSort};
 use orrery_view::node::{
-    BalancerView, Bar, Duty, EtcdView, MasterView, NodeCondition, Power, RaftRole, WorkerView,
+    BalancerView, Bar, ComponentState, Duty, EtcdView, MasterView, NodeComponents, NodeCondition,
+    Power, RaftRole, WorkerView,
 };
 use orrery_view::picture::Cut;
+use orrery_view::pod::PodDisplayState;
 
 use super::picture::Keys;
 
@@ -65,7 +68,56 @@ pub fn worker_view(cluster: &Cluster, keys: &Keys, host: HostId) -> WorkerView {
         cpu: bar(allocatable("cpu")),
         memory: bar(allocatable("memory") / 1000),
         pods_max: (allocatable("pods") / 1000) as u32,
+        components: components(cluster, host),
         name,
+    }
+}
+
+/// Returns the states of a host's kubelet, container runtime and kube-proxy; `None` if it has none.
+pub fn components(cluster: &Cluster, host: HostId) -> Option<NodeComponents> {
+    use ComponentState::{Failed, Hidden, NoApi, NoCri, NoPod, Running, Starting, Stopped};
+    if !cluster.has_kubelet(host) {
+        return None;
+    }
+    let (unit, is_booting) = (cluster.runtime_unit(host), cluster.is_booting(host));
+    let down = |unit| if cluster.is_failing(host, unit) { Failed } else { Stopped };
+    let kubelet = match cluster.kubelet(host) {
+        Some(kubelet) if kubelet.cut_off().is_some() => NoApi,
+        Some(_) => Running,
+        None if is_booting => Starting,
+        None => down(Unit::Kubelet),
+    };
+    let runtime = match cluster.serves_cri(host) {
+        Some(true) => Running,
+        Some(false) => NoCri,
+        None => down(unit),
+    };
+    let proxy = match cluster.proxy(host) {
+        Some(proxy) if proxy.is_ready() => Running,
+        Some(_) => Starting,
+        None if is_booting => Starting,
+        None if cluster.has_proxy_container(host) => Stopped,
+        None => NoPod,
+    };
+    let is_drilled = cluster.exercise().is_some_and(|it| it.host == host && !it.is_revealed);
+    let states = match [kubelet, runtime, proxy] {
+        _ if !cluster.network().is_up(host) => [Stopped; 3],
+        states if is_drilled && states != [Running; 3] => [Hidden; 3],
+        states => states,
+    };
+    Some(NodeComponents { runtime: SmolStr::new_static(unit.name()), states })
+}
+
+/// Returns the icon for the state of a worker's component.
+pub const fn display_state(state: ComponentState) -> PodDisplayState {
+    match state {
+        ComponentState::Running => PodDisplayState::Ready,
+        ComponentState::Starting => PodDisplayState::Waiting,
+        ComponentState::NoApi | ComponentState::NoCri => PodDisplayState::NotReady,
+        ComponentState::Stopped | ComponentState::Failed | ComponentState::NoPod => {
+            PodDisplayState::Failed
+        }
+        ComponentState::Hidden => PodDisplayState::Unknown,
     }
 }
 
@@ -126,8 +178,5 @@ fn power(cluster: &Cluster, host: HostId) -> Power {
     if !cluster.network().is_up(host) {
         return Power::Off;
     }
-    // The kubelet starts last during boot; hosts of bare clusters have none.
-    let component = Component::Kubelet(host);
-    let is_starting = cluster.has_kubelet(host) && !cluster.is_running(component);
-    if is_starting { Power::Starting } else { Power::On }
+    if cluster.is_booting(host) { Power::Starting } else { Power::On }
 }

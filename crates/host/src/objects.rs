@@ -22,8 +22,8 @@ pub fn object_view(object: &Object, owners: &mut Owners) -> ObjectView {
     let id = object_id(object.resource(), &object.key());
     let owner = object.meta().controller().map(|owner| owner_id(object, owner));
     let ready = ready(object.body());
-    // System workloads have no color because the diagram does not show them.
-    let has_color = ready.is_some() && owner.is_none() && id.namespace != "kube-system";
+    // System workloads have no color of their own.
+    let has_color = ready.is_some() && owner.is_none() && !id.is_system();
     let slot = has_color.then(|| owners.slot(&id));
     ObjectView { id, owner, ready, slot, note: note(object), uncreated: None }
 }

@@ -6,7 +6,7 @@ use orrery_api::types::{OwnerReference, Pod};
 use orrery_api::{Key, Object, Resource};
 use orrery_apiserver::{Stored, key_of, printers};
 use orrery_sim::Time;
-use orrery_view::owners::Owners;
+use orrery_view::owners::{Owners, SYSTEM_COLOUR};
 use orrery_view::pod::{Owner, PodDisplayState, PodId, PodView};
 use orrery_view::subject::ObjectId;
 
@@ -23,11 +23,8 @@ pub fn pod_view(object: &Object, pod: &Pod, keys: &Keys, owners: &mut Owners) ->
     let id = ObjectId::pod(object.namespace(), object.name());
     let owner = controller.map_or_else(|| id.clone(), |owner| top_level_owner(object, owner, keys));
     // System and static pods get no workload color.
-    let slot = if owner.namespace == "kube-system" || owner.kind == "Node" {
-        0
-    } else {
-        owners.slot(&owner)
-    };
+    let slot =
+        if owner.is_system() || owner.kind == "Node" { SYSTEM_COLOUR } else { owners.slot(&owner) };
     let row = PodRow::of(object);
     let unscheduled = pod.condition("PodScheduled").filter(|condition| condition.status == "False");
     let (cpu_milli, memory_bytes) = requests(pod);

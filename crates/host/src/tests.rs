@@ -5,6 +5,7 @@ mod editing;
 mod network;
 mod posters;
 mod walkthrough;
+mod workers;
 
 use super::EngineHost;
 use orrery_cluster::Config;

@@ -7,7 +7,7 @@ use smol_str::SmolStr;
 
 use super::i18n::Lang;
 use super::intent::Intent;
-use super::node::Power;
+use super::node::{ComponentState, NodeComponents, Power, WorkerView};
 use super::object::ObjectView;
 use super::picture::{Cut, Picture};
 use super::pod::PodView;
@@ -75,7 +75,8 @@ pub fn actions_for(picture: &Picture, subject: &Subject, lang: Lang) -> Vec<Menu
             let mut found = pods.filter(|pod| pod.name == id.name && pod.namespace == id.namespace);
             found.next().map(|pod| vec![pod_actions(pod, lang)])
         }
-        Subject::Object(id) if id.kind == "Node" => Some(host_actions(picture, &id.name, lang)),
+        Subject::Object(id) if id.kind == "Node" => Some(node_actions(picture, &id.name, lang)),
+        Subject::Place(Location::Part(host, Part::Host)) => Some(node_actions(picture, host, lang)),
         Subject::Object(id) => {
             (picture.objects.get(id)).map(|view| vec![object_actions(view, lang)])
         }
@@ -124,12 +125,15 @@ pub fn break_menu(picture: &Picture, lang: Lang) -> Vec<MenuGroup> {
     groups.into_iter().filter(|group| !group.hands.is_empty()).collect()
 }
 
-/// Returns whether any link is cut or any host is powered off.
+/// Returns whether a link is cut, a host is powered off or a worker's component is stopped.
 pub fn is_broken(picture: &Picture) -> bool {
     let off = |power: Power| power == Power::Off;
+    let has_stopped = |worker: &WorkerView| {
+        worker.components.as_ref().is_some_and(|it| it.states.contains(&ComponentState::Stopped))
+    };
     !picture.cuts.is_empty()
         || picture.masters.values().any(|master| off(master.power))
-        || picture.workers.values().any(|worker| off(worker.power))
+        || picture.workers.values().any(|worker| off(worker.power) || has_stopped(worker))
 }
 
 fn heal_all(picture: &Picture, lang: Lang) -> Option<MenuItem> {
@@ -164,6 +168,45 @@ fn object_actions(object: &ObjectView, lang: Lang) -> MenuGroup {
     MenuGroup { title: String::new(), hands: items }
 }
 
+/// Returns the actions of a host, and of a worker's components, which a small map does not show.
+fn node_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup> {
+    let mut groups = host_actions(picture, name, lang);
+    let action = |part| worker_action(picture.workers.get(name)?, part, lang);
+    let hands = Part::WORKER.into_iter().filter_map(action).collect();
+    groups.insert(groups.len().min(1), MenuGroup { title: lang.menu_components().into(), hands });
+    groups
+}
+
+fn worker_action(worker: &WorkerView, part: Part, lang: Lang) -> Option<MenuItem> {
+    let components = worker.components.as_ref().filter(|_| worker.power == Power::On)?;
+    component_action(&worker.name, components, part, lang)
+}
+
+/// Returns the item that stops one of [`Part::WORKER`] on a host that is up, or starts it if it is
+/// down.
+pub fn component_action(
+    host: &str,
+    components: &NodeComponents,
+    part: Part,
+    lang: Lang,
+) -> Option<MenuItem> {
+    let starts = match components.state(part) {
+        ComponentState::NoPod | ComponentState::Hidden => return None,
+        state => matches!(state, ComponentState::Stopped | ComponentState::Failed),
+    };
+    let (name, location) = (components.name(part), Location::part(host, part));
+    let (label, verb, signal, fault) = match starts {
+        true => (lang.action_start(&name), "start", "CONT", Fault::StartPart(location)),
+        false => (lang.action_stop(&name), "stop", "STOP", Fault::StopPart(location)),
+    };
+    let command = match part {
+        // The kubelet would restart a kube-proxy that exited.
+        Part::Proxy => format!("ssh {host} sudo pkill -{signal} {name}"),
+        _ => format!("ssh {host} sudo systemctl {verb} {name}"),
+    };
+    Some(MenuItem { harmful: !starts, ..MenuItem::fault(label, command, fault) })
+}
+
 fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup> {
     let worker = picture.workers.get(name).map(|worker| worker.power);
     let master = picture.masters.get(name).map(|master| master.power);
@@ -196,7 +239,7 @@ fn host_actions(picture: &Picture, name: &SmolStr, lang: Lang) -> Vec<MenuGroup>
     ]
 }
 
-/// Returns the item that stops a master's component, or starts it if it is down.
+/// Returns the item that stops a component, or starts it if it is down.
 fn process_action(
     picture: &Picture,
     location: &Location,
@@ -204,13 +247,16 @@ fn process_action(
     part: Part,
     lang: Lang,
 ) -> Option<MenuItem> {
+    if let Some(worker) = picture.workers.get(host) {
+        return worker_action(worker, part, lang).filter(|_| Part::WORKER.contains(&part));
+    }
     let master = picture.masters.get(host).filter(|master| master.power == Power::On)?;
     let is_running = match part {
         Part::Etcd => master.etcd.is_some(),
         Part::Apiserver => master.apiserver.is_some(),
         Part::Scheduler => master.scheduler.is_some(),
         Part::Controllers => master.controllers.is_some(),
-        Part::Kubelet => return None,
+        Part::Kubelet | Part::Runtime | Part::Proxy | Part::Host => return None,
     };
     let (name, program) = (location.label(), part.program());
     let manifest = format!("{program}.yaml /etc/kubernetes");

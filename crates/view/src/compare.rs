@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::clock::BranchId;
-use super::node::{Duty, MasterView, Power, RaftRole};
+use super::node::{ComponentState, Duty, MasterView, Power, RaftRole};
 use super::picture::Picture;
 use super::subject::{Location, ObjectId, Part, Subject};
 
@@ -39,12 +39,14 @@ pub struct Difference {
 /// The state of a subject, as far as it is compared.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum SubjectState {
-    /// A node's status, a workload's ready/desired count, or a pod's status and node.
+    /// A node's status, a workload's ready/desired count, or a pod's readiness, status and node.
     Status(SmolStr),
     /// The Raft role of an etcd member.
     Role(RaftRole),
     /// The leader election state of a component.
     Duty(Duty),
+    /// The state of a worker's component.
+    Component(ComponentState),
     Running,
     Down,
     /// The machine is powered off.
@@ -78,9 +80,15 @@ impl Comparison {
             let states = by_subject
                 .each_ref()
                 .map(|by_subject| by_subject.get(subject).map(|state| (*state).clone()));
-            match states[0] == states[1] {
-                true => same += 1,
-                false => rows.push(Difference { subject: subject.clone(), states }),
+            // The row of a worker that is off or absent already explains its components.
+            let is_implied = matches!(
+                states,
+                [None, Some(SubjectState::Component(_))] | [Some(SubjectState::Component(_)), None]
+            );
+            if states[0] == states[1] {
+                same += 1;
+            } else if !is_implied {
+                rows.push(Difference { subject: subject.clone(), states });
             }
         }
         Self { pictures: Some(pictures.map(Picture::clone)), rows, same, ..self }
@@ -97,8 +105,7 @@ impl Comparison {
     }
 }
 
-/// Returns the state of each control plane component, worker, workload and pod. Workloads and pods
-/// in `kube-system` are skipped.
+/// Returns the state of each component, worker, workload and pod, except system workloads and pods.
 fn states(picture: &Picture) -> Vec<(Subject, SubjectState)> {
     let parts = picture.masters.values().flat_map(|master| {
         let part = |part| (Location::part(&master.name, part).into(), part_state(master, part));
@@ -108,23 +115,31 @@ fn states(picture: &Picture) -> Vec<(Subject, SubjectState)> {
         let status = SubjectState::Status(node.status().into());
         (
             Subject::node(&node.name),
-            if node.power == Power::On { status } else { SubjectState::Off },
+            if node.power == Power::Off { SubjectState::Off } else { status },
         )
     });
-    let is_user_namespace = |namespace: &str| namespace != "kube-system";
-    let workloads =
-        picture.objects.values().filter(|object| is_user_namespace(&object.id.namespace));
+    let mut components = Vec::new();
+    for node in picture.workers.values().filter(|node| node.power != Power::Off) {
+        for (part, state) in
+            node.components.iter().flat_map(|it| Part::WORKER.into_iter().zip(it.states))
+        {
+            components
+                .push((Location::part(&node.name, part).into(), SubjectState::Component(state)));
+        }
+    }
+    let workloads = picture.objects.values().filter(|object| !object.id.is_system());
     let workloads = workloads.filter_map(|object| {
         let (ready, desired) = object.ready?;
         Some((object.id.clone().into(), SubjectState::Status(format_smolstr!("{ready}/{desired}"))))
     });
-    let pods = picture.pods.values().filter(|pod| is_user_namespace(&pod.namespace));
+    let pods = picture.pods.values().filter(|pod| !pod.is_system());
     let pods = pods.map(|pod| {
         let node = pod.node.as_deref().unwrap_or("–");
-        let state = SubjectState::Status(format_smolstr!("{}, {node}", pod.status));
+        let (ready, all) = pod.ready;
+        let state = SubjectState::Status(format_smolstr!("{ready}/{all} {}, {node}", pod.status));
         (ObjectId::pod(&pod.namespace, &pod.name).into(), state)
     });
-    parts.chain(workers).chain(workloads).chain(pods).collect()
+    parts.chain(workers).chain(components).chain(workloads).chain(pods).collect()
 }
 
 /// Returns the state of a master's component.
@@ -134,7 +149,7 @@ pub fn part_state(master: &MasterView, part: Part) -> SubjectState {
         Part::Apiserver => master.apiserver.map(|_| SubjectState::Running),
         Part::Scheduler => master.scheduler.map(SubjectState::Duty),
         Part::Controllers => master.controllers.map(SubjectState::Duty),
-        Part::Kubelet => None,
+        Part::Kubelet | Part::Runtime | Part::Proxy | Part::Host => None,
     };
     state.unwrap_or(SubjectState::Down)
 }
@@ -143,6 +158,29 @@ pub fn part_state(master: &MasterView, part: Part) -> SubjectState {
 mod tests {
     use super::*;
     use crate::sample;
+
+    #[test]
+    fn a_pod_that_is_ready_on_one_branch_differs() {
+        let (here, mut there) = (sample::teaching(), sample::teaching());
+        there.pods.values_mut().next().expect("there are pods").ready.0 = 0;
+        let rows = Comparison::default().with([&here, &there]).rows;
+        let status = |text: &str| Some(SubjectState::Status(text.into()));
+        assert_eq!(rows.len(), 1, "{rows:?}");
+        assert_eq!(rows[0].states, [status("1/1 Running, node-1"), status("0/1 Running, node-1")]);
+    }
+
+    #[test]
+    fn components_are_compared_unless_their_worker_is_off() {
+        let (here, mut there) = (sample::teaching(), sample::teaching());
+        for worker in there.workers.values_mut().take(2) {
+            worker.components.as_mut().expect("it has components").states[0] =
+                ComponentState::Stopped;
+        }
+        there.workers.get_mut("node-1").expect("it exists").power = Power::Off;
+        let rows = Comparison::default().with([&here, &there]).rows;
+        let labels: Vec<String> = rows.iter().map(|row| row.subject.label()).collect();
+        assert_eq!(labels, ["node/node-1", "node-2/kubelet"]);
+    }
 
     #[test]
     fn differences_are_marked_on_the_maps_that_have_the_subject() {

@@ -7,12 +7,14 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::pod::{OwnerSlot, PodDisplayState};
+use super::subject::Part;
 
 /// The power state of a machine.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Power {
     On,
     Off,
+    /// Powered on, and about to start its services.
     Starting,
 }
 
@@ -113,6 +115,53 @@ impl Bar {
     }
 }
 
+/// The state of a worker's kubelet, container runtime or kube-proxy.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum ComponentState {
+    Running,
+    /// The machine is booting, or kube-proxy has not synced its rules yet.
+    Starting,
+    Stopped,
+    /// The service exits at startup, and systemd keeps restarting it.
+    Failed,
+    /// The kubelet runs but cannot renew its Lease.
+    NoApi,
+    /// The container runtime runs without serving the CRI.
+    NoCri,
+    /// No kube-proxy container runs on the node.
+    NoPod,
+    /// A drill hides the state, which would give its fault away.
+    Hidden,
+}
+
+/// The components that every worker runs.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct NodeComponents {
+    /// The systemd service of the container runtime: `containerd`, `crio` or `docker`.
+    pub runtime: SmolStr,
+    /// The states, in the order of [`Part::WORKER`].
+    pub states: [ComponentState; 3],
+}
+
+impl NodeComponents {
+    /// Returns the state of one of [`Part::WORKER`].
+    pub const fn state(&self, part: Part) -> ComponentState {
+        match part {
+            Part::Runtime => self.states[1],
+            Part::Proxy => self.states[2],
+            _ => self.states[0],
+        }
+    }
+
+    /// Returns the name of one of [`Part::WORKER`].
+    pub fn name(&self, part: Part) -> SmolStr {
+        match part {
+            Part::Runtime => self.runtime.clone(),
+            _ => SmolStr::new_static(part.program()),
+        }
+    }
+}
+
 /// A worker node.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct WorkerView {
@@ -129,6 +178,8 @@ pub struct WorkerView {
     pub memory: Bar,
     /// The node's pod capacity.
     pub pods_max: u32,
+    /// `None` in a bare cluster, where one stand-in plays all nodes.
+    pub components: Option<NodeComponents>,
 }
 
 impl WorkerView {

@@ -11,6 +11,9 @@ use super::subject::ObjectId;
 /// The number of owner colors in `style/tokens.css`.
 pub const OWNER_COLOURS: u8 = 8;
 
+/// The color of system pods, which is gray.
+pub const SYSTEM_COLOUR: OwnerSlot = OWNER_COLOURS - 1;
+
 /// The color of each workload.
 #[derive(Clone, Debug, Default)]
 pub struct Owners {

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
 use super::order;
-use super::subject::{ObjectId, Subject};
+use super::subject::{ObjectId, Subject, is_system_namespace};
 
 /// A pod's UID, which distinguishes successive pods of the same name.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
@@ -123,9 +123,9 @@ impl PodView {
         ObjectId::pod(&self.namespace, &self.name)
     }
 
-    /// Returns whether the pod is in `kube-system`, which the map omits as `kubectl get pods` does.
+    /// Returns whether the pod is part of the cluster itself. The map shows these on request.
     pub fn is_system(&self) -> bool {
-        self.namespace == "kube-system"
+        is_system_namespace(&self.namespace)
     }
 
     /// Returns the subject that a click selects.

@@ -3,7 +3,8 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::node::{
-    Bar, Duty, EtcdView, MasterView, NodeCondition, Power, RaftRole, Share, WorkerView,
+    Bar, ComponentState, Duty, EtcdView, MasterView, NodeComponents, NodeCondition, Power,
+    RaftRole, Share, WorkerView,
 };
 use crate::object::ObjectView;
 use crate::owners::Owners;
@@ -48,6 +49,10 @@ fn worker(picture: &mut Picture, name: &str, cpu_milli: u64, memory_gi: u64) {
         cpu: bar(cpu_milli),
         memory: bar(memory_gi << 30),
         pods_max: 110,
+        components: Some(NodeComponents {
+            runtime: "containerd".into(),
+            states: [ComponentState::Running; 3],
+        }),
     };
     picture.workers.insert(name.into(), view);
 }

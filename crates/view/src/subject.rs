@@ -37,6 +37,11 @@ impl ObjectId {
         format!("{}/{}", self.kind.to_ascii_lowercase(), self.name)
     }
 
+    /// Returns whether the object is part of the cluster itself, as CoreDNS and the CNI plugin are.
+    pub fn is_system(&self) -> bool {
+        is_system_namespace(&self.namespace)
+    }
+
     /// Returns ` -n NAMESPACE` if a command line needs it, otherwise an empty string.
     pub fn namespace_flag(&self) -> String {
         match self.namespace.as_str() {
@@ -52,6 +57,11 @@ impl fmt::Display for ObjectId {
     }
 }
 
+/// Returns whether a namespace is `kube-system` or that of a CNI plugin.
+pub fn is_system_namespace(namespace: &str) -> bool {
+    matches!(namespace, "kube-system" | "kube-flannel" | "calico-system")
+}
+
 /// A component of a host.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 pub enum Part {
@@ -63,15 +73,23 @@ pub enum Part {
     Scheduler,
     /// kube-controller-manager.
     Controllers,
-    /// The kubelet; on a worker it stands for the whole node.
     Kubelet,
+    /// The container runtime.
+    Runtime,
+    /// kube-proxy.
+    Proxy,
+    /// The host as a whole, or a program in one of its pods.
+    Host,
 }
 
 impl Part {
     /// The components of a master, in the order the stage draws them.
     pub const MASTER: [Self; 4] = [Self::Etcd, Self::Apiserver, Self::Scheduler, Self::Controllers];
 
-    /// Returns the program name, as `ps` prints it.
+    /// The components of a worker, in the order the stage draws them.
+    pub const WORKER: [Self; 3] = [Self::Kubelet, Self::Runtime, Self::Proxy];
+
+    /// Returns the program name, as `ps` prints it, or a generic name if the program varies.
     pub const fn program(self) -> &'static str {
         match self {
             Self::Etcd => "etcd",
@@ -79,6 +97,9 @@ impl Part {
             Self::Scheduler => "kube-scheduler",
             Self::Controllers => "kube-controller-manager",
             Self::Kubelet => "kubelet",
+            Self::Runtime => "container-runtime",
+            Self::Proxy => "kube-proxy",
+            Self::Host => "host",
         }
     }
 
@@ -90,6 +111,9 @@ impl Part {
             Self::Scheduler => "scheduler",
             Self::Controllers => "controllers",
             Self::Kubelet => "kubelet",
+            Self::Runtime => "runtime",
+            Self::Proxy => "kube-proxy",
+            Self::Host => "host",
         }
     }
 }
@@ -114,7 +138,7 @@ impl Location {
     /// Returns a label short enough for a list column: `master-2/etcd`, `node-1`.
     pub fn label(&self) -> String {
         match self {
-            Self::Part(host, Part::Kubelet) => host.to_string(),
+            Self::Part(host, Part::Host) => host.to_string(),
             Self::Part(host, part) => format!("{host}/{}", part.short()),
             Self::Balancer => "balancer".to_string(),
             Self::Terminal => "kubectl".to_string(),
@@ -187,7 +211,7 @@ impl Subject {
     /// Parses the output of [`Subject::script_name`]. `kind` restores a lowercased kind's spelling.
     pub fn from_script_name(text: &str, kind: impl Fn(&str) -> Option<SmolStr>) -> Option<Self> {
         let (first, second) = text.split_once(' ').unwrap_or((text, ""));
-        let part = Part::MASTER.into_iter().chain([Part::Kubelet]);
+        let part = Part::MASTER.into_iter().chain(Part::WORKER).chain([Part::Host]);
         if let Some(part) = part.into_iter().find(|part| part.program() == first) {
             return Some(Self::Place(Location::part(second, part)));
         }
@@ -259,6 +283,7 @@ mod tests {
         check(ObjectId::pod("default", "web-0").into(), "pod/default/web-0");
         check(Subject::node("node-1"), "node/node-1");
         check(Location::part("master-2", Part::Etcd).into(), "etcd master-2");
+        check(Location::part("node-1", Part::Runtime).into(), "container-runtime node-1");
         check(Location::Balancer.into(), "load-balancer");
         check(Location::Terminal.into(), "terminal");
         check(Subject::Message(MessageId::Arrived(5)), "record 5");
@@ -279,6 +304,7 @@ mod tests {
     #[test]
     fn location_labels_are_short() {
         assert_eq!(Location::part("master-2", Part::Etcd).label(), "master-2/etcd");
-        assert_eq!(Location::part("node-1", Part::Kubelet).label(), "node-1");
+        assert_eq!(Location::part("node-1", Part::Kubelet).label(), "node-1/kubelet");
+        assert_eq!(Location::part("node-1", Part::Host).label(), "node-1");
     }
 }

@@ -89,6 +89,8 @@ pub enum TraceStep {
     Exited(u32, i32),
     /// Kubelets report this many pods as running.
     ReportedRunning(u32),
+    /// kube-proxy writes the rules of this Service.
+    RulesSynced(SmolStr),
     /// CoreDNS resolves a name to an address.
     Resolved(SmolStr, SmolStr),
     /// These kube-proxy rules of a node forward a packet; the last one names the destination.

@@ -15,6 +15,9 @@ use orrery_view::subject::{Location, Subject};
 use super::scene::{is_acting, is_selected, scene, tab_stop};
 use super::step_badge::MapStepBadge;
 
+/// The width below which the load balancer has no room for its dots.
+const DOTS_MIN_PX: f64 = 120.0;
+
 /// The load balancer, with a health dot for each apiserver backend.
 #[component]
 pub fn Balancer() -> impl IntoView {
@@ -34,6 +37,7 @@ pub fn Balancer() -> impl IntoView {
             type="button"
             id=MapKey::Balancer.dom_id()
             class="hub"
+            class:hub--small=move || scene.layout.with(|layout| layout.balancer.w < DOTS_MIN_PX)
             class:hub--acting=is_acting(page, Location::Balancer)
             class:hub--selected=is_selected(page, subject.clone())
             style=style

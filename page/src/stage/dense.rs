@@ -24,7 +24,7 @@ pub fn DenseWorker(name: SmolStr, form: WorkerForm) -> impl IntoView {
     let Some(cell) = page.store.workers.cell(&name) else {
         return ().into_any();
     };
-    let rect = scene.worker_rect(name.clone());
+    let rect = scene.card_rect(name.clone());
     let pods = page.store.pods_of(Some(name.clone()));
     let subject = Subject::node(&name);
     let key = MapKey::Host(name.clone());

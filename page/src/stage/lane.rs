@@ -1,4 +1,4 @@
-//! The lane of uncreated and unscheduled pods, with their reasons. Always visible.
+//! The lane of uncreated and unscheduled pods, with their reasons.
 
 use leptos::prelude::*;
 
@@ -9,6 +9,8 @@ use crate::text::t;
 use orrery_view::i18n::Lang;
 use orrery_view::object::ObjectView;
 use orrery_view::pod::PodId;
+use orrery_view::stage::layout::LANE_TILE;
+use orrery_view::stage::tiles::TileSize;
 
 use super::pod::Pod;
 use super::scene::scene;
@@ -21,7 +23,8 @@ pub fn UnscheduledLane() -> impl IntoView {
     let waiting = page.store.pods_of(None);
     let style = move || scene.layout.with(|layout| layout.lane.rect.style());
     let stacked = move || scene.layout.with(|layout| layout.lane.stacked);
-    let limit = memo(move || scene.layout.with(|layout| layout.lane.tiles_max));
+    let (limit, reasons) = (scene.lane_limit, scene.lane_reasons);
+    let letters = memo(|| TileSize::Full.letters(LANE_TILE - 6.0));
     let count = {
         let waiting = waiting.clone();
         memo(move || waiting.with(Vec::len) + scene.uncreated.with(Vec::len))
@@ -38,7 +41,6 @@ pub fn UnscheduledLane() -> impl IntoView {
         shown.map(|workload| uncreated::tile(workload, true)).collect_view()
     };
     let more = move || count.get().saturating_sub(limit.get());
-    let reasons = memo(move || waiting.with(|ids| reasons(page, &scene.uncreated.get(), ids)));
     view! {
         <section
             class="lane"
@@ -59,7 +61,7 @@ pub fn UnscheduledLane() -> impl IntoView {
                     <For
                         each=first.clone()
                         key=|id| id.clone()
-                        children=|id| view! { <Pod id=id lane=true/> }
+                        children=move |id| view! { <Pod id=id letters=letters/> }
                     />
                     <Show when=move || more() != 0>
                         <button
@@ -81,7 +83,7 @@ pub fn UnscheduledLane() -> impl IntoView {
 }
 
 /// Returns why the workloads' pods are not created, then why the pods are not scheduled.
-fn reasons(page: Page, workloads: &[ObjectView], ids: &[PodId]) -> Vec<String> {
+pub fn reasons(page: Page, workloads: &[ObjectView], ids: &[PodId]) -> Vec<String> {
     let refused = workloads.iter().map(|workload| uncreated::reason(workload, page.lang.get()));
     let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
     let messages = pods.map(|pod| pod.with(|pod| pod.message.clone()));

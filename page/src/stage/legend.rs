@@ -12,6 +12,7 @@ use orrery_view::pod::PodDisplayState;
 use orrery_view::subject::{ObjectId, Subject};
 
 use super::scene::{changed, is_selected, scene};
+use super::system_pods::SystemPodsToggle;
 
 #[component]
 pub fn WorkersTitle() -> impl IntoView {
@@ -36,6 +37,7 @@ pub fn WorkersTitle() -> impl IntoView {
                     children=|id| view! { <Entry id=id/> }
                 />
             </ul>
+            <SystemPodsToggle/>
         </div>
     }
 }

@@ -15,8 +15,9 @@ use crate::widgets::{Button, ButtonKind};
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::keys::Area;
-use orrery_view::stage::Rect;
-use orrery_view::stage::layout::{MasterForm, WorkerForm};
+use orrery_view::object::ObjectView;
+use orrery_view::pod::{PodId, PodView};
+use orrery_view::stage::layout::WorkerForm;
 use orrery_view::subject::ObjectId;
 
 use super::balancer::{Balancer, TerminalMark};
@@ -36,7 +37,9 @@ pub fn Map() -> impl IntoView {
     let viewport: NodeRef<html::Div> = NodeRef::new();
     // Assume a typical size until the first measurement, so the first frame is about right.
     let size = RwSignal::new((704.0, 640.0));
-    let scene = Scene::new(page, size);
+    let uncreated = super::uncreated::workloads(page);
+    let shows_empty_state = shows_empty_state(page, uncreated);
+    let scene = Scene::new(page, size, uncreated, shows_empty_state);
     provide_context(scene);
     Effect::new(move || {
         if let Some(element) = viewport.get() {
@@ -62,32 +65,19 @@ pub fn Map() -> impl IntoView {
         >
             <Canvas scene=scene/>
         </div>
+        <Show when=move || shows_empty_state.get()><EmptyState/></Show>
     }
 }
 
 #[component]
 fn Canvas(scene: Scene) -> impl IntoView {
     let page = page();
-    let playing = page.store.playing;
-    let class = move || {
-        scene.layout.with(|layout| {
-            let bare = if layout.master_form == MasterForm::Bare { " canvas--bare" } else { "" };
-            format!("canvas canvas--{}{bare}", layout.tile.slug())
-        })
-    };
+    let class = move || scene.layout.with(|it| format!("canvas canvas--{}", it.density.slug()));
     let style = move || {
         scene.layout.with(|layout| format!("width:{}px;height:{}px", layout.width, layout.height))
     };
     let title = move || scene.layout.with(|layout| layout.masters_title.style());
     let form = memo(move || scene.layout.with(|layout| layout.worker_form));
-    // The preview also shows the empty state, until a command is queued.
-    let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
-    let booting =
-        distinct(move || page.store.clock.with(|clock| clock.booting) && !is_idle_preview());
-    let shows_empty_state = memo(move || {
-        let is_empty = is_empty(page) && scene.uncreated.with(Vec::is_empty);
-        !booting.get() && is_empty && !(playing.get() && has_workloads(page))
-    });
     view! {
         <div class=class style=style>
             <Wires/>
@@ -115,15 +105,30 @@ fn Canvas(scene: Scene) -> impl IntoView {
                 }
             />
             <Pills/>
-            <Show when=move || shows_empty_state.get()><EmptyState/></Show>
         </div>
     }
+}
+
+/// Returns a memo of whether to show the empty state.
+fn shows_empty_state(page: Page, uncreated: Memo<Vec<ObjectView>>) -> Memo<bool> {
+    // The preview also shows the empty state, until a command is queued.
+    let is_idle_preview = move || page.shows_preview.get() && page.queued.with(Vec::is_empty);
+    let booting =
+        distinct(move || page.store.clock.with(|clock| clock.booting) && !is_idle_preview());
+    memo(move || {
+        let is_empty = is_empty(page) && uncreated.with(Vec::is_empty);
+        let is_busy =
+            page.store.has_walkthrough() || page.store.playing.get() && has_workloads(page);
+        !booting.get() && is_empty && !is_busy
+    })
 }
 
 /// Returns whether there are no user pods yet; pods on masters belong to the cluster itself.
 fn is_empty(page: Page) -> bool {
     let store = page.store;
-    let none = |node: Option<SmolStr>| store.pods_of(node).with(Vec::is_empty);
+    let is_system =
+        |id: &PodId| store.pods.cell(id).is_none_or(|pod| pod.with_untracked(PodView::is_system));
+    let none = |node: Option<SmolStr>| store.pods_of(node).with(|ids| ids.iter().all(is_system));
     none(None) && store.workers.keys().into_iter().all(|name| none(Some(name)))
 }
 
@@ -139,16 +144,6 @@ fn has_workloads(page: Page) -> bool {
 #[component]
 fn EmptyState() -> impl IntoView {
     let page = page();
-    let scene = super::scene::scene();
-    let style = move || {
-        scene.layout.with(|layout| {
-            let first = layout.workers.first().copied().unwrap_or(layout.workers_title);
-            let (left, right) = layout.content;
-            // The box extends down to the card's position over the workers; the stylesheet may
-            // raise the card.
-            Rect::new(left, 0.0, right - left, first.y + 206.0).style()
-        })
-    };
     let applied = memo(move || has_workloads(page));
     let text = move |empty, applied_text| {
         let (empty, applied_text) = (t(empty), t(applied_text));
@@ -159,7 +154,7 @@ fn EmptyState() -> impl IntoView {
         false => run_first_example(page),
     };
     view! {
-        <div class="invitation" style=style>
+        <div class="invitation">
             <div class="invitation__card">
                 <p class="invitation__title">{text(Lang::empty_cluster, Lang::applied_paused)}</p>
                 <p class="invitation__hint">
@@ -179,6 +174,7 @@ fn maintain_tab_stop(page: Page, scene: Scene) {
         page.store.pods.with_keys(|_| ());
         page.store.masters.with_keys(|_| ());
         scene.uncreated.track();
+        scene.layout.track();
         let roving = untrack(|| scene.roving(page));
         let focus = page.map_focus.get_untracked();
         let settled = roving.settle(focus.as_ref()).cloned();

@@ -2,6 +2,7 @@
 
 mod balancer;
 mod dense;
+mod header;
 mod lane;
 mod legend;
 mod map;
@@ -10,8 +11,10 @@ mod more;
 mod part;
 mod pills;
 mod pod;
+mod pods;
 mod scene;
 mod step_badge;
+mod system_pods;
 mod table;
 mod uncreated;
 mod wires;
@@ -26,6 +29,7 @@ use orrery_view::i18n::Lang;
 #[component]
 pub fn Stage() -> impl IntoView {
     let page = page();
+    system_pods::provide(page);
     view! {
         <section class="stage" aria-label=t(Lang::panel_stage)>
             {move || if page.as_table.get() {

@@ -1,140 +1,113 @@
-//! A control plane component on a master's card, with its status and activity.
+//! A component on a host's card, with its state and activity.
 
 use leptos::prelude::*;
 use smol_str::SmolStr;
 
 use crate::derived::memo;
+use crate::icons::Icon;
 use crate::page::page;
-use orrery_view::i18n::Lang;
-use orrery_view::node::{Duty, EtcdView, MasterView};
-use orrery_view::stage::label::keep_end;
-use orrery_view::stage::layout::MasterForm;
+use orrery_view::stage::Rect;
+use orrery_view::stage::density::STACKED_H;
 use orrery_view::stage::roving::MapKey;
+use orrery_view::stage::status::{PartStatus, Tone, counters};
 use orrery_view::subject::{Location, Part, Subject};
 
 use super::scene::{changed, is_acting, is_selected, scene, tab_stop};
 use super::step_badge::MapStepBadge;
 
-/// The status shown next to a component's name.
-#[derive(Clone, PartialEq)]
-struct PartStatus {
-    text: String,
-    down: bool,
-    active: bool,
+/// The components that a host's card has room for.
+#[component]
+pub fn Parts(host: SmolStr) -> impl IntoView {
+    let (page, scene) = (page(), scene());
+    let name = host.clone();
+    let parts = memo(move || scene.parts(page, &name));
+    // The card has the step numbers of whatever is not drawn on it.
+    let name = host.clone();
+    let badge = move || {
+        let all = Part::MASTER.into_iter().chain(Part::WORKER).chain([Part::Host]);
+        let hidden = all.filter(|part| !parts.with(|parts| parts.contains(part)));
+        view! { <MapStepBadge components=hidden.map(|it| Location::part(&name, it)).collect()/> }
+    };
+    view! {
+        {move || parts.get().into_iter().map(|part| chip(host.clone(), part)).collect_view()}
+        {badge}
+    }
 }
 
-/// One component of a master.
-#[component]
-pub fn MasterPart(
-    /// The master's name.
-    host: SmolStr,
-    part: Part,
-    cell: ArcRwSignal<MasterView>,
-    /// The master's index.
-    index: Memo<usize>,
-) -> impl IntoView {
-    let page = page();
-    let scene = scene();
+fn chip(host: SmolStr, part: Part) -> AnyView {
+    let (page, scene) = (page(), scene());
     let component = Location::part(&host, part);
     let subject: Subject = component.clone().into();
     let key = MapKey::Part(host.clone(), part);
     let focus = key.clone();
-    let number = Part::MASTER.iter().position(|other| *other == part).unwrap_or(0);
-    let rect = memo(move || {
-        scene.layout.with(|layout| {
-            let master = layout.masters.get(index.get());
-            master.map(|master| master.parts[number].relative_to(&master.card)).unwrap_or_default()
-        })
-    });
-    let narrow = memo(move || scene.layout.with(|l| l.master_form == MasterForm::Narrow));
-    let max_chars = memo(move || scene.layout.with(|l| l.part_letters(part.short().len())));
-    let status = memo(move || {
-        let lang = page.lang.get();
-        let space = if narrow.get() { Space::Narrow } else { Space::Wide };
-        cell.with(|view| part_status(view, part, lang, space, max_chars.get()))
-    });
-    let duty = matches!(part, Part::Scheduler | Part::Controllers);
-    let stacked = move || number > 1 && !narrow.get();
-    let badge_at = component.clone();
-    let acting = is_acting(page, component);
-    let selected = is_selected(page, subject.clone());
-    let is_changed = changed(page, subject.clone());
+    let rect = scene.part_rect(host.clone(), part);
+    let (status, details) = status(&host, part, rect);
+    let is_leader =
+        memo(move || status.with(|it| it.as_ref().map(|it| it.tone)) == Some(Tone::Leader));
+    let acting = is_acting(page, component.clone());
+    let (selected, is_changed) =
+        (is_selected(page, subject.clone()), changed(page, subject.clone()));
+    let class = move || {
+        let (Some(status), rect) = (status.get(), rect.get()) else { return String::new() };
+        let modifiers = [
+            (status.tone.slug(), true),
+            ("brief", !status.has_words(rect)),
+            ("stacked", rect.h >= STACKED_H),
+            ("acting", acting.get()),
+            ("selected", selected.get()),
+            ("changed", is_changed.get()),
+        ];
+        let active = modifiers.into_iter().filter(|(_, is_on)| *is_on);
+        active.fold("part".to_string(), |class, (name, _)| class + " part--" + name)
+    };
+    let text = move |read: fn(PartStatus) -> String| move || status.get().map(read);
     let context = {
-        let subject = subject.clone();
-        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &host)
+        let (subject, label) = (subject.clone(), component.label());
+        move |event: web_sys::MouseEvent| page.open_context_menu(&event, &subject, &label)
     };
     view! {
         <button
             type="button"
             id=key.dom_id()
-            class="part"
-            class:part--acting=acting
-            class:part--selected=selected
-            class:part--changed=is_changed
-            class:part--down=move || status.with(|status| status.down)
-            class:part--active=move || status.with(|status| status.active)
-            class:part--stacked=stacked
-            class:part--duty=duty
+            class=class
             style=move || rect.get().style()
             tabindex=tab_stop(page, key)
+            data-tip=text(|status| format!("{} {}", status.name, status.state))
             on:focus=move |_| page.map_focus.set(Some(focus.clone()))
             on:click=move |_| page.select(subject.clone())
             on:contextmenu=context
         >
-            <span class="part__name">{part.short()}</span>
-            <span class="part__value">{move || status.with(|status| status.text.clone())}</span>
-            <span class="part__duty"></span>
-            <MapStepBadge components=vec![badge_at]/>
+            <span class="part__name">{text(|status| status.name.to_string())}</span>
+            <span class="part__value">{details}</span>
+            {move || is_leader.get().then(|| view! { <Icon name="crown"/> })}
+            <span class="part__state">{text(|status| status.state.to_string())}</span>
+            <MapStepBadge components=vec![component]/>
         </button>
     }
+    .into_any()
 }
 
-/// The space available for a component's status.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Space {
-    Wide,
-    Narrow,
-}
-
-/// Returns a component's status in at most `max_chars` characters. A number that does not fit keeps
-/// its last digits.
-fn part_status(
-    view: &MasterView,
+/// Returns memos of a component's status and of its counters, which change far more often.
+fn status(
+    host: &SmolStr,
     part: Part,
-    lang: Lang,
-    space: Space,
-    max_chars: usize,
-) -> PartStatus {
-    let duty = |duty: Option<Duty>| {
-        duty.map(|duty| match duty {
-            Duty::Active => (lang.duty_active().to_string(), true),
-            Duty::Standby => (lang.duty_standby().to_string(), false),
-        })
-    };
-    let fitting = |long: String, short: String| {
-        let fits = space == Space::Wide && long.chars().count() <= max_chars;
-        let text = match max_chars {
-            _ if fits => long,
-            // An ellipsis alone would carry no information.
-            0..3 if short.chars().count() > max_chars => String::new(),
-            max_chars => keep_end(&short, max_chars),
-        };
-        (text, false)
-    };
-    let reported = match part {
-        Part::Etcd => view.etcd.as_ref().map(|EtcdView { term, commit, .. }| {
-            let long = format!("{} {term} · {} {commit}", lang.term(), lang.commit());
-            fitting(long, format!("{term}·{commit}"))
-        }),
-        Part::Apiserver => view
-            .apiserver
-            .map(|revision| fitting(format!("{} {revision}", lang.rev()), revision.to_string())),
-        Part::Scheduler => duty(view.scheduler),
-        Part::Controllers => duty(view.controllers),
-        Part::Kubelet => None,
-    };
-    match reported {
-        Some((text, active)) => PartStatus { text, down: false, active },
-        None => PartStatus { text: lang.part_down().to_string(), down: true, active: false },
-    }
+    rect: Memo<Rect>,
+) -> (Memo<Option<PartStatus>>, Memo<String>) {
+    let page = page();
+    let (master, worker) = (page.store.masters.cell(host), page.store.workers.cell(host));
+    let counted = master.clone();
+    let status = memo(move || {
+        let lang = page.lang.get();
+        match &master {
+            Some(master) => Some(master.with(|view| PartStatus::of_master(view, part, lang))),
+            None => worker.as_ref()?.with(|view| {
+                view.components.as_ref().map(|it| PartStatus::of_worker(it, part, lang))
+            }),
+        }
+    });
+    let details = memo(move || {
+        let of = |view: &_| counters(view, part, page.lang.get(), rect.get().w);
+        counted.as_ref().map(|master| master.with(of)).unwrap_or_default()
+    });
+    (status, details)
 }

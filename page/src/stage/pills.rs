@@ -12,7 +12,7 @@ use crate::store::Slot;
 use orrery_view::flight::{Flight, FlightKind};
 use orrery_view::stage::Point;
 use orrery_view::stage::path::Path;
-use orrery_view::stage::pills::{Heading, Pill, declutter, pill_width};
+use orrery_view::stage::pills::{Heading, Pill, arrange, pill_width};
 use orrery_view::subject::{MessageId, Subject};
 
 use super::scene::{Scene, scene};
@@ -65,8 +65,7 @@ fn layout_labels(scene: Scene, flights: &[Flight], shown: &BTreeMap<MessageId, f
         headings.insert(flight.id, heading(&path, fraction));
         pills.push(Pill { id: flight.id, at: path.at(fraction), width: pill_width(&flight.label) });
     }
-    let width = scene.layout.with(|layout| layout.width);
-    (declutter(pills, width).into_iter())
+    (scene.layout.with(|layout| arrange(pills, layout)).into_iter())
         .map(|pill| (pill.id, (pill.at, headings[&pill.id])))
         .collect()
 }

@@ -7,25 +7,20 @@ use crate::derived::memo;
 use crate::page::page;
 use crate::text::StateIcon;
 use orrery_view::pod::{PodId, PodView};
-use orrery_view::stage::label::short_name;
+use orrery_view::stage::label::pod_name;
 use orrery_view::stage::roving::MapKey;
 use orrery_view::subject::Subject;
 
 use super::more::MoreButton;
-use super::scene::{changed, is_selected, scene, tab_stop};
-
-/// Maximum number of name characters on a tile in the unscheduled lane.
-const LANE_CHARS_MAX: usize = 10;
+use super::scene::{changed, is_selected, tab_stop};
 
 #[component]
 pub fn Pod(
     id: PodId,
-    /// Whether the tile is in the unscheduled lane, where tiles are always full size.
-    #[prop(optional)]
-    lane: bool,
+    /// The number of characters of the name that fit.
+    letters: Memo<usize>,
 ) -> impl IntoView {
     let page = page();
-    let scene = scene();
     let Some(cell) = page.store.pods.cell(&id) else {
         return ().into_any();
     };
@@ -36,11 +31,12 @@ pub fn Pod(
     let key = MapKey::Pod(id);
     let focus = key.clone();
     let slot = cell.with_untracked(|pod| pod.owner.slot);
-    let tile_chars = move || scene.layout.with(|layout| layout.tile_letters());
-    let max_chars = memo(move || if lane { LANE_CHARS_MAX } else { tile_chars() });
     let shown = {
-        let name = name.clone();
-        move || short_name(&name, max_chars.get())
+        let cell = cell.clone();
+        move || {
+            let letters = letters.get();
+            cell.with_untracked(|pod| pod_name(pod, letters))
+        }
     };
     let label = {
         let cell = cell.clone();
@@ -58,7 +54,6 @@ pub fn Pod(
     view! {
         <div
             class="pod"
-            class:pod--lane=lane
             class:pod--selected=selected
             class:pod--changed=is_changed
             style=format!("--owner:var(--owner-{slot})")

@@ -8,11 +8,13 @@ use smol_str::SmolStr;
 use crate::derived::memo;
 use crate::page::Page;
 use orrery_view::object::ObjectView;
+use orrery_view::pod::{PodId, PodView};
 use orrery_view::stage::Rect;
 use orrery_view::stage::layout::{MasterForm, StageInput, StageLayout, WorkerForm};
 use orrery_view::stage::path::Path;
 use orrery_view::stage::route::{self, RouteEnd};
 use orrery_view::stage::roving::{MapKey, Roving};
+use orrery_view::stage::status::notable_part;
 use orrery_view::stage::tiles::TileSize;
 use orrery_view::subject::{Location, Part, Subject};
 
@@ -22,6 +24,10 @@ pub struct Scene {
     pub layout: Memo<StageLayout>,
     /// The workloads whose pods cannot be created.
     pub uncreated: Memo<Vec<ObjectView>>,
+    /// The reasons why pods are not created or not scheduled.
+    pub lane_reasons: Memo<Vec<String>>,
+    /// The number of tiles that fit in the lane of unscheduled pods.
+    pub lane_limit: Memo<usize>,
     /// The index of each master, by name.
     masters: Memo<BTreeMap<SmolStr, usize>>,
     /// The index of each worker, by name.
@@ -34,21 +40,33 @@ pub fn scene() -> Scene {
 }
 
 impl Scene {
-    /// Creates a scene for a viewport of this size.
-    pub fn new(page: Page, size: RwSignal<(f64, f64)>) -> Self {
+    /// Creates a scene for a viewport of this size, beside which the empty state may be shown.
+    pub fn new(
+        page: Page,
+        size: RwSignal<(f64, f64)>,
+        uncreated: Memo<Vec<ObjectView>>,
+        is_empty: Memo<bool>,
+    ) -> Self {
         let store = page.store;
         let indexes = |keys: &[SmolStr]| -> BTreeMap<SmolStr, usize> {
             keys.iter().cloned().zip(0..).collect()
         };
         let masters = memo(move || store.masters.with_keys(indexes));
         let workers = memo(move || store.workers.with_keys(indexes));
-        let uncreated = super::uncreated::workloads(page);
+        let has_components = memo(move || {
+            let first = store.workers.with_keys(|names| store.workers.cell(names.first()?));
+            first.is_some_and(|cell| cell.with(|view| view.components.is_some()))
+        });
+        let master_pods_most = memo(move || {
+            let count = |name: &SmolStr| master_pods(page, name).len();
+            masters.with(|masters| masters.keys().map(count).max().unwrap_or(0))
+        });
         let layout = memo(move || {
             let (width, height) = size.get();
             let counts: Vec<(usize, usize)> = workers.with(|workers| {
                 let count = |name: &SmolStr| {
                     let list = store.pods_of(Some(name.clone()));
-                    list.with(|pods| (pods.len(), super::worker::owners_on(page, pods).len()))
+                    list.with(|pods| (pods.len(), super::pods::owners_on(page, pods).len()))
                 };
                 workers.keys().map(count).collect()
             });
@@ -57,12 +75,23 @@ impl Scene {
                 height,
                 masters: masters.with(BTreeMap::len),
                 workers: workers.with(BTreeMap::len),
+                name_letters: workers.with(|all| all.keys().map(SmolStr::len).max().unwrap_or(0)),
+                has_components: has_components.get(),
+                master_pods_most: master_pods_most.get(),
+                is_empty: is_empty.get(),
                 pods_most: counts.iter().map(|count| count.0).max().unwrap_or(0),
                 owners_most: counts.iter().map(|count| count.1).max().unwrap_or(0),
                 unscheduled: store.pods_of(None).with(Vec::len) + uncreated.with(Vec::len),
             })
         });
-        Self { layout, uncreated, masters, workers }
+        let waiting = store.pods_of(None);
+        let lane_reasons =
+            memo(move || waiting.with(|ids| super::lane::reasons(page, &uncreated.get(), ids)));
+        let lane_limit = memo(move || match lane_reasons.with(Vec::is_empty) {
+            true => layout.with(|layout| layout.lane.tiles_alone_max),
+            false => layout.with(|layout| layout.lane.tiles_max),
+        });
+        Self { layout, uncreated, lane_reasons, lane_limit, masters, workers }
     }
 
     /// Returns a master's index.
@@ -75,12 +104,64 @@ impl Scene {
         self.workers.with(|workers| workers.get(name).copied())
     }
 
-    /// Returns a memo of a worker's bounds.
-    pub fn worker_rect(self, name: SmolStr) -> Memo<Rect> {
+    /// Returns a memo of a host's bounds.
+    pub fn card_rect(self, name: SmolStr) -> Memo<Rect> {
         memo(move || {
-            let index = self.worker(&name).unwrap_or(0);
-            self.layout.with(|layout| layout.workers.get(index).copied().unwrap_or_default())
+            let rect = self.layout.with(|layout| match self.master(&name) {
+                Some(index) => layout.masters.get(index).map(|master| master.card),
+                None => layout.workers.get(self.worker(&name)?).copied(),
+            });
+            rect.unwrap_or_default()
         })
+    }
+
+    /// Returns a memo of a component's bounds within its host's card.
+    pub fn part_rect(self, host: SmolStr, part: Part) -> Memo<Rect> {
+        let index = move |parts: &[Part]| parts.iter().position(|other| *other == part);
+        memo(move || {
+            let rect = self.layout.with(|layout| match self.master(&host) {
+                Some(_) => {
+                    let master = layout.masters.first()?;
+                    Some(master.parts[index(&Part::MASTER)?].relative_to(&master.card))
+                }
+                None => Some(layout.worker.parts?[index(&Part::WORKER)?]),
+            });
+            rect.unwrap_or_default()
+        })
+    }
+
+    /// Returns the bounds of a host's pods within its card, and the size of their tiles.
+    pub fn pod_area(self, host: &str) -> (Rect, TileSize) {
+        self.layout.with(|layout| match self.master(host).and(layout.masters.first()) {
+            Some(master) => (master.pods.relative_to(&master.card), layout.master_tile),
+            None => (layout.worker.pods, layout.tile),
+        })
+    }
+
+    /// Returns the components that a host's card shows. A bare master shows the one that acts in
+    /// the current step of a walkthrough.
+    pub fn parts(self, page: Page, host: &SmolStr) -> Vec<Part> {
+        let (form, has_parts) = self.layout.with(|it| (it.master_form, it.worker.parts.is_some()));
+        let store = page.store;
+        match store.masters.cell(host) {
+            Some(master) if form == MasterForm::Bare => {
+                let acting =
+                    store.has_walkthrough().then(|| store.step.with(|it| it.part_of(host)));
+                let acting = acting.flatten().filter(|part| Part::MASTER.contains(part));
+                vec![acting.unwrap_or_else(|| master.with(notable_part))]
+            }
+            Some(_) => Part::MASTER.to_vec(),
+            None if has_parts => Part::WORKER.to_vec(),
+            None => Vec::new(),
+        }
+    }
+
+    /// Returns the pods that a host's card shows.
+    pub fn pods(self, page: Page, host: &SmolStr) -> Vec<PodId> {
+        match self.master(host) {
+            Some(_) => master_pods(page, host),
+            None => page.store.pods_of(Some(host.clone())).get(),
+        }
     }
 
     /// Returns the wire endpoint of a component.
@@ -115,16 +196,24 @@ impl Scene {
     pub fn roving(self, page: Page) -> Roving {
         let store = page.store;
         let mut rows = Vec::new();
-        let bare = self.layout.with(|layout| layout.master_form == MasterForm::Bare);
-        for name in store.masters.keys() {
+        let (columns, form) = self.layout.with(|it| (it.tile_columns(), it.worker_form));
+        let card = |name: SmolStr| {
             let mut row = vec![MapKey::Host(name.clone())];
-            if !bare {
-                row.extend(Part::MASTER.map(|part| MapKey::Part(name.clone(), part)));
+            row.extend(
+                self.parts(page, &name).into_iter().map(|it| MapKey::Part(name.clone(), it)),
+            );
+            let pods = self.pods(page, &name);
+            if self.pod_area(&name).1 == TileSize::Count {
+                let owners = super::pods::owners_on(page, &pods).into_iter();
+                row.extend(owners.map(|owner| MapKey::Count(name.clone(), owner)));
+            } else {
+                row.extend(pods.into_iter().map(MapKey::Pod));
             }
-            rows.push(row);
-        }
+            row
+        };
+        rows.extend(store.masters.keys().into_iter().map(card));
         rows.push(vec![MapKey::Balancer]);
-        let lane_max = self.layout.with(|layout| layout.lane.tiles_max);
+        let lane_max = self.lane_limit.get();
         let waiting = store.pods_of(None).get();
         let uncreated = self.uncreated.get().into_iter().map(|it| super::uncreated::key(&it.id));
         let lane = uncreated.chain(waiting.into_iter().map(MapKey::Pod));
@@ -132,22 +221,11 @@ impl Scene {
         if !lane.is_empty() {
             rows.push(lane);
         }
-        let (tile, columns, form) =
-            self.layout.with(|layout| (layout.tile, layout.tile_columns(), layout.worker_form));
-        for name in store.workers.keys() {
-            let mut row = vec![MapKey::Host(name.clone())];
-            let pods = store.pods_of(Some(name.clone())).get();
-            if form != WorkerForm::Card {
-                // A cell or a square is a single focusable item.
-            } else if tile == TileSize::Count {
-                for owner in super::worker::owners_on(page, &pods) {
-                    row.push(MapKey::Count(name.clone(), owner));
-                }
-            } else {
-                row.extend(pods.into_iter().map(MapKey::Pod));
-            }
-            rows.push(row);
-        }
+        // A cell or a square is a single focusable item.
+        rows.extend(store.workers.keys().into_iter().map(|name| match form {
+            WorkerForm::Card => card(name),
+            WorkerForm::Cell | WorkerForm::Square => vec![MapKey::Host(name)],
+        }));
         Roving { rows, columns }
     }
 
@@ -168,6 +246,14 @@ impl Scene {
             MapKey::Count(_, owner) => Some((owner.clone().into(), owner.name.to_string())),
         }
     }
+}
+
+/// Returns the pods on a master, except the static pods that are drawn as its components.
+fn master_pods(page: Page, name: &SmolStr) -> Vec<PodId> {
+    let is_component = |pod: &PodView| pod.is_system() && pod.owner.id.kind == "Node";
+    let mut pods = page.store.pods_of(Some(name.clone())).get();
+    pods.retain(|id| page.store.pods.cell(id).is_some_and(|it| !it.with_untracked(is_component)));
+    pods
 }
 
 /// Returns whether a component takes part in the current step.

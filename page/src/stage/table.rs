@@ -12,9 +12,10 @@ use crate::text::{StateIcon, t};
 use crate::widgets::TreeGrid;
 use crate::widgets::treegrid::{Cells, RowDelegate};
 use orrery_view::i18n::Lang;
-use orrery_view::node::{Bar, bytes, bytes_of, cores, cores_of};
+use orrery_view::node::{Bar, Power, WorkerView, bytes, bytes_of, cores, cores_of};
 use orrery_view::pod::{PodDisplayState, PodId};
-use orrery_view::subject::Subject;
+use orrery_view::stage::status::{PartStatus, Tone};
+use orrery_view::subject::{Part, Subject};
 use orrery_view::treegrid::Row;
 
 /// The key of a table row.
@@ -49,9 +50,11 @@ pub fn PlacementTable() -> impl IntoView {
         header(Lang::column_name),
         header(Lang::column_status),
         header(Lang::column_ready),
+        header(Lang::column_restarts),
+        header(Lang::column_ip),
+        header(Lang::column_node),
         header(Lang::column_requests),
         header(Lang::column_owner),
-        header(Lang::column_restarts),
     ];
     let toggle = move |key: RowKey| {
         closed.update(|closed| {
@@ -80,6 +83,7 @@ pub fn PlacementTable() -> impl IntoView {
     };
     view! {
         <div class="stage__table">
+            <super::system_pods::SystemPodsToggle/>
             <super::uncreated::UncreatedList/>
             <TreeGrid
                 label=header(Lang::panel_stage)
@@ -147,6 +151,10 @@ fn empty_cell() -> AnyView {
     view! { <span class="dim">"–"</span> }.into_any()
 }
 
+fn empty_cells(count: usize) -> impl Iterator<Item = AnyView> {
+    std::iter::repeat_with(empty_cell).take(count)
+}
+
 fn cells(key: &RowKey) -> Cells {
     let page = page();
     match key {
@@ -155,7 +163,7 @@ fn cells(key: &RowKey) -> Cells {
             let count = move || page.lang.get().pods_count(list.with(Vec::len));
             Cells {
                 name: view! { <strong>{t(Lang::unscheduled)}</strong> }.into_any(),
-                rest: vec![text(count), empty_cell(), empty_cell(), empty_cell(), empty_cell()],
+                rest: [text(count)].into_iter().chain(empty_cells(6)).collect(),
             }
         }
         RowKey::Master(name) => master_cells(page, name),
@@ -168,24 +176,15 @@ fn master_cells(page: Page, name: &SmolStr) -> Cells {
     let shown = name.to_string();
     let status = page.store.masters.cell(name).map(|cell| {
         text(move || {
-            let lang = page.lang.get();
-            let role = if cell.with(|view| view.leads()) {
-                lang.role_leader()
-            } else {
-                lang.role_follower()
-            };
-            format!("{}, {role}", cell.with(|view| view.condition.label()))
+            cell.with(|view| {
+                let etcd = PartStatus::of_master(view, Part::Etcd, page.lang.get());
+                format!("{}, etcd {}", view.condition.label(), etcd.state)
+            })
         })
     });
     Cells {
         name: view! { <strong class="mono">{shown}</strong> }.into_any(),
-        rest: vec![
-            status.unwrap_or_else(empty_cell),
-            empty_cell(),
-            empty_cell(),
-            empty_cell(),
-            empty_cell(),
-        ],
+        rest: [status.unwrap_or_else(empty_cell)].into_iter().chain(empty_cells(6)).collect(),
     }
 }
 
@@ -206,13 +205,31 @@ fn worker_cells(page: Page, name: &SmolStr) -> Cells {
     Cells {
         name: view! { <strong class="mono">{shown}</strong> }.into_any(),
         rest: vec![
-            text(move || status.with(|view| view.status().to_string())),
+            text(move || status.with(|view| worker_status(view, page.lang.get()))),
             text(move || page.lang.get().pods_count(list.with(Vec::len))),
-            text(requests),
             empty_cell(),
+            empty_cell(),
+            empty_cell(),
+            text(requests),
             empty_cell(),
         ],
     }
+}
+
+/// Returns a worker's status, followed by whatever is not running on it.
+fn worker_status(view: &WorkerView, lang: Lang) -> String {
+    let mut status = view.status().to_string();
+    match &view.components {
+        _ if view.power != Power::On => status += &format!(", {}", lang.power(view.power)),
+        Some(components) => {
+            let all = Part::WORKER.map(|part| PartStatus::of_worker(components, part, lang));
+            for part in all.iter().filter(|part| part.tone != Tone::Running) {
+                status += &format!(", {} {}", part.name, part.state);
+            }
+        }
+        None => {}
+    }
+    status
 }
 
 fn pod_cells(page: Page, id: &PodId) -> Cells {
@@ -240,9 +257,11 @@ fn pod_cells(page: Page, id: &PodId) -> Cells {
         rest: vec![
             status.into_any(),
             field(|pod| format!("{}/{}", pod.ready.0, pod.ready.1)),
+            field(|pod| pod.restarts.to_string()),
+            field(|pod| if pod.ip.is_empty() { "<none>" } else { &pod.ip }.to_string()),
+            field(|pod| pod.node.as_deref().unwrap_or("<none>").to_string()),
             field(|pod| format!("{}, {}", cores(pod.cpu_milli), bytes(pod.memory_bytes))),
             view! { <span class="mono">{owner}</span> }.into_any(),
-            field(|pod| pod.restarts.to_string()),
         ],
     }
 }

@@ -47,7 +47,7 @@ pub fn tile(workload: ObjectView, is_on_map: bool) -> impl IntoView {
     let label =
         memo(move || format!("{}: {}", workload.id.slash(), reason(&workload, page.lang.get())));
     view! {
-        <div class="pod pod--lane pod--uncreated" style=style>
+        <div class="pod pod--uncreated" style=style>
             <button
                 type="button"
                 id=key.dom_id()

@@ -4,19 +4,34 @@ use smol_str::SmolStr;
 
 use crate::events::{Records, describe};
 use crate::names::{component_at, instant};
+use crate::nodes;
+use crate::picture::PictureTracker;
 use orrery_cluster::{Component, Record};
 use orrery_sim::RecordId;
-use orrery_view::inspector::{InspectorView, Section};
-use orrery_view::node::{Duty, MasterView, RaftRole};
-use orrery_view::pod::PodDisplayState;
+use orrery_view::inspector::{Field, InspectorView, Section};
+use orrery_view::node::{ComponentState, Duty, MasterView, NodeComponents, RaftRole};
+use orrery_view::pod::{PodDisplayState, PodView};
 use orrery_view::story::Explanation;
 use orrery_view::subject::{Location, ObjectId, Part};
 use orrery_view::walkthrough::Step;
 
-use super::{InspectContext, empty_view, field, object, queues, summary, text};
+use super::{InspectContext, empty_view, field, link, object, queues, summary, text};
+
+/// The state of a host that the views of its components depend on.
+pub type HostKey = (Option<MasterView>, Option<NodeComponents>);
+
+pub fn host_key(ctx: InspectContext<'_>, host: &str) -> HostKey {
+    let cluster = ctx.session.cluster();
+    let components = cluster.topology().host(host).and_then(|it| nodes::components(cluster, it));
+    (ctx.pictures.current().masters.get(host).cloned(), components)
+}
 
 pub fn view(ctx: InspectContext<'_>, location: &Location) -> InspectorView {
     match location {
+        Location::Part(host, Part::Host) => InspectorView {
+            subject: location.clone().into(),
+            ..object::view(ctx, &ObjectId::node(host))
+        },
         Location::Part(host, part) => part_view(ctx, location, host, *part),
         Location::Balancer => balancer(ctx),
         Location::Terminal => empty_view(location.clone().into(), "kubectl", "Terminal", ""),
@@ -31,28 +46,75 @@ fn part_view(
 ) -> InspectorView {
     let cluster = ctx.session.cluster();
     let component = component_at(location, cluster.topology());
-    let is_running = component.is_some_and(|component| cluster.is_running(component));
-    let title = format!("{}-{host}", part.program());
-    let display_state = if is_running { PodDisplayState::Ready } else { PodDisplayState::Unknown };
-    let status = if is_running { "Running" } else { "Stopped" };
-    let master = ctx.pictures.current().masters.get(host);
-    let pod = mirror_pod(host, part);
-    let stored = ctx.pictures.stored(&pod);
+    let (master, components) = host_key(ctx, host);
+    let components = components.filter(|_| Part::WORKER.contains(&part));
+    let (title, state) = match components {
+        Some(it) => {
+            let state = it.state(part);
+            (format!("{} ({host})", it.name(part)), (nodes::display_state(state), status(state)))
+        }
+        None => {
+            let state = match component.is_some_and(|component| cluster.is_running(component)) {
+                true => (PodDisplayState::Ready, "Running"),
+                false => (PodDisplayState::Unknown, "Stopped"),
+            };
+            (format!("{}-{host}", part.program()), state)
+        }
+    };
+    let id = object_of(ctx.pictures, host, part);
+    let pod = ctx.pictures.stored(&id).filter(|_| id.kind == "Pod");
+    let mut section = fields(ctx, host, component);
+    section.fields.extend(node_fields(ctx, host, part));
+    section.fields.extend(pod.is_some().then(|| field("Pod", link(id.clone()))));
     InspectorView {
-        state: Some((display_state, status.into())),
-        answer: master.and_then(|master| explanation(ctx, master, part)),
+        state: Some((state.0, state.1.into())),
+        answer: master.and_then(|master| explanation(ctx, &master, part)),
         causes: component.map(|component| transition_history(ctx, component)).unwrap_or_default(),
         activity: queues::of(ctx, host, part),
-        summary: vec![fields(ctx, host, component)],
-        yaml: stored.map(|(_, pod)| object::yaml(&pod)).unwrap_or_default(),
-        events: object::events(ctx, &pod),
+        summary: vec![section],
+        yaml: pod.map(|(_, pod)| object::yaml(&pod)).unwrap_or_default(),
+        events: object::events(ctx, &id),
         ..empty_view(location.clone().into(), &title, part.program(), "")
     }
 }
 
-/// Returns the id of a control plane component's mirror pod.
-pub fn mirror_pod(host: &str, part: Part) -> ObjectId {
-    ObjectId::new("Pod", "kube-system", &format!("{}-{host}", part.program()))
+const fn status(state: ComponentState) -> &'static str {
+    match state {
+        ComponentState::Running | ComponentState::NoApi | ComponentState::NoCri => "Running",
+        ComponentState::Starting => "Starting",
+        ComponentState::Stopped | ComponentState::NoPod => "Stopped",
+        ComponentState::Failed => "Failed",
+        ComponentState::Hidden => "Unknown",
+    }
+}
+
+/// Returns the object that has a component's Events: its pod, or the Node for a systemd service.
+pub fn object_of(pictures: &PictureTracker, host: &str, part: Part) -> ObjectId {
+    let is_proxy = |pod: &&PodView| {
+        pod.is_system() && pod.owner.id.name == "kube-proxy" && pod.node.as_deref() == Some(host)
+    };
+    match part {
+        Part::Kubelet | Part::Runtime | Part::Host => ObjectId::node(host),
+        Part::Proxy => {
+            let pod = pictures.current().pods.values().find(is_proxy);
+            pod.map_or_else(|| ObjectId::node(host), PodView::object)
+        }
+        _ => ObjectId::pod("kube-system", &format!("{}-{host}", part.program())),
+    }
+}
+
+/// Returns the versions and settings of a kubelet or a container runtime.
+fn node_fields(ctx: InspectContext<'_>, host: &str, part: Part) -> Vec<Field> {
+    let cluster = ctx.session.cluster();
+    let kubelet = cluster.topology().host(host).and_then(|host| cluster.last_kubelet(host));
+    let Some(kubelet) = kubelet else { return Vec::new() };
+    let engine = kubelet.runtime().engine;
+    let version = match part {
+        Part::Kubelet => kubelet.settings().version.as_str(),
+        Part::Runtime => engine.version(),
+        _ => return Vec::new(),
+    };
+    vec![field("Version", text(version)), field("CRI socket", text(engine.socket()))]
 }
 
 /// Returns a component's recent transitions and the commands that caused them, oldest first.
@@ -113,7 +175,7 @@ fn explanation(ctx: InspectContext<'_>, master: &MasterView, part: Part) -> Opti
         }
         Part::Scheduler => holder(|master| master.scheduler, "kube-scheduler"),
         Part::Controllers => holder(|master| master.controllers, "kube-controller-manager"),
-        Part::Apiserver | Part::Kubelet => None,
+        _ => None,
     }
 }
 

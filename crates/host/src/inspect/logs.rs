@@ -12,7 +12,9 @@ const TAIL: i64 = 200;
 pub fn of(pictures: &PictureTracker, cluster: &Cluster, subject: &Subject) -> String {
     let id = match subject {
         Subject::Object(id) => id.clone(),
-        Subject::Place(Location::Part(host, part)) => super::component::mirror_pod(host, *part),
+        Subject::Place(Location::Part(host, part)) => {
+            super::component::object_of(pictures, host, *part)
+        }
         _ => return String::new(),
     };
     let object = pictures.stored(&id).map(|(_, object)| object);

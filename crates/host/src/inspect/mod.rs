@@ -23,7 +23,6 @@ use orrery_sim::RecordId;
 use orrery_view::inspector::{
     ComponentActivity, Field, InspectorView, Section, Value, WalkthroughView,
 };
-use orrery_view::node::MasterView;
 use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
 use orrery_view::walkthrough::Step;
 
@@ -64,7 +63,7 @@ enum ViewKey {
     /// An object, its mod revision and its number of Events.
     Object(ObjectId, u64, usize),
     /// A component, its host's state, its mirror pod's revision and Event count, and its queues.
-    Component(Location, Option<MasterView>, u64, usize, Option<ComponentActivity>),
+    Component(Location, component::HostKey, u64, usize, Option<ComponentActivity>),
     /// A message, and whether it can still be found.
     Message(MessageId, bool),
     /// A command number, the branch and the version of its trace.
@@ -275,14 +274,15 @@ impl Inspector {
             }
             Some(Subject::Place(location)) => {
                 let Location::Part(host, part) = location else {
-                    return ViewKey::Component(location.clone(), None, 0, 0, None);
+                    return ViewKey::Component(location.clone(), (None, None), 0, 0, None);
                 };
-                let (pictures, pod) = (ctx.pictures, component::mirror_pod(host, *part));
-                let master = pictures.current().masters.get(host).cloned();
+                let (pictures, pod) =
+                    (ctx.pictures, component::object_of(ctx.pictures, host, *part));
+                let state = component::host_key(ctx, host);
                 let revision = pictures.stored(&pod).map_or(0, |(kv, _)| kv.mod_revision);
                 let events = pictures.events_of(&pod).count();
                 let activity = queues::of(ctx, host, *part);
-                ViewKey::Component(location.clone(), master, revision, events, activity)
+                ViewKey::Component(location.clone(), state, revision, events, activity)
             }
             Some(Subject::Message(id)) => {
                 let exists = match id {

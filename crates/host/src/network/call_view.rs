@@ -5,10 +5,10 @@ use std::net::Ipv4Addr;
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use crate::inspect::trace::hop_step;
-use crate::names::component_location;
+use crate::names::hop_location;
 use orrery_api::types::Service;
 use orrery_api::{Key, Resource};
-use orrery_cluster::{CallError, Cluster, Component, Hop};
+use orrery_cluster::{CallError, Cluster, Hop};
 use orrery_view::i18n::Lang;
 use orrery_view::inspector::WalkthroughView;
 use orrery_view::network::RequestOutcome;
@@ -129,7 +129,6 @@ impl Call {
     pub fn walkthrough(&self, cluster: &Cluster) -> WalkthroughView {
         let (topology, target) = (cluster.topology(), self.target(cluster));
         let host = topology.name(self.host);
-        let location = component_location(Component::Kubelet(self.host), topology);
         let mut steps: Vec<Step> = Vec::new();
         for timed in &self.hops {
             let content = hop_step(host, &timed.hop);
@@ -144,7 +143,10 @@ impl Call {
                 (Some(StepContent::Trace(last)), content) if last == content => {}
                 _ => {
                     let step = Step::new(timed.at, timed.position, StepContent::Trace(content));
-                    steps.push(Step { locations: vec![location.clone()], ..step });
+                    steps.push(Step {
+                        locations: vec![hop_location(self.host, &timed.hop, topology)],
+                        ..step
+                    });
                 }
             }
         }

@@ -8,6 +8,7 @@ mod tables;
 #[cfg(test)]
 mod tests;
 mod usage;
+mod worker;
 
 use orrery_cluster::{Session, Time};
 use orrery_view::i18n::Lang;
@@ -62,7 +63,9 @@ impl Panels {
             Topic::Drill => plain(machine::drill(cluster, lang).unwrap_or_default()),
             Topic::Machine => plain(machine::logged_in_host(cluster, lang).unwrap_or_default()),
             Topic::Infrastructure(subject) => {
-                plain(machine::host_fault(cluster, subject, lang).unwrap_or_default())
+                let parts =
+                    [worker::blocks, machine::host_fault].map(|it| it(cluster, subject, lang));
+                plain(parts.into_iter().flatten().flatten().collect())
             }
             Topic::Diagnosis(subject) => plain(diagnosis::blocks(ctx, subject)),
             Topic::NearMatches(service) => plain(diagnosis::service::near_matches(ctx, service)),

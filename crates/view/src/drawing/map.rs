@@ -6,27 +6,25 @@ use std::fmt::Write as _;
 
 use smol_str::SmolStr;
 
-use crate::compare::{Comparison, DiffMark, SubjectState, part_state};
-use crate::i18n::Lang;
-use crate::node::{Bar, Duty, MasterView, NodeCondition, Power, Segment, WorkerView};
+use crate::compare::{Comparison, DiffMark};
+use crate::node::{Bar, MasterView, NodeCondition, Power, Segment, WorkerView};
 use crate::order::{natural, sort_by};
 use crate::picture::Picture;
 use crate::pod::PodView;
 use crate::stage::Rect;
-use crate::stage::label::{HEAD_LETTER_PX, LETTER_PX, host_name, letters, short_name};
-use crate::stage::layout::{
-    MasterBox, MasterForm, StageInput, StageLayout, WORKER_HEAD, WorkerForm,
-};
+use crate::stage::density::{Density, STACKED_H};
+use crate::stage::label::{LETTER_PX, host_name, pod_name};
+use crate::stage::layout::{LANE_TILE, MasterBox, MasterForm, StageInput, StageLayout, WorkerForm};
 use crate::stage::route;
+use crate::stage::status::{PartStatus, Tone, notable_part};
 use crate::stage::tiles::TileSize;
+use crate::stage::workers::BAR_H;
 use crate::subject::{Location, Part, Subject};
 
 use super::{DrawStyle, SIZE, escape, finish};
 
 /// The corner radius of wires.
 const RADIUS: f64 = 7.0;
-/// The width of an unscheduled pod's tile.
-const LANE_TILE: f64 = 96.0;
 
 /// The context for drawing one map.
 pub struct Canvas<'a> {
@@ -69,6 +67,10 @@ pub fn layout<'a>(
         let pod_count = |name: &SmolStr| pods_on(picture, Some(name)).len();
         input.masters = input.masters.max(picture.masters.len());
         input.workers = input.workers.max(picture.workers.len());
+        for worker in picture.workers.values() {
+            input.name_letters = input.name_letters.max(worker.name.len());
+            input.has_components |= worker.components.is_some();
+        }
         input.unscheduled = input.unscheduled.max(pods_on(picture, None).len());
         input.pods_most =
             input.pods_most.max(picture.workers.keys().map(pod_count).max().unwrap_or(0));
@@ -82,9 +84,11 @@ pub fn layout<'a>(
 pub fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
     let Canvas { layout, style, .. } = canvas;
     let mut out = vec![wires(layout)];
-    if !canvas.is_bare() {
-        let title = |at: Rect, content| text(at.x, at.y + 13.0, "opacity=\".75\"", content);
+    let title = |at: Rect, content| text(at.x, at.y + 13.0, "opacity=\".75\"", content);
+    if layout.density == Density::Roomy {
         out.push(title(layout.masters_title, style.lang.control_plane()));
+    }
+    if !layout.density.is_tight() {
         out.push(title(layout.workers_title, style.lang.workers()));
     }
     let mut masters: Vec<&MasterView> = picture.masters.values().collect();
@@ -109,9 +113,9 @@ pub fn shapes(picture: &Picture, canvas: &Canvas<'_>) -> Vec<String> {
 }
 
 impl Canvas<'_> {
-    /// Returns whether hosts are drawn without their details.
-    fn is_bare(&self) -> bool {
-        self.layout.master_form == MasterForm::Bare
+    /// Returns the baseline of the name on a card.
+    fn name_y(&self, card: Rect) -> f64 {
+        card.y + if self.layout.density.is_tight() { 15.0 } else { 20.0 }
     }
 
     /// Draws the outline and badge of `subject`, if it is marked.
@@ -180,79 +184,104 @@ fn text(x: f64, y: f64, attrs: &str, content: &str) -> String {
     )
 }
 
-const NAME: &str = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" font-weight=\"600\"";
+const NAME: &str = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" \
+                    font-size=\"11\" font-weight=\"600\"";
 const SECONDARY: &str = "text-anchor=\"end\" opacity=\".75\"";
 
 /// Returns the attributes of a host's frame.
-const fn host_attrs(power: Power, is_leader: bool) -> &'static str {
-    match (power, is_leader) {
-        (Power::On, true) => "fill=\"var(--surface)\" stroke=\"var(--accent)\" stroke-width=\"2\"",
-        (Power::On, false) => "fill=\"var(--surface)\" stroke=\"var(--line-strong)\"",
-        _ => "fill=\"var(--sunken)\" stroke=\"var(--line-strong)\" stroke-dasharray=\"4 3\"",
+const fn host_attrs(power: Power) -> &'static str {
+    match power {
+        Power::Off => {
+            "fill=\"var(--sunken)\" stroke=\"var(--line-strong)\" stroke-dasharray=\"4 3\""
+        }
+        Power::On | Power::Starting => "fill=\"var(--surface)\" stroke=\"var(--line-strong)\"",
     }
 }
 
+/// Draws a host's frame and name.
+fn card(name: &str, power: Power, at: Rect, canvas: &Canvas<'_>) -> String {
+    let name = host_name(name, at.w - 10.0, LETTER_PX);
+    frame(at, 10.0, host_attrs(power)) + &text(at.x + 8.0, canvas.name_y(at), NAME, &name)
+}
+
 fn master(view: &MasterView, at: &MasterBox, canvas: &Canvas<'_>) -> String {
-    let (card, lang) = (at.card, canvas.style.lang);
-    let y = if canvas.is_bare() { card.centre().y + 4.5 } else { card.y + 22.0 };
-    let role = match view.power {
-        Power::On if view.leads() => lang.role_leader(),
-        Power::On => "",
-        Power::Off | Power::Starting => lang.power_off_short(),
-    };
-    let taken = if role.is_empty() { 20.0 } else { 70.0 };
-    let name = host_name(&view.name, card.w - taken, HEAD_LETTER_PX);
-    let mut out = frame(card, 10.0, host_attrs(view.power, view.leads()))
-        + &text(card.x + 11.0, y, NAME, &name)
-        + &text(card.right() - 11.0, y, SECONDARY, role);
-    if !canvas.is_bare() {
-        for (part, at) in Part::MASTER.into_iter().zip(at.parts) {
-            out += &component(part, &part_state(view, part), at, lang);
-            out += &canvas.mark(&Location::part(&view.name, part).into(), at, 5.0);
+    let lang = canvas.style.lang;
+    let mut out = card(&view.name, view.power, at.card, canvas);
+    if view.power == Power::Off {
+        let y = canvas.name_y(at.card);
+        out += &text(at.card.right() - 8.0, y, SECONDARY, lang.power_off_short());
+    }
+    for (part, at) in Part::MASTER.into_iter().zip(at.parts) {
+        if canvas.layout.master_form != MasterForm::Bare || part == notable_part(view) {
+            let status = PartStatus::of_master(view, part, lang);
+            out += &component(&view.name, part, &status, at, canvas);
         }
     }
     out
 }
 
-/// Draws a component. The active replica of a leader-elected one is bold.
-fn component(part: Part, state: &SubjectState, at: Rect, lang: Lang) -> String {
-    let (frame_attrs, text_attrs) = match state {
-        SubjectState::Down => ("fill=\"none\" stroke-dasharray=\"4 3\"", "opacity=\".6\""),
-        SubjectState::Duty(Duty::Active) => ("fill=\"var(--sunken)\"", "font-weight=\"600\""),
+/// Draws a component with its state. The etcd leader has the crown.
+fn component(host: &str, part: Part, status: &PartStatus, at: Rect, canvas: &Canvas<'_>) -> String {
+    let (frame_attrs, state_attrs) = match status.tone {
+        Tone::Down => ("fill=\"none\" stroke-dasharray=\"4 3\"", "font-weight=\"600\""),
+        Tone::Leader | Tone::Active => ("fill=\"var(--sunken)\"", "font-weight=\"600\""),
         _ => ("fill=\"var(--sunken)\"", "opacity=\".75\""),
     };
-    let title = format!("{}: {}", part.program(), lang.state(state));
-    format!(
-        "<g>{}{}<title>{}</title></g>",
-        frame(at, 5.0, &format!("stroke=\"var(--line-strong)\" {frame_attrs}")),
-        text(
-            at.x + 8.0,
-            at.centre().y + 4.0,
-            &format!("font-size=\"11\" {text_attrs}"),
-            part.short()
-        ),
-        escape(&title)
-    )
+    let (x, y) = (at.x + 5.0, at.centre().y + 4.0);
+    let (name_y, state_x, state_y, anchor) = match at.h >= STACKED_H {
+        true => (y - 7.0, x, y + 7.0, "start"),
+        false => (y, at.right() - 5.0, y, "end"),
+    };
+    let mut out = frame(at, 5.0, &format!("stroke=\"var(--line-strong)\" {frame_attrs}"))
+        + &text(x, name_y, "font-size=\"11\"", &status.name);
+    if status.has_words(at) {
+        let attrs = format!("font-size=\"11\" text-anchor=\"{anchor}\" {state_attrs}");
+        out += &text(state_x, state_y, &attrs, status.state);
+    }
+    let dot = match status.tone {
+        Tone::Running => Some("fill=\"var(--ok)\""),
+        Tone::Active => Some("fill=\"var(--accent)\""),
+        _ => None,
+    };
+    if let Some(attrs) = dot.filter(|_| !status.has_words(at)) {
+        out += &frame(Rect::new(at.right() - 11.0, y - 7.0, 6.0, 6.0), 3.0, attrs);
+    }
+    if status.tone == Tone::Leader {
+        let _ = write!(
+            out,
+            "<g transform=\"translate({:.1} {:.1}) scale(.85)\" fill=\"none\" \
+             stroke=\"var(--accent)\" stroke-width=\"1.5\" stroke-linejoin=\"round\">{}</g>",
+            x + 26.0,
+            y - 11.0,
+            (canvas.style.symbol)("i-crown")
+        );
+    }
+    let title = escape(&format!("{} {}", part.program(), status.state));
+    let mark = canvas.mark(&Location::part(host, part).into(), at, 5.0);
+    format!("<g>{out}{mark}<title>{title}</title></g>")
 }
 
 fn balancer(at: Rect, style: &DrawStyle<'_>) -> String {
     let middle = at.centre();
-    frame(at, at.h / 2.0, host_attrs(Power::On, false))
+    frame(at, at.h / 2.0, host_attrs(Power::On))
         + &text(middle.x, middle.y + 4.5, "text-anchor=\"middle\"", style.lang.balancer())
 }
 
 fn lane(picture: &Picture, canvas: &Canvas<'_>, out: &mut Vec<String>) {
     let (at, lang) = (canvas.layout.lane.rect, canvas.style.lang);
+    if at.h == 0.0 {
+        return;
+    }
     let y = at.centre().y + 4.5;
     let dashed = "fill=\"var(--bg)\" stroke=\"var(--line-strong)\" stroke-dasharray=\"4 3\"";
     let title = text(at.x + 12.0, y, "opacity=\".75\"", lang.unscheduled());
     out.push(frame(at, 10.0, dashed) + &title);
     let pods = pods_on(picture, None);
-    let start = at.x + 120.0;
-    let fitting = ((at.right() - 40.0 - start) / (LANE_TILE + 6.0)) as usize;
+    let start = at.x + 100.0;
+    let fitting = ((at.right() - 40.0 - start) / LANE_TILE) as usize;
     for (index, view) in pods.iter().take(fitting).enumerate() {
-        let x = start + index as f64 * (LANE_TILE + 6.0);
-        let at = Rect::new(x, at.centre().y - 21.0, LANE_TILE, 42.0);
+        let x = start + index as f64 * LANE_TILE;
+        let at = Rect::new(x, at.centre().y - 18.0, LANE_TILE - 6.0, 36.0);
         out.push(tile(view, TileSize::Full, at, canvas));
     }
     if pods.len() > fitting {
@@ -261,29 +290,40 @@ fn lane(picture: &Picture, canvas: &Canvas<'_>, out: &mut Vec<String>) {
     }
 }
 
-fn worker(view: &WorkerView, card: Rect, canvas: &Canvas<'_>) -> String {
-    let lang = canvas.style.lang;
+fn worker(view: &WorkerView, at: Rect, canvas: &Canvas<'_>) -> String {
+    let (lang, contents) = (canvas.style.lang, canvas.layout.worker);
     let state = match (view.power, view.condition) {
-        (Power::On, NodeCondition::Ready) if view.cordoned => lang.cordoned(),
-        (Power::On, NodeCondition::Ready) => "",
-        (Power::On, condition) => condition.label(),
-        (Power::Off | Power::Starting, _) => lang.power_off_short(),
+        (Power::Off, _) => lang.power_off_short(),
+        (_, NodeCondition::Ready) if view.cordoned => lang.cordoned(),
+        (_, condition) => condition.label(),
     };
-    let name = host_name(&view.name, card.w - 80.0, HEAD_LETTER_PX);
-    let mut out = frame(card, 10.0, host_attrs(view.power, false))
-        + &text(card.x + 11.0, card.y + 22.0, NAME, &name)
-        + &text(card.right() - 11.0, card.y + 22.0, SECONDARY, state);
-    if !canvas.is_bare() {
-        out += &request_bar("cpu", &view.cpu, card, card.y + 46.0);
-        out += &request_bar("mem", &view.memory, card, card.y + 64.0);
+    let mut out = card(&view.name, view.power, at, canvas);
+    out += &match contents.is_narrow {
+        true => text(at.x + 8.0, canvas.name_y(at) + 15.0, "opacity=\".75\"", state),
+        false => text(at.right() - 8.0, canvas.name_y(at), SECONDARY, state),
+    };
+    if let Some((components, rects)) = view.components.as_ref().zip(contents.parts) {
+        for (part, rect) in Part::WORKER.into_iter().zip(rects) {
+            let status = PartStatus::of_worker(components, part, lang);
+            out += &component(&view.name, part, &status, rect.within(&at), canvas);
+        }
+    }
+    if let Some(bars) = contents.bars.map(|bars| bars.within(&at)) {
+        let [cpu, memory] = match bars.h > BAR_H {
+            true => [bars.y, bars.y + BAR_H].map(|y| Rect { y, h: BAR_H, ..bars }),
+            false => bars.split([1.0, 1.0], 8.0),
+        };
+        out += &request_bar("cpu", &view.cpu, cpu);
+        out += &request_bar("mem", &view.memory, memory);
     }
     out
 }
 
 /// Draws a worker's requests as a bar, colored by workload.
-fn request_bar(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
-    let area = Rect::new(card.x + 42.0, y - 3.0, card.w - 53.0, 6.0);
-    let mut out = text(card.x + 11.0, y + 4.0, "font-size=\"11\" opacity=\".75\"", name)
+fn request_bar(name: &str, bar: &Bar, at: Rect) -> String {
+    let y = at.centre().y;
+    let area = Rect::new(at.x + 33.0, y - 3.0, at.w - 33.0, 6.0);
+    let mut out = text(at.x + 2.0, y + 4.0, "font-size=\"11\" opacity=\".75\"", name)
         + &frame(area, 3.0, "fill=\"var(--sunken)\" stroke=\"var(--line)\"");
     for Segment { slot, from_percent, width_percent } in bar.segments() {
         let piece = Rect::new(
@@ -299,7 +339,7 @@ fn request_bar(name: &str, bar: &Bar, card: Rect, y: f64) -> String {
 
 /// Draws a worker in the dense grid.
 fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String {
-    let mut out = frame(card, 5.0, host_attrs(view.power, false));
+    let mut out = frame(card, 5.0, host_attrs(view.power));
     let full = card.w * (view.cpu.percent().min(100) as f64) / 100.0;
     let bar = Rect::new(card.x, card.bottom() - 4.0, full, 4.0);
     out += &frame(bar, 2.0, "fill=\"var(--owner-0)\"");
@@ -313,12 +353,8 @@ fn cell(view: &WorkerView, pods: usize, form: WorkerForm, card: Rect) -> String 
 
 fn tiles(pods: &[&PodView], card: Rect, canvas: &Canvas<'_>, out: &mut Vec<String>) {
     // Where the page would show counts, the drawing still has a dot per pod.
-    let size = match canvas.layout.tile {
-        TileSize::Count => TileSize::Dot,
-        size => size,
-    };
-    let head = if canvas.is_bare() { 36.0 } else { WORKER_HEAD };
-    let area = Rect::new(card.x + 10.0, card.y + head, card.w - 20.0, card.h - head - 10.0);
+    let size = canvas.layout.tile.min(TileSize::SmallDot);
+    let area = canvas.layout.worker.pods.within(&card);
     let (cell, columns) = (size.cell(), size.columns(area.w));
     let w = (area.w - (columns - 1) as f64 * cell.gap) / columns as f64;
     let rows = (((area.h + cell.gap) / (cell.h + cell.gap)) as usize).max(1);
@@ -337,7 +373,9 @@ fn tile(view: &PodView, size: TileSize, at: Rect, canvas: &Canvas<'_>) -> String
         format!("<g transform=\"translate({x:.1} {y:.1})\">{symbol}</g>")
     };
     let name = "font-family=\"ui-monospace, Menlo, Consolas, monospace\" font-size=\"11\"";
-    if size == TileSize::Dot {
+    if size == TileSize::SmallDot {
+        out += &icon(at.x + 1.0, at.y + 1.0);
+    } else if size == TileSize::Dot {
         out += &icon(at.x + 7.0, at.y + 5.0);
         out += &frame(Rect::new(at.x + 4.0, at.y + 18.0, 16.0, 3.0), 1.0, &owner);
     } else {
@@ -345,12 +383,12 @@ fn tile(view: &PodView, size: TileSize, at: Rect, canvas: &Canvas<'_>) -> String
         out += &frame(Rect::new(at.x, at.y, 3.0, at.h), 1.5, &owner);
     }
     if size == TileSize::Full {
-        let short = short_name(&view.name, letters(at.w - 14.0));
-        out += &text(at.x + 9.0, at.y + 17.0, name, &short);
-        out += &icon(at.x + 9.0, at.y + 25.0);
-        out += &text(at.x + 23.0, at.y + 34.0, "font-size=\"11\"", &view.short_status());
-    } else if size != TileSize::Dot {
-        let short = short_name(&view.name, letters(at.w - 26.0));
+        let short = pod_name(view, size.letters(at.w));
+        out += &text(at.x + 9.0, at.y + 15.0, name, &short);
+        out += &icon(at.x + 9.0, at.y + 21.0);
+        out += &text(at.x + 23.0, at.y + 30.0, "font-size=\"11\"", &view.short_status());
+    } else if size == TileSize::Line {
+        let short = pod_name(view, size.letters(at.w));
         out += &icon(at.x + 8.0, at.y + 7.0);
         out += &text(at.x + 22.0, at.y + 16.0, name, &short);
     }

@@ -88,7 +88,7 @@ mod tests {
         let [one, other] = pair(&compared, (560.0, 520.0), &style).expect("both pictures are set");
         let marks = |svg: &str| svg.matches("stroke-linecap").count();
         assert_eq!((marks(&one), marks(&other)), (1, 0), "{one}");
-        assert!(one.contains("kube-scheduler: standby"), "components show their state: {one}");
+        assert!(one.contains("kube-scheduler standby"), "components show their state: {one}");
         assert_eq!(
             one.split("viewBox").nth(1).map(|it| &it[..20]),
             other.split("viewBox").nth(1).map(|it| &it[..20])
@@ -99,12 +99,27 @@ mod tests {
     #[test]
     fn drawing_shows_hosts_and_pods() {
         let svg = draw(&sample::teaching());
-        for part in
-            ["master-2", "leader", "node-3", "…-2xk7p", "Creating", "look-waiting", "[--ok]"]
-        {
+        for part in [
+            "master-2",
+            "leader",
+            "node-3",
+            "containerd",
+            "…2xk7p",
+            "Creating",
+            "look-waiting",
+            "[--ok]",
+        ] {
             assert!(svg.contains(part), "{part}: {svg}");
         }
         assert!(!svg.contains("var("), "all colors are resolved");
+    }
+
+    #[test]
+    fn the_crown_is_on_the_row_of_etcd() {
+        let svg = draw(&sample::teaching());
+        let (_, rest) = svg.split_once("i-crown").expect("there is a crown");
+        let title = rest.split("<title>").nth(1).unwrap_or_default();
+        assert!(title.starts_with("etcd leader") && !rest.contains("i-crown"), "{svg}");
     }
 
     #[test]

@@ -59,6 +59,7 @@ impl Lang {
             SubjectState::Role(role) => self.raft_role(*role),
             SubjectState::Duty(Duty::Active) => self.duty_active(),
             SubjectState::Duty(Duty::Standby) => self.duty_standby(),
+            SubjectState::Component(state) => self.component_state(*state),
             SubjectState::Running => self.state_running(),
             SubjectState::Down => self.part_down(),
             SubjectState::Off => self.power_off(),

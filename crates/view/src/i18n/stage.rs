@@ -1,6 +1,6 @@
 //! Messages for the stage: hosts, components, pods and their action menus.
 
-use crate::node::RaftRole;
+use crate::node::{ComponentState, Power, RaftRole};
 
 use super::josa::Josa;
 use super::{Lang, messages, phrases};
@@ -19,6 +19,15 @@ messages! {
     duty_active = "active", "활성";
     duty_standby = "standby", "대기";
     part_down = "down", "중지됨";
+    part_failed = "failed", "실패";
+    part_no_api = "no API", "API 끊김";
+    part_no_cri = "no CRI", "CRI 없음";
+    part_no_pod = "no pod", "파드 없음";
+    part_hidden = "hidden", "숨김";
+    system_pods = "System pods", "시스템 파드";
+    system_pods_hint = "Show system pods, such as CoreDNS and the CNI plugin",
+        "CoreDNS, CNI 플러그인 같은 시스템 파드 표시";
+    power_on = "powered on", "전원 켜짐";
     power_off = "powered off", "전원 꺼짐";
     power_off_short = "off", "꺼짐";
     power_starting = "starting", "시작 중";
@@ -42,10 +51,11 @@ messages! {
     action_delete_pod = "Delete pod", "파드 삭제";
     action_delete = "Delete", "삭제";
     action_heal_all = "Clear all faults", "모두 복구";
-    action_heal_all_hint = "start stopped hosts, reconnect links",
-        "중지된 호스트 시작, 끊긴 링크 연결";
+    action_heal_all_hint = "start what is stopped, reconnect links",
+        "중지된 호스트와 컴포넌트 시작, 끊긴 링크 연결";
     menu_nodes = "Workers", "워커";
     menu_masters = "Masters", "마스터";
+    menu_components = "Components", "컴포넌트";
     menu_links = "Links", "링크";
     scale_title = "Scale", "스케일 조정";
     scale_replicas = "Replicas", "레플리카";
@@ -63,9 +73,9 @@ phrases! {
         format!("Node {name}, {status}, {pods} {}", if pods == 1 { "pod" } else { "pods" }),
         format!("노드 {name}, {status}, 파드 {pods}개");
     /// The accessible name of a master.
-    master_name(name: &str, role: &str) =
-        format!("Master {name}, {role}"),
-        format!("마스터 {name}, {role}");
+    master_name(name: &str, power: &str) =
+        format!("Master {name}, {power}"),
+        format!("마스터 {name}, {power}");
     pods_count(pods: usize) =
         format!("{pods} {}", if pods == 1 { "pod" } else { "pods" }),
         format!("파드 {pods}개");
@@ -79,10 +89,10 @@ phrases! {
             .join(", "),
         format!("마스터 {masters}대, 워커 {workers}대, 파드 {pods}개");
     action_stop(host: &str) = format!("Stop {host}"), format!("{host} 중지");
-    /// The action that stops the Raft leader's host.
+    /// The action that stops the etcd leader's host.
     action_stop_leader(host: &str) =
-        format!("Stop {host}, the Raft leader"),
-        format!("Raft 리더 {host} 중지");
+        format!("Stop {host}, which runs the etcd leader"),
+        format!("etcd 리더가 있는 {host} 중지");
     action_start(host: &str) = format!("Start {host}"), format!("{host} 시작");
     action_restart(host: &str) = format!("Restart {host}"), format!("{host} 재시작");
     action_isolate(host: &str) =
@@ -103,6 +113,29 @@ phrases! {
 }
 
 impl Lang {
+    /// Returns the label of a power state.
+    pub const fn power(self, power: Power) -> &'static str {
+        match power {
+            Power::On => self.power_on(),
+            Power::Off => self.power_off(),
+            Power::Starting => self.power_starting(),
+        }
+    }
+
+    /// Returns the label of the state of a worker's component.
+    pub const fn component_state(self, state: ComponentState) -> &'static str {
+        match state {
+            ComponentState::Running => self.state_running(),
+            ComponentState::Starting => self.power_starting(),
+            ComponentState::Stopped => self.part_down(),
+            ComponentState::Failed => self.part_failed(),
+            ComponentState::NoApi => self.part_no_api(),
+            ComponentState::NoCri => self.part_no_cri(),
+            ComponentState::NoPod => self.part_no_pod(),
+            ComponentState::Hidden => self.part_hidden(),
+        }
+    }
+
     /// Returns the name of a Raft role.
     pub const fn raft_role(self, role: RaftRole) -> &'static str {
         match role {

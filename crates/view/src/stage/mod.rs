@@ -5,13 +5,18 @@
 //! corner and derive from a [`layout::StageInput`] alone, so the same cluster in the same window
 //! always has the same layout.
 
+pub mod density;
 pub mod label;
 pub mod layout;
+mod masters;
 pub mod path;
 pub mod pills;
+mod plan;
 pub mod route;
 pub mod roving;
+pub mod status;
 pub mod tiles;
+pub mod workers;
 
 /// A point in pixels, with `y` increasing downward.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
@@ -62,6 +67,22 @@ impl Rect {
     /// Returns the rectangle relative to the top left corner of `origin`.
     pub const fn relative_to(&self, origin: &Self) -> Self {
         Self::new(self.x - origin.x, self.y - origin.y, self.w, self.h)
+    }
+
+    /// Returns the rectangle that is at this position relative to `origin`.
+    pub const fn within(&self, origin: &Self) -> Self {
+        Self::new(self.x + origin.x, self.y + origin.y, self.w, self.h)
+    }
+
+    /// Splits the rectangle into columns whose widths are in the ratio of `weights`.
+    pub fn split<const N: usize>(&self, weights: [f64; N], gap: f64) -> [Self; N] {
+        let unit = (self.w - (N - 1) as f64 * gap) / weights.iter().sum::<f64>();
+        let mut x = self.x;
+        weights.map(|weight| {
+            let column = Self { x, w: weight * unit, ..*self };
+            x = column.right() + gap;
+            column
+        })
     }
 
     /// Returns whether the two rectangles share any area.

@@ -6,7 +6,7 @@
 
 use crate::subject::Part;
 
-use super::layout::{MasterForm, StageLayout, WorkerForm};
+use super::layout::{MasterForm, StageLayout, WorkerForm, card_gap};
 use super::path::Path;
 use super::{Point, Rect};
 
@@ -72,7 +72,7 @@ pub fn worker_wire(layout: &StageLayout, index: usize) -> Path {
     let (x, mut below) = match layout.worker_form {
         WorkerForm::Card => card_entry(layout, index),
         WorkerForm::Cell | WorkerForm::Square => {
-            (start, vec![Point::new(start, layout.workers_title.y)])
+            (start, vec![Point::new(start, layout.workers_title.y.max(lane.bottom()))])
         }
     };
     let mut path = Path::through(&[
@@ -96,13 +96,14 @@ fn card_entry(layout: &StageLayout, index: usize) -> (f64, Vec<Point>) {
     if index < layout.columns {
         return (card.middle(), vec![top]);
     }
+    let half_gap = card_gap(layout.content.1 - layout.content.0) / 2.0;
     // The wire uses an inner gutter, so that none runs along the edge of the stage.
     let gutter = if index.is_multiple_of(layout.columns) && layout.columns > 1 {
-        card.right() + 6.0
+        card.right() + half_gap
     } else {
-        card.x - 6.0
+        card.x - half_gap
     };
-    let turn = card.y - 8.0;
+    let turn = card.y - 7.0;
     let points = vec![Point::new(gutter, turn), Point::new(card.middle(), turn), top];
     (gutter, points)
 }
@@ -123,10 +124,10 @@ pub fn raft(layout: &StageLayout, from: usize, to: usize) -> Path {
 }
 
 /// Returns the wire between two components inside a card. Every wire starts or ends at the
-/// apiserver, and a bare card has none.
+/// apiserver, and a folded card has none.
 pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option<Path> {
     let master = layout.masters.get(index)?;
-    if layout.master_form == MasterForm::Bare {
+    if matches!(layout.master_form, MasterForm::Row | MasterForm::Bare) {
         return None;
     }
     let [etcd, api, scheduler, controllers] = master.parts;
@@ -142,7 +143,7 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
         (Part::Controllers, MasterForm::Wide) => Some(below(controllers)),
         (Part::Controllers, _) => {
             // The wire goes around the scheduler, along the edge of the card.
-            let x = api.x - 4.0;
+            let x = api.x - 3.0;
             let (top, bottom) = (api.centre().y, controllers.centre().y);
             Some(Path::through(&[
                 Point::new(api.x, top),
@@ -151,7 +152,7 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
                 Point::new(controllers.x, bottom),
             ]))
         }
-        (Part::Kubelet | Part::Apiserver, _) => None,
+        _ => None,
     };
     match (from, to) {
         (Part::Apiserver, other) => wire(other),
@@ -161,12 +162,12 @@ pub fn local(layout: &StageLayout, index: usize, from: Part, to: Part) -> Option
 }
 
 /// Returns the wire from a master's apiserver to the bottom of its card, between the scheduler and
-/// the controllers.
+/// the controllers; `None` if something is in its way.
 pub fn master_stem(layout: &StageLayout, index: usize) -> Option<Path> {
     if layout.master_form != MasterForm::Wide {
         return None;
     }
-    let master = layout.masters.get(index)?;
+    let master = layout.masters.get(index).filter(|master| master.pods.h == 0.0)?;
     let x = master.card.middle();
     Some(Path::through(&[
         Point::new(x, master.parts[1].bottom()),
@@ -192,6 +193,7 @@ mod tests {
             pods_most: 4,
             owners_most: 2,
             unscheduled: 1,
+            ..StageInput::default()
         })
     }
 

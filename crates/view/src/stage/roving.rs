@@ -10,7 +10,7 @@ use crate::subject::{ObjectId, Part};
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum MapKey {
     Host(SmolStr),
-    /// A master's component.
+    /// A host's component.
     Part(SmolStr, Part),
     Balancer,
     Pod(PodId),
@@ -64,7 +64,7 @@ impl Roving {
         if let Some(key) = self.among_pods(row, column, direction) {
             return Some(key);
         }
-        // Components have the same order on every master; any other row is entered at its start.
+        // Components have the same order on every host; any other row is entered at its start.
         let to_row = |index: usize| {
             let row = self.rows.get(index)?;
             row.get(column).filter(|key| matches!(key, MapKey::Part(..))).or_else(|| row.first())
@@ -82,15 +82,15 @@ impl Roving {
     /// Returns the element above or below on the same host, whose pods form lines under its header.
     fn among_pods(&self, row: usize, column: usize, direction: Direction) -> Option<&MapKey> {
         let keys = &self.rows[row];
-        let has_pods = matches!(keys.first()?, MapKey::Host(_))
-            && matches!(keys.get(1)?, MapKey::Pod(_) | MapKey::Count(..));
-        let columns = self.columns.max(1);
-        let line = |column: usize| column.div_ceil(columns);
+        let first = keys.iter().position(|key| matches!(key, MapKey::Pod(_) | MapKey::Count(..)));
+        let first = first.filter(|_| matches!(keys[0], MapKey::Host(_)))?;
+        let (columns, last) = (self.columns.max(1), keys.len() - 1);
+        let line = |column: usize| (column - first) / columns;
         match direction {
-            Direction::Down if has_pods && line(column) < line(keys.len() - 1) => {
-                keys.get((column + if column == 0 { 1 } else { columns }).min(keys.len() - 1))
-            }
-            Direction::Up if has_pods && column > 0 => keys.get(column.saturating_sub(columns)),
+            Direction::Down if column < first => keys.get(first),
+            Direction::Down if line(column) < line(last) => keys.get((column + columns).min(last)),
+            Direction::Up if column >= first + columns => keys.get(column - columns),
+            Direction::Up if column >= first => keys.first(),
             _ => None,
         }
     }
@@ -118,6 +118,7 @@ mod tests {
     #[test]
     fn arrows_follow_hosts_and_pods() {
         use Direction::{Down, Left, Right, Up};
+        let kubelet = MapKey::Part("c".into(), Part::Kubelet);
         let map = Roving {
             columns: 2,
             rows: vec![
@@ -125,7 +126,7 @@ mod tests {
                 vec![pod("waits"), pod("too")],
                 vec![host("a"), pod("1"), pod("2"), pod("3"), pod("4"), pod("5")],
                 vec![host("b")],
-                vec![host("c"), pod("6")],
+                vec![host("c"), kubelet.clone(), pod("6")],
             ],
         };
         let check = |from: MapKey, direction, to: Option<MapKey>| {
@@ -143,6 +144,9 @@ mod tests {
         check(host("b"), Down, Some(host("c")));
         check(host("c"), Down, Some(pod("6")));
         check(pod("6"), Down, None);
+        check(host("c"), Right, Some(kubelet.clone()));
+        check(kubelet, Down, Some(pod("6")));
+        check(pod("6"), Up, Some(host("c")));
         check(pod("4"), Up, Some(pod("2")));
         check(pod("2"), Up, Some(host("a")));
         // A row that is not a host with pods is left in one move.

@@ -12,6 +12,8 @@ pub enum TileSize {
     Line,
     /// Only the icon.
     Dot,
+    /// Only the icon, at half the distance.
+    SmallDot,
     /// No tiles: a line of counts for each workload.
     Count,
 }
@@ -27,12 +29,13 @@ pub struct Cell {
 }
 
 impl TileSize {
-    /// Returns a tile's dimensions. Every size is at least 24 pixels, the minimum pointer target.
+    /// Returns a tile's dimensions. All but small dots reach the minimum pointer target.
     pub const fn cell(self) -> Cell {
         match self {
-            Self::Full => Cell { w: 84.0, h: 42.0, gap: 6.0 },
-            Self::Line => Cell { w: 74.0, h: 24.0, gap: 4.0 },
+            Self::Full => Cell { w: 84.0, h: 36.0, gap: 4.0 },
+            Self::Line => Cell { w: 72.0, h: 24.0, gap: 4.0 },
             Self::Dot => Cell { w: 24.0, h: 24.0, gap: 0.0 },
+            Self::SmallDot => Cell { w: 12.0, h: 12.0, gap: 0.0 },
             Self::Count => Cell { w: 96.0, h: 24.0, gap: 2.0 },
         }
     }
@@ -43,6 +46,7 @@ impl TileSize {
             Self::Full => "full",
             Self::Line => "line",
             Self::Dot => "dot",
+            Self::SmallDot => "small-dot",
             Self::Count => "count",
         }
     }
@@ -51,6 +55,13 @@ impl TileSize {
     pub fn columns(self, width: f64) -> usize {
         let cell = self.cell();
         (((width + cell.gap) / (cell.w + cell.gap)).floor() as usize).max(1)
+    }
+
+    /// Returns how many characters of a name fit on a tile, if the tiles fill `width` pixels.
+    pub fn letters(self, width: f64) -> usize {
+        let gap = self.cell().gap;
+        let tile = (width + gap) / self.columns(width) as f64 - gap;
+        super::label::letters(tile - if self == Self::Full { 14.0 } else { 25.0 })
     }
 
     /// Returns the height of `pods` tiles wrapped at `width` pixels.
@@ -62,7 +73,7 @@ impl TileSize {
 
     /// Returns the largest size at which `pods` tiles fit in `width` by `height` pixels.
     pub fn fitting(pods: usize, width: f64, height: f64) -> Self {
-        [Self::Full, Self::Line, Self::Dot]
+        [Self::Full, Self::Line, Self::Dot, Self::SmallDot]
             .into_iter()
             .find(|size| size.height(pods, width) <= height)
             .unwrap_or(Self::Count)
@@ -82,7 +93,8 @@ mod tests {
         check(12, TileSize::Line);
         check(13, TileSize::Dot);
         check(49, TileSize::Dot);
-        check(50, TileSize::Count);
+        check(50, TileSize::SmallDot);
+        check(226, TileSize::Count);
     }
 
     #[test]

@@ -54,6 +54,8 @@ pub struct CommandTrace {
     caused: VecSet<RecordId>,
     /// Pods that the command creates, deletes or directly updates.
     pods: VecSet<Key>,
+    /// Services that the command creates or updates.
+    services: VecSet<Key>,
     /// Pods whose containers have started.
     started: VecSet<Key>,
     /// Pods whose start the kubelet has reported to the apiserver.
@@ -110,6 +112,7 @@ impl CommandTrace {
             },
             caused: VecSet::from([start]),
             pods: VecSet::new(),
+            services: VecSet::new(),
             started: VecSet::new(),
             exited: VecSet::new(),
             reported: VecSet::new(),
@@ -170,6 +173,7 @@ impl CommandTrace {
                 self.read_decision(record, decision, location, session);
             }
             Record::Hop(host, hop) => self.read_hop((id, record), (*host, hop), session),
+            Record::Proxy(host, payload) => self.read_sync(record, (*host, payload), session),
             Record::Addon(host, payload) => {
                 self.read_verdict((id, record), (*host, payload), session)
             }
@@ -344,6 +348,9 @@ impl CommandTrace {
             _ => return,
         };
         let step = self.steps.add_step(record, position, Some(location), content, session);
+        if matches!(payload, kubelet::Record::Container(..)) {
+            self.steps.add_location(step, Some(Location::part(&about.node, Part::Runtime)));
+        }
         if let Some(delivered) = message_at(record.causes.trigger, session.timeline()) {
             self.steps.add_request(step, delivered, session);
         }

@@ -68,9 +68,14 @@ impl TraceSteps {
             self.all.push(Step::new(at, position, StepContent::Trace(content)));
             self.all.len() - 1
         });
-        let locations = &mut self.all[number].locations;
-        locations.extend(location.filter(|location| !locations.contains(location)));
+        self.add_location(number, location);
         number
+    }
+
+    /// Adds a component that takes part in a step.
+    pub fn add_location(&mut self, step: usize, location: Option<Location>) {
+        let locations = &mut self.all[step].locations;
+        locations.extend(location.filter(|location| !locations.contains(location)));
     }
 
     /// Returns the work item for an action on an object; a repeated action has a count of zero.
@@ -184,6 +189,7 @@ fn merge(content: &mut TraceStep, other: &TraceStep) -> bool {
         }
         (
             one @ (TraceStep::Resolved(..)
+            | TraceStep::RulesSynced(_)
             | TraceStep::Delivered(..)
             | TraceStep::RouteChosen(_)
             | TraceStep::Responded(..)

@@ -1,13 +1,14 @@
-//! Adds the network hops of a command's requests to its trace.
+//! Adds the network hops of a command's requests, and the rules of its Services, to its trace.
 
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use super::{CommandTrace, Entry};
 use crate::events::Records;
-use crate::names::component_location;
+use crate::names::{component_location, hop_location};
 use orrery_addons::{self as addons, RoutingVerdict};
 use orrery_cluster::{CallError, Component, Hop, Session};
 use orrery_cni::{Refusal, Way};
+use orrery_proxy as proxy;
 use orrery_sim::{HostId, RecordId};
 use orrery_view::i18n::josa::Josa;
 use orrery_view::walkthrough::TraceStep;
@@ -33,12 +34,28 @@ impl CommandTrace {
         self.caused.insert(id);
         let topology = session.cluster().topology();
         let content = hop_step(topology.name(host), hop);
-        let from = match host == topology.user_host() {
-            true => Component::Terminal,
-            false => Component::Kubelet(host),
-        };
-        let location = component_location(from, topology);
+        let location = hop_location(host, hop, topology);
         self.steps.add_step(record, record.position + 1, Some(location), content, session);
+    }
+
+    /// Adds kube-proxy's sync of the rules of a Service that the command wrote.
+    pub(super) fn read_sync(
+        &mut self,
+        record: &Entry,
+        (host, proxy::Record::Wrote(services)): (HostId, &proxy::Record),
+        session: &Session,
+    ) {
+        let location = component_location(Component::Proxy(host), session.cluster().topology());
+        for service in services.iter().filter(|service| self.services.contains(*service)) {
+            let content = TraceStep::RulesSynced(service.name().into());
+            self.steps.add_step(
+                record,
+                record.position + 1,
+                Some(location.clone()),
+                content,
+                session,
+            );
+        }
     }
 
     /// Adds an add-on's routing decision for a request, if the command caused it.

@@ -52,6 +52,9 @@ impl CommandTrace {
         let request = request_of(record, session.timeline());
         let verb = verb_of(change, &object, request.map(|(_, info)| info));
         self.pods.extend(pod.clone().filter(|_| is_direct || verb != Verb::Update));
+        if object.kind == "Service" && change != KeyChange::Deleted {
+            self.services.insert(Key::new(&object.namespace, &object.name));
+        }
         // The apiserver also makes side writes, such as the IP allocation for a Service.
         let is_requested = request.is_none_or(|(_, info)| info.resource.info().kind == object.kind);
         match writer {

@@ -125,6 +125,7 @@ fn en(trace: &TraceStep) -> SentenceBuilder {
             line.mono(server).text(&format!(" responds with {}", status(*code)))
         }
         TraceStep::NoResponse(reason) => line.text("Request failed: ").text(&reason[0]),
+        TraceStep::RulesSynced(name) => line.text("kube-proxy writes the rules for ").mono(name),
         TraceStep::ReportedRunning(1) => line.text("The kubelet reports the Pod as Running"),
         TraceStep::ReportedRunning(pods) => {
             line.text(&format!("The kubelets report {pods} Pods as Running"))
@@ -248,6 +249,9 @@ fn ko(trace: &TraceStep) -> SentenceBuilder {
             .josa(Josa::Subject)
             .text(&format!(" {} 응답을 보냈습니다", status(*code))),
         TraceStep::NoResponse(reason) => line.text("요청 실패: ").text(&reason[1]),
+        TraceStep::RulesSynced(name) => {
+            line.text("kube-proxy가 ").mono(name).text(" 서비스의 규칙을 작성했습니다")
+        }
         TraceStep::ReportedRunning(pods) => {
             line.text(&format!("kubelet이 파드 {pods}개의 Running 상태를 보고했습니다"))
         }
@@ -321,6 +325,7 @@ const fn short(trace: &TraceStep) -> Texts {
         TraceStep::Stopped(_) => ["stopped", "중지"],
         TraceStep::Exited(..) => ["exited", "종료"],
         TraceStep::ReportedRunning(_) => ["running", "실행 중"],
+        TraceStep::RulesSynced(_) => ["kube-proxy"; 2],
         TraceStep::Resolved(..) => ["DNS", "DNS"],
         TraceStep::Forwarded(..) => ["rules", "규칙"],
         TraceStep::Delivered(..) => ["arrives", "도착"],
@@ -446,6 +451,10 @@ fn notes(trace: &TraceStep) -> [String; 2] {
         TraceStep::Exited(..) => [
             "The process failed. The Pod's restartPolicy decides whether it restarts.",
             "프로세스가 실패했습니다. 다시 시작할지는 파드의 restartPolicy에 따라 정해집니다.",
+        ],
+        TraceStep::RulesSynced(_) => [
+            "On every node, kernel rules send the Service's traffic to its ready Pods.",
+            "모든 노드에서 커널 규칙이 서비스로 가는 트래픽을 준비된 파드로 보냅니다.",
         ],
         TraceStep::ReportedRunning(_) => [
             "It updates the Pod's status, which is what kubectl get pods shows.",

@@ -1,0 +1,141 @@
+//! The choice of what the stage shows at a given size.
+//!
+//! The control plane folds first. Then the workers lose their resource bars, then pods get smaller
+//! tiles, and the workers' components go last. If nothing fits, the stage scrolls.
+
+use super::density::Density;
+use super::layout::{StageInput, StageLayout};
+use super::tiles::TileSize;
+use super::workers::{Details, Grid, WorkerBox, WorkerForm};
+
+/// The height within which a worker's pods get the largest tiles that fit, before anything folds.
+const PODS_PREFERRED: f64 = 160.0;
+/// Maximum height to which the area of a worker's pods stretches.
+const PODS_MAX: f64 = 300.0;
+/// Maximum number of pods on a worker that get a tile each; more are counted by workload.
+const TILES_MAX: usize = 256;
+/// Below this width, a card gives up its cramped resource bars before the control plane folds.
+const BARS_MIN: f64 = 140.0;
+
+/// The density of the stage and the contents of the workers' cards.
+#[derive(Clone, Copy)]
+pub(super) struct Plan {
+    pub density: Density,
+    details: Details,
+}
+
+/// The size of each worker and its contents.
+pub(super) struct Card {
+    pub h: f64,
+    pub contents: WorkerBox,
+    pub tile: TileSize,
+}
+
+impl Plan {
+    const fn new(density: Density, parts: bool, bars: bool) -> Self {
+        Self { density, details: Details { parts, bars } }
+    }
+
+    /// Returns the loosest plan that shows every worker without scrolling.
+    pub fn choose(input: &StageInput, grid: &Grid) -> Self {
+        let plans = [
+            Self::new(Density::Roomy, true, true),
+            Self::new(Density::Medium, true, true),
+            Self::new(Density::Tight, true, true),
+            Self::new(Density::Tight, true, grid.w >= BARS_MIN),
+            Self::new(Density::Folded, true, true),
+            Self::new(Density::Folded, true, false),
+        ];
+        let squeezed = [TileSize::Dot, TileSize::SmallDot].into_iter().flat_map(|tile| {
+            [true, false].map(|parts| (Self::new(Density::Folded, parts, false), tile))
+        });
+        let holds = |(plan, tile): &(Self, TileSize)| plan.holds(input, grid, *tile);
+        let takes_half = |plan: &Self| {
+            StageLayout::above_workers(input, plan.density).height <= input.height / 2.0
+        };
+        (plans.into_iter().find(|plan| plan.is_comfortable(input, grid)))
+            .or_else(|| { squeezed }.find(holds).map(|(plan, _)| plan))
+            .or_else(|| plans.into_iter().find(takes_half))
+            .unwrap_or(plans[5])
+    }
+
+    /// Returns the size of each worker: as high as the viewport allows, or as its pods need.
+    pub fn card(self, input: &StageInput, grid: &Grid) -> Card {
+        let mut contents = self.contents(input, grid);
+        let (room, w) = (self.room(input, grid), contents.pods.w);
+        let tile = match TileSize::fitting(input.pods_most, w, room.max(0.0)) {
+            TileSize::Count => preferred_tile(input, w),
+            _ if input.pods_most > TILES_MAX => TileSize::Count,
+            tile => tile,
+        };
+        if grid.form != WorkerForm::Card {
+            return Card { h: self.frame(input, grid), contents, tile: TileSize::Count };
+        }
+        contents.pods.h = pods_height(input, tile, w).max(room.min(PODS_MAX));
+        Card { h: self.frame(input, grid) + contents.pods.h, contents, tile }
+    }
+
+    /// Returns whether the pods get their preferred tiles, with room for a few more.
+    ///
+    /// Every new pod passes through the lane of unscheduled pods. The lane therefore takes its
+    /// space from the tiles, so that the control plane does not fold and unfold each time.
+    fn is_comfortable(self, input: &StageInput, grid: &Grid) -> bool {
+        let w = self.contents(input, grid).pods.w;
+        let tile = preferred_tile(input, w);
+        let reserve = match (grid.form, input.is_empty) {
+            (WorkerForm::Card, false) if self.density.is_tight() => TileSize::Full.height(2, w),
+            (WorkerForm::Card, false) => TileSize::Full.height(2, 0.0),
+            _ => 0.0,
+        };
+        let without_lane = StageInput { unscheduled: 0, ..*input };
+        self.room(&without_lane, grid) >= reserve
+            && self.holds(&without_lane, grid, tile)
+            && self.holds(input, grid, tile.max(TileSize::Line))
+    }
+
+    /// Returns whether every worker fits the viewport with its pods drawn as `tile`.
+    fn holds(self, input: &StageInput, grid: &Grid, tile: TileSize) -> bool {
+        let needed = match grid.form {
+            WorkerForm::Card => pods_height(input, tile, self.contents(input, grid).pods.w),
+            WorkerForm::Cell | WorkerForm::Square => 0.0,
+        };
+        self.room(input, grid) >= needed
+    }
+
+    /// Returns the height that the viewport leaves for the pods of each worker.
+    fn room(self, input: &StageInput, grid: &Grid) -> f64 {
+        let above = StageLayout::above_workers(input, self.density).height;
+        let workers = input.height - above - self.density.spacing().gap;
+        (grid.row_height(workers) - self.frame(input, grid)).floor()
+    }
+
+    /// Returns the height of a worker without its pods.
+    fn frame(self, input: &StageInput, grid: &Grid) -> f64 {
+        match grid.form {
+            WorkerForm::Card => self.contents(input, grid).pods.y + self.density.spacing().pad,
+            WorkerForm::Cell => 58.0,
+            WorkerForm::Square => 24.0,
+        }
+    }
+
+    fn contents(self, input: &StageInput, grid: &Grid) -> WorkerBox {
+        WorkerBox::new(input, grid.w, self.density, self.details)
+    }
+}
+
+/// Returns the tile size in a card of moderate height whose pods have `width` pixels.
+fn preferred_tile(input: &StageInput, width: f64) -> TileSize {
+    match input.pods_most {
+        ..=TILES_MAX => TileSize::fitting(input.pods_most, width, PODS_PREFERRED),
+        _ => return TileSize::Count,
+    }
+    .min(TileSize::SmallDot)
+}
+
+/// Returns the height of the fullest worker's pods.
+fn pods_height(input: &StageInput, tile: TileSize, width: f64) -> f64 {
+    match tile {
+        TileSize::Count => tile.height(input.owners_most, 0.0).min(PODS_PREFERRED),
+        tile => tile.height(input.pods_most, width),
+    }
+}

@@ -1,0 +1,47 @@
+//! System pods, such as CoreDNS and the CNI plugin, which the Placement view shows on request.
+
+use leptos::prelude::*;
+
+use crate::derived::distinct;
+use crate::icons::Icon;
+use crate::page::{Page, page};
+use crate::text::t;
+use orrery_view::i18n::Lang;
+use orrery_view::subject::{ObjectId, Subject};
+
+/// Whether system pods are shown: the user asked for them, or a lesson's step is about one.
+#[derive(Clone, Copy)]
+pub struct SystemPods(pub ReadSignal<bool>);
+
+/// Provides the `SystemPods` context and keeps the lists of pods in line with it.
+pub fn provide(page: Page) {
+    let store = page.store;
+    let is_system = |subject: &Subject| subject.object().is_some_and(ObjectId::is_system);
+    let shown = distinct(move || {
+        store.wants_system_pods.get()
+            || store.has_walkthrough()
+                && !store.playing.get()
+                && store.step.with(|step| step.changed.iter().any(is_system))
+    });
+    Effect::new(move || store.list_system_pods(shown.get()));
+    provide_context(SystemPods(shown));
+}
+
+#[component]
+pub fn SystemPodsToggle() -> impl IntoView {
+    let SystemPods(shown) = expect_context();
+    let wanted = page().store.wants_system_pods;
+    view! {
+        <button
+            type="button"
+            id="system-pods"
+            class="legend__entry system-toggle"
+            aria-pressed=move || shown.get().to_string()
+            data-tip=t(Lang::system_pods_hint)
+            on:click=move |_| wanted.set(!shown.get_untracked())
+        >
+            <Icon name="check"/>
+            <span class="system-toggle__name">{t(Lang::system_pods)}</span>
+        </button>
+    }
+}
