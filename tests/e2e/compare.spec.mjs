@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { hidden, resize } from "./lib/fit.mjs";
+import { link } from "./lib/link.mjs";
 import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
 import { idle, ready } from "./lib/wait.mjs";
 
@@ -65,6 +67,43 @@ for (const variant of variants) {
       await page.getByRole("button", { name: ui.end }).click();
       await page.locator(".stage__port").waitFor();
       await page.locator("#branch-menu:focus").waitFor();
+    }));
+}
+
+/** Two branches with the same running pod, whose readiness probe fails on the second. */
+const unreadyBranch = link(`cluster teaching
+file web.yaml <<EOF
+apiVersion: v1
+kind: Pod
+metadata: {name: web}
+spec:
+  containers:
+    - name: web
+      image: busybox
+      command: [sh, -c, "touch /tmp/ok; sleep 3600"]
+      readinessProbe: {exec: {command: [cat, /tmp/ok]}, periodSeconds: 1}
+EOF
+$ kubectl apply -f web.yaml
+wait 20s
+back 1 write
+$ kubectl exec web -- rm /tmp/ok
+wait 10s
+`);
+
+for (const lang of ["en", "ko"]) {
+  test(`the table is in view and lists a pod that is ready on one branch only (${lang})`, () =>
+    playground.visit({ lang, hash: unreadyBranch }, async (page) => {
+      await ready(page);
+      await page.locator("#branch-menu").click();
+      const others = page.getByRole("group", { name: uiText[lang].compare });
+      await others.getByRole("menuitem").first().click();
+      const row = page.locator(".compare__table tr", { hasText: "pod/web" });
+      assert.match(await row.innerText(), /0\/1 Running, node-\d\s+1\/1 Running, node-\d/);
+      for (const size of [sizes.phone, sizes.tablet, { width: 1280, height: 720 }]) {
+        await resize(page, size);
+        assert.deepEqual(await hidden(page, ".compare__table tr", 2), [], String(size.width));
+      }
+      assert.deepEqual(await hidden(page, ".compare__map", 2), []);
     }));
 }
 
