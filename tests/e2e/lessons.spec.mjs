@@ -147,7 +147,7 @@ test("the trace of a rejected command ends with an error marker", () =>
 test("a trace can be navigated by keyboard alone", () =>
   playground.visit({}, async (page) => {
     await trace(page, "kubectl run web --image=nginx");
-    await steps(page).first().locator("button").focus();
+    await steps(page).first().locator(".walkthrough__go").focus();
     await page.keyboard.press("Enter");
     await idle(page);
     const first = await currentTitle(page).innerText();
@@ -203,6 +203,7 @@ test("a link restores the lesson step, also in an embed", () =>
 test("a pod's list of causes stays the same while stepping through it", () =>
   playground.visit({}, async (page) => {
     await trace(page, "kubectl run web --image=nginx");
+    await page.locator(".inspector__head").getByRole("button", { name: "Close" }).click();
     await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
     await page.locator(".pod__face", { hasText: "Running" }).click();
     await page.locator(".transport").getByRole("button", { name: "Pause", exact: true }).click();

@@ -55,7 +55,9 @@ async function open(page, script) {
 /** Plays the simulation at high speed until `locator` is visible. */
 async function playUntil(page, locator) {
   const time = page.locator(".scrubber");
-  for (const key of "llllk") await time.press(key);
+  for (const key of "llll") await time.press(key);
+  // In a new cluster, the first command has already started time.
+  if (!(await page.locator(".caption__state--playing").count())) await time.press("k");
   await locator.waitFor();
   await time.press("k");
 }
