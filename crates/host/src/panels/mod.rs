@@ -80,7 +80,12 @@ impl Panels {
             Topic::Table(filter) => tables::panel(cluster, filter, lang),
             Topic::Usage(filter) => plain(self.samples.of_nodes(session, filter, lang)),
             Topic::Logs(filter) => logs::panel(session, filter, lang),
-            Topic::NoLogs(subject) => plain(vec![logs::reason_for_none(cluster, subject, lang)]),
+            Topic::NoLogs(subject) => {
+                let journal = worker::journal(cluster, subject, lang);
+                plain(vec![
+                    journal.unwrap_or_else(|| logs::reason_for_none(cluster, subject, lang)),
+                ])
+            }
             Topic::Cloud => plain(cloud::blocks(cluster, lang)),
         };
         self.cache.truncate(CACHED_MAX);

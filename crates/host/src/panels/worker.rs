@@ -77,6 +77,26 @@ const NO_API: Texts = [
 ];
 const POWERED_OFF: Texts = ["The machine is powered off.", "머신의 전원이 꺼져 있습니다."];
 
+const JOURNAL: Texts = [
+    "This component is a systemd service, so it logs to the node’s journal.",
+    "이 컴포넌트는 systemd 서비스이므로 노드의 저널에 로그를 남깁니다.",
+];
+
+/// Returns a pointer to the journal of a kubelet or container runtime; `None` for other subjects.
+pub fn journal(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Block> {
+    let Subject::Place(Location::Part(name, part @ (Part::Kubelet | Part::Runtime))) = subject
+    else {
+        return None;
+    };
+    let unit = nodes::components(cluster, cluster.topology().host(name)?)?.name(*part);
+    let line = format!("ssh {name} sudo journalctl -u {unit} -n 20");
+    Some(Block::Headline(Headline {
+        text: JOURNAL[lang as usize].into(),
+        buttons: vec![run_button(KUBELET.inspect.0[lang as usize], line)],
+        ..Headline::default()
+    }))
+}
+
 /// Returns the blocks for a kubelet, container runtime or kube-proxy; `None` for other subjects.
 pub fn blocks(cluster: &Cluster, subject: &Subject, lang: Lang) -> Option<Vec<Block>> {
     let Subject::Place(Location::Part(name, part)) = subject else { return None };

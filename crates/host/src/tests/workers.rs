@@ -1,9 +1,12 @@
 //! Tests of the kubelet, container runtime and kube-proxy of a worker.
 
 use super::Page;
+use orrery_view::host::Host;
+use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::node::ComponentState::{self, Failed, Hidden, Running, Starting, Stopped};
 use orrery_view::node::{NodeCondition, Power};
+use orrery_view::panel::{Block, ButtonAction, Topic};
 use orrery_view::story::Fault;
 use orrery_view::subject::{Location, Part, Subject};
 
@@ -48,6 +51,41 @@ fn components_stop_and_all_start_again() {
     page.play(30);
     assert_eq!(nodes.map(|node| page.states(node)), [[Running; 3]; 3]);
     assert!(page.picture.workers.values().all(|worker| worker.status() == "Ready"));
+}
+
+#[test]
+fn the_buttons_of_a_component_show_its_work() {
+    let mut page = Page::new();
+    let subject = |part| Subject::from(Location::part("node-1", part));
+    for (topic, expected) in [
+        (Topic::Infrastructure(subject(Part::Kubelet)), "node-1 kubelet["),
+        (Topic::Infrastructure(subject(Part::Runtime)), "CONTAINER"),
+        (Topic::Infrastructure(subject(Part::Proxy)), "kube-proxy-"),
+        (Topic::NoLogs(subject(Part::Runtime)), "Started containerd.service"),
+    ] {
+        let blocks = page.host.panel(&topic, Lang::En).blocks;
+        let Block::Headline(head) = &blocks[0] else { panic!("{blocks:?}") };
+        let Some((_, ButtonAction::Send(intent))) = head.buttons.last() else { panic!("{head:?}") };
+        page.output.clear();
+        page.send(intent.clone());
+        page.work();
+        assert!(page.output.iter().any(|line| line.contains(expected)), "{:?}", page.output);
+    }
+}
+
+#[test]
+fn every_container_runtime_stops() {
+    let mut page = Page::new();
+    page.send(Intent::Open(
+        "cluster kubeadm\nnode a runtime=cri-o\nnode b runtime=docker\n".into(),
+    ));
+    page.work();
+    for node in ["a", "b"] {
+        assert_eq!(page.states(node), [Running; 3]);
+        page.send(Intent::Fault(Fault::StopPart(Location::part(node, Part::Runtime))));
+        page.work();
+        assert_eq!(page.states(node), [Running, Stopped, Running], "{:?}", page.output);
+    }
 }
 
 #[test]
