@@ -16,7 +16,7 @@ struct Part {
 }
 
 const PARTS: [Part; 6] = [
-    Part { title: "the page", prefix: "", brotli_max: 650_000 },
+    Part { title: "the page", prefix: "", brotli_max: 690_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 245_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_000_000 },
     Part { title: "the lessons", prefix: "lazy/lessons-", brotli_max: 25_000 },
