@@ -75,7 +75,10 @@ async function write(page, text) {
 }
 
 async function playUntil(page, locator) {
-  await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
+  // Without storage the page does not start paused, so the first command has started time.
+  if (!(await page.locator(".caption__state--playing").count())) {
+    await page.locator(".transport").getByRole("button", { name: "Play", exact: true }).click();
+  }
   await locator.waitFor();
   await button(page, "Pause").click();
 }
@@ -316,7 +319,7 @@ test("without storage the URL holds the session, and an oversized one is offered
   }));
 
 test("an embed persists nothing", () =>
-  visit({ query: { embed: "1" } }, async (page) => {
+  visit({ query: { embed: "1" }, paused: false }, async (page) => {
     await page.locator(".pod__face, .worker").first().click();
     await waitForUrlUpdate(page);
     assert.equal(new URL(page.url()).hash, "");
