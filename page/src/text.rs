@@ -8,6 +8,9 @@ use orrery_view::story::{Sentence, TextSpan};
 
 use super::page::page;
 
+/// A text in any language.
+pub type Message = fn(Lang) -> &'static str;
+
 /// Returns a closure that yields `message` in the page's current language.
 pub fn t(
     message: fn(Lang) -> &'static str,

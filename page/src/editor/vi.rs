@@ -6,7 +6,7 @@ use web_sys::KeyboardEvent;
 
 use crate::dom;
 use crate::page::{Page, page};
-use crate::text::t;
+use crate::text::{Message, t};
 use crate::widgets::Button;
 use orrery_view::editor::{Caret, FileView};
 use orrery_view::i18n::Lang;
@@ -24,7 +24,7 @@ pub struct Vi {
     page: Page,
     state: RwSignal<ViState>,
     /// Why the last command failed.
-    error: RwSignal<Option<fn(Lang) -> &'static str>>,
+    error: RwSignal<Option<Message>>,
     /// The file as the program opened it, and whether it had a tab before. It outlives an edit that
     /// is rewound or interrupted, so that the user's changes are there when the edit resumes.
     opened: StoredValue<Option<(FileView, bool)>>,
@@ -117,7 +117,7 @@ impl Vi {
         });
     }
 
-    fn fail(self, error: fn(Lang) -> &'static str) {
+    fn fail(self, error: Message) {
         self.error.set(Some(error));
         self.leave_command_line(ViState::Normal);
     }

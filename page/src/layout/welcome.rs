@@ -7,15 +7,12 @@ use crate::dom;
 use crate::editor::open_examples;
 use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
-use crate::text::t;
+use crate::text::{Message, t};
 use orrery_view::editor::Caret;
 use orrery_view::i18n::Lang;
 
-/// A localized message.
-type Text = fn(Lang) -> &'static str;
-
 /// A way to start: its icon, title, hint and action.
-type Start = (&'static str, Text, Text, fn(Page, &MouseEvent));
+type Start = (&'static str, Message, Message, fn(Page, &MouseEvent));
 
 const STARTS: [Start; 3] = [
     ("file", Lang::start_yaml, Lang::start_yaml_hint, |page, _| {

@@ -7,15 +7,13 @@ use leptos::prelude::*;
 use super::persist::{STORAGE_PREFIX, Workspace, new_name, terminal_input};
 use super::session_storage;
 use crate::page::ToastAction;
+use crate::text::Message;
 use crate::url;
 use orrery_view::document::{NewCluster, OpenError};
 use orrery_view::editor::FileView;
 use orrery_view::host::Notice;
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
-
-/// A localized message.
-type Localized = fn(Lang) -> &'static str;
 
 /// A callback to run once a document has opened.
 pub type OnOpened = Box<dyn FnOnce() + Send + Sync>;
@@ -174,7 +172,7 @@ impl Workspace {
         self.open_in_new_entry(script, Lang::lesson_opened, Lang::leave_lesson);
     }
 
-    fn open_in_new_entry(self, script: String, message: Localized, back: Localized) {
+    fn open_in_new_entry(self, script: String, message: Message, back: Message) {
         let previous = self.leave();
         let on_opened = move || {
             self.push_history_entry();
@@ -217,7 +215,7 @@ impl Workspace {
     }
 
     /// Shows `message` in a toast, with a button that reopens the replaced `document`.
-    fn offer_undo(self, message: Localized, back: Localized, document: Option<String>) {
+    fn offer_undo(self, message: Message, back: Message, document: Option<String>) {
         let offer_undo = |document: String| -> ToastAction {
             let open = move || {
                 self.leave();
