@@ -18,6 +18,7 @@ mod read;
 mod yaml;
 
 pub use complete::{Completion, CompletionKind, Completions, complete};
+pub use diagnose::suggest::nearest;
 pub use diagnose::{Diagnoser, Diagnostic, Hint, Issue, Severity, diagnose};
 pub use emit::to_yaml;
 pub use json::{JsonError, parse_json};

@@ -242,6 +242,18 @@ impl Terminal {
         self.partial_command.is_some()
     }
 
+    /// Ends every process of the workstation and opens a new shell, without the user's aliases,
+    /// variables and login. Files and the kubeconfig stay.
+    pub fn restart_shell(&mut self) {
+        self.machine.clear(0);
+        let variables = [(etcdctl::ENDPOINTS, self.clients.endpoints())];
+        self.shell = self.machine.open_shell(Attachment::default(), world::shell(variables));
+        self.queued.cut_front(self.queued.end());
+        self.clients.all.clear();
+        self.background.clear();
+        (self.partial_command, self.current_command) = (None, None);
+    }
+
     /// Returns whether more than one client program is running.
     pub fn runs_beside(&self) -> bool {
         self.clients.all.len() > 1

@@ -12,6 +12,7 @@
 
 mod branch;
 mod context;
+mod copies;
 mod loading;
 
 use std::sync::Arc;
@@ -136,10 +137,7 @@ impl Session {
 
     /// Executes a command at the current position. In the past, this starts a new branch.
     pub fn execute(&mut self, command: Command) {
-        self.settle();
-        if !self.is_at_head() {
-            self.branch_off();
-        }
+        self.fork();
         let command = match command {
             Command::Drill { deed: DrillAction::Any } => {
                 Command::Drill { deed: self.cluster.draw_drill() }

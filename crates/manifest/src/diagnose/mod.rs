@@ -6,7 +6,7 @@
 
 mod document;
 mod kinds;
-mod suggest;
+pub(crate) mod suggest;
 
 #[cfg(test)]
 mod tests;

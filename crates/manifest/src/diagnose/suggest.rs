@@ -2,10 +2,7 @@
 
 /// Returns the candidate closest to `input`, if it is within one edit per three letters. A
 /// transposition counts as one edit.
-pub(super) fn nearest<'a>(
-    input: &str,
-    candidates: impl Iterator<Item = &'a str>,
-) -> Option<&'a str> {
+pub fn nearest<'a>(input: &str, candidates: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     /// No API name is longer, and the distance takes time proportional to the product of both
     /// lengths.
     const CHARS_MAX: usize = 64;
