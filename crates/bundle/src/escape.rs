@@ -47,8 +47,9 @@ pub fn unescape(encoded: &str) -> String {
 
 /// Formats a text as a heredoc, from `<<EOF` to the terminating line.
 pub fn text(text: &str) -> String {
-    let is_plain =
-        |line: &str| line != END && !line.contains(|c: char| c != '\t' && needs_escape(c));
+    let is_plain = |line: &str| {
+        line.trim_end() != END && !line.contains(|c: char| c != '\t' && needs_escape(c))
+    };
     if text.ends_with('\n') && text.split('\n').all(is_plain) {
         return format!("<<{END}\n{text}{END}");
     }
@@ -56,7 +57,7 @@ pub fn text(text: &str) -> String {
     for line in text.split_inclusive('\n') {
         let (line, end) = line.strip_suffix('\n').map_or((line, "%\n"), |line| (line, "\n"));
         let line = match line {
-            END => "%45OF".to_owned(),
+            _ if line.trim_end() == END => format!("%45{}", escaped(&line[1..], |_, _| false)),
             _ => escaped(line, |_, _| false),
         };
         heredoc.extend([line.as_str(), end]);

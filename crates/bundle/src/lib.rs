@@ -6,7 +6,9 @@
 mod archive;
 pub mod encoding;
 pub mod escape;
+mod markdown;
 mod translations;
 
 pub use archive::{pack, pack_directory, unpack};
+pub use markdown::from_markdown;
 pub use translations::{LANGUAGES, with_translations};

@@ -28,6 +28,13 @@ const ADDONS: &[(&str, &[(&str, &str)])] = &[
             ("class.yaml", include_str!("../../../examples/class.yaml")),
         ],
     ),
+    ("metallb", &[("metallb.yaml", include_str!("../../../examples/metallb.yaml"))]),
+    ("metallb-pool", &[("metallb-pool.yaml", include_str!("../../../examples/metallb-pool.yaml"))]),
+    (
+        "ingress-nginx",
+        &[("ingress-nginx.yaml", include_str!("../../../examples/ingress-nginx.yaml"))],
+    ),
+    ("gateway-api", &[("gateway-api.yaml", include_str!("../../../examples/gateway-api.yaml"))]),
     ("logging", &[("logging.yaml", include_str!("../../../examples/logging.yaml"))]),
     ("flannel", &[("flannel.yaml", include_str!("../../../examples/flannel.yaml"))]),
     (
@@ -41,7 +48,9 @@ pub fn steps(name: Token<'_>, is_first: bool) -> Result<Vec<Action>, ScriptError
     let entry = ADDONS.iter().find(|(entry, _)| *entry == name.text);
     let Some((_, manifests)) = entry else {
         let names: Vec<&str> = ADDONS.iter().map(|(name, _)| *name).collect();
-        return Err(name.error(format!("unknown addon; expected one of {}", names.join(", "))));
+        return Err(
+            name.unknown(&format!("unknown addon; expected one of {}", names.join(", ")), &names)
+        );
     };
     let mut steps = Vec::new();
     if is_first {

@@ -140,7 +140,7 @@ impl CommandParser<'_> {
                 Command::MendAll
             }
             "heal" | "mend" => Command::Mend { a: self.host(tokens)?, b: self.host(tokens)? },
-            _ => return Err(name.error(format!("no such directive; expected {DIRECTIVES}"))),
+            _ => return Err(unknown_directive(name)),
         })
     }
 
@@ -193,7 +193,10 @@ impl CommandParser<'_> {
     fn resolve_host(&self, token: Token<'_>) -> Result<String, ScriptError> {
         let name = escape::unescape(token.text);
         match self.topology.host(&name) {
-            None if !self.anyway => Err(token.error("there is no such host")),
+            None if !self.anyway => {
+                let hosts = self.topology.hosts().map(|host| &**self.topology.name(host));
+                Err(token.unknown("there is no such host", &hosts.collect::<Vec<&str>>()))
+            }
             _ => Ok(name),
         }
     }
@@ -247,8 +250,19 @@ const DIRECTIVES: &str = "\
     cluster, masters, master, spares, nodes, node, image, dns, seed, started, addon, $, |, ~, \
     expect, file, download, on, type, interrupt, wait, step, back, power, stop, start, cut, \
     isolate, partition, degrade, heal, finish, drill, etcd, timers, etcd-flags, restore, message, \
-    cloud, http, send, hang-up, beat, >, show, goal, text, at, branch, here, context, beat-at, select, \
-    draft, typing or stash";
+    cloud, http, send, hang-up, beat, >, show, goal, until, ask, task, keep, hold, also, wrong, \
+    then, text, at, branch, here, context, beat-at, lesson, progress, select, draft, \
+    typing or stash";
+
+/// Returns the error for an unknown directive: the nearest name, or else all of them.
+fn unknown_directive(name: Token<'_>) -> ScriptError {
+    let known: Vec<&str> =
+        DIRECTIVES.split([',', ' ']).filter(|it| !matches!(*it, "" | "or")).collect();
+    match orrery_manifest::nearest(name.text, known.iter().copied()) {
+        Some(_) => name.unknown("no such directive", &known),
+        None => name.error(format!("no such directive; expected {DIRECTIVES}")),
+    }
+}
 
 /// The longest `wait`. An idle cluster simulates an hour in a few seconds.
 const WAIT_HOURS_MAX: u64 = 24;

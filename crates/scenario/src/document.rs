@@ -24,6 +24,10 @@ pub struct Workspace {
     pub titles: [String; 2],
     /// The lesson steps, each with its moment.
     pub beats: Vec<LessonStep>,
+    /// The script of the lesson that is being taken, if it has tasks or questions.
+    pub lesson: String,
+    /// The learner's progress in that lesson, in lines whose format the caller defines.
+    pub progress: Vec<String>,
 }
 
 /// The position at which a saved session opens.
@@ -64,6 +68,10 @@ pub fn write(session: &Session, workspace: &Workspace, position: OpenPosition) -
     }
     out += &here_directive(session, position);
     out += &lesson::serialize(&workspace.titles, &workspace.beats, start);
+    if !workspace.lesson.is_empty() {
+        out += &format!("lesson {}\n", escape::text(&workspace.lesson));
+    }
+    out.extend(workspace.progress.iter().map(|line| format!("progress {line}\n")));
     if !workspace.selected.is_empty() {
         out += &format!("select {}\n", escape::line(&workspace.selected));
     }
@@ -147,7 +155,7 @@ pub(super) fn moment(start: Time, Moment { position, time }: Moment) -> String {
 
 /// Formats a command as a directive.
 // long: one arm for each command.
-fn command(command: &Command, topology: &Topology) -> String {
+pub(super) fn command(command: &Command, topology: &Topology) -> String {
     let mut unknown = false;
     let mut host = |name: &String| {
         unknown |= topology.host(name).is_none();

@@ -9,6 +9,8 @@
 //! back to beat 1                       rewinds to the end of that step; later actions branch off
 //! ```
 //!
+//! A step may be a [`Task`], or ask a [`Question`] first.
+//!
 //! Translated text goes in `words en <<EOF` and `words ko <<EOF`: `# title`, a summary that this
 //! parser skips, then one `## heading` with its text for each `beat`. The text can also be in files
 //! beside the script, `spread.en.md` or `en.md` ([`with_translations`]). A saved session stores
@@ -17,18 +19,24 @@
 use super::document::moment;
 use super::goal::{Goal, resource};
 use super::tokens::Token;
-use super::{Moment, ScriptError};
+use super::{ExerciseText, Moment, Question, ScriptError, Task};
 use orrery_bundle::LANGUAGES;
 use orrery_bundle::escape;
 pub use orrery_bundle::with_translations;
 use orrery_cluster::Time;
 
-/// The page views that `show` accepts.
-const VIEWS: [&str; 4] = ["placement", "network", "raft", "objects"];
+/// The page's views and panels that `show` accepts.
+const VIEWS: [&str; 6] = ["placement", "network", "raft", "objects", "terminal", "files"];
 
 /// One step of a lesson, called a `beat` in scripts.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonStep {
+    /// The 1-based line of its `beat` or `task`.
+    pub line: usize,
+    /// What the learner must do, if this step is a `task`.
+    pub task: Option<Task>,
+    /// What the learner predicts before the step plays.
+    pub question: Option<Question>,
     /// The heading and text, in English and Korean.
     pub words: [LessonText; 2],
     /// The views and objects to display; objects are named as in `select`.
@@ -43,12 +51,18 @@ pub struct LessonStep {
 pub struct LessonText {
     pub heading: String,
     pub text: String,
+    pub exercise: ExerciseText,
 }
 
 impl LessonStep {
+    /// Returns whether the learner acts in this step, by a prediction or in a task.
+    pub const fn is_exercise(&self) -> bool {
+        self.task.is_some() || self.question.is_some()
+    }
+
     /// Creates a lesson step with the same heading in both languages.
     pub fn new(heading: &str) -> Self {
-        let text = LessonText { heading: heading.to_owned(), text: String::new() };
+        let text = LessonText { heading: heading.to_owned(), ..LessonText::default() };
         Self { words: [text.clone(), text], ..Self::default() }
     }
 
@@ -76,6 +90,11 @@ impl LessonStep {
 
     /// Adds a view or an object to display.
     pub fn add_shown(&mut self, token: Token<'_>) -> Result<(), ScriptError> {
+        if orrery_manifest::nearest(token.text, VIEWS.into_iter()).is_some()
+            && !VIEWS.contains(&token.text)
+        {
+            return Err(token.unknown("unknown view", &VIEWS));
+        }
         if !VIEWS.contains(&token.text) {
             resource(token, token.text.split('/').next().unwrap_or_default())?;
         }
@@ -108,7 +127,7 @@ pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> Str
     }
     for (at, language) in LANGUAGES.into_iter().enumerate().filter(|_| !is_same) {
         let section = |step: &LessonStep| {
-            let LessonText { heading, text } = &step.words[at];
+            let LessonText { heading, text, .. } = &step.words[at];
             format!("## {heading}\n\n{}\n\n", text.replace('\n', "\n\n"))
         };
         let text: String = steps.iter().map(section).collect();
@@ -116,76 +135,6 @@ pub fn serialize(titles: &[String; 2], steps: &[LessonStep], start: Time) -> Str
         out += &format!("words {language} {}\n", escape::text(&text));
     }
     out
-}
-
-/// The Markdown text of a whole lesson in one language.
-#[derive(Clone, Debug)]
-pub struct Translation {
-    /// 0 for English, 1 for Korean.
-    language: usize,
-    /// The source file; empty if the text is inline in the script.
-    file: String,
-    /// The line of the script or file at which the text starts.
-    first: usize,
-    text: String,
-}
-
-impl Translation {
-    /// Creates a translation that starts at line `first` of the script, or comes from `file`.
-    pub fn new(
-        language: Token<'_>,
-        file: Option<Token<'_>>,
-        first: usize,
-        text: String,
-    ) -> Result<Self, ScriptError> {
-        let at = LANGUAGES.iter().position(|code| *code == language.text);
-        let at = at.ok_or_else(|| language.error("expected en or ko"))?;
-        let first = if file.is_some() { 1 } else { first };
-        let file = file.map(|file| escape::unescape(file.text)).unwrap_or_default();
-        Ok(Self { language: at, file, first, text })
-    }
-
-    /// Sets the script's title and the text of its lesson steps in this language.
-    pub fn apply(
-        &self,
-        titles: &mut [String; 2],
-        steps: &mut [LessonStep],
-    ) -> Result<(), ScriptError> {
-        let error =
-            |line, message| Err(ScriptError { file: self.file.clone(), line, column: 1, message });
-        let mut found: Vec<LessonText> = Vec::new();
-        for (line, text) in (self.first..).zip(self.text.lines()) {
-            if let Some(title) = text.strip_prefix("# ") {
-                title.trim().clone_into(&mut titles[self.language]);
-                continue;
-            }
-            let Some(heading) = text.strip_prefix("##") else {
-                found.last_mut().into_iter().for_each(|section| section.text.extend([text, "\n"]));
-                continue;
-            };
-            if found.len() == steps.len() {
-                let steps = steps.len();
-                return error(line, format!("{text:?}: one heading too many for {steps} beats"));
-            }
-            let heading = heading.trim_start_matches('#').trim().to_owned();
-            found.push(LessonText { heading, text: String::new() });
-        }
-        if found.len() < steps.len() {
-            let (headings, steps) = (found.len(), steps.len());
-            let line = self.first + self.text.lines().count().saturating_sub(1);
-            return error(
-                line,
-                format!("{headings} headings such as `## Two more pods` for {steps} beats"),
-            );
-        }
-        for (step, section) in steps.iter_mut().zip(found) {
-            // Line breaks within a paragraph are only source formatting; the page wraps the text.
-            let text = section.text.trim().split("\n\n").map(|part| part.replace('\n', " "));
-            let text = text.collect::<Vec<_>>().join("\n");
-            step.words[self.language] = LessonText { text, ..section };
-        }
-        Ok(())
-    }
 }
 
 #[cfg(test)]

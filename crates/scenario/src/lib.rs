@@ -59,6 +59,7 @@ mod document;
 mod external;
 mod goal;
 mod lesson;
+mod lesson_check;
 mod library;
 pub mod link;
 mod manifests;
@@ -66,10 +67,13 @@ mod migration;
 pub mod network;
 mod normalise;
 mod parse;
+mod question;
 mod run;
 mod setup;
+mod task;
 mod tokens;
 mod transcript;
+mod translation;
 
 use std::time::Duration;
 
@@ -78,6 +82,11 @@ use orrery_cluster::{BranchId, Command, Config, Context, Moment, StepSize};
 pub use addons::addon_names;
 pub use goal::Goal;
 pub use lesson::{LessonStep, LessonText, with_translations};
+pub use lesson_check::{LessonReport, check_lesson, failure as step_failure};
+pub use orrery_bundle::from_markdown;
+pub use question::Question;
+pub use task::{Attempt, Check, CheckResult, Condition, Evaluation, Reading, Task, task_draft};
+pub use translation::{ANSWER, ExerciseText};
 
 pub use document::{OpenPosition, Workspace, applied, lesson_draft, write};
 pub use manifests::{Manifests, Verdict as ManifestVerdict};
@@ -177,6 +186,10 @@ pub enum Action {
     Return(usize),
     /// Advances time until the goal is met.
     Await(Goal),
+    /// Advances time until the command of this task's one check succeeds.
+    AwaitCheck(Task),
+    /// Ends a lesson step: waits until its task is solved, or reads the answer to its question.
+    Conclude,
     /// Checks whether the last output contains a text.
     Expect {
         text: String,

@@ -6,7 +6,7 @@
 use orrery_bundle::escape;
 use orrery_sim::Fingerprint;
 
-const MANIFESTS: [&str; 12] = [
+pub(crate) const MANIFESTS: [&str; 12] = [
     include_str!("../../../examples/class.yaml"),
     include_str!("../../../examples/csi-disk.yaml"),
     include_str!("../../../examples/csi-hostpath.yaml"),

@@ -6,6 +6,7 @@
 
 mod heredocs;
 mod lesson_directives;
+mod task_directives;
 
 use std::sync::Arc;
 
@@ -13,7 +14,8 @@ use super::addons;
 use super::directive;
 use super::setup::{self, Setup};
 use super::tokens::{Token, Tokens};
-use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, context, lesson};
+use super::{Action, LessonStep, Script, ScriptError, Step, Workspace, context};
+use crate::translation::{Translation, translate};
 use heredocs::{download, file, request, text};
 use orrery_bundle::escape;
 use orrery_cluster::{Command, Context, Topology};
@@ -46,7 +48,7 @@ pub struct Reader {
     branches: usize,
     lesson_steps: Vec<LessonStep>,
     /// The lesson text, per language.
-    translations: Vec<lesson::Translation>,
+    translations: Vec<Translation>,
     contexts: Vec<(usize, Context)>,
 }
 
@@ -88,7 +90,8 @@ impl Reader {
     }
 
     /// Finishes parsing and returns the script with its errors.
-    pub fn end(self) -> (Script, Vec<ScriptError>) {
+    pub fn end(mut self) -> (Script, Vec<ScriptError>) {
+        self.conclude_lesson_step();
         let title = self.text.lines().next().and_then(|line| line.strip_prefix('#'));
         let title = title.unwrap_or_default().trim().to_owned();
         let mut titles = [title.clone(), title.clone()];
@@ -116,15 +119,14 @@ impl Reader {
                 step_goals.extend(goals.next().into_iter().flatten().cloned());
             }
         }
-        for text in translations {
-            errors.extend(text.apply(&mut titles, &mut lesson_steps).err());
-        }
+        errors.extend(translate(&translations, &mut titles, &mut lesson_steps));
         let mut unnamed = lesson_steps.iter_mut().filter(|lesson_step| lesson_step.at.is_none());
         let mut lesson_step = None;
         for Step { source, action, .. } in &steps {
             match action {
-                Action::Beat(_) => lesson_step = unnamed.next(),
-                Action::Tell => {}
+                // A task must not be named after its solution.
+                Action::Beat(_) => lesson_step = unnamed.next().filter(|it| it.task.is_none()),
+                Action::Tell | Action::Conclude => {}
                 _ => lesson_step.take().into_iter().for_each(|lesson_step| {
                     lesson_step.name_after(source.lines().next().unwrap_or_default());
                 }),
@@ -280,13 +282,16 @@ impl Reader {
                 let undone = undone(tokens)?;
                 Action::Stand { branch, moment, undone, record: record(tokens)? }
             }
-            "beat" | "beat-at" | "told" | "show" | "goal" | "text" | "words" => {
+            "beat" | "task" | "beat-at" | "told" | "show" | "text" | "words" => {
                 self.lesson_directive(name, tokens, lines)?
+            }
+            "goal" | "until" | "ask" | "keep" | "hold" | "also" | "wrong" | "then" => {
+                self.task_directive(name, tokens)?
             }
             "back" if tokens.clone().next().is_some_and(|token| token.text == "to") => {
                 self.back_to(tokens)?
             }
-            "select" | "typing" | "draft" | "stash" | "aside" => {
+            "select" | "typing" | "draft" | "stash" | "aside" | "lesson" | "progress" => {
                 self.workspace_directive(name, tokens, lines)?
             }
             _ => {
@@ -313,6 +318,8 @@ impl Reader {
             "typing" => {
                 self.workspace.typing = escape::unescape(tokens.take_rest());
             }
+            "lesson" => self.workspace.lesson = text(name, tokens, lines)?,
+            "progress" => self.workspace.progress.push(tokens.take_rest().to_owned()),
             "draft" => {
                 let name = tokens.require("the name of the file")?;
                 let is_written = tokens.clone().next().is_none();

@@ -3,13 +3,16 @@
 //! Invariant: a command starts only after the previous one has finished, so that a transcript reads
 //! as if one user had typed it line by line.
 
+mod exercises;
 mod other_version;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::migration::Migration;
 use super::transcript::{Played, Transcript, Verdict};
-use super::{Action, Goal, Script, Step, common_lines, first_difference};
+use super::{Action, Goal, LessonStep, Script, Step, common_lines, first_difference};
+use exercises::Exercise;
 use orrery_api::types::Pod;
 use orrery_cluster::{
     Cluster, Command, Context, Limit, Moment, Resource, Session, StepSize, Stepped, Time,
@@ -50,6 +53,9 @@ pub struct ScriptRunner {
     lesson_step_starts: Vec<(usize, Moment)>,
     /// The goal being waited for.
     awaited: Option<Goal>,
+    /// The lesson steps that the script plays.
+    lesson_steps: Arc<[LessonStep]>,
+    exercise: Exercise,
     /// The recorded contexts, by line number.
     contexts: Vec<(usize, Context)>,
     /// Set for a session that another version saved.
@@ -78,6 +84,10 @@ enum RunState {
     AwaitingIdle(Time),
     /// Waiting for a goal: the deadline and the time of the next poll.
     AwaitingGoal(Time, Time),
+    /// Waiting for a task's checks: the deadline and the time of the next poll.
+    AwaitingTask(Time, Time),
+    /// Running the command whose output answers a question.
+    Answering,
 }
 
 /// Runs a script from start to end.
@@ -101,13 +111,18 @@ impl ScriptRunner {
         let session = Session::new(script.config.clone());
         let ready = session.cluster().now() + WARM_UP;
         let state = if script.is_timed() { RunState::Idle } else { RunState::WarmingUp(ready) };
-        let (output, verdict) = (String::new(), Verdict::Unchecked);
+        Self { state, ..Self::with_session(script, session) }
+    }
+
+    fn with_session(script: &Script, session: Session) -> Self {
         Self {
             session,
-            output,
-            state,
+            output: String::new(),
+            state: RunState::Idle,
             has_scheduled: false,
-            verdict,
+            verdict: Verdict::Unchecked,
+            lesson_steps: script.beats.iter().filter(|step| step.at.is_none()).cloned().collect(),
+            exercise: Exercise::default(),
             lesson_step_starts: Vec::new(),
             awaited: None,
             contexts: script.contexts.clone(),
@@ -220,13 +235,9 @@ impl ScriptRunner {
                 self.has_scheduled = false;
                 self.state = RunState::Seeking;
             }
-            Action::Beat(goals) => {
-                let cluster = self.session.cluster();
-                self.lesson_step_starts.push((self.session.active(), cluster.moment()));
-                if goals.iter().any(|goal| goal.is_met(cluster)) {
-                    self.verdict = failure("a goal of this beat is already met");
-                }
-            }
+            Action::Beat(goals) => self.start_lesson_step(goals),
+            Action::AwaitCheck(task) => self.await_task(task.clone(), GOAL_MAX),
+            Action::Conclude => self.conclude(),
             Action::Return(lesson_step) => {
                 if let Some((branch, moment)) = self.lesson_step_starts.get(*lesson_step).copied() {
                     if branch != self.session.active() {
@@ -272,6 +283,8 @@ impl ScriptRunner {
                 self.continue_step(back, left, step_size, (until, events), events_max);
             }
             RunState::AwaitingGoal(until, next_poll) => self.wait_for(until, next_poll, events_max),
+            RunState::AwaitingTask(until, poll) => self.wait_for_task(until, poll, events_max),
+            RunState::Answering => self.wait_for_answer(events_max),
             RunState::AwaitingIdle(until) => self.wait_until_idle(until, events_max),
             RunState::Seeking => {
                 if self.session.seek_on(events_max) {

@@ -105,6 +105,15 @@ impl<'a> Token<'a> {
         ScriptError { file: String::new(), line: self.line, column: self.column, message }
     }
 
+    /// Creates an error about an unknown name, which suggests the nearest of `known`.
+    pub fn unknown(&self, message: &str, known: &[&str]) -> ScriptError {
+        let name = self.text.split('/').next().unwrap_or_default();
+        match orrery_manifest::nearest(name, known.iter().copied()) {
+            Some(nearest) => self.error(format!("{message}; did you mean {nearest}?")),
+            None => self.error(message),
+        }
+    }
+
     /// Parses the token as a number.
     pub fn number<N: FromStr>(&self) -> Result<N, ScriptError> {
         self.text.parse().map_err(|_| self.error("not a number, or out of range"))

@@ -5,6 +5,7 @@
 
 #[macro_use]
 mod print;
+mod lesson_command;
 mod network;
 mod serve_command;
 
@@ -20,7 +21,9 @@ use orrery::cluster::Config;
 use orrery::cluster::portable::Export;
 use orrery::etcd::raft::conform::{self, Suite};
 use orrery::manifest;
-use orrery::scenario::{self, ManifestVerdict, Manifests, Script, ScriptRunner, Transcript};
+use orrery::scenario::{
+    self, ManifestVerdict, Manifests, Script, ScriptError, ScriptRunner, Transcript,
+};
 use orrery::sim::SharedSort;
 
 /// A cluster makes millions of small, short-lived allocations, which mimalloc handles quickly.
@@ -35,6 +38,9 @@ orrery: a deterministic Kubernetes simulator
   orrery link FILE           encode a script, or a manifest to apply, as a playground link
                              (prints the URL fragment, the part after #)
   orrery open LINK           print the script that a link contains
+  orrery lesson check PATH...
+                             play lessons (files or directories) with every attempt at their
+                             tasks, and check their goals, questions and texts
   orrery conform [--all] PATH...
                              run recorded scripts (files or directories) and compare the output;
                              print the first difference of each, or every one with --all
@@ -60,6 +66,7 @@ fn main() -> ExitCode {
             "export" => export(rest),
             "link" => link(rest),
             "open" => open(rest),
+            "lesson" => lesson_command::lesson(rest),
             "conform" => conform(rest),
             "conform-manifests" => conform_manifests(rest),
             "conform-network" => network::conform(rest),
@@ -110,12 +117,11 @@ fn export(files: &[String]) -> CommandResult {
 fn link(files: &[String]) -> CommandResult {
     let [file] = files else { return Err("usage: orrery link FILE".to_owned()) };
     let path = Path::new(file);
-    let mut text = read_text(path)?;
+    let mut text = read_lesson(path)?;
     if path.extension().is_some_and(|kind| kind == "yaml" || kind == "yml" || kind == "json") {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         text = scenario::cluster(&Config::teaching(7)) + &scenario::applied(&name, &text);
     }
-    let text = with_translations(path, &text);
     parse_script(path, &text)?;
     println!("{}", scenario::link::write(&text));
     Ok(true)
@@ -291,17 +297,29 @@ fn require_args(args: &[String], usage: &str) -> Result<(), String> {
 }
 
 fn read_script(file: &Path) -> Result<Script, String> {
-    let text = read_text(file)?;
     // Running a script does not need its lesson texts, but errors in them should be reported.
-    parse_script(file, &with_translations(file, &text))?;
-    parse_script(file, &text)
+    let with_texts = parse_script(file, &read_lesson(file)?)?;
+    if is_markdown(file) { Ok(with_texts) } else { parse_script(file, &read_text(file)?) }
 }
 
-/// Returns the script with the lesson texts from the Markdown files next to it appended.
-fn with_translations(file: &Path, text: &str) -> String {
-    scenario::with_translations(&file.to_string_lossy(), text, |name| {
-        read_text(Path::new(name)).ok()
-    })
+fn is_markdown(file: &Path) -> bool {
+    file.extension().is_some_and(|extension| extension == "md")
+}
+
+/// Reads a script with the lesson texts beside it, or a lesson that is one Markdown file.
+fn read_lesson(file: &Path) -> Result<String, String> {
+    let text = read_text(file)?;
+    if is_markdown(file) {
+        let name = file.file_name().unwrap_or_default().to_string_lossy();
+        let error = || format!("{}: there is no ```orrery block in it", file.display());
+        return scenario::from_markdown(&name, &text).ok_or_else(error);
+    }
+    let error = std::cell::OnceCell::new();
+    let text = scenario::with_translations(&file.to_string_lossy(), &text, |name| {
+        let sibling = Some(Path::new(name)).filter(|sibling| sibling.exists())?;
+        read_text(sibling).map_err(|reason| error.set(reason)).ok()
+    });
+    error.into_inner().map_or(Ok(text), Err)
 }
 
 /// Parses `text` as a script. Errors are prefixed with the path of the file they occur in.
@@ -310,11 +328,15 @@ fn parse_script(file: &Path, text: &str) -> Result<Script, String> {
     if problems.is_empty() {
         return Ok(script);
     }
-    let messages = problems.iter().map(|problem| match problem.file.is_empty() {
-        true => format!("{}:{problem}", file.display()),
-        false => file.with_file_name(problem.to_string()).display().to_string(),
-    });
-    Err(messages.collect::<Vec<_>>().join("\n"))
+    Err(problems.iter().map(|problem| locate(file, problem)).collect::<Vec<_>>().join("\n"))
+}
+
+/// Formats an error of the script `file`, prefixed with the path of the file that it occurs in.
+fn locate(file: &Path, error: &ScriptError) -> String {
+    match error.file.is_empty() {
+        true => format!("{}:{error}", file.display()),
+        false => file.with_file_name(error.to_string()).display().to_string(),
+    }
 }
 
 /// Reads a file in any encoding that kubectl accepts.

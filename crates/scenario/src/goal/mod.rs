@@ -14,13 +14,15 @@
 mod members;
 mod objects;
 
-use super::ScriptError;
 use super::tokens::Tokens;
+use super::{Reading, ScriptError};
 use members::MemberFilter;
 use objects::ObjectFilter;
 use orrery_cluster::{Cluster, Topology};
 
 pub use objects::resource;
+
+const OBJECT: &str = "an object, such as pod/default/web,";
 
 /// A condition on the cluster state.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -35,12 +37,32 @@ pub struct Goal {
 enum GoalTarget {
     Objects(ObjectFilter),
     Members(MemberFilter),
+    /// The machine of a drill, once it has recovered or the drill has ended.
+    Drill,
 }
 
 impl Goal {
     /// Parses the arguments of `goal` for a cluster with this topology.
     pub fn read(tokens: &mut Tokens<'_>, topology: &Topology) -> Result<Self, ScriptError> {
-        const OBJECT: &str = "an object, such as pod/default/web,";
+        Self::parse(tokens, topology, &|_| false)
+    }
+
+    /// Parses the arguments of `keep`: a goal whose value [`Goal::require`] sets later.
+    pub(crate) fn parse_kept(
+        tokens: &mut Tokens<'_>,
+        is_custom: &dyn Fn(&str) -> bool,
+    ) -> Result<Self, ScriptError> {
+        let mut objects = ObjectFilter::of(tokens.require(OBJECT)?, is_custom)?;
+        objects.field = Some((tokens.require("a field")?.text.to_owned(), String::new()));
+        Ok(Self { count: None, target: GoalTarget::Objects(objects) })
+    }
+
+    /// Parses a goal. `is_custom` tells whether a name is that of a custom kind.
+    pub(crate) fn parse(
+        tokens: &mut Tokens<'_>,
+        topology: &Topology,
+        is_custom: &dyn Fn(&str) -> bool,
+    ) -> Result<Self, ScriptError> {
         let mut token = tokens.require(OBJECT)?;
         let mut count = None;
         if token.text == "no" {
@@ -52,18 +74,53 @@ impl Goal {
             token = tokens.require(OBJECT)?;
         }
         let target = match token.text == "etcd" || token.text.starts_with("etcd/") {
+            _ if token.text == "drill" => GoalTarget::Drill,
             true => GoalTarget::Members(MemberFilter::parse(token, tokens, topology)?),
-            false => GoalTarget::Objects(ObjectFilter::parse(token, tokens)?),
+            false => GoalTarget::Objects(ObjectFilter::parse(token, tokens, is_custom)?),
         };
         Ok(Self { count, target })
     }
 
     pub fn is_met(&self, cluster: &Cluster) -> bool {
-        let found = match &self.target {
+        let found = self.matches(cluster);
+        found.is_some_and(|found| self.count.map_or(found > 0, |count| found == count))
+    }
+
+    /// Counts the matches; `None` for objects while no API server runs.
+    pub(crate) fn matches(&self, cluster: &Cluster) -> Option<usize> {
+        match &self.target {
             GoalTarget::Objects(objects) => objects.count(cluster),
             GoalTarget::Members(members) => Some(members.count(cluster)),
-        };
-        found.is_some_and(|found| self.count.map_or(found > 0, |count| found == count))
+            GoalTarget::Drill => {
+                Some(cluster.exercise().is_none_or(|drill| cluster.is_well(drill.host)).into())
+            }
+        }
+    }
+
+    /// Returns the value of the goal's field in the first of its objects.
+    pub(crate) fn value(&self, cluster: &Cluster) -> Option<String> {
+        let GoalTarget::Objects(objects) = &self.target else { return None };
+        objects.value(cluster)
+    }
+
+    /// Sets the value that the goal's field must have.
+    pub(crate) fn require(&mut self, value: String) {
+        if let GoalTarget::Objects(ObjectFilter { field: Some((_, wanted)), .. }) = &mut self.target
+        {
+            *wanted = value;
+        }
+    }
+
+    /// Returns what the goal finds now: the field of one named object, or else the matches.
+    pub fn reading(&self, cluster: &Cluster) -> Reading {
+        match (&self.target, self.matches(cluster)) {
+            (_, None) => Reading::Unavailable,
+            (GoalTarget::Drill, _) => Reading::Output(String::new()),
+            (GoalTarget::Objects(objects), _) if objects.is_one_field() => {
+                objects.value(cluster).map_or(Reading::Missing, Reading::Value)
+            }
+            (_, Some(found)) => Reading::Count(found, self.count),
+        }
     }
 
     /// Returns whether the goal is about etcd members. Such goals are cheap to check and may hold

@@ -9,70 +9,138 @@ use orrery_cluster::Cluster;
 /// A filter on objects.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ObjectFilter {
-    resource: Resource,
-    namespace: String,
-    /// The object name; empty matches any.
-    name: String,
+    kind: Kind,
+    /// What follows the kind: the namespace and the name, or the name of a cluster-scoped object.
+    /// An empty part matches any.
+    path: (String, String),
     /// A field path and its required value.
-    field: Option<(String, String)>,
+    pub field: Option<(String, String)>,
+}
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+enum Kind {
+    BuiltIn(Resource),
+    /// `KIND` or `KIND.GROUP`, which the cluster's CustomResourceDefinitions resolve.
+    Custom(String),
 }
 
 impl ObjectFilter {
-    /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
-    pub fn parse(token: Token<'_>, tokens: &mut Tokens<'_>) -> Result<Self, ScriptError> {
-        let mut parts = token.text.splitn(3, '/');
-        let resource = resource(token, parts.next().unwrap_or_default())?;
-        let (second, third) = (parts.next().unwrap_or_default(), parts.next());
-        let (namespace, name) = match resource.info().namespaced {
-            true => (second, third.unwrap_or_default()),
-            false => ("", second),
+    /// Parses `KIND/NAMESPACE/NAME`.
+    pub fn of(token: Token<'_>, is_custom: &dyn Fn(&str) -> bool) -> Result<Self, ScriptError> {
+        let mut parts = token.text.splitn(3, '/').map(str::to_owned);
+        let mut next = || parts.next().unwrap_or_default();
+        let name = next();
+        let kind = match resource(token, &name) {
+            Err(_) if name.contains('.') || is_custom(&name) => Kind::Custom(name),
+            found => Kind::BuiltIn(found?),
         };
-        let field = match tokens.next() {
-            None => None,
-            Some(path) => {
-                take_is(tokens)?;
-                Some((path.text.to_owned(), tokens.rest("a value")?.to_owned()))
-            }
-        };
-        Ok(Self { resource, namespace: namespace.to_owned(), name: name.to_owned(), field })
+        Ok(Self { kind, path: (next(), next()), field: None })
     }
 
-    /// Counts the matching objects; `None` if no running apiserver has a collection of this
-    /// resource.
+    /// Parses `KIND/NAMESPACE/NAME FIELD is VALUE`, whose first token is `token`.
+    pub fn parse(
+        token: Token<'_>,
+        tokens: &mut Tokens<'_>,
+        is_custom: &dyn Fn(&str) -> bool,
+    ) -> Result<Self, ScriptError> {
+        let mut filter = Self::of(token, is_custom)?;
+        if let Some(path) = tokens.next() {
+            take_is(tokens)?;
+            filter.field = Some((path.text.to_owned(), tokens.rest("a value")?.to_owned()));
+        }
+        Ok(filter)
+    }
+
+    /// Returns whether the filter reads a field of one named object.
+    pub fn is_one_field(&self) -> bool {
+        let is_global = matches!(self.kind, Kind::BuiltIn(resource) if !resource.info().namespaced);
+        self.field.is_some() && !if is_global { &self.path.0 } else { &self.path.1 }.is_empty()
+    }
+
+    /// Returns the objects of this kind, namespace and name, whatever their fields.
+    fn named<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Object> {
+        let resource = match &self.kind {
+            Kind::BuiltIn(resource) => Some(*resource),
+            Kind::Custom(name) => custom_resource(cluster, name),
+        };
+        let Some(resource) = resource else { return Vec::new() };
+        let (namespace, name) = match resource.info().namespaced {
+            true => (self.path.0.as_str(), &self.path.1),
+            false => ("", &self.path.0),
+        };
+        let objects = cluster.collection(resource).into_iter();
+        let objects = objects.flat_map(|objects| objects.in_namespace(namespace));
+        objects.filter(|object| name.is_empty() || object.meta().name == **name).collect()
+    }
+
+    /// Counts the matching objects; `None` if no API server is running.
     pub fn count(&self, cluster: &Cluster) -> Option<usize> {
-        let objects = cluster.collection(self.resource)?;
-        let is_named = |object: &&Object| self.name.is_empty() || object.meta().name == *self.name;
+        // An API server that has just started has not listed anything yet.
+        cluster.collection(Resource::NAMESPACES)?;
         let field_matches = |object: &&Object| match &self.field {
-            Some((path, wanted)) => scalar_text(find(&object.to_value(), path)) == *wanted,
+            Some((path, wanted)) => text(find(&object.to_value(), path)) == *wanted,
             None => true,
         };
-        Some(objects.in_namespace(&self.namespace).filter(is_named).filter(field_matches).count())
+        Some(self.named(cluster).into_iter().filter(field_matches).count())
+    }
+
+    /// Returns the field's value in the first object; `None` if there is no object.
+    pub fn value(&self, cluster: &Cluster) -> Option<String> {
+        Some(text(find(&self.named(cluster).first()?.to_value(), &self.field.as_ref()?.0)))
     }
 }
 
 /// Returns the resource for a kind, ignoring case.
 pub fn resource(token: Token<'_>, kind: &str) -> Result<Resource, ScriptError> {
     let found = Resource::all().find(|resource| resource.info().kind.eq_ignore_ascii_case(kind));
-    found.ok_or_else(|| token.error("unknown kind; use one such as deployment or pod"))
-}
-
-/// Returns the value at a path such as `status.conditions[type=Ready].status`.
-fn find<'v>(object: &'v Value, path: &str) -> &'v Value {
-    path.split('.').fold(object, |value, part| {
-        let (name, wanted) = part.split_once('[').unwrap_or((part, ""));
-        let value = value.at(name);
-        let Some((key, wanted)) = wanted.trim_end_matches(']').split_once('=') else {
-            return value;
-        };
-        let mut items = value.items().iter();
-        items.find(|item| item.at(key).text() == wanted).unwrap_or(Value::null())
+    found.ok_or_else(|| {
+        let kinds: Vec<String> = Resource::all().map(|it| it.info().kind.to_lowercase()).collect();
+        let kinds: Vec<&str> = kinds.iter().map(String::as_str).collect();
+        token.unknown("unknown kind; use one such as deployment or pod", &kinds)
     })
 }
 
-fn scalar_text(value: &Value) -> String {
-    let number = || value.as_int().map(|number| number.to_string());
-    let boolean = || value.as_bool().map(|boolean| boolean.to_string());
-    value.as_str().map(str::to_owned).or_else(number).or_else(boolean).unwrap_or_default()
+/// Returns the stored version of the custom resource that is called `KIND` or `KIND.GROUP`.
+fn custom_resource(cluster: &Cluster, name: &str) -> Option<Resource> {
+    let (kind, group) = name.split_once('.').unwrap_or((name, ""));
+    cluster.collection(Resource::CUSTOMRESOURCEDEFINITIONS)?.iter().find_map(|definition| {
+        let definition = definition.to_value();
+        let spec = definition.at("spec");
+        let is_named = spec.at("names").at("kind").text().eq_ignore_ascii_case(kind)
+            && (group.is_empty() || spec.at("group").text() == group);
+        let mut versions = spec.at("versions").items().iter();
+        let stored = versions.find(|it| is_named && it.at("storage").as_bool() == Some(true))?;
+        Some(Resource::defined(&definition, stored.at("name").text()).stored())
+    })
+}
+
+/// Returns the value at a path such as `status.conditions[type=Ready].status`. Brackets hold a list
+/// item's `KEY=VALUE` or index, or a map's key, any of which may contain dots.
+fn find<'v>(mut value: &'v Value, mut path: &str) -> &'v Value {
+    while !path.is_empty() {
+        let Some(inside) = path.strip_prefix('[') else {
+            let (name, rest) = path.split_at(path.find(['.', '[']).unwrap_or(path.len()));
+            (value, path) = (value.at(name), rest.strip_prefix('.').unwrap_or(rest));
+            continue;
+        };
+        let (selector, rest) = inside.split_once(']').unwrap_or((inside, ""));
+        let item = match (selector.split_once('='), selector.parse::<usize>()) {
+            (Some((key, wanted)), _) => value.items().iter().find(|it| text(it.at(key)) == wanted),
+            (None, Ok(index)) if value.as_map().is_none() => value.items().get(index),
+            (None, _) => Some(value.at(selector)),
+        };
+        (value, path) = (item.unwrap_or(Value::null()), rest.strip_prefix('.').unwrap_or(rest));
+    }
+    value
+}
+
+/// Formats a value for comparison: a string as it is, nothing as empty, anything else as JSON.
+fn text(value: &Value) -> String {
+    match value.as_str() {
+        Some(text) => text.to_owned(),
+        None if value == Value::null() => String::new(),
+        None => value.to_json(),
+    }
 }
 
 #[cfg(test)]
@@ -84,9 +152,10 @@ mod tests {
         let condition = Value::map([("type", Value::from("Ready")), ("status", "True".into())]);
         let status = Value::map([("conditions", Value::from(vec![condition]))]);
         let node = Value::map([("status", status)]);
-        let at = |path| scalar_text(find(&node, path));
+        let at = |path| text(find(&node, path));
         assert_eq!(at("status.conditions[type=Ready].status"), "True");
         assert_eq!(at("status.conditions[type=Other].status"), "");
+        assert_eq!(at("status.conditions[0].type"), "Ready");
         assert_eq!(at("status.nothing.there"), "");
     }
 }

@@ -59,9 +59,12 @@ pub(super) fn text(
     }
     tokens.end()?;
     let mut text = String::new();
+    // A blank after `EOF` is easy to miss. Saved sessions may hold such a line as text, though.
+    let is_saved = lines.text.starts_with("# Orrery ");
     loop {
         match lines.next() {
             Some("EOF") => break,
+            Some(line) if !is_saved && !is_escaped && line.trim_end() == "EOF" => break,
             Some(line) if is_escaped => escape::add_line(&mut text, line),
             Some(line) => text.extend([line, "\n"]),
             None => return Err(owner.error("unterminated heredoc: EOF is missing")),

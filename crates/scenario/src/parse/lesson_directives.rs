@@ -1,12 +1,11 @@
-//! Lesson directives: parses the lines that define lesson steps, their goals and translations.
+//! Lesson directives: parses the lines that define lesson steps and their translations.
 
 use super::{Lines, Reader, text};
 use crate::tokens::{Token, Tokens};
-use crate::{Action, Goal, LessonStep, ScriptError, lesson};
-use orrery_cluster::Topology;
+use crate::{Action, LessonStep, ScriptError, Task, translation::Translation};
 
 impl Reader {
-    /// Parses the lesson directives: `beat`, `told`, `show`, `goal` and `words`.
+    /// Parses the lesson directives: `beat`, `task`, `beat-at`, `show` and `text`.
     pub(super) fn lesson_directive(
         &mut self,
         name: Token<'_>,
@@ -14,8 +13,14 @@ impl Reader {
         lines: &mut Lines<'_>,
     ) -> Result<Action, ScriptError> {
         Ok(match name.text {
-            "beat" => {
-                self.lesson_steps.push(LessonStep::new(tokens.take_rest()));
+            "beat" | "task" => {
+                self.conclude_lesson_step();
+                let (line, task) = (name.line, (name.text == "task").then(Task::default));
+                self.lesson_steps.push(LessonStep {
+                    line,
+                    task,
+                    ..LessonStep::new(tokens.take_rest())
+                });
                 // The goals are filled in when parsing ends.
                 Action::Beat(Vec::new())
             }
@@ -27,7 +32,7 @@ impl Reader {
                 self.lesson_steps.push(LessonStep { at, ..LessonStep::new(tokens.take_rest()) });
                 Action::Tell
             }
-            "show" | "goal" if self.lesson_steps.is_empty() => {
+            "show" if self.lesson_steps.is_empty() => {
                 return Err(name.error("this must follow a beat HEADING"));
             }
             "show" => {
@@ -36,16 +41,6 @@ impl Reader {
                     .last_mut()
                     .map_or(Ok(()), |lesson_step| lesson_step.add_shown(token))?;
                 Action::Tell
-            }
-            "goal" => {
-                let config = &self.setup.config;
-                let topology = self.topology.get_or_insert_with(|| Topology::new(config));
-                let goal = Goal::read(tokens, topology)?;
-                self.lesson_steps
-                    .last_mut()
-                    .into_iter()
-                    .for_each(|lesson_step| lesson_step.goals.push(goal.clone()));
-                Action::Await(goal)
             }
             _ => {
                 let language = tokens.require("en or ko")?;
@@ -56,7 +51,7 @@ impl Reader {
                 }
                 let first = lines.line + 1;
                 let text = text(name, tokens, lines)?;
-                self.translations.push(lesson::Translation::new(language, file, first, text)?);
+                self.translations.push(Translation::new(language, file, first, text)?);
                 Action::Tell
             }
         })

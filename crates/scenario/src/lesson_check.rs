@@ -1,0 +1,170 @@
+//! `orrery lesson check`: proves that a lesson's goals, tasks and questions work.
+
+use std::time::Duration;
+
+use super::task::{Attempt, Evaluation, Task};
+use super::{Action, LessonStep, Script, ScriptError, ScriptRunner, Step, Verdict, addons};
+use orrery_bundle::LANGUAGES;
+
+/// How much longer than the solution an attempt that must fail is watched.
+const WRONG_MARGIN: Duration = Duration::from_secs(60);
+/// How long an attempt that must pass may take.
+const SOLUTION_MAX: Duration = Duration::from_secs(600);
+/// The words by which an attempt is known to delete something.
+const DELETING: [&str; 6] = ["delete", "del", "rm", "remove", "wipe", "terminate"];
+
+/// The result of checking a lesson.
+#[derive(Clone, Debug, Default)]
+pub struct LessonReport {
+    pub errors: Vec<ScriptError>,
+    /// The line of each step that asks, and the answer that the cluster gave.
+    pub answers: Vec<(usize, String)>,
+}
+
+impl LessonReport {
+    fn fail(&mut self, line: usize, message: String) {
+        self.errors.push(ScriptError { file: String::new(), line, column: 1, message });
+    }
+}
+
+/// Plays a lesson, and every attempt at its tasks.
+pub fn check_lesson(script: &Script) -> LessonReport {
+    let mut report = LessonReport::default();
+    script.beats.iter().for_each(|step| check_texts(step, &mut report));
+    let mut runner = ScriptRunner::new(script);
+    let mut lesson_steps = script.beats.iter().filter(|step| step.at.is_none());
+    let (mut current, mut task_start, mut solution) = (None, None, Vec::new());
+    for step in &script.steps {
+        let played = runner.play(step);
+        if let Some(message) = failure(step, &played.verdict) {
+            report.fail(step.line, message);
+        }
+        match (&step.action, current) {
+            (Action::Beat(_), _) => {
+                current = lesson_steps.next();
+                task_start = runner.task().is_some().then(|| runner.clone());
+                solution.clear();
+            }
+            (Action::Conclude, Some(lesson_step)) => match task_start.take() {
+                Some(start) => {
+                    let now = |runner: &ScriptRunner| runner.session().cluster().now();
+                    let watch = now(&runner).since(now(&start)) + WRONG_MARGIN;
+                    check_task((&start, watch), lesson_step.line, &solution, &mut report);
+                }
+                None => check_answer(lesson_step, runner.answer().unwrap_or_default(), &mut report),
+            },
+            (Action::Tell, _) => {}
+            (action, _) => solution.push(action.clone()),
+        }
+    }
+    report
+}
+
+/// Describes why a step of the script failed, if it did.
+pub fn failure(step: &Step, verdict: &Verdict) -> Option<String> {
+    let Verdict::Differs { expected, found } = verdict else { return None };
+    let found = found.as_deref().unwrap_or("nothing");
+    Some(match expected {
+        _ if step.action == Action::Conclude => {
+            format!("the solution does not solve the task: {found}")
+        }
+        Some(expected) => format!("expected {expected:?}, found {found:?}"),
+        None => found.to_owned(),
+    })
+}
+
+/// Checks that both languages offer the same choices and the same number of hints.
+fn check_texts(step: &LessonStep, report: &mut LessonReport) {
+    let [en, ko] = step.words.each_ref().map(|text| &text.exercise);
+    if !en.choices.iter().map(|it| &it.0).eq(ko.choices.iter().map(|it| &it.0)) {
+        report.fail(step.line, "the choices have other values in en than in ko".into());
+    }
+    if en.hints.len() != ko.hints.len() {
+        let (en, ko) = (en.hints.len(), ko.hints.len());
+        report.fail(step.line, format!("the task has {en} hints in en and {ko} in ko"));
+    }
+    let parts = step.words.each_ref().map(|it| [&it.text, &it.exercise.why, &it.exercise.recap]);
+    for (at, language) in LANGUAGES.iter().enumerate() {
+        let names = ["text", "`### Why`", "`### Recap`"].iter().enumerate();
+        let lacks = |(part, _): &(usize, _)| {
+            parts[at][*part].is_empty() && !parts[1 - at][*part].is_empty()
+        };
+        for (_, name) in names.filter(lacks) {
+            report.fail(step.line, format!("this step has no {name} in {language}"));
+        }
+    }
+}
+
+fn check_answer(step: &LessonStep, answer: &str, report: &mut LessonReport) {
+    report.answers.push((step.line, answer.to_owned()));
+    let (Some(question), choices) = (&step.question, &step.words[0].exercise.choices) else {
+        return;
+    };
+    let right = choices.iter().filter(|(value, _)| question.accepts(value, answer)).count();
+    if !choices.is_empty() && right != 1 {
+        report.fail(
+            step.line,
+            format!("the answer is {answer:?}, which {right} of the choices give"),
+        );
+    }
+}
+
+/// Checks a task from its start. An attempt that must fail is watched for `watch`.
+fn check_task(
+    (start, watch): (&ScriptRunner, Duration),
+    line: usize,
+    solution: &[Action],
+    report: &mut LessonReport,
+) {
+    let Some(task) = start.task() else { return };
+    let mut now = Evaluation::start(task, start.session(), true);
+    while now.go_on(u64::MAX).is_none() {}
+    for (check, result) in task.checks.iter().zip(now.results()).filter(|(it, _)| it.is_kept) {
+        // A command may be kept that cannot succeed until the fault is fixed; a field must exist.
+        let is_field = !check.source.starts_with("keep $");
+        if let Some(result) = result.as_ref().filter(|result| is_field && !result.holds) {
+            report.fail(check.line, format!("there is nothing to keep: {}", result.reading));
+        }
+    }
+    if attempt(start, task, &[], watch).is_ok() {
+        report.fail(line, "the task is solved without doing anything".into());
+    }
+    for Attempt { line, solves, actions, .. } in &task.attempts {
+        match attempt(start, task, actions, if *solves { SOLUTION_MAX } else { watch }) {
+            Ok(()) if !solves => report.fail(*line, "this wrong attempt solves the task".into()),
+            Err(why) if *solves => {
+                report.fail(*line, format!("this does not solve the task: {why}"))
+            }
+            _ => {}
+        }
+    }
+    if !task.attempts.iter().any(|it| it.solves && it.actions != solution) {
+        report.fail(line, "the task needs an `also` line with a second, different solution".into());
+    }
+    let deletes = |it: &Attempt| it.source.split_whitespace().any(|word| DELETING.contains(&word));
+    if !task.attempts.iter().any(|it| !it.solves && deletes(it)) {
+        report
+            .fail(line, "the task needs a `wrong` line that deletes what the task is about".into());
+    }
+}
+
+/// Performs `actions` at the start of a task, and waits for at most `limit` until it is solved.
+fn attempt(
+    start: &ScriptRunner,
+    task: &Task,
+    actions: &[Action],
+    limit: Duration,
+) -> Result<(), String> {
+    let mut runner = start.clone();
+    for action in actions {
+        runner.play(&addons::step(action.clone()));
+    }
+    let none = addons::step(Action::Tell);
+    runner.begin(&none);
+    runner.await_task(task.clone(), limit);
+    while !runner.go_on(u64::MAX) {}
+    failure(&none, &runner.played(&none).verdict).map_or(Ok(()), Err)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,143 @@
+//! Tasks: lesson steps that the learner performs, and the checks that decide when they are solved.
+//!
+//! ```text
+//! task                                        the commands below it are the solution
+//! $ kubectl scale deployment web --replicas=3
+//! goal 3 pod/default status.phase is Running  a state that must be reached
+//! goal $ curl -sf http://192.168.1.101:30008  a command that must succeed
+//! keep deployment/default/web spec.template   a field that must stay as it was
+//! hold 30s                                    how long the checks must hold together
+//! also $ kubectl patch …                      another solution, which only `lesson check` plays
+//! wrong $ kubectl delete deployment web       an attempt that must fail
+//! ```
+//!
+//! Invariant: a check reads the cluster's state and behavior, never what was typed, and it runs on
+//! a copy, so the learner's cluster does not notice.
+
+mod draft;
+mod evaluation;
+mod probe;
+
+use std::time::Duration;
+
+use super::{Action, Goal};
+use orrery_cluster::Cluster;
+
+pub use draft::task_draft;
+pub use evaluation::{CheckResult, Evaluation};
+pub use probe::Probe;
+
+/// How long the checks of a task must hold together, unless it has a `hold` line.
+const HOLD: Duration = Duration::from_secs(5);
+
+/// What a learner must achieve.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Task {
+    /// The `goal` and `keep` lines, in order.
+    pub checks: Vec<Check>,
+    /// How long the checks must hold together.
+    pub hold: Duration,
+    /// The `also` and `wrong` lines.
+    pub attempts: Vec<Attempt>,
+}
+
+/// One condition of a task.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Check {
+    /// The 1-based line number.
+    pub line: usize,
+    pub source: String,
+    pub condition: Condition,
+    /// Whether this is a `keep`, which holds from the start.
+    pub is_kept: bool,
+}
+
+/// What a check tests.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Condition {
+    /// The cluster is in this state.
+    State(Goal),
+    /// This command line exits with 0.
+    Command(String),
+}
+
+/// An attempt at a task that tests its checks.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Attempt {
+    /// The 1-based line number.
+    pub line: usize,
+    /// The source of its lines.
+    pub source: String,
+    /// Whether the attempt must solve the task (`also`) or must not (`wrong`).
+    pub solves: bool,
+    pub actions: Vec<Action>,
+}
+
+// No action of a script holds a float.
+impl Eq for Attempt {}
+
+/// What a check found.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Reading {
+    /// The number of matches, and the exact number required, if there is one.
+    Count(usize, Option<usize>),
+    /// A field's value; empty if it is not set.
+    Value(String),
+    /// The named object does not exist.
+    Missing,
+    /// No API server runs, so no object can be read.
+    Unavailable,
+    /// The last line of a command's output; may be empty.
+    Output(String),
+}
+
+impl Default for Task {
+    fn default() -> Self {
+        Self { checks: Vec::new(), hold: HOLD, attempts: Vec::new() }
+    }
+}
+
+impl Task {
+    /// Returns the present value of each field that must be kept.
+    pub fn baseline(&self, cluster: &Cluster) -> Vec<String> {
+        let kept = self.checks.iter().filter_map(|check| match &check.condition {
+            Condition::State(goal) if check.is_kept => {
+                Some(goal.value(cluster).unwrap_or_default())
+            }
+            _ => None,
+        });
+        kept.collect()
+    }
+
+    /// Returns the task with the values that [`Task::baseline`] read when it began.
+    #[must_use]
+    pub fn with_baseline(&self, baseline: &[String]) -> Self {
+        let (mut task, mut values) = (self.clone(), baseline.iter());
+        for check in task.checks.iter_mut().filter(|check| check.is_kept) {
+            if let Condition::State(goal) = &mut check.condition {
+                goal.require(values.next().cloned().unwrap_or_default());
+            }
+        }
+        task
+    }
+
+    /// Returns whether every check holds that needs no command.
+    pub fn has_state(&self, cluster: &Cluster) -> bool {
+        self.checks.iter().all(|check| match &check.condition {
+            Condition::State(goal) => goal.is_met(cluster),
+            Condition::Command(_) => true,
+        })
+    }
+}
+
+impl std::fmt::Display for Reading {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        match self {
+            Self::Count(found, _) => write!(f, "{found} match"),
+            Self::Value(value) => write!(f, "the value is {value:?}"),
+            Self::Missing => f.write_str("the object does not exist"),
+            Self::Unavailable => f.write_str("no API server is running"),
+            Self::Output(line) => write!(f, "the last line of output is {line:?}"),
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! Runs a command on a copy of a session, in a new shell.
+
+use std::time::Duration;
+
+use orrery_cluster::{Command, Limit, Session, StepSize, Stepped, Time};
+
+/// The time after which a command counts as failed.
+const COMMAND_MAX: Duration = Duration::from_secs(120);
+
+/// A command that runs on a copy of a session.
+#[derive(Clone, Debug)]
+pub struct Probe {
+    session: Session,
+    /// The command's number on the terminal's screen.
+    number: u64,
+    until: Time,
+}
+
+impl Probe {
+    /// Starts `line` at the present moment of `session`.
+    pub fn start(session: &Session, line: &str) -> Self {
+        let mut session = session.scratch_copy();
+        let number = session.cluster().terminal().screen().commands_end();
+        let until = session.cluster().now() + COMMAND_MAX;
+        session.execute(Command::Type { line: line.to_owned() });
+        Self { session, number, until }
+    }
+
+    /// Handles at most `events_max` events. Once the command has ended, returns whether it
+    /// succeeded, and its output.
+    pub fn go_on(&mut self, events_max: u64) -> Option<(bool, String)> {
+        for _ in 0..events_max {
+            let cluster = self.session.cluster();
+            let limit = Limit { events: 1, time: self.until.since(cluster.now()) };
+            if !cluster.terminal().busy()
+                || self.session.step(StepSize::Message, limit) == Stepped::Nothing
+            {
+                let terminal = self.session.cluster().terminal();
+                let ended = terminal.screen().command(self.number).and_then(|it| it.ended);
+                // A line that lacks a closing quote has ended without having run.
+                let succeeded =
+                    ended.is_some_and(|(_, code)| code == 0) && !terminal.is_continued();
+                return Some((succeeded, terminal.screen().output(self.number)));
+            }
+        }
+        None
+    }
+}

@@ -1,0 +1,217 @@
+//! The Markdown text of a lesson in one language.
+//!
+//! `# title` and a summary come first, then one `## heading` with its text for each `beat` or
+//! `task`. A step's text may have the parts `### Ask`, `### Goals`, `### Hint`, `### Why` and
+//! `### Recap`.
+
+use super::tokens::Token;
+use super::{LessonStep, LessonText, ScriptError};
+use orrery_bundle::{LANGUAGES, escape};
+
+/// The names of a step's parts.
+const PARTS: [&str; 5] = ["Ask", "Goals", "Hint", "Why", "Recap"];
+/// The placeholder for the answer that the cluster gave.
+pub const ANSWER: &str = "{answer}";
+
+/// The texts of a step's prediction or task in one language.
+///
+/// In every text, a line is a paragraph, a list item (`- `) or a line of code (four spaces).
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct ExerciseText {
+    pub question: String,
+    /// The value and the label of each choice. Without choices, the learner types a prediction.
+    pub choices: Vec<(String, String)>,
+    /// The name of each check.
+    pub goals: Vec<String>,
+    pub hints: Vec<String>,
+    /// The explanation that follows the answer or the solution.
+    pub why: String,
+    /// The summary at the end of the lesson.
+    pub recap: String,
+}
+
+/// The Markdown text of a whole lesson in one language.
+#[derive(Clone, Debug)]
+pub struct Translation {
+    /// 0 for English, 1 for Korean.
+    language: usize,
+    /// The source file; empty if the text is inline in the script.
+    file: String,
+    /// The line of the script or file at which the text starts.
+    first: usize,
+    text: String,
+}
+
+/// A heading with the lines below it.
+struct Section<'a> {
+    line: usize,
+    heading: &'a str,
+    lines: Vec<&'a str>,
+    parts: Vec<Section<'a>>,
+}
+
+impl Translation {
+    /// Creates a translation that starts at line `first` of the script, or comes from `file`.
+    pub fn new(
+        language: Token<'_>,
+        file: Option<Token<'_>>,
+        first: usize,
+        text: String,
+    ) -> Result<Self, ScriptError> {
+        let at = LANGUAGES.iter().position(|code| *code == language.text);
+        let at = at.ok_or_else(|| language.error("expected en or ko"))?;
+        let first = if file.is_some() { 1 } else { first };
+        let file = file.map(|file| escape::unescape(file.text)).unwrap_or_default();
+        Ok(Self { language: at, file, first, text })
+    }
+
+    fn error<T>(&self, line: usize, message: String) -> Result<T, ScriptError> {
+        Err(ScriptError { file: self.file.clone(), line, column: 1, message })
+    }
+
+    /// Sets the script's title and the text of its lesson steps in this language.
+    pub fn apply(
+        &self,
+        titles: &mut [String; 2],
+        steps: &mut [LessonStep],
+    ) -> Result<(), ScriptError> {
+        let has_parts = steps.iter().any(LessonStep::is_exercise);
+        // An older version could save such characters in a link, which must keep opening.
+        let garbled = self.text.lines().position(|line| line.contains(char::REPLACEMENT_CHARACTER));
+        if let Some(at) = garbled.filter(|_| !self.file.is_empty()) {
+            return self.error(self.first + at, "this is not UTF-8; save the file as UTF-8".into());
+        }
+        let sections = self.sections(has_parts, &mut titles[self.language]);
+        let (headings, beats) = (sections.len(), steps.len());
+        if let Some(Section { line, heading, .. }) = sections.get(beats) {
+            let heading = format!("## {heading}");
+            return self
+                .error(*line, format!("{heading:?}: one heading too many for {beats} beats"));
+        }
+        if headings < beats {
+            let line = self.first + self.text.lines().count().saturating_sub(1);
+            let message =
+                format!("{headings} headings such as `## Two more pods` for {beats} beats");
+            return self.error(line, message);
+        }
+        for (step, section) in steps.iter_mut().zip(sections) {
+            let exercise = self.exercise(step, &section)?;
+            let (heading, text) = (section.heading.to_owned(), paragraphs(&section.lines));
+            step.words[self.language] = LessonText { heading, text, exercise };
+        }
+        Ok(())
+    }
+
+    /// Splits the text at its headings. Unless it `has_parts`, `###` also begins a step.
+    fn sections(&self, has_parts: bool, title: &mut String) -> Vec<Section<'_>> {
+        let (mut found, mut is_code) = (Vec::<Section<'_>>::new(), false);
+        for (line, text) in (self.first..).zip(self.text.lines()) {
+            is_code ^= has_parts && text.starts_with("```");
+            let heading = text.trim_start_matches('#').trim();
+            let section = Section { line, heading, lines: Vec::new(), parts: Vec::new() };
+            match found.last_mut() {
+                _ if !is_code && text.starts_with("# ") => heading.clone_into(title),
+                Some(step) if !is_code && has_parts && text.starts_with("###") => {
+                    step.parts.push(section);
+                }
+                _ if !is_code && text.starts_with("##") => found.push(section),
+                Some(step) => match step.parts.last_mut() {
+                    Some(part) => part.lines.push(text),
+                    None => step.lines.push(text),
+                },
+                None => {}
+            }
+        }
+        found
+    }
+
+    /// Reads the parts of a step's text, and checks that they fit its question or task.
+    fn exercise(
+        &self,
+        step: &LessonStep,
+        section: &Section<'_>,
+    ) -> Result<ExerciseText, ScriptError> {
+        let mut found = ExerciseText::default();
+        for Section { line, heading, lines, .. } in &section.parts {
+            let text = paragraphs(lines);
+            let items = text.lines().filter_map(|line| line.strip_prefix("- "));
+            match *heading {
+                "Ask" if step.question.is_some() => {
+                    let choice = |item: &str| {
+                        let (value, label) = item.strip_prefix('`')?.split_once('`')?;
+                        Some((value.to_owned(), label.trim().to_owned()))
+                    };
+                    let Some(choices) = items.map(choice).collect() else {
+                        return self
+                            .error(*line, "a choice begins with its value in backticks".into());
+                    };
+                    let question = text.lines().filter(|line| !line.starts_with("- "));
+                    (found.question, found.choices) =
+                        (question.collect::<Vec<_>>().join("\n"), choices);
+                }
+                "Goals" if step.task.is_some() => found.goals = items.map(str::to_owned).collect(),
+                "Hint" if step.task.is_some() => found.hints.push(text),
+                "Why" if step.question.is_none() && text.contains(ANSWER) => {
+                    return self.error(*line, format!("{ANSWER} needs an `ask` line in this beat"));
+                }
+                "Why" => found.why = text,
+                "Recap" => found.recap = text,
+                "Ask" => return self.error(*line, "this beat has no `ask` line".into()),
+                "Goals" | "Hint" => return self.error(*line, "this step is not a `task`".into()),
+                other => {
+                    let name = Token { line: *line, column: 5, text: other };
+                    let error = name.unknown("a part is Ask, Goals, Hint, Why or Recap", &PARTS);
+                    return Err(ScriptError { file: self.file.clone(), ..error });
+                }
+            }
+        }
+        let (named, checks) =
+            (found.goals.len(), step.task.as_ref().map_or(0, |it| it.checks.len()));
+        if named != checks {
+            let message =
+                format!("`### Goals` names {named} of the task's {checks} goal and keep lines");
+            return self.error(section.line, message);
+        }
+        if step.question.is_some() && found.question.is_empty() {
+            return self
+                .error(section.line, "this beat asks, so it needs a question in `### Ask`".into());
+        }
+        Ok(found)
+    }
+}
+
+/// Applies the translations and returns their errors. If a lesson has only one, and no headings in
+/// its script, both languages show it.
+pub fn translate(
+    translations: &[Translation],
+    titles: &mut [String; 2],
+    steps: &mut [LessonStep],
+) -> Vec<ScriptError> {
+    let has_no_text =
+        steps.iter().all(|step| step.words[0].heading.is_empty() || step.is_exercise());
+    let errors = translations.iter().filter_map(|it| it.apply(titles, steps).err()).collect();
+    if let ([Translation { language, .. }], true) = (translations, has_no_text) {
+        titles[1 - language] = titles[*language].clone();
+        steps.iter_mut().for_each(|step| step.words[1 - language] = step.words[*language].clone());
+    }
+    errors
+}
+
+/// Joins lines into one line for each paragraph, list item and line of code.
+fn paragraphs(lines: &[&str]) -> String {
+    let (mut blocks, mut is_code, mut is_open) = (Vec::<String>::new(), false, false);
+    for line in lines {
+        let is_fence = line.starts_with("```");
+        is_code ^= is_fence;
+        let is_text = !is_fence && !line.trim().is_empty();
+        match blocks.last_mut() {
+            _ if !is_text => {}
+            _ if is_code => blocks.push(format!("    {line}")),
+            // Line breaks within a paragraph are only source formatting; the page wraps the text.
+            Some(last) if is_open && !line.starts_with("- ") => last.extend([" ", line.trim()]),
+            _ => blocks.push(line.trim().to_owned()),
+        }
+        is_open = is_text && !is_code;
+    }
+    blocks.join("\n")
+}
