@@ -30,6 +30,8 @@ pub struct Console {
     last: Option<terminal::Line>,
     /// Lines read but not yet emitted.
     pending: VecDeque<Line>,
+    /// The number of the first commands, which set a lesson up and are not shown.
+    hidden: u64,
     busy: bool,
     in_container: Option<String>,
     prompt: Option<String>,
@@ -56,9 +58,14 @@ impl Console {
         std::iter::once(started).chain(file.map(Change::Open)).collect()
     }
 
+    /// Hides the screen's lines of the first `count` command lines.
+    pub fn hide(&mut self, count: u64) {
+        self.hidden = count;
+    }
+
     /// Makes the next update resend the screen, for a new session.
     pub fn reset(&mut self) {
-        self.last = None;
+        (self.last, self.hidden) = (None, 0);
     }
 
     /// Returns the changes to the screen since the last call.
@@ -82,7 +89,7 @@ impl Console {
             }
             let mut typed = typed(session.done());
             let mut lines = Vec::new();
-            for (at, line) in new.iter().rev() {
+            for (at, line) in new.iter().rev().filter(|(_, line)| line.command >= self.hidden) {
                 match cluster.terminal().hint_at(*at) {
                     Some(hint) => lines.extend([
                         Line::plain(LineKind::Hint(Lang::Ko), &korean_hint(hint)),

@@ -10,15 +10,16 @@ use orrery_view::editor::FileView;
 use orrery_view::subject::Subject;
 
 use super::lesson::Lesson;
+use super::player::Player;
 use orrery_sim::VecSet;
 
 /// Serializes a session with the user's workspace, the script of a stashed session and the
-/// session's `lesson`, if any.
+/// session's lesson, if any.
 pub fn save_session(
     session: &Session,
     workspace: &Workspace,
     (link_position, stashed): (OpenAt, String),
-    lesson: Option<&Lesson>,
+    (lesson, player): (Option<&Lesson>, Option<&Player>),
 ) -> SavedSession {
     let session_files = files(session);
     let is_in_session = |draft: &FileView| match link_position {
@@ -41,6 +42,7 @@ pub fn save_session(
         ..scenario::Workspace::default()
     };
     lesson.into_iter().for_each(|lesson| lesson.write(&mut saved));
+    player.into_iter().for_each(|player| player.write(session, &mut saved));
     let position =
         if link_position == OpenAt::Start { OpenPosition::Start } else { OpenPosition::Here };
     let script = scenario::write(session, &saved, position);

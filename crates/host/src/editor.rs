@@ -30,6 +30,19 @@ pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic>
     pasted.chain(others.iter().map(diagnostic)).take(DIAGNOSTICS_MAX).collect()
 }
 
+/// Returns the errors of a script or a Markdown lesson; `None` for any other file.
+pub fn check_lesson(file: &str, text: &str) -> Option<Vec<Diagnostic>> {
+    let script = orrery_view::library::script_of(file, text)?;
+    let diagnostic = |error: orrery_scenario::ScriptError| {
+        let from = Caret { line: error.line as u32, col: error.column as u32 };
+        let message = SmolStr::from(error.message);
+        let to = Caret { col: u32::from(u16::MAX), ..from };
+        Diagnostic { from, to, severity: Severity::Error, message: [message.clone(), message] }
+    };
+    let errors = orrery_scenario::Script::parse(&script).1.into_iter();
+    Some(errors.take(DIAGNOSTICS_MAX).map(diagnostic).collect())
+}
+
 /// Returns the text with its pasted characters replaced, if it has any.
 pub fn correction(file: &SmolStr, text: &str) -> Option<Correction> {
     let mut found = artifacts::find(text);

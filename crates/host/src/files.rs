@@ -16,6 +16,10 @@ use orrery_view::panel::is_on_machine;
 impl EngineHost {
     /// Emits the diagnostics for a file. On a machine, only static pod manifests are checked.
     pub(super) fn check(&mut self, file: SmolStr, text: &str) {
+        if let Some(found) = editor::check_lesson(&file, text) {
+            self.out.push(Change::Correction(None));
+            return self.out.push(Change::Diagnostics(file, found));
+        }
         let is_manifest = !is_on_machine(&file) || file.contains("/manifests/");
         let found = if is_manifest { editor::check(&mut self.diagnoser, text) } else { Vec::new() };
         let correction = is_manifest.then(|| editor::correction(&file, text)).flatten();

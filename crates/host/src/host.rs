@@ -7,7 +7,7 @@ use orrery_sim::{Duration, RecordId};
 use orrery_view::clock::{self, ClockView, Speed, StepSize};
 use orrery_view::document::{NewCluster, OpenAt, SavedSession, Workspace};
 use orrery_view::download::DownloadRequest;
-use orrery_view::editor::{Caret, Suggestions};
+use orrery_view::editor::{Caret, FileView, Suggestions};
 use orrery_view::flight::StepView;
 use orrery_view::host::{Change, Host, Notice, Slice};
 use orrery_view::i18n::Lang;
@@ -27,6 +27,7 @@ use super::network::NetworkState;
 use super::open::{DocumentLoader, StashedCluster};
 use super::panels::Panels;
 use super::picture::PictureTracker;
+use super::player::Player;
 use super::raft::RaftSandbox;
 use super::throttle::ChangeThrottle;
 use super::walkthrough::WalkthroughState;
@@ -87,6 +88,8 @@ pub struct EngineHost {
     pub(super) frame: u64,
     pub(super) branches: usize,
     pub(super) walkthrough: WalkthroughState,
+    /// The lesson with predictions or tasks that is being taken.
+    pub(super) player: Option<Box<Player>>,
     pub(super) comparison: Option<Box<BranchComparison>>,
     pub(super) out: Vec<Change>,
 }
@@ -127,6 +130,7 @@ impl EngineHost {
             frame: 0,
             branches: 0,
             walkthrough: WalkthroughState::default(),
+            player: None,
             comparison: None,
             out,
         }
@@ -271,6 +275,9 @@ impl EngineHost {
     fn step_view(&self) -> StepView {
         let (session, records) = (&self.session, self.session.timeline());
         match (self.step_from, self.work) {
+            (None, Work::Idle) if self.player.is_some() && !self.sandbox.open => {
+                self.player.as_ref().map(|player| player.highlights()).unwrap_or_default()
+            }
             (Some(from), _) => steps::step(from, self.step_size, records, session.cluster()),
             (None, Work::Play) if self.speed <= Speed::REAL => {
                 steps::latest(records, session.cluster())
@@ -284,7 +291,13 @@ impl EngineHost {
         }
     }
 
+    /// Returns whether a challenge is open, whose cause the page must not name.
+    fn hides_causes(&self) -> bool {
+        self.player.as_ref().is_some_and(|player| player.hides_causes())
+    }
+
     fn inspect(&mut self) {
+        self.inspector.is_in_challenge = self.hides_causes();
         let view = self.inspector.update(&self.session, &self.pictures, &self.history);
         self.out.extend(view.map(Change::Inspector));
         if self.is_due(UpdateSlot::Clock) {
@@ -316,6 +329,7 @@ impl Host for EngineHost {
         self.dirty |= intent.concerns_cluster();
         self.needs_full_update |= intent.concerns_cluster();
         self.interrupt_autoplay(&intent);
+        self.interrupt_playback(&intent);
         match intent {
             Intent::Play if self.start_autoplay() => {}
             Intent::Play => {
@@ -360,6 +374,11 @@ impl Host for EngineHost {
             Intent::Fold(enabled) => self.sandbox.skips_heartbeats = enabled,
             Intent::Compare(other) => self.compare_with(other),
             Intent::Troupe(members) => self.set_sandbox_members(members),
+            Intent::MakeLesson(lang) => {
+                let text = scenario::task_draft(&self.session, lang == Lang::Ko);
+                self.out.push(Change::Open(FileView { name: "lesson.md".into(), text }));
+            }
+            Intent::Player(action) => self.act_in_player(action),
             Intent::Raft(action) => {
                 let commands = raft_actions::commands(&action, self.session.cluster());
                 commands.into_iter().for_each(|command| self.execute(command));
@@ -368,7 +387,8 @@ impl Host for EngineHost {
     }
 
     fn speed(&self) -> Option<Speed> {
-        (self.is_running() && self.loader.is_none()).then_some(self.speed)
+        (self.is_running() && self.loader.is_none())
+            .then(|| self.playback_speed().unwrap_or(self.speed))
     }
 
     fn run(&mut self, budget: Duration) -> Slice {
@@ -379,8 +399,9 @@ impl Host for EngineHost {
             return Slice { simulated: budget, ..Slice::default() };
         }
         let before = (self.work, self.session.cluster().moment());
-        let slice = self.advance_autoplay(budget).unwrap_or_else(|| self.run_slice(budget));
-        let seeks = self.stop_at_awaited_step() | self.catch_up();
+        let slice = self.run_playback(budget).or_else(|| self.advance_autoplay(budget));
+        let slice = slice.unwrap_or_else(|| self.run_slice(budget));
+        let seeks = self.stop_at_awaited_step() | self.catch_up() | self.evaluate_task();
         let worked = before != (self.work, self.session.cluster().moment());
         self.dirty |= worked;
         self.needs_full_update |= before.0 != self.work;
@@ -408,6 +429,8 @@ impl Host for EngineHost {
         if (dirty || read) && self.is_due(UpdateSlot::Activity) {
             self.out.push(Change::Stream(self.activity.window(&self.session)));
         }
+        let player = self.player.as_mut().and_then(|player| player.take_view());
+        self.out.extend(player.map(|view| Change::Player(Some(view.into()))));
         self.emit_comparison();
         self.emit_download();
         self.needs_full_update = false;
@@ -424,6 +447,9 @@ impl Host for EngineHost {
 
     fn panel(&mut self, topic: &Topic, lang: Lang) -> Panel {
         let running = (self.work == Work::Play).then_some(self.frame);
+        if self.hides_causes() && topic.names_faults() {
+            return Panel::default();
+        }
         self.panels.get(&self.session, topic, lang, running)
     }
 
@@ -438,7 +464,7 @@ impl Host for EngineHost {
             &self.session,
             workspace,
             (link_position, stashed),
-            self.inspector.lesson.as_ref(),
+            (self.inspector.lesson.as_ref(), self.player.as_deref()),
         )
     }
 

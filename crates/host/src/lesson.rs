@@ -1,6 +1,6 @@
 //! Lessons: the narrated steps of a script, each tied to a moment in the session.
 
-use orrery_cluster::{Branch, BranchId, Session};
+use orrery_cluster::{Branch, BranchId, Session, Style};
 use orrery_scenario::{self as scenario, LessonStep, Script, ScriptRunner};
 use orrery_view::clock;
 use orrery_view::inspector::WalkthroughView;
@@ -43,8 +43,12 @@ impl Lesson {
     pub fn view(&self, session: &Session) -> WalkthroughView {
         let narrated =
             self.steps.iter().filter_map(|lesson_step| Some((lesson_step, lesson_step.at?)));
-        let steps = narrated.map(|(lesson_step, (branch, at))| {
-            let narrated = StepContent::Lesson(Box::new(narration(lesson_step)));
+        let steps = narrated.enumerate().map(|(number, (lesson_step, (branch, at)))| {
+            let mut text = narration(lesson_step);
+            if number == 0 && text.view.is_empty() {
+                text.view = default_view(session).into();
+            }
+            let narrated = StepContent::Lesson(Box::new(text));
             let step = Step::new(instant(session.cluster(), at.time), at.position, narrated);
             let elsewhere = !is_on_active_branch(session, branch, at.position);
             Step { branch: elsewhere.then_some(clock::BranchId(branch as u32)), ..step }
@@ -52,6 +56,11 @@ impl Lesson {
         let title = self.titles.each_ref().map(|title| title.as_str().into());
         WalkthroughView { title, steps: steps.collect(), created: Vec::new(), is_ongoing: false }
     }
+}
+
+/// Returns the view of a lesson that names none, so that it does not play over the last one.
+fn default_view(session: &Session) -> &'static str {
+    if session.cluster().config().style == Style::Etcd { "raft" } else { "placement" }
 }
 
 /// Returns whether `position` on `branch` is part of the displayed branch's history.

@@ -41,6 +41,7 @@ mod objects;
 mod open;
 mod panels;
 mod picture;
+mod player;
 mod pods;
 mod raft;
 mod raft_actions;

@@ -4,7 +4,7 @@ use orrery_manifest::Diagnoser;
 use orrery_scenario::Script;
 use orrery_testkit::checkout;
 use orrery_view::editor::{ExampleView, Severity, worst};
-use orrery_view::library::{Library, SCRIPT};
+use orrery_view::library::{Library, RAFT, SCRIPT};
 
 use crate::editor::check;
 
@@ -25,7 +25,9 @@ fn group(id: &str) -> Vec<ExampleView> {
 #[test]
 fn every_lesson_reaches_its_goals_and_has_text_in_both_languages() {
     let library = library();
-    let lessons: Vec<_> = library.entries().filter(|entry| entry.file.ends_with(SCRIPT)).collect();
+    // `orrery lesson check` covers the course; see tests/engine/course.rs.
+    let narrated = library.groups.iter().filter(|group| ["lessons", RAFT].contains(&&*group.id));
+    let lessons: Vec<_> = narrated.flat_map(|group| &group.examples).collect();
     assert!(!lessons.is_empty());
     for lesson in lessons {
         let (script, errors) = Script::parse(&lesson.text);

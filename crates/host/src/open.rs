@@ -22,6 +22,7 @@ use orrery_view::subject::Subject;
 use super::document;
 use super::host::EngineHost;
 use super::lesson::Lesson;
+use super::player::{Origin, Player};
 use super::work::{Work, is_up};
 
 /// Maximum number of events handled per slice.
@@ -46,6 +47,12 @@ pub struct DocumentLoader {
     imported: Option<Imported>,
     /// True if the replay differs from that of the version that saved the document.
     differs: bool,
+    /// The first goal of a lesson that failed, with its line.
+    missed_goal: Option<String>,
+    /// The name of the library's entry that is being loaded; may be empty.
+    name: SmolStr,
+    /// The whole script of a lesson for the player. Only its set-up is replayed.
+    lesson: Option<Box<Script>>,
 }
 
 enum LoadStage {
@@ -72,12 +79,14 @@ impl DocumentLoader {
     /// Starts loading a script or URL hash. A manifest is applied to a new cluster with `seed`.
     pub fn new(text: &str, seed: u64, library: &Library) -> Result<Self, OpenError> {
         let (mut is_truncated, hash) = (false, text.trim().trim_start_matches('#'));
+        let mut id = SmolStr::default();
         let script = if let Some(manifest) = hash.strip_prefix("yaml=") {
             apply_script("manifest.yaml", &unescape(manifest), seed)
         } else if let Some(name) = hash.strip_prefix("example=") {
             let name = unescape(name);
             // Prose often continues right after a link, with `)` or a Korean particle.
             let trimmed = name.trim_end_matches(|c: char| !c.is_ascii_alphanumeric());
+            id = trimmed.into();
             let example =
                 library.named(trimmed).ok_or_else(|| OpenError::UnknownExample(name.into()))?;
             match example.name.ends_with(SCRIPT) {
@@ -96,7 +105,7 @@ impl DocumentLoader {
             // This terminates a heredoc that was cut off.
             if is_truncated { read.text + "\nEOF\n" } else { read.text }
         };
-        Self::script(script, is_truncated)
+        Ok(Self { name: id, ..Self::script(script, is_truncated)? })
     }
 
     fn script(text: String, is_truncated: bool) -> Result<Self, OpenError> {
@@ -104,7 +113,18 @@ impl DocumentLoader {
             return Err(OpenError::TooLong);
         }
         let stage = LoadStage::Parsing(Box::new(Reader::new(&text)));
-        Ok(Self { stage, text, is_truncated, stash_result: false, imported: None, differs: false })
+        let (name, lesson, imported) = (SmolStr::default(), None, None);
+        Ok(Self {
+            stage,
+            text,
+            is_truncated,
+            stash_result: false,
+            imported,
+            differs: false,
+            missed_goal: None,
+            name,
+            lesson,
+        })
     }
 
     /// Returns the progress, in percent.
@@ -147,6 +167,15 @@ impl DocumentLoader {
                         {
                             return LoadStatus::Failed(OpenError::TooLong.into());
                         }
+                        Some(step)
+                            if matches!(step.action, Action::Await(_) | Action::AwaitCheck(_)) =>
+                        {
+                            let failure =
+                                scenario::step_failure(step, &runner.played(step).verdict);
+                            let missed =
+                                failure.map(|it| format!("{}: {}: {it}", step.line, step.source));
+                            self.missed_goal = self.missed_goal.take().or(missed);
+                        }
                         _ => {}
                     }
                     match script.steps.get(*next) {
@@ -166,8 +195,13 @@ impl DocumentLoader {
         let LoadStage::Parsing(reader) = std::mem::replace(&mut self.stage, placeholder) else {
             return LoadStatus::InProgress;
         };
-        let (script, errors) = reader.end();
+        let (mut script, errors) = reader.end();
         if errors.is_empty() && !self.is_truncated {
+            if let Some(length) = Player::setup_length(&script) {
+                self.lesson = Some(Box::new(script.clone()));
+                script.steps.truncate(length);
+                script.beats.clear();
+            }
             let (runner, length) = (Box::new(ScriptRunner::switched_on(&script)), script.length());
             self.stage = LoadStage::Replaying { runner, script: Box::new(script), length, next: 0 };
             return LoadStatus::InProgress;
@@ -274,7 +308,15 @@ impl EngineHost {
         let lesson = Lesson::of(&script, &runner);
         let session = runner.into_session();
         let seed = session.cluster().config().seed;
-        let files = open_files(&script, document::files(&session));
+        let is_challenge = self.library.is_challenge(&loader.name);
+        let origin = Origin { id: loader.name, is_challenge, source: loader.text };
+        let player = loader.lesson.map(|lesson| Player::new(origin, *lesson));
+        let player = player.or_else(|| Player::restore(&script.desk, &session));
+        let mut files = document::files(&session);
+        // A lesson's set-up removes the files that would give its fault away.
+        files
+            .retain(|it| player.is_none() || session.cluster().terminal().file(&it.name).is_some());
+        let files = open_files(&script, files);
         if loader.stash_result && !is_standalone_etcd(session.cluster()) {
             self.stashed = Some(StashedCluster::Session(Box::new(session)));
         } else {
@@ -286,6 +328,7 @@ impl EngineHost {
                 document::parse_subject(&script.desk.selected),
                 is_saved_session,
             );
+            player.into_iter().for_each(|player| self.start_player(player));
         }
         if !script.desk.aside.is_empty() {
             self.stashed = Some(StashedCluster::Document(script.desk.aside));
@@ -297,6 +340,7 @@ impl EngineHost {
             terminal_input: script.desk.typing,
             error: notice,
         }));
+        self.out.extend(loader.missed_goal.map(|it| Change::Notice(Notice::Text(it.into()))));
         if let Some(imported) = loader.imported {
             self.out.push(Change::Notice(Notice::Imported(imported)));
             self.work = Work::Play;

@@ -27,7 +27,7 @@ impl EngineHost {
     pub(super) fn set_sandbox_open(&mut self, open: bool) {
         self.sandbox.open = open;
         // A lesson keeps its cluster across views.
-        if !open && !self.inspector.is_in_lesson() {
+        if !open && !self.inspector.is_in_lesson() && self.player.is_none() {
             self.set_sandbox_members(SandboxMembers::Cluster);
         }
     }
@@ -101,6 +101,7 @@ impl EngineHost {
         self.console.reset();
         self.consent = Default::default();
         self.inspector.reset();
+        self.out.extend(self.player.take().map(|_| Change::Player(None)));
         self.select(None);
         self.compare_with(None);
         self.sandbox.reset();

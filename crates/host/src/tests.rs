@@ -3,6 +3,7 @@
 mod diagnosis;
 mod editing;
 mod network;
+mod player;
 mod posters;
 mod walkthrough;
 mod workers;
@@ -38,6 +39,7 @@ struct Page {
     in_container: bool,
     flights: Vec<Flight>,
     step: StepView,
+    player: Option<std::sync::Arc<orrery_view::player::PlayerView>>,
     /// Number of "simulation is paused" notices received.
     paused_notices: usize,
 }
@@ -56,6 +58,7 @@ impl Page {
             in_container: false,
             flights: Vec::new(),
             step: StepView::default(),
+            player: None,
             paused_notices: 0,
         };
         page.work();
@@ -97,6 +100,7 @@ impl Page {
                 Change::Network(view) => self.network = (*view).clone(),
                 Change::Stream(window) => self.stream = window,
                 Change::Flights(flights) => self.flights = flights,
+                Change::Player(player) => self.player = player,
                 Change::Step(step) => self.step = step,
                 Change::Notice(Notice::AppliedWhilePaused) => self.paused_notices += 1,
                 Change::Console(ConsoleChange::Lines(lines)) => {

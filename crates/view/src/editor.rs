@@ -106,6 +106,8 @@ pub struct ExampleView {
     pub title: [SmolStr; 2],
     /// A one-sentence description in both languages; empty if the title suffices.
     pub about: [SmolStr; 2],
+    /// The name of the lesson to take again after failing this challenge; may be empty.
+    pub review: SmolStr,
     pub text: String,
 }
 

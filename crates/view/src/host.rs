@@ -23,6 +23,7 @@ use super::lanes::LanesView;
 use super::network::NetworkView;
 use super::panel::{Panel, Topic};
 use super::picture::PictureChange;
+use super::player::PlayerView;
 use super::raft::RaftView;
 use super::stream::StreamWindow;
 use super::subject::Subject;
@@ -131,6 +132,8 @@ pub enum Change {
     Seed(u64),
     /// A toast.
     Notice(Notice),
+    /// The lesson in the player, or `None` when it closes.
+    Player(Option<Arc<PlayerView>>),
 }
 
 /// A summary of an import from a real cluster.

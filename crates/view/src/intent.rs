@@ -11,6 +11,8 @@ use smol_str::SmolStr;
 use super::clock::{BranchId, Speed, StepSize};
 use super::document::NewCluster;
 use super::download::DownloadFailure;
+use super::i18n::Lang;
+use super::player::PlayerAction;
 use super::raft::{RaftAction, SandboxMembers};
 use super::story::Fault;
 use super::stream::StreamQuery;
@@ -119,6 +121,10 @@ pub enum Intent {
     Troupe(SandboxMembers),
     /// Performs an action in the Raft sandbox.
     Raft(RaftAction),
+    /// Performs an action in the lesson player.
+    Player(PlayerAction),
+    /// Opens a lesson in the editor that is drafted from the session, in this language.
+    MakeLesson(Lang),
 }
 
 impl Intent {

@@ -10,12 +10,16 @@ use smol_str::SmolStr;
 use crate::editor::{ExampleGroup, ExampleView, FileView};
 use crate::interned::intern;
 
-pub use orrery_bundle::with_translations;
+pub use orrery_bundle::{from_markdown, with_translations};
 
 /// The file extension of a lesson's script.
 pub const SCRIPT: &str = ".case";
 /// The ID of the group whose lessons play in the Raft view.
 pub const RAFT: &str = "raft";
+/// The start of the IDs of the groups that are parts of the course.
+pub const COURSE: &str = "course-";
+/// The start of the IDs of the groups of challenges.
+pub const CHALLENGES: &str = "challenges-";
 /// The file that lists the entries.
 const INDEX: &str = "index.txt";
 
@@ -42,7 +46,7 @@ impl Library {
     ///
     /// Fails as [`Library::parse`] does.
     pub fn parse_manifests(bundle: &str) -> Result<Self, String> {
-        let mut library = Self::parse_lines(bundle, |line| !line.ends_with(SCRIPT))?;
+        let mut library = Self::parse_lines(bundle, |line| !line.contains(SCRIPT))?;
         library.groups.retain(|group| !group.examples.is_empty());
         Ok(library)
     }
@@ -63,6 +67,12 @@ impl Library {
     /// Returns the file that links call `name`.
     pub fn named(&self, name: &str) -> Option<FileView> {
         self.entries().find(|entry| entry.id == name).map(file_of)
+    }
+
+    /// Returns whether the entry `name` is a challenge.
+    pub fn is_challenge(&self, name: &str) -> bool {
+        let groups = self.groups.iter().filter(|group| group.id.starts_with(CHALLENGES));
+        groups.flat_map(|group| &group.examples).any(|entry| entry.id == name)
     }
 
     /// Returns the manifest that is open on a first visit.
@@ -93,13 +103,18 @@ impl Library {
                 return Ok(());
             }
             [path, en, ko] => entry(path, [en.into(), ko.into()], read(path)?.to_owned()),
-            [path] if path.ends_with(SCRIPT) => {
+            [path] | [path, _] if path.ends_with(SCRIPT) => {
                 let stem = path.trim_end_matches(SCRIPT);
                 let script = read(path)?;
                 let texts = [read(&format!("{stem}.en.md"))?, read(&format!("{stem}.ko.md"))?];
                 let text =
                     with_translations(path, script, |path| read(path).ok().map(str::to_owned));
-                ExampleView { about: texts.map(summary), ..entry(path, texts.map(title), text) }
+                let review = columns.get(1).copied().unwrap_or_default().into();
+                ExampleView {
+                    about: texts.map(summary),
+                    review,
+                    ..entry(path, texts.map(title), text)
+                }
             }
             _ => return Err("expected NAME | ENGLISH TITLE | KOREAN TITLE, or FILE.case".into()),
         };
@@ -111,10 +126,20 @@ impl Library {
     }
 }
 
+/// Returns the script that a file holds: a script's text, or that of a Markdown lesson.
+pub fn script_of(name: &str, text: &str) -> Option<String> {
+    match name.rsplit_once('.').map(|(_, extension)| extension) {
+        Some("case" | "orrery") => Some(text.to_owned()),
+        Some("md") => from_markdown(name, text),
+        _ => None,
+    }
+}
+
 fn entry(path: &str, title: [SmolStr; 2], text: String) -> ExampleView {
     let file = path.rsplit('/').next().unwrap_or(path);
     let id = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
-    ExampleView { id: id.into(), file: file.into(), title, about: Default::default(), text }
+    let (about, review) = Default::default();
+    ExampleView { id: id.into(), file: file.into(), title, about, review, text }
 }
 
 fn file_of(entry: &ExampleView) -> FileView {

@@ -49,6 +49,21 @@ pub enum Topic {
     NoLogs(Subject),
 }
 
+impl Topic {
+    /// Returns whether the panel names the cause of a fault, which a challenge must hide.
+    pub const fn names_faults(&self) -> bool {
+        !matches!(
+            self,
+            Self::Resources(_)
+                | Self::Table(_)
+                | Self::Usage(_)
+                | Self::Logs(_)
+                | Self::NoLogs(..)
+                | Self::Cloud
+        )
+    }
+}
+
 /// The state of the filter controls above a panel.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Filter {

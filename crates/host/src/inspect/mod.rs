@@ -51,6 +51,8 @@ pub struct Inspector {
     causes: Option<(Subject, BranchId, Vec<Step>)>,
     /// Whether a drill hides causes, with the number of commands and the second it was checked at.
     drill: (bool, (usize, u64)),
+    /// Whether a challenge hides causes as a drill does.
+    pub is_in_challenge: bool,
     /// The summary that the page has.
     summary: Vec<Section>,
 }
@@ -154,7 +156,7 @@ impl Inspector {
         let cluster = session.cluster();
         let at = (session.done().len(), instant(cluster, cluster.now()).as_secs());
         if self.subject.is_some() && (self.key.is_none() || at != self.drill.1) {
-            let is_hidden = diagnosis::is_drill_unsolved(cluster);
+            let is_hidden = self.is_in_challenge || diagnosis::is_drill_unsolved(cluster);
             self.key.take_if(|_| is_hidden != self.drill.0);
             self.drill = (is_hidden, at);
         }

@@ -3,7 +3,7 @@
 pub mod behavior;
 mod cloud;
 mod logs;
-mod machine;
+pub mod machine;
 mod tables;
 #[cfg(test)]
 mod tests;

@@ -6,6 +6,7 @@ use orrery_api::Value;
 use orrery_view::editor::ExampleView;
 use orrery_view::intent::SeekTo;
 use orrery_view::library::SCRIPT;
+use orrery_view::player::PlayerAction;
 use orrery_view::share::placeholder;
 use orrery_view::walkthrough::StepContent;
 
@@ -24,6 +25,16 @@ fn texts(name: &str, texts: &[smol_str::SmolStr; 2]) -> String {
 fn lesson(page: &mut Page, entry: &ExampleView) -> String {
     page.send(Intent::Open(entry.text.clone()));
     page.work();
+    let about = texts("about", &entry.about);
+    if page.player.is_some() {
+        // A later step of the course would give a prediction away.
+        page.send(Intent::Player(PlayerAction::Next));
+        let (player, map) = (page.player.as_ref().unwrap(), placeholder(&page.picture));
+        let (steps, view) = (player.total, player.step.shows.first().map_or("", |it| it));
+        return format!(
+            "{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n"
+        );
+    }
     let steps = page.inspector.as_ref().unwrap().steps().to_vec();
     let StepContent::Lesson(first) = &steps[0].content else { panic!("{}", entry.id) };
     let is_telling = |picture: &Picture| match first.view.as_str() {
@@ -37,7 +48,7 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
             break;
         }
     }
-    let (about, map) = (texts("about", &entry.about), placeholder(&page.picture));
+    let map = placeholder(&page.picture);
     let (steps, view) = (steps.len(), &first.view);
     format!("{about}      steps: {steps},\n      view: \"{view}\",\n      map: \"{map}\",\n")
 }

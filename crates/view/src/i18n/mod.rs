@@ -10,6 +10,7 @@
 
 mod chrome;
 mod compare;
+mod course;
 mod dashboards;
 mod deprecated;
 mod document;

@@ -1,0 +1,211 @@
+//! The lesson player: plays a lesson with predictions or tasks one step at a time.
+//!
+//! - `actions`: what the learner's actions do; `playback`: plays a step and evaluates a task.
+//! - `progress`: saves and restores the player; `view`: what the page shows; `drill`: drills.
+//!
+//! Invariant: a step plays from the end of the step before it, as the script wrote it. Whatever the
+//! learner changed in between remains on a branch of its own.
+
+mod actions;
+mod drill;
+mod playback;
+mod progress;
+mod view;
+
+use std::sync::Arc;
+
+use smol_str::SmolStr;
+
+use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session};
+use orrery_scenario::{Action, CheckResult, Evaluation, LessonStep, Script};
+use orrery_view::player::{Outcome, Phase};
+use playback::Playback;
+
+/// The lesson that is being taken, and the learner's progress in it.
+pub struct Player {
+    origin: Origin,
+    script: Arc<Script>,
+    /// One record for each step reached.
+    records: Vec<Record>,
+    /// The index of the step shown.
+    current: usize,
+    /// The step that is playing.
+    playback: Option<Box<Playback>>,
+    /// The evaluation of the present task that is under way.
+    evaluation: Option<Box<Evaluation>>,
+    /// The position of the last evaluation.
+    evaluated: Option<Position>,
+    /// The last result of each of the present task's checks.
+    results: Vec<Option<CheckResult>>,
+    /// The description of a drill's fault, which follows its explanation.
+    fault: [String; 2],
+    /// Whether the page lacks the present view.
+    is_changed: bool,
+}
+
+/// Where a lesson comes from.
+#[derive(Clone, Debug, Default)]
+pub struct Origin {
+    /// The lesson's name in the library; empty for any other lesson.
+    pub id: SmolStr,
+    /// Whether the learner must find a fault, so that the page must not name it.
+    pub is_challenge: bool,
+    /// The script's text.
+    pub source: String,
+}
+
+/// What happened in one step.
+#[derive(Clone, Debug)]
+struct Record {
+    start: Position,
+    /// Where the step's own actions ended, or its solution.
+    end: Option<Position>,
+    /// The branch of the learner's last attempt at a task.
+    attempt: Option<BranchId>,
+    guess: Option<String>,
+    answer: Option<String>,
+    outcome: Option<Outcome>,
+    /// Whether a task is over. *Reset* reopens it and keeps its outcome.
+    is_over: bool,
+    /// The number of hints shown.
+    hints: usize,
+    /// The values that the task must keep.
+    baseline: Vec<String>,
+    /// Why the step failed to play.
+    error: Option<String>,
+}
+
+/// An exact place in a session.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+struct Position {
+    branch: BranchId,
+    moment: Moment,
+    /// The number of commands applied, since several may share a moment.
+    commands: usize,
+}
+
+impl Position {
+    fn of(session: &Session) -> Self {
+        let moment = session.cluster().moment();
+        Self { branch: session.active(), moment, commands: session.done().len() }
+    }
+
+    /// Moves `session` here.
+    fn seek(self, session: &mut Session) {
+        let issued = session.branches().get(self.branch).map_or(0, |it| it.issued_by(self.moment));
+        session.seek_exact(self.branch, self.moment, issued.saturating_sub(self.commands));
+        session.settle();
+    }
+
+    /// Returns whether the present moment of `session` follows from this position.
+    fn leads_to(self, session: &Session) -> bool {
+        let time = self.moment.time;
+        let mut ancestry = Branch::ancestry(session.branches(), session.active());
+        session.cluster().now() >= time
+            && session.done().len() >= self.commands
+            && ancestry.any(|(branch, until)| branch == self.branch && until.time >= time)
+    }
+}
+
+impl Record {
+    const fn new(start: Position) -> Self {
+        Self {
+            start,
+            end: None,
+            attempt: None,
+            guess: None,
+            answer: None,
+            outcome: None,
+            is_over: false,
+            hints: 0,
+            baseline: Vec::new(),
+            error: None,
+        }
+    }
+}
+
+impl Player {
+    /// Returns the number of a script's steps that set its lesson up, or `None` if the script needs
+    /// no player because it has no prediction and no task.
+    pub fn setup_length(script: &Script) -> Option<usize> {
+        let is_played = script.beats.iter().any(LessonStep::is_exercise)
+            && script.beats.iter().all(|step| step.at.is_none());
+        Some(beats(script).next().filter(|_| is_played)? + 1)
+    }
+
+    /// Creates a player that has reached no step yet.
+    pub fn new(origin: Origin, script: Script) -> Self {
+        Self {
+            origin,
+            script: Arc::new(script),
+            records: Vec::new(),
+            current: 0,
+            playback: None,
+            evaluation: None,
+            evaluated: None,
+            results: Vec::new(),
+            fault: Default::default(),
+            is_changed: true,
+        }
+    }
+
+    fn step(&self) -> &LessonStep {
+        &self.script.beats[self.current]
+    }
+
+    fn record(&self) -> &Record {
+        &self.records[self.current]
+    }
+
+    fn record_mut(&mut self) -> &mut Record {
+        self.is_changed = true;
+        &mut self.records[self.current]
+    }
+
+    fn phase(&self) -> Phase {
+        let (step, record) = (self.step(), self.record());
+        match (&step.task, record.end) {
+            _ if self.playback.is_some() => Phase::Playing,
+            (Some(_), _) if !record.is_over => Phase::Working,
+            (None, None) => Phase::Predicting,
+            _ => Phase::Done,
+        }
+    }
+
+    /// Returns whether the page must not name the cluster's faults: a challenge is still open.
+    pub fn hides_causes(&self) -> bool {
+        self.origin.is_challenge && self.records.iter().all(|record| record.outcome.is_none())
+    }
+
+    /// Returns the number of commands that set the lesson up.
+    pub fn setup_commands(&self) -> usize {
+        self.records.first().filter(|_| !self.is_drill()).map_or(0, |record| record.start.commands)
+    }
+}
+
+/// Returns the index in `script.steps` of each `beat` and `task`.
+fn beats(script: &Script) -> impl Iterator<Item = usize> {
+    let steps = script.steps.iter().enumerate();
+    steps.filter(|(_, step)| matches!(step.action, Action::Beat(_))).map(|(at, _)| at)
+}
+
+/// Returns whether a command only looks at the cluster, so that nothing is lost if it is dropped.
+fn is_reading(issued: &IssuedCommand) -> bool {
+    const KUBECTL: [&str; 7] = ["get", "describe", "logs", "top", "explain", "events", "version"];
+    const OTHERS: [&str; 8] = ["cat", "ls", "grep", "head", "tail", "wc", "clear", "help"];
+    let Command::Type { line } = &*issued.command else {
+        return *issued.command == Command::Interrupt;
+    };
+    let reads = |part: &str| {
+        let words: Vec<&str> = part.split_whitespace().collect();
+        match words[..] {
+            ["kubectl" | "k", "-n", _, verb, ..] | ["kubectl" | "k", verb, ..] => {
+                KUBECTL.contains(&verb)
+            }
+            ["etcdctl", verb, ..] => matches!(verb, "get" | "endpoint"),
+            [program, ..] => OTHERS.contains(&program),
+            [] => true,
+        }
+    };
+    !line.contains(['>', '`', '(']) && line.split(['|', ';', '&']).all(reads)
+}

@@ -1,0 +1,200 @@
+//! The player's share of each frame: playing a step's actions, and evaluating a task.
+
+use std::ops::Range;
+
+use super::{Player, Position, beats};
+use crate::host::EngineHost;
+use crate::work::Work;
+use orrery_cluster::{Cluster, Command, Session, Time};
+use orrery_scenario::{Evaluation, ScriptRunner, step_failure};
+use orrery_sim::Duration;
+use orrery_view::clock::Speed;
+use orrery_view::editor::FileView;
+use orrery_view::host::{Change, Slice};
+use orrery_view::intent::Intent;
+use orrery_view::panel::is_on_machine;
+use orrery_view::player::{Outcome, Phase};
+
+/// Maximum number of events per slice while the learner watches, and otherwise.
+const SLICE: (u64, u64) = (16, 128);
+/// The simulated time between two evaluations of a task while time plays.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// The time for which a running command delays the evaluation of a task.
+const COMMAND_GRACE: Duration = Duration::from_secs(3);
+
+/// A step whose own actions are being played.
+pub struct Playback {
+    runner: ScriptRunner,
+    /// The indices of the script's steps that have not begun.
+    steps: Range<usize>,
+    /// The index of the step that began last.
+    begun: Option<usize>,
+    started: Time,
+    /// Whether the learner watches. If not, it plays as fast as it can and the next step follows.
+    is_watched: bool,
+}
+
+impl Playback {
+    /// Prepares the present step, at whose start `session` is.
+    pub(super) fn new(player: &Player, session: &Session, is_watched: bool) -> Self {
+        let script = &player.script;
+        let reached = player.records[..=player.current].iter();
+        let starts = reached.map(|record| (record.start.branch, record.start.moment)).collect();
+        let mut runner = ScriptRunner::resume(script, session.clone(), starts);
+        runner.enter(player.step());
+        // The next `beat` is included, because it lets this step's last action take effect.
+        let mut bounds = beats(script).skip(player.current).map(|at| at + 1);
+        let mut next = || bounds.next().unwrap_or(script.steps.len());
+        let started = session.cluster().now();
+        Self { runner, steps: next()..next(), begun: None, started, is_watched }
+    }
+}
+
+impl Player {
+    /// Plays at most `events_max` events of the step. Returns whether it has ended.
+    fn play(&mut self, session: &mut Session, events_max: u64) -> bool {
+        let Some(playback) = &mut self.playback else { return true };
+        let Playback { runner, steps, begun, .. } = &mut **playback;
+        runner.swap_session(session);
+        let is_idle = runner.go_on(events_max);
+        let has_ended = is_idle && Range::is_empty(steps);
+        if let Some(step) = begun.take_if(|_| is_idle).map(|at| &self.script.steps[at]) {
+            let error = step_failure(step, &runner.played(step).verdict);
+            let record = &mut self.records[self.current];
+            record.error = record.error.take().or(error.map(|it| format!("{}: {it}", step.line)));
+        }
+        if is_idle && !has_ended && runner.begin(&self.script.steps[steps.start]) {
+            *begun = steps.next();
+        }
+        runner.swap_session(session);
+        has_ended
+    }
+
+    /// Continues or starts an evaluation of the task. Returns whether one is under way.
+    fn evaluate(&mut self, session: &Session, is_playing: bool) -> bool {
+        let here = Position::of(session);
+        let Some(evaluation) = &mut self.evaluation else {
+            let is_stale = self.evaluated.is_none_or(|last| match is_playing {
+                true => {
+                    last.branch != here.branch
+                        || here.moment.time >= last.moment.time + CHECK_INTERVAL
+                }
+                false => last != here,
+            });
+            // A moment before the task, or before its fault, must not solve it.
+            let is_valid = !session.is_seeking() && self.record().start.leads_to(session);
+            let is_valid = is_valid && !is_mid_command(session.cluster());
+            let Some(task) = self.step().task.as_ref().filter(|_| is_stale && is_valid) else {
+                return false;
+            };
+            let task = task.with_baseline(&self.record().baseline);
+            self.evaluation = Some(Box::new(Evaluation::start(&task, session, true)));
+            self.evaluated = Some(here);
+            return true;
+        };
+        let Some(is_solved) = evaluation.go_on(SLICE.0 * 2) else { return true };
+        self.is_changed |= self.results != evaluation.results();
+        self.results = evaluation.results().to_vec();
+        self.evaluation = None;
+        if is_solved && self.phase() == Phase::Working {
+            let record = self.record_mut();
+            record.outcome.get_or_insert(Outcome::Solved);
+            record.is_over = true;
+        }
+        // The cluster may have changed meanwhile.
+        !is_playing
+    }
+}
+
+/// Returns whether a command has just begun, so that the rest of its line may undo what its start
+/// has achieved. One that runs for longer, such as a watch, must not hold the checks up.
+fn is_mid_command(cluster: &Cluster) -> bool {
+    let screen = cluster.terminal().screen();
+    let last = screen.commands_end().checked_sub(1).and_then(|last| screen.command(last));
+    cluster.terminal().busy() && last.is_some_and(|it| cluster.now() < it.started + COMMAND_GRACE)
+}
+
+impl EngineHost {
+    /// Returns the speed of a step that plays. It rises with the time that has passed, so that a
+    /// short step can be followed and five minutes take a few seconds.
+    pub(crate) fn playback_speed(&self) -> Option<Speed> {
+        let playback = self.player.as_ref()?.playback.as_ref()?;
+        let elapsed = self.session.cluster().now().since(playback.started);
+        Some(Speed { thousandths: 1000 + elapsed.as_millis().min(600_000) as u32 })
+    }
+
+    /// Plays one slice of the step that is playing; `None` if there is none.
+    pub(crate) fn run_playback(&mut self, budget: Duration) -> Option<Slice> {
+        let playback = self.player.as_ref()?.playback.as_ref()?;
+        let is_watched = playback.is_watched;
+        if is_watched && (budget.is_zero() || self.work != Work::Play) {
+            return Some(Slice::default());
+        }
+        let before = self.session.cluster().now();
+        self.continue_playback(if is_watched { SLICE.0 } else { SLICE.1 });
+        let simulated =
+            self.session.cluster().now().since(before.min(self.session.cluster().now()));
+        Some(Slice { simulated, busy: !is_watched || simulated.is_zero(), ..Slice::default() })
+    }
+
+    /// Finishes the step that is playing before an intent that would mix with its actions.
+    pub(crate) fn interrupt_playback(&mut self, intent: &Intent) {
+        let moves = matches!(intent, Intent::Seek(_) | Intent::Step { .. } | Intent::Branch(_));
+        let writes = matches!(intent, Intent::Interrupt | Intent::Save { .. });
+        if moves || writes || intent.is_command() {
+            self.finish_playback();
+        }
+    }
+
+    /// Plays the rest of the step that is playing at once. Returns whether there was one.
+    pub(crate) fn finish_playback(&mut self) -> bool {
+        let is_playing = |host: &Self| host.player.as_ref().is_some_and(|it| it.playback.is_some());
+        let was_playing = is_playing(self);
+        while is_playing(self) {
+            self.continue_playback(u64::MAX);
+        }
+        was_playing
+    }
+
+    fn continue_playback(&mut self, events_max: u64) {
+        let Some(mut player) = self.player.take() else { return };
+        self.dirty = true;
+        let has_ended = player.play(&mut self.session, events_max);
+        if let Some(playback) = player.playback.take_if(|_| has_ended) {
+            let record = player.record_mut();
+            record.answer = playback.runner.answer().map(str::to_owned);
+            // Later steps continue from the first end, so showing a solution again must keep it.
+            record.end.get_or_insert(Position::of(&self.session));
+            record.is_over = true;
+            self.work = Work::Idle;
+            if playback.is_watched {
+                self.open_files_since(player.record().start);
+            } else {
+                self.enter_step(&mut player);
+            }
+        }
+        self.player = Some(player);
+    }
+
+    /// Opens the workstation's files that a step has written since `start`, and has not removed.
+    fn open_files_since(&mut self, start: Position) {
+        let terminal = self.session.cluster().terminal();
+        for issued in self.session.done().iter().skip(start.commands) {
+            if let Command::Write { name, text } = &*issued.command
+                && !is_on_machine(name)
+                && terminal.file(name).is_some()
+            {
+                self.out.push(Change::Open(FileView { name: name.into(), text: text.clone() }));
+            }
+        }
+    }
+
+    /// Evaluates the present task for one slice. Returns whether that work goes on.
+    pub(crate) fn evaluate_task(&mut self) -> bool {
+        let is_playing = self.work != Work::Idle;
+        let player = self.player.as_mut().filter(|player| player.playback.is_none());
+        // A solved task keeps the results that solved it.
+        let player = player.filter(|it| it.phase() == Phase::Working || it.results.contains(&None));
+        player.is_some_and(|player| player.evaluate(&self.session, is_playing))
+    }
+}

@@ -1,0 +1,120 @@
+//! Saves the player's state as the `progress` lines of a session, and restores it.
+//!
+//! ```text
+//! progress lesson current=1 id=silent-node
+//! progress step start=0/20000000/12620/3 end=0/25000000/14000/4 guess=True answer=True over=
+//! ```
+//!
+//! A position is a branch, the microseconds since power-on, an event count and a command count.
+//! Values are percent-encoded. Unknown keys are ignored.
+
+use super::{Origin, Player, Position, Record};
+use orrery_cluster::{Moment, Session, Time};
+use orrery_scenario::{Script, Workspace, escape_token, unescape};
+use orrery_sim::Duration;
+use orrery_view::player::Outcome;
+
+/// The `KEY=VALUE` fields of a line.
+struct Fields<'a>(&'a str);
+
+impl Fields<'_> {
+    fn all(&self, key: &str) -> Vec<String> {
+        let fields = self.0.split(' ').filter_map(|field| field.split_once('='));
+        fields.filter(|(name, _)| *name == key).map(|(_, value)| unescape(value)).collect()
+    }
+
+    fn get(&self, key: &str) -> Option<String> {
+        self.all(key).pop()
+    }
+
+    fn number(&self, key: &str) -> Option<usize> {
+        self.get(key)?.parse().ok()
+    }
+
+    /// Reads a position, if the session has it.
+    fn position(&self, key: &str, session: &Session) -> Option<Position> {
+        let text = self.get(key)?;
+        let numbers: Option<Vec<u64>> = text.split('/').map(|it| it.parse().ok()).collect();
+        let [branch, micros, position, commands] = numbers?[..] else { return None };
+        let (start, branch) = (session.cluster().config().start, usize::try_from(branch).ok()?);
+        let head = session.branches().get(branch)?.head();
+        let time = start + Duration::from_micros(micros).min(head.time.since(start));
+        Some(Position { branch, moment: Moment { position, time }, commands: commands as usize })
+    }
+}
+
+impl Position {
+    fn format(self, start: Time) -> String {
+        let Self { branch, moment: Moment { position, time }, commands } = self;
+        format!("{branch}/{}/{position}/{commands}", time.since(start).as_micros())
+    }
+}
+
+/// Formats a line from its name and the fields that have a value.
+fn line(name: &str, fields: impl IntoIterator<Item = (&'static str, Option<String>)>) -> String {
+    let field =
+        |(key, value): (&str, Option<String>)| Some(format!(" {key}={}", escape_token(&value?)));
+    fields.into_iter().filter_map(field).fold(name.to_owned(), |line, field| line + &field)
+}
+
+impl Player {
+    /// Writes the lesson and the progress in it into a workspace that is being saved.
+    pub fn write(&self, session: &Session, workspace: &mut Workspace) {
+        let (start, flag) = (session.cluster().config().start, |on: bool| on.then(String::new));
+        let Origin { id, is_challenge, source } = &self.origin;
+        workspace.lesson.clone_from(source);
+        let lesson = [
+            ("current", Some(self.current.to_string())),
+            ("id", Some(id.to_string())),
+            ("challenge", flag(*is_challenge)),
+        ];
+        workspace.progress.push(line("lesson", lesson));
+        for record in &self.records {
+            let fields = [
+                ("start", Some(record.start.format(start))),
+                ("end", record.end.map(|end| end.format(start))),
+                ("attempt", record.attempt.map(|branch| branch.to_string())),
+                ("guess", record.guess.clone()),
+                ("answer", record.answer.clone()),
+                ("solved", flag(record.outcome == Some(Outcome::Solved))),
+                ("shown", flag(record.outcome == Some(Outcome::Shown))),
+                ("over", flag(record.is_over)),
+                ("hints", Some(record.hints.to_string())),
+            ];
+            let kept = record.baseline.iter().map(|value| ("kept", Some(value.clone())));
+            workspace.progress.push(line("step", fields.into_iter().chain(kept)));
+        }
+    }
+
+    /// Restores the player of a saved session; `None` if it has none, or that is damaged.
+    pub fn restore(workspace: &Workspace, session: &Session) -> Option<Self> {
+        let (lesson, steps) = workspace.progress.split_first()?;
+        let (script, errors) = Script::parse(&workspace.lesson);
+        Self::setup_length(&script).filter(|_| errors.is_empty())?;
+        let lesson = Fields(lesson);
+        let record = |fields: Fields<'_>| {
+            let outcomes = [("solved", Outcome::Solved), ("shown", Outcome::Shown)];
+            Some(Record {
+                end: fields.position("end", session),
+                attempt: fields.number("attempt"),
+                guess: fields.get("guess"),
+                answer: fields.get("answer"),
+                outcome: outcomes.into_iter().find_map(|(key, it)| fields.get(key).map(|_| it)),
+                is_over: fields.get("over").is_some(),
+                hints: fields.number("hints")?,
+                baseline: fields.all("kept"),
+                ..Record::new(fields.position("start", session)?)
+            })
+        };
+        let steps = steps.iter().take(script.beats.len());
+        let records: Vec<Record> = steps.map(|it| record(Fields(it))).collect::<Option<_>>()?;
+        let current = lesson.number("current").filter(|current| *current < records.len())?;
+        let origin = Origin {
+            id: lesson.get("id")?.into(),
+            is_challenge: lesson.get("challenge").is_some(),
+            source: workspace.lesson.clone(),
+        };
+        let checks = script.beats[current].task.as_ref().map_or(0, |task| task.checks.len());
+        Some(Self { records, current, results: vec![None; checks], ..Self::new(origin, script) })
+    }
+}

@@ -1,0 +1,192 @@
+//! Tests of the lesson player.
+
+use orrery_view::document::{OpenAt, Workspace};
+use orrery_view::i18n::Lang;
+use orrery_view::intent::SeekTo;
+use orrery_view::library::{CHALLENGES, COURSE};
+use orrery_view::panel::Topic;
+use orrery_view::player::{Outcome, Phase, PlayerAction, PlayerStep};
+
+use super::*;
+
+const LESSON: &str = "cluster bare\nnodes 2\n$ kubectl create deployment web --image=nginx\n\
+    beat Start\nwait 5s\n\
+    beat Scale\nask ? pod/default\n$ kubectl scale deployment web --replicas=2\nwait 5s\n\
+    task Namespace\n$ kubectl create namespace dev\ngoal namespace/dev\n\
+    keep deployment/default/web spec.replicas\n\
+    beat After\nask ? namespace\n";
+
+impl Page {
+    fn open(&mut self, document: &str) {
+        self.send(Intent::Open(document.to_owned()));
+        self.work();
+    }
+
+    fn step(&self) -> &PlayerStep {
+        &self.player.as_ref().unwrap().step
+    }
+
+    /// Performs an action, and lets the step play that it starts.
+    fn act(&mut self, action: PlayerAction) {
+        self.send(Intent::Player(action));
+        self.watch();
+    }
+
+    fn watch(&mut self) {
+        while self.step().phase == Phase::Playing {
+            self.host.run(Duration::from_secs(1));
+            self.drain();
+        }
+    }
+
+    fn enter(&mut self, line: &str) {
+        self.send(Intent::Type(line.into()));
+        self.play(2);
+        self.work();
+    }
+
+    fn at_task() -> Self {
+        let mut page = Self::new();
+        page.open(LESSON);
+        page.watch();
+        for action in [PlayerAction::Next, PlayerAction::Predict("1".into()), PlayerAction::Next] {
+            page.act(action);
+        }
+        page
+    }
+
+    fn branches(&self) -> usize {
+        self.host.session.branches().len()
+    }
+}
+
+#[test]
+fn a_prediction_comes_first_and_reading_starts_no_branch() {
+    let mut page = Page::new();
+    page.open(LESSON);
+    page.watch();
+    assert!(page.output.is_empty(), "the set-up is hidden");
+    page.act(PlayerAction::Next);
+    page.act(PlayerAction::Next);
+    assert_eq!((page.step().phase, &page.step().prediction), (Phase::Predicting, &None));
+    page.enter("kubectl get pods | grep web");
+    page.act(PlayerAction::Predict("1".into()));
+    let prediction = page.step().prediction.clone().unwrap();
+    assert_eq!((prediction.answer.as_str(), prediction.is_right, page.branches()), ("2", false, 1));
+}
+
+#[test]
+fn later_steps_continue_from_the_solution_and_the_attempt_stays() {
+    let mut page = Page::at_task();
+    page.enter("kubectl create namespace dev; kubectl create ns other; kubectl scale deploy web --replicas=1");
+    let checks: Vec<bool> = page.step().checks.iter().flatten().map(|it| it.holds).collect();
+    assert_eq!((page.step().phase, checks), (Phase::Working, vec![true, false]));
+    page.enter("kubectl scale deployment web --replicas=2");
+    assert_eq!(page.player.as_ref().unwrap().outcome, Some(Outcome::Solved));
+    page.act(PlayerAction::Next);
+    page.act(PlayerAction::Predict(String::new()));
+    assert_eq!(
+        (page.step().prediction.as_ref().unwrap().answer.as_str(), page.branches()),
+        ("5", 2)
+    );
+}
+
+#[test]
+fn a_shown_solution_never_counts_as_solved() {
+    let mut page = Page::at_task();
+    page.enter("kubectl create namespace wrong");
+    page.act(PlayerAction::ShowSolution);
+    assert_eq!((page.step().phase, page.branches()), (Phase::Done, 2));
+    page.act(PlayerAction::Reset);
+    assert_eq!(page.step().phase, Phase::Working);
+    page.enter("kubectl create namespace dev");
+    assert_eq!((page.step().phase, page.step().outcome), (Phase::Done, Some(Outcome::Shown)));
+}
+
+#[test]
+fn a_link_replays_the_attempt_and_the_lesson_goes_on() {
+    let mut page = Page::at_task();
+    page.enter("kubectl scale deployment web --replicas=3");
+    let link = page.host.save(&Workspace::default(), OpenAt::Current).hash;
+    let mut other = Page::new();
+    other.open(&link);
+    assert_eq!(other.player, page.player);
+    other.act(PlayerAction::GoTo(1));
+    assert_eq!(other.step().prediction.as_ref().unwrap().guess, "1");
+    other.act(PlayerAction::Next);
+    other.enter("kubectl create namespace dev; kubectl scale deployment web --replicas=2");
+    assert_eq!(other.step().outcome, Some(Outcome::Solved));
+}
+
+#[test]
+fn a_stored_attempt_opens_and_can_be_finished() {
+    let path = orrery_testkit::checkout().join("tests/recordings/links/attempt.link");
+    let mut page = Page::new();
+    page.open(std::fs::read_to_string(path).unwrap().trim());
+    assert_eq!((page.player.as_ref().unwrap().current, page.step().phase), (2, Phase::Working));
+    page.enter("kubectl create namespace dev; kubectl scale deployment web --replicas=2");
+    assert_eq!(page.step().outcome, Some(Outcome::Solved));
+}
+
+#[test]
+fn a_challenge_hides_its_cause_and_cannot_be_rewound_away() {
+    let mut page = Page::new();
+    page.open("example=image-pull");
+    page.watch();
+    page.act(PlayerAction::Next);
+    let pod = page.picture.pods.values().find(|pod| pod.status.contains("Image")).unwrap();
+    let topic = Topic::Diagnosis(pod.subject());
+    assert!(page.host.panel(&topic, Lang::En).blocks.is_empty());
+    page.send(Intent::Seek(SeekTo::Start));
+    page.work();
+    assert_eq!(page.step().phase, Phase::Working);
+    page.send(Intent::Seek(SeekTo::Now));
+    page.work();
+    page.send(Intent::Player(PlayerAction::Leave));
+    assert!(!page.host.panel(&topic, Lang::En).blocks.is_empty());
+}
+
+#[test]
+fn a_drill_has_hints_and_names_its_fault_only_in_the_debrief() {
+    let mut page = Page::new();
+    page.send(Intent::Drill("kubelet-stopped".into()));
+    page.act(PlayerAction::Hint);
+    page.enter("ssh node-1");
+    let texts = &page.step().texts[1];
+    assert_eq!((texts.hints.len(), texts.why.as_str()), (1, ""));
+    assert!(page.host.panel(&Topic::Machine, Lang::En).blocks.is_empty());
+    page.enter("exit");
+    page.enter("for n in 1 2 3; do ssh node-$n systemctl start kubelet; done");
+    page.play(20);
+    assert_eq!(page.step().outcome, Some(Outcome::Solved));
+    assert!(page.step().texts[0].why.contains("kubelet on node-"), "{:?}", page.step());
+}
+
+#[test]
+fn a_missed_goal_is_reported_with_its_line() {
+    let mut page = Page::new();
+    page.open("cluster bare\nbeat A\ngoal namespace/nosuch\nbeat B\nask seconds\n");
+    page.watch();
+    assert!(page.step().error.as_ref().unwrap().starts_with("3: the goal was not met"));
+}
+
+#[test]
+fn the_whole_course_plays_to_its_end() {
+    let library = crate::library_tests::library();
+    let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
+    let mut page = Page::new();
+    for entry in library.groups.iter().filter(|it| is_course(&it.id)).flat_map(|it| &it.examples) {
+        page.open(&format!("example={}", entry.id));
+        loop {
+            let player = page.player.clone().unwrap();
+            assert_eq!(player.step.error, None, "{}", entry.id);
+            page.send(Intent::Player(match player.step.phase {
+                Phase::Predicting => PlayerAction::Predict(String::new()),
+                Phase::Working => PlayerAction::ShowSolution,
+                Phase::Done if player.current + 1 == player.total => break,
+                Phase::Playing | Phase::Done => PlayerAction::Next,
+            }));
+        }
+        assert_eq!(page.player.as_ref().unwrap().outcome, Some(Outcome::Shown), "{}", entry.id);
+    }
+}

@@ -1,0 +1,70 @@
+//! Messages for the course: the Learn view, the lesson player and the exam.
+
+use super::{messages, phrases};
+
+messages! {
+    view_learn = "Learn", "학습";
+    learn_title = "Learn Kubernetes on a cluster you can pause, rewind and break.",
+        "멈추고, 되감고, 고장 낼 수 있는 클러스터로 쿠버네티스를 배웁니다.";
+    learn_about = "It is simulated in this tab, with nothing to install. In each lesson you \
+         predict, watch, read why, and then do it yourself.",
+        "이 탭에서 시뮬레이션하므로 설치할 것이 없습니다. 레슨마다 예측하고, 지켜보고, 이유를 읽은 \
+         뒤 직접 해 봅니다.";
+    learn_masters = "On each master", "마스터";
+    learn_workers = "On each worker", "워커";
+    learn_first = "Start here", "여기서 시작";
+    learn_last = "Where you stopped", "이어서 하기";
+    learn_start = "Start", "시작";
+    learn_continue = "Continue", "계속";
+    learn_daily = "Today’s challenge", "오늘의 챌린지";
+    learn_challenges = "Challenges", "챌린지";
+    learn_challenges_about = "A broken cluster and its symptom. The cause is yours to find.",
+        "고장 난 클러스터와 증상만 주어집니다. 원인을 직접 찾아보세요.";
+    learn_further = "Further reading", "더 읽을거리";
+    progress_note = "Progress stays in this browser.", "진도는 이 브라우저에만 저장됩니다.";
+    progress_damaged = "The stored progress was damaged. It was set aside, and nothing is lost by \
+         going on.",
+        "저장된 진도가 손상되어 따로 보관했습니다. 계속 진행해도 덮어쓰지 않습니다.";
+    progress_opened = "Added the progress from the file.", "파일의 진도를 합쳤습니다.";
+    progress_unreadable = "This progress file is damaged.", "진도 파일이 손상되었습니다.";
+    outcome_solved = "Solved", "해결";
+    outcome_shown = "Solution seen", "풀이 봄";
+    exam = "Timed exam", "모의 시험";
+    exam_rules = "12 challenges in 60 minutes, in any order, without hints. The result names the \
+         lessons to take again.",
+        "챌린지 12개를 힌트 없이 60분 안에 원하는 순서로 풉니다. 결과에 다시 볼 레슨이 나옵니다.";
+    exam_start = "Start the exam", "시험 시작";
+    exam_finish = "Finish the exam", "시험 종료";
+    exam_review = "Take these lessons again:", "다시 볼 레슨:";
+    exam_back = "Back to the exam", "시험으로 돌아가기";
+    player = "Lesson", "레슨";
+    player_predict = "Play and find out", "재생해서 확인";
+    player_no_idea = "No idea", "모르겠음";
+    player_guess = "Your prediction", "내 예측";
+    player_answer = "What happened", "실제 결과";
+    player_skip = "Skip ahead", "건너뛰기";
+    player_hint = "Hint", "힌트";
+    player_reset = "Reset", "초기화";
+    player_show = "Show me", "풀이 보기";
+    player_checking = "checking…", "확인 중…";
+    player_holds = "Met", "충족";
+    player_open = "Not met", "미충족";
+    player_recap = "Recap", "정리";
+    player_next_lesson = "Next lesson", "다음 레슨";
+    player_keep = "Keep playing with this cluster", "이 클러스터로 계속 실험하기";
+    player_failed = "This lesson has an error in line", "레슨에 오류가 있습니다. 줄";
+    player_run = "Run in the terminal", "터미널에서 실행";
+    make_lesson = "Make a lesson from this", "이 작업으로 레슨 만들기";
+    try_lesson = "Try it", "실행해 보기";
+}
+
+phrases! {
+    /// The state of a task's checks.
+    checks_met(met: usize, all: usize) =
+        format!("{met} of {all} checks"), format!("{all}개 중 {met}개 충족");
+    /// The number of solved lessons or challenges.
+    solved_of(solved: usize, all: usize) =
+        format!("{solved} of {all} solved"), format!("{all}개 중 {solved}개 해결");
+    /// The time left in an exam.
+    minutes_left(minutes: u64) = format!("{minutes} min left"), format!("{minutes}분 남음");
+}

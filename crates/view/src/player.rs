@@ -1,0 +1,179 @@
+//! The lesson player: its view of a lesson with predictions or tasks, and the learner's actions.
+//!
+//! Invariant: the view holds nothing that the learner has not reached: no later step, no hint that
+//! was not requested, no answer before the prediction, and never the solution.
+
+use serde::{Deserialize, Serialize};
+use smol_str::SmolStr;
+
+/// The lesson that is being taken.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PlayerView {
+    /// The lesson's name in the library; empty for any other lesson.
+    pub id: SmolStr,
+    /// The title in English and Korean.
+    pub title: [String; 2],
+    /// The headings of the steps reached so far.
+    pub headings: Vec<[String; 2]>,
+    /// The number of steps.
+    pub total: usize,
+    /// The index of the step shown.
+    pub current: usize,
+    pub step: PlayerStep,
+    /// How the lesson's tasks went, once the last of them is over.
+    pub outcome: Option<Outcome>,
+}
+
+/// The step that the player shows.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct PlayerStep {
+    pub phase: Phase,
+    /// The texts in English and Korean.
+    pub texts: [StepTexts; 2],
+    /// The views and panels that the step asks for, by their names in scripts.
+    pub shows: Vec<SmolStr>,
+    /// The prediction and the answer, once the step has played.
+    pub prediction: Option<Prediction>,
+    /// The state of each check of a task; `None` until it has been evaluated.
+    pub checks: Vec<Option<CheckView>>,
+    /// The number of hints that the learner has not seen.
+    pub hints_left: usize,
+    /// How the step's task went.
+    pub outcome: Option<Outcome>,
+    /// Why the step failed to play, which is an error in the lesson.
+    pub error: Option<String>,
+}
+
+/// What the player waits for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Phase {
+    /// The learner's prediction. Time stands still.
+    Predicting,
+    /// The end of the step's own actions.
+    Playing,
+    /// The learner's solution of the task.
+    Working,
+    /// The request for the next step.
+    Done,
+}
+
+/// How a task ended. A lesson's outcome is the least of its tasks'.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+pub enum Outcome {
+    /// The learner asked to see the solution, which does not count as solving it.
+    Shown,
+    Solved,
+}
+
+/// The texts of a step in one language. A line is a paragraph, a list item or a line of code.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct StepTexts {
+    pub text: String,
+    pub question: String,
+    /// The value and the label of each choice.
+    pub choices: Vec<(String, String)>,
+    /// The name of each check.
+    pub goals: Vec<String>,
+    /// The hints requested so far.
+    pub hints: Vec<String>,
+    pub why: String,
+    pub recap: String,
+}
+
+/// A prediction beside the cluster's answer.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Prediction {
+    /// What the learner predicted; empty if they had no idea.
+    pub guess: String,
+    pub answer: String,
+    pub is_right: bool,
+}
+
+/// The present state of a check.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CheckView {
+    pub holds: bool,
+    /// What the check found, in English and Korean.
+    pub value: [String; 2],
+}
+
+/// What the learner does in the player.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum PlayerAction {
+    /// Goes to the next step, or skips to the end of the one that plays.
+    Next,
+    /// Returns to a step that was reached.
+    GoTo(usize),
+    /// Plays the step after this prediction, which may be empty.
+    Predict(String),
+    /// Shows one more hint.
+    Hint,
+    /// Returns to the start of the task. The attempt remains as a branch.
+    Reset,
+    /// Plays the task's solution on a branch of its own.
+    ShowSolution,
+    /// Closes the lesson and keeps its cluster.
+    Leave,
+}
+
+/// A part of a lesson's text.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Span<'a> {
+    Text(&'a str),
+    Code(&'a str),
+    /// A command line that can be run as it is.
+    Command(&'a str),
+}
+
+/// The programs whose command lines can be run with a click.
+const PROGRAMS: [&str; 12] = [
+    "kubectl",
+    "etcdctl",
+    "etcdutl",
+    "ssh",
+    "curl",
+    "cat",
+    "ls",
+    "crictl",
+    "systemctl",
+    "journalctl",
+    "cloud",
+    "vi",
+];
+
+/// Splits a line of a lesson's text at its backticks. A line that begins with four spaces is code.
+pub fn spans(line: &str) -> Vec<Span<'_>> {
+    if let Some(code) = line.strip_prefix("    ") {
+        return vec![code_span(code, 2)];
+    }
+    // In prose, two words such as `kubectl patch` name a command rather than give one.
+    let span = |(at, part)| if at % 2 == 0 { Span::Text(part) } else { code_span(part, 3) };
+    line.split('`').enumerate().filter(|(_, part)| !part.is_empty()).map(span).collect()
+}
+
+fn code_span(code: &str, words_min: usize) -> Span<'_> {
+    let words: Vec<&str> = code.split(' ').collect();
+    let is_placeholder = |word: &&str| {
+        ["NAME", "NODE", "POD", "FILE", "…", "<"].iter().any(|it| word.starts_with(it))
+    };
+    let is_whole = words.len() >= words_min || words[0] != "kubectl" && words.len() > 1;
+    match PROGRAMS.contains(&words[0]) && is_whole && !words.iter().any(is_placeholder) {
+        true => Span::Command(code),
+        false => Span::Code(code),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_whole_commands_can_be_run() {
+        let found = spans("Run `kubectl get pods`, not `kubectl patch` or `kubectl logs POD`.");
+        let (runs, names) = (Span::Command("kubectl get pods"), Span::Code("kubectl patch"));
+        assert_eq!(found[..4], [Span::Text("Run "), runs, Span::Text(", not "), names]);
+        assert_eq!(found[5], Span::Code("kubectl logs POD"));
+        assert_eq!(spans("`ssh node-1`"), [Span::Command("ssh node-1")]);
+        assert_eq!(spans("      image: `a`"), [Span::Code("  image: `a`")]);
+    }
+}
