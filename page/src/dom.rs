@@ -70,6 +70,12 @@ pub fn now_ms() -> f64 {
     window().performance().map_or(0.0, |clock| clock.now())
 }
 
+/// Returns the Unix time in milliseconds.
+pub fn unix_ms() -> u64 {
+    let now = call(&get(&window(), "Date"), "now", &[]);
+    now.and_then(|now| now.as_f64()).unwrap_or_default() as u64
+}
+
 /// Returns whether a media query currently matches.
 pub fn media(query: &str) -> bool {
     let found = window().match_media(query).ok().flatten();

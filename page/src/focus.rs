@@ -32,7 +32,8 @@ impl Page {
     /// user acts.
     pub fn switch_to_dock(self) {
         let has_acted = self.change_count.get_untracked() > 0;
-        if self.embed || self.layout.is_restored && !has_acted {
+        let has_dock = self.store.player.with_untracked(Option::is_some);
+        if self.embed || has_dock || self.layout.is_restored && !has_acted {
             return;
         }
         self.layout.prefers_dock.set(true);

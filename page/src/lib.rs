@@ -33,6 +33,7 @@ mod inspector;
 mod keys;
 mod keystrokes;
 mod layout;
+mod learn;
 mod live;
 mod network;
 mod objects;
@@ -40,6 +41,7 @@ mod page;
 mod panel;
 mod panic;
 mod playback;
+mod player;
 mod raft;
 mod share;
 mod stage;
@@ -116,6 +118,7 @@ fn App(examples: Option<String>) -> impl IntoView {
             engine::preview().await.into_iter().for_each(|picture| page.show_preview(picture));
         });
     }
+    page.follow_player();
     dom::remove("shell");
     view! { <layout::Layout/> }.into_any()
 }
@@ -123,8 +126,14 @@ fn App(examples: Option<String>) -> impl IntoView {
 /// Connects the engine once it and the lessons have downloaded.
 async fn connect(page: Page, seed: u64, examples: String) {
     let examples = examples + &engine::lessons().await.unwrap_or_default();
-    if let Some(error) = Library::parse(&examples).err().filter(|_| !examples.is_empty()) {
-        page.offer(&error, None);
+    match Library::parse(&examples) {
+        // The Learn view and a lesson's summary need no engine.
+        Ok(library) => {
+            page.store.examples.set(library.groups);
+            page.preview_lesson(&url::document().unwrap_or_default());
+        }
+        Err(error) if !examples.is_empty() => page.offer(&error, None),
+        Err(_) => {}
     }
     let Some(remote) = engine::start(seed, examples).await else { return };
     // Load descriptions before any command runs, so `kubectl explain` never prints an empty one.

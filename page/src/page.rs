@@ -26,6 +26,7 @@ use super::dom;
 use super::editor::Files;
 use super::frame::Frame;
 use super::layout::LayoutState;
+use super::learn::Course;
 use super::playback::Playback;
 use super::store::{ViewStore, set_if_changed};
 use super::url::{self, UrlParams};
@@ -136,6 +137,9 @@ pub struct Page {
     /// The selected tab below the editor.
     pub console: RwSignal<&'static str>,
     pub layout: LayoutState,
+    /// Whether the Learn view covers the cluster.
+    pub learn: RwSignal<bool>,
+    pub course: Course,
     pub(crate) playback: StoredValue<Playback>,
     pub selected: RwSignal<Option<Subject>>,
     /// The focused item on the map.
@@ -184,8 +188,11 @@ impl Page {
     /// Creates a page configured by `params`, waiting for an engine with this seed.
     pub fn new(params: &UrlParams, seed: u64, library: Library) -> Self {
         let relay = Relay::with_library(seed, &library);
+        let store = ViewStore::new();
         let page = Self {
-            store: ViewStore::new(),
+            store,
+            learn: RwSignal::new(params.learn),
+            course: Course::new(params.embed),
             lang: RwSignal::new(params.lang),
             dark: RwSignal::new(params.dark),
             centre: RwSignal::new(params.centre),
@@ -193,7 +200,7 @@ impl Page {
             as_table: RwSignal::new(params.table),
             panel: RwSignal::new(LayoutPanel::Stage),
             console: RwSignal::new("terminal"),
-            layout: LayoutState::new(params.embed),
+            layout: LayoutState::new(params.embed, store),
             playback: StoredValue::new(Playback::restore(params.embed)),
             selected: RwSignal::new(None),
             map_focus: RwSignal::new(None),
@@ -254,6 +261,9 @@ impl Page {
         if self.centre.get_untracked() != centre {
             // An embed must not add to the host page's history.
             url::write(&[("view", centre.slug())], !self.embed);
+        }
+        if self.learn.get_untracked() {
+            self.show_learn(false);
         }
         self.centre.set(centre);
         self.panel.set(LayoutPanel::Stage);

@@ -1,10 +1,13 @@
 //! When time starts by itself: at the user's first command, unless the user has paused it.
 
+use std::sync::Arc;
+
 use leptos::prelude::*;
 
 use crate::page::Page;
 use crate::workspace::session_storage;
 use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::player::{Phase, PlayerView};
 use orrery_view::subject::Subject;
 
 /// The name of the user's pause in the tab's storage.
@@ -38,6 +41,9 @@ impl Page {
             || untrack(|| {
                 self.store.has_walkthrough() || self.store.clock.with(|it| it.is_rewound())
             });
+        let is_watching = |view: &Arc<PlayerView>| view.step.phase != Phase::Working;
+        let is_held =
+            is_held || self.store.player.with_untracked(|it| it.as_ref().is_some_and(is_watching));
         if !is_held && !self.store.playing.get_untracked() {
             self.send(Intent::Play);
         }

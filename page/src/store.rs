@@ -24,6 +24,7 @@ use orrery_view::node::{BalancerView, MasterView, WorkerView};
 use orrery_view::object::ObjectView;
 use orrery_view::order::natural;
 use orrery_view::picture::{Cut, Picture, PictureChange};
+use orrery_view::player::PlayerView;
 use orrery_view::pod::{PodId, PodView};
 use orrery_view::raft::RaftView;
 use orrery_view::story::ActivityEvent;
@@ -278,6 +279,8 @@ pub struct ViewStore {
     pub examples: RwSignal<Vec<ExampleGroup>>,
     /// Whether the user has asked for system pods in the Placement view.
     pub wants_system_pods: RwSignal<bool>,
+    /// The lesson in the player.
+    pub player: RwSignal<Option<Arc<PlayerView>>>,
     /// The cluster's random seed.
     pub seed: RwSignal<u64>,
     /// Incremented on every change to `picture`, for readers that depend on all of it.
@@ -292,6 +295,11 @@ impl ViewStore {
     /// Returns whether a walkthrough (a command trace or a lesson) is open.
     pub fn has_walkthrough(&self) -> bool {
         self.inspector.with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_some()))
+    }
+
+    /// Returns whether a walkthrough or the player leads the user through the cluster.
+    pub fn is_guided(&self) -> bool {
+        self.has_walkthrough() || self.player.with(Option::is_some)
     }
 
     pub fn new() -> Self {
@@ -329,6 +337,7 @@ impl ViewStore {
             download: RwSignal::new(None),
             examples: RwSignal::new(Vec::new()),
             wants_system_pods: RwSignal::new(false),
+            player: RwSignal::new(None),
             seed: RwSignal::new(0),
             revision: RwSignal::new(0),
             picture: StoredValue::new(Picture::default()),
@@ -391,6 +400,7 @@ impl ViewStore {
             Change::Correction(correction) => set_if_changed(self.correction, correction),
             Change::Download(request) => self.download.set(request),
             Change::Examples(examples) => self.examples.set(examples),
+            Change::Player(player) => self.player.set(player),
             Change::Seed(seed) => self.seed.set(seed),
             other @ (Change::Open(_) | Change::Opened(_) | Change::Notice(_)) => {
                 return Some(other);

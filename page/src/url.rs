@@ -22,6 +22,8 @@ pub struct UrlParams {
     pub centre: Centre,
     /// Whether the Placement view is a table.
     pub table: bool,
+    /// Whether the Learn view is open.
+    pub learn: bool,
     /// The cluster's random seed.
     pub seed: Option<u64>,
     /// Whether the page is embedded in another.
@@ -48,6 +50,7 @@ pub fn read() -> UrlParams {
         dark: of_root("data-theme").as_deref() == Some("dark"),
         centre: view.split(',').find_map(centre).unwrap_or_default(),
         table: get("as").as_deref() == Some("table"),
+        learn: get("learn").as_deref() == Some("1"),
         seed: get("seed").and_then(|seed| seed.parse().ok()),
         embed: get("embed").as_deref() == Some("1"),
         masters: get("masters").and_then(|masters| masters.parse().ok()),

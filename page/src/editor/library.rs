@@ -9,10 +9,10 @@ use crate::text::t;
 use crate::widgets::menu::{Group, Item};
 use orrery_view::editor::{ExampleGroup, ExampleView};
 use orrery_view::i18n::Lang;
-use orrery_view::library::SCRIPT;
+use orrery_view::library::{CHALLENGES, COURSE, SCRIPT};
 
 /// Opens the Examples menu below the event's target.
-pub fn open_examples(page: Page, event: &MouseEvent, only_lessons: bool) {
+fn open_examples(page: Page, event: &MouseEvent) {
     let item = move |example: &ExampleView, lang: Lang| {
         let (file, text) = (example.file.clone(), example.text.clone());
         Item {
@@ -30,12 +30,12 @@ pub fn open_examples(page: Page, event: &MouseEvent, only_lessons: bool) {
     let lang = page.lang.get_untracked();
     let groups = page.store.examples.with_untracked(|groups| {
         let group = |group: &ExampleGroup| {
-            let examples = group.examples.iter();
-            let examples = examples.filter(|it| !only_lessons || it.file.ends_with(SCRIPT));
-            let items = examples.map(|example| item(example, lang)).collect();
+            let items = group.examples.iter().map(|example| item(example, lang)).collect();
             Group { title: lang.pick(&group.title).to_string(), items }
         };
-        groups.iter().map(group).collect()
+        // The Learn view lists the course.
+        let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
+        groups.iter().filter(|it| !is_course(&it.id)).map(group).collect()
     });
     page.open_menu_below(event, lang.examples().to_string(), groups);
 }
@@ -50,7 +50,7 @@ pub fn LibraryButton() -> impl IntoView {
             id="library"
             class="button button--quiet"
             aria-haspopup="menu"
-            on:click=move |event| open_examples(page, &event, false)
+            on:click=move |event| open_examples(page, &event)
         >
             <Icon name="book"/>
             {t(Lang::examples)}

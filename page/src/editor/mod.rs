@@ -18,7 +18,6 @@ use orrery_view::layout::LayoutMode;
 use orrery_view::panel::Topic;
 
 pub use files::Files;
-pub use library::open_examples;
 
 #[component]
 pub fn Editor() -> impl IntoView {

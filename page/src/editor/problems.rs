@@ -9,6 +9,7 @@ use crate::text::t;
 use crate::widgets::{Button, ButtonKind};
 use orrery_view::editor::{Diagnostic, Severity};
 use orrery_view::i18n::Lang;
+use orrery_view::library::script_of;
 use orrery_view::panel::is_on_machine;
 
 use super::vi::Vi;
@@ -28,9 +29,17 @@ pub fn Problems(vi: Vi) -> impl IntoView {
         let file = page.files.active();
         file.is_none_or(|file| file.text.with(|text| text.trim().is_empty()))
     };
+    let is_lesson = move || {
+        page.files
+            .active()
+            .is_some_and(|file| file.text.with(|it| script_of(&file.name, it).is_some()))
+    };
+    let download =
+        move || _ = page.active_file().map(|(name, text)| crate::dom::save_text(&name, &text));
     let verb = move || match page.files.active().is_some_and(|file| is_on_machine(&file.name)) {
         _ if vi.is_active() => page.lang.get().vi_save(),
         true => page.lang.get().save_on_machine(),
+        false if is_lesson() => page.lang.get().try_lesson(),
         false => page.lang.get().apply(),
     };
     view! {
@@ -50,6 +59,9 @@ pub fn Problems(vi: Vi) -> impl IntoView {
                     view! { <p class="problems__none">{t(label)}</p> }.into_any()
                 }}
             </div>
+            <Show when=is_lesson>
+                <Button on_click=move |_| download()>{t(Lang::download)}</Button>
+            </Show>
             <span data-tip=verb data-key="Ctrl ↵">
                 <Button
                     kind=ButtonKind::Primary

@@ -12,6 +12,7 @@ use orrery_view::editor::{Caret, FileView};
 use orrery_view::i18n::Lang;
 use orrery_view::intent::Intent;
 use orrery_view::keys::latin_key;
+use orrery_view::library::script_of;
 use orrery_view::panel::is_on_machine;
 use orrery_view::vi::{ViCommand, ViState};
 
@@ -83,12 +84,16 @@ impl Vi {
             .with(|it| it.as_ref().is_some_and(|it| Some(&it.name) == active.as_ref()))
     }
 
-    /// Saves the file and ends the edit if a program waits for it. Otherwise applies or saves it.
+    /// Saves the file and ends the edit if a program waits for it. Otherwise applies or saves it,
+    /// or opens it if it is a lesson.
     pub fn apply(self) {
         if untrack(|| self.is_active()) {
             self.run(ViCommand::WriteAndQuit);
         } else if let Some((file, text)) = self.page.active_file() {
-            self.page.run_command(Intent::Apply { file, text });
+            match (script_of(&file, &text), self.page.workspace.get_untracked()) {
+                (Some(script), Some(workspace)) => workspace.open_lesson(script),
+                _ => self.page.run_command(Intent::Apply { file, text }),
+            }
         }
     }
 

@@ -22,6 +22,7 @@ use orrery_view::clock::Speed;
 use orrery_view::console::LineKind;
 use orrery_view::embed::Pane;
 use orrery_view::intent::{Intent, SeekTo};
+use orrery_view::player::Outcome;
 use orrery_view::pod::PodId;
 
 /// The editor file that `apply` requests write to.
@@ -53,6 +54,7 @@ pub fn start(workspace: Workspace) {
     // The listener lives as long as the page.
     listener.forget();
     emit_ticks(page, port.clone());
+    emit_progress(page, port.clone());
     emit_pod_changes(page, port);
     let hello = object(&[("orrery", 1.into()), ("type", "ready".into())]);
     // Any origin may embed the page, and this message holds nothing secret.
@@ -182,6 +184,26 @@ fn emit_ticks(page: Page, port: MessagePort) {
             ("playing", playing.into()),
         ]);
         port.with_value(|port| post(port, &[("type", "tick".into()), ("value", value)]));
+    });
+}
+
+/// Emits a `lesson` event when the player's step or the lesson's outcome changes.
+fn emit_progress(page: Page, port: MessagePort) {
+    let port = StoredValue::new_local(port);
+    let progress = distinct(move || {
+        let view = page.store.player.get().filter(|view| view.total > 0)?;
+        Some((view.id.clone(), view.current + 1, view.total, view.outcome))
+    });
+    Effect::new(move || {
+        let Some((id, step, steps, outcome)) = progress.get() else { return };
+        let outcome = outcome.map(|it| if it == Outcome::Solved { "solved" } else { "shown" });
+        let value = object(&[
+            ("id", id.as_str().into()),
+            ("step", step.into()),
+            ("steps", steps.into()),
+            ("outcome", outcome.map_or(JsValue::NULL, Into::into)),
+        ]);
+        port.with_value(|port| post(port, &[("type", "lesson".into()), ("value", value)]));
     });
 }
 

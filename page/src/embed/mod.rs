@@ -6,6 +6,7 @@
 
 mod api;
 mod chrome;
+mod dock;
 mod side_panel;
 
 use leptos::prelude::*;
@@ -56,20 +57,16 @@ fn Embed(workspace: Workspace) -> impl IntoView {
     // A walkthrough's text stands beside the other panes, so it is never a tab of its own.
     let is_aside = {
         let has_others = panes != [Pane::Inspector];
-        memo(move || has_others && has_walkthrough.get())
+        memo(move || has_others && has_walkthrough.get() && page.store.player.with(Option::is_none))
     };
     let shown = shown_pane(page, panes.clone(), is_aside);
-    let mut panels: Vec<LayoutPanel> = Vec::new();
-    for panel in panes.iter().map(|pane| panel_of(*pane)) {
-        if !panels.contains(&panel) {
-            panels.push(panel);
-        }
-    }
+    let panels = panels_of(&panes);
     // Panes that share a panel can only be switched with the pane bar.
     let columns = if panels.len() < panes.len() { 0 } else { panels.len() };
     let booting = distinct(move || page.store.clock.with(|clock| clock.booting));
     let is_lesson = memo(move || is_aside.get() && page.selected.get() == Some(Subject::Script));
     let is_small = move || page.layout.width.get() < 1180.0;
+    let (has_player, own) = (memo(move || page.store.player.with(Option::is_some)), panes.clone());
     release_focus_on_escape();
     let time = move || has_time.then(|| view! { <TimeBar/> });
     view! {
@@ -81,6 +78,7 @@ fn Embed(workspace: Workspace) -> impl IntoView {
             data-booting=move || booting.get().then_some("")
             data-walkthrough=move || has_walkthrough.get().then_some("")
             data-lesson=move || is_lesson.get().then_some("")
+            data-player=move || has_player.get().then_some("")
             data-steps=move || page.store.by_steps.get().then_some("")
             data-compact-time=move || is_small().then_some("")
             data-columns=columns.to_string()
@@ -104,6 +102,7 @@ fn Embed(workspace: Workspace) -> impl IntoView {
                 <SidePanel panes=panes.clone() is_aside=is_aside/>
                 <MenuHost/>
             </main>
+            {move || has_player.get().then(|| view! { <dock::Dock panes=own.clone()/> })}
             <Toasts/>
             <div class="embed__foot">
                 {(!time_above).then(time)}
@@ -114,6 +113,17 @@ fn Embed(workspace: Workspace) -> impl IntoView {
         <TooltipHost/>
         <LiveRegion/>
     }
+}
+
+/// Returns the panels that display `panes`, each once.
+fn panels_of(panes: &[Pane]) -> Vec<LayoutPanel> {
+    let mut panels = Vec::new();
+    for panel in panes.iter().map(|pane| panel_of(*pane)) {
+        if !panels.contains(&panel) {
+            panels.push(panel);
+        }
+    }
+    panels
 }
 
 /// Returns a memo of the visible one of `panes`.

@@ -8,6 +8,7 @@ use crate::derived::memo;
 use crate::inspector::Inspector;
 use crate::page::{Centre, Page, page};
 use crate::panel::outcome;
+use crate::player::Player;
 use crate::text::t;
 use orrery_view::embed::Pane;
 use orrery_view::i18n::Lang;
@@ -43,8 +44,10 @@ pub fn SidePanel(
         }
         .into_any(),
     };
+    let has_player = memo(move || page.store.player.with(Option::is_some));
     view! {
-        <Show when=move || inspects.get() || report.with(Option::is_some)>
+        <Show when=move || has_player.get()><Player/></Show>
+        <Show when=move || !has_player.get() && (inspects.get() || report.with(Option::is_some))>
             <aside class="embed__panel" aria-label=t(Lang::inspector)>{content}</aside>
         </Show>
     }

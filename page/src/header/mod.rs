@@ -97,7 +97,7 @@ fn Views() -> impl IntoView {
             <button
                 type="button"
                 class="header__view"
-                aria-current=move || (page.centre.get() == centre).then_some("page")
+                aria-current=move || (page.centre.get() == centre && !page.learn.get()).then_some("page")
                 on:click=move |_| page.show_view(centre)
             >
                 <Icon name=icon/>
@@ -107,6 +107,16 @@ fn Views() -> impl IntoView {
     };
     view! {
         <nav class="header__views" aria-label=t(Lang::views)>
+            <button
+                type="button"
+                id="learn-button"
+                class="header__view"
+                aria-current=move || page.learn.get().then_some("page")
+                on:click=move |_| page.show_learn(true)
+            >
+                <Icon name="book"/>
+                <span>{t(Lang::view_learn)}</span>
+            </button>
             {link(Centre::Placement, "map", Lang::view_placement)}
             {link(Centre::Network, "network", Lang::view_network)}
             {link(Centre::Raft, "crown", Lang::view_raft)}

@@ -16,8 +16,10 @@ use super::editor::Editor;
 use super::header::Header;
 use super::icons::IconSprite;
 use super::inspector::Inspector;
+use super::learn::Learn;
 use super::live::LiveRegion;
 use super::page::{Centre, LayoutPanel, Page, page};
+use super::player::Player;
 use super::text::t;
 use super::timebar::TimeBar;
 use super::widgets::Split;
@@ -40,24 +42,64 @@ const SIDE_WIDTH: f64 = 1000.0;
 /// The full (not embedded) page.
 #[component]
 pub fn Layout() -> impl IntoView {
+    view! {
+        <IconSprite/>
+        <SkipLink/>
+        <Panels visible=Visibility::new(page())/>
+        <Dialogs/>
+        <TooltipHost/>
+        <LiveRegion/>
+    }
+}
+
+/// What the layout shows, derived from the page's state.
+#[derive(Clone, Copy)]
+struct Visibility {
+    has_walkthrough: Memo<bool>,
+    has_player: Memo<bool>,
+    /// Whether a walkthrough has a column beside the map and the dock.
+    has_side: Memo<bool>,
+    /// Whether the user has run a command.
+    has_started: Memo<bool>,
+    /// Whether the welcome stands in for the inspector.
+    is_empty: Memo<bool>,
+    shows_right: Memo<bool>,
+}
+
+impl Visibility {
+    fn new(page: Page) -> Self {
+        let (layout, store) = (page.layout, page.store);
+        let has_walkthrough = memo(move || store.has_walkthrough());
+        let has_player = memo(move || store.player.with(Option::is_some));
+        let has_side = memo(move || {
+            layout.mode.get() == LayoutMode::Dock
+                && has_walkthrough.get()
+                && !has_player.get()
+                && layout.width.get() >= SIDE_WIDTH
+        });
+        let has_started = memo(move || {
+            store.lines.with(|lines| !lines.is_empty()) || page.queued.with(|it| !it.is_empty())
+        });
+        // The Raft view has notes of its own for an empty inspector.
+        let is_empty = memo(move || {
+            store.inspector.with(Option::is_none)
+                && page.centre.get() != Centre::Raft
+                && !has_player.get()
+        });
+        let shows_right = memo(move || {
+            let is_needless = is_empty.get() && has_started.get() && !layout.right_pinned.get();
+            layout.right_open.get() && !(is_needless && layout.width.get() < FOLD_WIDTH)
+        });
+        Self { has_walkthrough, has_player, has_side, has_started, is_empty, shows_right }
+    }
+}
+
+#[component]
+fn Panels(visible: Visibility) -> impl IntoView {
     let page = page();
     let (layout, store) = (page.layout, page.store);
-    let has_walkthrough = memo(move || store.has_walkthrough());
-    let has_side = memo(move || {
-        layout.mode.get() == LayoutMode::Dock
-            && has_walkthrough.get()
-            && layout.width.get() >= SIDE_WIDTH
-    });
-    let has_started = memo(move || {
-        store.lines.with(|lines| !lines.is_empty()) || page.queued.with(|it| !it.is_empty())
-    });
-    // The Raft view has notes of its own for an empty inspector.
-    let is_empty =
-        memo(move || store.inspector.with(Option::is_none) && page.centre.get() != Centre::Raft);
-    let shows_right = memo(move || {
-        let is_needless = is_empty.get() && has_started.get() && !layout.right_pinned.get();
-        layout.right_open.get() && !(is_needless && layout.width.get() < FOLD_WIDTH)
-    });
+    let Visibility { has_walkthrough, has_player, has_side, has_started, is_empty, shows_right } =
+        visible;
     let shown = shown_panel(page, has_side);
     let greets = move || {
         let is_hidden = layout.mode.get() != LayoutMode::Columns;
@@ -69,8 +111,6 @@ pub fn Layout() -> impl IntoView {
         memo(move || store.comparison.with(Option::is_some) && page.centre.get() != Centre::Raft);
     let is_editing = memo(move || store.editing.with(Option::is_some));
     view! {
-        <IconSprite/>
-        <SkipLink/>
         <div
             class="page"
             class:page--no-left=move || !layout.left_open.get()
@@ -79,6 +119,8 @@ pub fn Layout() -> impl IntoView {
             data-panel=move || shown.get().slug()
             data-booting=flag(booting.into())
             data-walkthrough=flag(has_walkthrough.into())
+            data-player=flag(has_player.into())
+            data-learn=flag(page.learn.into())
             data-side=flag(has_side.into())
             data-steps=flag(store.by_steps.into())
             data-comparing=flag(is_comparing.into())
@@ -90,6 +132,8 @@ pub fn Layout() -> impl IntoView {
             <Header shows_right=shows_right/>
             <PanelBar shown=shown/>
             <main class="page__panels">
+                <Show when=move || page.learn.get()><Learn/></Show>
+                <Show when=move || has_player.get()><Player/></Show>
                 <LeftColumn/>
                 <StageColumn/>
                 <div class="page__below">
@@ -104,9 +148,6 @@ pub fn Layout() -> impl IntoView {
             </main>
             <TimeBar/>
         </div>
-        <Dialogs/>
-        <TooltipHost/>
-        <LiveRegion/>
     }
 }
 

@@ -5,6 +5,7 @@ use leptos::prelude::*;
 use crate::derived::memo;
 use crate::dom;
 use crate::page::LayoutPanel;
+use crate::store::ViewStore;
 use crate::workspace::session_storage;
 use orrery_view::layout::{LayoutMode, format_settings, parse_settings};
 
@@ -43,7 +44,7 @@ pub struct LayoutState {
 
 impl LayoutState {
     /// Creates the state. Unless the page is an embed, it is restored and stored on every change.
-    pub fn new(is_embed: bool) -> Self {
+    pub fn new(is_embed: bool, store: ViewStore) -> Self {
         let window = RwSignal::new(dom::window_size());
         let resize = window_event_listener_untyped("resize", move |_| {
             window.set(dom::window_size());
@@ -56,9 +57,12 @@ impl LayoutState {
         let switch = |at: usize| RwSignal::new(settings[at] == 1);
         let size = |at: usize| RwSignal::new(f64::from(settings[at]));
         let prefers_dock = switch(0);
+        let has_player = memo(move || store.player.with(Option::is_some));
         let tab = LayoutPanel::ALL.get(usize::from(settings[9])).copied();
         let state = Self {
-            mode: memo(move || LayoutMode::choose(window.get(), prefers_dock.get())),
+            mode: memo(move || {
+                LayoutMode::choose(window.get(), prefers_dock.get() || has_player.get())
+            }),
             width: memo(move || window.get().0),
             prefers_dock,
             is_maximized: switch(1),

@@ -1,10 +1,8 @@
 //! The first screen's introduction: one sentence, and three ways to start.
 
 use leptos::prelude::*;
-use web_sys::MouseEvent;
 
 use crate::dom;
-use crate::editor::open_examples;
 use crate::icons::Icon;
 use crate::page::{Centre, Page, page};
 use crate::text::{Message, t};
@@ -12,20 +10,18 @@ use orrery_view::editor::Caret;
 use orrery_view::i18n::Lang;
 
 /// A way to start: its icon, title, hint and action.
-type Start = (&'static str, Message, Message, fn(Page, &MouseEvent));
+type Start = (&'static str, Message, Message, fn(Page));
 
 const STARTS: [Start; 3] = [
-    ("file", Lang::start_yaml, Lang::start_yaml_hint, |page, _| {
+    ("file", Lang::start_yaml, Lang::start_yaml_hint, |page| {
         page.files.open("untitled.yaml".into(), String::new());
         page.focus_editor(Caret { line: 1, col: 1 });
     }),
-    ("crown", Lang::start_raft, Lang::start_raft_hint, |page, _| {
+    ("crown", Lang::start_raft, Lang::start_raft_hint, |page| {
         page.show_view(Centre::Raft);
         dom::focus_soon("stage");
     }),
-    ("book", Lang::start_lesson, Lang::start_lesson_hint, |page, event| {
-        open_examples(page, event, true);
-    }),
+    ("book", Lang::start_lesson, Lang::start_lesson_hint, |page| page.show_learn(true)),
 ];
 
 #[component]
@@ -35,16 +31,12 @@ pub fn Welcome(
 ) -> impl IntoView {
     let page = page();
     let start = move |(icon, title, hint, action): Start| {
-        let is_menu = icon == "book";
         view! {
             <button
                 type="button"
                 id=format!("{name}-{icon}")
                 class="welcome__start"
-                aria-haspopup=is_menu.then_some("menu")
-                // The lessons arrive with the engine.
-                disabled=move || is_menu && page.workspace.with(Option::is_none)
-                on:click=move |event| action(page, &event)
+                on:click=move |_| action(page)
             >
                 <Icon name=icon/>
                 <strong>{t(title)}</strong>

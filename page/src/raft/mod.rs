@@ -28,7 +28,7 @@ pub fn RaftSandbox() -> impl IntoView {
     let style = distinct(move || {
         raft.with(|raft| format!("--members:{};--name:{}", raft.members.len(), raft.name_chars()))
     });
-    let in_walkthrough = distinct(move || page.store.has_walkthrough());
+    let in_walkthrough = distinct(move || page.store.is_guided());
     let unfolded = RwSignal::new(None::<&'static str>);
     view! {
         <section

@@ -117,8 +117,7 @@ fn shows_empty_state(page: Page, uncreated: Memo<Vec<ObjectView>>) -> Memo<bool>
         distinct(move || page.store.clock.with(|clock| clock.booting) && !is_idle_preview());
     memo(move || {
         let is_empty = is_empty(page) && uncreated.with(Vec::is_empty);
-        let is_busy =
-            page.store.has_walkthrough() || page.store.playing.get() && has_workloads(page);
+        let is_busy = page.store.is_guided() || page.store.playing.get() && has_workloads(page);
         !booting.get() && is_empty && !is_busy
     })
 }

@@ -14,8 +14,11 @@ use wasm_bindgen::prelude::Closure;
 
 use super::Workspace;
 use crate::dom::{self, await_promise, call, get};
-use crate::page::LayoutPanel;
+use crate::page::{LayoutPanel, Page};
+use orrery_view::editor::Caret;
+use orrery_view::intent::Intent;
 use orrery_view::library;
+use orrery_view::progress::{self, Progress};
 
 /// The file extension of scripts.
 const SCRIPT: &str = ".orrery";
@@ -40,6 +43,13 @@ pub fn save_lesson_draft(workspace: Workspace) {
         &format!("lesson{SCRIPT}"),
         &workspace.page.with_host(|host| host.lesson_draft()),
     );
+}
+
+/// Opens a lesson in the editor whose task is what the user has just done.
+pub fn make_lesson(workspace: Workspace) {
+    let page = workspace.page;
+    page.send(Intent::MakeLesson(page.lang.get_untracked()));
+    page.focus_editor(Caret { line: 1, col: 1 });
 }
 
 /// Downloads `script` as a file.
@@ -135,6 +145,7 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
         let read = if at < FILES_MAX && bytes <= BYTES_MAX { read(&file).await } else { None };
         match read {
             None => rejected.push(name),
+            Some(text) if text.starts_with(progress::HEADER) => open_progress(page, &text),
             Some(text) => drop(texts.insert(name, text)),
         }
     }
@@ -146,7 +157,10 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
             narration_files.borrow_mut().insert(name.to_string());
             Some(text.clone())
         };
-        workspace.open_script(library::with_translations(name, text, read_sibling));
+        let script = library::with_translations(name, text, read_sibling);
+        workspace.open_script(
+            library::from_markdown(name, text).filter(|_| name.ends_with(".md")).unwrap_or(script),
+        );
     }
     let narration_files = narration_files.into_inner();
     for (name, text) in texts.into_iter().filter(|(name, text)| !is_script(name, text)) {
@@ -161,9 +175,18 @@ async fn open(workspace: Workspace, files: Vec<NamedFile>) {
     }
 }
 
+/// Adds the progress in a file to the learner's own.
+fn open_progress(page: Page, text: &str) {
+    let (lang, parsed) = (page.lang.get_untracked(), Progress::parse(text));
+    page.offer(
+        if parsed.is_some() { lang.progress_opened() } else { lang.progress_unreadable() },
+        None,
+    );
+    parsed.into_iter().for_each(|other| page.update_progress(|progress| progress.merge(other)));
+}
+
 fn is_script(name: &str, text: &str) -> bool {
-    [SCRIPT, library::SCRIPT].iter().any(|end| name.ends_with(end))
-        || text.starts_with(SCRIPT_HEADER)
+    library::script_of(name, text).is_some() || text.starts_with(SCRIPT_HEADER)
 }
 
 /// Reads a file, or returns `None` if it is not text.

@@ -23,7 +23,7 @@ use super::page::{Dialog, Page};
 use super::widgets::menu::{Group, Item};
 use orrery_view::i18n::Lang;
 
-pub use files::save_script;
+pub use files::{pick, save_script};
 pub use new_cluster::NewClusterDialog;
 pub use persist::Workspace;
 
@@ -57,6 +57,7 @@ pub fn menu(workspace: Workspace) -> Group {
         item(Lang::open_files, Callback::new(move |()| files::pick(workspace))),
         item(Lang::save_file, Callback::new(move |()| files::save(workspace))),
         item(Lang::save_lesson_draft, Callback::new(move |()| files::save_lesson_draft(workspace))),
+        item(Lang::make_lesson, Callback::new(move |()| files::make_lesson(workspace))),
         item(Lang::portable, dialog(Dialog::ExportImport)),
     ];
     Group { title: String::new(), items }

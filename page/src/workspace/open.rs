@@ -54,7 +54,10 @@ impl Workspace {
                 }
             }
             let is_empty = page.active_file().is_none_or(|(_, text)| text.is_empty());
-            if opened.files.is_empty() && is_empty {
+            if opened.files.is_empty()
+                && is_empty
+                && page.store.player.with_untracked(Option::is_none)
+            {
                 opened.files.extend(page.first_file.get_value());
             }
             // The file that `vi` waits for comes first, as its draft if it has one.
@@ -96,6 +99,7 @@ impl Workspace {
         let params = url::read();
         page.centre.set(params.centre);
         page.as_table.set(params.table);
+        page.learn.set(params.learn);
         let name = url::state().as_string();
         if name == Some(self.name.get_value()) {
             // This is another view of the same cluster, whose entry lacks the latest changes.
@@ -170,6 +174,17 @@ impl Workspace {
     /// Replaces the cluster with that of a lesson from the library.
     pub fn open_lesson(self, script: String) {
         self.open_in_new_entry(script, Lang::lesson_opened, Lang::leave_lesson);
+    }
+
+    /// Replaces the cluster with a lesson of the course. Only work of the user's own is worth a
+    /// toast, because the browser's Back button returns to anything.
+    pub fn open_course(self, document: String) {
+        let is_own = self.page.store.player.with_untracked(Option::is_none);
+        if is_own && self.page.store.lines.with_untracked(|lines| !lines.is_empty()) {
+            return self.open_lesson(document);
+        }
+        self.leave();
+        self.open(document, Some(Box::new(move || self.push_history_entry())));
     }
 
     fn open_in_new_entry(self, script: String, message: Message, back: Message) {

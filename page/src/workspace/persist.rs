@@ -195,6 +195,5 @@ pub fn terminal_input() -> Option<HtmlInputElement> {
 
 /// Returns a cluster name that is unique in this tab, based on the current time.
 pub fn new_name() -> String {
-    let now = dom::call(&dom::get(&window(), "Date"), "now", &[]);
-    format!("{:x}", now.and_then(|now| now.as_f64()).unwrap_or_default() as u64)
+    format!("{:x}", dom::unix_ms())
 }

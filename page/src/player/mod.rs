@@ -1,0 +1,161 @@
+//! The lesson player: a lesson with predictions and tasks, in a column that no selection replaces.
+
+mod footer;
+mod prose;
+mod step;
+
+use leptos::prelude::*;
+
+use crate::derived::memo;
+use crate::dom;
+use crate::icons::Icon;
+use crate::page::{Centre, LayoutPanel, Page, page};
+use crate::text::t;
+use orrery_view::i18n::Lang;
+use orrery_view::intent::Intent;
+use orrery_view::player::{CheckView, Phase, PlayerAction, PlayerStep, PlayerView};
+
+pub use footer::button;
+pub use prose::label;
+
+/// The parts of the player's view, each of which changes on its own.
+#[derive(Clone, Copy)]
+pub struct PlayerState {
+    /// The step, without its checks.
+    step: Memo<Option<PlayerStep>>,
+    checks: Memo<Vec<Option<CheckView>>>,
+    /// The index of the step, and the number of steps.
+    position: Memo<(usize, usize)>,
+    /// Whether this is a challenge of the running exam.
+    in_exam: Memo<bool>,
+    /// The prediction that is chosen but not yet submitted.
+    guess: RwSignal<String>,
+}
+
+fn act(page: Page, action: PlayerAction) {
+    page.send(Intent::Player(action));
+}
+
+/// Returns a memo of a part of the player's view.
+fn part<T>(page: Page, read: fn(&PlayerView) -> T) -> Memo<T>
+where
+    T: PartialEq + Default + Send + Sync + 'static,
+{
+    memo(move || page.store.player.with(|view| view.as_deref().map(read).unwrap_or_default()))
+}
+
+#[component]
+pub fn Player() -> impl IntoView {
+    let page = page();
+    let id = part(page, |view| view.id.clone());
+    let state = PlayerState {
+        step: part(page, |view| Some(PlayerStep { checks: Vec::new(), ..view.step.clone() })),
+        checks: part(page, |view| view.step.checks.clone()),
+        position: part(page, |view| (view.current, view.total)),
+        in_exam: memo(move || page.course.exam_minutes(&id.get()).is_some()),
+        guess: RwSignal::new(String::new()),
+    };
+    let (title, headings) =
+        (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
+    follow_step(page, state);
+    let earlier = move || {
+        let (lang, current) = (page.lang.get(), state.position.get().0);
+        let item = |(at, heading): (usize, &[String; 2])| {
+            view! {
+                <li>
+                    <button
+                        type="button"
+                        aria-current=(at == current).then_some("step")
+                        aria-label=format!("{} {}", at + 1, lang.pick(heading))
+                        data-tip=lang.pick(heading).clone()
+                        on:click=move |_| act(page, PlayerAction::GoTo(at))
+                    >
+                        {at + 1}
+                    </button>
+                </li>
+            }
+        };
+        headings.with(|all| all.iter().enumerate().map(item).collect_view())
+    };
+    let heading = move || {
+        let heading = headings.with(|all| all.get(state.position.get().0).cloned());
+        heading.map(|heading| label(page.lang.get().pick(&heading).as_str()))
+    };
+    let progress = move || match (page.course.exam_minutes(&id.get()), state.position.get()) {
+        (Some(minutes), _) => page.lang.get().minutes_left(minutes),
+        (None, (_, 0)) => String::new(),
+        (None, (current, total)) => format!("{} / {total}", current + 1),
+    };
+    view! {
+        <section class="player" aria-label=t(Lang::player)>
+            <header class="player__head">
+                <button type="button" class="icon-button player__back" aria-label=t(Lang::view_learn) data-tip=t(Lang::view_learn) on:click=move |_| page.show_learn(true)>
+                    <Icon name="left"/>
+                </button>
+                <h2>{move || label(page.lang.get().pick(&title.get()).as_str())}</h2>
+                <span class="player__progress">{progress}</span>
+            </header>
+            <div class="player__body" tabindex="0">
+                <ol class="player__steps">{earlier}</ol>
+                <h3 id="player-heading" tabindex="-1">{heading}</h3>
+                {move || step::step(page, state)}
+            </div>
+            <div class="player__foot">{move || footer::footer(page, state)}</div>
+        </section>
+    }
+}
+
+/// Sets the view that each step asks for, and moves the focus to what is new.
+fn follow_step(page: Page, state: PlayerState) {
+    Effect::new(move |before: Option<Option<(usize, Phase, usize)>>| {
+        let (current, step) = (state.position.get().0, state.step.get()?);
+        let (now, before) = ((current, step.phase, step.hints_left), before.flatten());
+        let is_new = before.is_none_or(|before| before.0 != current);
+        if is_new {
+            state.guess.set(String::new());
+            show_panels(page, &step);
+        }
+        let target = match before {
+            None => None,
+            _ if is_new => Some("#player-heading"),
+            Some(before) if before.2 != now.2 => Some(".player__hint:nth-last-of-type(2)"),
+            Some(before) if before.1 == now.1 => None,
+            _ if step.phase == Phase::Done => Some(".player__result"),
+            _ => Some("#player-heading"),
+        };
+        // A task may be solved while the learner types, and must not take the focus then.
+        let is_typing =
+            before.is_some_and(|before| before.1 == Phase::Working) && step.phase == Phase::Done;
+        if let Some(target) = target {
+            request_animation_frame(move || reveal(target, !is_typing));
+        }
+        Some(now)
+    });
+}
+
+fn show_panels(page: Page, step: &PlayerStep) {
+    let view =
+        |name: &str| Centre::ALL.into_iter().find(|it| it.slug().unwrap_or("placement") == name);
+    page.centre.set(step.shows.iter().rev().find_map(|name| view(name)).unwrap_or_default());
+    let tab = match step.shows.iter().any(|name| name == "files") {
+        true => LayoutPanel::Editor,
+        false => LayoutPanel::Terminal,
+    };
+    page.layout.dock_tab.set(tab);
+    // A phone shows one panel: the cluster while the learner watches, else the place to work.
+    page.panel.set(if step.phase == Phase::Working { tab } else { LayoutPanel::Stage });
+}
+
+/// Scrolls to the element that `selector` matches.
+fn reveal(selector: &str, takes_focus: bool) {
+    let Ok(Some(element)) = document().query_selector(selector) else { return };
+    let (head, body) = (selector.starts_with('#'), element.closest(".player__body").ok().flatten());
+    if takes_focus {
+        dom::call(&element, "focus", &[&dom::object(&[("preventScroll", &true.into())])]);
+    }
+    // `scrollIntoView` would also scroll the page around an embed.
+    if let Some(body) = body {
+        let offset = dom::rect(&element).y - dom::rect(&body).y - 48.0;
+        body.set_scroll_top(if head { 0 } else { body.scroll_top() + offset as i32 });
+    }
+}

@@ -1,0 +1,120 @@
+//! The present step: its text, its question or checks, and its explanation.
+
+use leptos::prelude::*;
+
+use super::prose::{label, line, prose};
+use super::{PlayerState, act};
+use crate::icons::Icon;
+use crate::page::Page;
+use orrery_view::i18n::Lang;
+use orrery_view::player::{CheckView, Outcome, Phase, PlayerAction, Prediction, StepTexts};
+
+/// Renders the step. Only the checks' values change without rendering it again.
+pub fn step(page: Page, state: PlayerState) -> AnyView {
+    let lang = page.lang.get();
+    let Some(step) = state.step.get() else { return ().into_any() };
+    let texts = lang.pick(&step.texts);
+    let hint = |(at, hint): (usize, &String)| {
+        let title = format!("{} {}", lang.player_hint(), at + 1);
+        view! { <div class="player__hint" tabindex="-1"><h4>{title}</h4>{prose(page, hint)}</div> }
+    };
+    let is_done = step.phase == Phase::Done;
+    let outcome = step.outcome.filter(|_| is_done).map(|outcome| match outcome {
+        Outcome::Solved => ("player__outcome player__outcome--solved", lang.outcome_solved()),
+        Outcome::Shown => ("player__outcome", lang.outcome_shown()),
+    });
+    let recap = (!texts.recap.is_empty()).then(|| {
+        view! { <div class="player__recap"><h4>{lang.player_recap()}</h4>{prose(page, &texts.recap)}</div> }
+    });
+    let error = step.error.as_ref().map(|error| format!("{} {error}", lang.player_failed()));
+    view! {
+        {prose(page, &texts.text)}
+        <div class="player__question" id="player-question">{prose(page, &texts.question)}</div>
+        {(step.phase == Phase::Predicting).then(|| choices(page, state, texts))}
+        {(!texts.goals.is_empty()).then(|| checks(page, state, texts))}
+        {(!is_done).then(|| texts.hints.iter().enumerate().map(hint).collect_view())}
+        <div class="player__result" tabindex="-1">
+            {step.prediction.as_ref().map(|it| prediction(lang, it, texts))}
+            {outcome.map(|(class, text)| view! { <h4 class=class>{text}</h4> })}
+            {prose(page, &texts.why)}
+            {recap}
+            {error.map(|error| view! { <p class="player__error" role="alert">{error}</p> })}
+        </div>
+    }
+    .into_any()
+}
+
+/// Renders the choices of a question, or a field if it has none.
+fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
+    let guess = state.guess;
+    let on_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Enter" && !event.is_composing() && !guess.get_untracked().is_empty() {
+            act(page, PlayerAction::Predict(guess.get_untracked()));
+        }
+    };
+    let choice = |(value, text): &(String, String)| {
+        view! {
+            <label class="player__choice">
+                <input type="radio" name="prediction" value=value.clone() checked=guess.get_untracked() == *value/>
+                <code>{value.clone()}</code>
+                <span>{label(text)}</span>
+            </label>
+        }
+    };
+    let field = texts.choices.is_empty().then(|| {
+        let name = page.lang.get().player_guess();
+        view! { <input class="player__guess" aria-label=name placeholder=name autocomplete="off" autocapitalize="off" value=guess.get_untracked()/> }
+    });
+    view! {
+        <div
+            class="player__choices"
+            role="group"
+            aria-labelledby="player-question"
+            on:input=move |event| guess.set(event_target_value(&event))
+            on:keydown=on_key
+        >
+            {texts.choices.iter().map(choice).collect_view()}
+            {field}
+        </div>
+    }
+    .into_any()
+}
+
+/// Renders the prediction beside the answer. A wrong one is not an error, so it is never red.
+fn prediction(lang: Lang, prediction: &Prediction, texts: &StepTexts) -> AnyView {
+    let Prediction { guess, answer, is_right } = prediction.clone();
+    let meaning =
+        |value: &str| texts.choices.iter().find(|it| it.0 == value).map(|it| label(&it.1));
+    let (guessed, answered) = (meaning(&guess), meaning(&answer));
+    let guess = if guess.is_empty() { lang.player_no_idea().to_owned() } else { guess };
+    view! {
+        <dl class="player__prediction" class:player__prediction--right=is_right>
+            <div><dt>{lang.player_guess()}</dt><dd><strong>{guess}</strong>{guessed}</dd></div>
+            <div><dt>{lang.player_answer()}</dt><dd><strong>{answer}</strong>{answered}</dd></div>
+        </dl>
+    }
+    .into_any()
+}
+
+/// Renders each check's name with its present value.
+fn checks(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
+    let lang = page.lang.get();
+    let check = |(at, name): (usize, &String)| {
+        let result = move || state.checks.with(|checks| checks.get(at).cloned().flatten());
+        let holds = move || result().is_some_and(|it| it.holds);
+        let value = move || match result() {
+            Some(CheckView { value, .. }) => lang.pick(&value).clone(),
+            None => lang.player_checking().to_owned(),
+        };
+        view! {
+            <li class="player__check" class:player__check--met=holds>
+                <Icon name="check"/>
+                <span class="unseen">{move || if holds() { lang.player_holds() } else { lang.player_open() }}</span>
+                <span class="player__goal">{line(page, name)}</span>
+                <span class="player__value">{value}</span>
+            </li>
+        }
+    };
+    view! { <ul class="player__checks">{texts.goals.iter().enumerate().map(check).collect_view()}</ul> }
+        .into_any()
+}
