@@ -2,6 +2,864 @@
 
 Object.assign(globalThis, {
   posters: {
+    "roles": {
+      title: [
+        "How does a master differ from a worker?",
+        "마스터와 워커는 무엇이 다를까요?",
+      ],
+      about: [
+        "Find out what runs on each kind of machine, and then choose the machine for a pod yourself.",
+        "머신마다 무엇이 실행되는지 살펴보고, 파드를 실행할 머신을 직접 골라 봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0.0",
+    },
+    "one-command": {
+      title: [
+        "How does one command become two web servers?",
+        "명령 하나가 어떻게 웹 서버 두 개가 될까요?",
+      ],
+      about: [
+        "Start the components one at a time, and see how far a Deployment gets without each.",
+        "컴포넌트를 하나씩 켜면서 디플로이먼트가 어디까지 진행되는지 확인합니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "one-door": {
+      title: [
+        "Who talks to etcd?",
+        "etcd에는 누가 접속할까요?",
+      ],
+      about: [
+        "Follow the components' connections, then take the API server away and see what still works.",
+        "컴포넌트가 어디에 접속하는지 따라가 보고, API 서버를 내린 뒤 무엇이 계속 동작하는지 확인합니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "machines": {
+      title: [
+        "Who starts the control plane?",
+        "컨트롤 플레인은 누가 시작할까요?",
+      ],
+      about: [
+        "Log in to the master to see how its components run, and start a pod of your own in the same way.",
+        "마스터에 접속해 컴포넌트가 어떻게 실행되는지 살펴보고, 같은 방식으로 파드를 직접 띄워 봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "rest": {
+      title: [
+        "Can curl do what kubectl does?",
+        "kubectl이 하는 일을 curl로도 할 수 있을까요?",
+      ],
+      about: [
+        "Find the API server in your kubeconfig, and read and create objects with plain HTTP requests.",
+        "kubeconfig에서 API 서버의 주소를 찾고, HTTP 요청만으로 오브젝트를 조회하고 만들어 봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "keys": {
+      title: [
+        "What does Kubernetes keep in etcd?",
+        "쿠버네티스는 etcd에 무엇을 저장할까요?",
+      ],
+      about: [
+        "Look at the cluster's database directly, and find the objects that you know from kubectl.",
+        "클러스터의 데이터베이스를 직접 열어 kubectl로 보던 오브젝트를 찾아봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "election": {
+      title: [
+        "When does etcd hold an election?",
+        "etcd는 언제 리더를 새로 뽑을까요?",
+      ],
+      about: [
+        "Watch three etcd members keep a leader, lose it and choose another, then cause an election yourself.",
+        "etcd 멤버 셋이 리더를 유지하고, 잃고, 다시 뽑는 과정을 본 뒤 직접 선출을 일으켜 봅니다.",
+      ],
+      steps: 6,
+      view: "raft",
+      map: "3.3.0",
+    },
+    "quorum": {
+      title: [
+        "How many members does a write need?",
+        "쓰기에는 멤버가 몇 개 필요할까요?",
+      ],
+      about: [
+        "Take etcd members away one by one, and find out when writes stop.",
+        "etcd 멤버를 하나씩 중지하면서 언제 쓰기가 멈추는지 알아봅니다.",
+      ],
+      steps: 6,
+      view: "raft",
+      map: "3.3.0",
+    },
+    "successor": {
+      title: [
+        "Who succeeds a dead leader?",
+        "리더가 죽으면 누가 뒤를 이을까요?",
+      ],
+      about: [
+        "The leader dies and leaves four members with unequal logs; predict which of them can win.",
+        "리더가 죽고 로그가 서로 다른 멤버 넷이 남았을 때 누가 당선될 수 있는지 예상해 봅니다.",
+      ],
+      steps: 6,
+      view: "raft",
+      map: "5.5.0",
+    },
+    "old-leader": {
+      title: [
+        "What happens when a lost leader returns?",
+        "사라졌던 리더가 돌아오면 어떻게 될까요?",
+      ],
+      about: [
+        "Cut the etcd leader off in the middle of a write, then let it back in.",
+        "쓰기를 처리하려는 etcd 리더를 네트워크에서 떼어 냈다가 다시 연결해 봅니다.",
+      ],
+      steps: 6,
+      view: "raft",
+      map: "3.3.0",
+    },
+    "members": {
+      title: [
+        "How many members should etcd have?",
+        "etcd 멤버는 몇 개가 적당할까요?",
+      ],
+      about: [
+        "Compare what five and four members survive, then replace a member that has lost its disk.",
+        "멤버가 다섯일 때와 넷일 때 견디는 장애를 비교하고, 디스크를 잃은 멤버를 교체해 봅니다.",
+      ],
+      steps: 5,
+      view: "raft",
+      map: "5.3.0",
+    },
+    "backup": {
+      title: [
+        "What does restoring a snapshot do?",
+        "스냅샷을 복원하면 어떻게 될까요?",
+      ],
+      about: [
+        "Back etcd up, see what a restore changes, and recover a namespace that was deleted by mistake.",
+        "etcd를 백업하고 복원이 무엇을 바꾸는지 본 뒤, 실수로 지운 네임스페이스를 되살려 봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.2",
+    },
+    "gates": {
+      title: [
+        "What does the API server check, and in which order?",
+        "API 서버는 무엇을 어떤 순서로 검사할까요?",
+      ],
+      about: [
+        "Send one bad pod through the API server's checks, and then give a user just enough access.",
+        "문제가 있는 파드로 API 서버의 검사 단계를 하나씩 확인하고, 사용자에게 꼭 필요한 권한만 부여해 봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "leaders": {
+      title: [
+        "Which master is in charge?",
+        "어느 마스터가 클러스터를 이끌까요?",
+      ],
+      about: [
+        "Find out how three masters share the work, and move one job to another master.",
+        "마스터 세 대가 일을 어떻게 나누는지 알아보고, 그중 한 가지 일을 다른 마스터로 옮겨 봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "3.3.0.0",
+    },
+    "filter": {
+      title: [
+        "How does the scheduler choose a node?",
+        "스케줄러는 노드를 어떻게 고를까요?",
+      ],
+      about: [
+        "Predict where a pod lands, and then make room for one that fits nowhere.",
+        "파드가 어느 노드에 배치될지 예상해 보고, 들어갈 곳이 없는 파드에 자리를 만들어 줍니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.1.1.1",
+    },
+    "steer": {
+      title: [
+        "How do you steer a pod to the right node?",
+        "파드를 원하는 노드로 보내려면 어떻게 할까요?",
+      ],
+      about: [
+        "See what taints, selectors and volumes do to placement, and then put a database on separate SSD nodes.",
+        "테인트, 셀렉터, 볼륨이 배치에 미치는 영향을 확인하고, 데이터베이스를 서로 다른 SSD 노드에 배치해 봅니다.",
+      ],
+      steps: 4,
+      view: "placement",
+      map: "1.1.0.1.2.0",
+    },
+    "loops": {
+      title: [
+        "What stops when the controllers stop?",
+        "컨트롤러가 멈추면 무엇이 멈출까요?",
+      ],
+      about: [
+        "Take away the scheduler, then the controller manager, and then find one controller that does not run.",
+        "스케줄러와 컨트롤러 매니저를 차례로 멈춰 보고, 동작하지 않는 컨트롤러 하나를 찾아 되살립니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "accounts": {
+      title: [
+        "Who is a pod to the API server?",
+        "API 서버는 파드를 누구로 인식할까요?",
+      ],
+      about: [
+        "Follow a service account's token into a pod, and find out what it is good for.",
+        "서비스 어카운트의 토큰이 파드에 전달되는 과정을 살펴보고, 그 토큰으로 무엇을 할 수 있는지 알아봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "silent-node": {
+      title: [
+        "How long does a dead node keep its pods?",
+        "노드가 꺼지면 파드는 언제 교체될까요?",
+      ],
+      about: [
+        "Switch off a worker, guess what the cluster does, and then make it act sooner.",
+        "워커 한 대를 끄고 클러스터가 어떻게 반응할지 예상해 봅니다. 그런 다음 더 빨리 복구되도록 직접 바꿔 봅니다.",
+      ],
+      steps: 8,
+      view: "placement",
+      map: "3.3.0.1.1.1",
+    },
+    "cloud-loops": {
+      title: [
+        "What does cloud-controller-manager do?",
+        "cloud-controller-manager는 무슨 일을 할까요?",
+      ],
+      about: [
+        "Delete an instance, stop the component that talks to the cloud, and find out which work depends on it.",
+        "인스턴스를 삭제하고 클라우드 연동 컴포넌트를 중지해 보면서, 어떤 일이 이 컴포넌트에 달려 있는지 알아봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "kubelet": {
+      title: [
+        "Which containers does the kubelet restart?",
+        "kubelet은 어떤 컨테이너를 재시작할까요?",
+      ],
+      about: [
+        "Stop and break containers on a node, and see what its kubelet does about each.",
+        "노드의 컨테이너를 멈추고 고장 내 보면서 kubelet이 어떻게 대응하는지 알아봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0",
+    },
+    "runtime": {
+      title: [
+        "What runs between the kubelet and a container?",
+        "kubelet과 컨테이너 사이에는 무엇이 있을까요?",
+      ],
+      about: [
+        "Look under the pods on a containerd node and a Docker node, and then reconnect a kubelet to its runtime.",
+        "containerd 노드와 도커 노드에서 파드 아래의 구조를 살펴보고, 끊어진 kubelet과 런타임을 다시 연결합니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "pod-network": {
+      title: [
+        "Who connects pods across nodes?",
+        "서로 다른 노드의 파드는 누가 연결할까요?",
+      ],
+      about: [
+        "Build a cluster from empty machines, and find out what it takes for one pod to reach another.",
+        "빈 머신으로 클러스터를 만들면서, 파드끼리 통신하려면 무엇이 필요한지 알아봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.0.0.0.0",
+    },
+    "proxy": {
+      title: [
+        "What does kube-proxy do for a request?",
+        "kube-proxy는 요청에 어떻게 관여할까요?",
+      ],
+      about: [
+        "Remove kube-proxy from under a working Service, see what changes, and put it back.",
+        "잘 동작하는 서비스에서 kube-proxy를 없애 무엇이 달라지는지 확인하고, 다시 복구합니다.",
+      ],
+      steps: 6,
+      view: "network",
+      map: "1.1.0.2.1",
+    },
+    "manifests": {
+      title: [
+        "What does Kubernetes make of your YAML?",
+        "쿠버네티스는 YAML을 어떻게 읽을까요?",
+      ],
+      about: [
+        "Create objects from files, see what a typo does, and repair three broken manifests.",
+        "파일로 오브젝트를 만들고, 오타가 있으면 어떻게 되는지 확인한 뒤, 잘못된 매니페스트 세 개를 고쳐 봅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.0.1",
+    },
+    "sidecar": {
+      title: [
+        "What do the containers of a pod share?",
+        "한 파드의 컨테이너들은 무엇을 공유할까요?",
+      ],
+      about: [
+        "Put a helper beside a web server, and find out what the two have in common.",
+        "웹 서버 옆에 보조 컨테이너를 두고, 둘이 무엇을 함께 쓰는지 알아봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0.0",
+    },
+    "replicas": {
+      title: [
+        "Which pods does a ReplicaSet count?",
+        "레플리카셋은 어떤 파드를 셀까요?",
+      ],
+      about: [
+        "Change a pod's label, take a faulty pod out of service, and test what a replica count promises.",
+        "파드의 레이블을 바꿔 보고, 문제가 생긴 파드를 격리하고, 레플리카 수가 어디까지 지켜지는지 확인합니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.1.2",
+    },
+    "rollout": {
+      title: [
+        "What happens when an update goes wrong?",
+        "업데이트가 잘못되면 어떻게 될까요?",
+      ],
+      about: [
+        "Roll out a good version, then a broken one, and get the Deployment healthy again.",
+        "정상 버전과 잘못된 버전을 차례로 배포해 보고, 디플로이먼트를 정상으로 되돌립니다.",
+      ],
+      steps: 5,
+      view: "objects",
+      map: "1.1.0.1.2",
+    },
+    "cluster-ip": {
+      title: [
+        "Which pod answers when you call a Service?",
+        "서비스를 호출하면 어느 파드가 응답할까요?",
+      ],
+      about: [
+        "Put one address in front of three pods, see how requests reach them, and change that.",
+        "파드 세 개 앞에 주소 하나를 두고, 요청이 어떻게 전달되는지 확인한 뒤 그 방식을 바꿔 봅니다.",
+      ],
+      steps: 5,
+      view: "network",
+      map: "1.1.0.2.2",
+    },
+    "node-port": {
+      title: [
+        "How does a request from outside reach a pod?",
+        "외부의 요청은 어떻게 파드에 도달할까요?",
+      ],
+      about: [
+        "Open a Service to your workstation, try it on different nodes, and publish a second application.",
+        "서비스를 워크스테이션에 공개해 여러 노드로 접속해 보고, 두 번째 애플리케이션을 직접 공개합니다.",
+      ],
+      steps: 6,
+      view: "network",
+      map: "1.1.0.1.0",
+    },
+    "balancer": {
+      title: [
+        "Where does a LoadBalancer get its address?",
+        "LoadBalancer의 주소는 어디에서 올까요?",
+      ],
+      about: [
+        "Ask for a load balancer on your own machines, and reach it from outside the cluster.",
+        "직접 구축한 클러스터에서 로드 밸런서를 요청하고, 클러스터 밖에서 접속해 봅니다.",
+      ],
+      steps: 5,
+      view: "network",
+      map: "1.1.0.1.1",
+    },
+    "namespaces": {
+      title: [
+        "What does a namespace separate?",
+        "네임스페이스는 무엇을 분리할까요?",
+      ],
+      about: [
+        "Find the cluster's own pods, test the border between two namespaces, and make one your default.",
+        "클러스터 자체의 파드를 찾아보고, 두 네임스페이스의 경계를 시험한 뒤, 기본 네임스페이스를 바꿔 봅니다.",
+      ],
+      steps: 5,
+      view: "placement",
+      map: "1.1.0.0.1",
+    },
+    "dns": {
+      title: [
+        "By which names can a pod find a Service?",
+        "파드는 어떤 이름으로 서비스를 찾을까요?",
+      ],
+      about: [
+        "Call a database by three names, and connect an application in another namespace to it.",
+        "데이터베이스를 세 가지 이름으로 호출해 보고, 다른 네임스페이스의 애플리케이션을 연결합니다.",
+      ],
+      steps: 5,
+      view: "network",
+      map: "1.1.0.1.2",
+    },
+    "resource-quota": {
+      title: [
+        "What happens to pods that exceed a quota?",
+        "쿼터를 넘는 파드는 어떻게 될까요?",
+      ],
+      about: [
+        "Give a namespace a budget, ask for more than it allows, and make the workload fit.",
+        "네임스페이스에 한도를 정하고 그보다 많이 요청해 본 뒤, 워크로드를 한도에 맞춥니다.",
+      ],
+      steps: 5,
+      view: "objects",
+      map: "1.1.0.1.1",
+    },
+    "metrics": {
+      title: [
+        "Which pod uses the most memory?",
+        "어느 파드가 메모리를 가장 많이 쓸까요?",
+      ],
+      about: [
+        "Follow a measurement from the container to `kubectl top`, and use it to find the hungriest pod.",
+        "측정값이 컨테이너에서 `kubectl top`까지 오는 길을 따라가 보고, 메모리를 가장 많이 쓰는 파드를 찾습니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.4",
+    },
+    "logs": {
+      title: [
+        "How long do a pod's logs last?",
+        "파드의 로그는 언제까지 남을까요?",
+      ],
+      about: [
+        "Restart a container, delete its pod, and then recover a line that `kubectl logs` cannot show.",
+        "컨테이너를 재시작하고 파드를 삭제해 본 다음, `kubectl logs`로는 볼 수 없는 로그 한 줄을 찾아냅니다.",
+      ],
+      steps: 6,
+      view: "placement",
+      map: "1.1.0.2",
+    },
+    "closed-shop": {
+      title: [
+        "The shop does not answer",
+        "응답하지 않는 쇼핑몰",
+      ],
+      about: [
+        "Every pod is ready, and no request gets through.",
+        "파드는 모두 준비 상태인데 요청이 하나도 처리되지 않습니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "3.3.0.1.1.2",
+    },
+    "no-endpoints": {
+      title: [
+        "Two ready pods, connection refused",
+        "파드는 정상인데 연결 거부",
+      ],
+      about: [
+        "The pods run, the name resolves, and every connection to the Service is refused.",
+        "파드는 실행 중이고 이름도 조회되는데 서비스로 보낸 연결이 모두 거부됩니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.2",
+    },
+    "some-requests-fail": {
+      title: [
+        "It works if you try again",
+        "다시 시도하면 되는 요청",
+      ],
+      about: [
+        "Some requests to a Service fail, and a retry often succeeds.",
+        "서비스로 보낸 요청 중 일부가 실패하고, 다시 시도하면 성공하기도 합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.2.2",
+    },
+    "never-ready": {
+      title: [
+        "Running, but never ready",
+        "실행 중인데 준비되지 않는 파드",
+      ],
+      about: [
+        "Two pods run without a crash, and neither gets any traffic.",
+        "파드 2개가 멀쩡히 실행 중인데 트래픽을 전혀 받지 못합니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "1.1.0.1.2",
+    },
+    "endless-restarts": {
+      title: [
+        "The restarts never end",
+        "끝나지 않는 재시작",
+      ],
+      about: [
+        "A server restarts again and again, and its log shows no error.",
+        "서버가 재시작을 반복하는데 로그에는 오류가 없습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.2",
+    },
+    "no-names": {
+      title: [
+        "Bad address, everywhere",
+        "어디를 호출해도 bad address",
+      ],
+      about: [
+        "No pod can resolve any name, inside the cluster or outside.",
+        "클러스터 안의 이름도, 밖의 이름도 파드에서 조회되지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "one-namespace": {
+      title: [
+        "Names fail in one namespace",
+        "한 네임스페이스에서만 안 되는 이름 조회",
+      ],
+      about: [
+        "A name resolves from everywhere except the namespace that it belongs to.",
+        "다른 곳에서는 조회되는 이름이 정작 자기 네임스페이스에서는 조회되지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.2.2",
+    },
+    "one-node": {
+      title: [
+        "It works from the other node",
+        "다른 노드에서는 되는 접속",
+      ],
+      about: [
+        "Two identical clients call the same Service, and only one gets an answer.",
+        "똑같은 클라이언트 둘이 같은 서비스를 호출하는데 한쪽만 응답을 받습니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "1.1.0.2.2",
+    },
+    "ingress-404": {
+      title: [
+        "404 at the front door",
+        "입구에서 돌아오는 404",
+      ],
+      about: [
+        "Two healthy sites stand behind an ingress controller, which answers 404 for both.",
+        "두 사이트 모두 정상인데 앞단의 인그레스 컨트롤러가 404만 응답합니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "1.1.0.3",
+    },
+    "route-unattached": {
+      title: [
+        "A route that leads nowhere",
+        "연결되지 않는 라우트",
+      ],
+      about: [
+        "One Gateway serves the home page and answers 404 for the shop, whose route looks just the same.",
+        "같은 게이트웨이에서 홈페이지는 열리는데, 라우트를 똑같이 만든 쇼핑몰은 404가 나옵니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.4",
+    },
+    "image-pull": {
+      title: [
+        "The release that never starts",
+        "시작되지 않는 릴리스",
+      ],
+      about: [
+        "The Deployment was accepted, and both pods are in ImagePullBackOff.",
+        "디플로이먼트는 생성됐는데 두 파드 모두 ImagePullBackOff 상태입니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "config-error": {
+      title: [
+        "No greeting, and no logs",
+        "인사말도 로그도 없는 파드",
+      ],
+      about: [
+        "A pod has a node and an image, and stops at CreateContainerConfigError.",
+        "노드도 정해졌고 이미지도 있는데 파드가 CreateContainerConfigError에서 멈춰 있습니다.",
+      ],
+      steps: 3,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "database-crashes": {
+      title: [
+        "The database keeps crashing",
+        "계속 죽는 데이터베이스",
+      ],
+      about: [
+        "PostgreSQL exits moments after every start.",
+        "PostgreSQL이 시작하자마자 종료되기를 반복합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.2",
+    },
+    "oom-killed": {
+      title: [
+        "Killed on an idle node",
+        "한가한 노드에서 죽는 컨테이너",
+      ],
+      about: [
+        "A container is OOMKilled at every start, on a node with memory to spare.",
+        "노드에 메모리가 남아 있는데 컨테이너가 시작할 때마다 OOMKilled로 종료됩니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "stuck-in-init": {
+      title: [
+        "Stuck at Init:0/1",
+        "Init:0/1에서 멈춘 파드",
+      ],
+      about: [
+        "The pods are scheduled, nothing crashes, and the web server never starts.",
+        "파드는 스케줄링됐고 죽는 컨테이너도 없는데 웹 서버가 시작되지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.3",
+    },
+    "endless-job": {
+      title: [
+        "The Job that never ends",
+        "끝나지 않는 잡",
+      ],
+      about: [
+        "A Job with a few seconds of work stays at 0/1 completions.",
+        "몇 초면 끝날 잡의 완료 수가 계속 0/1입니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1",
+    },
+    "still-pending": {
+      title: [
+        "Still Pending",
+        "여전히 Pending",
+      ],
+      about: [
+        "Two pods wait for a node, while the only worker is almost idle.",
+        "하나뿐인 워커는 한가한데 파드 2개가 노드를 배정받지 못합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.2.1",
+    },
+    "pending-again": {
+      title: [
+        "Pending beside an empty node",
+        "빈 노드를 두고 Pending",
+      ],
+      about: [
+        "A node was bought for one workload, and that workload cannot get onto it.",
+        "전용으로 마련한 노드에 정작 그 워크로드가 배치되지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.1.0.0",
+    },
+    "rollout-stalls": {
+      title: [
+        "The rollout that stands still",
+        "멈춰 버린 롤아웃",
+      ],
+      about: [
+        "The old pods are healthy, the new image is fine, and the update gets nowhere.",
+        "기존 파드도 새 이미지도 정상인데 업데이트가 진행되지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.1.1.1",
+    },
+    "replicas-missing": {
+      title: [
+        "Two replicas are missing",
+        "사라진 레플리카 2개",
+      ],
+      about: [
+        "A Deployment wants four pods and has two, and the others are not even Pending.",
+        "디플로이먼트는 파드 4개를 원하는데 2개뿐이고, 나머지는 Pending으로도 보이지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "claim-pending": {
+      title: [
+        "The claim stays Pending",
+        "Pending에 멈춘 클레임",
+      ],
+      about: [
+        "An application that ran in another cluster never gets its disk in this one.",
+        "다른 클러스터에서 잘 돌던 애플리케이션이 이 클러스터에서는 디스크를 받지 못합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.1.0.0",
+    },
+    "unknown-target": {
+      title: [
+        "The autoscaler shows unknown",
+        "unknown만 표시하는 오토스케일러",
+      ],
+      about: [
+        "A busy pod stays alone, and its autoscaler has no number to show.",
+        "파드는 쉴 새 없이 일하는데 오토스케일러는 수치를 읽지 못하고 파드도 늘리지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.0",
+    },
+    "forbidden": {
+      title: [
+        "The reporter is forbidden",
+        "권한을 줬는데도 Forbidden",
+      ],
+      about: [
+        "A pod was given permission to list pods, and the API server still refuses it.",
+        "파드 목록을 조회할 권한을 줬는데도 API 서버가 요청을 거부합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.0.1",
+    },
+    "drain-hangs": {
+      title: [
+        "The drain never finishes",
+        "끝나지 않는 드레인",
+      ],
+      about: [
+        "A node is due for maintenance, and its pods will not leave.",
+        "노드를 점검해야 하는데 파드가 노드에서 빠지지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.2",
+    },
+    "not-ready": {
+      title: [
+        "A node is NotReady",
+        "NotReady가 된 노드",
+      ],
+      about: [
+        "A worker's machine is up, and the cluster has given up on it.",
+        "워커 머신은 켜져 있는데 클러스터는 이 노드를 쓰지 못합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "not-ready-again": {
+      title: [
+        "NotReady again",
+        "또다시 NotReady",
+      ],
+      about: [
+        "The same worker shows the same status, and the last fix does not apply.",
+        "같은 워커에 같은 증상이 나타났지만 지난번 해결책은 통하지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "kubectl-refused": {
+      title: [
+        "kubectl is refused",
+        "연결을 거부당하는 kubectl",
+      ],
+      about: [
+        "Every kubectl command fails, so the diagnosis has to do without it.",
+        "kubectl 명령이 모두 실패하므로 kubectl 없이 원인을 찾아야 합니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "no-events": {
+      title: [
+        "Pending, and no events",
+        "이벤트 없는 Pending",
+      ],
+      about: [
+        "New pods wait on an idle cluster, and nothing says why.",
+        "클러스터는 한가한데 새 파드가 대기만 하고, 이유는 어디에도 나오지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.2.0.0",
+    },
+    "scaling-ignored": {
+      title: [
+        "Scaled, and nothing happens",
+        "스케일해도 늘지 않는 파드",
+      ],
+      about: [
+        "kubectl confirms the new replica count, and no pod appears.",
+        "kubectl은 레플리카 수를 바꿨다고 하는데 파드가 생기지 않습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.1.1",
+    },
+    "writes-refused": {
+      title: [
+        "The cluster accepts no changes",
+        "변경을 받지 않는 클러스터",
+      ],
+      about: [
+        "Every `kubectl get` works, and nothing can be created.",
+        "`kubectl get`은 모두 되는데 아무것도 만들 수 없습니다.",
+      ],
+      steps: 2,
+      view: "placement",
+      map: "1.1.0.2",
+    },
     "spread": {
       title: [
         "Spreading a Deployment’s pods",
@@ -25,7 +883,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 3,
-      view: "",
+      view: "placement",
       map: "3.3.1.0.0.0",
     },
     "lost-node": {
@@ -38,7 +896,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 5,
-      view: "",
+      view: "placement",
       map: "3.3.0.1.1.1",
     },
     "autoscaler": {
@@ -64,7 +922,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 4,
-      view: "",
+      view: "placement",
       map: "3.3.0.1.1.1",
     },
     "over-quota": {
@@ -77,7 +935,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 4,
-      view: "",
+      view: "placement",
       map: "3.3.0.1.0.1",
     },
     "lost-master": {
@@ -103,7 +961,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 4,
-      view: "",
+      view: "placement",
       map: "1.1.0.1.1",
     },
     "cloud": {
@@ -116,7 +974,7 @@ Object.assign(globalThis, {
         "",
       ],
       steps: 5,
-      view: "",
+      view: "placement",
       map: "1.1.1.0",
     },
     "first-election": {
