@@ -13,7 +13,9 @@ const uiText = {
     inject: "Inject a hidden machine fault",
     broken: "One machine is broken",
     reveal: "Show the answer",
-    undo: "Undo the fault",
+    hint: "Hint",
+    solution: "Show me",
+    leave: "Keep playing",
     fixed: "Fixed:",
     cloud: "New cloud cluster",
     addInstance: "Add instance",
@@ -23,7 +25,9 @@ const uiText = {
     inject: "원인을 숨긴 채",
     broken: "머신 한 대가 고장 났습니다",
     reveal: "정답 보기",
-    undo: "원래대로 복구",
+    hint: "힌트",
+    solution: "풀이 보기",
+    leave: "계속 실험",
     fixed: "복구 완료",
     cloud: "클라우드에 새 클러스터 만들기",
     addInstance: "인스턴스 추가",
@@ -101,8 +105,13 @@ for (const [lang, theme] of [["en", "light"], ["ko", "dark"]]) {
     visit({ lang, theme }, async (page, ui) => {
       await page.locator("#break-menu").press("Enter");
       await page.getByRole("menuitem", { name: ui.inject }).press("Enter");
-      await press(drill(page), ui.undo);
-      await drill(page).getByText(ui.broken).waitFor({ state: "detached" });
+      const player = page.locator(".player");
+      await player.getByText(ui.broken).waitFor();
+      await press(player, ui.hint);
+      await press(player, ui.solution);
+      await player.locator(".player__result .prose__text").nth(1).waitFor();
+      await press(player, ui.leave);
+      await player.waitFor({ state: "detached" });
       for (const [name, fix] of Object.entries(fixes)) {
         await open(page, `cluster drill\ndrill ${name}\nwait 80s\n`);
         await drill(page).getByText(ui.broken).waitFor();

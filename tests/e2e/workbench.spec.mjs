@@ -140,8 +140,8 @@ for (const { lang, theme, name, save, trace } of languages) {
 
       await resize(page, laptop);
       await page.locator("#welcome-book").click();
-      await page.getByRole("menuitem").first().click();
-      await page.locator(".walkthrough__step--now").waitFor();
+      await page.locator(".learn__link").first().click();
+      await page.locator(".player__steps button").waitFor();
     }));
 
   test(`a lab of twenty commands is done by keyboard at 1280 × 720 (${lang})`, () =>
@@ -214,7 +214,7 @@ test("a drill changes to the dock", () =>
     await page.locator("#break-menu").click();
     await page.getByRole("menuitem", { name: /hidden machine fault/ }).click();
     await page.locator('.page[data-layout="dock"][data-panel="terminal"]').waitFor();
-    assert.deepEqual(await hidden(page, ".machine__drill, .worker", 4), []);
+    assert.deepEqual(await hidden(page, ".player__checks, .worker", 4), []);
   }));
 
 test("time stays paused once the user has paused it, and a toast covers nothing", () =>

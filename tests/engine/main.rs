@@ -6,6 +6,7 @@ mod cloud_simulation;
 mod cluster_simulation;
 mod conformance;
 mod constant;
+mod course;
 mod documents;
 mod drills;
 mod etcd_simulation;

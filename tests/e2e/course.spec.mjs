@@ -1,0 +1,184 @@
+// The course: the Learn view, lessons and challenges in the player, the exam, and the teacher's tools.
+
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { test } from "node:test";
+import { hidden } from "./lib/fit.mjs";
+import { assertAccessible, sizes, usePlayground } from "./lib/playground.mjs";
+import { ready } from "./lib/wait.mjs";
+
+const playground = usePlayground();
+
+const laptop = { width: 1280, height: 720 };
+const uiText = {
+  en: { next: "Next", skip: "Skip ahead", noIdea: "No idea", show: "Show me", hint: "Hint", keep: /^Keep playing/, exam: "Start the exam", finish: "Finish the exam", back: "Back to the exam" },
+  ko: { next: "다음", skip: "건너뛰기", noIdea: "모르겠음", show: "풀이 보기", hint: "힌트", keep: /계속 실험/, exam: "시험 시작", finish: "시험 종료", back: "시험으로 돌아가기" },
+};
+
+const button = (within, name) => within.getByRole("button", { name, exact: typeof name === "string" });
+const foot = (page) => page.locator(".player__foot");
+const solved = (page) => page.locator(".player__outcome--solved");
+const stored = (page) => page.evaluate(() => localStorage.getItem("orrery.progress"));
+
+/** Returns the commands of the solution of a lesson's first task. */
+async function solution(path) {
+  const script = await readFile(new URL(`../../examples/lessons/${path}.case`, import.meta.url), "utf8");
+  const task = script.split(/^task$/m)[1].split(/^(?:goal|keep|hold) /m)[0];
+  return [...task.matchAll(/^\$ (.*)$/gm)].map((match) => match[1]);
+}
+
+async function type(page, command) {
+  await page.locator("#terminal-input").fill(command);
+  await page.locator("#terminal-input").press("Enter");
+}
+
+/** Answers and advances by keyboard until a task or the end of the lesson. */
+async function advance(page, ui) {
+  for (;;) {
+    const stop = page.locator(".player__count").or(button(foot(page), ui.keep));
+    const go = button(foot(page), ui.next).or(button(foot(page), ui.noIdea)).or(button(foot(page), ui.skip));
+    await page.locator(".player__steps button").first().waitFor({ state: "attached" });
+    await stop.or(go).first().waitFor({ state: "attached" });
+    if (await stop.count()) return;
+    // A step that plays may end meanwhile, which replaces the button.
+    await go.first().press("Enter", { timeout: 2000 }).catch(() => {});
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+  }
+}
+
+/** Plays a lesson to its task, and types the solution. */
+async function solve(page, ui, path) {
+  await advance(page, ui);
+  await page.locator(".player__check:not(.player__check--met)").first().waitFor();
+  await page.locator("#tab-terminal, [data-pane=terminal]").click();
+  for (const command of await solution(path)) await type(page, command);
+  await solved(page).waitFor();
+}
+
+const lessons = [
+  ["course/roles", { lang: "en", size: laptop }],
+  ["course/rollout", { lang: "ko", theme: "dark", size: sizes.phone }],
+  ["course/keys", { lang: "en", theme: "dark", size: sizes.tablet }],
+  ["course/cluster-ip", { lang: "ko", size: { width: 688, height: 420 }, query: { embed: "1" } }],
+  ["challenges/closed-shop", { lang: "ko", size: laptop }],
+  ["challenges/not-ready", { lang: "en", size: laptop }],
+  ["challenges/image-pull", { lang: "en", size: sizes.phone }],
+];
+
+for (const [path, options] of lessons) {
+  const name = path.split("/")[1];
+  test(`${name} is solved and played to its end (${options.lang}, ${options.size.width} px)`, () =>
+    playground.visit({ ...options, hash: `example=${name}` }, async (page) => {
+      const ui = uiText[options.lang];
+      await solve(page, ui, path);
+      assert.deepEqual(await hidden(page, ".player__foot .button"), []);
+      await assertAccessible(page);
+      await advance(page, ui);
+      assert.equal(await stored(page), options.query ? null : `orrery-progress 1\nsolved ${name}\n`);
+      await button(foot(page), ui.keep).click();
+      await page.locator(".player").waitFor({ state: "detached" });
+    }));
+}
+
+test("a prediction stands beside the answer, the task stays in view, and a reload keeps the attempt", () =>
+  playground.visit({ size: laptop, query: { view: "raft", learn: "1" } }, async (page) => {
+    const ui = uiText.en;
+    await page.locator(".learn__link").nth(35).waitFor();
+    await assertAccessible(page);
+    await page.getByRole("link", { name: /dead node/ }).click();
+    await button(foot(page), ui.next).click();
+    await page.locator(".worker").nth(2).waitFor();
+    await page.locator(".player__choice", { hasText: "Unknown" }).click();
+    await assertAccessible(page);
+    await page.keyboard.press("Enter");
+    await page.locator(".player__prediction").waitFor();
+    assert.deepEqual(await page.locator(".player__prediction strong").allTextContents(), ["Unknown", "True"]);
+
+    await advance(page, ui);
+    await button(foot(page), ui.hint).click();
+    assert.equal(await page.locator(".player__hint").count(), 1);
+    await page.locator(".player__hint .prose__command").click();
+    await page.locator(".terminal__line", { hasText: "Tolerations:" }).first().waitFor();
+    await page.locator(".pod__face").first().click();
+    await page.locator(".inspector__name").waitFor();
+    assert.deepEqual(await hidden(page, ".player__check", 4), []);
+
+    await page.reload();
+    await page.locator(".player__hint").waitFor();
+    await button(foot(page), ui.show).click();
+    await page.locator(".player__outcome", { hasText: "Solution seen" }).waitFor();
+    await page.locator("#learn-button").click();
+    await page.locator(".learn__link--shown", { hasText: "dead node" }).waitFor();
+    assert.equal(await page.locator(".learn__link--solved").count(), 0);
+  }));
+
+for (const lang of ["en", "ko"]) {
+  test(`an exam has twelve challenges without hints, and names the lessons to take again (${lang})`, () =>
+    playground.visit({ lang, size: laptop, query: { learn: "1" } }, async (page) => {
+      const [ui, exam] = [uiText[lang], page.locator("#exam")];
+      await ready(page);
+      await button(exam, ui.exam).click();
+      await exam.getByRole("link").nth(11).waitFor();
+      assert.equal(await exam.getByRole("link").count(), 12);
+      // The draw depends on the time, so the test sets its own.
+      const ends = Date.now() + 3_600_000;
+      await page.evaluate((text) => localStorage.setItem("orrery.progress", text), `orrery-progress 1\nexam ${ends} image-pull no-names\n`);
+      await page.reload();
+      await exam.getByRole("link").first().click();
+      await advance(page, ui);
+      assert.equal(await button(foot(page), ui.hint).or(button(foot(page), ui.show)).count(), 0);
+      await solve(page, ui, "challenges/image-pull");
+      await button(foot(page), ui.back).click();
+      await button(exam, ui.finish).click();
+      await button(exam, ui.exam).waitFor();
+      assert.match(await exam.locator(".learn__score").textContent(), /1 of 2|2개 중 1개/);
+      assert.equal(await exam.getByRole("link").getAttribute("href"), "#example=dns");
+    }));
+}
+
+test("damaged progress is set aside, and progress is saved as a file", () =>
+  playground.visit({ query: { learn: "1" } }, async (page) => {
+    await ready(page);
+    await page.evaluate(() => localStorage.setItem("orrery.progress", "solved ???"));
+    await button(page, uiText.en.exam).click();
+    await page.locator(".toasts", { hasText: "set aside" }).waitFor();
+    assert.ok((await page.evaluate(() => Object.values(localStorage))).includes("solved ???"));
+    const download = page.waitForEvent("download");
+    await button(page, "Save as file").click();
+    assert.equal(await readFile(await (await download).path(), "utf8"), await stored(page));
+
+    const chooser = page.waitForEvent("filechooser");
+    await button(page, "Open…").click();
+    const buffer = Buffer.from("orrery-progress 1\r\nsolved roles\r\n");
+    await (await chooser).setFiles({ name: "progress.txt", mimeType: "text/plain", buffer });
+    await page.locator(".learn__link--solved").waitFor();
+  }));
+
+test("a teacher makes a lesson from what they did, and its text never becomes HTML", () =>
+  playground.visit({ size: laptop }, async (page) => {
+    await ready(page);
+    await type(page, "kubectl create namespace dev");
+    await page.locator(".terminal__line", { hasText: "namespace/dev created" }).waitFor();
+    await page.locator("#file-menu").click();
+    await page.getByRole("menuitem", { name: "Make a lesson from this" }).click();
+    await page.locator(".cm-focused .cm-content", { hasText: "# Title" }).waitFor();
+    await page.keyboard.press("End");
+    await page.keyboard.insertText(" <img src=x>\n```orrery\nsead 7\n```");
+    await page.locator(".problems__one", { hasText: "3:1" }).getByText("did you mean seed?").waitFor();
+    for (let line = 0; line < 3; line += 1) await page.keyboard.press("Control+Shift+K").then(() => page.keyboard.press("ArrowUp"));
+    await page.locator(".problems__none").waitFor();
+    await button(page, "Try it").click();
+    await page.locator(".player__head", { hasText: "Title <img src=x>" }).waitFor();
+    await page.locator(".player__check", { hasText: "namespace/dev" }).waitFor();
+    await type(page, "kubectl create ns dev");
+    await solved(page).waitFor();
+  }));
+
+test("the collector of the logs lesson keeps the line that its task asks for", () =>
+  playground.visit({ size: sizes.desktop, hash: "example=logs" }, async (page) => {
+    await advance(page, uiText.en);
+    await page.locator(".header__view", { hasText: "Objects" }).click();
+    await page.locator(".dashboard__bar").getByText("Logs").click();
+    await page.locator(".dashboard__bar input[type=search]").fill("shutting down");
+    await page.locator(".dashboard__sheet").getByText(/shutting down.*\d/).first().waitFor();
+  }));
