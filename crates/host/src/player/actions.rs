@@ -32,12 +32,14 @@ impl EngineHost {
 
     /// Performs an action of the learner's. One that does not fit the step's phase does nothing.
     pub(crate) fn act_in_player(&mut self, action: PlayerAction) {
-        let was_playing = self.finish_playback();
+        if action == PlayerAction::Next && self.skip_playback() {
+            return;
+        }
+        self.finish_playback();
         let Some(mut player) = self.player.take() else { return };
         let is_task = player.step().task.is_some();
         match (action, player.phase()) {
             (PlayerAction::Leave, _) => return self.out.push(Change::Player(None)),
-            (PlayerAction::Next, _) if was_playing => {}
             (PlayerAction::Next, _) if player.current + 1 < player.records.len() => {
                 let next = player.current + 1;
                 self.return_to_step(&mut player, next);

@@ -17,6 +17,8 @@ use orrery_view::player::{Outcome, Phase};
 
 /// Maximum number of events per slice while the learner watches, and otherwise.
 const SLICE: (u64, u64) = (16, 128);
+/// Maximum number of slices that are played at once: about 20 minutes of a small cluster.
+const FINISH_SLICES: u32 = 8000;
 /// The simulated time between two evaluations of a task while time plays.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a running command delays the evaluation of a task.
@@ -30,8 +32,12 @@ pub struct Playback {
     /// The index of the step that began last.
     begun: Option<usize>,
     started: Time,
-    /// Whether the learner watches. If not, it plays as fast as it can and the next step follows.
+    /// Whether the learner watches. If not, the next step follows at once.
     is_watched: bool,
+    /// Whether it plays at a pace that the learner can follow.
+    is_paced: bool,
+    /// Whether it must end now.
+    is_cut_short: bool,
 }
 
 impl Playback {
@@ -46,7 +52,15 @@ impl Playback {
         let mut bounds = beats(script).skip(player.current).map(|at| at + 1);
         let mut next = || bounds.next().unwrap_or(script.steps.len());
         let started = session.cluster().now();
-        Self { runner, steps: next()..next(), begun: None, started, is_watched }
+        Self {
+            runner,
+            steps: next()..next(),
+            begun: None,
+            started,
+            is_watched,
+            is_paced: is_watched,
+            is_cut_short: false,
+        }
     }
 }
 
@@ -54,6 +68,11 @@ impl Player {
     /// Plays at most `events_max` events of the step. Returns whether it has ended.
     fn play(&mut self, session: &mut Session, events_max: u64) -> bool {
         let Some(playback) = &mut self.playback else { return true };
+        if playback.is_cut_short {
+            let line = self.script.beats[self.current].line;
+            self.records[self.current].error = Some(format!("{line}: the step was interrupted"));
+            return true;
+        }
         let Playback { runner, steps, begun, .. } = &mut **playback;
         runner.swap_session(session);
         let is_idle = runner.go_on(events_max);
@@ -126,15 +145,15 @@ impl EngineHost {
     /// Plays one slice of the step that is playing; `None` if there is none.
     pub(crate) fn run_playback(&mut self, budget: Duration) -> Option<Slice> {
         let playback = self.player.as_ref()?.playback.as_ref()?;
-        let is_watched = playback.is_watched;
-        if is_watched && (budget.is_zero() || self.work != Work::Play) {
+        let is_paced = playback.is_paced;
+        if is_paced && (budget.is_zero() || self.work != Work::Play) {
             return Some(Slice::default());
         }
         let before = self.session.cluster().now();
-        self.continue_playback(if is_watched { SLICE.0 } else { SLICE.1 });
+        self.continue_playback(if is_paced { SLICE.0 } else { SLICE.1 });
         let simulated =
             self.session.cluster().now().since(before.min(self.session.cluster().now()));
-        Some(Slice { simulated, busy: !is_watched || simulated.is_zero(), ..Slice::default() })
+        Some(Slice { simulated, busy: !is_paced || simulated.is_zero(), ..Slice::default() })
     }
 
     /// Finishes the step that is playing before an intent that would mix with its actions.
@@ -146,14 +165,25 @@ impl EngineHost {
         }
     }
 
-    /// Plays the rest of the step that is playing at once. Returns whether there was one.
-    pub(crate) fn finish_playback(&mut self) -> bool {
-        let is_playing = |host: &Self| host.player.as_ref().is_some_and(|it| it.playback.is_some());
-        let was_playing = is_playing(self);
-        while is_playing(self) {
-            self.continue_playback(u64::MAX);
+    /// Plays the rest of the step that is playing at once. A step of hours would freeze the page,
+    /// so it ends where it is after `FINISH_SLICES`.
+    pub(crate) fn finish_playback(&mut self) {
+        for slice in 0.. {
+            let Some(playback) = self.player.as_mut().and_then(|it| it.playback.as_mut()) else {
+                return;
+            };
+            playback.is_cut_short = slice >= FINISH_SLICES;
+            self.continue_playback(SLICE.1);
         }
-        was_playing
+    }
+
+    /// Lets the step that is playing run as fast as it can. Returns whether there is one.
+    pub(crate) fn skip_playback(&mut self) -> bool {
+        let Some(playback) = self.player.as_mut().and_then(|it| it.playback.as_mut()) else {
+            return false;
+        };
+        (playback.is_paced, self.work) = (false, Work::Play);
+        true
     }
 
     fn continue_playback(&mut self, events_max: u64) {

@@ -171,6 +171,14 @@ fn a_missed_goal_is_reported_with_its_line() {
 }
 
 #[test]
+fn a_command_ends_a_step_that_would_take_a_day() {
+    let mut page = Page::new();
+    page.open("cluster bare\nbeat A\nwait 24h\nbeat B\nask seconds\n");
+    page.send(Intent::Type("ls".into()));
+    assert_eq!(page.step().error.as_deref(), Some("2: the step was interrupted"));
+}
+
+#[test]
 fn the_whole_course_plays_to_its_end() {
     let library = crate::library_tests::library();
     let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
@@ -186,6 +194,8 @@ fn the_whole_course_plays_to_its_end() {
                 Phase::Done if player.current + 1 == player.total => break,
                 Phase::Playing | Phase::Done => PlayerAction::Next,
             }));
+            page.host.finish_playback();
+            page.drain();
         }
         assert_eq!(page.player.as_ref().unwrap().outcome, Some(Outcome::Shown), "{}", entry.id);
     }

@@ -29,6 +29,7 @@ fn lesson(page: &mut Page, entry: &ExampleView) -> String {
     if page.player.is_some() {
         // A later step of the course would give a prediction away.
         page.send(Intent::Player(PlayerAction::Next));
+        page.work();
         let (player, map) = (page.player.as_ref().unwrap(), placeholder(&page.picture));
         let (steps, view) = (player.total, player.step.shows.first().map_or("", |it| it));
         return format!(

@@ -125,7 +125,7 @@ impl ScriptRunner {
         {
             let tenths = (cluster.now().since(start.time).as_millis() + 50) / 100;
             self.exercise.answer = Some(match tenths {
-                ..100 if tenths % 10 != 0 => format!("{}.{}", tenths / 10, tenths % 10),
+                ..100 if !tenths.is_multiple_of(10) => format!("{}.{}", tenths / 10, tenths % 10),
                 _ => ((tenths + 5) / 10).to_string(),
             });
         }
