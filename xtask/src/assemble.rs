@@ -6,16 +6,16 @@
 use std::fs;
 use std::path::Path;
 
-use crate::files::{copy, copy_directory, digest, read, with_path, write};
+use crate::files::{copy, copy_directory, digest, files_below, read, with_path, write};
 use crate::modules::BindgenOutput;
-use crate::{Result, tools};
+use crate::{Result, lesson_pages, library, tools};
 
 const LINK: &str = "<link data-trunk ";
 /// The `index.html` element that receives the content-hashed file names.
 const DOWNLOADS: &str = "id=\"downloads\"";
 
 /// Adds the engine, its preview, the examples and the lessons to the page in `dir`, and lists them
-/// in its `index.html`.
+/// in its `index.html`. Also adds the lessons' static pages.
 pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
     copy_directory(&engine.directory, &dir.join("lazy"))?;
     let mut attributes = format!("{DOWNLOADS} data-engine=\"lazy/{}\"", engine.name);
@@ -25,8 +25,8 @@ pub fn add_downloads(engine: &BindgenOutput, dir: &Path) -> Result<()> {
         attributes += &format!(" data-{key}=\"{name}\"");
         write(&dir.join(name), content)
     };
-    let examples = orrery_bundle::pack_directory(&tools::root().join("examples"));
-    let examples = examples.map_err(|error| error.to_string())?;
+    let examples = library::bundle()?;
+    lesson_pages::add(&examples, dir)?;
     // Only the engine can run a lesson, so the first paint does not wait for them.
     let (lessons, manifests): (Vec<_>, Vec<_>) =
         orrery_bundle::unpack(&examples).partition(|(path, _)| path.starts_with("lessons/"));
@@ -61,15 +61,18 @@ pub fn add_page(module: &BindgenOutput, dir: &Path) -> Result<()> {
     write(&dir.join("index.html"), page)
 }
 
-/// Writes the site's URL into the page in `dir`. Link previews need an absolute image URL.
+/// Writes the site's URL into the pages in `dir`. Link previews need an absolute image URL.
 pub fn set_site_url(dir: &Path, url: &str) -> Result<()> {
-    const PREVIEW_IMAGE: &str = "content=\"embed/card.png\"";
     if !url.starts_with("http") || url.contains(['"', '<']) {
         return Err(format!("--site needs the page's URL, such as https://…/, not {url}"));
     }
     let file = dir.join("index.html");
     let absolute = format!("content=\"{}/embed/card.png\"", url.trim_end_matches('/'));
-    write(&file, read(&file)?.replace(PREVIEW_IMAGE, &absolute))
+    write(&file, read(&file)?.replace("content=\"embed/card.png\"", &absolute))?;
+    for file in files_below(&dir.join(lesson_pages::DIRECTORY))? {
+        write(&file, read(&file)?.replace("content=\"../embed/card.png\"", &absolute))?;
+    }
+    Ok(())
 }
 
 /// Processes a `data-trunk` link and returns the HTML that replaces it.
@@ -121,4 +124,21 @@ fn data_url(svg: &str) -> String {
 /// Returns the script tag that starts the page.
 fn start_script(name: &str) -> String {
     format!("<script type=\"module\">orrery.start(\"./{name}.js\",\"./{name}_bg.wasm\")</script>")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_site_url_reaches_the_preview_image_of_every_page() {
+        let dir = tools::scratch_dir().unwrap().join("site-url");
+        copy(&tools::root().join("index.html"), &dir.join("index.html")).unwrap();
+        lesson_pages::add(&library::tests::sample(), &dir).unwrap();
+        set_site_url(&dir, "https://example.org/k8s/").unwrap();
+        for page in ["index.html", "lessons/shop.ko.html", "lessons/index.en.html"] {
+            let html = read(&dir.join(page)).unwrap();
+            assert!(html.contains("content=\"https://example.org/k8s/embed/card.png\""), "{page}");
+        }
+    }
 }

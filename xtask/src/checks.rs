@@ -11,7 +11,7 @@ use crate::console::{Stopwatch, run};
 use crate::files::{remove_directory, with_path};
 use crate::modules::Profile;
 use crate::tools::Bindgen;
-use crate::{Result, install, javascript, page, size, tools, unknown_argument};
+use crate::{Result, install, javascript, page, scorm, size, tools, unknown_argument};
 
 /// The timeout for all wasm tests together, in seconds.
 const WASM_TESTS_SECONDS_MAX: &str = "300";
@@ -159,6 +159,9 @@ fn e2e(filter: &[String]) -> Result<()> {
     if runs("engine.spec.mjs") || firefox.is_some() {
         remove_directory(&cases)?;
         cargo("test --test engine -- constant:: documents::")?;
+    }
+    if runs("scorm.spec.mjs") {
+        tools::install_npm_packages(scorm::PACKAGE)?;
     }
     let mut node = tools::browser_script()?;
     node.env("ORRERY_WASM_CASES", cases).envs(firefox.map(|program| ("FIREFOX", program)));

@@ -2,6 +2,7 @@
 //! start.
 //!
 //! - `modules` compiles the page and the engine, `assemble` adds their files, and `page` runs both;
+//! - `lesson_pages` writes a static page for each lesson of the `library`, and `scorm` packs some;
 //! - `serve` serves the page and `size` checks its download size;
 //! - `checks` runs the tests, of which `install` uses the project from outside the checkout;
 //! - `bench` runs the benchmarks, natively or in a browser;
@@ -19,8 +20,11 @@ mod console;
 mod files;
 mod install;
 mod javascript;
+mod lesson_pages;
+mod library;
 mod modules;
 mod page;
+mod scorm;
 mod serve;
 mod size;
 mod tools;
@@ -37,6 +41,7 @@ cargo xtask COMMAND
                           the same, with a link preview image for this URL
   build --single-file     build the page as one HTML file, target/single/orrery.html
   package                 build the page as an npm package in target/npm
+  scorm NAME...           build these lessons as a SCORM 1.2 package in target/scorm
   test [STEP...] [-- ARG...]
                           run all tests, or these steps: lint native wasm install size e2e
                           (arguments after -- are passed to that step's runner as a filter)
@@ -61,6 +66,7 @@ fn main() -> ExitCode {
         "serve" => serve::serve(rest),
         "build" => page::build(rest),
         "package" => page::package(rest),
+        "scorm" => scorm::pack(rest),
         "test" => checks::run_steps(rest),
         "bench" => bench::run_benchmarks(rest),
         "picture" => page::picture(rest),

@@ -5,7 +5,7 @@
 use crate::console::{capture, step};
 use crate::files::{files_below, read};
 use crate::page::dist;
-use crate::{Result, tools};
+use crate::{Result, lesson_pages, tools};
 
 /// A group of files in `dist/` with a budget.
 struct Part {
@@ -15,7 +15,7 @@ struct Part {
     brotli_max: u64,
 }
 
-const PARTS: [Part; 6] = [
+const PARTS: [Part; 7] = [
     Part { title: "the page", prefix: "", brotli_max: 690_000 },
     Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 245_000 },
     Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_000_000 },
@@ -26,7 +26,11 @@ const PARTS: [Part; 6] = [
         prefix: "embed/orrery.js",
         brotli_max: 3_000,
     },
+    // Two pages for each of 88 lessons, and the indexes. A reader downloads one at a time.
+    Part { title: "static lesson pages", prefix: lesson_pages::DIRECTORY, brotli_max: 400_000 },
 ];
+/// The number of files listed for each part, largest first.
+const ROWS_MAX: usize = 20;
 
 struct PageFile {
     /// The path relative to `dist/`.
@@ -45,9 +49,9 @@ pub fn compress() -> Result<Vec<String>> {
         let part_of = |name: &str| PARTS.iter().rposition(|part| name.starts_with(part.prefix));
         let part: Vec<_> = files.iter().filter(|file| part_of(&file.name) == Some(index)).collect();
         println!("{:>10} {:>10} {:>10}  {title}", "bytes", "brotli", "gzip");
-        part.iter().for_each(|file| print_row(file.bytes, &file.name));
+        part.iter().take(ROWS_MAX).for_each(|file| print_row(file.bytes, &file.name));
         let total = [0, 1, 2].map(|column| part.iter().map(|file| file.bytes[column]).sum());
-        print_row(total, &format!("total (brotli budget {brotli_max})"));
+        print_row(total, &format!("total of {} (brotli budget {brotli_max})", part.len()));
         if total[1] > *brotli_max {
             errors.push(format!("{title}: {} bytes, over the budget of {brotli_max}", total[1]));
         }
@@ -58,7 +62,10 @@ pub fn compress() -> Result<Vec<String>> {
 
 /// Returns an error message if the poster of an embed states another size than a click downloads.
 fn poster_error(files: &[PageFile]) -> Result<Option<String>> {
-    let loaded = files.iter().filter(|file| !file.name.starts_with("embed/"));
+    let is_loaded = |name: &str| {
+        !["embed/", lesson_pages::DIRECTORY].iter().any(|prefix| name.starts_with(prefix))
+    };
+    let loaded = files.iter().filter(|file| is_loaded(&file.name));
     let bytes: u64 = loaded.map(|file| file.bytes[1]).sum();
     let size = format!(" {:.1} MB", bytes as f64 / 1e6);
     let is_stated = read(&tools::root().join("embed/index.html"))?.matches(&size).count() == 2;

@@ -1,0 +1,37 @@
+// The static pages of the lessons.
+
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { assertAccessible, sizes, usePlayground, variants } from "./lib/playground.mjs";
+
+const playground = usePlayground();
+const overflow = (page) => page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
+
+for (const { name, lang, theme } of variants) {
+  test(`the index leads to a lesson that is accessible on a phone and has no scripts (${name})`, () =>
+    playground.visit({ path: `lessons/index.${lang}.html`, lang, theme, size: sizes.phone }, async (page) => {
+      assert.equal(await overflow(page), 0);
+      const link = page.locator(`a[href="silent-node.${lang}.html"]`);
+      const title = await link.innerText();
+      await link.click();
+      await page.getByRole("heading", { level: 1, name: title }).waitFor();
+      await page.waitForLoadState();
+      await page.getByRole("img").waitFor();
+      assert.equal(await page.locator("script").count(), 0);
+      assert.equal(await page.locator("html").evaluate((root) => getComputedStyle(root).colorScheme), theme);
+      assert.equal(await overflow(page), 0);
+      await assertAccessible(page);
+    }));
+}
+
+test("a challenge hides its cause until the reader asks, and its link starts it", () =>
+  playground.visit({ path: "lessons/closed-shop.ko.html" }, async (page) => {
+    const text = () => page.getByRole("main").innerText();
+    assert.doesNotMatch(await text(), /targetPort|frontend/);
+    await page.locator("summary").last().press("Enter");
+    assert.match(await text(), /targetPort/);
+
+    const title = await page.getByRole("heading", { level: 1 }).innerText();
+    await page.getByRole("link", { name: "챌린지 시작하기" }).first().click();
+    await page.locator(".player").getByRole("heading", { name: title }).waitFor();
+  }));

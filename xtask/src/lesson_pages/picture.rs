@@ -1,0 +1,157 @@
+//! Draws a lesson's cluster as SVG, from the numbers of its poster in `embed/posters.js`.
+//!
+//! It shows what `embed/poster.js` shows. The page's stylesheet supplies the colors.
+
+use std::f64::consts::TAU;
+
+const WIDTH: usize = 360;
+const HEIGHT: usize = 216;
+/// The margin of the picture and the space between machines.
+const GAP: usize = 8;
+/// The distance between the centers of two pods.
+const POD: usize = 16;
+/// The most machines in a row, and the width that one needs for its long labels.
+const ROW_MAX: usize = 9;
+const LABEL_WIDTH: usize = 76;
+
+/// A lesson's cluster.
+pub struct Picture {
+    pub masters: usize,
+    /// The number of the master whose etcd member leads, from 1; 0 if none does.
+    leader: usize,
+    unscheduled: usize,
+    /// The number of pods on each worker.
+    pub workers: Vec<usize>,
+    /// Whether the picture shows the etcd members instead of the machines.
+    pub is_ring: bool,
+}
+
+impl Picture {
+    /// Returns the cluster of the lesson `name`, or `None` until its poster has been recorded.
+    pub fn of(name: &str, posters: &str) -> Option<Self> {
+        let (_, poster) = posters.split_once(&format!("\n    \"{name}\": {{"))?;
+        let field =
+            |key: &str| poster.split_once(&format!("\n      {key}: \""))?.1.split('"').next();
+        let numbers = field("map")?.split('.').map(|number| number.parse().ok());
+        let numbers: Vec<usize> = numbers.collect::<Option<_>>()?;
+        let [masters, leader, unscheduled, ref workers @ ..] = numbers[..] else { return None };
+        let is_ring = field("view")?.starts_with("raft") || workers.is_empty();
+        Some(Self { masters, leader, unscheduled, workers: workers.to_vec(), is_ring })
+    }
+
+    /// Returns the `<svg>` element, with further `attributes`.
+    pub fn svg(&self, attributes: &str) -> String {
+        let shapes = if self.is_ring { self.ring() } else { self.machines() };
+        format!(
+            "<svg class=\"picture\" viewBox=\"0 0 {WIDTH} {HEIGHT}\" {attributes}>{shapes}</svg>"
+        )
+    }
+
+    fn ring(&self) -> String {
+        let (x, y, radius) = (WIDTH / 2, HEIGHT / 2, HEIGHT / 2 - 32);
+        let mut svg = circle("lane", x, y, radius);
+        for member in 1..=self.masters {
+            let (sin, cos) = (TAU * (member - 1) as f64 / self.masters as f64).sin_cos();
+            let (x, y) = (x as f64 + radius as f64 * sin, y as f64 - radius as f64 * cos);
+            let (x, y) = (x.round() as usize, y.round() as usize);
+            let class = if member == self.leader { "member leader" } else { "member" };
+            let (disc, name) = (circle("host", x, y, 22), label(x, y + 4, &format!("m{member}")));
+            svg += &format!("<g class=\"{class}\">{disc}{name}</g>");
+        }
+        svg
+    }
+
+    fn machines(&self) -> String {
+        let mut svg = String::new();
+        for (master, x, width) in row(self.masters) {
+            let is_wide = width >= LABEL_WIDTH;
+            let name = format!("{}{master}", if is_wide { "master-" } else { "m" });
+            svg += &host(x, GAP, width, 72, &name);
+            svg += &part(x, GAP + 26, width, "etcd", master == self.leader);
+            svg += &part(x, GAP + 47, width, if is_wide { "apiserver" } else { "api" }, false);
+        }
+        let mut top = 72 + 2 * GAP;
+        if self.unscheduled > 0 {
+            svg += &rect("lane", GAP, top, WIDTH - 2 * GAP, 24);
+            svg += &pods("pod waiting", self.unscheduled, (GAP, top + 4), (WIDTH - 2 * GAP, POD));
+            top += 24 + GAP;
+        }
+        let height = HEIGHT - GAP - top;
+        for ((worker, x, width), count) in row(self.workers.len()).zip(&self.workers) {
+            let is_wide = width >= LABEL_WIDTH;
+            let name = format!("{}{worker}", if is_wide { "node-" } else { "n" });
+            svg += &host(x, top, width, height, &name);
+            svg += &part(x, top + 26, width, if is_wide { "kubelet" } else { "" }, false);
+            svg += &pods("pod", *count, (x, top + 50), (width, height - 54));
+        }
+        svg
+    }
+}
+
+/// Returns the number, left edge and width of each machine in a row.
+fn row(count: usize) -> impl Iterator<Item = (usize, usize, usize)> {
+    let pitch = (WIDTH - GAP) / count.clamp(1, ROW_MAX);
+    (0..count.min(ROW_MAX)).map(move |at| (at + 1, GAP + at * pitch, pitch - GAP))
+}
+
+fn host(x: usize, y: usize, width: usize, height: usize, name: &str) -> String {
+    rect("host", x, y, width, height) + &label(x + GAP, y + 18, name)
+}
+
+/// Draws a component of the machine at `x`.
+fn part(x: usize, y: usize, width: usize, name: &str, is_leader: bool) -> String {
+    let class = if is_leader { "part leader" } else { "part" };
+    let (chip, name) = (rect("chip", x + 6, y, width - 12, 18), label(x + 11, y + 13, name));
+    format!("<g class=\"{class}\">{chip}{name}</g>")
+}
+
+/// Draws as many of `count` pods as fit into a box.
+fn pods(class: &str, count: usize, (x, y): (usize, usize), size: (usize, usize)) -> String {
+    let (columns, rows) = ((size.0 - 12) / POD, size.1 / POD);
+    let pod = |at| circle(class, x + 14 + at % columns * POD, y + 8 + at / columns * POD, 6);
+    (0..count.min(columns * rows)).map(pod).collect()
+}
+
+fn rect(class: &str, x: usize, y: usize, width: usize, height: usize) -> String {
+    let size = format!("width=\"{width}\" height=\"{height}\"");
+    format!("<rect class=\"{class}\" x=\"{x}\" y=\"{y}\" {size} rx=\"6\"/>")
+}
+
+fn circle(class: &str, x: usize, y: usize, radius: usize) -> String {
+    format!("<circle class=\"{class}\" cx=\"{x}\" cy=\"{y}\" r=\"{radius}\"/>")
+}
+
+fn label(x: usize, y: usize, text: &str) -> String {
+    format!("<text x=\"{x}\" y=\"{y}\">{text}</text>")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn draw(view: &str, map: &str) -> String {
+        let posters = format!("\n    \"a\": {{\n      view: \"{view}\",\n      map: \"{map}\",\n");
+        assert!(Picture::of("b", &posters).is_none());
+        Picture::of("a", &posters).unwrap().svg("")
+    }
+
+    #[test]
+    fn the_picture_has_the_machines_and_pods_of_the_poster() {
+        let svg = draw("placement", "3.2.1.4.0");
+        let count = |part: &str| svg.matches(part).count();
+        assert_eq!(
+            [">master-", ">node-", "leader", "waiting", "\"pod\""].map(count),
+            [3, 2, 1, 1, 4]
+        );
+    }
+
+    #[test]
+    fn a_raft_lesson_shows_its_members() {
+        assert_eq!(draw("raft", "5.0.0.1").matches("\"member\"").count(), 5);
+    }
+
+    #[test]
+    fn a_large_cluster_stays_a_small_picture() {
+        assert!(draw("", &format!("5.1.999{}", ".999".repeat(500))).len() < 8_000);
+    }
+}
