@@ -101,7 +101,10 @@ function open(name, fragment = `example=${name}`) {
 const buttons = lessons.map(({ name }) => {
   const button = Object.assign(document.createElement("button"), { type: "button" });
   button.append(document.createElement("span"), " ", document.createElement("small"));
-  button.addEventListener("click", () => name !== progress.current && open(name));
+  button.addEventListener("click", () => {
+    // The open lesson starts again only if it has an outcome, so a stray click loses no work.
+    if (name !== progress.current || progress.outcomes.has(name)) open(name);
+  });
   byId("list").appendChild(document.createElement("li")).append(button);
   return button;
 });
