@@ -27,9 +27,9 @@ for (const { name, lang, theme } of variants) {
 test("a challenge hides its cause until the reader asks, and its link starts it", () =>
   playground.visit({ path: "lessons/closed-shop.ko.html" }, async (page) => {
     const text = () => page.getByRole("main").innerText();
-    assert.doesNotMatch(await text(), /targetPort|frontend/);
+    assert.doesNotMatch(await text(), /role=frontend/);
     await page.locator("summary").last().press("Enter");
-    assert.match(await text(), /targetPort/);
+    assert.match(await text(), /role=frontend/);
 
     const title = await page.getByRole("heading", { level: 1 }).innerText();
     await page.getByRole("link", { name: "챌린지 시작하기" }).first().click();

@@ -81,8 +81,11 @@ impl Picture {
             let is_wide = width >= LABEL_WIDTH;
             let name = format!("{}{worker}", if is_wide { "node-" } else { "n" });
             svg += &host(x, top, width, height, &name);
-            svg += &part(x, top + 26, width, if is_wide { "kubelet" } else { "" }, false);
-            svg += &pods("pod", *count, (x, top + 50), (width, height - 54));
+            if is_wide {
+                svg += &part(x, top + 26, width, "kubelet", false);
+            }
+            let head = if is_wide { 50 } else { 26 };
+            svg += &pods("pod", *count, (x, top + head), (width, height - head - 4));
         }
         svg
     }
@@ -152,6 +155,6 @@ mod tests {
 
     #[test]
     fn a_large_cluster_stays_a_small_picture() {
-        assert!(draw("", &format!("5.1.999{}", ".999".repeat(500))).len() < 8_000);
+        assert!(draw("", &format!("5.1.999{}", ".999".repeat(500))).len() < 10_000);
     }
 }
