@@ -84,7 +84,7 @@ pub struct EngineHost {
     /// True if anything changed since the last frame.
     pub(super) dirty: bool,
     /// True if the next frame must update every view: after an intent or a change of `work`.
-    needs_full_update: bool,
+    pub(super) needs_full_update: bool,
     pub(super) frame: u64,
     pub(super) branches: usize,
     pub(super) walkthrough: WalkthroughState,

@@ -107,7 +107,7 @@ impl EngineHost {
         self.sandbox.reset();
         self.branches = 0;
         self.step_from = None;
-        self.dirty = true;
+        (self.dirty, self.needs_full_update) = (true, true);
     }
 }
 
