@@ -192,6 +192,7 @@ pub fn check_round_trip(session: &Session) -> String {
         aside: "cluster teaching\nfile a <<EOF\nEOF\n".into(),
         titles: ["A".to_owned(), "나".to_owned()],
         beats: vec![lesson],
+        ..Workspace::default()
     };
     let text = scenario::write(session, &workspace, OpenPosition::Here);
     let read = link::read(&link::write(&text)).unwrap();

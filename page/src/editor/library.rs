@@ -35,7 +35,7 @@ fn open_examples(page: Page, event: &MouseEvent) {
         };
         // The Learn view lists the course.
         let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
-        groups.iter().filter(|it| !is_course(&it.id)).map(group).collect()
+        groups.iter().filter(|it| !is_course(it.id)).map(group).collect()
     });
     page.open_menu_below(event, lang.examples().to_string(), groups);
 }

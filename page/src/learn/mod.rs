@@ -117,7 +117,7 @@ fn groups(page: Page, is_wanted: &dyn Fn(&str) -> bool) -> Vec<AnyView> {
     };
     page.store
         .examples
-        .with(|all| all.iter().filter(|it| is_wanted(&it.id)).filter_map(group).collect())
+        .with(|all| all.iter().filter(|it| is_wanted(it.id)).filter_map(group).collect())
 }
 
 /// Renders a card that offers one lesson, which `document` opens.

@@ -183,7 +183,7 @@ fn the_whole_course_plays_to_its_end() {
     let library = crate::library_tests::library();
     let is_course = |id: &str| id.starts_with(COURSE) || id.starts_with(CHALLENGES);
     let mut page = Page::new();
-    for entry in library.groups.iter().filter(|it| is_course(&it.id)).flat_map(|it| &it.examples) {
+    for entry in library.groups.iter().filter(|it| is_course(it.id)).flat_map(|it| &it.examples) {
         page.open(&format!("example={}", entry.id));
         loop {
             let player = page.player.clone().unwrap();
