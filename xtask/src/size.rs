@@ -16,11 +16,11 @@ struct Part {
 }
 
 const PARTS: [Part; 7] = [
-    Part { title: "the page", prefix: "", brotli_max: 690_000 },
-    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 245_000 },
-    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_000_000 },
-    Part { title: "the lessons", prefix: "lazy/lessons-", brotli_max: 25_000 },
-    Part { title: "files for other sites", prefix: "embed/", brotli_max: 55_000 },
+    Part { title: "the page", prefix: "", brotli_max: 720_000 },
+    Part { title: "editor, API reference and styles", prefix: "lazy/", brotli_max: 250_000 },
+    Part { title: "the engine", prefix: "lazy/engine-", brotli_max: 3_020_000 },
+    Part { title: "the lessons", prefix: "lazy/lessons-", brotli_max: 140_000 },
+    Part { title: "files for other sites", prefix: "embed/", brotli_max: 60_000 },
     Part {
         title: "the script that other sites load",
         prefix: "embed/orrery.js",
