@@ -255,6 +255,10 @@ pub fn command_event(command: &Command, topology: &Topology) -> ActivityEvent {
         Command::Member { host, deed: MemberAction::CrashStop } => {
             ActivityEvent::Fault(Fault::StopPart(Location::part(host, Part::Etcd)))
         }
+        // The name of a drill would give a challenge's fault away.
+        Command::Drill { deed: orrery_cluster::DrillAction::Named(_) } => {
+            ActivityEvent::Ran("drill".into())
+        }
         Command::Finish { .. }
         | Command::Drill { .. }
         | Command::CutOneWay { .. }

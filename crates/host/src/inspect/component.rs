@@ -170,8 +170,12 @@ fn explanation(ctx: InspectContext<'_>, master: &MasterView, part: Part) -> Opti
                     all,
                 ));
             }
-            let leader = masters().find(|other| other.leads())?;
-            Some(Explanation::Follows(leader.name.clone(), etcd.term))
+            // A candidate follows no one, and a member of an older term not the present leader.
+            let is_same_term =
+                |it: &&MasterView| it.etcd.as_ref().is_some_and(|it| it.term == etcd.term);
+            let leader = masters().filter(is_same_term).find(|other| other.leads())?;
+            (etcd.role == RaftRole::Follower)
+                .then(|| Explanation::Follows(leader.name.clone(), etcd.term))
         }
         Part::Scheduler => holder(|master| master.scheduler, "kube-scheduler"),
         Part::Controllers => holder(|master| master.controllers, "kube-controller-manager"),
