@@ -39,7 +39,7 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                 </button>
             }.into_any());
         }
-        Phase::Playing => buttons.push(action(lang.player_skip(), true, PlayerAction::Next)),
+        Phase::Playing => buttons.push(action(lang.player_skip(), false, PlayerAction::Next)),
         Phase::Working => {
             if step.hints_left > 0 && !in_exam {
                 buttons.push(action(lang.player_hint(), false, PlayerAction::Hint));

@@ -32,6 +32,9 @@ pub struct PlayerState {
     guess: RwSignal<String>,
 }
 
+/// A lesson's title and the index of one of its steps.
+type StepKey = ([String; 2], usize);
+
 fn act(page: Page, action: PlayerAction) {
     page.send(Intent::Player(action));
 }
@@ -57,7 +60,7 @@ pub fn Player() -> impl IntoView {
     };
     let (title, headings) =
         (part(page, |view| view.title.clone()), part(page, |view| view.headings.clone()));
-    follow_step(page, state);
+    follow_step(page, state, title);
     let earlier = move || {
         let (lang, current) = (page.lang.get(), state.position.get().0);
         let item = |(at, heading): (usize, &[String; 2])| {
@@ -106,16 +109,19 @@ pub fn Player() -> impl IntoView {
 }
 
 /// Sets the view that each step asks for, and moves the focus to what is new.
-fn follow_step(page: Page, state: PlayerState) {
-    Effect::new(move |before: Option<Option<(usize, Phase, usize)>>| {
-        let (current, step) = (state.position.get().0, state.step.get()?);
+fn follow_step(page: Page, state: PlayerState, title: Memo<[String; 2]>) {
+    Effect::new(move |before: Option<Option<(StepKey, Phase, usize)>>| {
+        // A lesson has no steps while its engine loads.
+        let (current, _) = Some(state.position.get()).filter(|(_, total)| *total > 0)?;
+        let step = state.step.get()?;
+        let current = (title.get(), current);
         let (now, before) = ((current, step.phase, step.hints_left), before.flatten());
-        let is_new = before.is_none_or(|before| before.0 != current);
+        let is_new = before.as_ref().is_none_or(|before| before.0 != now.0);
         if is_new {
             state.guess.set(String::new());
             show_panels(page, &step);
         }
-        let target = match before {
+        let target = match &before {
             None => None,
             _ if is_new => Some("#player-heading"),
             Some(before) if before.2 != now.2 => Some(".player__hint:nth-last-of-type(2)"),
