@@ -174,6 +174,16 @@ test("a teacher makes a lesson from what they did, and its text never becomes HT
     await solved(page).waitFor();
   }));
 
+test("a link opens a Raft lesson in the Raft view, where a task can crash a member", () =>
+  playground.visit({ size: laptop, hash: "example=election" }, async (page) => {
+    await page.locator(".player__progress", { hasText: /^1 \// }).waitFor();
+    await page.locator(".raft").waitFor();
+    await advance(page, uiText.en);
+    await page.locator(".transport__button--main").click();
+    await page.locator(".raft .member").first().click();
+    await page.locator(".raft__hands").getByRole("button", { name: "Crash" }).waitFor();
+  }));
+
 test("the collector of the logs lesson keeps the line that its task asks for", () =>
   playground.visit({ size: sizes.desktop, hash: "example=logs" }, async (page) => {
     await advance(page, uiText.en);
