@@ -20,10 +20,11 @@ const foot = (page) => page.locator(".player__foot");
 const solved = (page) => page.locator(".player__outcome--solved");
 const stored = (page) => page.evaluate(() => localStorage.getItem("orrery.progress"));
 
-/** Returns the commands of the solution of a lesson's first task. */
+/** Returns the commands of the solution of a lesson's first task, or its `also` if it edits a file. */
 async function solution(path) {
   const script = await readFile(new URL(`../../examples/lessons/${path}.case`, import.meta.url), "utf8");
   const task = script.split(/^task$/m)[1].split(/^(?:goal|keep|hold) /m)[0];
+  if (/^file /m.test(task)) return [/^also \$ (.*)$/m.exec(script)[1]];
   return [...task.matchAll(/^\$ (.*)$/gm)].map((match) => match[1]);
 }
 

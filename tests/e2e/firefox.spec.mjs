@@ -76,7 +76,6 @@ describe("Firefox", { skip: !executablePath }, () => {
     visit(async (page) => {
       const click = (selector) => page.locator(selector).click();
       await click(".problems .button--primary");
-      await click(transportButton("play"));
       await eventually(async () => {
         const pods = await page.$$eval(".pod__face", (all) => all.map((pod) => pod.textContent));
         assert.equal(pods.filter((pod) => pod.includes("Running")).length, 3, String(pods));
