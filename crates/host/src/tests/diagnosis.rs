@@ -39,6 +39,6 @@ fn a_drill_hides_the_cause_chain_until_it_is_revealed() {
     assert_eq!((view.causes.len(), view.answer), (0, None));
 
     page.send(Intent::Drill("reveal".into()));
-    let root = ActivityEvent::Ran("drill kubelet-stopped".into());
+    let root = ActivityEvent::Ran("drill".into());
     assert_eq!(page.inspector.unwrap().causes[0].event(), Some(&root));
 }

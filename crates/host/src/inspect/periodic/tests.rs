@@ -222,12 +222,12 @@ fn a_drill_is_the_root_only_of_what_it_breaks() {
         let worker = &cluster.pictures.current().workers["worker-1"];
         let is_broken = worker.status() != "Ready";
         if is_broken {
-            cluster.check(&ObjectId::node("worker-1"), drill.name, &["master-1"]);
+            cluster.check(&ObjectId::node("worker-1"), "You ran drill", &["master-1"]);
         }
         for pod in cluster.pods() {
             let chain = cluster.chain(&pod.object());
             let is_affected = is_broken && pod.look != orrery_view::pod::PodDisplayState::Ready;
-            assert_eq!(chain[0].contains(drill.name), is_affected, "{}: {chain:#?}", drill.name);
+            assert_eq!(chain[0] == "You ran drill", is_affected, "{}: {chain:#?}", drill.name);
         }
     }
 }
