@@ -29,7 +29,13 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
     let (before, solution) = done.split_at(done.iter().rposition(is_clear).map_or(0, |at| at + 1));
     let mut start = session.clone();
     solution.first().into_iter().for_each(|first| start.seek_position(first.at.position));
-    let goals = goals(start.cluster(), session.cluster());
+    let mut goals = goals(start.cluster(), session.cluster());
+    let warning = match (goals.len() > GOALS_MAX, is_korean) {
+        (false, _) => String::new(),
+        (true, false) => format!(" Only the first {GOALS_MAX} changes became goals."),
+        (true, true) => format!(" 변경 사항 중 처음 {GOALS_MAX}개만 목표로 추가했습니다."),
+    };
+    goals.truncate(GOALS_MAX);
     let lines = |commands: &[IssuedCommand], is_wanted: &dyn Fn(&Command) -> bool| -> String {
         let wanted = commands.iter().filter(|it| !is_clear(it) && is_wanted(&it.command));
         wanted.map(|it| command(&it.command, session.cluster().topology()) + "\n").collect()
@@ -65,7 +71,7 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
         ],
     };
     format!(
-        "# {title}\n\n{summary}\n\n```orrery\n{setup}```\n\n## {heading}\n\n{text}\n\n\
+        "# {title}\n\n{summary}\n\n```orrery\n{setup}```\n\n## {heading}\n\n{text}{warning}\n\n\
          ```orrery\ntask\n{solution}{checks}```\n\n### Goals\n\n{names}\n### Hint\n\n{hint}\n\n\
          ### Why\n\n{why}\n"
     )
@@ -98,7 +104,6 @@ fn goals(before: &Cluster, after: &Cluster) -> Vec<String> {
             }
         }
     }
-    goals.truncate(GOALS_MAX);
     goals
 }
 
@@ -148,15 +153,30 @@ mod tests {
     use super::*;
     use crate::{Script, ScriptRunner, from_markdown, run};
 
+    fn draft_of(done: &str) -> String {
+        let script = Script::parse(done).0;
+        let mut runner = ScriptRunner::new(&script);
+        script.steps.iter().for_each(|step| _ = runner.play(step));
+        task_draft(runner.session(), false)
+    }
+
+    #[test]
+    fn a_draft_says_when_it_omits_goals() {
+        for (count, is_cut) in [(GOALS_MAX, false), (GOALS_MAX + 1, true)] {
+            let creates = (0..count).map(|at| format!("$ kubectl create namespace n{at}\n"));
+            let creates: String = creates.collect();
+            let draft = draft_of(&format!("cluster bare\nnodes 1\n{creates}wait 5s\n"));
+            assert_eq!(draft.lines().filter(|line| line.starts_with("goal")).count(), GOALS_MAX);
+            assert_eq!(draft.contains("Only the first 10 changes"), is_cut, "{draft}");
+        }
+    }
+
     #[test]
     fn a_draft_has_the_start_the_solution_and_its_goals() {
         let done = "cluster bare\nnodes 1\n$ kubectl create deployment web --image=nginx\n\
             $ kubectl run old --image=nginx\nwait 5s\n$ clear\n$ kubectl scale deployment web --replicas=2\n\
             $ kubectl create namespace dev\n$ kubectl delete pod old --now\nwait 5s\n";
-        let script = Script::parse(done).0;
-        let mut runner = ScriptRunner::new(&script);
-        script.steps.iter().for_each(|step| _ = runner.play(step));
-        let draft = task_draft(runner.session(), false);
+        let draft = draft_of(done);
         let (lesson, errors) = Script::parse(&from_markdown("a.md", &draft).unwrap());
         assert_eq!(errors, [], "{draft}");
         let mut goals: Vec<&str> = draft.lines().filter(|line| line.starts_with("goal")).collect();
