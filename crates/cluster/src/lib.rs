@@ -301,6 +301,12 @@ impl Cluster {
         self.proxies[usize::from(host.0)].get()
     }
 
+    /// Returns the kube-proxy whose rules are in force on a host. They outlast its process.
+    pub fn rules_in_force(&self, host: HostId) -> Option<&proxy::Agent> {
+        let running = self.proxy(host).filter(|proxy| proxy.is_ready());
+        running.or(self.stale_rules[usize::from(host.0)].as_deref())
+    }
+
     /// Returns whether a host has a kubelet, running or not.
     pub fn has_kubelet(&self, host: HostId) -> bool {
         bootstrap::has_kubelet(&self.config, &self.topology, host)

@@ -208,13 +208,12 @@ impl Cluster {
         inspect: impl FnOnce(&MachineContext<'_>) -> T,
     ) -> Option<T> {
         let (machine, state) = (self.terminal.host(host)?, self.host_states.get(&host)?);
-        let (machine_info, at) = (self.machine_info(host), usize::from(host.0));
+        let machine_info = self.machine_info(host);
         let (kubelet, services, installed) = (
             self.last_kubelet(host),
             self.services(host, &machine_info),
             machine_info.installed_at,
         );
-        let proxy = self.proxies[at].get().filter(|proxy| proxy.is_ready());
         let memory =
             kubelet.and_then(|it| it.settings().capacity.get("memory").map(Quantity::value));
         let objects = |resource| self.list_from_host(host, resource);
@@ -230,7 +229,7 @@ impl Cluster {
             lacks_cri: state.lacks_cri,
             containers: &state.containers,
             kubelet,
-            proxy: proxy.or(self.stale_rules[at].as_deref()),
+            proxy: self.rules_in_force(host),
             files: &machine.files,
             static_pod_dir: state.manifest_dir(),
             units: &state.units,

@@ -89,7 +89,17 @@ impl Cluster {
             octets if is_announced || matches!(octets, [10, 96..112, ..]) => {
                 let service = self.rules_on(host).and_then(|rules| rules.service_at(flow));
                 let Some(service) = service else {
-                    return Some((CallError::NoServiceAt(ip), false));
+                    let stored = self.collection(Resource::SERVICES).into_iter();
+                    let has_ip = |service: &Service| service.spec.cluster_ip == ip.to_string();
+                    let mut stored = stored.flat_map(|all| all.iter());
+                    let error = match stored.find(|it| it.get::<Service>().is_some_and(has_ip)) {
+                        Some(service) => {
+                            let node = self.topology.name(host).clone();
+                            CallError::Lagging(node, service.name().into())
+                        }
+                        None => CallError::NoServiceAt(ip),
+                    };
+                    return Some((error, false));
                 };
                 let ports = service.get::<Service>().map(|it| it.spec.ports.clone());
                 let ports = ports.unwrap_or_default();
