@@ -37,9 +37,13 @@ impl Reader {
             }
             "show" => {
                 let token = tokens.require("a view or an object")?;
-                self.lesson_steps
-                    .last_mut()
-                    .map_or(Ok(()), |lesson_step| lesson_step.add_shown(token))?;
+                let file = (token.text == "files").then(|| tokens.next()).flatten();
+                if let Some(lesson_step) = self.lesson_steps.last_mut() {
+                    match file {
+                        Some(file) => lesson_step.show.push(format!("files {}", file.text)),
+                        None => lesson_step.add_shown(token)?,
+                    }
+                }
                 Action::Tell
             }
             _ => {

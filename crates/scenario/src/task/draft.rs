@@ -40,11 +40,12 @@ pub fn task_draft(session: &Session, is_korean: bool) -> String {
         let wanted = commands.iter().filter(|it| !is_clear(it) && is_wanted(&it.command));
         wanted.map(|it| command(&it.command, session.cluster().topology()) + "\n").collect()
     };
-    // The files are part of the start, unless `vi` wrote them.
+    // The files are part of the start, unless an editor such as `vi` was waiting for one.
     let is_file = |it: &Command| matches!(it, Command::Write { .. } | Command::Download { .. });
-    let has_edit = lines(solution, &|_| true)
-        .lines()
-        .any(|it| it.starts_with("$ vi") || it.contains(" edit "));
+    let has_edit = solution.iter().any(|issued| {
+        let is_awaited = issued.context.as_ref().is_some_and(|context| context.is_busy);
+        is_awaited && matches!(*issued.command, Command::Write { .. })
+    });
     let setup = setup::written(session.cluster().config())
         + &lines(before, &|_| true)
         + if before.is_empty() { "" } else { "wait 30s\n" }
@@ -158,6 +159,19 @@ mod tests {
         let mut runner = ScriptRunner::new(&script);
         script.steps.iter().for_each(|step| _ = runner.play(step));
         task_draft(runner.session(), false)
+    }
+
+    #[test]
+    fn only_a_file_that_an_editor_wrote_is_part_of_the_solution() {
+        for (command, is_edit) in [("nano a.txt", true), ("echo do not edit it", false)] {
+            let mut session = ScriptRunner::new(&Script::parse("nodes 1\n").0).into_session();
+            session.execute(Command::Type { line: command.into() });
+            session.play(session.cluster().now() + orrery_sim::Duration::from_secs(1), u64::MAX);
+            session.execute(Command::Write { name: "a.txt".into(), text: "text\n".into() });
+            let draft = task_draft(&session, false);
+            let solution = draft.split_once("\ntask\n").unwrap().1;
+            assert_eq!(solution.contains("file a.txt"), is_edit, "{draft}");
+        }
     }
 
     #[test]

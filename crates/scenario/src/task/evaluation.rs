@@ -107,7 +107,11 @@ impl Evaluation {
             let is_telling =
                 |it: &&str| !it.trim().is_empty() && !it.starts_with("command terminated");
             let last = output.lines().rfind(is_telling).unwrap_or_default();
-            self.record(self.next, holds, Reading::Output(last.chars().take(OUTPUT_MAX).collect()));
+            let shown = match last.char_indices().nth(OUTPUT_MAX) {
+                Some((end, _)) => format!("{}…", &last[..end]),
+                None => last.to_owned(),
+            };
+            self.record(self.next, holds, Reading::Output(shown));
             (self.probe, self.next) = (None, self.next + 1);
         }
     }
