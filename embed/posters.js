@@ -571,7 +571,7 @@ Object.assign(globalThis, {
         "똑같은 클라이언트 둘이 같은 서비스를 호출하는데 한쪽만 응답을 받습니다.",
       ],
       steps: 3,
-      view: "placement",
+      view: "objects",
       map: "1.1.0.2.2",
     },
     "ingress-404": {

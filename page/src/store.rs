@@ -26,7 +26,7 @@ use orrery_view::order::natural;
 use orrery_view::picture::{Cut, Picture, PictureChange};
 use orrery_view::player::PlayerView;
 use orrery_view::pod::{PodId, PodView};
-use orrery_view::raft::RaftView;
+use orrery_view::raft::{RaftView, SandboxMembers};
 use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::ObjectId;
@@ -292,6 +292,11 @@ pub struct ViewStore {
 }
 
 impl ViewStore {
+    /// Returns whether the cluster is a standalone etcd, as the Raft view last reported.
+    pub fn has_only_etcd(&self) -> bool {
+        self.workers.len() == 0 && self.raft.with(|raft| raft.troupe != SandboxMembers::Cluster)
+    }
+
     /// Returns whether a walkthrough (a command trace or a lesson) is open.
     pub fn has_walkthrough(&self) -> bool {
         self.inspector.with(|view| view.as_ref().is_some_and(|view| view.walkthrough.is_some()))

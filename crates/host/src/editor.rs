@@ -3,7 +3,7 @@
 use smol_str::{SmolStr, ToSmolStr, format_smolstr};
 
 use super::hints::korean_artifact;
-use orrery_api::quote;
+use orrery_api::{Collection, Value, quote};
 use orrery_manifest as manifest;
 use orrery_manifest::artifacts::{self, Artifact, Found};
 use orrery_view::editor::{Caret, Correction, Diagnostic, Severity, Suggestion, Suggestions};
@@ -16,18 +16,42 @@ const DIAGNOSTICS_MAX: usize = 100;
 ///
 /// Paste artifacts come first, because they cause many of the other problems.
 pub fn check(diagnoser: &mut manifest::Diagnoser, text: &str) -> Vec<Diagnostic> {
+    check_against(diagnoser, text, &Collection::default())
+}
+
+/// Returns the diagnostics for `text` in a cluster that has the CRDs `definitions`.
+pub fn check_against(
+    diagnoser: &mut manifest::Diagnoser,
+    text: &str,
+    definitions: &Collection,
+) -> Vec<Diagnostic> {
     let found = artifacts::find(text);
     let is_same_run = |a: &Found, b: &Found| {
         a.span.from.line == b.span.from.line && a.artifact.is_like(&b.artifact)
     };
     let pasted = found.chunk_by(is_same_run).take(DIAGNOSTICS_MAX / 2).map(artifact_diagnostic);
     let mut others = diagnoser.diagnose(text);
+    others.retain(|other| match &other.issue {
+        manifest::Issue::UnknownKind { kind, api_version } => {
+            !definitions.iter().any(|crd| defines(&crd.to_value(), kind, api_version))
+        }
+        _ => true,
+    });
     if found.iter().any(|found| found.artifact == Artifact::Template) {
         for other in &mut others {
             other.hint.take_if(|hint| *hint == manifest::Hint::Template);
         }
     }
     pasted.chain(others.iter().map(diagnostic)).take(DIAGNOSTICS_MAX).collect()
+}
+
+/// Returns whether a CRD serves `kind` in `api_version`.
+fn defines(crd: &Value, kind: &str, api_version: &str) -> bool {
+    let (spec, (group, version)) =
+        (crd.at("spec"), api_version.split_once('/').unwrap_or_default());
+    spec.at("group").text() == group
+        && spec.at("names").at("kind").text() == kind
+        && spec.at("versions").items().iter().any(|served| served.at("name").text() == version)
 }
 
 /// Returns the errors of a script or a Markdown lesson; `None` for any other file.

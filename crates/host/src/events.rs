@@ -159,6 +159,9 @@ fn event(
             let line = text.split_once(": ").map_or(text.as_str(), |(_, line)| line);
             ActivityEvent::Said(controller_actor(controller.as_str()), line.into())
         }
+        Record::Addon(_, record) => {
+            ActivityEvent::Said(Actor::Client(record.pod.name().into()), record.kind.to_smolstr())
+        }
         _ => verbatim(text()),
     }
 }

@@ -78,9 +78,8 @@ impl EngineHost {
         if action != DrillAction::Reveal {
             (self.work, self.step_from) = (Work::Play, None);
         }
-        let is_reveal = action == DrillAction::Reveal;
         self.execute(Command::Drill { deed: action });
-        self.follow_drill(is_reveal);
+        self.follow_drill();
     }
 
     /// Returns the commands that clear all faults: links, hosts, processes, disks and held

@@ -9,6 +9,7 @@ use super::editor;
 use super::host::EngineHost;
 use super::inspect::diagnosis::applied::apply_line;
 use super::work::Work;
+use orrery_api::Resource;
 use orrery_cluster::Command;
 use orrery_view::host::{Change, Notice};
 use orrery_view::panel::is_on_machine;
@@ -21,7 +22,12 @@ impl EngineHost {
             return self.out.push(Change::Diagnostics(file, found));
         }
         let is_manifest = !is_on_machine(&file) || file.contains("/manifests/");
-        let found = if is_manifest { editor::check(&mut self.diagnoser, text) } else { Vec::new() };
+        let definitions = self.session.cluster().collection(Resource::CUSTOMRESOURCEDEFINITIONS);
+        let found = match definitions {
+            _ if !is_manifest => Vec::new(),
+            Some(definitions) => editor::check_against(&mut self.diagnoser, text, definitions),
+            None => editor::check(&mut self.diagnoser, text),
+        };
         let correction = is_manifest.then(|| editor::correction(&file, text)).flatten();
         self.out.push(Change::Correction(correction));
         self.out.push(Change::Diagnostics(file, found));

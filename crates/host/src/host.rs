@@ -292,7 +292,7 @@ impl EngineHost {
     }
 
     /// Returns whether a challenge is open, whose cause the page must not name.
-    fn hides_causes(&self) -> bool {
+    pub(super) fn hides_causes(&self) -> bool {
         self.player.as_ref().is_some_and(|player| player.hides_causes())
     }
 

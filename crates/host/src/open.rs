@@ -286,12 +286,14 @@ impl EngineHost {
         let status = loader.run_slice();
         // Only the progress changes until loading ends.
         self.dirty |= !matches!(status, LoadStatus::InProgress);
+        // The learner reads the lesson's text meanwhile, so long frames delay nothing.
+        let is_loading = loader.lesson.is_some();
         match status {
             LoadStatus::InProgress => self.loader = Some(loader),
             LoadStatus::Done => self.finish_load(*loader),
             LoadStatus::Failed(opened) => self.out.push(Change::Opened(opened)),
         }
-        Slice { busy: true, ..Slice::default() }
+        Slice { busy: true, is_loading, ..Slice::default() }
     }
 
     /// Displays or stashes the session of a loaded document.
@@ -328,7 +330,11 @@ impl EngineHost {
                 document::parse_subject(&script.desk.selected),
                 is_saved_session,
             );
-            player.into_iter().for_each(|player| self.start_player(player));
+            match player {
+                Some(player) => self.start_player(player),
+                None if is_saved_session || self.inspector.lesson.is_some() => {}
+                None => self.follow_drill(),
+            }
         }
         if !script.desk.aside.is_empty() {
             self.stashed = Some(StashedCluster::Document(script.desk.aside));

@@ -299,6 +299,11 @@ fn stopped_member(
     window: (u64, u64),
 ) -> RaftMember {
     let id = cluster.etcd_disk(at).map_or(0, Disk::id);
+    // A wiped disk has no member ID, so its member is recognized by its machine.
+    let is_this_member = |member: &Arc<orrery_etcd::MemberInfo>| match id {
+        0 => member.address.is_some_and(|address| address.host.0 == u16::from(at)),
+        id => member.id == id,
+    };
     let storage = cluster.etcd_disk(at).map(Disk::storage);
     let last = storage.map_or(0, |storage| storage.last_index());
     let commit = storage.map_or(0, |storage| storage.hard_state().commit);
@@ -309,7 +314,7 @@ fn stopped_member(
         paused: false,
         role: nodes::role(Role::Follower),
         is_learner: false,
-        belongs: leader.is_none_or(|leader| leader.state().membership.get(id).is_some()),
+        belongs: leader.is_none_or(|leader| leader.state().membership.iter().any(is_this_member)),
         term: storage.map_or(0, |storage| storage.hard_state().term),
         vote: None,
         votes: Vec::new(),

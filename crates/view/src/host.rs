@@ -156,6 +156,8 @@ pub enum Notice {
     Branched(BranchId),
     /// A step found no event to move to.
     NothingAhead,
+    /// A lesson replaced the learner's attempt with its own solution before it went on.
+    ContinuedFromSolution,
     /// A manifest was applied while paused, so it has no effect yet.
     AppliedWhilePaused,
     /// Objects were imported from a real cluster.

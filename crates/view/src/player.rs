@@ -6,6 +6,9 @@
 use serde::{Deserialize, Serialize};
 use smol_str::SmolStr;
 
+/// Maximum number of characters in a prediction.
+pub const GUESS_MAX: usize = 100;
+
 /// The lesson that is being taken.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PlayerView {
@@ -22,6 +25,8 @@ pub struct PlayerView {
     pub step: PlayerStep,
     /// How the lesson's tasks went, once the last of them is over.
     pub outcome: Option<Outcome>,
+    /// Whether a challenge is open, whose cause the page must not name.
+    pub hides_causes: bool,
 }
 
 /// The step that the player shows.
@@ -112,6 +117,8 @@ pub enum PlayerAction {
     Reset,
     /// Plays the task's solution on a branch of its own.
     ShowSolution,
+    /// Plays the next minute of a task quickly, so that a fix can take effect.
+    FastForward,
     /// Closes the lesson and keeps its cluster.
     Leave,
 }

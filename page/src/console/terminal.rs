@@ -290,6 +290,7 @@ fn hint(page: Page) -> &'static str {
         (false, Some("# ")) => lang.terminal_in_container(),
         (false, Some(_)) => lang.terminal_reads(),
         (false, None) if page.store.prompt.with(Option::is_some) => lang.terminal_logged_in(),
+        (false, None) if page.store.has_only_etcd() => lang.terminal_hint_etcd(),
         (false, None) => lang.terminal_hint(),
     }
 }

@@ -49,7 +49,16 @@ impl Page {
             error: None,
         };
         let (id, title, headings) = (entry.id, entry.title.map(Into::into), Vec::new());
-        let view = PlayerView { id, title, headings, total: 0, current: 0, step, outcome: None };
+        let view = PlayerView {
+            id,
+            title,
+            headings,
+            total: 0,
+            current: 0,
+            step,
+            outcome: None,
+            hides_causes: true,
+        };
         self.store.player.set(Some(view.into()));
     }
 }

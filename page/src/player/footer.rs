@@ -49,6 +49,12 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
                 true => button(lang.exam_back(), false, move || page.show_learn(true)),
                 false => action(lang.player_show(), false, PlayerAction::ShowSolution),
             });
+            let wait = move |_| act(page, PlayerAction::FastForward);
+            buttons.push(view! {
+                <button type="button" class="button player__wait" data-tip=lang.player_wait_label() on:click=wait>
+                    {lang.player_wait()}
+                </button>
+            }.into_any());
             let met = move || {
                 state.checks.with(|all| {
                     lang.checks_met(all.iter().flatten().filter(|it| it.holds).count(), all.len())
@@ -69,7 +75,12 @@ pub fn footer(page: Page, state: PlayerState) -> Vec<AnyView> {
         Phase::Done => {
             buttons.push(action(lang.player_keep(), false, PlayerAction::Leave));
             buttons.extend(next_lesson(page).map(|name| {
-                button(lang.player_next_lesson(), true, move || open_lesson(page, &name))
+                let is_challenge = entries(page, CHALLENGES).iter().any(|entry| entry.id == name);
+                let text = match is_challenge {
+                    true => lang.player_next_challenge(),
+                    false => lang.player_next_lesson(),
+                };
+                button(text, true, move || open_lesson(page, &name))
             }));
         }
     }

@@ -7,7 +7,9 @@ use super::{PlayerState, act};
 use crate::icons::Icon;
 use crate::page::Page;
 use orrery_view::i18n::Lang;
-use orrery_view::player::{CheckView, Outcome, Phase, PlayerAction, Prediction, StepTexts};
+use orrery_view::player::{
+    CheckView, GUESS_MAX, Outcome, Phase, PlayerAction, Prediction, StepTexts,
+};
 
 /// Renders the step. Only the checks' values change without rendering it again.
 pub fn step(page: Page, state: PlayerState) -> AnyView {
@@ -63,7 +65,7 @@ fn choices(page: Page, state: PlayerState, texts: &StepTexts) -> AnyView {
     };
     let field = texts.choices.is_empty().then(|| {
         let name = page.lang.get().player_guess();
-        view! { <input class="player__guess" aria-label=name placeholder=name autocomplete="off" autocapitalize="off" value=guess.get_untracked()/> }
+        view! { <input class="player__guess" aria-label=name placeholder=name maxlength=GUESS_MAX autocomplete="off" autocapitalize="off" value=guess.get_untracked()/> }
     });
     view! {
         <div

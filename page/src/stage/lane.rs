@@ -84,6 +84,9 @@ pub fn UnscheduledLane() -> impl IntoView {
 
 /// Returns why the workloads' pods are not created, then why the pods are not scheduled.
 pub fn reasons(page: Page, workloads: &[ObjectView], ids: &[PodId]) -> Vec<String> {
+    if page.store.player.with(|view| view.as_ref().is_some_and(|view| view.hides_causes)) {
+        return Vec::new();
+    }
     let refused = workloads.iter().map(|workload| uncreated::reason(workload, page.lang.get()));
     let pods = ids.iter().filter_map(|id| page.store.pods.cell(id));
     let messages = pods.map(|pod| pod.with(|pod| pod.message.clone()));

@@ -20,6 +20,7 @@ pub fn Toasts() -> impl IntoView {
             lang.branch_started(&lang.branch_number(branch.0))
         }
         Notice::NothingAhead => page.lang.get().nothing_ahead().to_string(),
+        Notice::ContinuedFromSolution => page.lang.get().player_continued().to_string(),
         Notice::AppliedWhilePaused => {
             let lang = page.lang.get();
             format!("{}. {}", lang.applied_paused(), lang.applied_paused_hint())

@@ -24,7 +24,7 @@ use orrery_view::inspector::{
     ComponentActivity, Field, InspectorView, Section, Value, WalkthroughView,
 };
 use orrery_view::subject::{Location, MessageId, ObjectId, Subject};
-use orrery_view::walkthrough::Step;
+use orrery_view::walkthrough::{Step, StepContent, TraceStep};
 
 use super::flights;
 use super::history::History;
@@ -33,6 +33,12 @@ use super::names::instant;
 use super::network::calls::Calls;
 use super::picture::PictureTracker;
 use trace::CommandTrace;
+
+/// Replaces the reason of a failed request during a challenge, in English and Korean.
+pub const HIDDEN_REASON: [SmolStr; 2] = [
+    SmolStr::new_static("the reason is hidden during a challenge"),
+    SmolStr::new_static("챌린지 중에는 원인을 표시하지 않습니다"),
+];
 
 /// The selection and the cached state behind its view.
 #[derive(Default)]
@@ -157,7 +163,9 @@ impl Inspector {
         let at = (session.done().len(), instant(cluster, cluster.now()).as_secs());
         if self.subject.is_some() && (self.key.is_none() || at != self.drill.1) {
             let is_hidden = self.is_in_challenge || diagnosis::is_drill_unsolved(cluster);
-            self.key.take_if(|_| is_hidden != self.drill.0);
+            if is_hidden != self.drill.0 {
+                (self.key, self.walkthrough) = (None, None);
+            }
             self.drill = (is_hidden, at);
         }
     }
@@ -218,7 +226,7 @@ impl Inspector {
         self.update_trace(session);
         let key = self.walkthrough_key(session)?;
         if self.walkthrough.as_ref().is_none_or(|(cached_key, _)| *cached_key != key) {
-            let walkthrough = match &key {
+            let mut walkthrough = match &key {
                 ViewKey::Command(number, ..) => {
                     let title = command_text(session, *number);
                     let walkthrough = self.trace.as_ref()?.view();
@@ -229,6 +237,11 @@ impl Inspector {
                 }
                 _ => self.lesson.as_ref()?.view(session),
             };
+            for step in walkthrough.steps.iter_mut().filter(|_| self.is_in_challenge) {
+                if let StepContent::Trace(TraceStep::NoResponse(reason)) = &mut step.content {
+                    *reason = HIDDEN_REASON;
+                }
+            }
             self.walkthrough = Some((key, Arc::new(walkthrough)));
         }
         self.walkthrough.as_ref().map(|(_, walkthrough)| walkthrough.clone())

@@ -338,7 +338,9 @@ impl<'a> GridBuilder<'a> {
     /// Returns the rules on the selected call's source node and on the node `rules_of`.
     fn rules(self, rules_of: Option<&SmolStr>, path: Option<&RequestPath>) -> Vec<NodeRules> {
         let cluster = self.session.cluster();
-        let agent = |node: &str| cluster.topology().host(node).and_then(|host| cluster.proxy(host));
+        let agent = |node: &str| {
+            cluster.topology().host(node).and_then(|host| cluster.rules_in_force(host))
+        };
         let hits = self.selected.iter().flat_map(|(_, call)| &call.hops);
         let hits = hits.filter_map(|timed| match &*timed.hop {
             Hop::Rule(rule) => Some(rule.to_smolstr()),

@@ -19,11 +19,12 @@ use orrery_cluster::{Record, Session};
 use orrery_etcd as etcd;
 use orrery_sim::{Duration, RecordId};
 use orrery_view::host::Change;
-use orrery_view::network::{Column, NetworkView, RulesSync};
+use orrery_view::network::{Column, NetworkView, NoEndpoints, RequestOutcome, RulesSync};
 use orrery_view::node::NodeCondition;
 use orrery_view::picture::Picture;
 
 use super::host::{EngineHost, UpdateSlot};
+use super::inspect::HIDDEN_REASON;
 use super::names::id_from_store_key;
 use calls::Calls;
 use grid::GridBuilder;
@@ -84,10 +85,24 @@ impl EngineHost {
         if self.network.open && self.is_due(UpdateSlot::Network) {
             let (session, selected) = (&self.session, self.inspector.request());
             let calls = self.inspector.calls(session);
-            let view = self.network.update(session, self.pictures.current(), calls, selected);
+            let mut view = self.network.update(session, self.pictures.current(), calls, selected);
+            if self.hides_causes() {
+                hide_reasons(&mut view);
+            }
             self.out.push(Change::Network(view.into()));
         }
     }
+}
+
+/// Removes the reasons of failures, which would give a challenge's cause away.
+fn hide_reasons(view: &mut NetworkView) {
+    for row in &mut view.requests {
+        if let RequestOutcome::Failed(reason) = &mut row.outcome {
+            *reason = HIDDEN_REASON;
+        }
+    }
+    let reasons = view.services.iter_mut().filter_map(|row| row.no_endpoints.as_mut());
+    reasons.for_each(|reason| *reason = NoEndpoints::Hidden);
 }
 
 /// Returns the grid column for a node.
@@ -102,8 +117,8 @@ fn column(session: &Session, picture: &Picture, name: &SmolStr) -> Column {
 /// Returns how stale a node's kube-proxy rules are.
 fn freshness(session: &Session, node: &str) -> RulesSync {
     let cluster = session.cluster();
-    let agent = cluster.topology().host(node).and_then(|host| cluster.proxy(host));
-    let Some(agent) = agent.filter(|agent| agent.is_ready()) else { return RulesSync::Missing };
+    let agent = cluster.topology().host(node).and_then(|host| cluster.rules_in_force(host));
+    let Some(agent) = agent else { return RulesSync::Missing };
     let none = Collection::default();
     let of = |resource| cluster.collection(resource).unwrap_or(&none);
     let synced_revision =

@@ -1,16 +1,20 @@
 //! The learner's actions in the player.
 
+use std::ops::Range;
+
 use super::playback::Playback;
 use super::{Player, Position, Record, is_reading};
 use crate::history::History;
 use crate::host::EngineHost;
 use crate::work::Work;
 use orrery_cluster::Command;
-use orrery_view::host::Change;
-use orrery_view::player::{Outcome, Phase, PlayerAction};
+use orrery_sim::Duration;
+use orrery_view::editor::FileView;
+use orrery_view::host::{Change, Notice};
+use orrery_view::player::{GUESS_MAX, Outcome, Phase, PlayerAction};
 
-/// Maximum number of characters in a prediction.
-const GUESS_MAX: usize = 100;
+/// The simulated time that one press of the fast-forward button covers.
+const FAST_FORWARD: Duration = Duration::from_secs(60);
 
 impl EngineHost {
     /// Starts a lesson whose set-up has just been played.
@@ -60,6 +64,11 @@ impl EngineHost {
                 let hints = player.step().words[0].exercise.hints.len();
                 player.record_mut().hints = hints.min(player.record().hints + 1);
             }
+            (PlayerAction::FastForward, Phase::Working) => {
+                let now = self.session.cluster().now();
+                player.fast_forward = now..player.fast_forward.end.max(now) + FAST_FORWARD;
+                (self.work, self.step_from) = (Work::Play, None);
+            }
             (PlayerAction::Reset, _) if is_task => {
                 self.restart_at(player.record().start, &player);
                 player.record_mut().is_over = false;
@@ -84,6 +93,7 @@ impl EngineHost {
             }
             None => {
                 player.record_mut().attempt = Some(self.session.active());
+                self.out.push(Change::Notice(Notice::ContinuedFromSolution));
                 self.play_step(player, false);
             }
         }
@@ -96,6 +106,11 @@ impl EngineHost {
         let step = player.step();
         record.baseline.extend(step.task.iter().flat_map(|it| it.baseline(self.session.cluster())));
         self.work = if step.task.is_some() { Work::Play } else { Work::Idle };
+        for name in step.show.iter().filter_map(|show| show.strip_prefix("files ")) {
+            let text = self.session.cluster().terminal().file(name).map(ToString::to_string);
+            let file = FileView { name: name.into(), text: text.unwrap_or_default() };
+            self.out.push(Change::Open(file));
+        }
         let plays = !step.is_exercise();
         player.records.push(record);
         player.forget_results();
@@ -158,6 +173,7 @@ impl Player {
 
     fn forget_results(&mut self) {
         (self.evaluation, self.evaluated, self.is_changed) = (None, None, true);
+        self.fast_forward = Range::default();
         self.results = vec![None; self.step().task.as_ref().map_or(0, |task| task.checks.len())];
     }
 }

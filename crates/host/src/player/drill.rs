@@ -16,12 +16,12 @@ const SCRIPT: &str = include_str!("drill.case");
 impl EngineHost {
     /// Opens the player for a drill that has just begun, or closes it for one that has ended or
     /// whose fault was revealed. An open lesson stays.
-    pub(crate) fn follow_drill(&mut self, is_revealed: bool) {
+    pub(crate) fn follow_drill(&mut self) {
         if self.player.as_ref().is_some_and(|player| !player.is_drill()) {
             return;
         }
         self.out.extend(self.player.take().map(|_| Change::Player(None)));
-        if self.session.cluster().exercise().is_some() && !is_revealed {
+        if self.session.cluster().exercise().is_some_and(|drill| !drill.is_revealed) {
             let origin = Origin { is_challenge: true, source: SCRIPT.into(), ..Origin::default() };
             self.start_player(Player::new(origin, Script::parse(SCRIPT).0));
         }

@@ -12,11 +12,12 @@ mod playback;
 mod progress;
 mod view;
 
+use std::ops::Range;
 use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session};
+use orrery_cluster::{Branch, BranchId, Command, IssuedCommand, Moment, Session, Time};
 use orrery_scenario::{Action, CheckResult, Evaluation, LessonStep, Script};
 use orrery_view::player::{Outcome, Phase};
 use playback::Playback;
@@ -37,6 +38,8 @@ pub struct Player {
     evaluated: Option<Position>,
     /// The last result of each of the present task's checks.
     results: Vec<Option<CheckResult>>,
+    /// The simulated time that plays quickly, at the learner's request.
+    fast_forward: Range<Time>,
     /// The description of a drill's fault, which follows its explanation.
     fault: [String; 2],
     /// Whether the page lacks the present view.
@@ -144,6 +147,7 @@ impl Player {
             evaluation: None,
             evaluated: None,
             results: Vec::new(),
+            fast_forward: Range::default(),
             fault: Default::default(),
             is_changed: true,
         }
@@ -191,19 +195,24 @@ fn beats(script: &Script) -> impl Iterator<Item = usize> {
 
 /// Returns whether a command only looks at the cluster, so that nothing is lost if it is dropped.
 fn is_reading(issued: &IssuedCommand) -> bool {
-    const KUBECTL: [&str; 7] = ["get", "describe", "logs", "top", "explain", "events", "version"];
-    const OTHERS: [&str; 8] = ["cat", "ls", "grep", "head", "tail", "wc", "clear", "help"];
+    const KUBECTL: &str = "get describe logs top explain events version api-resources \
+        api-versions cluster-info diff";
+    const OTHERS: &str = "cat ls grep head tail wc clear help echo cut jq base64 history pwd";
+    let has = |names: &str, word: &str| names.split(' ').any(|name| name == word);
     let Command::Type { line } = &*issued.command else {
         return *issued.command == Command::Interrupt;
     };
     let reads = |part: &str| {
         let words: Vec<&str> = part.split_whitespace().collect();
         match words[..] {
+            ["kubectl" | "k", "auth", "can-i" | "whoami", ..]
+            | ["kubectl" | "k", "rollout", "status" | "history", ..]
+            | ["etcdctl", "member" | "alarm", "list", ..] => true,
             ["kubectl" | "k", "-n", _, verb, ..] | ["kubectl" | "k", verb, ..] => {
-                KUBECTL.contains(&verb)
+                has(KUBECTL, verb)
             }
             ["etcdctl", verb, ..] => matches!(verb, "get" | "endpoint"),
-            [program, ..] => OTHERS.contains(&program),
+            [program, ..] => has(OTHERS, program),
             [] => true,
         }
     };

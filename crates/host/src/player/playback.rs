@@ -23,6 +23,8 @@ const FINISH_SLICES: u32 = 8000;
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// The time for which a running command delays the evaluation of a task.
 const COMMAND_GRACE: Duration = Duration::from_secs(3);
+/// The speed at which a task is fast-forwarded.
+const FAST_FORWARD_SPEED: Speed = Speed { thousandths: 30_000 };
 
 /// A step whose own actions are being played.
 pub struct Playback {
@@ -135,10 +137,14 @@ fn is_mid_command(cluster: &Cluster) -> bool {
 
 impl EngineHost {
     /// Returns the speed of a step that plays. It rises with the time that has passed, so that a
-    /// short step can be followed and five minutes take a few seconds.
+    /// short step can be followed and five minutes take a few seconds. A task has a speed of
+    /// its own only while it is fast-forwarded.
     pub(crate) fn playback_speed(&self) -> Option<Speed> {
-        let playback = self.player.as_ref()?.playback.as_ref()?;
-        let elapsed = self.session.cluster().now().since(playback.started);
+        let (player, now) = (self.player.as_ref()?, self.session.cluster().now());
+        if player.fast_forward.contains(&now) && player.phase() == Phase::Working {
+            return Some(FAST_FORWARD_SPEED);
+        }
+        let elapsed = now.since(player.playback.as_ref()?.started);
         Some(Speed { thousandths: 1000 + elapsed.as_millis().min(600_000) as u32 })
     }
 

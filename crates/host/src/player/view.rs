@@ -34,6 +34,7 @@ impl Player {
             total: steps.len(),
             current: self.current,
             step: self.step_view(),
+            hides_causes: self.hides_causes(),
             // A lesson without a task is solved by finishing it.
             outcome: outcomes
                 .min()
@@ -51,11 +52,15 @@ impl Player {
         let checks = step.task.iter().flat_map(|task| &task.checks).zip(&self.results);
         let checks = checks.map(|(check, result)| {
             let is_command = matches!(check.condition, Condition::Command(_));
-            Some(check_view(result.as_ref()?, check.is_kept && !is_command))
+            // A status omits its replica counts while they are zero.
+            let is_count =
+                check.source.contains(" status.") && check.source.contains("Replicas is");
+            Some(check_view(result.as_ref()?, check.is_kept && !is_command, is_count))
         });
         // A view stays until a later step shows another.
         let earlier = self.script.beats[..self.current].iter().flat_map(|step| &step.show);
-        let shows = earlier.filter(|show| *show != "files").chain(&step.show);
+        let shows = earlier.filter(|show| !show.starts_with("files")).chain(&step.show);
+        let shows = shows.filter_map(|show| show.split(' ').next());
         PlayerStep {
             phase,
             texts: [0, 1].map(|language| self.texts(language)),
@@ -92,7 +97,7 @@ impl Player {
     }
 }
 
-fn check_view(result: &CheckResult, is_kept_field: bool) -> CheckView {
+fn check_view(result: &CheckResult, is_kept_field: bool, is_count: bool) -> CheckView {
     const VALUE_MAX: usize = 40;
     let texts = |en: &str, ko: &str| [en.to_owned(), ko.to_owned()];
     let value = match (&result.reading, result.holds) {
@@ -100,6 +105,7 @@ fn check_view(result: &CheckResult, is_kept_field: bool) -> CheckView {
         (Reading::Unavailable, _) => texts("no API server", "API 서버 없음"),
         (Reading::Missing, _) => texts("not found", "없음"),
         (_, true) if is_kept_field => texts("kept", "유지됨"),
+        (Reading::Value(value), _) if value.is_empty() && is_count => texts("0", "0"),
         (Reading::Value(value), _) if value.is_empty() => texts("not set", "설정 안 됨"),
         (Reading::Value(value), _) if value.len() <= VALUE_MAX => texts(value, value),
         (Reading::Value(_), true) => texts("as required", "일치"),

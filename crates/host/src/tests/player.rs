@@ -147,6 +147,66 @@ fn a_challenge_hides_its_cause_and_cannot_be_rewound_away() {
 }
 
 #[test]
+fn a_challenge_hides_why_a_request_failed() {
+    let mut page = Page::new();
+    page.open("example=no-endpoints");
+    page.watch();
+    page.act(PlayerAction::Next);
+    page.send(Intent::Network(true));
+    let reasons = |page: &mut Page| {
+        let request = page.network.requests[0].clone();
+        page.send(Intent::Select(Some(orrery_view::subject::Subject::Request(request.id))));
+        [format!("{:?}", page.network), format!("{:?}", page.inspector)]
+    };
+    for text in reasons(&mut page) {
+        assert!(text.contains("hidden during a challenge") && !text.contains("back-end"), "{text}");
+    }
+    page.send(Intent::Player(PlayerAction::Leave));
+    assert!(reasons(&mut page).iter().all(|text| text.contains("tier=back-end")));
+}
+
+#[test]
+fn a_drill_that_a_script_starts_opens_in_the_player() {
+    let mut page = Page::new();
+    page.open("cluster kubeadm\nnodes 1\ndrill kubelet-stopped\nwait 5s\n");
+    assert_eq!(page.step().phase, Phase::Working);
+}
+
+#[test]
+fn a_task_is_fast_forwarded_for_one_minute() {
+    let mut page = Page::at_task();
+    let usual = page.host.speed();
+    page.act(PlayerAction::FastForward);
+    assert!(page.host.speed() > usual);
+    page.play(61);
+    page.send(Intent::Play);
+    assert_eq!(page.host.speed(), usual);
+}
+
+#[test]
+fn a_step_opens_its_file_and_the_editor_knows_installed_custom_kinds() {
+    let pool = "apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: {name: a}\n";
+    let errors = |page: &mut Page| {
+        page.host.send(Intent::Check { file: "pool.yaml".into(), text: pool.into() });
+        page.host.changes().into_iter().find_map(|change| match change {
+            Change::Diagnostics(_, found) => Some(found.len()),
+            _ => None,
+        })
+    };
+    let mut page = Page::new();
+    assert_eq!(errors(&mut page), Some(1));
+    page.open(&format!(
+        "cluster kubeadm\nnodes 1\naddon metallb\nfile pool.yaml <<EOF\n{pool}EOF\n\
+         beat A\nwait 1s\nbeat B\nshow files pool.yaml\nask seconds\n"
+    ));
+    page.watch();
+    assert_eq!(errors(&mut page), Some(0));
+    page.host.send(Intent::Player(PlayerAction::Next));
+    let is_opened = |it: &Change| matches!(it, Change::Open(file) if file.text == pool);
+    assert!(page.host.changes().iter().any(is_opened));
+}
+
+#[test]
 fn a_drill_has_hints_and_names_its_fault_only_in_the_debrief() {
     let mut page = Page::new();
     page.send(Intent::Drill("kubelet-stopped".into()));

@@ -98,6 +98,8 @@ impl Lang {
             }
             (Self::En, NoEndpoints::NoSelector) => "It has no selector.".to_string(),
             (Self::Ko, NoEndpoints::NoSelector) => "셀렉터가 없습니다.".to_string(),
+            (Self::En, NoEndpoints::Hidden) => "It has no endpoints.".to_string(),
+            (Self::Ko, NoEndpoints::Hidden) => "엔드포인트가 없습니다.".to_string(),
         }
     }
 

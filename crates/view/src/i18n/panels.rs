@@ -19,6 +19,7 @@ messages! {
     terminal = "Terminal", "터미널";
     terminal_output = "Terminal output", "터미널 출력";
     terminal_input = "Command", "명령";
+    terminal_hint_etcd = "Try etcdctl member list", "예: etcdctl member list";
     terminal_hint = "Try kubectl get pods -o wide", "예: kubectl get pods -o wide";
     terminal_logged_in = "type exit to log out", "로그아웃하려면 exit";
     terminal_in_container = "container shell; type exit to leave", "컨테이너 셸, 종료하려면 exit";

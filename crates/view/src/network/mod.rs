@@ -113,6 +113,8 @@ pub enum NoEndpoints {
     PodsNotRunning,
     /// The Service has no selector.
     NoSelector,
+    /// A challenge hides the reason.
+    Hidden,
 }
 
 /// A NetworkPolicy that restricts ingress to pods.
