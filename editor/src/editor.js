@@ -26,7 +26,10 @@ import { theme } from "./theme.js";
 // Reconfigurable extensions. A compartment is only a key, so all editors share them.
 const language = new Compartment();
 const editability = new Compartment();
+const syntax = new Compartment();
 const completions = new Compartment();
+
+const yamlSyntax = yaml();
 
 // Marks changes made by the page, which do not trigger `onChange`.
 const fromPage = Annotation.define();
@@ -144,6 +147,14 @@ export function setLanguage(editor, label, phrases) {
   editor.dispatch({ effects: language.reconfigure(localization(label, phrases)) });
 }
 
+/** Turns YAML highlighting and folding on or off. */
+export function setYaml(editor, isYaml) {
+  const wanted = isYaml ? yamlSyntax : [];
+  if ((syntax.get(editor.state) === yamlSyntax) !== isYaml) {
+    editor.dispatch({ effects: syntax.reconfigure(wanted) });
+  }
+}
+
 /** Removes the editor from the page. */
 export function destroy(editor) {
   editor.destroy();
@@ -164,7 +175,7 @@ const standard = [
   search({ top: true }),
   highlightSelectionMatches(),
   indented,
-  yaml(),
+  syntax.of(yamlSyntax),
   theme,
   keymap.of([
     // Escape, then Tab leaves the editor: CodeMirror itself lets that Tab through.

@@ -1,7 +1,7 @@
 //! CodeMirror bindings. The `editor.js` bundle is loaded after the page has rendered.
 //!
 //! The bundle exports `create`, `setDoc`, `setDiagnostics`, `setCompletions`, `reveal`,
-//! `setLanguage` and `destroy`. These functions are the whole interface between it and the page.
+//! `setLanguage`, `setYaml` and `destroy`, which are the whole interface between it and the page.
 
 use js_sys::{Array, Object, Reflect};
 use leptos::prelude::*;
@@ -70,6 +70,12 @@ impl CodeMirror {
     /// Replaces the text. Setting the same text preserves the cursor and the undo history.
     pub fn set_doc(&self, text: &str) {
         self.call("setDoc", &[&text.into()]);
+    }
+
+    /// Highlights the text as YAML unless the file is a lesson or a shell script.
+    pub fn set_file_name(&self, name: &str) {
+        let is_yaml = ![".md", ".case", ".sh"].iter().any(|suffix| name.ends_with(suffix));
+        self.call("setYaml", &[&is_yaml.into()]);
     }
 
     pub fn set_diagnostics(&self, diagnostics: &[Diagnostic], lang: Lang) {

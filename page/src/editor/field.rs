@@ -124,6 +124,7 @@ fn sync_editor(
         has_rich.track();
         rich.with_value(|rich| {
             if let Some(rich) = rich {
+                rich.set_file_name(&file.name);
                 rich.set_doc(&text);
             }
         });
