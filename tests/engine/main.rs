@@ -23,6 +23,7 @@ mod manual;
 mod manual_limits;
 mod network_conformance;
 mod network_simulation;
+mod options;
 mod raft_conform;
 mod raft_differential;
 mod raft_simulation;

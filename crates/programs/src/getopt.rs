@@ -1,7 +1,12 @@
 //! Command-line flag parsing for every simulated program except kubectl and etcdctl.
 //!
 //! Models getopt_long(3), spf13/pflag and OpenSSL's option syntax. [`Parser`] yields one argument
-//! at a time; [`Args`] collects them. kubectl and etcdctl declare typed flags in `cli-runtime`.
+//! at a time; [`Args`] collects them, and [`Flags`] checks them against a support table. kubectl
+//! and etcdctl declare typed flags in `cli-runtime`.
+
+mod checked;
+
+pub use checked::{FlagError, Flags};
 
 /// How a program spells its flags.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -16,6 +16,7 @@ mod queue;
 mod rng;
 mod sort;
 mod stored_value;
+pub mod support;
 mod time;
 mod vec_map;
 
