@@ -40,6 +40,8 @@ pub struct HttpResponse {
     pub location: Str,
     /// The `Server` header; empty if absent.
     pub server: Str,
+    /// All other headers, with their names as they are sent.
+    pub headers: Vec<(Str, Str)>,
     /// True if the body continues in further frames.
     pub streams: bool,
     /// The body, or its first part if it streams.
@@ -100,6 +102,7 @@ impl HttpResponse {
             retry_after_secs: 0,
             location: Str::default(),
             server: Str::default(),
+            headers: Vec::new(),
             streams: false,
             body: body.into(),
         }

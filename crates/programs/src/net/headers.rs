@@ -21,9 +21,11 @@ pub fn reason_phrase(code: u16) -> &'static str {
         404 => "Not Found",
         405 => "Not Allowed",
         409 => "Conflict",
+        413 => "Request Entity Too Large",
         415 => "Unsupported Media Type",
         429 => "Too Many Requests",
         500 => "Internal Server Error",
+        501 => "Not Implemented",
         502 => "Bad Gateway",
         503 => "Service Temporarily Unavailable",
         504 => "Gateway Time-out",
@@ -79,6 +81,10 @@ pub fn response_lines(
     add("location", &response.location);
     if *retry_after_secs > 0 {
         add("retry-after", &retry_after_secs.to_string());
+    }
+    for (name, value) in &response.headers {
+        let name = if is_http2 { name.to_ascii_lowercase() } else { name.to_string() };
+        lines.push(format!("{name}: {value}"));
     }
     lines
 }
