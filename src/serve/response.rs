@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::task::{Context, Poll};
 
 use hyper::body::{Body, Bytes, Frame, SizeHint};
-use hyper::header::{CONTENT_TYPE, HeaderValue, RETRY_AFTER, WARNING};
+use hyper::header::{CONTENT_TYPE, HeaderValue, LOCATION, RETRY_AFTER, WARNING};
 use hyper::{Response, StatusCode};
 use tokio::sync::mpsc::Receiver;
 
@@ -79,6 +79,8 @@ pub fn from_simulated(
     if simulated.retry_after_secs > 0 {
         headers.insert(RETRY_AFTER, simulated.retry_after_secs.into());
     }
+    let location = HeaderValue::from_str(&simulated.location).ok().filter(|it| !it.is_empty());
+    headers.extend(location.map(|location| (LOCATION, location)));
     for warning in simulated.warnings.iter() {
         // Warnings are quoted strings, and a header cannot hold control characters.
         let quoted = warning.replace('\\', "\\\\").replace('"', "\\\"");

@@ -12,6 +12,7 @@
 //! disconnects.
 
 mod location;
+pub mod web_proxy;
 
 use std::sync::Arc;
 
@@ -62,6 +63,11 @@ impl Apiserver {
             (Connect::Proxy(options), _) => self.pod_target(&key, options),
             _ => self.container_target(&key, &connect),
         };
+        if let (Connect::Proxy(options), Ok(_)) = (&*connect, &target)
+            && let Some(redirect) = web_proxy::redirect(&options.request)
+        {
+            return self.finish(job, Ok(ResponseBody::Http(redirect.into())), out);
+        }
         let upgrade_error = job.form().and_then(|form| form.upgrade_error());
         match (target, upgrade_error) {
             (Err(status), None) => self.fail_proxied(job, status, out),
@@ -116,9 +122,14 @@ impl Apiserver {
                     self.proxied.insert(id, proxied);
                     return self.finish(job, Ok(ResponseBody::Http(response)), out);
                 }
-                let is_proxy = matches!(&job.call, Call::Connect { how: connect, .. }
-                    if matches!(**connect, Connect::Proxy(_)));
-                if response.code < 400 || is_proxy {
+                if let Call::Connect { how: connect, .. } = &job.call
+                    && let Connect::Proxy(options) = &**connect
+                {
+                    let rewritten = web_proxy::rewrite(&options.request, &response);
+                    let response = rewritten.map_or(response, Arc::new);
+                    return self.finish(job, Ok(ResponseBody::Http(response)), out);
+                }
+                if response.code < 400 {
                     return self.finish(job, Ok(ResponseBody::Http(response)), out);
                 }
                 let status = match &job.call {

@@ -179,10 +179,10 @@ impl View<'_> {
     ) -> Result<NetResult, u32> {
         let port = request.port();
         let client = if ip.is_loopback() { LOOPBACK.to_owned() } else { ip.to_string() };
-        if port.is_some_and(|port| self.listener_for(port, &client).is_none()) {
+        if !request.is_udp() && port.is_some_and(|it| self.listener_for(it, &client).is_none()) {
             return Ok(NetResult::Refused(ip));
         }
-        let (NetRequest::Http(fetch), Some(port)) = (request, port) else {
+        let (Some(fetch), Some(port)) = (request.fetch(ip), port) else {
             return Ok(NetResult::Reached(ip));
         };
         if fetch.tls.0 && self.speaks_plain_http(port) {

@@ -67,6 +67,8 @@ pub struct ContainerInstance {
     pub meter: Meter,
     /// The channels that have a TTY.
     pub tty_channels: Vec<u32>,
+    /// The keys and values that its server holds in memory.
+    pub(super) server_state: Map<Str, Str>,
     pub(super) log: Log<LogEntry>,
     pub(super) log_bytes: usize,
     /// True once SIGTERM has been scheduled.
@@ -95,6 +97,7 @@ impl ContainerInstance {
             server_args: Vec::new(),
             meter: Meter::default(),
             tty_channels: if config.place.has_terminal { vec![0] } else { Vec::new() },
+            server_state: Map::new(),
             log: Log::default(),
             log_bytes: 0,
             is_terminating: false,

@@ -2,14 +2,14 @@
 
 use std::fmt::Write;
 
-use super::listeners::{Handler, Listener};
+use super::listeners::{Handler, Listener, Protocol};
 use super::servers::option;
 use super::view::View;
 use super::{agnhost, databases, nginx};
 use orrery_api::{HttpRequest, HttpResponse, Str, Timestamp};
 use orrery_programs::Stream;
 use orrery_programs::files::{FileKind, Files, absolute_path};
-use orrery_programs::net::reason_phrase;
+use orrery_programs::net::{DATAGRAM, STREAM, reason_phrase};
 
 /// The response body of a server whose responses are not known.
 const DEFAULT_BODY: &str = "Simulated response from {host} to {method} {path}\\n";
@@ -39,7 +39,14 @@ pub fn visit(
 /// Serves an HTTP request on a port of the pod, or returns `None` if nothing listens for this
 /// client. Web servers write an access log line unless `client` is empty.
 pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str) -> Option<Reply> {
-    let (at, listener) = view.listener_for(port, client).map(|(at, it)| (at, it.clone()))?;
+    let found = match request.method == DATAGRAM {
+        true => view.udp_socket(port),
+        false => view.listener_for(port, client),
+    };
+    let (at, listener) = found.map(|(at, it)| (at, it.clone()))?;
+    if let Some(response) = refuse_stream(&listener).filter(|_| request.method == STREAM) {
+        return Some(Reply::Ready(response));
+    }
     let attachment = view.attachment;
     view.attachment.env_id = at as u16;
     // An overridden port leads to the program's own first port, if it has one.
@@ -64,6 +71,15 @@ pub fn serve(view: &mut View<'_>, port: u16, request: &HttpRequest, client: &str
     view.container_mut().meter.serve(cpu_time);
     view.attachment = attachment;
     Some(reply)
+}
+
+/// Returns a listener's response to data that is not HTTP, unless its handler takes such data.
+fn refuse_stream(listener: &Listener) -> Option<HttpResponse> {
+    match (listener.protocol, &listener.handler) {
+        (Protocol::Tcp, Handler::Agnhost(_)) => None,
+        (Protocol::Http, _) => Some(plain(400, "400 Bad Request")),
+        _ => Some(plain(501, "the protocol of this server is not simulated\n")),
+    }
 }
 
 /// Returns the `Server` header of a listener's responses; empty if they have none.
@@ -94,7 +110,7 @@ fn respond(view: &mut View<'_>, listener: &Listener, request: &HttpRequest, clie
         }
         Handler::Text(text) => plain(200, text),
         Handler::Agnhost(command) => {
-            agnhost::respond(view, (command, listener.since), request, client)
+            return agnhost::respond(view, (command, listener), request, client);
         }
         // CoreDNS serves only DNS on this port.
         Handler::Dns(_) => plain(400, ""),
@@ -172,7 +188,7 @@ pub fn file_path(root: &str, path: &str) -> String {
 }
 
 /// Serves a static file from a document root.
-fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
+pub fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResponse {
     let file = file_path(root, path);
     let kind = |path: &str| view.entry(path).map(|entry| entry.kind);
     match (kind(&file), kind(&absolute_path(&file, "index.html"))) {
@@ -183,6 +199,8 @@ fn serve_file(view: &View<'_>, root: &str, path: &str, server: &str) -> HttpResp
             listing(view, &file, "Directory listing for", path)
         }
         (Ok(FileKind::Dir), _) if server == "httpd" => listing(view, &file, "Index of", path),
+        (Ok(FileKind::Dir), _) if server == "go" => listing(view, &file, "Contents of", path),
+        _ if server == "go" => plain(404, "404 page not found\n"),
         _ => error_page(404, server),
     }
 }

@@ -6,6 +6,7 @@
 use std::net::Ipv4Addr;
 
 use super::launch::{done, failed, not_simulated};
+use super::listeners::Protocol;
 use super::view::View;
 use orrery_programs::{ProgramState, World};
 
@@ -120,7 +121,7 @@ fn listening(view: &View<'_>, args: &[&str]) -> Vec<(String, Option<String>)> {
         view.processes().into_iter().next().map(|(_, command)| program_of(&command).to_owned());
     let is_wanted = (has_flag(args, 'l') || has_flag(args, 'a'))
         && (has_flag(args, 't') || !has_flag(args, 'u'));
-    let found = view.listeners().filter(|_| is_wanted);
+    let found = view.listeners().filter(|(_, it)| is_wanted && it.protocol != Protocol::Udp);
     let host = |is_loopback| if is_loopback { super::LOOPBACK } else { "0.0.0.0" };
     let is_here = |at: usize| at == usize::from(view.attachment.env_id);
     found

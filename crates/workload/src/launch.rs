@@ -71,6 +71,11 @@ fn split_argv(argv: &[Str]) -> (&str, Vec<&str>) {
     (base_name(&argv[0]), argv[1..].iter().map(Str::as_str).collect())
 }
 
+/// Returns whether an argument of `nc` makes it listen.
+fn is_listen_flag(arg: &&str) -> bool {
+    arg.starts_with('-') && !arg.starts_with("--") && arg.contains('l')
+}
+
 /// Starts a program that reads interactive input.
 pub fn start_interactive(
     view: &mut View<'_>,
@@ -79,6 +84,10 @@ pub fn start_interactive(
     shell: &Shell,
 ) -> ProgramState {
     let (name, args) = split_argv(argv);
+    // What is typed at `nc` is not sent.
+    if name == "nc" && !args.iter().any(is_listen_flag) {
+        return start(view, id, argv, Some(""), shell);
+    }
     let client = DatabaseClient::product(view, name, &args, shell)
         .filter(|_| view.process_env().has_terminal);
     client.map_or(ProgramState::NeedsStdin, |client| client.start_interactive(view, id))
@@ -117,8 +126,6 @@ pub fn start(
     if name == "ping" && is_busybox && !config.is_capable(NET_RAW) {
         return failed(1, "ping: permission denied (are you root?)\n");
     }
-    let is_listen_flag =
-        |arg: &&str| arg.starts_with('-') && !arg.starts_with("--") && arg.contains('l');
     if name == "nc" && args.iter().any(is_listen_flag) {
         return input.map_or(ProgramState::NeedsStdin, |input| servers::netcat(view, &args, input));
     }

@@ -44,6 +44,7 @@ pub use disk::{Disk, Disks, MACHINE, Untouched, disk_of_volume};
 pub use http::{Reply, serve, visit};
 pub use images::{Image, ResolvedImage, directory, flavour, server_images, user};
 pub use listeners::{LOOPBACK, Protocol};
+pub use orrery_programs::net::DATAGRAM;
 pub use pod_processes::{Ended, Foreseen, Outcome, PodProcesses, is_shell};
 pub use prediction::{Program, Serves};
 pub use reference::Reference;

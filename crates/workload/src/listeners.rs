@@ -22,6 +22,8 @@ pub enum Protocol {
     Tcp,
     /// Whatever the client speaks, because the program is unknown.
     Any,
+    /// Datagrams, which only agnhost receives.
+    Udp,
 }
 
 /// A listening socket.
@@ -92,13 +94,18 @@ impl View<'_> {
 
     /// Returns the pod's active listener on `port`, with the index of its container.
     pub fn listener(&self, port: u16) -> Option<(usize, &Listener)> {
-        self.listeners().find(|(_, listener)| listener.port == port)
+        self.listeners().find(|(_, it)| it.port == port && it.protocol != Protocol::Udp)
+    }
+
+    /// Returns the pod's UDP socket on `port`, with the index of its container.
+    pub fn udp_socket(&self, port: u16) -> Option<(usize, &Listener)> {
+        self.listeners().find(|(_, it)| it.port == port && it.protocol == Protocol::Udp)
     }
 
     /// Returns the listener that accepts a connection to `port` from the address `client`.
     pub fn listener_for(&self, port: u16, client: &str) -> Option<(usize, &Listener)> {
         let accepts = |it: &Listener| it.port == port && (!it.is_loopback || client == LOOPBACK);
-        self.listeners().find(|(_, listener)| accepts(listener))
+        self.listeners().find(|(_, it)| accepts(it) && it.protocol != Protocol::Udp)
     }
 
     /// Returns whether the listener on `port` is known to speak HTTP without TLS.

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use super::call::not_allowed;
 use super::parameters::{Parameters, is_true, number, text};
 use super::request_info::RequestInfo;
+use crate::connect::web_proxy::FORWARDED_URI;
 use orrery_api::rpc::Call;
 use orrery_api::{
     Cause, Connect, ExecOptions, HttpRequest, Key, List, LogOptions, ProxyOptions, Reason,
@@ -183,12 +184,13 @@ fn proxied_request(info: &RequestInfo, http: &HttpRequest) -> HttpRequest {
     let decoded = http.path.replace("%3A", ":").replace("%3a", ":");
     let path = decoded.split_once(&marker).map_or("/", |(_, path)| path);
     let path = if path.is_empty() { "/" } else { path };
-    let is_forwarded = |(name, _): &&(Str, Str)| name != "authorization";
+    let is_forwarded = |(name, _): &&(Str, Str)| name != "authorization" && name != FORWARDED_URI;
+    let uri = (Str::new_static(FORWARDED_URI), decoded.as_str().into());
     HttpRequest {
         method: http.method.clone(),
         path: path.into(),
         query: http.query.clone(),
-        headers: http.headers.iter().filter(is_forwarded).cloned().collect(),
+        headers: http.headers.iter().filter(is_forwarded).cloned().chain([uri]).collect(),
         body: http.body.clone(),
         ..HttpRequest::default()
     }

@@ -240,7 +240,7 @@ impl Cluster {
             let reason = format!("dial tcp: lookup {name}: no such host");
             return client.kubectl.fail(&format!("Unable to connect to the server: {reason}"));
         };
-        match self.route_packet(&source, ip, port, trace, sink) {
+        match self.route_packet(&source, ip, (orrery_network::Protocol::Tcp, port), trace, sink) {
             Destination::Apiserver(at) => {
                 client.apiserver = Some(self.topology.address(Component::Apiserver(at)));
                 if !self.network.is_open(from) {

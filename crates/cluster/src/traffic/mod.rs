@@ -33,7 +33,7 @@ use orrery_api::types::Pod;
 use orrery_api::{Connect, HttpRequest, HttpResponse, Key, ProxyOptions, Str};
 use orrery_dns::{Resolver, tools};
 use orrery_kubelet::{self as kubelet, Call};
-use orrery_network::{Packet, Transport};
+use orrery_network::{Packet, Protocol, Transport};
 use orrery_programs::net::{CertificateError, Fetch, NetRequest, NetResult, lookup_hosts_file};
 use orrery_sim::{Address, Causes, Duration, HostId, RecordId};
 use orrery_terminal as terminal;
@@ -204,16 +204,24 @@ impl Cluster {
         sink: &mut impl Sink,
     ) -> Option<NetResult> {
         let destination = match intent.port() {
-            Some(port) => self.route_packet(source, ip, port, trace, sink),
+            Some(port) => {
+                let protocol = if intent.is_udp() { Protocol::Udp } else { Protocol::Tcp };
+                self.route_packet(source, ip, (protocol, port), trace, sink)
+            }
             None => self.route_ping(source, ip, trace, sink),
         };
         match (destination, intent) {
             (Destination::Refused, _) => Some(NetResult::Refused(ip)),
             (Destination::Dropped, _) => Some(trace.time_out(intent, ip)),
             (Destination::Immediate(http), _) => Some(NetResult::Response(ip, http.into())),
-            (Destination::Pod(host, key, port), NetRequest::Reach(_)) => {
-                Some(self.probe_port((host, &key, port), ip, trace, sink))
-            }
+            (Destination::Pod(to, pod, port), NetRequest::Reach(_)) => match intent.fetch(ip) {
+                Some(fetch) => {
+                    self.send_to_pod((number, &fetch), (to, pod, port), (source, ip), trace, sink);
+                    None
+                }
+                None if intent.is_udp() => Some(NetResult::Reached(ip)),
+                None => Some(self.probe_port((to, &pod, port), ip, trace, sink)),
+            },
             // Add-ons serve self-signed certificates.
             (Destination::Pod(to, pod, port), NetRequest::Http(fetch))
                 if fetch.tls == (true, false) && self.is_addon(to, &pod, port) =>

@@ -174,11 +174,11 @@ impl Cluster {
         &mut self,
         source: &PacketSource,
         to: Ipv4Addr,
-        port: u16,
+        (protocol, port): (Protocol, u16),
         trace: &mut CallTrace,
         sink: &mut impl Sink,
     ) -> Destination {
-        let flow = source.flow(to, Protocol::Tcp, port);
+        let flow = source.flow(to, protocol, port);
         // A packet to a loopback address comes from one. A host without rules sends it unchanged.
         let from = if to.is_loopback() { to } else { flow.from };
         let passed = self.apply_rules(source.host, Flow { from, ..flow });

@@ -57,7 +57,7 @@ impl Kubelet {
         (request, from): (&HttpRequest, &str),
         out: &Out,
     ) -> Option<Reply> {
-        if !self.listens(pod, (port, from), out.now()) {
+        if !self.listens(pod, (port, from), out.now()) && request.method != workload::DATAGRAM {
             return None;
         }
         let reply = self.host.runtime.with_interpreter(pod, out.now(), |inside, disks| {

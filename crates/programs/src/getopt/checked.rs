@@ -70,7 +70,7 @@ impl<'t> Flags<'t> {
         format!("{}{name}", if is_long && self.style != Style::LongOnly { "--" } else { "-" })
     }
 
-    /// Returns the real program's error for an unknown flag. The default is that of getopt or pflag.
+    /// Returns the real program's error for an unknown flag, by default getopt's or pflag's.
     fn unknown(self, name: &str, is_long: bool) -> FlagError {
         let line = |keyword| self.tables.iter().find_map(|table| table.line(keyword));
         let line = line("unknown-short").filter(|_| !is_long).or_else(|| line("unknown"));

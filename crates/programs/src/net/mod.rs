@@ -5,6 +5,7 @@
 //! exits or makes its next request.
 
 mod curl;
+mod exchange;
 mod fetch;
 mod headers;
 mod kubectl;
@@ -16,6 +17,7 @@ mod wget;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+pub use exchange::{DATAGRAM, STREAM};
 pub use fetch::{Fetch, TlsFiles};
 pub use headers::reason_phrase;
 pub use kubectl::{KubectlCommand, KubectlOutput, LocalPort};
@@ -139,7 +141,13 @@ impl NetRequest {
         Some(match name {
             "curl" | "wget" => Fetch::start(name, &args, env).map(|it| Self::Http(it.into())),
             "ping" | "nc" | "telnet" => match Reach::parse(name, &args) {
-                Ok(reach) => Ok(Self::Reach(reach.into())),
+                Ok(reach) if reach.sends_stdin && env.stdin.is_none() => {
+                    Err(ProgramState::NeedsStdin)
+                }
+                Ok(mut reach) => {
+                    reach.data = env.stdin.unwrap_or_default().into();
+                    Ok(Self::Reach(reach.into()))
+                }
                 Err(reason) => Err(failed(format!("{name}: {reason}\n"), 1)),
             },
             "nslookup" | "dig" | "host" | "getent" => Ok(Self::Dns(argv.into())),
@@ -163,6 +171,24 @@ impl NetRequest {
             Self::Http(fetch) => Some(fetch.port),
             Self::Reach(reach) => reach.port,
             _ => None,
+        }
+    }
+
+    /// Returns the request that carries the program's data to `ip`; `None` if it sends none.
+    pub fn fetch(&self, ip: Ipv4Addr) -> Option<Arc<Fetch>> {
+        match self {
+            Self::Http(fetch) => Some(fetch.clone()),
+            Self::Reach(reach) => Some(Fetch::proxied(ip, reach.port?, reach.request()?).into()),
+            _ => None,
+        }
+    }
+
+    /// Returns whether the request is sent over UDP.
+    pub fn is_udp(&self) -> bool {
+        match self {
+            Self::Http(fetch) => fetch.request.method == DATAGRAM,
+            Self::Reach(reach) => reach.is_udp,
+            _ => false,
         }
     }
 
@@ -193,7 +219,13 @@ impl NetRequest {
             (_, NetResult::Text(text, code)) => exit((vec![(Stream::Out, text.clone())], *code)),
             (_, NetResult::Kubectl(output)) => output.apply(files),
             (Self::Http(fetch), result) => fetch.advance(result, now, files),
-            (Self::Reach(reach), result) => exit(reach.render(result)),
+            (Self::Reach(reach), result) => {
+                let (mut output, code) = reach.render(result);
+                if let NetResult::Response(_, response) = result {
+                    output.extend(reach.received(response, now));
+                }
+                exit((output, code))
+            }
             (Self::Dns(_), _) => exit((Vec::new(), 1)),
             (Self::Kubectl(_), _) => {
                 let text = "kubectl: not simulated in a container that has no pod\n";

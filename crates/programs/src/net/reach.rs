@@ -1,6 +1,6 @@
 //! `ping`, `nc` and `telnet`: reachability checks.
 //!
-//! Models the BusyBox versions. Departure: `ping` requires `-c`, and `nc` sends no data.
+//! Models the BusyBox versions. Departure: `ping` requires `-c`.
 
 use std::net::Ipv4Addr;
 
@@ -22,6 +22,11 @@ pub struct Reach {
     /// The number of packets that `ping` sends.
     count: u32,
     is_quiet: bool,
+    pub(super) is_udp: bool,
+    /// Whether `nc` sends its stdin, as it does without `-z`.
+    pub(super) sends_stdin: bool,
+    /// The data to send.
+    pub(super) data: Str,
 }
 
 /// Maximum number of replies that `ping` prints.
@@ -38,7 +43,10 @@ impl Reach {
             port: None,
             timeout: number("w|W").map(|seconds| Duration::from_secs(seconds.into())),
             count: number("c").unwrap_or(0),
-            is_quiet: args.has('q'),
+            is_quiet: if program == "nc" { !args.has('v') } else { args.has('q') },
+            is_udp: args.has('u'),
+            sends_stdin: program == "nc" && !args.has('z'),
+            data: Str::default(),
         };
         if program == "ping" {
             return match reach.count {
@@ -65,6 +73,9 @@ impl Reach {
             (NetResult::Reached(_) | NetResult::Response(..), "telnet") => {
                 (vec![(Stream::Out, format!("Connected to {host}\n"))], 0)
             }
+            (NetResult::Reached(_) | NetResult::Response(..), _) if self.is_quiet => (vec![], 0),
+            // Nothing tells the sender of a datagram that it was dropped.
+            (NetResult::TimedOut(..), _) if self.is_udp => (vec![], 0),
             (NetResult::Reached(ip) | NetResult::Response(ip, _), _) => {
                 (vec![(Stream::Err, format!("{host} ({ip}:{port}) open\n"))], 0)
             }

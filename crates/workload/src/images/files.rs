@@ -66,6 +66,13 @@ pub fn files(image: Image) -> &'static [(&'static str, &'static str)] {
         "nginxinc/nginx-unprivileged" => UNPRIVILEGED_NGINX,
         "httpd" => HTTPD,
         "flannel-io/flannel-cni-plugin" => &[("/flannel", BINARY)],
+        "registry.k8s.io/e2e-test-images/agnhost" => &[
+            ("/localhost.crt", "This certificate is not simulated.\n"),
+            ("/localhost.key", "This key is not simulated.\n"),
+        ],
+        "registry.k8s.io/e2e-test-images/nautilus" => {
+            &[("/data.json", "{\n  \"image\": \"nautilus.jpg\"\n}\n"), ("/nautilus.jpg", "JFIF")]
+        }
         _ => &[],
     }
 }

@@ -8,7 +8,7 @@ mod syntax;
 
 use std::net::Ipv4Addr;
 
-pub use self::proxy::{NO_PROCESS, ServerCalls, complete_call};
+pub use self::proxy::{NO_PROCESS, ServerCalls, complete_call, send_relayed};
 pub use self::request::respond;
 use self::syntax::Directive;
 use super::capabilities::SETGID_SETUID;

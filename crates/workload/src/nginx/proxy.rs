@@ -8,6 +8,7 @@ use std::net::Ipv4Addr;
 use super::request::{Context, page};
 use super::syntax::Directive;
 use super::{Site, exit, is_serving, listen, log};
+use crate::agnhost::Relay;
 use crate::call::Call;
 use crate::http::{Reply, log_access, plain};
 use crate::view::View;
@@ -40,6 +41,8 @@ pub struct ServerCalls {
 
 #[derive(Clone, Debug)]
 enum ServerCall {
+    /// A call of agnhost, with the ID of the reply that waits for it.
+    Relay(u32, Relay),
     /// The lookup of the first unresolved host of a configuration.
     Lookup(Site),
     /// A forwarded request, with its client's address.
@@ -47,6 +50,26 @@ enum ServerCall {
 }
 
 impl ServerCalls {
+    /// Returns an unused reply ID.
+    pub fn next_reply(&mut self) -> u32 {
+        self.last_reply = self.last_reply.wrapping_add(1);
+        self.last_reply
+    }
+
+    /// Hands a response to its client. Returns the call of a process in this pod that waits for
+    /// it, with that call's result.
+    fn deliver(&mut self, reply: u32, response: HttpResponse) -> Option<(Call, NetResult)> {
+        if let Some(call) = self.waiting.remove(&reply) {
+            let ip = call.ip.unwrap_or(Ipv4Addr::LOCALHOST);
+            return Some((call, NetResult::Response(ip, response.into())));
+        }
+        self.replies.insert(reply, response);
+        if self.replies.len() > PENDING_MAX {
+            self.replies.pop_first();
+        }
+        None
+    }
+
     /// Takes a response that has arrived.
     pub fn take_reply(&mut self, id: u32) -> Option<HttpResponse> {
         self.replies.remove(&id)
@@ -122,6 +145,16 @@ fn send(view: &mut View<'_>, request: NetRequest, ip: Option<Ipv4Addr>, call: Se
     }
 }
 
+/// Makes a call for one of agnhost's servers.
+pub fn send_relayed(
+    view: &mut View<'_>,
+    request: NetRequest,
+    ip: Option<Ipv4Addr>,
+    (reply, relay): (u32, Relay),
+) {
+    send(view, request, ip, ServerCall::Relay(reply, relay));
+}
+
 /// Resolves the upstream hosts one after another, then opens the configuration's ports.
 pub fn resolve_upstreams(view: &mut View<'_>, mut site: Site) {
     while let Some((host, _)) = site.unresolved.last().cloned() {
@@ -142,8 +175,7 @@ pub fn forward(view: &mut View<'_>, ctx: &Context<'_>, proxy_pass: &Directive) -
     }
     let (authority, default_port, path) = split_url(proxy_pass.arg(1));
     let servers = &mut view.calls.servers;
-    servers.last_reply = servers.last_reply.wrapping_add(1);
-    let (reply, backends) = (servers.last_reply, ctx.site.backends(proxy_pass));
+    let (reply, backends) = (servers.next_reply(), ctx.site.backends(proxy_pass));
     let backend = backends.get(reply as usize % backends.len().max(1)).map_or("", |(it, _)| it);
     let Some(ip) = ctx.site.address(backend).filter(|_| servers.local_hops < LOCAL_HOPS_MAX) else {
         return Reply::Ready(page(view, 502));
@@ -207,16 +239,11 @@ pub fn complete_call(
             let server = super::server_name(view).into();
             let response = HttpResponse { server, ..response_to(view, result) };
             log_access(view, &request, &response, (&client, true));
-            let servers = &mut view.calls.servers;
-            if let Some(call) = servers.waiting.remove(&reply) {
-                let ip = call.ip.unwrap_or(Ipv4Addr::LOCALHOST);
-                return Some((call, NetResult::Response(ip, response.into())));
-            }
-            servers.replies.insert(reply, response);
-            if servers.replies.len() > PENDING_MAX {
-                servers.replies.pop_first();
-            }
-            None
+            view.calls.servers.deliver(reply, response)
+        }
+        ServerCall::Relay(reply, relay) => {
+            let response = relay.resume(view, reply, Some(result))?;
+            view.calls.servers.deliver(reply, response)
         }
     }
 }
