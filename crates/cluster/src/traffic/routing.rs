@@ -181,15 +181,14 @@ impl Cluster {
         let flow = source.flow(to, protocol, port);
         // A packet to a loopback address comes from one. A host without rules sends it unchanged.
         let from = if to.is_loopback() { to } else { flow.from };
-        let passed = self.apply_rules(source.host, Flow { from, ..flow });
-        let (verdict, rules) = passed.unwrap_or((Fate::Passed(to, port), Vec::new()));
+        let (host, verdict, rules) = self.pass_nodes(source.host, Flow { from, ..flow });
         for rule in rules {
             trace.record_hop(Hop::Rule(rule), self, sink);
         }
         let (ip, port) = match verdict {
             Fate::Passed(ip, port) => (ip, port),
             Fate::Refused | Fate::Dropped => {
-                let error = self.diagnose_no_endpoints(flow, source.host);
+                let error = self.diagnose_no_endpoints(flow, host);
                 trace.record_hop(Hop::Failed(error), self, sink);
                 return if verdict == Fate::Refused {
                     Destination::Refused
@@ -235,6 +234,17 @@ impl Cluster {
         };
         trace.record_hop(Hop::Reached(pod.name().into(), port), self, sink);
         Destination::Pod(host, pod.key(), port)
+    }
+
+    /// Applies the sender's rules to a packet, and then those of the node that it is addressed to,
+    /// which has the node ports. Returns the last of these hosts, its verdict and its rules.
+    fn pass_nodes(&mut self, from: HostId, flow: Flow) -> (HostId, Fate, Vec<Str>) {
+        let unchanged = Fate::Passed(flow.to, flow.port);
+        let (verdict, rules) = self.apply_rules(from, flow).unwrap_or((unchanged, Vec::new()));
+        let is_remote = verdict == unchanged && !is_cluster_internal(flow.to);
+        let to = is_remote.then(|| self.machine_at(flow.to)).flatten().filter(|to| *to != from);
+        let passed = to.and_then(|to| Some((to, self.apply_rules(to, flow)?)));
+        passed.map_or((from, verdict, rules), |(to, (verdict, rules))| (to, verdict, rules))
     }
 
     /// Routes an ICMP echo request. Service IPs never respond to one.
