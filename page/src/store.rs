@@ -3,7 +3,8 @@
 //! Invariant: a change to one object sets one signal. Key lists change only when an object is added
 //! or removed, so a pod that starts running updates only its own element.
 
-use std::cmp::Ordering;
+mod keyed;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -31,78 +32,7 @@ use orrery_view::story::ActivityEvent;
 use orrery_view::stream::StreamWindow;
 use orrery_view::subject::ObjectId;
 
-/// A sorted map with a separate signal for each value.
-pub struct Keyed<K: 'static, V: 'static> {
-    order: RwSignal<Vec<K>>,
-    compare: fn(&K, &K) -> Ordering,
-    cells: StoredValue<BTreeMap<K, ArcRwSignal<V>>>,
-}
-
-impl<K: 'static, V: 'static> Clone for Keyed<K, V> {
-    fn clone(&self) -> Self {
-        *self
-    }
-}
-
-impl<K: 'static, V: 'static> Copy for Keyed<K, V> {}
-
-impl<K, V> Keyed<K, V>
-where
-    K: Ord + Clone + Send + Sync + 'static,
-    V: Clone + PartialEq + Send + Sync + 'static,
-{
-    fn new() -> Self {
-        Self::sorted(K::cmp)
-    }
-
-    fn sorted(compare: fn(&K, &K) -> Ordering) -> Self {
-        let order = RwSignal::new(Vec::new());
-        Self { order, compare, cells: StoredValue::new(BTreeMap::new()) }
-    }
-
-    /// Returns the keys in order. Tracks only insertions and removals.
-    pub fn keys(self) -> Vec<K> {
-        self.order.get()
-    }
-
-    /// Returns the number of entries. Tracks only insertions and removals.
-    pub fn len(self) -> usize {
-        self.order.with(Vec::len)
-    }
-
-    /// Calls `with` on the keys without copying them.
-    pub fn with_keys<T>(self, with: impl FnOnce(&[K]) -> T) -> T {
-        self.order.with(|keys| with(keys))
-    }
-
-    /// Returns the signal for `key`.
-    pub fn cell(self, key: &K) -> Option<ArcRwSignal<V>> {
-        self.cells.with_value(|cells| cells.get(key).cloned())
-    }
-
-    fn put(self, key: K, value: V) {
-        if let Some(cell) = self.cell(&key) {
-            if cell.with_untracked(|old| *old != value) {
-                cell.set(value);
-            }
-            return;
-        }
-        self.cells.update_value(|cells| {
-            cells.insert(key.clone(), ArcRwSignal::new(value));
-        });
-        self.order.update(|keys| {
-            let index = keys.partition_point(|other| (self.compare)(other, &key).is_lt());
-            keys.insert(index, key);
-        });
-    }
-
-    fn remove(self, key: &K) {
-        self.cells.update_value(|cells| {
-            cells.remove(key);
-        });
-        self.order.update(|keys| keys.retain(|other| other != key));
-    }
-}
+pub use keyed::Keyed;
 
 /// A pool of slots for in-flight messages. A message holds a slot until it arrives, then the slot
 /// is reused, so that DOM elements are not created for every message.
