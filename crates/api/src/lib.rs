@@ -10,6 +10,7 @@ pub mod base64;
 mod boolean;
 pub mod bootstrap;
 pub mod budget;
+pub mod bytes;
 pub mod certificate;
 pub mod channel;
 mod clock;

@@ -10,6 +10,7 @@
 pub mod files;
 pub mod getopt;
 pub mod glob;
+pub mod gzip;
 mod machine;
 pub mod net;
 mod pipe;
