@@ -224,6 +224,16 @@ struct FieldTerm {
     equal: bool,
 }
 
+impl fmt::Display for FieldSelector {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        for (at, FieldTerm { path, value, equal }) in self.terms.iter().enumerate() {
+            let (comma, not) = (if at == 0 { "" } else { "," }, if *equal { "" } else { "!" });
+            write!(f, "{comma}{path}{not}={value}")?;
+        }
+        Ok(())
+    }
+}
+
 impl FieldSelector {
     /// Returns a selector that requires the field at `path` to equal `value`.
     pub fn equal(path: &'static str, value: impl Into<Str>) -> Self {
@@ -255,6 +265,13 @@ impl FieldSelector {
     /// Returns the field paths that the selector refers to.
     pub fn paths(&self) -> impl Iterator<Item = &str> {
         self.terms.iter().map(|term| term.path.as_str())
+    }
+
+    /// Returns the selector with each field path renamed.
+    #[must_use]
+    pub fn with_paths(&self, rename: fn(&str) -> Str) -> Self {
+        let renamed = |term: &FieldTerm| FieldTerm { path: rename(&term.path), ..term.clone() };
+        Self { terms: self.terms.iter().map(renamed).collect() }
     }
 
     /// Returns the value that the field at `path` must equal, if any.

@@ -3,7 +3,7 @@
 //! They authenticate within the simulation and provide no security outside it.
 
 use super::{Timestamp, Uid, Value, base64};
-use orrery_sim::{Fingerprint, Time};
+use orrery_sim::{Fingerprint, Rng, Time};
 
 /// The `iss` claim.
 pub const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
@@ -29,6 +29,7 @@ pub fn read(token: &str) -> Option<String> {
 /// Returns the service account token for a pod that starts at `now`.
 pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: Time) -> String {
     let issued_at = Timestamp::at(now).0;
+    let mut rng = Rng::new(now.as_micros()).split(&uid.to_string());
     let pod = Value::map([("name", Value::from(pod)), ("uid", uid.to_string().into())]);
     let private_claims = Value::map([
         ("namespace", Value::from(namespace)),
@@ -40,6 +41,7 @@ pub fn of_pod((namespace, account): (&str, &str), (pod, uid): (&str, Uid), now: 
         ("exp", (issued_at + POD_TOKEN_SECS).into()),
         ("iat", issued_at.into()),
         ("iss", ISSUER.into()),
+        ("jti", Uid::random(rng.next_u64(), rng.next_u64()).to_string().into()),
         ("kubernetes.io", private_claims),
         ("nbf", issued_at.into()),
         ("sub", format!("system:serviceaccount:{namespace}:{account}").into()),

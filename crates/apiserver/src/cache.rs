@@ -5,6 +5,7 @@
 
 use std::sync::{Arc, OnceLock};
 
+use super::custom::is_version_of;
 use super::rbac::BindingIndex;
 use super::storage::{Stored, change_of, object_at};
 use orrery_api::types::Pod;
@@ -77,6 +78,27 @@ impl WatchCache {
         self.collections.get(&resource)?.get(key)
     }
 
+    /// Returns all objects of a resource, in whichever version each is stored.
+    pub fn in_all_versions(&self, resource: Resource) -> Collection {
+        if !resource.is_custom() {
+            return self.collection(resource).cloned().unwrap_or_default();
+        }
+        self.versions_of(resource).flat_map(Collection::iter).cloned().collect()
+    }
+
+    /// Returns an object, in whichever version it is stored.
+    pub fn in_any_version(&self, resource: Resource, key: &Key) -> Option<&Object> {
+        match resource.is_custom() {
+            true => self.versions_of(resource).find_map(|all| all.get(key)),
+            false => self.get(resource, key),
+        }
+    }
+
+    fn versions_of(&self, resource: Resource) -> impl Iterator<Item = &Collection> {
+        let all = self.collections.iter();
+        all.filter(move |(other, _)| is_version_of(**other, resource)).map(|(_, all)| all)
+    }
+
     /// Returns the pods bound to a node.
     pub fn pods_on(&self, node: &str) -> impl Iterator<Item = &Object> {
         let pods = self.collection(Resource::PODS);
@@ -116,6 +138,11 @@ impl WatchCache {
             }
             if let Some(bindings) = self.bindings.get_mut() {
                 bindings.apply_change(&change);
+            }
+            if resource.is_custom()
+                && let Some(before) = change.before.as_ref().filter(|it| it.resource() != resource)
+            {
+                self.collections.entry(before.resource()).or_default().remove(&before.key());
             }
             self.collections.entry(resource).or_default().follow(&change);
             let at = self.changes.push(change.clone());

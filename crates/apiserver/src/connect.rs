@@ -17,6 +17,7 @@ pub mod web_proxy;
 use std::sync::Arc;
 
 use super::inflight::RequestJob;
+use super::webhooks::Resume;
 use super::{Apiserver, Message, Out};
 use orrery_api::channel::ERROR;
 use orrery_api::rpc::{Call, FromNode, NodeRequest, ResponseBody, ToClient, ToNode};
@@ -57,6 +58,9 @@ impl Apiserver {
     /// Resolves the target node of a request and proxies the request to it.
     pub(super) fn connect(&mut self, job: RequestJob, out: &mut Out) {
         let Call::Connect { resource, key, how: connect } = job.call.clone() else { return };
+        if let Err(error) = self.admit_connect(&job, &connect, out.now()) {
+            return self.suspend_or_fail(job, error, Resume::Connect, out);
+        }
         let target = match (&*connect, resource) {
             (Connect::Proxy(options), Resource::SERVICES) => self.service_target(&key, options),
             (Connect::Proxy(options), Resource::NODES) => self.node_target(&key, options),

@@ -8,12 +8,14 @@ mod guaranteed_update;
 
 use std::sync::Arc;
 
+use super::custom::Converter;
 use super::http::ResponseFormat;
 use super::plan::LookupResult;
 use super::plan::WebhookResult as WebhookAnswered;
 use super::responses::{already_exists, store_error, write_result};
 use super::stages::Stages;
 use super::storage::{Stored, key_of};
+use super::webhooks::Resume;
 use super::{Apiserver, Out, Timer, authorization, storage, tokens};
 use orrery_api::rpc::{Call, ListMeta, Request, ResponseBody};
 use orrery_api::{Clock, Collection, Key, Object, Reason, Resource, Status, Str};
@@ -76,7 +78,7 @@ pub(super) enum JobState {
     /// Rereading the object to be changed, because the cached copy may be stale.
     Reread,
     /// Waiting for webhooks.
-    Webhooks(Option<Object>),
+    Webhooks(Resume),
     /// Waiting for the Event lease.
     Lease,
     /// Writing the object, or deleting it if the flag is set.
@@ -230,10 +232,7 @@ impl Apiserver {
             Err(error) => return self.finish(job, Err(store_error(error)), out),
         };
         match std::mem::replace(&mut job.state, JobState::New) {
-            JobState::Get => {
-                let result = self.get_result(&job, single_object(&reply), out.now());
-                self.finish(job, result, out);
-            }
+            JobState::Get => self.finish_get(job, single_object(&reply), out),
             JobState::Revision => _ = self.wait_for_revision(response.revision, job, out),
             JobState::Lookup(resource, key, current) => {
                 let object = single_object(&reply);
@@ -332,16 +331,23 @@ impl Apiserver {
         id
     }
 
-    fn get_result(
-        &self,
-        job: &RequestJob,
-        object: Option<Object>,
-        now: Time,
-    ) -> Result<ResponseBody, Status> {
-        let Call::Get { resource, key, part } = &job.call else { return Ok(ResponseBody::Done) };
-        match object {
-            Some(object) => self.object_body(job, &object, *part, now),
-            None => Err(Status::not_found(*resource, key.name())),
+    /// Responds to a get with the stored object.
+    pub(super) fn finish_get(&mut self, job: RequestJob, stored: Option<Object>, out: &mut Out) {
+        let Call::Get { resource, ref key, part } = job.call else { return };
+        let Some(stored) = stored else {
+            let status = Status::not_found(resource, key.name());
+            return self.finish(job, Err(status), out);
+        };
+        let converted = match Converter::of(resource, &self.cache, &job.webhook_results) {
+            Some(converter) => converter.convert(&stored, resource),
+            None => Ok(stored.clone()),
+        };
+        match converted {
+            Ok(object) => {
+                let result = self.object_body(&job, &object, part, out.now());
+                self.finish(job, result, out);
+            }
+            Err(error) => self.suspend_or_fail(job, error, Resume::Get(stored), out),
         }
     }
 }

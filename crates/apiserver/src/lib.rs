@@ -44,11 +44,11 @@ mod tests;
 mod tokens;
 mod watch;
 mod watchers;
+mod webhooks;
 mod write;
 
 use std::sync::Arc;
 
-use admission::webhook_calls::PendingWebhookCall;
 use authorization::AuthzCache;
 use bootstrap::ServerIdentity;
 use cache::WatchCache;
@@ -65,6 +65,7 @@ use orrery_api::{Collection, List, Object, Reason, Resource, Status, Str, Value}
 use orrery_etcd::rpc as etcd;
 use orrery_sim::{Address, Duration, Outbox, Rng, Time, VecMap};
 use watchers::{WatchId, Watchers};
+use webhooks::PendingWebhookCall;
 
 pub use admission::pod_limit::PODS_MAX;
 pub use creations::Creations;
@@ -443,7 +444,7 @@ impl Apiserver {
         if let Err(status) = http::validate_field_selector(&self.cache, &job.request.call) {
             return self.finish(job, Err(status), out);
         }
-        custom::use_storage_version(&self.cache, &mut job.call);
+        http::convert_field_selector(&job.request.call, &mut job.call);
         if job.call.resource() == Resource::COMPONENTSTATUSES {
             return self.probe_components(job, out);
         }

@@ -4,9 +4,14 @@
 //! tokens of apiserver/pkg/storage/continue.go. Invariant: all pages of a list are at one revision,
 //! or the client gets an error stating that they cannot be.
 
+use std::borrow::Cow;
+
+use super::custom::Converter;
 use super::inflight::{JobState, RequestJob, read_one};
 use super::storage::{Stored, key_of, object_at, range_of};
+use super::webhooks::Resume;
 use super::{Apiserver, Out, Timer};
+use orrery_api::labels::FieldSelector;
 use orrery_api::rpc::{Call, ListMeta, ResponseBody, Selection, Table, Version};
 use orrery_api::{Cause, Collection, Key, Object, Resource, Status, Str, Value, base64};
 use orrery_etcd::mvcc::{KeyRange, RangeError};
@@ -93,7 +98,7 @@ impl Apiserver {
             Err(error) => return self.finish(job, Err(super::responses::store_error(error)), out),
         };
         let objects: Vec<Object> = found.kvs.iter().filter_map(|kv| object_at(kv)).collect();
-        let list = page(objects.iter(), selection, revision);
+        let list = page(objects.iter(), &before_conversion(selection), revision);
         self.finish_list(job, list, out);
     }
 
@@ -163,7 +168,8 @@ impl Apiserver {
             return;
         };
         let revision = self.cache.revision();
-        let all = self.cache.collection(selection.resource).cloned().unwrap_or_default();
+        let all = self.cache.in_all_versions(selection.resource);
+        let selection = &*before_conversion(selection);
         let list = if is_paged(selection) {
             page(all.in_namespace(&selection.namespace), selection, revision)
         } else if selection.is_everything() {
@@ -194,9 +200,18 @@ impl Apiserver {
     pub(super) fn finish_list(
         &mut self,
         mut job: RequestJob,
-        list: (Collection, ListMeta),
+        mut list: (Collection, ListMeta),
         out: &mut Out,
     ) {
+        if let Call::List(selection) | Call::DeleteCollection { selection, .. } = &job.call
+            && let Some(converter) =
+                Converter::of(selection.resource, &self.cache, &job.webhook_results)
+        {
+            match converter.convert_all(&list.0, selection.resource) {
+                Ok(all) => list.0 = all.filtered("", |object| selection.fields.matches(object)),
+                Err(error) => return self.suspend_or_fail(job, error, Resume::List(list), out),
+            }
+        }
         match &job.call {
             Call::List(selection) => {
                 let body = self.list_body(&job, selection.resource, list, out.now());
@@ -208,6 +223,16 @@ impl Apiserver {
                 self.delete_next(job, out);
             }
         }
+    }
+}
+
+/// Returns the part of a selection that applies to stored objects. The fields of a custom resource
+/// are selected in the requested version, so a page may be shorter than its limit.
+fn before_conversion(selection: &Selection) -> Cow<'_, Selection> {
+    let is_metadata = |path: &str| path.starts_with("metadata.");
+    match selection.resource.is_custom() && !selection.fields.paths().all(is_metadata) {
+        true => Cow::Owned(Selection { fields: FieldSelector::default(), ..selection.clone() }),
+        false => Cow::Borrowed(selection),
     }
 }
 

@@ -4,7 +4,7 @@
 use super::cache::WatchCache;
 use super::stages::Stages;
 use super::storage::Stored;
-use orrery_api::{Key, Object, Resource, Status, Str};
+use orrery_api::{Key, Object, Resource, Status, Str, Value};
 use orrery_etcd::mvcc::{self, Op};
 use orrery_sim::{Duration, Rng, Time};
 
@@ -106,13 +106,15 @@ impl WriteContext<'_> {
 /// A webhook call that must complete before a request can continue.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WebhookCall {
-    /// The webhook's ID: `resource/configuration/name`.
-    pub webhook: Str,
+    /// The ID of the call, which names the webhook and what it reviews.
+    pub id: Str,
     pub backend: WebhookBackend,
     /// The dialed address, as shown in errors.
     pub host: String,
     /// The URL path.
     pub path: String,
+    /// The AdmissionReview or ConversionReview.
+    pub body: String,
     pub timeout: Duration,
 }
 
@@ -125,5 +127,6 @@ pub enum WebhookBackend {
     Pod(Key, Str),
 }
 
-/// A webhook's ID and outcome: allowed, or the reason that the call failed.
-pub type WebhookResult = (Str, Result<(), String>);
+/// The ID of a call, and the `response` of the returned review or the reason that the call failed.
+/// The response is null if the program behind the webhook is not simulated.
+pub type WebhookResult = (Str, Result<Value, String>);

@@ -5,7 +5,7 @@ use super::custom::{Definition, ScalePaths};
 use super::inflight::RequestJob;
 use super::{Apiserver, printers};
 use orrery_api::labels::Selector;
-use orrery_api::rpc::{Part, ResponseBody, Selection, Table};
+use orrery_api::rpc::{Part, ResponseBody, Table};
 use orrery_api::types::LabelSelector;
 use orrery_api::{Clock, Codec, Object, Reason, Resource, Status, Str, StrMap, Timestamp, Value};
 use orrery_sim::Time;
@@ -14,12 +14,6 @@ impl Apiserver {
     /// Returns the resources that have, or have had, objects.
     pub fn resources(&self) -> impl Iterator<Item = Resource> {
         self.cache.resources()
-    }
-    /// Returns the cached objects that match `selection`, in key order.
-    pub(super) fn selected(&self, selection: &Selection) -> Vec<Object> {
-        let collection = self.cache.collection(selection.resource);
-        let candidates = collection.into_iter().flat_map(|c| c.in_namespace(&selection.namespace));
-        candidates.filter(|object| selection.matches(object)).cloned().collect()
     }
 
     /// Builds the response body for an object or its subresource, as a table if one was requested.

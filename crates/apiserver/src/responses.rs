@@ -104,7 +104,7 @@ pub fn encode_response(form: Option<&ResponseFormat>, response: Response) -> Res
 
 /// Converts a response body from the storage version to the requested version.
 pub fn to_requested_version(requested: Resource, body: ResponseBody) -> ResponseBody {
-    if requested == requested.stored() && !requested.is_custom() {
+    if requested == requested.stored() {
         return body;
     }
     let converted = |object: &Object| {

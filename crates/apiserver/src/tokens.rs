@@ -5,7 +5,7 @@
 use super::cache::WatchCache;
 use orrery_api::rpc::Subject;
 use orrery_api::token::{self, ISSUER};
-use orrery_api::types::Uid;
+use orrery_api::types::{Pod, Uid};
 use orrery_api::{
     Cause, Key, List, Object, Reason, Resource, Status, Str, Timestamp, Value, quote,
 };
@@ -27,24 +27,27 @@ pub fn create_token(
     let account = cache.get(Resource::SERVICEACCOUNTS, key);
     let account =
         account.ok_or_else(|| Status::not_found(Resource::SERVICEACCOUNTS, key.name()))?;
-    check_bound(cache, account, request)?;
-    issue(account, request, now, rng)
+    issue((account, bound_object(cache, account, request)?), request, now, rng)
 }
 
-/// Rejects a `boundObjectRef` whose object is missing or has another UID. Models TokenREST Create.
-fn check_bound(cache: &WatchCache, account: &Object, request: &Value) -> Result<(), Status> {
+/// Returns the object of `boundObjectRef`, which must exist with that UID. Models TokenREST Create.
+fn bound_object<'a>(
+    cache: &'a WatchCache,
+    account: &Object,
+    request: &Value,
+) -> Result<Option<&'a Object>, Status> {
     let bound = request.at_path(&["spec", "boundObjectRef"]);
     let (resource, namespace) = match bound.at("kind").text() {
         "Node" => (Resource::NODES, ""),
         "Pod" => (Resource::PODS, account.namespace()),
         "Secret" => (Resource::SECRETS, account.namespace()),
-        _ => return Ok(()),
+        _ => return Ok(None),
     };
     let (name, uid) = (bound.at("name").text(), bound.at("uid").text());
     let object = cache.get(resource, &Key::new(namespace, name));
     let object = object.ok_or_else(|| Status::not_found(resource, name))?;
     if uid.is_empty() || object.uid().to_string() == uid {
-        return Ok(());
+        return Ok(Some(object));
     }
     let (kind, name) = (resource.info().kind, quote(name));
     let text = format!(
@@ -56,7 +59,12 @@ fn check_bound(cache: &WatchCache, account: &Object, request: &Value) -> Result<
 }
 
 /// Issues a token for a service account and returns the TokenRequest with its status.
-fn issue(account: &Object, request: &Value, now: Time, rng: &mut Rng) -> Result<Value, Status> {
+fn issue(
+    (account, bound): (&Object, Option<&Object>),
+    request: &Value,
+    now: Time,
+    rng: &mut Rng,
+) -> Result<Value, Status> {
     let spec = request.at("spec");
     let secs = spec.at("expirationSeconds").as_int().unwrap_or(EXPIRATION_SECS);
     let detail = match secs {
@@ -84,7 +92,11 @@ fn issue(account: &Object, request: &Value, now: Time, rng: &mut Rng) -> Result<
     let issued = Timestamp::at(now);
     let expires = Timestamp::at(now + Duration::from_secs(secs.unsigned_abs()));
     let id = Uid::random(rng.next_u64(), rng.next_u64());
-    let token = token::signed(&claims(account, &audiences, (issued, expires), id));
+    let mut claims = claims(account, &audiences, (issued, expires), id);
+    if let Some(bound) = bound {
+        *claims.entry_path(&["kubernetes.io", bound.resource().info().singular]) = reference(bound);
+    }
+    let token = token::signed(&claims);
     Ok(Value::map([
         ("apiVersion", "authentication.k8s.io/v1".into()),
         ("kind", "TokenRequest".into()),
@@ -114,16 +126,17 @@ fn issue(account: &Object, request: &Value, now: Time, rng: &mut Rng) -> Result<
     ]))
 }
 
+fn reference(object: &Object) -> Value {
+    Value::map([("name", Value::from(object.name())), ("uid", object.uid().to_string().into())])
+}
+
 fn claims(
     account: &Object,
     audiences: &Value,
     (issued, expires): (Timestamp, Timestamp),
     id: Uid,
 ) -> Value {
-    let account_ref = Value::map([
-        ("name", Value::from(account.name())),
-        ("uid", account.uid().to_string().into()),
-    ]);
+    let account_ref = reference(account);
     let (namespace, name) = (account.namespace(), account.name());
     Value::map([
         ("aud", audiences.clone()),
@@ -140,44 +153,102 @@ fn claims(
     ])
 }
 
-/// Authenticates a token. Returns `None` if it is invalid or expired, or its account is gone.
-/// Models the service account authenticator.
-pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+/// Returns a token's claims and account. Returns `None` if it is invalid or expired, or if an
+/// object that it is bound to is gone.
+fn validate<'a>(cache: &'a WatchCache, token: &str, now: Time) -> Option<(Value, &'a Object)> {
     let claims = manifest::parse_json(&token::read(token)?).ok()?;
     if claims.at("exp").as_int()? <= Timestamp::at(now).0 {
         return None;
     }
     let private_claims = claims.at("kubernetes.io");
-    let (namespace, account_ref) =
-        (private_claims.at("namespace").text(), private_claims.at("serviceaccount"));
-    let key = Key::new(namespace, account_ref.at("name").text());
-    let account = cache.get(Resource::SERVICEACCOUNTS, &key)?;
-    // A pod-bound token is valid only while that pod exists.
-    let bound = match private_claims.at("pod") {
-        Value::Null => (account, account_ref),
-        pod => (cache.get(Resource::PODS, &Key::new(namespace, pod.at("name").text()))?, pod),
+    let find = |resource: Resource| {
+        let claim = private_claims.at(resource.info().singular);
+        let namespace = private_claims.at("namespace").text();
+        let namespace = if resource.info().namespaced { namespace } else { "" };
+        let object = cache.get(resource, &Key::new(namespace, claim.at("name").text()));
+        object.filter(|it| claim.at("uid").as_str().is_none_or(|uid| it.uid() == Uid::of(uid)))
     };
-    if bound.0.uid().to_string() != bound.1.at("uid").text() {
-        return None;
-    }
-    let groups = ["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")];
-    let groups: Vec<Str> = groups.into_iter().map(Str::from).collect();
-    Some(Subject { user: claims.at("sub").text().into(), groups: List::from(groups) })
+    let is_gone =
+        |it: Resource| !private_claims.at(it.info().singular).is_null() && find(it).is_none();
+    let account = find(Resource::SERVICEACCOUNTS)?;
+    let is_valid = ![Resource::PODS, Resource::SECRETS, Resource::NODES].into_iter().any(is_gone);
+    is_valid.then_some((claims, account))
 }
 
-/// Handles a TokenReview. Models pkg/registry/authentication/tokenreview.
+fn subject(claims: &Value, account: &Object) -> Subject {
+    let all = "system:serviceaccounts";
+    let groups = [all.into(), format!("{all}:{}", account.namespace()).into()];
+    Subject { user: claims.at("sub").text().into(), groups: List::from(groups) }
+}
+
+/// Authenticates a token whose audience is the apiserver. Models the service account authenticator.
+pub fn authenticate(cache: &WatchCache, token: &str, now: Time) -> Option<Subject> {
+    let (claims, account) = validate(cache, token, now)?;
+    claims.at("aud").items().contains(&ISSUER.into()).then(|| subject(&claims, account))
+}
+
+/// Handles a TokenReview, for any audience. Models pkg/registry/authentication/tokenreview.
 pub fn review(cache: &WatchCache, token: &str, now: Time) -> Value {
-    let Some(user) = authenticate(cache, token, now) else {
-        let error = "[invalid bearer token, Token has been invalidated]";
-        return Value::map([("error", error.into()), ("user", Value::map::<&str, 0>([]))]);
+    let Some((claims, account)) = validate(cache, token, now) else {
+        return rejection("Token has been invalidated");
     };
+    let user = subject(&claims, account);
     let groups = user.groups.iter().cloned().chain([Str::new_static("system:authenticated")]);
-    let groups: Value = groups.map(Value::Str).collect();
+    let user = Value::map([
+        ("extra", extra(cache, &claims, account)),
+        ("groups", groups.map(Value::Str).collect()),
+        ("uid", account.uid().to_string().into()),
+        ("username", user.user.into()),
+    ]);
     Value::map([
-        ("audiences", vec![ISSUER.into()].into()),
+        ("audiences", claims.at("aud").clone()),
         ("authenticated", true.into()),
-        ("user", Value::map([("groups", groups), ("username", user.user.into())])),
+        ("user", user),
     ])
+}
+
+/// Narrows the result of [`review`] to the `wanted` audiences, by default the apiserver's.
+pub fn for_audiences(mut status: Value, wanted: &[Value]) -> Value {
+    let own = [ISSUER.into()];
+    let (wanted, given) = (if wanted.is_empty() { &own } else { wanted }, status.at("audiences"));
+    let common: Value = wanted.iter().filter(|it| given.items().contains(it)).cloned().collect();
+    if given.is_null() {
+        return status;
+    }
+    if common.is_empty() {
+        let [given, wanted] = [given.items(), wanted]
+            .map(|all| all.iter().map(Value::to_json).collect::<Vec<_>>().join(" "));
+        return rejection(&format!(
+            "token audiences [{given}] is invalid for the target audiences [{wanted}]"
+        ));
+    }
+    *status.entry("audiences") = common;
+    status
+}
+
+fn rejection(reason: &str) -> Value {
+    let error = format!("[invalid bearer token, {reason}]");
+    Value::map([("error", error.into()), ("user", Value::map::<&str, 0>([]))])
+}
+
+/// Returns the `extra` of a token's user: the token's ID, and its pod and node.
+fn extra(cache: &WatchCache, claims: &Value, account: &Object) -> Value {
+    let name = |kind: &str| claims.at_path(&["kubernetes.io", kind, "name"]).text();
+    let pod = cache.get(Resource::PODS, &Key::new(account.namespace(), name("pod")));
+    let node = pod.and_then(Object::get::<Pod>).map_or(name("node"), |pod| &pod.spec.node_name);
+    let mut extra = Value::map::<&str, 0>([]);
+    let mut add = |key: &str, text: String| {
+        *extra.entry(&format!("authentication.kubernetes.io/{key}")) = vec![text.into()].into();
+    };
+    if let Some(id) = claims.at("jti").as_str() {
+        add("credential-id", format!("JTI={id}"));
+    }
+    for object in pod.into_iter().chain(cache.get(Resource::NODES, &Key::new("", node))) {
+        let kind = object.resource().info().singular;
+        add(&format!("{kind}-name"), object.name().to_owned());
+        add(&format!("{kind}-uid"), object.uid().to_string());
+    }
+    extra
 }
 
 #[cfg(test)]
@@ -200,7 +271,7 @@ mod tests {
         let mut cache = WatchCache::default();
         cache.insert(account.clone());
         let request = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(600))]))]);
-        let response = issue(&account, &request, now, &mut Rng::new(1)).unwrap();
+        let response = issue((&account, None), &request, now, &mut Rng::new(1)).unwrap();
         let token = response.at_path(&["status", "token"]).text();
         assert_eq!(token.split('.').count(), 3);
         let expires = response.at_path(&["status", "expirationTimestamp"]).text();
@@ -219,7 +290,8 @@ mod tests {
     #[test]
     fn too_short_expiration_is_rejected() {
         let request = Value::map([("spec", Value::map([("expirationSeconds", Value::Int(60))]))]);
-        let error = issue(&account(), &request, Time::from_secs(0), &mut Rng::new(1)).unwrap_err();
+        let error =
+            issue((&account(), None), &request, Time::from_secs(0), &mut Rng::new(1)).unwrap_err();
         assert_eq!(
             error.message,
             "TokenRequest.authentication.k8s.io \"\" is invalid: spec.expirationSeconds: Invalid \

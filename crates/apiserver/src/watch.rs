@@ -3,15 +3,18 @@
 use std::sync::Arc;
 
 use super::authorization::AuthzCache;
+use super::custom::{Converter, is_version_of};
 use super::http::ResponseFormat;
 use super::inflight::{JobState, RequestJob};
+use super::plan::PlanError;
 use super::responses::encode_response;
 use super::storage::{PREFIX, Stored};
 use super::watchers::{Watch, WatchId};
+use super::webhooks::Resume;
 use super::{
     Apiserver, CachePhase, LOAD, Message, Out, RECONNECT_DELAY, Record, Timer, WATCH, WatchCache,
 };
-use orrery_api::rpc::{Call, Response, ResponseBody, ToClient, WatchEvent};
+use orrery_api::rpc::{Call, Response, ResponseBody, Selection, ToClient, WatchEvent};
 use orrery_api::{Change, List, Object, Resource, Status, Value};
 use orrery_etcd::mvcc::KeyRange;
 use orrery_etcd::rpc as etcd;
@@ -90,6 +93,7 @@ impl Apiserver {
         let changes = self.cache.apply_events(&events.events, events.revision);
         self.authz_cache.invalidate(&changes);
         self.dispatch_changes(&changes, out);
+        self.dispatch_to_other_versions(&changes, out);
         self.sync_crds(&changes, out);
         self.sync_api_services(&changes, out);
         self.sync_flow_schemas(&changes, out);
@@ -110,18 +114,16 @@ impl Apiserver {
             let text = format!("Too large resource version: {after}, current: {now}");
             return self.fail_watch(job, Status::expired(text), out);
         }
-        let events: Vec<WatchEvent> = if sends_initial_events {
-            let added = |object| WatchEvent::Added(Change::new(now, None, Some(object)));
-            self.selected(selection).into_iter().map(added).collect()
-        } else {
-            let Some(changes) = self.cache.since(after) else {
-                let oldest = self.cache.oldest();
-                let text = format!("too old resource version: {after} ({oldest})");
-                return self.fail_watch(job, Status::expired(text), out);
+        let events =
+            match self.first_events(job, selection, (!sends_initial_events).then_some(after)) {
+                Ok(events) => events,
+                Err(PlanError::Status(status)) => return self.fail_watch(job, status, out),
+                Err(error) => {
+                    return self.suspend_or_fail(job.clone(), error, Resume::OpenWatch, out);
+                }
             };
-            let relevant = changes.filter(|change| change.object().resource() == resource);
-            relevant.filter_map(|change| WatchEvent::of(change, selection)).collect()
-        };
+        // Changes in other versions are sent from `after` on, so it must be past these events.
+        let after = if resource.is_custom() { after.max(now) } else { after };
         self.reply(id, encode_response(form.as_deref(), watch_opened()), out);
         let (selection, bookmarks) = (selection.clone(), *bookmarks);
         self.watchers.add(id, Watch { selection, bookmarks, after, form: form.clone() });
@@ -137,6 +139,40 @@ impl Apiserver {
         if bookmarks && timeout >= LAST_BOOKMARK_LEAD {
             out.timer(timeout - LAST_BOOKMARK_LEAD, Timer::LastBookmark(id));
         }
+    }
+
+    /// Returns the events that a watch starts with: the changes `after` a revision, or else the
+    /// existing objects.
+    fn first_events(
+        &self,
+        job: &RequestJob,
+        selection: &Selection,
+        after: Option<u64>,
+    ) -> Result<Vec<WatchEvent>, PlanError> {
+        let resource = selection.resource;
+        let converter = Converter::of(resource, &self.cache, &job.webhook_results);
+        let Some(after) = after else {
+            let mut all = self.cache.in_all_versions(resource);
+            if let Some(converter) = &converter {
+                all = converter
+                    .convert_all(&all.filtered(&selection.namespace, |_| true), resource)?;
+            }
+            let added = |it: &Object| Change::new(self.cache.revision(), None, Some(it.clone()));
+            let selected =
+                all.in_namespace(&selection.namespace).filter(|it| selection.matches(it));
+            return Ok(selected.map(added).map(WatchEvent::Added).collect());
+        };
+        let Some(changes) = self.cache.since(after) else {
+            let text = format!("too old resource version: {after} ({})", self.cache.oldest());
+            return Err(Status::expired(text).into());
+        };
+        let mut events = Vec::new();
+        for change in changes.filter(|it| is_version_of(it.object().resource(), resource)) {
+            let converted = converter.as_ref().map(|it| it.convert_change(change, resource));
+            let converted = converted.transpose()?;
+            events.extend(WatchEvent::of(converted.as_ref().unwrap_or(change), selection));
+        }
+        Ok(events)
     }
 
     /// Fails a watch that cannot start. Over HTTP the response succeeds and the error is the only
@@ -176,7 +212,7 @@ impl Apiserver {
 
     fn send_bookmark(&self, id: WatchId, watch: &Watch, out: &mut Out) {
         let revision = self.cache.revision();
-        if watch.bookmarks && revision > watch.after {
+        if watch.bookmarks && revision > watch.after && !self.is_converting(id) {
             self.send_events(id, vec![WatchEvent::Bookmark(revision)], out);
         }
     }
@@ -210,7 +246,7 @@ impl Apiserver {
         }
     }
 
-    fn send_events(&self, id: WatchId, events: Vec<WatchEvent>, out: &mut Out) {
+    pub(super) fn send_events(&self, id: WatchId, events: Vec<WatchEvent>, out: &mut Out) {
         if events.is_empty() {
             return;
         }

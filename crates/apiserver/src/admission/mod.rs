@@ -5,6 +5,7 @@
 
 pub mod certificates;
 mod claim_resize;
+mod connect;
 mod default_classes;
 mod default_toleration_seconds;
 mod limit_ranger;
@@ -23,8 +24,7 @@ mod runtime_class;
 mod service_account;
 mod storage_object_in_use;
 mod taint_nodes_by_condition;
-pub mod webhook;
-pub mod webhook_calls;
+mod webhook;
 
 use super::custom::rules;
 use super::plan::{PlanError, WriteContext};
@@ -51,8 +51,8 @@ pub fn mutate(
     run_mutating_chain(object, attributes, &|object, ctx| run_plugins(resource, object, ctx), ctx)
 }
 
-/// Runs the built-in mutating plugins, then policies, then webhooks. If a policy mutates the
-/// object, all plugins and the policies that request reinvocation run again. Models
+/// Runs the built-in mutating plugins, then policies, then webhooks. If one of the latter mutates
+/// the object, all plugins and those that request reinvocation run again. Models
 /// apiserver/pkg/admission/reinvocation.go.
 fn run_mutating_chain(
     object: &mut Value,
@@ -66,7 +66,12 @@ fn run_mutating_chain(
         run_plugins(object, ctx)?;
         policy::mutate(object, attributes, Some(&reinvocations), ctx)?;
     }
-    webhook::dispatch(MUTATING, Attributes { object: Some(object), ..attributes }, ctx)
+    if let Some(reinvocations) = webhook::mutate(object, attributes, None, ctx)? {
+        record_mutation("MutatingAdmissionWebhook", ctx);
+        run_plugins(object, ctx)?;
+        webhook::mutate(object, attributes, Some(reinvocations), ctx)?;
+    }
+    Ok(())
 }
 
 /// Records in the trace that a plugin mutated the object.
@@ -142,21 +147,18 @@ pub fn mutate_update(
     run_mutating_chain(object, attributes, &run_plugins, ctx)
 }
 
-const MUTATING: Resource = Resource::MUTATINGWEBHOOKCONFIGURATIONS;
-const VALIDATING: Resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
-
 /// Runs the validating policies and webhooks, which come after the built-in plugins.
 pub fn validate_dynamic(
     attributes: Attributes<'_>,
     ctx: &mut WriteContext<'_>,
 ) -> Result<(), PlanError> {
     policy::validate(attributes, ctx)?;
-    webhook::dispatch(VALIDATING, attributes, ctx)
+    webhook::validate(attributes, ctx)
 }
 
 /// Runs webhooks and validating policies for a request that no built-in plugin handles: a delete,
-/// or a typed write by a component. Objects are converted to values only if a policy or webhook
-/// exists.
+/// a connection, or a typed write by a component. Patches are discarded. Objects are converted to
+/// values only if a policy or webhook exists.
 pub fn admit_dynamic(
     (operation, subresource): (&'static str, &str),
     object: Option<&dyn Fn() -> Value>,
@@ -176,7 +178,7 @@ pub fn admit_dynamic(
         old: old.as_ref(),
         request,
     };
-    webhook::dispatch(MUTATING, attributes, ctx)?;
+    webhook::mutate(&mut object.clone().unwrap_or_default(), attributes, None, ctx)?;
     validate_dynamic(attributes, ctx)
 }
 

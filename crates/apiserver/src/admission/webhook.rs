@@ -1,230 +1,213 @@
-//! Admission webhooks: selects the webhooks for a request and evaluates their results.
+//! Admission webhooks: selects the webhooks for a request and evaluates their responses.
 //!
-//! Models apiserver/pkg/admission/plugin/webhook and pkg/util/webhook/client.go.
-//! [`super::webhook_calls`] makes the calls. Invariant: a webhook is called once per request,
-//! however often the write is replanned.
+//! Models apiserver/pkg/admission/plugin/webhook. [`crate::webhooks`] makes the calls. Invariant: a
+//! webhook is called once per round and stored version of the object, however often the write is
+//! replanned.
 
 use super::matching::{Attributes, match_rules, matches_selectors};
-use super::policy::{match_conditions, scope};
-use crate::plan::{PlanError, WebhookBackend, WebhookCall, WriteContext};
-use orrery_api::{Cause, Key, Object, Resource, Status, Str, Value, quote};
+use super::policy::{convert_to, match_conditions, request_of, scope};
+use crate::custom::Definition;
+use crate::plan::{PlanError, WriteContext};
+use crate::webhooks::{CallState, Client};
+use orrery_api::patch::apply_json;
+use orrery_api::{Cause, Object, Resource, Status, Str, Value, base64, convert, decode, quote};
 use orrery_cel::Val;
-use orrery_sim::Duration;
+use orrery_manifest::parse_json;
+use orrery_validation::defaults;
 
+const MUTATING: Resource = Resource::MUTATINGWEBHOOKCONFIGURATIONS;
+const VALIDATING: Resource = Resource::VALIDATINGWEBHOOKCONFIGURATIONS;
 /// The default `timeoutSeconds`.
 const TIMEOUT_SECS: i64 = 10;
-/// The DNS server of the apiserver hosts, as shown in lookup errors.
-const NAMESERVER: &str = "192.168.1.1:53";
 
-/// The state of a webhook that matches a request.
-enum WebhookState {
-    NeedsCall(WebhookCall),
-    /// A failure, with its position in the order of results (0 if no call was made) and its
-    /// message.
-    Failed(usize, String),
-    Allowed,
+/// A webhook's ID, `resource/configuration/name`, and its entry in the configuration.
+pub type Webhook = (String, Value);
+
+/// The outcome of a webhook that matches a request.
+enum Outcome {
+    /// The webhook allowed the request, as this resource, with this response.
+    Allowed(Resource, Value),
+    /// A rejection, with its position in the order of results.
+    Rejected(usize, Status),
 }
 
 /// Returns whether any webhook configuration exists.
 pub fn any_configured(ctx: &WriteContext<'_>) -> bool {
-    [Resource::MUTATINGWEBHOOKCONFIGURATIONS, Resource::VALIDATINGWEBHOOKCONFIGURATIONS]
+    [MUTATING, VALIDATING]
         .into_iter()
         .any(|all| ctx.cache.collection(all).is_some_and(|all| !all.is_empty()))
 }
 
-/// Runs the webhooks of all `configurations` on a request: mutating ones serially, validating ones
-/// in parallel.
-pub fn dispatch(
-    configurations: Resource,
+/// Returns the webhooks of all `configurations`, or none for a request that is exempt.
+fn webhooks(configurations: Resource, a: Attributes<'_>, ctx: &WriteContext<'_>) -> Vec<Webhook> {
+    let all = ctx.cache.collection(configurations).filter(|_| !a.is_exempt());
+    let mut found = Vec::new();
+    for configuration in all.into_iter().flat_map(|all| all.iter()) {
+        let prefix = format!("{}/{}", configurations.info().plural, configuration.name());
+        let with_id = |it: &Value| (format!("{prefix}/{}", it.at("name").text()), it.clone());
+        found.extend(Object::to_value(configuration).at("webhooks").items().iter().map(with_id));
+    }
+    found
+}
+
+/// Runs the mutating webhooks in order: all of them, or only those in `reinvoke`. `object` is null
+/// for a delete. If the object changed, returns the webhooks that ask to see it again.
+pub fn mutate(
+    object: &mut Value,
     attributes: Attributes<'_>,
-    ctx: &WriteContext<'_>,
-) -> Result<(), PlanError> {
-    let all = ctx.cache.collection(configurations).filter(|all| !all.is_empty());
-    let (Some(all), false) = (all, attributes.is_exempt()) else { return Ok(()) };
-    let is_serial = configurations == Resource::MUTATINGWEBHOOKCONFIGURATIONS;
-    let (mut calls, mut failures) = (Vec::new(), Vec::new());
-    for configuration in all.iter() {
-        let value = configuration.to_value();
-        for webhook in value.at("webhooks").items() {
-            if !should_call_hook(webhook, attributes, ctx)? {
-                continue;
-            }
-            match webhook_state(configuration, webhook, ctx) {
-                WebhookState::NeedsCall(call) => calls.push(call),
-                WebhookState::Failed(order, message)
-                    if webhook.at("failurePolicy").text() != "Ignore" =>
-                {
-                    failures.push((order, message));
-                }
-                WebhookState::Failed(..) | WebhookState::Allowed => {}
-            }
-            if is_serial {
-                check_results(&mut calls, &mut failures)?;
-            }
+    reinvoke: Option<Vec<Webhook>>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<Option<Vec<Webhook>>, PlanError> {
+    let (mut invoked, mut outdated) = (Vec::new(), None);
+    for webhook in reinvoke.unwrap_or_else(|| webhooks(MUTATING, attributes, ctx)) {
+        let a = Attributes { object: Some(&*object).filter(|it| !it.is_null()), ..attributes };
+        let (resource, response) = match call(&webhook, a, ctx)? {
+            None => continue,
+            Some(Outcome::Rejected(_, status)) => return Err(status.into()),
+            Some(Outcome::Allowed(resource, response)) => (resource, response),
+        };
+        let (id, spec) = webhook;
+        if let Some(patched) = patch(a, resource, response.at("patch").text(), ctx)?
+            && patched != *object
+        {
+            *object = patched;
+            outdated = Some(invoked.clone());
+        }
+        if spec.at("reinvocationPolicy").text() == "IfNeeded" {
+            invoked.push((id + "/again", spec));
         }
     }
-    check_results(&mut calls, &mut failures)
+    Ok(outdated)
 }
 
-/// Requests the outstanding calls, if any; otherwise rejects with the earliest failure.
-fn check_results(
-    calls: &mut Vec<WebhookCall>,
-    failures: &mut Vec<(usize, String)>,
-) -> Result<(), PlanError> {
-    if !calls.is_empty() {
-        return Err(PlanError::NeedsWebhooks(std::mem::take(calls)));
+/// Runs the validating webhooks in parallel, and rejects with the earliest failure.
+pub fn validate(attributes: Attributes<'_>, ctx: &mut WriteContext<'_>) -> Result<(), PlanError> {
+    let (mut calls, mut rejections) = (Vec::new(), Vec::new());
+    for webhook in webhooks(VALIDATING, attributes, ctx) {
+        match call(&webhook, attributes, ctx) {
+            Ok(Some(Outcome::Rejected(order, status))) => rejections.push((order, status)),
+            Ok(_) => {}
+            Err(PlanError::NeedsWebhooks(needed)) => calls.extend(needed),
+            Err(error) => return Err(error),
+        }
     }
-    let Some((_, message)) = failures.drain(..).min_by_key(|(order, _)| *order) else {
-        return Ok(());
-    };
-    let cause =
-        Cause { reason: Str::default(), message: message.as_str().into(), field: Str::default() };
-    Err(Status { causes: [cause].into(), ..Status::internal_error(&message) }.into())
+    if !calls.is_empty() {
+        return Err(PlanError::NeedsWebhooks(calls));
+    }
+    let earliest = rejections.into_iter().min_by_key(|(order, _)| *order);
+    earliest.map_or(Ok(()), |(_, status)| Err(status.into()))
 }
 
-/// Returns whether a webhook matches a request. Models ShouldCallHook.
+/// Returns the resource as which a webhook matches a request, if it does. Models ShouldCallHook.
 fn should_call_hook(
     webhook: &Value,
     a: Attributes<'_>,
     ctx: &WriteContext<'_>,
-) -> Result<bool, PlanError> {
+) -> Result<Option<Resource>, PlanError> {
     if !matches_selectors(webhook, a, ctx) {
-        return Ok(false);
+        return Ok(None);
     }
     let policy = webhook.at("matchPolicy").text();
     let Some(resource) = match_rules(webhook.at("rules").items(), policy, a, ctx) else {
-        return Ok(false);
+        return Ok(None);
     };
     let conditions = webhook.at("matchConditions");
     if conditions.items().is_empty() {
-        return Ok(true);
+        return Ok(Some(resource));
     }
     match match_conditions(conditions, &mut scope(a, resource, Val::Null, ctx)) {
-        Ok(is_match) => Ok(is_match),
-        Err(_) if webhook.at("failurePolicy").text() == "Ignore" => Ok(false),
+        Ok(is_match) => Ok(is_match.then_some(resource)),
+        Err(_) if webhook.at("failurePolicy").text() == "Ignore" => Ok(None),
         Err(message) => Err(Status::forbidden(a.resource, &a.name(), &message).into()),
     }
 }
 
-/// Returns a webhook's result if it was already called, and otherwise the call to make.
-fn webhook_state(configuration: &Object, webhook: &Value, ctx: &WriteContext<'_>) -> WebhookState {
-    let (resource, name) = (configuration.resource(), webhook.at("name").text());
-    let id = Str::from(format!("{}/{}/{name}", resource.info().plural, configuration.name()));
-    let seconds = webhook.at("timeoutSeconds").as_int().unwrap_or(TIMEOUT_SECS).max(1);
-    let client = webhook.at("clientConfig");
-    let (url, path) = url(client);
-    let failure = |order, message: &str| {
-        let post = format!("Post {}", quote(&format!("{url}?timeout={seconds}s")));
-        let prefix = format!("failed calling webhook {}", quote(name));
-        WebhookState::Failed(order, format!("{prefix}: failed to call webhook: {post}: {message}"))
-    };
-    if let Some(at) = ctx.webhook_results.iter().position(|(other, _)| *other == id) {
-        return match &ctx.webhook_results[at].1 {
-            Ok(()) => WebhookState::Allowed,
-            Err(message) => failure(at + 1, message),
-        };
-    }
-    match resolve_backend(client, ctx) {
-        Ok((backend, host)) => {
-            let timeout = Duration::from_secs(seconds.unsigned_abs());
-            WebhookState::NeedsCall(WebhookCall { webhook: id, backend, host, path, timeout })
+/// Calls a webhook. Returns `None` if it does not match, or if its failure is ignored.
+fn call(
+    (id, webhook): &Webhook,
+    a: Attributes<'_>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<Option<Outcome>, PlanError> {
+    let Some(resource) = should_call_hook(webhook, a, ctx)? else { return Ok(None) };
+    let timeout = webhook.at("timeoutSeconds").as_int().unwrap_or(TIMEOUT_SECS).max(1);
+    let client =
+        Client { config: webhook.at("clientConfig"), timeout_secs: timeout.unsigned_abs() };
+    let revision = a.old.map_or("", |old| old.at_path(&["metadata", "resourceVersion"]).text());
+    let id = format!("{id} {} {revision}", a.name()).into();
+    let name = quote(webhook.at("name").text());
+    let review = || review(webhook, a, resource);
+    Ok(match client.call(id, &review, (ctx.cache, ctx.webhook_results)) {
+        CallState::Needed(call) => return Err(PlanError::NeedsWebhooks(vec![call])),
+        CallState::Done(_, Err(_)) if webhook.at("failurePolicy").text() == "Ignore" => None,
+        CallState::Done(order, Err(error)) => {
+            let message = format!("failed calling webhook {name}: failed to call webhook: {error}");
+            Some(Outcome::Rejected(order, internal_error(&message)))
         }
-        Err(message) => failure(0, &message),
+        CallState::Done(order, Ok(response)) => {
+            ctx.warnings.extend(response.at("warnings").items().iter().map(|it| it.text().into()));
+            Some(match response.is_null() || response.at("allowed").as_bool() == Some(true) {
+                true => Outcome::Allowed(resource, response.clone()),
+                false => Outcome::Rejected(order, denial(&name, response.at("status"))),
+            })
+        }
+    })
+}
+
+/// Builds the AdmissionReview of a request that matched as `resource`.
+fn review(webhook: &Value, a: Attributes<'_>, resource: Resource) -> Value {
+    let mut request = request_of(a, resource);
+    for (field, object) in [("object", a.object), ("oldObject", a.old)] {
+        *request.entry(field) = object.map(|it| convert_to(resource, it)).unwrap_or_default();
     }
+    let mut versions = webhook.at("admissionReviewVersions").items().iter().map(Value::text);
+    let version = versions.find(|it| matches!(*it, "v1" | "v1beta1")).unwrap_or("v1");
+    Value::map([
+        ("apiVersion", format!("admission.k8s.io/{version}").into()),
+        ("kind", "AdmissionReview".into()),
+        ("request", request),
+    ])
 }
 
-/// Returns a webhook's URL and the path in it.
-fn url(client: &Value) -> (String, String) {
-    let service = client.at("service");
-    let (origin, path) = if service.is_null() {
-        let (scheme, rest) = client.at("url").text().split_once("://").unwrap_or_default();
-        let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
-        (format!("{scheme}://{host}"), path)
-    } else {
-        let port = service.at("port").as_int().unwrap_or(443);
-        let (name, namespace) = (service.at("name").text(), service.at("namespace").text());
-        (format!("https://{name}.{namespace}.svc:{port}"), service.at("path").text())
-    };
-    let segments: Vec<&str> =
-        path.split('/').filter(|segment| !matches!(*segment, "" | ".")).collect();
-    let path = format!("/{}", segments.join("/"));
-    (format!("{origin}{path}"), path)
+/// Converts the status in a webhook's denial. Models ToStatusErr.
+fn denial(name: &str, status: &Value) -> Status {
+    let mut texts = ["message", "reason"].map(|field| status.at(field).text()).into_iter();
+    let explanation = texts.find(|text| !text.is_empty());
+    let explanation = explanation.map_or(" without explanation".into(), |it| format!(": {it}"));
+    let code = status.at("code").as_int().and_then(|code| u16::try_from(code).ok());
+    let mut status = status.clone();
+    *status.entry("kind") = "Status".into();
+    *status.entry("message") =
+        format!("admission webhook {name} denied the request{explanation}").into();
+    Status::read(code.unwrap_or(0).clamp(400, 599), &status)
 }
 
-/// Resolves a webhook's `clientConfig` to a backend and address, or returns the error.
-fn resolve_backend(
-    client: &Value,
+fn internal_error(message: &str) -> Status {
+    let cause = Cause { reason: Str::default(), message: message.into(), field: Str::default() };
+    Status { causes: [cause].into(), ..Status::internal_error(message) }
+}
+
+/// Applies a base64 JSON patch to the object as `resource`, then drops unknown fields and applies
+/// defaults. Returns `None` if there is nothing to patch.
+fn patch(
+    a: Attributes<'_>,
+    resource: Resource,
+    patch: &str,
     ctx: &WriteContext<'_>,
-) -> Result<(WebhookBackend, String), String> {
-    let service = client.at("service");
-    if !service.is_null() {
-        let port = service.at("port").as_int().unwrap_or(443);
-        return resolve_service(
-            service.at("namespace").text(),
-            service.at("name").text(),
-            port,
-            ctx,
-        );
-    }
-    let rest = client.at("url").text().split_once("://").map_or("", |(_, rest)| rest);
-    let authority = rest.split('/').next().unwrap_or_default();
-    let (host, port) = match authority.rsplit_once(':') {
-        Some((host, port)) if !port.contains(']') => (host, port),
-        _ => (authority, "443"),
+) -> Result<Option<Value>, Status> {
+    let Some(object) = a.object.filter(|_| !patch.is_empty() && a.operation != "CONNECT") else {
+        return Ok(None);
     };
-    dial(host, port, ctx)
-}
-
-/// Resolves an address to a pod or Service in the cluster; nothing else is reachable.
-fn dial(
-    host: &str,
-    port: &str,
-    ctx: &WriteContext<'_>,
-) -> Result<(WebhookBackend, String), String> {
-    let host = if host.eq_ignore_ascii_case("localhost") { "[::1]" } else { host };
-    let bare = host.trim_start_matches('[').trim_end_matches(']');
-    if bare.parse::<std::net::IpAddr>().is_err() {
-        return Err(format!("dial tcp: lookup {host} on {NAMESERVER}: no such host"));
+    let text = base64::decode(patch).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+    let operations = parse_json(&text.unwrap_or_default());
+    let operations = operations.map_err(|error| internal_error(&error.to_string()))?;
+    let patched = apply_json(&convert_to(resource, object), &operations);
+    let mut patched = patched.map_err(|error| internal_error(&error.to_string()))?;
+    if let Some(definition) = Definition::of(ctx.cache, a.resource) {
+        *patched.entry("apiVersion") = a.resource.api_version().into();
+        return Ok(Some(definition.decode(a.resource, &patched)?.value));
     }
-    let all = |resource| ctx.cache.collection(resource).into_iter().flat_map(|all| all.iter());
-    let address = format!("{host}:{port}");
-    let is_at = |object: &&Object, path: &[&str]| object.to_value().at_path(path).text() == bare;
-    if let Some(pod) = all(Resource::PODS).find(|pod| is_at(pod, &["status", "podIP"])) {
-        return Ok((WebhookBackend::Pod(pod.key(), port.into()), address));
-    }
-    let services = all(Resource::SERVICES);
-    let service = services.into_iter().find(|service| is_at(service, &["spec", "clusterIP"]));
-    let found = service.and_then(|service| Some((service, port.parse().ok()?)));
-    let found = found.and_then(|(service, port)| {
-        resolve_service(service.namespace(), service.name(), port, ctx).ok()
-    });
-    found.ok_or_else(|| format!("dial tcp {address}: connect: connection refused"))
-}
-
-/// Resolves a Service port to a backend at the Service's ClusterIP. Models ResolveCluster of
-/// apiserver/pkg/util/proxy.
-fn resolve_service(
-    namespace: &str,
-    name: &str,
-    port: i64,
-    ctx: &WriteContext<'_>,
-) -> Result<(WebhookBackend, String), String> {
-    let key = Key::new(namespace, name);
-    let Some(service) = ctx.cache.get(Resource::SERVICES, &key).map(Object::to_value) else {
-        return Err(format!("service {} not found", quote(name)));
-    };
-    let spec = service.at("spec");
-    let address = spec.at("clusterIP").text();
-    if spec.at("type").text() == "ExternalName" {
-        return dial(spec.at("externalName").text(), &port.to_string(), ctx);
-    }
-    if address == "None" {
-        return Err("cannot route to service with ClusterIP \"None\"".into());
-    }
-    let mut ports = spec.at("ports").items().iter();
-    let Some(found) = ports.find(|candidate| candidate.at("port").as_int() == Some(port)) else {
-        return Err(format!("no service port {port} found for service {}", quote(name)));
-    };
-    let address = if address.contains(':') { format!("[{address}]") } else { address.to_owned() };
-    Ok((WebhookBackend::Service(key, found.at("name").text().into()), format!("{address}:{port}")))
+    let decoded = decode::decode(resource, &patched).map_err(|error| internal_error(&error))?;
+    let mut value = convert::to_stored(resource, decoded.value);
+    defaults::apply(resource.stored(), &mut value);
+    Ok(Some(value))
 }

@@ -76,8 +76,8 @@ impl Apiserver {
         let stored =
             stored.map(|version| Resource::defined(&value, version.at("name").text())).next();
         if let Some(resource) = stored
-            && let Some(remaining) =
-                self.cache.collection(resource).filter(|remaining| !remaining.is_empty())
+            && let remaining = self.cache.in_all_versions(resource)
+            && !remaining.is_empty()
         {
             // Objects that are already terminating disappear once their finalizers are removed.
             if remaining.iter().all(|object| object.meta().is_deleting()) {

@@ -5,6 +5,7 @@
 //! while its CRD is established.
 
 mod columns;
+mod conversion;
 mod costs;
 mod formats;
 pub mod lifecycle;
@@ -12,7 +13,9 @@ pub mod rules;
 mod scale;
 mod schema;
 mod validate;
+mod watch;
 
+pub use conversion::{Converter, is_version_of};
 pub use scale::ScalePaths;
 
 use super::cache::WatchCache;
@@ -63,32 +66,6 @@ pub fn schemas(cache: &WatchCache) -> Vec<(Resource, Value)> {
         Some((served.resource, definition.schema().clone()))
     };
     served(cache).iter().filter_map(schema).collect()
-}
-
-/// Returns the storage version of `resource`.
-pub fn stored(cache: &WatchCache, resource: Resource) -> Resource {
-    match Definition::of(cache, resource) {
-        Some(definition) => definition.stored(),
-        None => resource.stored(),
-    }
-}
-
-/// Retargets a custom resource call to the storage version. Bodies are not converted.
-pub fn use_storage_version(cache: &WatchCache, call: &mut Call) {
-    if !call.resource().is_custom() || matches!(call, Call::Create { .. }) {
-        return;
-    }
-    let stored = stored(cache, call.resource());
-    match call {
-        Call::Get { resource, .. }
-        | Call::Update { resource, .. }
-        | Call::Patch { resource, .. }
-        | Call::Delete { resource, .. } => *resource = stored,
-        Call::List(selection)
-        | Call::Watch { selection, .. }
-        | Call::DeleteCollection { selection, .. } => selection.resource = stored,
-        _ => {}
-    }
 }
 
 /// Returns the error for a call to an unserved custom resource or subresource, or for a create
@@ -185,13 +162,6 @@ impl Definition {
     /// Returns the whole CRD.
     pub fn value(&self) -> &Value {
         &self.value
-    }
-
-    /// Returns the resource at the storage version.
-    fn stored(&self) -> Resource {
-        let versions = self.value.at_path(&["spec", "versions"]).items();
-        let stored = versions.iter().find(|v| v.at("storage").as_bool() == Some(true));
-        Resource::defined(&self.value, stored.unwrap_or(&self.version).at("name").text())
     }
 
     fn schema(&self) -> &Value {

@@ -7,7 +7,7 @@ use super::options::{self, WatchStart, WriteOptions};
 use super::parameters::{self, Parameters};
 use super::request_info::RequestInfo;
 use super::response::{Operation, ResponseFormat};
-use super::{body, connect, delete, review};
+use super::{body, connect, delete, duplicates, review};
 use orrery_api::rpc::{Call, FieldValidation, Part, Payload, Request, Selection, Subject, Version};
 use orrery_api::types::Uid;
 use orrery_api::{HttpRequest, Reason, Resource, Status, Str, Value, quote};
@@ -55,6 +55,9 @@ pub fn build_request(
         (Some(resource), "DELETE", "") => builder.delete(resource, format)?,
         _ => return Err(not_allowed()),
     };
+    if let Some(resource) = info.resource {
+        format.warnings = duplicates::check(resource, http, builder.request.field_validation)?;
+    }
     Ok(builder.request)
 }
 
@@ -168,6 +171,11 @@ impl RequestBuilder<'_> {
         let subject =
             Subject { user: self.request.user.clone(), groups: self.request.groups.clone() };
         let review = review::parse(info.kind, &body, &subject).ok_or_else(not_allowed)??;
+        if format.is_table() {
+            let text =
+                format!("the resource {} does not support being converted to a Table", info.plural);
+            return Err(Status::new(406, Reason::NotAcceptable, text));
+        }
         format.operation = Operation::Review(info.kind, body);
         Ok(Call::Review(review))
     }

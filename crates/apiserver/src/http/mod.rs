@@ -12,11 +12,13 @@ mod call;
 mod connect;
 mod delete;
 mod discovery;
+mod duplicates;
 mod health;
 mod metrics;
 mod negotiation;
 mod non_resource;
 mod objects;
+mod oidc;
 mod openapi;
 mod options;
 mod parameters;
@@ -36,7 +38,7 @@ use orrery_api::{HttpRequest, List, Served, Status};
 
 pub use call::not_allowed;
 pub use metrics::RequestMetrics;
-pub use parameters::validate_field_selector;
+pub use parameters::{convert_field_selector, validate_field_selector};
 pub use response::ResponseFormat;
 pub use status::failure;
 

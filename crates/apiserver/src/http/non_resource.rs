@@ -7,7 +7,7 @@ use super::health;
 use super::metrics::Gauges;
 use super::negotiation::Representation;
 use super::response::ResponseFormat;
-use super::{Apiserver, discovery, openapi};
+use super::{Apiserver, discovery, oidc, openapi};
 use crate::read::resource_not_found;
 use crate::{CachePhase, custom};
 use orrery_api::discovery as served;
@@ -69,7 +69,11 @@ impl Apiserver {
                 HttpResponse::new(200, "application/json", text)
             }
             ["metrics"] => self.metrics(),
-            ["openapi", "v2"] => format.encode_json(200, openapi::v2().to_owned()),
+            [".well-known", "openid-configuration"] => oidc::configuration(&self.address()),
+            ["openid", "v1", "jwks"] => oidc::key_set(),
+            ["openapi", "v2"] => {
+                format.encode_json(200, openapi::v2(&custom::schemas(&self.cache)))
+            }
             ["openapi", "v3"] => {
                 format.encode_json(200, openapi::index(&custom::schemas(&self.cache)))
             }
@@ -129,6 +133,7 @@ fn index() -> String {
     let mut paths: Vec<String> = ["/healthz", "/livez", "/metrics", "/readyz", "/version"]
         .into_iter()
         .chain(["/api", "/apis", "/openapi/v2", "/openapi/v3"])
+        .chain(["/.well-known/openid-configuration", "/openid/v1/jwks"])
         .map(str::to_owned)
         .collect();
     paths.extend(discovery::group_versions().into_iter().map(|version| match version.as_str() {

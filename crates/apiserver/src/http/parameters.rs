@@ -117,6 +117,9 @@ fn unsupported_field_message(resource: Resource, path: &str) -> String {
 fn is_selectable(resource: Resource, path: &str) -> bool {
     // These fields are accepted in addition to those that `Object::field` supports.
     let is_extra = match resource {
+        Resource::EVENTS_EVENTS => {
+            return core_event_field(path).is_some_and(|it| is_selectable(Resource::EVENTS, &it));
+        }
         Resource::SECRETS => path == "type",
         Resource::JOBS => path == "status.successful",
         Resource::CERTIFICATESIGNINGREQUESTS => path == "spec.signerName",
@@ -124,6 +127,28 @@ fn is_selectable(resource: Resource, path: &str) -> bool {
     };
     let empty = Value::map::<&str, 0>([]);
     is_extra || Object::load(resource, &empty).field(path).is_some()
+}
+
+/// Returns the field of a core Event for a selectable field of an `events.k8s.io` Event.
+fn core_event_field(path: &str) -> Option<Str> {
+    match path.split_once('.').unwrap_or((path, "")) {
+        ("regarding", field) => Some(format!("involvedObject.{field}").into()),
+        ("reportingController", "") => Some("reportingComponent".into()),
+        ("metadata" | "reason" | "type", _) => Some(path.into()),
+        _ => None,
+    }
+}
+
+/// Converts the field selector of `call`, the `requested` call on the storage version.
+pub fn convert_field_selector(requested: &Call, call: &mut Call) {
+    if requested.resource() == Resource::EVENTS_EVENTS
+        && let Call::List(selection)
+        | Call::Watch { selection, .. }
+        | Call::DeleteCollection { selection, .. } = call
+    {
+        selection.fields =
+            selection.fields.with_paths(|path| core_event_field(path).unwrap_or_default());
+    }
 }
 
 /// Returns the field manager: the `fieldManager` parameter, or else the user agent's program name.

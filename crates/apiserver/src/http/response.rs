@@ -32,6 +32,8 @@ pub struct ResponseFormat {
     /// The list kind of that resource.
     pub list_kind: Str,
     pub operation: Operation,
+    /// The warnings about the encoding of the request body.
+    pub warnings: Vec<Str>,
 }
 
 /// The operation, where it affects the response's status code or body.
@@ -167,6 +169,7 @@ impl ResponseFormat {
             },
             Err(status) => self.encode_failure(status),
         };
+        let warnings = warnings.iter().chain(&self.warnings).cloned().collect();
         HttpResponse { warnings, ..encoded }
     }
 

@@ -2,6 +2,7 @@
 //!
 //! Models pkg/registry/authorization and pkg/registry/authentication.
 
+use crate::tokens;
 use orrery_api::rpc::{Access, Review, Subject};
 use orrery_api::{Status, Str, Value};
 
@@ -44,6 +45,9 @@ pub fn with_status(kind: &str, body: &Value, result: Value) -> Value {
                 ("nonResourceRules", paths),
                 ("resourceRules", resources),
             ])
+        }
+        "TokenReview" => {
+            tokens::for_audiences(result, body.at_path(&["spec", "audiences"]).items())
         }
         _ => result,
     };

@@ -7,8 +7,10 @@ use orrery_api::{Cause, Object, Reason, Resource, Status, Value};
 
 /// Serializes a failure `Status`.
 pub fn failure(status: &Status) -> String {
-    let mut out = String::from(
-        "{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"metadata\":{},\"status\":\"Failure\"",
+    let metadata = json_object(string_fields([("continue", &status.continuation)]));
+    let mut out = format!(
+        "{{\"kind\":\"Status\",\"apiVersion\":\"v1\",\"metadata\":{metadata},\
+         \"status\":\"Failure\""
     );
     let mut put = |field: &str, value: Value| {
         out.push_str(&format!(",\"{field}\":{}", value.to_json()));

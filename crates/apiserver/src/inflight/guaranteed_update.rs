@@ -4,10 +4,12 @@
 //! Models GuaranteedUpdate of apiserver/pkg/storage/etcd3/store.go.
 
 use super::{JobState, RequestJob, read_one};
+use crate::custom::Converter;
 use crate::plan::{PlanError, TxnExtras, WriteContext, WritePlan};
 use crate::responses::{already_exists, write_result};
 use crate::stages::{Stage as Reached, Stages};
 use crate::storage::{Stored, guarded_txn, key_of, object_at, put};
+use crate::webhooks::Resume;
 use crate::write::plan;
 use crate::{Apiserver, Out};
 use orrery_api::rpc::Call;
@@ -28,7 +30,7 @@ impl Apiserver {
         key: &Key,
         out: &mut Out,
     ) {
-        let current = self.cache.get(resource, key).cloned();
+        let current = self.cache.in_any_version(resource, key).cloned();
         self.write(job, current, false, out);
     }
 
@@ -63,17 +65,26 @@ impl Apiserver {
             warnings: Vec::new(),
             stages: Stages::default(),
         };
-        let planned = plan(&job.call, &job.request, current.as_ref(), &mut ctx);
+        let resource = job.call.resource();
+        // The object to store, if its version is not the requested one.
+        let mut converted = None;
+        let planned = match Converter::of(resource, ctx.cache, ctx.webhook_results) {
+            Some(converter) => {
+                plan_custom(&job, current.as_ref(), &converter, &mut converted, &mut ctx)
+            }
+            None => plan(&job.call, &job.request, current.as_ref(), &mut ctx),
+        };
         (job.warnings, job.stages) = (ctx.warnings, ctx.stages);
         job.creates = current.is_none();
-        let resource = job.call.resource();
         match planned {
             Err(PlanError::NeedsLookup(resource, key)) => {
                 let range = KeyRange::one(key_of(resource, &key));
                 job.state = JobState::Lookup(resource, key, current);
                 self.send_for_job(job, read_one(range), Duration::ZERO, out);
             }
-            Err(PlanError::NeedsWebhooks(calls)) => self.call_webhooks(job, current, calls, out),
+            Err(PlanError::NeedsWebhooks(calls)) => {
+                self.call_webhooks(job, Resume::Write(current), calls, out)
+            }
             // The cached object may be stale, so a rejection or no-op is confirmed against etcd.
             Err(PlanError::Status(_)) | Ok(WritePlan::Unchanged(_)) if !fresh => {
                 let key = Key::new(job.call.namespace(), job.call.name());
@@ -106,7 +117,8 @@ impl Apiserver {
                     .into_iter()
                     .for_each(|last| object.share_with(last));
                 self.last_written.insert(share_key, object.clone());
-                let put = put(key_of(resource, &object.key()), &object, lease);
+                let stored = converted.as_ref().unwrap_or(&object);
+                let put = put(key_of(resource, &object.key()), stored, lease);
                 self.send_write(job, current.as_ref(), (object, false), extra, put, out);
             }
             Ok(WritePlan::Remove(object, extra)) => {
@@ -175,4 +187,31 @@ impl Apiserver {
         let status = already_exists(object.resource(), object.name(), existing.as_ref());
         self.finish(job, Err(status), out);
     }
+}
+
+/// Plans a write of a custom resource in the requested version, and sets `converted` to the result
+/// in the storage version.
+fn plan_custom(
+    job: &RequestJob,
+    current: Option<&Object>,
+    converter: &Converter<'_>,
+    converted: &mut Option<Object>,
+    ctx: &mut WriteContext<'_>,
+) -> Result<WritePlan, PlanError> {
+    let requested = job.call.resource();
+    let storage = converter.storage().unwrap_or(requested);
+    let seen = current.map(|current| converter.convert(current, requested)).transpose()?;
+    let planned = match plan(&job.call, &job.request, seen.as_ref(), ctx)? {
+        // An update that changes nothing still migrates the object to the storage version.
+        WritePlan::Unchanged(object) if current.is_some_and(|it| it.resource() != storage) => {
+            WritePlan::Store(object, TxnExtras::default())
+        }
+        planned => planned,
+    };
+    if let WritePlan::Store(object, _) = &planned
+        && requested != storage
+    {
+        *converted = Some(converter.convert(object, storage)?);
+    }
+    Ok(planned)
 }

@@ -3,7 +3,7 @@
 
 use super::managed_fields;
 use crate::admission::Attributes;
-use crate::custom::{self, Definition};
+use crate::custom::Definition;
 use crate::plan::{PlanError, WriteContext, WritePlan};
 use crate::stages::Stage;
 use crate::{admission, allocation, authorization, escalation};
@@ -23,7 +23,7 @@ pub fn plan(
     request: &Request,
     ctx: &mut WriteContext<'_>,
 ) -> Result<WritePlan, PlanError> {
-    let resource = custom::stored(ctx.cache, requested);
+    let resource = requested.stored();
     let mut value = match body {
         Payload::Object(object) => object.to_value(),
         Payload::Text(value) => {

@@ -225,7 +225,11 @@ fn prepare_and_validate(
             old,
             &ctx.cache.options.gates,
         );
+        let finalizers = value.at_path(&["spec", "finalizers"]).clone();
         defaults::prepare_update(resource, value, old);
+        if part == Part::Finalize {
+            *value.entry_path(&["spec", "finalizers"]) = finalizers;
+        }
         extra = allocation::allocate(resource, value, Some(old), ctx)?;
         validation::validate_update(resource, value, old)
     };

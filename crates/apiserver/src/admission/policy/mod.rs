@@ -147,7 +147,7 @@ pub fn scope<'a>(
 }
 
 /// Converts an object to the API version of `resource`.
-fn convert_to(resource: Resource, object: &Value) -> Value {
+pub fn convert_to(resource: Resource, object: &Value) -> Value {
     let version = resource.api_version();
     if object.at("apiVersion").text() == version || object.at("apiVersion").is_null() {
         return object.clone();
@@ -158,11 +158,15 @@ fn convert_to(resource: Resource, object: &Value) -> Value {
 }
 
 /// Builds the `request` variable. Models admission/v1 AdmissionRequest.
-fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
+pub fn request_of(attributes: Attributes<'_>, matched: Resource) -> Value {
     let request = attributes.request;
     let identifier = |resource: Resource, key: &'static str| {
         let info = resource.info();
-        let name = if key == "kind" { info.kind } else { info.plural };
+        let name = match (key, attributes.operation, attributes.object) {
+            ("kind", "CONNECT", Some(options)) => options.at("kind").text(),
+            ("kind", ..) => info.kind,
+            _ => info.plural,
+        };
         Value::map([
             ("group", Value::from(info.group)),
             ("version", info.version.into()),

@@ -2,8 +2,7 @@
 //!
 //! Models kube-openapi, v2 and v3, and the publishing of apiextensions-apiserver. Field
 //! descriptions are not part of the simulation; real clients get them from `orrery serve`. The
-//! built-in documents never change, so they are generated on first use and cached. Custom resources
-//! appear only in v3.
+//! built-in documents never change, so they are generated on first use and cached.
 
 mod paths;
 mod schemas;
@@ -27,26 +26,32 @@ static V3_DOCUMENTS: LazyLock<VecMap<String, String>> = LazyLock::new(|| {
         .collect()
 });
 
-/// The `/openapi/v2` document.
-static V2_DOCUMENT: LazyLock<String> = LazyLock::new(|| {
+/// The built-in paths and definitions of `/openapi/v2`.
+static V2_MEMBERS: LazyLock<(String, Vec<String>)> = LazyLock::new(|| {
     let versions = discovery::group_versions();
     let paths: Vec<String> = versions
         .iter()
         .flat_map(|version| paths::build(&entries(version), OpenApiVersion::V2))
         .collect();
-    let definitions = schemas::build(versions.iter().map(String::as_str), &[], OpenApiVersion::V2);
+    (paths.join(","), schemas::build(versions.iter().map(String::as_str), &[], OpenApiVersion::V2))
+});
+
+const INFO: &str = "\"info\":{\"title\":\"Kubernetes\",\"version\":\"v1.36.2\"}";
+
+/// Returns the v2 document, which covers all groups.
+pub fn v2(custom: &[CustomSchema]) -> String {
+    let entries: Vec<_> = custom.iter().map(|(it, _)| (Entry::of(*it), Some(*it))).collect();
+    let mut paths = paths::build(&entries, OpenApiVersion::V2);
+    paths.insert(0, V2_MEMBERS.0.clone());
+    let mut definitions = schemas::build([].into_iter(), custom, OpenApiVersion::V2);
+    definitions.extend_from_slice(&V2_MEMBERS.1);
+    definitions.shared_sort();
+    definitions.dedup();
     format!(
         "{{\"swagger\":\"2.0\",{INFO},\"paths\":{{{}}},\"definitions\":{{{}}}}}",
         paths.join(","),
         definitions.join(",")
     )
-});
-
-const INFO: &str = "\"info\":{\"title\":\"Kubernetes\",\"version\":\"v1.36.2\"}";
-
-/// Returns the v2 document, which covers all built-in groups.
-pub fn v2() -> &'static str {
-    &V2_DOCUMENT
 }
 
 /// Returns the `/openapi/v3` index of documents.
@@ -122,7 +127,7 @@ mod tests {
         let kind = schemas.at("io.k8s.api.apps.v1.Deployment");
         let kinds = kind.at("x-kubernetes-group-version-kind").to_json();
         assert_eq!(kinds, r#"[{"group":"apps","kind":"Deployment","version":"v1"}]"#);
-        let v2_document = parse_json(v2()).unwrap();
+        let v2_document = parse_json(&v2(&[])).unwrap();
         assert!(v2_document.at("definitions").as_map().unwrap().len() > 500);
         assert!(v3("apis/nope/v1", &[]).is_none());
     }
@@ -154,5 +159,19 @@ mod tests {
         let path = "/apis/example.com/v1/namespaces/{namespace}/tabs/{name}";
         let kind = document.at("paths").at(path).at("get").at("x-kubernetes-group-version-kind");
         assert_eq!(kind.at("kind").text(), "Tab");
+    }
+
+    #[test]
+    fn v2_omits_what_swagger_cannot_express() {
+        let resource = Resource::custom(("example.com", "v1"), ("Tab", "tabs"), true);
+        let schema = r#"{"type":"object","properties":{"spec":{"type":"object","oneOf":[{}],
+            "required":["a","b"],"properties":{"a":{"type":"string","nullable":true},
+            "b":{"type":"object","x-kubernetes-preserve-unknown-fields":true}}}}}"#;
+        let document = parse_json(&v2(&[(resource, parse_json(schema).unwrap())])).unwrap();
+        let spec = document.at_path(&["definitions", "com.example.v1.Tab", "properties", "spec"]);
+        let expected = r#"{"type":"object","required":["b"],
+            "properties":{"a":{},"b":{"x-kubernetes-preserve-unknown-fields":true}}}"#;
+        assert_eq!(*spec, parse_json(expected).unwrap());
+        assert!(!document.at_path(&["paths", "/apis/example.com/v1/tabs"]).is_null());
     }
 }

@@ -17,6 +17,7 @@ pub enum OpenApiVersion {
     V3,
 }
 
+const PRESERVES_UNKNOWN: &str = "x-kubernetes-preserve-unknown-fields";
 const META: &str = "io.k8s.apimachinery.pkg.apis.meta.v1";
 
 /// Types that the field table treats as primitives, with their v2 and v3 schemas.
@@ -172,7 +173,13 @@ fn schema(ty: &'static Type, resources: &[Resource], spec: OpenApiVersion) -> St
 /// Returns a CRD's schema with the fields common to all objects added.
 fn custom_schema((resource, schema): &CustomSchema, spec: OpenApiVersion) -> String {
     let mut schema = schema.clone();
-    let common = TypeId::CUSTOM.get().fields.iter();
+    let is_free_form = spec == OpenApiVersion::V2 && is_true(&schema, PRESERVES_UNKNOWN);
+    if is_free_form {
+        schema = Value::map([("type", "object".into())]);
+    } else if spec == OpenApiVersion::V2 {
+        reduce_to_v2(&mut schema);
+    }
+    let common = TypeId::CUSTOM.get().fields.iter().filter(|_| !is_free_form);
     for field in common {
         let property = parse_json(&property(field, spec)).expect("generated JSON is valid");
         *schema.entry_path(&["properties", field.name]) = property;
@@ -182,6 +189,37 @@ fn custom_schema((resource, schema): &CustomSchema, spec: OpenApiVersion) -> Str
     let kinds = vec![kind.expect("generated JSON is valid")];
     *schema.entry("x-kubernetes-group-version-kind") = kinds.into();
     format!("\"{}\":{}", name_of(*resource), schema.to_json())
+}
+
+fn is_true(schema: &Value, key: &str) -> bool {
+    schema.at(key).as_bool() == Some(true)
+}
+
+/// Removes what Swagger 2.0 cannot express, or what would make kubectl reject valid objects. Models
+/// ToStructuralOpenAPIV2.
+fn reduce_to_v2(schema: &mut Value) {
+    let is_open = is_true(schema, "nullable") || is_true(schema, PRESERVES_UNKNOWN);
+    let is_untyped =
+        is_true(schema, "nullable") || matches!(schema.at("type").text(), "array" | "object");
+    let properties = schema.at("properties").clone();
+    schema.make_map().retain(|key, value| match key {
+        "allOf" | "oneOf" | "anyOf" | "not" | "nullable" => false,
+        "type" => !(is_open && is_untyped),
+        "items" | "properties" if is_open => false,
+        "properties" => {
+            value.make_map().iter_mut().for_each(|(_, property)| reduce_to_v2(property));
+            true
+        }
+        "items" | "additionalProperties" if value.as_map().is_some() => {
+            reduce_to_v2(value);
+            true
+        }
+        "required" => {
+            value.make_list().retain(|name| !is_true(properties.at(name.text()), "nullable"));
+            !value.is_empty()
+        }
+        _ => true,
+    });
 }
 
 /// Returns the schema of a resource's list kind.

@@ -1,16 +1,37 @@
-//! Admission webhook calls, sent over the network to the nodes of the webhook pods.
+//! Admission and conversion webhook calls, sent over the network to the nodes of the webhook pods.
 //!
-//! Departure: no simulated program handles AdmissionReviews. An unknown program that listens on its
-//! declared port is treated as a webhook that allows everything and mutates nothing; a known web
-//! server fails because it has no TLS. Certificates are not verified.
+//! Departure: an unknown program that listens on its declared port is treated as a webhook that
+//! allows everything and changes nothing; a known web server fails because it has no TLS.
+//! Certificates are not verified.
+
+mod client;
+
+pub use client::{CallState, Client};
 
 use crate::connect::{DIAL_TIMEOUT, ProxyTarget, pod_port_target};
 use crate::inflight::{JobState, RequestJob};
-use crate::plan::{WebhookBackend, WebhookCall};
+use crate::plan::{PlanError, WebhookBackend, WebhookCall};
+use crate::watchers::WatchId;
 use crate::{Apiserver, Message, Out, Timer};
 use orrery_api::rpc::{FromNode, ToNode};
-use orrery_api::{HttpRequest, HttpResponse, Object, ProxyOptions, Str};
+use orrery_api::{
+    Collection, HttpRequest, HttpResponse, ListMeta, Object, ProxyOptions, Status, Str, Value,
+};
+use orrery_manifest::parse_json;
 use orrery_sim::{Address, Time};
+
+/// The step that a request repeats once its webhooks have responded.
+#[derive(Clone, Debug)]
+pub enum Resume {
+    /// Plan the write against this object.
+    Write(Option<Object>),
+    Get(Object),
+    List((Collection, ListMeta)),
+    OpenWatch,
+    /// Send a watch the changes that it has not seen.
+    WatchEvents(WatchId),
+    Connect,
+}
 
 /// An outstanding webhook call.
 #[derive(Clone, Debug)]
@@ -28,14 +49,14 @@ impl Apiserver {
     pub(crate) fn call_webhooks(
         &mut self,
         mut job: RequestJob,
-        current: Option<Object>,
+        resume: Resume,
         calls: Vec<WebhookCall>,
         out: &mut Out,
     ) {
-        job.state = JobState::Webhooks(current);
+        job.state = JobState::Webhooks(resume);
         let job = self.park(job);
-        for WebhookCall { webhook, backend, host, path, timeout } in calls {
-            let (node, request) = match self.webhook_target(backend, path) {
+        for WebhookCall { id: webhook, backend, host, path, body, timeout } in calls {
+            let (node, request) = match self.webhook_target(backend, &path, body) {
                 Some(ProxyTarget { node, request, .. }) => (self.kubelet_of(&node), request),
                 None => {
                     let error = format!("dial tcp {host}: connect: connection refused");
@@ -58,10 +79,32 @@ impl Apiserver {
         self.resume_after_webhooks(job, out);
     }
 
+    /// Suspends a request that needs webhooks, or fails it.
+    pub(crate) fn suspend_or_fail(
+        &mut self,
+        job: RequestJob,
+        error: PlanError,
+        resume: Resume,
+        out: &mut Out,
+    ) {
+        match error {
+            PlanError::NeedsWebhooks(calls) => self.call_webhooks(job, resume, calls, out),
+            PlanError::Status(status) => self.finish(job, Err(status), out),
+            PlanError::NeedsLookup(resource, key) => {
+                self.finish(job, Err(Status::not_found(resource, key.name())), out);
+            }
+        }
+    }
+
     /// Picks the pod that serves a webhook backend, if there is one.
-    fn webhook_target(&mut self, backend: WebhookBackend, path: String) -> Option<ProxyTarget> {
-        let request =
-            HttpRequest { method: "POST".into(), path: path.into(), ..HttpRequest::default() };
+    fn webhook_target(
+        &mut self,
+        backend: WebhookBackend,
+        path: &str,
+        body: String,
+    ) -> Option<ProxyTarget> {
+        let headers = vec![("content-type".into(), "application/json".into())];
+        let request = HttpRequest { headers, ..HttpRequest::post(path, body) };
         let options = ProxyOptions { request: request.into(), ..ProxyOptions::default() };
         match backend {
             WebhookBackend::Service(key, port) => self.pick_endpoint(&key, &port, &options).ok(),
@@ -89,8 +132,11 @@ impl Apiserver {
             Some(response) if is_plain_http(response) => {
                 Err("http: server gave HTTP response to HTTPS client".to_owned())
             }
-            Some(response) if response.code < 400 => Ok(()),
-            _ => Err(format!("dial tcp {}: connect: connection refused", pending.host)),
+            Some(response) if response.code < 400 => {
+                Ok(parse_json(&response.body).unwrap_or_default().at("response").clone())
+            }
+            Some(response) => Err(Status::read(response.code, Value::null()).message.to_string()),
+            None => Err(format!("dial tcp {}: connect: connection refused", pending.host)),
         };
         self.record_webhook_result(pending.job, pending.webhook, result);
         self.resume_after_webhooks(pending.job, out);
@@ -119,7 +165,7 @@ impl Apiserver {
         }
     }
 
-    fn record_webhook_result(&mut self, job: u32, webhook: Str, result: Result<(), String>) {
+    fn record_webhook_result(&mut self, job: u32, webhook: Str, result: Result<Value, String>) {
         if let Some(job) = self.inflight.get_mut(&job) {
             job.webhook_results.push((webhook, result));
         }
@@ -131,8 +177,16 @@ impl Apiserver {
             return;
         }
         let Some(mut job) = self.inflight.remove(&id) else { return };
-        if let JobState::Webhooks(current) = std::mem::replace(&mut job.state, JobState::New) {
-            self.write(job, current, false, out);
+        let JobState::Webhooks(resume) = std::mem::replace(&mut job.state, JobState::New) else {
+            return;
+        };
+        match resume {
+            Resume::Write(current) => self.write(job, current, false, out),
+            Resume::Get(object) => self.finish_get(job, Some(object), out),
+            Resume::List(list) => self.finish_list(job, list, out),
+            Resume::OpenWatch => self.open_watch(&job, out),
+            Resume::WatchEvents(id) => self.send_converted_events(id, job, out),
+            Resume::Connect => self.connect(job, out),
         }
     }
 }
