@@ -21,11 +21,25 @@ pub fn with_descriptions(document: &str) -> Value {
     for (name, schema) in document.entry_path(path).make_map().iter_mut() {
         let (text, fields) = descriptions::of_definition(name);
         set_description(schema, text);
+        describe_common_fields(schema);
         for (field, text) in fields {
             set_description(schema.entry_path(&["properties", field]), text);
         }
     }
     document
+}
+
+/// Describes the fields that every object has, which a custom resource's schema leaves out.
+fn describe_common_fields(schema: &mut Value) {
+    if schema.at("x-kubernetes-group-version-kind").is_null() {
+        return;
+    }
+    for (field, text) in descriptions::of_definition("io.k8s.api.core.v1.ConfigMap").1 {
+        let is_common = ["apiVersion", "kind", "metadata"].contains(&field);
+        if is_common && !schema.at_path(&["properties", field]).is_null() {
+            set_description(schema.entry_path(&["properties", field]), text);
+        }
+    }
 }
 
 fn set_description(schema: &mut Value, text: String) {

@@ -52,6 +52,8 @@ pub enum ValueType {
     StringList,
     /// Another message, by name.
     Message(&'static str),
+    /// A message that JSON represents by the field that is set, or by the last in name order.
+    Union(&'static str),
 }
 
 struct Messages {
@@ -134,6 +136,7 @@ fn parse_type(ty: &'static str, pointer: bool) -> FieldType {
         b'n' => ValueType::IntOrString,
         b'a' => ValueType::Json,
         b'e' => ValueType::StringList,
+        b'|' => ValueType::Union(&ty[1..]),
         _ => ValueType::Message(&ty[1..]),
     };
     FieldType { cardinality, kind, pointer }
@@ -146,7 +149,10 @@ pub fn check() {
         for entry in fields.values() {
             match entry {
                 FieldEntry::Inline(fields) => check_fields(fields),
-                FieldEntry::Field(field, FieldType { kind: ValueType::Message(name), .. }) => {
+                FieldEntry::Field(
+                    field,
+                    FieldType { kind: ValueType::Message(name) | ValueType::Union(name), .. },
+                ) => {
                     assert!(by_name(name).is_some(), "{field}: {name}");
                 }
                 FieldEntry::Field(..) => {}

@@ -11,6 +11,7 @@
 //! - `s` string, `b` boolean, `i` integer, `d` double, `y` bytes;
 //! - `t` Time, `m` MicroTime, `q` Quantity, `n` IntOrString;
 //! - `a` raw JSON, `e` a message that wraps a list of strings, `=M` the message `M`;
+//! - `|M` the one field of the message `M` that is set;
 //! - `[x` a list of `x`, `{x` a map of `x`.
 //!
 //! Invariant: no input causes a panic, recursion deeper than [`DEPTH_MAX`], or output larger than a
@@ -150,6 +151,11 @@ fn decode_value(
             Some(slots) => decode_message(slots, content.bytes()?, depth + 1)?,
             None => Value::Null,
         },
+        ValueType::Union(name) => {
+            let message = decode_value(ValueType::Message(name), content, depth)?;
+            let last = message.as_map().and_then(|fields| fields.iter().next_back());
+            last.map(|(_, value)| value.clone()).unwrap_or_default()
+        }
     })
 }
 
@@ -210,6 +216,21 @@ mod tests {
             "{\"apiVersion\":\"v1\",\"gracePeriodSeconds\":5,\"kind\":\"DeleteOptions\",\
              \"propagationPolicy\":\"Orphan\"}"
         });
+    }
+
+    #[test]
+    fn definitions_keep_their_schemas_and_subresources() {
+        let nested = |tag: [u8; 2], bytes: &[u8]| [&tag[..], &field(0, bytes)[1..]].concat();
+        let items = nested([0xc2, 1], &field(1, &field(5, b"string")));
+        let additional = nested([0xf2, 1], &[1 << 3, 0]);
+        let schema = [items, additional, field(8, &field(1, b"0"))].concat();
+        let version = [field(4, &field(1, &schema)), field(5, &field(1, b""))].concat();
+        let spec = field(2, &field(7, &version));
+        let value = decode(&object("apiextensions.k8s.io/v1", "CustomResourceDefinition", &spec));
+        let expected = r#"[{"schema":{"openAPIV3Schema":{"additionalProperties":false,"default":0,
+            "items":{"type":"string"}}},"subresources":{"status":{}}}]"#;
+        let expected = orrery_manifest::parse_json(expected).unwrap();
+        assert_eq!(*value.unwrap().at_path(&["spec", "versions"]), expected);
     }
 
     #[test]

@@ -59,6 +59,9 @@ fn encode_schema(value: &Value) -> Vec<u8> {
             "description" => text(&mut out, 4, inner.text()),
             "required" => inner.items().iter().for_each(|item| text(&mut out, 19, item.text())),
             "enum" => inner.items().iter().for_each(|item| bytes(&mut out, 20, &encode_any(item))),
+            "additionalProperties" if inner.as_map().is_none() => {
+                bytes(&mut out, 21, &[2 << 3, u8::from(inner.as_bool() == Some(true))]);
+            }
             "additionalProperties" => bytes(&mut out, 21, &wrapped(&encode_schema(inner))),
             "type" => bytes(&mut out, 22, &wrapped(inner.text().as_bytes())),
             "items" => bytes(&mut out, 23, &wrapped(&encode_schema(inner))),
